@@ -33,9 +33,8 @@ def pytest_collection_modifyitems(items):
     and a new one before it: none is left over when the others are done. But one file with booted hosts is
     begun before all: it makes the lab's saved states, for which all others would wait."""
     noted = read()
-    files = {file_of(item.nodeid) for item in items}
-    of_booted_hosts = sorted(file for file in files if file.startswith(OF_BOOTED_HOSTS))
-    makes_states = max(of_booted_hosts, key=lambda file: noted.get(file, 0), default=None)
+    from_converged = sorted({file_of(item.nodeid) for item in items if _begins_converged(item)})
+    makes_states = max(from_converged, key=lambda file: noted.get(file, 0), default=None)
 
     def place(item):
         file = file_of(item.nodeid)
@@ -46,6 +45,12 @@ def pytest_collection_modifyitems(items):
         )
 
     items.sort(key=place)
+
+
+def _begins_converged(item):
+    """Not one that has a lab of its own, or whose turn it isn't."""
+    begins = "".join(mark.kwargs.get("begins", "") for mark in item.iter_markers("lab"))
+    return "converged" in begins and not any(mark.args[0] for mark in item.iter_markers("skipif"))
 
 
 class Times:

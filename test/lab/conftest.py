@@ -16,7 +16,7 @@ import pytest
 import times
 import turns
 from cmhalab import hosts as hosts_of
-from cmhalab import inside, minions, settings, states
+from cmhalab import inside, minions, orders, settings, states
 
 # what they ask of a pair is shown when it isn't so, as a test's own
 pytest.register_assert_rewrite("day_two", "guide")
@@ -98,6 +98,13 @@ class Lab:
         command = ("restore",) if self.begins else ("up", *self.lifeline)
         self.run(*command, *state)
         self.begins = state
+
+    def switch_off(self):
+        """Until it is put back. Hosts at rest take a tenth of a processor from the other labs."""
+        lab = settings.from_environment(self.environment)
+        states.touch(lab)
+        for host in lab.everyone:
+            orders.ask(lab, "crash", host)
 
     @property
     def is_cms_alone(self):
@@ -301,7 +308,9 @@ def own_name(name):
 def lab(standing, request):
     """The lab, put back to the state from which the tests of this file begin."""
     standing.put_back(*request.node.get_closest_marker("lab").kwargs["begins"].split())
-    return standing
+    yield standing
+    if "CMHA_LAB" not in os.environ:
+        standing.switch_off()
 
 
 @pytest.hookimpl(tryfirst=True)

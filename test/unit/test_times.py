@@ -18,8 +18,14 @@ def noted(tmp_path, monkeypatch):
     return tmp_path / "times.json"
 
 
-def items(*names):
-    return [SimpleNamespace(nodeid=name) for name in names]
+CONVERGED = pytest.mark.lab(begins="converged cms")
+
+
+def items(*names, marks=()):
+    def iter_markers(name):
+        return [each for each in marks if each.name == name]
+
+    return [SimpleNamespace(nodeid=name, iter_markers=iter_markers) for name in names]
 
 
 def report(test, seconds=0, why=None, properties=()):
@@ -66,7 +72,8 @@ def test_the_longest_file_is_begun_first_and_a_new_one_before_it(noted):
 
 def test_what_needs_no_booted_hosts_is_begun_before_but_for_one(noted):
     noted.write_text(json.dumps({"test/lab/a.py": 5, "test/lab/b.py": 9, "slow.py": 100}))
-    run = items("test/lab/a.py::a", "slow.py::a", "test/lab/b.py::a", "test/lab/b.py::b")
+    run = items("test/lab/a.py::a", "test/lab/b.py::a", "test/lab/b.py::b", marks=[CONVERGED])
+    run += items("slow.py::a")
     times.pytest_collection_modifyitems(run)
     assert [each.nodeid for each in run] == [
         "test/lab/b.py::a",
@@ -74,6 +81,14 @@ def test_what_needs_no_booted_hosts_is_begun_before_but_for_one(noted):
         "slow.py::a",
         "test/lab/a.py::a",
     ]
+
+
+@pytest.mark.parametrize("marks", [[], [CONVERGED, pytest.mark.skipif(True, reason="")]])
+def test_the_first_file_is_one_that_really_makes_the_saved_states(noted, marks):
+    noted.write_text(json.dumps({"test/lab/a.py": 5, "test/lab/b.py": 9}))
+    run = items("test/lab/b.py::a", marks=marks) + items("test/lab/a.py::a", marks=[CONVERGED])
+    times.pytest_collection_modifyitems(run)
+    assert run[0].nodeid == "test/lab/a.py::a"
 
 
 def test_what_is_noted(noted):
