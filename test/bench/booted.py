@@ -1,5 +1,6 @@
 """A lab for a benchmark: there while it measures, and gone afterwards."""
 
+import os
 import subprocess
 
 import conftest
@@ -10,7 +11,9 @@ def measured(measure, what, name, **environment):
     if subprocess.run([str(conftest.HERE / "ready")], capture_output=True, check=False).returncode:
         print(f"\nno lab can run here: {what} measured")
         return None
-    lab = conftest.Lab(name, **environment)
+    # Salt as users have it: the tests' own is quicker in what cmha is compared to, and in cmha
+    salt = os.environ.get("LAB_SALT", "3008-plain")
+    lab = conftest.Lab(name, LAB_SALT=salt, **environment)
     lab.run("down")
     try:
         return measure(lab)

@@ -29,7 +29,6 @@ from guide import PAIRS
 # person does
 BY_ITSELF, BY_HAND = 120, 400
 HOLDS = (1, 5, 20, 45)  # for which a fault lasts that is mended
-EVERY = 10  # rounds, after which an orchestration has to change nothing
 # Whatever goes wrong in a round is that round's, and the last line is printed
 BROKEN = (Exception, pytest.fail.Exception)
 
@@ -120,8 +119,7 @@ def _campaign(field, words, rounds):
         field.build()
         for number in range(1, total + 1):
             fault, which = next(drawn)
-            whole = number % EVERY == 0 or number == total
-            done = _round(field, fault, which, chance.choice(HOLDS), whole)
+            done = _round(field, fault, which, chance.choice(HOLDS))
             rounds.append(done)
             print(table.line(f"{number}/{total}", done), flush=True)
             if done.short:
@@ -138,12 +136,12 @@ def _campaign(field, words, rounds):
             field.down()
 
 
-def _round(field, fault, which, holds, whole):
+def _round(field, fault, which, holds):
     name = _name(fault, which)
     seen, by_hand, client = record.NOTHING, [], {}
     try:
         with field.client() as client:
-            seen, by_hand, short = _struck(field, fault, which, holds, whole)
+            seen, by_hand, short = _struck(field, fault, which, holds)
     except BROKEN as error:
         short = [f"{type(error).__name__}: {error}"]
     waited = record.longest_wait(began for began, *_ in client.get("missed", ()))
@@ -155,7 +153,7 @@ def _round(field, fault, which, holds, whole):
     return table.Round(name, *seen, waited, bool(by_hand), short)
 
 
-def _struck(field, fault, which, holds, whole):
+def _struck(field, fault, which, holds):
     """What was seen from the fault until all was well again, what was done by hand, and what isn't well."""
     active = field.active_node()
     field.begin()
@@ -168,7 +166,7 @@ def _struck(field, fault, which, holds, whole):
             again, short = field.bring_back(BY_HAND)
             by_hand += again
     ended = time.monotonic()
-    short = short or _differs(field, whole)
+    short = short or _differs(field)
     return record.seen(field.intervals(), field.cut_times(), field.began, ended), by_hand, short
 
 
@@ -184,7 +182,7 @@ def _strike(field, fault, host, holds):
         fault.mend(field, host)
 
 
-def _differs(field, whole):
+def _differs(field):
     """What a plan, or an orchestration, would still change."""
     code, data = field.lab.runner("cmha.plan", f"pair={field.pair}")
     plan = data["sites"]["lab"][field.pair]
@@ -193,7 +191,7 @@ def _differs(field, whole):
         f"plan: {host}: {each['state']}" for host, all_ in plan["hosts"].items() for each in all_
     ]
     lines += [f"plan: {path}" for path in (plan["cluster"] or {}).get("changes", {})]
-    if whole and not lines:
+    if not lines:
         done = field.orchestrate()
         lines += [f"orchestration: {each}" for each in done.failed]
         lines += [

@@ -3,13 +3,12 @@
 A fault strikes one host, the active one or the standby. ``strike`` and ``mend`` get the field (see ``field``)
 and that host. What isn't mended is for whoever brings the pair back: a host that is off is switched on, one
 that is out rejoins.
-
-Left out, since it can't be had here: a jump of the clock would be the whole machine's.
 """
 
 from collections.abc import Callable
 from dataclasses import dataclass
 
+import clock
 import full_disk
 
 _SERVICE = "[c]loudera-stand-in/(server|agent).py"
@@ -124,6 +123,13 @@ def _change(field, host):
     field.begin_action("state.orch", "cmha.orchestrate")
 
 
+def _crash_in_transaction(field, host):
+    with field.until_cib_changes(host):
+        field.change_property()
+        field.begin_action("state.orch", "cmha.orchestrate")
+    field.crash(host)
+
+
 def _twice(field, host):
     _change(field, host)
     field.begin_action("state.orch", "cmha.orchestrate")
@@ -233,6 +239,30 @@ def _both(field, host):
     field.crash(field.peer(host))
 
 
+def _jumps(way, seconds):
+    """Its end is a jump, too: the other way."""
+    wrong, right = _on(*clock.off_by(seconds)), _on(*clock.off_by(0))
+
+    def and_crash(field, host):
+        wrong(field, host)
+        field.crash(field.peer(host))
+
+    def in_failover(field, host):
+        with field.until_cib_changes(host):
+            _failover(field, host)
+        wrong(field, host)
+
+    def after_failover(field, host):
+        field.wait_for_actions()
+        right(field, host)
+
+    return (
+        Fault(f"the clock jumps {way}", wrong, right, holds=True),
+        Fault(f"the clock jumps {way}, the other host crashes", and_crash, right),
+        Fault(f"the clock jumps {way} during a failover", in_failover, after_failover),
+    )
+
+
 FAULTS = (
     Fault("the service is killed", _signal("KILL", _SERVICE), standby=False),
     Fault(
@@ -316,6 +346,14 @@ FAULTS = (
     Fault(
         "two orchestrations at once", _twice, _and_end, holds=True, standby=False, unfinished=True
     ),
+    Fault(
+        "the host crashes while the CIB is changed",
+        _crash_in_transaction,
+        _and_end,
+        unfinished=True,
+    ),
+    *_jumps("ahead", clock.DAY),
+    *_jumps("back", -clock.DAY),
 )
 
 

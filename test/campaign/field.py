@@ -8,10 +8,11 @@ import subprocess
 import time
 
 import activity
+import clock
 import conftest
 from cmhalab import fencing, hosts, minions, orders, settings
 from cmhalab.settings import LabError
-from guide import PAIRS
+from guide import PAIRS, wait_for
 
 PROTECTIONS = ("fencing", "device", "guide")
 
@@ -30,6 +31,7 @@ _ADVICE = re.compile(
 _ORCHESTRATE = "run the orchestration, and the cluster leaves that mode"
 _BY_ORCHESTRATION = "run the orchestration"
 _NAME = re.compile(r"cluster_name: \w+")
+_PROPERTIES = ("dc-deadtime: 2s", "dc-deadtime: 3s")
 _STOP_FIRST = re.compile(f"stop it there first: ({_STOP})")
 
 LONGEST_ACTION = 900  # seconds
@@ -69,6 +71,7 @@ class Field:
         """From bare hosts to a verified pair."""
         self.down()
         self.lab.run("up", *([] if self.stays else ["--die-with", str(os.getpid())]))
+        self._give_clocks()
         self._write_pillar()
         done = self.orchestrate()
         if done.code or done.failed:
@@ -82,6 +85,12 @@ class Field:
             self._highstates.communicate()
             self._highstates = None
         self.lab.run("down")
+
+    def _give_clocks(self):
+        """Of all that matters, only the minions run by now."""
+        hosts.run_on_each(self.settings, self.hosts, *clock.INSTALL)
+        hosts.run_on_each(self.settings, self.hosts, "service", "salt-minion", "restart")
+        self.lab.wait_for_minions()
 
     def _write_pillar(self):
         text = self._with_this_pair_alone(self.lab.on("master", "cat", _SITE))
@@ -208,6 +217,14 @@ class Field:
         self._actions.append(action)
         return action
 
+    @contextlib.contextmanager
+    def until_cib_changes(self, host):
+        """After the body, waits until a host sees that what it began has changed the configuration."""
+        epoch = "cibadmin --query | grep -o ' epoch=.[0-9]*' | tr -cd 0-9"
+        before = self.lab.on(host, "sh", "-c", epoch)
+        yield
+        wait_for(self.lab, host, f'test "$({epoch})" -gt {before}', LONGEST_ACTION)
+
     def begin_orchestration(self, number):
         """Returns when it has begun its step of this number, or has ended."""
         orchestration = self.begin_action(
@@ -245,6 +262,12 @@ class Field:
         site, usual = self.lab.on("master", "cat", _SITE), PAIRS[self.pair].cluster_name
         name = f"{usual}x" if f"cluster_name: {usual}\n" in site else usual
         self.lab.write_pillar(_NAME.sub(f"cluster_name: {name}", site), self.hosts)
+
+    def change_property(self):
+        """What a transaction of the CIB applies, and nothing else."""
+        site = self.lab.on("master", "cat", _SITE)
+        old, new = _PROPERTIES if _PROPERTIES[0] in site else reversed(_PROPERTIES)
+        self.lab.write_pillar(site.replace(old, new), self.hosts)
 
     # --- how it comes back -----------------------------------------------------------------------
 

@@ -4,8 +4,10 @@ import os
 import shutil
 import signal
 import subprocess
+import time
 from pathlib import Path
 
+import clock
 import evidence
 import pytest
 from cmhalab import orders, settings, waiting
@@ -170,6 +172,26 @@ def test_a_reboot_is_a_clean_one(small):
     assert small.code(HOST, "test", "-e", "/run/before") == 1
     assert small.code(HOST, "test", "-e", "/root/before") == 0
     assert small.code(HOST, "test", "-e", "/root/told") == 0
+
+
+# Whether a wait until a time of day takes its second; Python's own waits go by another clock
+WAITS = """
+import ctypes, time
+began, end = time.monotonic(), (ctypes.c_long * 2)(int(time.time()) + 2, 0)
+ctypes.CDLL(None).sem_timedwait(ctypes.create_string_buffer(64), end)
+print(time.monotonic() - began > 1)
+"""
+
+
+def test_a_hosts_clock_jumps_and_nobody_elses(small):
+    def days_off(host):
+        return round((int(small.on(host, "date", "+%s")) - time.time()) / clock.DAY)
+
+    small.on(HOST, *clock.INSTALL)
+    for days in (1, -1, 0):
+        small.on(HOST, *clock.off_by(days * clock.DAY))
+        assert (days_off(HOST), days_off("master")) == (days, 0)
+        assert small.on(HOST, "timeout", "60", "python3", "-c", WAITS) == "True"
 
 
 def test_a_reset_gives_a_bare_disk_and_the_same_minion(small):

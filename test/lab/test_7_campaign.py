@@ -6,7 +6,7 @@ import sys
 
 from conftest import HERE, own_name
 
-ROUNDS, SEED = 2, 14209
+ROUNDS, SEED = 2, 195419
 
 
 def test_a_few_rounds(ready):
