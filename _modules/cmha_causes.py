@@ -50,7 +50,7 @@ def causes(lines=10, saltenv=None, pillarenv=None):
 def why_fenced(node):
     """
     Why this host's Pacemaker wanted to have another node fenced the last time, in Pacemaker's words; ``None``
-    where it says nothing of that, as when a person wanted it.
+    where it says nothing of that. A fencing that a person wanted doesn't count.
 
     node
         Its name.

@@ -192,7 +192,7 @@ def fencing_waits(cmha):
     What of the cluster's fencing is for the orchestration, since both hosts have to agree: a device that
     pillar declares and the cluster doesn't have so, which both hosts try before it counts, and any where that
     turns fencing on; a watchdog, without which Pacemaker ends itself on either host; that pillar turns off
-    what is on, or takes away a device, after which preflight sees that each host still has one.
+    what is on, or changes anything on which it depends: preflight sees that each host can still be fenced.
 
     cmha
         What the map gives this host, see ``cmha.mapping``.
@@ -232,4 +232,15 @@ def _fencing_waits(cmha):
     absent = cmha["pacemaker"].get("absent", {}).get("primitives", ())
     agent = __utils__["cib.agent"]
     gone = [name for name in absent if __utils__["fence_agents.is_one"](agent(xml, name))]
-    return f"pillar takes the fence device {' and '.join(gone)} away" if gone else None
+    if gone:
+        return f"pillar takes the fence device {' and '.join(gone)} away"
+    return _changes_of_fencing(xml, cmha["pacemaker"])
+
+
+def _changes_of_fencing(xml, declared):
+    try:
+        changes = __salt__["crm.differences"](declared)
+    except CommandExecutionError:  # the cluster's own state fails for that, and says it
+        return None
+    named = " and ".join(__utils__["cib_fencing.concerned"](xml, declared, changes))
+    return f"pillar changes {named}, on which fencing depends" if named else None

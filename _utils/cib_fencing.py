@@ -19,6 +19,11 @@ _GOES_ON = ("ignore", "freeze")
 # Milliseconds, and how many times as long the fencer lets all of a fencing take
 _USUAL_LIMIT, _MORE_THAN_THE_LIMIT = 60_000, 1.2
 
+# Properties that say whether, when and from where a node is fenced
+_OF_FENCING = re.compile("stonith|fenc|no-quorum-policy|symmetric-cluster")
+# What stands for the resources in it, the innermost first
+_HOLDERS = ("groups", "clones", "tags")
+
 
 def __virtual__():
     return True
@@ -135,6 +140,76 @@ def _devices(xml):
     return {name: each for (_, name), each in found if each and fence_agents.is_one(each["agent"])}
 
 
+def concerned(xml, declared, changes):
+    """
+    Those changes on which fencing depends: of its properties and levels, of a device, of what holds one, and
+    of where it may run.
+
+    xml
+        A CIB as text.
+    declared, changes
+        What it shall hold, and what has to change for that, see ``cib.difference``.
+
+    Returns a list of texts, each a section and a name: ``locations:elsewhere``.
+    """
+    if not changes:
+        return []
+    both = (cib.model(xml), declared)
+    ids = _standing_for_devices(xml, both)
+    return [
+        f"{section}:{name}"
+        for section, name in dict.fromkeys(tuple(path.split(":")[:2]) for path in changes)
+        if any(_concerns(section, name, each.get(section, {}).get(name), ids) for each in both)
+    ]
+
+
+def _standing_for_devices(xml, configurations):
+    """The ids of fence devices, of their templates, and of what holds them."""
+    ids = set(devices(xml))
+    for section in ("templates", *_HOLDERS):
+        ids |= {
+            name
+            for each in configurations
+            for name, held in each.get(section, {}).items()
+            if any(word in ids or fence_agents.is_one(word) for word in _words(held))
+        }
+    return ids
+
+
+def _concerns(section, name, value, ids):
+    if section.startswith("properties"):
+        return any(map(_OF_FENCING.search, [name, *_words(value)]))
+    if section == "locations" and value:
+        return any(each in _words(value) or is_about(value, each) for each in ids)
+    return section == "fencing_levels" or name in ids
+
+
+def _words(value):
+    """All keys and values in it."""
+    if isinstance(value, dict):
+        return [*value, *_words(list(value.values()))]
+    if isinstance(value, list):
+        return [word for each in value for word in _words(each)]
+    return [str(value)]
+
+
+def is_about(location, resource):
+    """
+    Whether a location names a resource, by its id or by a pattern.
+
+    location
+        As pillar has it.
+    resource
+        An id.
+
+    Source: "Pacemaker Explained", "Location Properties": ``!`` before a pattern means all others.
+    """
+    pattern = location.get("rsc-pattern")
+    if pattern is None:
+        return location.get("rsc") == resource
+    return posix_regex.finds(pattern.removeprefix("!"), resource) != pattern.startswith("!")
+
+
 def times(xml):
     """
     How long fence devices took to say whether a host is on, as Pacemaker remembers it.
@@ -215,12 +290,7 @@ def _fits(level, node, attributes):
     pattern = level.get("target-pattern")
     if pattern is None:
         return (level.get("target-attribute"), level.get("target-value")) in attributes
-    if posix_regex.costly(pattern):
-        return False
-    try:
-        return re.search(posix_regex.as_python(pattern), node) is not None
-    except (re.error, OverflowError, RecursionError):
-        return False
+    return posix_regex.finds(pattern, node)
 
 
 def _comes_later(properties):

@@ -134,10 +134,10 @@ class _Fence(Pair):
                 return done
             began = time.monotonic()
             self._fence(name, peer, done["done"])
+            self._need_end_of(host, began)
             if where:
                 self._follow(f"{name} was fenced", peer, done["done"])
-            self._need_end_of(host, began)
-            if not where:
+            else:
                 done["done"].append(self._where_it_is(peer))
             done["next"] = self._way_back(host, name)
         except HostError as error:

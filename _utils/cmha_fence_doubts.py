@@ -51,6 +51,10 @@ _PAUSES = 2
 _SHORT = 2
 
 _WATCHDOG = "stonith-watchdog-timeout"
+_ENDS_BOTH = (
+    "is too short for a pair with a quorum device: while Corosync waits for its vote, the watchdog of the "
+    "host that is left may end that, too"
+)
 
 
 def __virtual__():
@@ -362,12 +366,17 @@ def _watchdog(pair):
     if device:
         # SBD's own time, which has to be longer than this, is on the hosts, and half of the property
         least = 2 * cmha_sbd.least_timeout(quorum_device.sync_timeout(device))
+        own = (pair["fencing"]["sbd"] or {}).get("timeout")
         if 0 < cib_values.milliseconds(_property(pair, _WATCHDOG)) < least:
             yield (
                 ("properties", _WATCHDOG),
-                "is too short for a pair with a quorum device: while Corosync waits for its vote, the "
-                "watchdog of the host that is left may end that, too; set "
-                f"{least // 1000}s, and SBD_WATCHDOG_TIMEOUT={least // 2000} on both hosts",
+                f"{_ENDS_BOTH}; set {least // 1000}s, and SBD_WATCHDOG_TIMEOUT={least // 2000} on both hosts",
+            )
+        elif own and own * 2000 < least:
+            yield (
+                ("properties", _WATCHDOG),
+                f"counts on SBD_WATCHDOG_TIMEOUT: {own}, which {_ENDS_BOTH}; set {least // 2000} below "
+                "fencing:sbd, or leave it out there",
             )
     else:
         yield (

@@ -8,6 +8,7 @@ Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"; the library of
 import functools
 import re
 
+import cib_fencing
 import cib_meta
 import cib_values
 import cmha_fence_packages
@@ -183,6 +184,7 @@ def times(pacemaker, at):
         _refuse_impossible(agent, at(*where, "agent"))
         cmha_sbd.need_disks(agent, said, path)
         _refuse_two_names(agent, said, path)
+        _refuse_switching_questions(said, path)
         _refuse_odd_limits(said, path)
         _refuse_no_delay(said, path(fence_device.DELAY))
         _refuse_misread_map(said, path("pcmk_host_map"))
@@ -230,6 +232,15 @@ def _refuse_two_names(agent, said, path):
                 path(older),
                 f"is an older name of {name}, which is there, too: nobody knows which of them counts; leave "
                 f"{older} out{hint}",
+            )
+
+
+def _refuse_switching_questions(said, path):
+    for name in ("pcmk_monitor_action", "pcmk_status_action", "pcmk_list_action"):
+        if str(said.get(name)).lower() in ("on", "off", "reboot"):
+            raise SiteError(
+                path(name),
+                f"{said[name]} would switch a host each time that Pacemaker asks the device; leave it out",
             )
 
 
@@ -381,7 +392,7 @@ def _ban(pacemaker, resource, node):
         (
             name
             for name, each in pacemaker["locations"].items()
-            if each.get("rsc") == resource
+            if cib_fencing.is_about(each, resource)
             and each.get("node") == node
             and re.fullmatch(r"-INFINITY|-\d{7,}", str(each.get("score")))
         ),

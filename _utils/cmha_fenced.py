@@ -87,13 +87,13 @@ def problems(fencing, nodes, host_of, maintenance=False):
     lines += [
         line(node, event) for node, event in fencing["last"].items() if event["status"] == "pending"
     ]
+    # whatever its last fencing says: that may be of an earlier crash
     if fencing["on"]:
         lines += [
             f"Pacemaker doesn't know yet that {node} is off, so the resources of {node} start nowhere else; "
             f"{_how_it_learns(node, nodes.get(node), host_of.get(node, node))}"
             for node in fencing["unclean"]
             if node not in fencing["to_be_ended"]
-            and fencing["last"].get(node, {}).get("status") != "success"
         ]
         lines += [
             f"Pacemaker waits until {node} is fenced, since something didn't stop there; its resources start "

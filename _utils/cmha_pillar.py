@@ -61,6 +61,8 @@ def settings(layer):
 # --- rules ---------------------------------------------------------------------------------------
 
 _MOST_IN_A_LINE = 16
+# What people look for below fencing, and the section of Pacemaker's that has it
+_LONG_FORM = {"devices": "primitives", "levels": "fencing_levels", "topology": "fencing_levels"}
 
 
 def _checked(value, rule, path):
@@ -100,6 +102,8 @@ def _belongs(key, rules):
     first, *inner = str(key).split(":")
     if inner and first in rules:  # as paths are written in messages
         return f"; write {first}: {'{' + ': {'.join(inner)}: …{'}' * len(inner)}"
+    if key in _LONG_FORM and rules is _SETTINGS["fencing"]:
+        return f"; write it as pacemaker:{_LONG_FORM[key]}, see docs/fencing.md, More devices"
     if str(key).replace("-", "_") in rules:
         return nearest(key, rules)
     places = [place for place, keys in _places().items() if key in keys]

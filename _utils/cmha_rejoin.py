@@ -109,8 +109,11 @@ class _Rejoin(Pair):
         return f"{line}. {moves}" if moves else line
 
     def _how_fenced(self, name, peer, event):
-        """With the reason, which the peer's log has: it was the one that decided."""
+        """With the reason, which the peer's log has: it was the one that decided. Where a person did, that
+        would be the reason of an earlier fencing."""
         host, line = self.host_of[peer], cmha_fenced.line(name, event)
+        if str(event["asked_by"]).startswith("stonith_admin"):
+            return line
         why = self.master.ask([host], "cmha_causes.why_fenced", name)[host]
         return f"{line}; why: {why}" if isinstance(why, str) else line
 

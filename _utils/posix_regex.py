@@ -44,6 +44,21 @@ def as_python(pattern):
 _MOST_REPETITIONS = 6
 
 
+def finds(pattern, text):
+    """
+    Whether a pattern is found in a text. One that is wrong, or ``costly``, finds nothing.
+
+    pattern, text
+        Texts.
+    """
+    if costly(pattern):
+        return False
+    try:
+        return re.search(as_python(pattern), text) is not None
+    except (re.error, OverflowError, RecursionError):
+        return False
+
+
 def costly(pattern):
     """
     Why a program that tries one way after the other, as Python's, could take for ever to match: repetitions

@@ -63,6 +63,7 @@ class Host:
             "corosync.version": "3.1.7",
             "cmha_causes.booted": 1_700_000_000,
             "cp.cache_files": self.files,
+            "crm.differences": {},
             "crm.disrupted": lambda *_: [],
             "crm.plan": lambda *_, **__: {"changes": {}, "effects": []},
             "crm.query": EMPTY,

@@ -362,6 +362,16 @@ WRONG = [
         "pillar cmha:site: isn't text to YAML, which reads False; write the name in quotes",
     ),
     ("agent", "fence_ipmilan", "pillar cmha:agent: is no known key; it belongs under fencing"),
+    (
+        "fencing",
+        {"levels": {}},
+        "fencing:levels: is no known key; write it as pacemaker:fencing_levels",
+    ),
+    (
+        "fencing",
+        {"devices": {}},
+        "fencing:devices: is no known key; write it as pacemaker:primitives",
+    ),
     ("pears", {}, "pillar cmha:pears: is no known key; did you mean pairs?"),
     ("pairs:cms:nodes", REMOVED, "pillar cmha:pairs:cms:nodes: is missing"),
     (
@@ -1283,6 +1293,21 @@ WRONG = [
             (
                 {"locations": {"ban": {"rsc": "fence-cms1", "node": "cms2", "score": "-INFINITY"}}},
                 "locations:ban: fence-cms1 may not run on cms2: nobody can fence cms1 with it",
+            ),
+            (
+                {
+                    "locations": {
+                        "ban": {"rsc-pattern": "^fence-", "node": "cms2", "score": "-INFINITY"}
+                    }
+                },
+                "locations:ban: fence-cms1 may not run on cms2: nobody can fence cms1 with it",
+            ),
+            *(
+                (
+                    {"primitives": {"fence-cms1": {"params": {f"pcmk_{asks}_action": does}}}},
+                    f"primitives:fence-cms1:params:pcmk_{asks}_action: {does} would switch a host each time",
+                )
+                for asks, does in (("monitor", "reboot"), ("status", "off"), ("list", "on"))
             ),
             (
                 {

@@ -1,6 +1,7 @@
 """Fencing, proven by faults: fence_ipmilan, and a BMC of each host that really cuts its power. The tests
 tell one story, in their order."""
 
+import clock
 import pytest
 import recipes
 import turns
@@ -14,6 +15,7 @@ from day_two import (
     active_node,
     back,
     configuration,
+    faults,
     it_is_good,
     nobody_can_read,
     orchestrated,
@@ -163,6 +165,18 @@ def test_a_device_that_is_changed_to_a_wrong_one_leaves_the_pair_as_it_was(lab, 
     declare_fencing(lab, site, PASSWORD)
     assert orchestrated(lab).changed == {}
     it_is_good(lab)
+
+
+def test_highstate_declares_no_level_by_which_a_host_could_not_be_fenced(lab):
+    site, before = lab.on("master", "cat", "/srv/pillar/cmha.sls"), configuration(lab.cib("cms1"))
+    level = "fencing_levels: {all: {target-pattern: cms, index: 1, devices: [fence-cms2]}}"
+    lab.write_pillar(site.replace(OFTEN, f"{OFTEN}\n    {level}"), CMS)
+    for states in lab.state(CMS).values():
+        waits = states["cmha cluster waits for the orchestration"]
+        assert "pillar changes fencing_levels:all, on which fencing depends" in waits["comment"]
+    assert "no level fences cms1" in lab.orchestrate().printed
+    assert configuration(lab.cib("cms1")) == before
+    lab.write_pillar(site, CMS)
 
 
 @pytest.mark.parametrize("agent", recipes.fencing())
@@ -433,3 +447,18 @@ def test_without_the_device_one_of_them_waits_whatever_else_goes_wrong(lab):
     lab.write_pillar(site, CMS)
     orchestrated(lab)
     it_is_good(lab)
+
+
+def test_a_fencing_by_a_wrong_clock_does_not_hide_the_way_out_of_the_next_crash(lab):
+    """Pacemaker orders what it remembers by the time of day."""
+    lab.on("cms1", *clock.INSTALL)
+    lab.run("reboot", "cms1")
+    back(lab, "cms1")
+    lab.on("cms1", *clock.off_by(clock.DAY))
+    assert lab.runner("cmha.fence", "cms2", "confirm=True")[0] == 0
+    lab.on("cms1", *clock.off_by(0))
+    back(lab, "cms2")
+    lab.on("cms1", "ip", "link", "set", "dev", "eth1", "down")
+    lab.run("crash", "cms2")
+    wait_for(lab, "cms1", "journalctl --boot --unit=pacemaker | grep -q 'Too many failures'")
+    assert any(line.endswith("cmha.fence node=cms2 is_off=True") for line in faults(lab))

@@ -230,3 +230,9 @@ def test_a_host_alone_without_quorum(fence, pair, actions):
         assert "the quorum device doesn't vote" in fence(is_off=True)["error"]
     finally:
         PAIR["device"] = None
+
+
+def test_a_host_that_was_never_off_is_told_before_anybody_waits_for_the_service(fence, pair):
+    """A server that runs on keeps the database from the other one."""
+    pair.boots_when_fenced, pair.follows = False, False
+    assert fence(confirm=True)["error"].startswith("h1 was never off")

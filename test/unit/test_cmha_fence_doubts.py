@@ -429,6 +429,14 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
         ),
         (
             {
+                "fencing": {"sbd": {"SBD_WATCHDOG_TIMEOUT": 34}},
+                "pacemaker": {"properties": {"stonith-watchdog-timeout": "70s"}},
+                "corosync": DEVICE,
+            },
+            "properties:stonith-watchdog-timeout: counts on SBD_WATCHDOG_TIMEOUT: 34, which is too short",
+        ),
+        (
+            {
                 "pacemaker": {
                     **own(pdu={"pcmk_host_list": "cms1", "pcmk_delay_max": "10s"}),
                     "locations": {

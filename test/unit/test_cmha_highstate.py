@@ -2,6 +2,7 @@
 
 import pytest
 from asked_host import with_fencing
+from mappings import overlaid
 from salt.exceptions import CommandExecutionError
 
 
@@ -73,7 +74,7 @@ def test_a_fence_device_goes_by_the_orchestration(highstate, there, absent, wait
 
 @pytest.mark.parametrize(
     ("there_is", "declared", "waits"),
-    [("0", "10", True), ("5", "10", True), ("10", "10", False), ("10", "0", False)],
+    [("0", "10", True), ("5", "10", True), ("10", "10", False)],
 )
 def test_a_watchdog_is_for_the_orchestration(highstate, there, there_is, declared, waits):
     name = "stonith-watchdog-timeout"
@@ -84,6 +85,67 @@ def test_a_watchdog_is_for_the_orchestration(highstate, there, there_is, declare
     said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": {"properties": properties}})
     assert (said is not None) is waits
     assert not waits or said.startswith("both hosts have to check their SBD")
+
+
+FENCED = {
+    "properties": {"stonith-enabled": "true", "stonith-watchdog-timeout": "70s"},
+    "templates": {"bmc": {"agent": "stonith:fence_x"}},
+    "primitives": {
+        "f1": {"agent": "@bmc"},
+        "f2": {"agent": "stonith:fence_x"},
+        "cm": {"agent": "lsb:cm"},
+    },
+    "groups": {"pdus": {"members": ["f2"]}},
+    "tags": {"all": ["pdus"]},
+    "locations": {"invited": {"rsc": "f1", "node": "cms2", "score": "0"}},
+}
+NEVER = {"node": "cms2", "score": "-INFINITY"}
+
+
+@pytest.mark.parametrize(
+    ("change", "named"),
+    [
+        ({"properties": {"stonith-watchdog-timeout": "0"}}, "properties:stonith-watchdog-timeout"),
+        ({"properties": {"symmetric-cluster": "false"}}, "properties:symmetric-cluster"),
+        (
+            {"absent": {"properties": ["stonith-watchdog-timeout"]}},
+            "properties:stonith-watchdog-timeout",
+        ),
+        (
+            {"fencing_levels": {"new": {"target-pattern": "cms.*", "index": 1, "devices": "f2"}}},
+            "fencing_levels:new",
+        ),
+        ({"locations": {"new": {"rsc-pattern": "^f", **NEVER}}}, "locations:new"),
+        ({"locations": {"new": {"rsc-pattern": "!cm", **NEVER}}}, "locations:new"),
+        ({"locations": {"new": {"rsc": "all", **NEVER}}}, "locations:new"),
+        ({"locations": {"new": {"rsc": "bmc", **NEVER}}}, "locations:new"),
+        ({"purge": ["locations"]}, "locations:invited"),
+        (
+            {"groups": {"pdus": {"members": ["f2"], "meta": {"target-role": "Stopped"}}}},
+            "groups:pdus",
+        ),
+        (
+            {"primitives": {"f1": {"agent": "@bmc", "meta": {"target-role": "Stopped"}}}},
+            "primitives:f1",
+        ),
+        ({"properties": {"dc-deadtime": "5s"}}, None),
+        ({"locations": {"new": {"rsc-pattern": "^cm", **NEVER}}}, None),
+        ({"locations": {"new": {"rsc": "cm", **NEVER}}}, None),
+        ({}, None),
+    ],
+)
+def test_whatever_fencing_depends_on_is_for_the_orchestration(highstate, there, cib, change, named):
+    def differences(declared):
+        sections = {key: each for key, each in declared.items() if key not in ("absent", "purge")}
+        return cib.difference(xml, sections, declared.get("absent"), declared.get("purge"))[
+            "changes"
+        ]
+
+    there.says["crm.query"] = xml = cib.difference(with_fencing("true"), FENCED)["xml"]
+    highstate.__salt__["crm.differences"] = differences
+    pacemaker = overlaid({"properties": {"stonith-enabled": "true"}}, change)
+    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
+    assert said == (named and f"pillar changes {named}, on which fencing depends")
 
 
 def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):

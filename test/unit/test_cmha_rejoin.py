@@ -295,3 +295,25 @@ def test_versions_that_do_not_go_together_are_not_started_together(rejoin, pair)
 def test_a_host_in_its_cluster_where_nothing_is_served(rejoin, pair):
     pair.where, pair.services = [], {"h1": "stopped", "h2": "stopped"}
     assert rejoin("h1")["next"].endswith("but cm runs on no host, see salt-run cmha.status")
+
+
+@pytest.mark.parametrize(
+    ("asked_by", "has_reason"),
+    [
+        ("pacemaker-controld.7 on cms1", True),
+        ("crmd.7 on cms1", True),
+        ("stonith_admin.7 on cms1", False),
+    ],
+)
+def test_the_reason_of_an_earlier_fencing_is_not_a_persons(rejoin, out, asked_by, has_reason):
+    event = {"node": "cms2", "action": "reboot", "status": "success", "asked_by": asked_by}
+
+    def health(host, known):
+        said = out.health(host, known)
+        if said["cluster"]:
+            said["cluster"]["fencings"] = [{**event, **dict.fromkeys(("by", "reason", "when"))}]
+        return said
+
+    out.answers["cmha_host.health"] = health
+    out.answers["cmha_causes.why_fenced"] = lambda host, node: "it is lost"
+    assert rejoin("h2")["fenced"].endswith("; why: it is lost") is has_reason

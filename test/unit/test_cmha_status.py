@@ -1068,7 +1068,7 @@ def test_an_active_host_that_could_not_fence_the_other(judge, facts, pure):
     [
         (True, True, "failed", True),
         (True, True, "pending", True),
-        (True, True, "success", False),
+        (True, True, "success", True),  # an earlier one, which a clock that jumped calls the last
         (True, True, None, True),  # Pacemaker before 2.0.3
         (True, False, "failed", False),
         (False, True, "failed", False),
