@@ -152,8 +152,8 @@ def orchestration(  # noqa: PLR0917
     synced
         This master has just synced its modules. It may keep others beside them.
 
-    Returns what ``fit_sites`` does; ``None`` where this master has other modules than its file server, and
-    hasn't just synced them: that has to come first.
+    Returns what ``fit_sites`` does, and ``high``, see ``cmha_steps.high``; ``None`` where this master has
+    other modules than its file server, and hasn't just synced them: that has to come first.
 
     CLI Example: none; ``salt-run state.orch cmha.orchestrate`` is what a person types.
     """
@@ -164,6 +164,12 @@ def orchestration(  # noqa: PLR0917
     if not current and not synced:
         __utils__["cmha_code.forget"](opts["extension_modules"])
         return None
+    found = _meant(opts, (said, keys, of_site), alone=alone, ours=ours)
+    return {**found, "high": __utils__["cmha_steps.high"](found)}
+
+
+def _meant(opts, typed, **how):
+    """See ``fit_sites``: of those that the orchestration's pillar means."""
     nothing = {"sites": [], "summary": [], "states": [], "warnings": []}
     # Salt would make a text of it, and the orchestration go on
     interrupted = {
@@ -171,8 +177,8 @@ def orchestration(  # noqa: PLR0917
         "errors": ["interrupted while preflight looked at the hosts; nothing was done"],
     }
     try:
-        only, pair, pace = __utils__["cmha_known.meant"](opts, said, keys, of_site)
-        return _fit(opts, only, pair, pace, alone=alone, ours=ours)
+        only, pair, pace = __utils__["cmha_known.meant"](opts, *typed)
+        return _fit(opts, only, pair, pace, **how)
     except ValueError as error:
         return {**nothing, "errors": [str(error)]}
     except BaseException as error:

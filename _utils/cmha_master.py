@@ -173,7 +173,8 @@ class Master:
                 _ONE_AT_A_TIME
             ):  # what the client loads at its first answer: Salt 3006 can't by two threads
                 client.returners.get(f"{self.opts.get('master_job_cache')}.get_load")
-            how = self._patient(hosts, **how)
+            # to name who is silent, Salt would read all its keys after each job
+            how = self._patient(hosts, expect_minions=False, **how)
             for returned in client.cmd_cli(hosts, function, arguments, tgt_type="list", **how):
                 yield from (returned or {}).items()
 

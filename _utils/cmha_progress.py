@@ -5,12 +5,17 @@ or an orchestration.
 
 import contextlib
 import contextvars
+import logging
 import shutil
 import sys
 import threading
 import time
+from collections import deque
+from concurrent.futures import ThreadPoolExecutor
 
 import salt.utils.event
+
+log = logging.getLogger(__name__)
 
 _BEGAN = time.monotonic()
 
@@ -53,9 +58,54 @@ def tell(opts, site, pair, action, outcome, **data):
     data
         What the event carries beside ``site`` and ``pair``.
     """
-    event = {"site": site, "pair": pair, **data}
+    event = {"site": site, "pair": pair, **data}, "/".join(("cmha", site, pair, action, outcome))
+    if _mine.get():
+        many, _ = _mine.get()
+        many.events.put(event)
+    else:
+        _fire(opts, [event])
+
+
+def _fire(opts, events):
     with salt.utils.event.get_master_event(opts, opts["sock_dir"], listen=False) as bus:
-        bus.fire_event(event, "/".join(("cmha", site, pair, action, outcome)))
+        for data, tag in events:
+            if (
+                bus.fire_event(data, tag) is False
+            ):  # no master is there, and each would wait for one
+                return
+
+
+class _Events:
+    """The events of many who work side by side, in their order. Those that come together share a connection
+    to the bus: to make one costs more than all else that a step does at the master."""
+
+    def __init__(self, opts):
+        self._opts, self._waiting = opts, deque()
+        self._sender = ThreadPoolExecutor(max_workers=1)
+        # its thread begins now: there may be no room for one when all others have theirs
+        self._sender.submit(self._send)
+
+    def put(self, event):
+        """Nobody waits until it is sent."""
+        self._waiting.append(event)
+        with contextlib.suppress(
+            RuntimeError
+        ):  # closed: who interrupts twice leaves others at work
+            self._sender.submit(self._send)
+
+    def close(self):
+        """Returns when all are sent."""
+        self._sender.shutdown()
+
+    def _send(self):
+        events = [self._waiting.popleft() for _ in range(len(self._waiting))]
+        try:
+            if events:
+                _fire(self._opts, events)
+        except (
+            Exception
+        ) as error:  # whatever Salt's transport raises is no reason to end a site's work
+            log.warning("events under cmha/ may be lost: %r", error)
 
 
 @contextlib.contextmanager
@@ -181,6 +231,7 @@ class Many:
     def __init__(self, opts, what, number):
         self._reads = _somebody_reads(opts)
         self._what, self._number = what, number
+        self.events = _Events(opts)
         self._lock = threading.Lock()
         self._done, self._failed, self._under_way = 0, 0, {}
         self._over = threading.Event()
@@ -192,6 +243,7 @@ class Many:
         return self
 
     def __exit__(self, *_):
+        self.events.close()
         self._over.set()
         if self._reads:
             self._clock.join()

@@ -90,6 +90,29 @@ def states(sites, pace, refused=()):
     return [summary], [_state(step, "reported", {}) for step in _all(sites)]
 
 
+def high(found):
+    """
+    All that ``cmha.orchestrate`` prints, as Salt's high data: states by their ids, in their order.
+
+    found
+        A mapping with ``summary`` and ``states``, see ``states``; and ``errors`` and ``warnings``, lists of
+        lines.
+    """
+    return {
+        **_by_id(found["summary"]),
+        **{line: {"test.fail_without_changes": [{"failhard": False}]} for line in found["errors"]},
+        **{
+            f"warning: {line}": {"test.show_notification": [{"text": line}]}
+            for line in found["warnings"]
+        },
+        **_by_id(found["states"]),
+    }
+
+
+def _by_id(states_):
+    return {each["name"]: {f"cmha.{each['function']}": each["arguments"]} for each in states_}
+
+
 def _all(sites):
     return [step for site in sites for step in site["steps"]]
 

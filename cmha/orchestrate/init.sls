@@ -27,24 +27,6 @@
 cmha.orchestration failed at this master:
   test.fail_without_changes:
     - comment: {{ data('nothing was done; salt-run cmha.preflight may say more: ' ~ found) }}
-{% set found = {'errors': [], 'warnings': [], 'summary': [], 'states': []} %}
+{% else %}
+{{ data(found.high) }}
 {% endif %}
-{#  A name is an explicit key: YAML takes only a short one for an implicit one. #}
-{% macro printed(states) %}
-{% for state in states %}
-? {{ data(state.name) }}
-: cmha.{{ state.function }}: {{ data(state.arguments) }}
-{% endfor %}
-{% endmacro %}
-{{ printed(found.summary) }}
-{% for error in found.errors | unique %}
-? {{ data(error) }}
-: test.fail_without_changes:
-    - failhard: false
-{% endfor %}
-{% for warning in found.warnings | unique %}
-? {{ data('warning: ' ~ warning) }}
-: test.show_notification:
-    - text: {{ data(warning) }}
-{% endfor %}
-{{ printed(found.states) }}

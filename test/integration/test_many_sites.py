@@ -7,6 +7,7 @@ from collections import Counter
 
 import pytest
 import salt.cache
+import salt.utils.event
 from many_sites import Master, Site
 
 NUMBER = 3
@@ -54,6 +55,20 @@ def test_nothing_to_do_is_one_look_at_each_host(master, begun):
     assert not any(each["changes"] for each in steps(returned).values())
     assert {function for function, _ in jobs} == {LOOK}
     assert sum(hosts for _, hosts in jobs) == NUMBER * 4
+
+
+def test_the_events_of_each_site_reach_the_bus_in_their_order(master, begun):
+    told = {site.model["site"]: [] for site in master.sites}
+    wanted = [f"{pair}/orchestrate/{how}" for pair in ("cms", "mgmt") for how in ("begin", "done")]
+    with (
+        salt.utils.event.get_master_event(master.opts, master.opts["sock_dir"]) as bus,
+        master.begun("state.orch", "cmha.orchestrate") as process,
+    ):
+        for _ in range(NUMBER * len(wanted)):
+            _, site, rest = bus.get_event(wait=300, tag="cmha/", full=True)["tag"].split("/", 2)
+            told[site].append(rest)
+        process.communicate()
+    assert told == dict.fromkeys(told, wanted)
 
 
 def test_status_is_a_job_for_each_role(master, begun):

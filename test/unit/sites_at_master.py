@@ -39,7 +39,7 @@ class Hosts:
         assert full_return
         return dict(self._returns(tgt, fun, arg, kwarg))
 
-    def cmd_cli(self, tgt, fun, arg, *, tgt_type, kwarg=None, timeout=None):
+    def cmd_cli(self, tgt, fun, arg, *, tgt_type, expect_minions, kwarg=None, timeout=None):
         """For many sites: the answers as they come."""
         assert tgt_type == "list"
         self.asked.append(fun)

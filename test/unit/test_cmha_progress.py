@@ -1,6 +1,7 @@
 """How the master says what happens: events, and lines at a terminal."""
 
 import contextlib
+import contextvars
 import threading
 
 import pytest
@@ -224,3 +225,43 @@ def test_the_line_on_all_of_them(progress, clock):
     assert many.line().endswith("longest at one step: c cms: verify (2 s)")
     many.over("c")
     assert many.line() == "2 of 4 sites done, 1 failed"
+
+
+def told_by_one_of_many(progress, work):
+    with progress.Many(OPTS, "sites", 2) as many:
+        context = contextvars.copy_context()
+        context.run(many.mine, "east")
+        context.run(work)
+
+
+def tell(progress, number):
+    progress.tell(OPTS, "east", "cms", "orchestrate", "begin", number=number)
+
+
+def test_events_of_many_that_come_together_share_a_connection(progress, bus, monkeypatch):
+    connections, all_told = [], threading.Event()
+
+    def connect(*_, **__):
+        connections.append(threading.current_thread())
+        assert connections[-1] is not own and all_told.wait(30)
+        return bus.open()
+
+    def work():
+        for number in range(100):
+            tell(progress, number)
+        all_told.set()
+
+    own = threading.current_thread()
+    monkeypatch.setattr("salt.utils.event.get_master_event", connect)
+    told_by_one_of_many(progress, work)
+    assert [data["number"] for _, data in bus.fired] == list(range(100))
+    assert len(connections) <= 2
+
+
+def test_a_bus_that_breaks_ends_the_work_of_none_of_many(progress, bus, caplog):
+    def breaks(data, tag):
+        raise OSError("Stream is closed")
+
+    bus.fire_event = breaks
+    told_by_one_of_many(progress, lambda: tell(progress, 1))
+    assert "events under cmha/ may be lost: OSError('Stream is closed')" in caplog.text

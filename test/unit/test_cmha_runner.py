@@ -374,6 +374,7 @@ def test_who_means_less_than_all_gets_no_more(master_of, fitness, said, keys, li
     assert found == {
         **{"sites": [], "summary": [], "states": []},
         **{"errors": [f"pillar {line}"], "warnings": []},
+        "high": {f"pillar {line}": {"test.fail_without_changes": [{"failhard": False}]}},
     }
     assert runner.hosts.asked == []
 

@@ -3,10 +3,10 @@
 import itertools
 import json
 
+import cmha_steps
 import jinja2
 import pytest
 import salt.serializers.yaml as salt_yaml
-import salt.utils.jinja
 import salt.utils.yaml
 
 # what the template calls without a runner
@@ -21,7 +21,8 @@ def render(formula):
         environment = jinja2.Environment(
             loader=jinja2.FileSystemLoader(formula), extensions=["jinja2.ext.do"], **setting
         )
-        environment.filters["unique"] = salt.utils.jinja.unique
+        if isinstance(found, dict):
+            found = {"high": cmha_steps.high(found)}
 
         def runner(name, kwarg=None, saltenv="base"):
             asked.append((name, {**(kwarg or {}), "saltenv": saltenv}))  # as Salt does it
