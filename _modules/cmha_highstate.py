@@ -157,12 +157,13 @@ def sbd_waits(cmha):
         return None
     if not __salt__["services.at_boot"]("sbd"):
         return "both hosts first have to show that it can run there"
-    other = sorted(_FOR_BOTH_SBDS & set(__salt__["sbd.pending"](wanted)))
-    return (
-        f"pillar has another {' and '.join(other)}, which both hosts have to find"
-        if other
-        else None
-    )
+    pending = set(__salt__["sbd.pending"](wanted))
+    other = sorted(_FOR_BOTH_SBDS & pending)
+    if other:
+        return f"pillar has another {' and '.join(other)}, which both hosts have to find"
+    if "SBD_WATCHDOG_TIMEOUT" in pending:
+        return "pillar has another SBD_WATCHDOG_TIMEOUT, which has to suit the cluster's times"
+    return None
 
 
 def other_agent(cmha):
@@ -234,7 +235,7 @@ def _fencing_waits(cmha):
     gone = [name for name in absent if __utils__["fence_agents.is_one"](agent(xml, name))]
     if gone:
         return f"pillar takes the fence device {' and '.join(gone)} away"
-    return _changes_of_fencing(xml, cmha["pacemaker"])
+    return _changes_of_fencing(xml, cmha["pacemaker"]) if _has_master() else None
 
 
 def _changes_of_fencing(xml, declared):

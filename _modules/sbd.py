@@ -167,7 +167,10 @@ def gives_time(settings, test=False):
         return False
     if not test:
         name, _ = _said(there)
-        __salt__["crm.apply"]({"properties": {name: f"{2 * needs}s"}})
+        times = {name: f"{2 * needs}s"}
+        if __utils__["cib_fencing.gives_watchdog_up"]({**there, **times}):
+            times["stonith-timeout"] = times[name]
+        __salt__["crm.apply"]({"properties": times})
     return True
 
 

@@ -19,8 +19,10 @@ _GOES_ON = ("ignore", "freeze")
 # Milliseconds, and how many times as long the fencer lets all of a fencing take
 _USUAL_LIMIT, _MORE_THAN_THE_LIMIT = 60_000, 1.2
 
-# Properties that say whether, when and from where a node is fenced
-_OF_FENCING = re.compile("stonith|fenc|no-quorum-policy|symmetric-cluster")
+# Properties and defaults that say whether, when and from where a node is fenced
+_OF_FENCING = re.compile(
+    "stonith|fenc|no-quorum-policy|symmetric-cluster|cluster-recheck|target-role"
+)
 # What stands for the resources in it, the innermost first
 _HOLDERS = ("groups", "clones", "tags")
 
@@ -142,8 +144,8 @@ def _devices(xml):
 
 def concerned(xml, declared, changes):
     """
-    Those changes on which fencing depends: of its properties and levels, of a device, of what holds one, and
-    of where it may run.
+    Those changes on which fencing depends: of its properties and levels, of a device, of what holds one, of
+    where it may run, and of the attributes of nodes that these go by.
 
     xml
         A CIB as text.
@@ -156,10 +158,12 @@ def concerned(xml, declared, changes):
         return []
     both = (cib.model(xml), declared)
     ids = _standing_for_devices(xml, both)
+    nodes = _nodes_that_count(both, ids)
     return [
         f"{section}:{name}"
         for section, name in dict.fromkeys(tuple(path.split(":")[:2]) for path in changes)
         if any(_concerns(section, name, each.get(section, {}).get(name), ids) for each in both)
+        or (section.startswith("node_attributes") and name in nodes)
     ]
 
 
@@ -169,18 +173,38 @@ def _standing_for_devices(xml, configurations):
     for section in ("templates", *_HOLDERS):
         ids |= {
             name
-            for each in configurations
-            for name, held in each.get(section, {}).items()
+            for name, held in _of_all(configurations, section)
             if any(word in ids or fence_agents.is_one(word) for word in _words(held))
         }
     return ids
 
 
+def _nodes_that_count(configurations, ids):
+    """Those with an attribute that a level names, or a device's location."""
+    named = {
+        word
+        for section in ("fencing_levels", "locations")
+        for name, each in _of_all(configurations, section)
+        if _concerns(section, name, each, ids)
+        for word in " ".join(_words(each)).split()
+    }
+    return {
+        node
+        for section in ("node_attributes", "node_attributes_sets")
+        for node, attributes in _of_all(configurations, section)
+        if named.intersection(_words(attributes))
+    }
+
+
+def _of_all(configurations, section):
+    return [item for each in configurations for item in each.get(section, {}).items()]
+
+
 def _concerns(section, name, value, ids):
-    if section.startswith("properties"):
+    if section.startswith(("properties", "rsc_defaults")):
         return any(map(_OF_FENCING.search, [name, *_words(value)]))
     if section == "locations" and value:
-        return any(each in _words(value) or is_about(value, each) for each in ids)
+        return any(each in _words(value) or is_about(value, each) is not False for each in ids)
     return section == "fencing_levels" or name in ids
 
 
@@ -195,7 +219,7 @@ def _words(value):
 
 def is_about(location, resource):
     """
-    Whether a location names a resource, by its id or by a pattern.
+    Whether a location names a resource, by its id or by a pattern; ``None`` where nobody can tell.
 
     location
         As pillar has it.
@@ -207,7 +231,8 @@ def is_about(location, resource):
     pattern = location.get("rsc-pattern")
     if pattern is None:
         return location.get("rsc") == resource
-    return posix_regex.finds(pattern.removeprefix("!"), resource) != pattern.startswith("!")
+    found = posix_regex.finds(pattern.removeprefix("!"), resource)
+    return None if found is None else found != pattern.startswith("!")
 
 
 def times(xml):

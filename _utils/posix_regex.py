@@ -46,17 +46,17 @@ _MOST_REPETITIONS = 6
 
 def finds(pattern, text):
     """
-    Whether a pattern is found in a text. One that is wrong, or ``costly``, finds nothing.
+    Whether a pattern is found in a text. ``None`` where nobody can tell: it is wrong, or ``costly``.
 
     pattern, text
         Texts.
     """
     if costly(pattern):
-        return False
+        return None
     try:
         return re.search(as_python(pattern), text) is not None
     except (re.error, OverflowError, RecursionError):
-        return False
+        return None
 
 
 def costly(pattern):

@@ -47,6 +47,7 @@ def test_watchdogs_get_another_time_while_the_service_runs(lab, seconds):
     lab.write_pillar(timed, [*CMS, "master"])
     for states in lab.state(CMS).values():
         assert all(each["result"] for each in states.values()), states
+        assert not any(each["changes"] for each in states.values()), states
     with lab.client() as seen:
         orchestrated(lab)
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])

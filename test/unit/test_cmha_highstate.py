@@ -1,5 +1,6 @@
 """What a highstate does, and what it leaves to the orchestration."""
 
+import cib_texts
 import pytest
 from asked_host import with_fencing
 from mappings import overlaid
@@ -97,7 +98,12 @@ FENCED = {
     },
     "groups": {"pdus": {"members": ["f2"]}},
     "tags": {"all": ["pdus"]},
-    "locations": {"invited": {"rsc": "f1", "node": "cms2", "score": "0"}},
+    "locations": {
+        "invited": {"rsc": "f1", "rules": [{"score": "0", "expressions": ["bmc eq up"]}]}
+    },
+    "fencing_levels": {
+        "l": {"target-attribute": "rack", "target-value": "2", "index": 1, "devices": "f2"}
+    },
 }
 NEVER = {"node": "cms2", "score": "-INFINITY"}
 
@@ -128,6 +134,16 @@ NEVER = {"node": "cms2", "score": "-INFINITY"}
             {"primitives": {"f1": {"agent": "@bmc", "meta": {"target-role": "Stopped"}}}},
             "primitives:f1",
         ),
+        ({"locations": {"new": {"rsc-pattern": "^(f+[0-9])+$", **NEVER}}}, "locations:new"),
+        ({"rsc_defaults": {"target-role": "Stopped"}}, "rsc_defaults:target-role"),
+        (
+            {"rsc_defaults_sets": {"s": {"score": 1, "values": {"target-role": "Stopped"}}}},
+            "rsc_defaults_sets:s",
+        ),
+        ({"node_attributes": {"cms1": {"rack": "2"}}}, "node_attributes:cms1"),
+        ({"node_attributes": {"cms1": {"bmc": "down"}}}, "node_attributes:cms1"),
+        ({"node_attributes": {"cms1": {"colour": "red"}}}, None),
+        ({"rsc_defaults": {"resource-stickiness": "5"}}, None),
         ({"properties": {"dc-deadtime": "5s"}}, None),
         ({"locations": {"new": {"rsc-pattern": "^cm", **NEVER}}}, None),
         ({"locations": {"new": {"rsc": "cm", **NEVER}}}, None),
@@ -141,11 +157,14 @@ def test_whatever_fencing_depends_on_is_for_the_orchestration(highstate, there, 
             "changes"
         ]
 
-    there.says["crm.query"] = xml = cib.difference(with_fencing("true"), FENCED)["xml"]
+    bare = cib_texts.xml(nodes='<node id="1" uname="cms1"/><node id="2" uname="cms2"/>')
+    there.says["crm.query"] = xml = cib.difference(bare, FENCED)["xml"]
     highstate.__salt__["crm.differences"] = differences
     pacemaker = overlaid({"properties": {"stonith-enabled": "true"}}, change)
     said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
     assert said == (named and f"pillar changes {named}, on which fencing depends")
+    highstate.__opts__["file_client"] = "local"  # nobody else would make it
+    assert highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker}) is None
 
 
 def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):
@@ -236,7 +255,12 @@ SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}
         (None, {}, "both hosts first have to show that it can run there"),
         (False, {}, "both hosts first have to show that it can run there"),
         (True, {"SBD_DEVICE": {}}, "pillar has another SBD_DEVICE, which both hosts have to find"),
-        (True, {"SBD_WATCHDOG_TIMEOUT": {}, "SBD": {}}, None),
+        (
+            True,
+            {"SBD_WATCHDOG_TIMEOUT": {}},
+            "pillar has another SBD_WATCHDOG_TIMEOUT, which has to suit the cluster's times",
+        ),
+        (True, {"SBD_PACEMAKER": {}, "SBD": {}}, None),
         (True, {}, None),
     ],
 )

@@ -300,3 +300,11 @@ def test_a_device_whose_disk_nobody_watches(sbd, tmp_path, watches, told):
     assert [
         line.startswith("f: it writes to /dev/a, and SBD here watches /dev/b") for line in lines
     ] == [True] * told
+
+
+def test_a_fencing_is_not_given_up_before_watchdogs_have_had_their_longer_time(sbd):
+    applied = []
+    sbd.__salt__["crm.query"] = lambda: CIB.format("70s", "")
+    sbd.__salt__.update({"crm.running": lambda: True, "crm.apply": applied.append})
+    assert sbd.gives_time({"SBD_WATCHDOG_TIMEOUT": "90"})
+    assert applied == [{"properties": {STONITH: "180s", "stonith-timeout": "180s"}}]
