@@ -6,10 +6,11 @@ On booted hosts with a BMC each, with the stand-in for Cloudera Manager. All fig
 
 floor     what has to pass in any case: Corosync's token and consensus, until a host is taken for lost; the
           fence agent's own time, asked by hand as Pacemaker asks it; the service's start, by hand
-cms1, …   the power of this active host is taken away; a client asks for a page ten times a second
+cms1, …   the power of this active host is taken away, until the other one gives a page
 
 The pair has a quorum device. With DEVICE=no it has none, and the first node is fenced with a delay of 4 s,
 without which a cut network would end both. These seconds belong to the floor of that node: they have to pass.
+DEVICE_TIMEOUT=4000 gives the device another timeout than its 10000 milliseconds.
 
 Seconds depend on the machine and on the stand-in's delays; the ratio is what counts, above all that of what
 passes after Corosync has noticed. The aim is 1.3 at most.
@@ -21,10 +22,10 @@ import sys
 import time
 
 import booted
-from cmhalab import fencing, settings
+from cmhalab import fencing, orders, settings
 from cmhalab.settings import BMC_PASSWORD, BMC_USER
 from day_two import WITH_DEVICE, WITHOUT_DEVICE, active_node
-from guide import PAIRS, wait_for
+from guide import PAIRS
 
 RUNS = 2  # of each node
 PAIR = PAIRS["cms"]
@@ -42,6 +43,8 @@ def prepared(lab):
         lab.on("master", "systemctl", "start", "salt-minion")
         lab.wait_for_minions("master")
         site = site.replace(WITHOUT_DEVICE, WITH_DEVICE, 1)
+        if "DEVICE_TIMEOUT" in os.environ:
+            site = site.replace("votes: 1", f"votes: 1, timeout: {os.environ['DEVICE_TIMEOUT']}")
     lab.write_pillar(site, list(PAIR.hosts))
     done = lab.orchestrate()
     if done.code or done.failed:
@@ -52,19 +55,24 @@ def crash(lab):
     """Whose power went, for how long nobody answers, and the agent's own time; then the host is back."""
     victim = active_node(lab)
     (left,) = set(PAIR.hosts) - {victim}
-    with lab.client() as seen:
-        lab.run("crash", victim)
-        wait_for(lab, left, "curl -sf -o /dev/null http://127.0.0.1:7180/")
-    away = seen["missed"][-1][0] - seen["missed"][0][0] + 0.2
-    lab.run("boot", victim)
+
+    def until_it_answers():
+        take_power(lab, victim)
+        lab.on(left, "timeout", "120", "sh", "-c", ANSWERS)
+
+    away = timed(until_it_answers)
+    take_power(lab, victim)  # the agent finds it as it did then
     agent = timed(lambda: fence_by_hand(lab, left, victim))
     lab.run("boot", victim)
     lab.runner("cmha.rejoin", victim, "confirm=True")
     return victim, away, agent
 
 
+def take_power(lab, host):
+    orders.ask(settings.from_environment(lab.environment), "crash", host)
+
+
 def fence_by_hand(lab, host, victim):
-    """The host is up, and its cluster doesn't run."""
     bmc = settings.from_environment(lab.environment).bmc_addresses(victim)[0]
     question = (
         f"ip={bmc}\\nlanplus=1\\nusername={BMC_USER}\\npassword={BMC_PASSWORD}\\naction=reboot\\n"
@@ -130,12 +138,14 @@ def main():
     for name, seconds in parts.items():
         print(f"{name:10} {seconds:6.2f}")
     print(
-        "for which the server is away, by host; its delay; ratio to the floor, and without `lost`"
+        "for which the server is away, by host; its delay; ratio to the floor; the same beyond `lost`;"
     )
+    print("and beyond `lost` if the delay is no part of the floor")
+    work = parts["agent"] + parts["start"]
     for host, seconds in away.items():
-        rest = parts["agent"] + parts["start"] + delays[host]
-        whole, noticed = seconds / (parts["lost"] + rest), (seconds - parts["lost"]) / rest
-        print(f"{host:10} {seconds:6.2f} {delays[host]:6.2f} {whole:6.2f} {noticed:6.2f}")
+        delay, beyond = delays[host], seconds - parts["lost"]
+        ratios = seconds / (parts["lost"] + delay + work), beyond / (delay + work), beyond / work
+        print(f"{host:10}", *(f"{each:6.2f}" for each in (seconds, delay, *ratios)))
 
 
 if __name__ == "__main__":
