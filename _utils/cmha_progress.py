@@ -69,10 +69,8 @@ def tell(opts, site, pair, action, outcome, **data):
 def _fire(opts, events):
     with salt.utils.event.get_master_event(opts, opts["sock_dir"], listen=False) as bus:
         for data, tag in events:
-            if (
-                bus.fire_event(data, tag) is False
-            ):  # no master is there, and each would wait for one
-                return
+            if bus.fire_event(data, tag) is False:
+                return  # no master is there, and each would wait for one
 
 
 class _Events:
@@ -88,9 +86,8 @@ class _Events:
     def put(self, event):
         """Nobody waits until it is sent."""
         self._waiting.append(event)
-        with contextlib.suppress(
-            RuntimeError
-        ):  # closed: who interrupts twice leaves others at work
+        # it may be closed: who interrupts twice leaves others at work
+        with contextlib.suppress(RuntimeError):
             self._sender.submit(self._send)
 
     def close(self):
@@ -102,9 +99,7 @@ class _Events:
         try:
             if events:
                 _fire(self._opts, events)
-        except (
-            Exception
-        ) as error:  # whatever Salt's transport raises is no reason to end a site's work
+        except Exception as error:  # whatever Salt's transport raises ends no site's work
             log.warning("events under cmha/ may be lost: %r", error)
 
 
