@@ -56,7 +56,8 @@ def forget(directory):
         See ``synced``.
     """
     below = os.path.join(directory, "")
-    for name, module in list(sys.modules.items()):
+    # a copy is made at once; while a list is made, a finalizer or another thread may import something
+    for name, module in sys.modules.copy().items():
         # a name with a dot is of Salt's loader, which reads its modules anew by itself
         if "." not in name and str(getattr(module, "__file__", "")).startswith(below):
             del sys.modules[name]

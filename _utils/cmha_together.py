@@ -194,7 +194,7 @@ def _forget_missing_paths():
     """Salt's loader has Python forget what it knows of directories. Two threads that do so at once end with a
     KeyError where a path doesn't exist, as that of Python's own archive."""
     sys.path[:] = [each_one for each_one in sys.path if not each_one or os.path.exists(each_one)]
-    for path, finder in list(sys.path_importer_cache.items()):
+    for path, finder in sys.path_importer_cache.copy().items():
         if finder is None:
             sys.path_importer_cache.pop(path, None)
 

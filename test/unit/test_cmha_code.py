@@ -1,6 +1,8 @@
 """A digest of the formula's modules."""
 
+import gc
 import importlib
+import itertools
 import sys
 
 import pytest
@@ -72,3 +74,18 @@ def test_what_was_imported_is_imported_anew(code, tmp_path, monkeypatch):
     code.forget(str(tmp_path / "util"))  # another directory, whose name begins so
     assert source.stem in sys.modules
     monkeypatch.delitem(sys.modules, source.stem)
+
+
+def test_a_module_may_come_while_others_are_forgotten(code, tmp_path, monkeypatch):
+    """Python looks for garbage whenever it has made some objects, and Salt's finalizers import."""
+    # more than the pairs that Python keeps in stock, for which it needn't make anything
+    monkeypatch.setattr(sys, "modules", {**sys.modules, **{f"m{n}": sys for n in range(5000)}})
+    names, before = (f"late{number}" for number in itertools.count()), gc.get_threshold()
+    gc.callbacks.append(lambda *_: sys.modules.update({next(names): sys}))
+    gc.set_threshold(1)
+    try:
+        code.forget(str(tmp_path))
+    finally:
+        gc.set_threshold(*before)
+        gc.callbacks.pop()
+    assert "late0" in sys.modules
