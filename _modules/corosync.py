@@ -410,7 +410,7 @@ def cluster(nodes):
         up = running()
         addresses = {member["address"] for member in members().values()}
         cib = __salt__["crm.query"]()
-    known = set(__utils__["cib.nodes"](cib))
+    known = set(__utils__["cib_document.nodes"](cib))
     answer = _whose(
         nodes,
         up,

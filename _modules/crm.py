@@ -193,7 +193,7 @@ def nodes():
 
         salt 'cms1*' crm.nodes
     """
-    return __utils__["cib.nodes"](_query()[0])
+    return __utils__["cib_document.nodes"](_query()[0])
 
 
 def status(file=None):
@@ -506,7 +506,7 @@ def _node_by_number():
     if not __salt__["bounded.hurried"]():
         return None
     number, (xml, live) = _THIS_NODE.search(__salt__["corosync.cmap"]()), _query()
-    names = {each: name for name, each in __utils__["cib.nodes"](xml).items()}
+    names = {each: name for name, each in __utils__["cib_document.nodes"](xml).items()}
     return names.get(number[1]) if number and live else None
 
 
@@ -545,7 +545,7 @@ def _said(answer):
 def _require_nodes(xml, wanted):
     if wanted is None:
         return
-    found, wanted = set(__utils__["cib.nodes"](xml)), set(wanted)
+    found, wanted = set(__utils__["cib_document.nodes"](xml)), set(wanted)
     faults = [f"{node} is missing" for node in sorted(wanted - found)]
     faults += [f"{node} doesn't belong" for node in sorted(found - wanted)]
     if faults:
@@ -572,7 +572,7 @@ def _on_disk():
     with salt.utils.files.fopen(path, errors="replace") as file:
         text = file.read()
     try:
-        __utils__["cib.nodes"](text)
+        __utils__["cib_document.nodes"](text)
     except ValueError:
         return None
     return text

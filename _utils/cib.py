@@ -200,21 +200,6 @@ def agent(xml, name):
     return (primitive(xml, name) or {}).get("agent")
 
 
-def nodes(xml):
-    """
-    The cluster nodes that a CIB knows: node name to node id. Remote nodes and guests aren't among
-    them.
-
-    xml
-        Text of a CIB.
-    """
-    return {
-        node.get("uname"): node.get("id")
-        for node in Document(xml).section("nodes").findall("node")
-        if node.get("type") != "remote"
-    }
-
-
 def move_constraints(xml):
     """
     The constraints that moves and bans of resources have left behind, and that still hold: a list of mappings

@@ -37,6 +37,21 @@ def older_names(attribute):
     return tuple(old for new, old in _OLD_BUNDLE_NAMES.items() if new == attribute)
 
 
+def nodes(xml):
+    """
+    The cluster nodes that a CIB knows: node name to node id. Remote nodes and guests aren't among
+    them.
+
+    xml
+        Text of a CIB.
+    """
+    return {
+        node.get("uname"): node.get("id")
+        for node in Document(xml).section("nodes").findall("node")
+        if node.get("type") != "remote"
+    }
+
+
 class Document:
     """A CIB that can be searched and changed."""
 

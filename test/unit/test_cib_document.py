@@ -2,6 +2,7 @@
 
 from xml.etree import ElementTree
 
+import cib_document
 import pytest
 from cib_texts import GUIDE, applied, meta, params, primitive, property_set, xml
 
@@ -33,11 +34,11 @@ def test_reading_alone_makes_no_sections(cib):
         assert ElementTree.fromstring(after).find(f"configuration/{tag}") is None
 
 
-def test_nodes(cib):
+def test_nodes():
     text = xml(
         nodes='<node id="1" uname="cms1"/><node id="2" uname="cms2"/><node id="r" uname="r" type="remote"/>'
     )
-    assert cib.nodes(text) == {"cms1": "1", "cms2": "2"}
+    assert cib_document.nodes(text) == {"cms1": "1", "cms2": "2"}
 
 
 def test_broken_xml(cib):

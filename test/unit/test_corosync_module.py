@@ -54,7 +54,7 @@ def corosync(load_file, monkeypatch):
                 "crm.query": lambda: "<cib/>",
             },
             utils={
-                "cib.nodes": lambda xml: dict.fromkeys(cib_nodes, "1"),
+                "cib_document.nodes": lambda xml: dict.fromkeys(cib_nodes, "1"),
                 "cib.model": lambda text, sections: {
                     "primitives": {name: {} for name in resources}
                 },

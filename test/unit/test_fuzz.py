@@ -13,6 +13,7 @@ import random
 from xml.etree import ElementTree
 
 import cib_declared
+import cib_document
 import printable
 import pytest
 from everything import EVERYTHING
@@ -245,7 +246,7 @@ def test_a_cib(pure, full, how):
         difference = exported and refused(cib.difference, xml, exported)
         if difference and ids_are_unique(xml):
             assert difference["changes"] == {}
-        for call in (cib.nodes, cib.move_constraints, cib.maintenance, cib.masked_xml):
+        for call in (cib_document.nodes, cib.move_constraints, cib.maintenance, cib.masked_xml):
             refused(call, xml)
         refused(cib.since, xml, "vip", "cms1")
         if difference:  # it is a CIB
