@@ -29,9 +29,7 @@ def by_hand(lab):
 
 
 def orchestrated(lab):
-    done = lab.orchestrate()
-    if done.code or done.failed:
-        sys.exit(f"the pairs can't be made: {done.printed}")
+    lab.on("master", "salt-run", "state.orch", "cmha.orchestrate")
 
 
 def took(lab, way):

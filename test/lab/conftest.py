@@ -17,6 +17,7 @@ import times
 import turns
 from cmhalab import hosts as hosts_of
 from cmhalab import inside, minions, orders, settings, states
+from cmhalab.minions import WARM
 
 # what they ask of a pair is shown when it isn't so, as a test's own
 pytest.register_assert_rewrite("day_two", "guide")
@@ -74,6 +75,7 @@ class Lab:
     def _timed(self, *command):
         """Notes how long a command takes, by its first word; of Salt also by the function, of restore by the
         state."""
+        command = command[1:] if command[0] == WARM else command
         words = [Path(command[0]).name, *(each for each in command[1:] if each[0:1].isalpha())]
         more = {"salt-run": words[1:2], "restore": words[1:2], "salt": words[2:3]}.get(words[0], [])
         name = " ".join([words[0], *more])
@@ -119,12 +121,17 @@ class Lab:
             minions.wait_for(lab, hosts or hosts_of.reachable(lab, lab.hosts))
 
     def salt(self, hosts, function, *arguments, check=True):
-        """An execution module's answers, by host."""
-        answer = self.on(
-            "master", "salt", "--timeout=60", "-L", ",".join(hosts), "--out=json", "--static",
-            function, *arguments, check=check,
-        )  # fmt: skip
-        return json.loads(answer)
+        """An execution module's answers, by host. With check, each host has to answer, and none with a
+        failure."""
+        # a line for each host; --static would ping them first, and exit with 0 whatever they say
+        how = ("--timeout=60", "--out=json", "--out-indent=-1", "-L", ",".join(hosts))
+        lines = self.on("master", WARM, "salt", *how, function, *arguments, check=check)
+        return {
+            host: each for line in lines.splitlines() for host, each in json.loads(line).items()
+        }
+
+    def _salt_run(self, *words):
+        return self._attempt("master", (WARM, "salt-run", *words))
 
     def state(self, hosts, *arguments):
         """state.apply: the results of each host, by state id."""
@@ -133,15 +140,13 @@ class Lab:
 
     def orchestrate(self, *arguments):
         """The orchestration: its exit code, its steps by name, and all that it printed."""
-        done = self.run(
-            "on", "master", "salt-run", "--out=json", "state.orch", "cmha.orchestrate", *arguments,
-            check=False,
-        )  # fmt: skip
-        return Orchestration(done)
+        return Orchestration(
+            self._salt_run("--out=json", "state.orch", "cmha.orchestrate", *arguments)
+        )
 
     def runner(self, function, *arguments):
         """A runner's report: its exit code, and its data."""
-        done = self.run("on", "master", "salt-run", "--out=json", function, *arguments, check=False)
+        done = self._salt_run("--out=json", function, *arguments)
         try:
             return done.returncode, json.loads(done.stdout[done.stdout.index("{") :])
         except ValueError:  # with all that was printed, since it says what came between
@@ -156,7 +161,7 @@ class Lab:
 
     def shown(self, function, *arguments):
         """What a runner prints for people, and on standard error."""
-        done = self.run("on", "master", "salt-run", function, *arguments, check=False)
+        done = self._salt_run(function, *arguments)
         return done.stdout, done.stderr
 
     @contextlib.contextmanager

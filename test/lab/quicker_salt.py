@@ -27,16 +27,16 @@ _GARBAGE = (50_000, 20, 20)
 
 
 def _changed(directory):
-    """When something in it came, went or was renamed; Python's own files lie in a directory of theirs."""
-    for each in (directory, os.path.join(directory, "__pycache__")):
-        with suppress(OSError):
-            yield each, os.stat(each).st_mtime_ns
+    """When something in it came, went or was renamed. What Python compiles meanwhile is no other module."""
+    with suppress(OSError):
+        return directory, os.stat(directory).st_mtime_ns
+    return None
 
 
 def _once(list_modules):
     def listed(loader):
         key = (
-            tuple(each for directory in loader.module_dirs for each in _changed(directory)),
+            tuple(map(_changed, loader.module_dirs)),
             tuple(loader.static_modules),
             tuple(loader.disabled),
             tuple(loader.suffix_order),

@@ -11,6 +11,7 @@ import clock
 import evidence
 import pytest
 from cmhalab import orders, settings, waiting
+from cmhalab.minions import WARM
 from conftest import Lab, booted
 
 pytestmark = pytest.mark.lab  # which begins from no state of the tests' own lab
@@ -78,6 +79,42 @@ def test_salts_commands_work_as_typed(small):
     assert small.salt([HOST], "test.ping") == {HOST: True}
     assert "True" in small.on(HOST, "salt-call", "test.ping")
     assert HOST in small.on("master", "salt-run", "manage.up")
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        ("salt-run", "--out=json", "test.arg", "two words", "ä=1"),
+        ("salt-run", "cmha.status", "sight=east"),
+        ("salt", HOST, "test.false"),
+        ("salt", "--no-such-option"),
+    ],
+)
+def test_a_warm_command_is_the_one_that_is_typed(small, command):
+    typed, warm = (small.run("on", "master", *how, *command, check=False) for how in ((), (WARM,)))
+    assert (warm.returncode, warm.stdout) == (typed.returncode, typed.stdout)
+    assert warm.stderr.partition("unclosed")[0] == typed.stderr.partition("unclosed")[0]
+
+
+HOLDS_A_LOCK = """
+import fcntl, signal
+fcntl.flock(file := open("/run/held", "w"), fcntl.LOCK_EX)
+print(flush=True)
+signal.pause()
+"""
+
+
+def test_a_warm_command_ends_with_its_caller(small):
+    small.on("master", "sh", "-c", 'echo "$1" >/run/holds.py', "sh", HOLDS_A_LOCK)
+    caller = f"{WARM} /run/holds.py >/run/begun & until [ -s /run/begun ]; do sleep 0.1; done"
+    small.on("master", "sh", "-c", f"{caller}; ! flock --nonblock /run/held true && kill -KILL $!")
+    small.on("master", "flock", "--timeout=60", "/run/held", "true")
+
+
+def test_what_fails_on_a_host_fails_the_test(small):
+    assert small.salt([HOST], "test.false", check=False) == {HOST: False}
+    with pytest.raises(pytest.fail.Exception, match="it broke"):
+        small.salt([HOST], "test.exception", "it broke")
 
 
 @pytest.mark.parametrize("command", ["on", "cut", "heal", "crash", "boot", "reboot"])

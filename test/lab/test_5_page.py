@@ -44,7 +44,7 @@ def here(lab, asked):
     """Where it runs, of a pair that is well, and does so afterwards."""
     yield active_node(lab)
     lab.on("cms1", "crm_resource", "--cleanup")
-    wait_for(lab, "master", "salt-run cmha.status pair=cms | grep -q '^good'")
+    wait_for(lab, "master", "warm salt-run cmha.status pair=cms | grep -q '^good'")
 
 
 def failures(lab):

@@ -48,7 +48,7 @@ def asked(lab, pair="cms"):
 def assert_all_is_well(lab, pair="cms"):
     for host in CMS:
         lab.on(host, "timeout", "60", "crm_resource", "--wait")
-    wait_for(lab, "master", f"salt-run cmha.status pair={pair} >/dev/null")
+    wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
 
 
 # --- where the service is ------------------------------------------------------------------------
@@ -66,7 +66,7 @@ def test_a_second_one_that_somebody_started(lab, pair, service):
     assert line == f"{service} runs on {peer(active)} too, which Pacemaker doesn't know"
     # what the line says helps, does; and the one that counts runs on
     lab.on(peer(active), *command.split())
-    wait_for(lab, "master", f"salt-run cmha.status pair={pair} | grep -q '^good'")
+    wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} | grep -q '^good'")
     assert status(lab, pair)[1]["service"]["seen"] == [active]
 
 
@@ -138,7 +138,7 @@ def test_pacemaker_saves_nothing_any_more_after_the_disk_was_full(lab, here):
     lab.on(
         here, "crm_attribute", "--type", "crm_config", "--name", "cluster-delay", "--update", "61s"
     )
-    wait_for(lab, "master", "salt-run cmha.status pair=cms | grep -q 'has stopped saving'")
+    wait_for(lab, "master", "warm salt-run cmha.status pair=cms | grep -q 'has stopped saving'")
     lab.on(here, "sh", "-c", full_disk.EMPTY)
     code, report = asked(lab)
     assert (code, report["health"]) == (1, "poor")
@@ -337,7 +337,7 @@ def test_a_second_one_that_a_second_monitor_finds(lab, pair, service):
     new = f"{found} && timeout 60 crm_resource --wait"
     wait_for(lab, active, new)
     lab.on(active, "crm_resource", "--cleanup")
-    wait_for(lab, "master", f"salt-run cmha.status pair={pair} | grep -q '^good'")
+    wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} | grep -q '^good'")
     report = status(lab, pair)[1]
     assert report["service"]["seen"] == report["service"]["nodes"] != []
     spells = [spell for spell in lab.active(began) if spell.service == service]

@@ -134,7 +134,7 @@ def not_mended(lab, pair, chunks, changes):
         assert (done.code, done.failed) == (0, []), f"{name}: {done.printed}"
         if all(step["comment"].startswith("nothing to do") for step in done.steps.values()):
             missed.append(f"{name}: not seen")
-        wait_for(lab, "master", f"salt-run cmha.status pair={pair} >/dev/null")
+        wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
         if not idle(lab, pair):
             missed.append(f"{name}: not mended")
     assert changed == {name.split(":")[0] for name in chunks} & changes.keys()

@@ -5,14 +5,16 @@ from .settings import CHECKOUT_ON_MASTER, MASTER, LabError
 
 PATIENCE = 600  # a slow machine needs some minutes
 
+# Before a command of Salt's on the master: see warm_salt.py
+WARM = "warm"
+
 
 def wait_for(lab, hosts):
     """Waits until every host's minion answers the master."""
     if not hosts:
         return
-    python = 'exec "$(dirname "$(readlink -f "$(command -v salt)")")/python3" "$@"'
     ask = (f"{CHECKOUT_ON_MASTER}/test/lab/answering.py", str(PATIENCE), ",".join(sorted(hosts)))
-    said = inside.run(lab, MASTER, "sh", "-c", python, "sh", *ask)
+    said = inside.run(lab, MASTER, WARM, *ask)
     silent = said.rpartition("silent:")[2].strip()  # Salt itself may have said something above
     if silent:
         raise LabError(f"Salt on {silent} doesn't answer the master within {PATIENCE} s")
@@ -20,6 +22,6 @@ def wait_for(lab, hosts):
 
 def sync(lab, hosts):
     """Gives master and minions the formula's modules as the checkout has them now."""
-    inside.run(lab, MASTER, "salt-run", "saltutil.sync_all")
+    inside.run(lab, MASTER, WARM, "salt-run", "saltutil.sync_all")
     if hosts:
-        inside.run(lab, MASTER, "salt", "-L", ",".join(hosts), "saltutil.sync_all")
+        inside.run(lab, MASTER, WARM, "salt", "-L", ",".join(hosts), "saltutil.sync_all")

@@ -68,7 +68,7 @@ def put_back(lab, state="bare", pair=""):
         hosts.install_cloudera(part, part.hosts)
     _wake(part, snapshot)
     if gone:
-        inside.run(lab, MASTER, "salt-key", "--yes", f"--delete={','.join(gone)}")
+        inside.run(lab, MASTER, minions.WARM, "salt-key", "--yes", f"--delete={','.join(gone)}")
     _mark(lab).write_text(name)
 
 
