@@ -46,6 +46,10 @@ def mapped(saltenv=None):
 
     def made():
         with __salt__["bounded.rendering"]():
+            # a look that has states tested needn't have it compiled once more, see cmha_host
+            __salt__["bounded.once"](
+                ("pillar of states",), lambda: {"cmha": __pillar__.get("cmha")}
+            )
             try:
                 return mapping(*tables(saltenv))
             except CommandExecutionError as error:
@@ -88,6 +92,10 @@ def tables(saltenv=None):
     """
     _need_pillar()
     saltenv = saltenv or __opts__.get("saltenv") or "base"
+    return __salt__["bounded.once"](("tables", saltenv), lambda: _fetched(saltenv))
+
+
+def _fetched(saltenv):
     names = [f"salt://cmha/{table}.yaml" for table in _TABLES]
     found = []
     for name, path in zip(names, __salt__["cp.cache_files"](names, saltenv=saltenv)):

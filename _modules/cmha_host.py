@@ -6,15 +6,18 @@ Pillar is compiled anew for each answer, so that none is given from an old one; 
 """
 
 import contextlib
-import importlib.util
 import os
 import socket
 import time
 
 from salt.exceptions import CommandExecutionError, SaltException
 
-# Salt 3008 masks pillar
-_UNMASKED = {"unmask": True} if importlib.util.find_spec("salt.utils.secret") else {}
+try:
+    from salt.utils import secret  # Salt 3008 masks pillar
+except ImportError:
+    secret = None
+
+_UNMASKED = {"unmask": True} if secret else {}
 
 # Seconds in which a tool that a look needs has to answer; and all of them
 _FOR_EACH, _FOR_ALL = 4, 10
@@ -400,7 +403,7 @@ def _pillar(saltenv, pillarenv, whole=False):
     said = {"saltenv": saltenv, "pillarenv": pillarenv}
     environment = {key: value for key, value in said.items() if value}
     found = __salt__["bounded.once"](
-        ("pillar", saltenv, pillarenv), lambda: _compiled(**environment)
+        ("pillar", saltenv, pillarenv), lambda: _of_tested_states() or _compiled(**environment)
     )
     if whole and found.get("_errors"):
         why = " ".join(str(found["_errors"][0]).split())
@@ -408,6 +411,12 @@ def _pillar(saltenv, pillarenv, whole=False):
             f"{__grains__['id']}: a part of its pillar doesn't render, so Salt applies no states there: {why}"
         )
     return found.get("cmha")
+
+
+def _of_tested_states():
+    """What was compiled for states that were tested in this look, if any: that is most of a master's work."""
+    found = __salt__["bounded.once"](("pillar of states",), dict)
+    return {key: secret.expose(each) if secret else each for key, each in found.items()}
 
 
 def _compiled(**environment):
@@ -427,7 +436,7 @@ def _of_this_host(pillar):
 
 def _mapping(pillar, saltenv):
     saltenv = saltenv or __opts__.get("saltenv") or "base"
-    tables = __salt__["bounded.once"](("tables", saltenv), lambda: __salt__["cmha.tables"](saltenv))
+    tables = __salt__["cmha.tables"](saltenv)
     cmha = __salt__["bounded.once"](
         ("mapping", saltenv, repr(pillar)),
         lambda: __salt__["cmha.mapping"](*tables, pillar=pillar),

@@ -4,6 +4,8 @@ What the orchestration has to see of a host before it begins: all of it at once,
 
 import time
 
+from salt.exceptions import SaltException
+
 
 def __virtual__():
     return True
@@ -38,15 +40,24 @@ def everything(sls, saltenv=None, pillarenv=None):
 
 
 def _seen(sls, environment):
-    fitness = __salt__["cmha_host.fitness"](**environment)
+    began = time.time()
+    # first, since all else can go by the pillar that they get
+    states = _tested(sls, environment) if __salt__["corosync.running"]() else None
+    fitness = {**__salt__["cmha_host.fitness"](**environment), "time": began}
     seen = dict.fromkeys(("to_do", "files", "pending", "health"))
     if fitness["running"]:
-        # of the state files that would do it
-        states = __salt__["state.apply"](sls, test=True, **environment)
         seen = {
             "to_do": __utils__["state_returns.to_do"](states),
             "files": __utils__["state_returns.files_to_do"](states),
             "pending": __salt__["cmha_host.pending"](planned=True, **environment),
             "health": __salt__["cmha_host.health"](**environment),
         }
-    return {"fitness": fitness, **seen, "spent": time.time() - fitness["time"]}
+    return {"fitness": fitness, **seen, "spent": time.time() - began}
+
+
+def _tested(sls, environment):
+    """What a test run of the state files says. Why a master gives no pillar, ``fitness`` says better."""
+    try:
+        return __salt__["state.apply"](sls, test=True, **environment)
+    except SaltException as error:
+        return [str(error)]

@@ -43,6 +43,15 @@ def test_so_they_do_when_asked_for_one_thing(lab, function, arguments):
     assert sorted(real) == sorted(facts.answer(function))
 
 
+def test_with_nothing_to_do_the_master_compiles_each_hosts_pillar_once(lab):
+    noted = "{% do salt['cmd.shell']('echo ' ~ grains.id ~ ' >>/run/compiled') %}"
+    with pillar(lab, "cmha:", f"{noted}\ncmha:"):
+        lab.on("master", "rm", "/run/compiled")
+        done = lab.orchestrate()
+        compiled = lab.on("master", "sort", "/run/compiled").split()
+    assert (done.code, done.changed, compiled) == (0, {}, CMS + MGMT)
+
+
 # --- preflight -----------------------------------------------------------------------------------
 
 

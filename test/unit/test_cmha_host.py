@@ -45,6 +45,19 @@ def test_pillar_is_compiled_for_each_answer_or_once_for_several(host, there):
     assert len(there.pillar_of) == 6
 
 
+def test_a_look_goes_by_the_pillar_of_the_states_that_it_has_tested(host, there, cmha_site):
+    of_states = {**there.pillar, "site": "west"}
+    cmha = there.beside("cmha")
+    cmha.__pillar__["cmha"] = of_states
+    with host.__salt__["bounded.look"]():
+        cmha.mapped()
+        assert host.fitness()["pillar"] == host.health()["pillar"] == cmha_site.digest(of_states)
+    assert there.pillar_of == []
+    assert sum(name == "cp.cache_files" for name, *_ in there.asked) == 1
+    cmha.mapped()  # in no look
+    assert host.fitness()["pillar"] == cmha_site.digest(there.pillar)
+
+
 # --- fitness -------------------------------------------------------------------------------------
 
 

@@ -1,10 +1,10 @@
 """All that the orchestration has to see of a host at once."""
 
-import contextlib
-import time
+from types import SimpleNamespace
 
 import facts
 import pytest
+from salt.exceptions import SaltClientError
 
 CLEAN = {"a": {"result": True, "changes": {}}, "b": {"result": True, "changes": {}}}
 
@@ -20,9 +20,7 @@ def look(load_file):
             return lambda *words, **more: asked.append((name, words, more)) or answer
 
         answers = {
-            "cmha_host.fitness": facts.answer(
-                "cmha_host.fitness", running=running, time=time.time() - 5
-            ),
+            "cmha_host.fitness": facts.answer("cmha_host.fitness", running=running),
             "state.apply": states,
             "cmha_host.pending": "pending",
             "cmha_host.health": "health",
@@ -30,11 +28,12 @@ def look(load_file):
         module = load_file(
             "_modules/cmha_look.py",
             salt={
-                "cmha_host.at_once": contextlib.nullcontext,
+                "corosync.running": lambda: running,
                 **{name: function(name, answer) for name, answer in answers.items()},
             },
         )
         module.asked = asked
+        module.time = SimpleNamespace(time=lambda: 1000 + len(asked))  # a second for each question
         return module
 
     return on
@@ -45,11 +44,11 @@ def test_a_host_whose_cluster_runs(look):
     seen = module.everything("cmha.host,cmha.start", saltenv="prod")
     assert (seen["to_do"], seen["pending"], seen["health"]) == ([], "pending", "health")
     assert seen["fitness"]["running"] is True
-    assert 5 <= seen["spent"] < 60
+    assert (seen["fitness"]["time"], seen["spent"]) == (1000, 4)
     prod = {"saltenv": "prod"}
     assert module.asked == [
-        ("cmha_host.fitness", (), prod),
         ("state.apply", ("cmha.host,cmha.start",), {"test": True, **prod}),
+        ("cmha_host.fitness", (), prod),
         ("cmha_host.pending", (), {"planned": True, **prod}),
         ("cmha_host.health", (), prod),
     ]
@@ -60,6 +59,15 @@ def test_a_host_without_a_cluster_is_not_looked_at_further(look):
     seen = module.everything("cmha.host")
     assert (seen["to_do"], seen["pending"], seen["health"]) == (None, None, None)
     assert [each[0] for each in module.asked] == ["cmha_host.fitness"]
+
+
+def test_states_that_get_no_pillar_are_something_to_do(look):
+    def apply(*_, **__):
+        raise SaltClientError("no answer")
+
+    module = look(True)
+    module.__salt__["state.apply"] = apply
+    assert module.everything("cmha.host")["to_do"] == ["no answer"]
 
 
 @pytest.mark.parametrize(
