@@ -49,6 +49,19 @@ def certified(cluster_name, authority=None):
     return authority is None or _encoded(_AUTHORITY) == authority
 
 
+def authority():
+    """
+    The certificate of the authority that this node trusts, in base64; empty where it has none.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 qdevice.authority
+    """
+    return _encoded(_AUTHORITY)
+
+
 def request(cluster_name, authority):
     """
     Begin with a new database: trust an authority, make a key, and ask for a certificate. A database that was

@@ -103,7 +103,7 @@ def sites(only=None, saltenv=None, pillarenv=None):
 
 
 def _sites(opts, only):
-    found = __utils__["cmha_known.now"](opts, only)
+    found = _now(opts, only)
     lost = __utils__["cmha_fit.lost"](opts, found.models)
     outline = __utils__["cmha_sites.outline"]
     there = [outline(site) for site in found.models if site["site"] not in lost]
@@ -215,10 +215,10 @@ def _fit(opts, only, pair, pace, **how):
     ]
     begun_at = [site["site"] for site in fit if site["pairs"]]
     there = [*(site["site"] for site in fit), *seen.refused]
-    canary = __utils__["cmha_sites.called"](pace.get("canary"), there)
+    canary, refused = __utils__["cmha_sites.called"](pace.get("canary"), there), seen.refused
     if canary and canary not in begun_at:
         errors = [*errors, __utils__["cmha_only.no_canary"](canary, there)]
-        fit = []
+        fit, refused = [], []  # a summary would count the refused ones alone
     warnings = seen.warnings + [
         f"site {site['site']} has no pair {pair}, and is left out"
         for site in fit
@@ -244,7 +244,7 @@ def _fit(opts, only, pair, pace, **how):
     ]
     worked_at = [site for site in sites_ if site["steps"]]
     pace = {**pace, **({"canary": canary} if canary else {})}
-    summary, states = __utils__["cmha_steps.states"](worked_at, pace, seen.refused)
+    summary, states = __utils__["cmha_steps.states"](worked_at, pace, refused)
     return {
         "sites": sites_,
         "summary": summary,
@@ -310,7 +310,7 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None):
         salt-run cmha.export site=east
     """
     opts = _opts(saltenv, pillarenv)
-    found = __utils__["cmha_known.now"](opts, __utils__["cmha_typed.names"](site))
+    found = _now(opts, __utils__["cmha_typed.names"](site))
     outlines = map(__utils__["cmha_sites.outline"], found.models)
     pairs = [(each["site"], pair) for each in outlines for pair in each["pairs"]]
     exported, errors = {}, __utils__["cmha_known.errors"](found)
@@ -693,6 +693,11 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
 
 
 # --- helpers -------------------------------------------------------------------------------------
+
+
+def _now(opts, only):
+    """The sites that there are; one that was known isn't passed over when its pillar doesn't render."""
+    return __utils__["cmha_known.now"](opts, only, __utils__["cmha_known.hosts"](opts, only))
 
 
 def _drills(opts, site, pair, by_fencing, batch):

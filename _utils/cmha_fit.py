@@ -81,15 +81,15 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
             site["site"]: [each for each in site["pairs"] if not pair or each["pair"] == pair]
             for site in models
         }
-        at_devices = _at_devices(opts, chosen, found.models if not only else None)
+        at_devices = found.models + (_others(opts, chosen, found.models) if only else [])
         code = ours or (_synced(opts) if models else None)
-        seen = look(opts, chosen, found.pillars, code, at_devices, deep)
+        seen = look(opts, chosen, found.pillars, code, at_devices, deep, len(found.models) > 1)
         for name, each_one in seen.items():
             if deep:
                 again = functools.partial(
                     look, opts, {name: chosen[name]}, found.pillars, code, at_devices
                 )
-                cmha_postponed.put_off(name, functools.partial(_wrong_with, name, again))
+                cmha_postponed.put_off(name, functools.partial(_said_of, name, again))
             if each_one["late"]:
                 each_one.update(wrong=[], warnings=[], silent={}, seen={})
         if all_answer:
@@ -134,15 +134,15 @@ def is_interrupted(error):
     return isinstance(error, (Interrupted, KeyboardInterrupt, SystemExit))
 
 
-def _wrong_with(name, look_again):
-    """What is wrong with a site, by a look at it alone."""
+def _said_of(name, look_again):
+    """What is wrong with a site, and warnings, by a look at it alone."""
     seen = look_again()[name]
     lost_ = _lost_line(name, seen["silent"])
-    return [lost_] if lost_ else seen["wrong"]
+    return [lost_] if lost_ else seen["wrong"], seen["warnings"]
 
 
 def _is_judged_by_others(seen):
-    return any(pair["fencing"].get("shared") for pair in seen["pairs"])
+    return seen["taken"] or any(pair["fencing"].get("shared") for pair in seen["pairs"])
 
 
 def _without(left_out, models, lines):
@@ -162,17 +162,15 @@ def _give_back(opts, names):
         cmha_lock.give_back(opts, name)
 
 
-def _at_devices(opts, chosen, models):
-    """The models of all sites, when some of the chosen pairs have a device that others may have, too;
-    ``models`` is None when only some sites are known."""
+def _others(opts, chosen, meant):
+    """The models of sites, beside those that are meant, that have a device of one of the chosen pairs."""
     pairs = [(site, pair) for site, pairs in chosen.items() for pair in pairs]
-    if models is not None:
-        return models
-    with_device = {pair["cluster_name"] for _, pair in pairs if quorum_device.declared(pair)}
-    if not with_device and not any(cmha_fencing.has_devices(pair) for _, pair in pairs):
+    if not any(quorum_device.declared(pair) or cmha_fencing.has_devices(pair) for _, pair in pairs):
         return []
     # it would take minutes to compile the pillars of a thousand; those kept say whose have to be
-    kept = cmha_known.found(opts, None, doubted=()).models
+    names = {model["site"] for model in meant}
+    of_all = cmha_known.found(opts, None, doubted=()).models
+    kept = [model for model in of_all if model["site"] not in names]
     processors = cmha_fencing.processors(kept)
     others = {
         other
@@ -182,8 +180,8 @@ def _at_devices(opts, chosen, models):
     others |= {
         model["site"]
         for model in kept
-        for pair in model["pairs"]
-        if quorum_device.declared(pair) and pair["cluster_name"] in with_device
+        for site, pair in pairs
+        if quorum_device.taken_for_another(site, pair, [model])
     }
     return cmha_known.found(opts, sorted(others)).models if others else []
 
@@ -224,7 +222,7 @@ def _lost_line(site, unheard):
     return f"site {site}: nothing was done there: {said}" if said else None
 
 
-def look(opts, chosen, pillars, ours, models, deep=False):  # noqa: PLR0917
+def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noqa: PLR0917
     """
     Look at pairs of sites.
 
@@ -240,17 +238,19 @@ def look(opts, chosen, pillars, ours, models, deep=False):  # noqa: PLR0917
         Those of all sites, where pairs have a device that other sites may have, too.
     deep
         See, too, whether there is anything to do.
+    several
+        Whether there is more than one site to work at, be it looked at now or not.
 
     Returns by site a mapping: ``pairs`` as they can be worked on; ``wrong`` and ``warnings``, lists of lines;
     ``seen``, by host what ``cmha_look.everything`` says, where that was asked; ``silent``, by host that
     doesn't answer a line; ``late``, whether hosts are only slow, and other sites shouldn't wait for them;
     ``digests``, a set: of the pillar that the hosts see; ``asked``, when they were, in
-    seconds of the epoch.
+    seconds of the epoch; ``taken``, whether its quorum device would take a pair for another one.
     """
 
     processors = cmha_fencing.processors(models)
     number = sum(len(pair["nodes"]) for pairs in chosen.values() for pair in pairs)
-    longest = _OTHERS_WAIT + _FOR_EACH * number if deep and len(chosen) > 1 else None
+    longest = _OTHERS_WAIT + _FOR_EACH * number if deep and several else None
 
     def at(name, pairs):
         try:
@@ -261,7 +261,13 @@ def look(opts, chosen, pillars, ours, models, deep=False):  # noqa: PLR0917
             wrong = [
                 f"site {name}: preflight ended with {error!r}, a defect of cmha; nothing was done"
             ]
-            return {**_nothing_seen(), "pairs": pairs, "wrong": wrong, "late": False}
+            return {
+                **_nothing_seen(),
+                "pairs": pairs,
+                "wrong": wrong,
+                "late": False,
+                "taken": False,
+            }
 
     def seen_at(name, pairs):
         taken = _taken_at_device(name, pairs, models)
@@ -277,6 +283,7 @@ def look(opts, chosen, pillars, ours, models, deep=False):  # noqa: PLR0917
             "late": bool(longest and seen["late"]) and seen["late"] == set(seen["silent"]),
             "digests": seen["digests"],
             "asked": seen["asked"],
+            "taken": bool(taken),
         }
 
     return each(opts, "sites", chosen, at)

@@ -107,9 +107,13 @@ def _said(opts, pair, seen):
         return None
     if any(each_one["to_do"] != [] for each_one in answers.values()):
         begins = _begins(pair, answers.values())
-        return {"begins": begins} if begins and _device_has_nothing_to_do(opts, pair) else None
+        return (
+            {"begins": begins}
+            if begins and _device_has_nothing_to_do(opts, pair, answers)
+            else None
+        )
     report = cmha_status.judge(pair, health, {})
-    if report["health"] != "good" or not _device_has_nothing_to_do(opts, pair):
+    if report["health"] != "good" or not _device_has_nothing_to_do(opts, pair, answers):
         return None
     return {
         "comment": ". ".join(["nothing to do", *cmha_outlook.outlook(report)]),
@@ -128,7 +132,7 @@ def _begins(pair, answers):
     return next((name for name in later if name in files), None) if files <= set(later) else None
 
 
-def _device_has_nothing_to_do(opts, pair):
+def _device_has_nothing_to_do(opts, pair, answers):
     """Of the quorum device that the orchestration prepares, if the pair has one."""
     device = pair["qnetd"]
     if not device:
@@ -136,17 +140,16 @@ def _device_has_nothing_to_do(opts, pair):
     try:
         # one that is busy with other states isn't waited for: the steps do that
         master = Master(opts, longest=_AT_DEVICE)
-        answers = master.ask_once([device], "state.apply", "cmha.qnetd", test=True)
-        certified = not pair["wants_certificate"]
-        return state_returns.to_do(answers[device]) == [] and (
-            certified or _is_certified(opts, pair)
-        )
+        states = master.ask_once([device], "state.apply", "cmha.qnetd", test=True)[device]
+        return state_returns.to_do(states) == [] and _is_certified(master, pair, answers)
     except Interrupted:
         raise
     except HostError:  # the steps will say it
         return False
 
 
-def _is_certified(opts, pair):
-    ret = cmha_qdevice.certify(opts, None, pair, test=True)
-    return ret["result"] is True and not ret["changes"]
+def _is_certified(master, pair, answers):
+    if not pair["wants_certificate"]:
+        return True
+    has_one = all(answer["fitness"]["certified"] for answer in answers.values())
+    return has_one and cmha_qdevice.trust_it(master, pair)

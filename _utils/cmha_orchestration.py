@@ -113,6 +113,7 @@ class _AtSites:
         self._begun.append(name)
         with self._alone(name) as busy:
             try:
+                warnings = _looked_at_again(site)
                 steps = self._steps_of(site)
             except _BROKEN as error:
                 done = _failed(site["steps"][0], line_on(error))
@@ -121,6 +122,8 @@ class _AtSites:
                 # who interrupts it twice doesn't wait for it
                 self._steps[step["name"]] = _failed(step, "interrupted, and still under way")
                 done = _failed(step, busy) if busy else self._do(step)
+                if warnings and step is steps[0]:
+                    done = {**done, "warnings": [*warnings, *done.get("warnings", ())]}
                 self._steps[step["name"]] = done
                 if done["result"] is False:
                     return self._ended_by(name, done, not busy)
@@ -140,14 +143,21 @@ class _AtSites:
 
     def _steps_of(self, site):
         """Where others came first, or were slow, a pair that had nothing to do may have something by now."""
-        age = time.time() - site["asked"]
-        wrong = cmha_postponed.wrong(site["site"]) if site.get("late") or age > _STANDS else None
-        if wrong:
-            raise _Refused("; ".join(wrong))
         functions = {step["function"] for step in site["steps"]}
-        if "idle" not in functions or age < _FRESH:
+        if "idle" not in functions or time.time() - site["asked"] < _FRESH:
             return site["steps"]
         return cmha_steps.of_site(site, cmha_idle.seen_again(self._opts, site))
+
+
+def _looked_at_again(site):
+    """Refuses a site that preflight couldn't wait for, or saw long ago, if something is wrong there. Returns
+    the warnings that nobody has had yet."""
+    if not site.get("late") and time.time() - site["asked"] <= _STANDS:
+        return []
+    wrong, warnings = cmha_postponed.looked_at(site["site"])
+    if wrong:
+        raise _Refused("; ".join(wrong))
+    return warnings if site.get("late") else []
 
 
 def _failed(step, why):

@@ -218,20 +218,31 @@ def _kept_pillars(opts):
     without = [minion for minion, pillar in kept.items() if not pillar]
     if without:  # Salt keeps grains and pillar together
         grains = _kept(opts, without, "list").get_minion_grains()
-        elsewhere = _kept_by_environment(opts)
+        elsewhere = _kept_by_environment(opts, set(without))
         kept.update(
             {
-                minion: {} if grains.get(minion) and minion not in elsewhere else None
+                minion: elsewhere.get(minion, {} if grains.get(minion) else None)
                 for minion in without
             }
         )
     return kept
 
 
-def _kept_by_environment(opts):
-    """The minions of which Salt 3008 has kept a pillar under their name and a ``pillarenv``."""
-    names = salt.cache.factory(opts).list("pillar") or ()
-    return {name.partition(":")[0] for name in names if ":" in name}
+def _kept_by_environment(opts, minions):
+    """Salt 3008 keeps the pillar of a minion with a ``pillarenv`` under both names. By each such minion, that
+    pillar; ``None`` where nobody knows which one is meant, and where it isn't cmha's: nothing may ever
+    refresh it."""
+    cache, environments = salt.cache.factory(opts), {}
+    for name in cache.list("pillar") or ():
+        minion, _, environment = name.rpartition(":")
+        if minion in minions:
+            environments.setdefault(minion, []).append(environment)
+    kept = {}
+    for minion, there in environments.items():
+        meant = [each for each in there if opts.get("pillarenv") in (None, each)]
+        pillar = cache.fetch("pillar", f"{minion}:{meant[0]}") if len(meant) == 1 else None
+        kept[minion] = pillar if "cmha" in mapping(pillar) else None
+    return kept
 
 
 def _kept(opts, minions, kind):

@@ -19,19 +19,19 @@ def put_off(site, look):
     site
         Its name.
     look
-        What is called then, and gives a list of lines on what is wrong.
+        What is called then, and gives two lists of lines: what is wrong, and warnings.
     """
     _looks[site] = look
 
 
-def wrong(site):
+def looked_at(site):
     """
     Look at a site that was put off.
 
     site
         Its name.
 
-    Returns a list of lines; empty, too, for a site that wasn't.
+    Returns what its look gives, see ``put_off``; two empty lists for a site that wasn't put off.
     """
     look = _looks.pop(site, None)
-    return look() if look else []
+    return look() if look else ([], [])

@@ -39,6 +39,23 @@ def certify(opts, site, pair, test=False):
     return {"result": True, "changes": changes, "comment": f"{hosts} got a certificate"}
 
 
+def trust_it(master, pair):
+    """
+    Whether all nodes of a pair trust the authority that its device has now. All pairs ask that in the same
+    words, and so share their jobs.
+
+    master
+        Who asks, a ``cmha_master.Master``.
+    pair
+        See ``certify``.
+    """
+    (authority,) = master.ask([pair["qnetd"]], "qnetd.authority").values()
+    if not authority or isinstance(authority, HostError):
+        return False
+    trusted = master.ask([node["id"] for node in pair["nodes"]], "qdevice.authority")
+    return all(each == authority for each in trusted.values())
+
+
 def was_set_up(opts, pair):
     """
     Whether all nodes of a pair have a certificate for their cluster, so that its device worked once.

@@ -57,12 +57,15 @@ def attempt(opts, site, pair, test=False):
 
 def nothing_waits(pending):
     """
-    Whether nothing waits for a reload or a restart.
+    Whether ``reconfigure`` has nothing to do, and nothing to refuse: the cluster runs on each host, and
+    nothing waits for a reload or a restart.
 
     pending
         By host, what ``cmha_host.pending`` says from pillar.
     """
-    return all(each["running"] and not _something(each) for each in pending.values())
+    return all(
+        each["running"] and each["pacemaker"] and not _something(each) for each in pending.values()
+    )
 
 
 def way_back(opts, pair):

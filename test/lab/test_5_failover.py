@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import activity
 import pytest
-from day_two import AGENT, SERVER, active_node, faults, peer, served, status
+from day_two import AGENT, SERVER, active_node, faults, orchestrate, peer, served, status
 from guide import wait_for
 
 pytestmark = pytest.mark.lab(begins="converged")
@@ -89,6 +89,21 @@ def test_where_a_start_may_be_tried_for_ever_it_is_moved_home(lab):
     lab.on("cms1", "crm_attribute", "-n", "start-failure-is-fatal", "-D")
     lab.on("cms1", "crm_resource", "--cleanup")
     served(lab, here)
+
+
+def test_no_orchestration_starts_a_pacemaker_that_would_draw_it_away(lab):
+    """Corosync runs on there, so that nothing but the start is left to do."""
+    here = active_node(lab)
+    there = peer(here)
+    lab.on(there, "systemctl", "stop", "pacemaker")
+    lab.on(here, "crm", "configure", "location", "rather", SERVER, "1000:", there)
+    refused = orchestrate(lab)
+    runs = lab.code(there, "pidof", "pacemakerd") == 0
+    lab.on(here, "crm", "configure", "delete", "rather")
+    assert (refused.code, runs) == (1, False)
+    assert f"{SERVER} would move from {here} to {there} as soon as" in refused.printed
+    done = orchestrate(lab)
+    assert (done.code, done.failed, active_node(lab)) == (0, [], here)
 
 
 def test_what_has_to_be_where_it_is_does_not_start_there(lab):

@@ -88,6 +88,7 @@ def test_a_second_run_changes_nothing(lab, with_device):
     done = orchestrate(lab)
     assert (done.code, done.failed, done.restarted) == (0, [], {})
     assert not any(changes for step in done.changed.values() for changes in step.values())
+    assert all(step["comment"].startswith("nothing to do") for step in done.steps.values())
 
 
 def test_a_device_that_was_made_anew_certifies_anew_and_votes_again(lab, with_device):

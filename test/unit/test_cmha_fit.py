@@ -1,6 +1,7 @@
 """Whether sites can be worked on: preflight at all of them, and what the orchestration would do there."""
 
 import copy
+import threading
 import time
 
 import cmha_fit
@@ -43,6 +44,16 @@ def test_a_canary_that_cannot_go_first_lets_nobody_go(master_of, pure, said, fir
         why = ": it is none of the sites that are meant" if said["canary"] == "north" else ""
         line = f"cmha_only:canary: the site {said['canary']} can't go first{why}; nothing was done"
         assert (found["sites"], found["states"], found["errors"][-1]) == ([], [], line)
+
+
+def test_a_refused_canary_has_no_summary_that_forgets_the_others(master_of, pure):
+    pillars = {**of(SITE), **west(), **of(site_like("north", "n"), "n")}
+    there = set(pillars) - {"cms1", "w-cms1"}
+    fitness = {"cmha_host.fitness": lambda host: facts(pure, pillars[host])(host)}
+    runner = master_of(pillars, there, **fitness)
+    found = runner.orchestration(said={"canary": "east"}, keys=["cmha_only"])
+    assert (found["summary"], found["states"]) == ([], [])
+    assert found["errors"][-1].endswith("can't go first; nothing was done")
 
 
 @pytest.mark.parametrize(
@@ -176,6 +187,33 @@ def test_a_name_that_another_site_has_at_the_same_device(master_of, pure, only):
     assert runner.fit_sites(only and [only])["sites"] == []
 
 
+def at_device(site, host):
+    """A site's pillar with a quorum device."""
+    site = {**copy.deepcopy(site), "corosync": {"quorum": {"device": copy.deepcopy(DEVICE)}}}
+    site["corosync"]["quorum"]["device"]["net"]["host"] = host
+    return site
+
+
+def test_sites_at_other_devices_have_no_pillar_compiled(master_of, pure):
+    """Their clusters have the same names, as those of most sites."""
+    east, other = at_device(SITE, "192.0.2.2"), at_device(site_like("west", "w-"), "192.0.2.3")
+    pillars = {**of(east), **of(other, "w-")}
+    runner = master_of(pillars, known=pillars, **{"cmha_host.fitness": facts(pure, east)})
+    assert (runner.preflight("east")["errors"], runner.read) == ([], [])
+
+
+@pytest.mark.parametrize("only", [None, "*st"])
+def test_a_site_that_has_left_a_device_is_held_against_nobody(master_of, pure, only):
+    east, other = at_device(SITE, "192.0.2.2"), at_device(site_like("west", "w-"), "192.0.2.3")
+    pillars = {**of(east), **of(other, "w-")}
+    runner = master_of(
+        pillars,
+        known={**pillars, **of(at_device(other, "192.0.2.2"), "w-")},
+        **{"cmha_host.fitness": lambda host: facts(pure, pillars[host])(host)},
+    )
+    assert runner.preflight(only)["errors"] == []
+
+
 @pytest.mark.parametrize(("only", "ignored"), [(None, False), ("east", False), ("east", True)])
 def test_a_management_processor_that_another_site_has_too(master_of, pure, only, ignored):
     east = with_(OF_CMS, IPMI)
@@ -291,7 +329,25 @@ def test_a_slow_site_holds_no_other_up(master_of, pure, monkeypatch, alone):
     )
     assert all(len(site["steps"]) > 5 for site in found["sites"])
     slow.clear()
-    assert cmha_postponed.wrong("west") == []
+    wrong, warnings = cmha_postponed.looked_at("west")
+    assert (wrong, warnings[0].partition(": ")[0]) == ([], "site west, pair cms")
+
+
+def test_nor_does_one_that_is_looked_at_again_since_its_pillar_is_new(master_of, pure, monkeypatch):
+    pillars, asked, over = {**of(SITE), **west()}, [], threading.Event()
+
+    def fitness(host):
+        asked.append(host)
+        if asked.count("w-cms1") > 1:
+            over.wait(20)
+        return facts(pure, pillars[host])(host)
+
+    monkeypatch.setattr("cmha_fit._OTHERS_WAIT", 2)
+    old = {host: {**pillar, "alerts": False} for host, pillar in west().items()}
+    runner = master_of(pillars, known={**pillars, **old}, **{"cmha_host.fitness": fitness})
+    found = runner.orchestration()
+    over.set()
+    assert [site["site"] for site in found["sites"] if site.get("late")] == ["west"]
 
 
 def test_a_defect_at_one_site_is_no_other_ones(master_of, both_fit, monkeypatch):

@@ -1,11 +1,14 @@
 """Finding the sites at the master: good ones are worked on, wrong and silent ones are named."""
 
 import copy
+import itertools
 import logging
 import threading
 
 import cmha_pillars
+import cmha_site
 import pytest
+import salt.cache
 from pillars import REMOVED, SITE, site_like, with_
 from sites_at_master import DEVICE, GOOD, HOSTS, facts, of, west
 
@@ -294,6 +297,39 @@ def test_a_site_whose_pillar_does_not_render_is_not_passed_over(master_of, both_
     assert report["retcode"] == 1
     assert any("the pillar of cms1" in line for line in report["errors"])
     assert not any("web1" in line for line in report["errors"])
+
+
+@pytest.mark.parametrize("function", ["sites", "export"])
+def test_nor_is_it_left_out_of_a_list_or_an_export(master_of, both_fit, function):
+    both = {**of(SITE), **west()}
+    master_of(both, **both_fit).preflight()
+    pillars = {**both, **dict.fromkeys(HOSTS, "no such variable")}
+    exports = {"cmha_pair.exports": lambda opts, pairs, secrets: [{} for _ in pairs]}
+    runner = master_of(pillars, utils=exports, configured=KEPT, unrendered=HOSTS)
+    report = getattr(runner, function)()
+    assert report["retcode"] == 1
+    assert any("the pillar of cms1" in line for line in report["errors"])
+
+
+@pytest.mark.parametrize(
+    ("kept_in", "meant", "compiled"),
+    [
+        (["prod"], None, 0),
+        (["prod"], "prod", 0),
+        (["prod", "dev"], "prod", 0),
+        (["prod", "dev"], None, 4),
+        (["dev"], "prod", 4),
+    ],
+)
+def test_pillars_that_were_kept_by_their_environment(master_of, kept_in, meant, compiled):
+    """As Salt 3008 keeps those of minions with a pillarenv."""
+    runner = master_of(of(SITE), configured={**KEPT, "cache": "localfs"}, forgotten=HOSTS)
+    runner.hosts.functions["cmha_host.digest"] = lambda host, **_: cmha_site.digest(SITE)
+    cache = salt.cache.factory(runner.__opts__)
+    for host, environment in itertools.product(HOSTS, kept_in):
+        cache.store("pillar", f"{host}:{environment}", {"cmha": SITE})
+    assert [site["site"] for site in runner.sites(pillarenv=meant)["sites"]] == ["east"]
+    assert len(runner.read) == compiled
 
 
 def test_the_summary_names_a_site_whose_pillar_does_not_render(master_of, both_fit):

@@ -17,13 +17,16 @@ def idle(pure, monkeypatch):
     module = pure("cmha_idle")
     module.seen = {host: everything() for host in ("h1", "h2")}
     module.device = CLEAN
-    module.certificates = {"result": True, "changes": {}, "comment": ""}
+    module.trusted = {"h1": "QUJD", "h2": "QUJD"}
     module.report = {"health": "good"}
-    module.master = FakeMaster({"state.apply": lambda host, sls, test: module.device})
-    monkeypatch.setattr(module, "Master", module.master)
-    monkeypatch.setattr(
-        module.cmha_qdevice, "certify", lambda *_, test: test and module.certificates
+    module.master = FakeMaster(
+        {
+            "state.apply": lambda host, sls, test: module.device,
+            "qnetd.authority": "QUJD",
+            "qdevice.authority": module.trusted.get,
+        }
     )
+    monkeypatch.setattr(module, "Master", module.master)
     monkeypatch.setattr(module.cmha_status, "judge", lambda pair, facts, silent: module.report)
     monkeypatch.setattr(module.cmha_outlook, "outlook", lambda report: ["if cms1 dies"])
     monkeypatch.setattr(module.cmha_status, "warnings", lambda report: ["w"])
@@ -100,6 +103,13 @@ def test_the_first_steps_may_have_nothing_to_do(idle, files, begins):
     assert of(idle, "cms", qnetd="qnetd") == {}
 
 
+def test_no_step_is_left_out_before_a_pacemaker_starts(idle):
+    """The one before the start sees whether the service would move then."""
+    stopped = {**NOTHING, "pacemaker": False}
+    idle.seen["h2"] = everything(to_do=["a"], files=["cmha.start"], pending=stopped)
+    assert of(idle, "cms") == {}
+
+
 @pytest.mark.parametrize("host", ["h1", "h2"])
 def test_of_a_host_that_does_not_answer_the_steps_say_it(idle, host):
     del idle.seen[host]
@@ -159,15 +169,31 @@ def test_who_interrupts_it_wants_no_orchestration(idle, monkeypatch, where):
     if where == "states":
         monkeypatch.setattr(idle.master, "ask", interrupted)
     else:
-        monkeypatch.setattr(idle.cmha_qdevice, "certify", interrupted)
+        monkeypatch.setattr(idle.cmha_qdevice, "trust_it", interrupted)
     with pytest.raises(idle.Interrupted):
         of(idle, "cms", qnetd="qnetd", wants_certificate=True)
 
 
-@pytest.mark.parametrize("result", [True, None, False])
-def test_a_certificate_that_is_not_there_is_something_to_do(idle, result):
-    changes = {"h1": {}} if result else {}
-    idle.certificates = {"result": result, "changes": changes, "comment": ""}
+def test_of_certificates_all_pairs_are_asked_in_the_same_words(idle):
+    """So they share their jobs."""
+    assert of(idle, "cms", qnetd="qnetd", wants_certificate=True) == {"cms": SAID}
+    assert idle.master.asked[1:] == [("qnetd.authority",), ("qdevice.authority",)]
+
+
+@pytest.mark.parametrize(
+    ("certified", "trusted", "authority"),
+    [
+        (False, "QUJD", "QUJD"),  # for another name of the cluster
+        (True, "another", "QUJD"),
+        (True, "", ""),
+        (True, HostError("h2 doesn't answer"), "QUJD"),
+        (True, "QUJD", HostError("qnetd: no authority here")),
+    ],
+)
+def test_a_certificate_that_is_not_there_is_something_to_do(idle, certified, trusted, authority):
+    idle.seen["h2"]["fitness"]["certified"] = certified
+    idle.trusted.update(h1=authority, h2=trusted)
+    idle.master.answers["qnetd.authority"] = authority
     assert of(idle, "cms", qnetd="qnetd", wants_certificate=True) == {}
     assert of(idle, "cms", qnetd="qnetd") == {"cms": SAID}
 

@@ -418,7 +418,7 @@ def test_after_so_many_failures_no_other_is_begun(at_sites):
 def refuse(module, monkeypatch, *names):
     """What preflight finds wrong with these when it is their turn."""
     monkeypatch.setattr(
-        module.cmha_postponed, "wrong", lambda name: ["cms1 is gone"] if name in names else []
+        module.cmha_postponed, "looked_at", lambda name: (["cms1 is gone"] * (name in names), [])
     )
     monkeypatch.setattr(module, "do", lambda opts, step: {"name": step["name"], "result": True})
 
@@ -647,11 +647,22 @@ def test_a_site_that_was_slow_is_looked_at_when_it_is_its_turn(orchestration, mo
     monkeypatch.setattr(
         orchestration, "do", lambda opts, step: {"name": step["name"], "result": True}
     )
-    orchestration.cmha_postponed.put_off("a", lambda: wrong)
+    orchestration.cmha_postponed.put_off("a", lambda: (wrong, []))
     done = orchestration.at_sites(OPTS, [{**site("a"), "late": True}, site("b")])
     assert done["result"] is not bool(wrong)
     assert ("no disk" in str(done["steps"]["a cms: 0"])) is bool(wrong)
-    assert orchestration.cmha_postponed.wrong("a") == []  # it was
+    assert orchestration.cmha_postponed.looked_at("a") == ([], [])  # it was
+
+
+@pytest.mark.parametrize(("why", "said"), [({"late": True}, ["no fencing"]), ({"asked": 0}, None)])
+def test_what_it_warns_of_then_is_said_unless_it_was(orchestration, monkeypatch, why, said):
+    monkeypatch.setattr(
+        orchestration, "do", lambda opts, step: {"name": step["name"], "result": True}
+    )
+    orchestration.cmha_postponed.put_off("a", lambda: ([], ["no fencing"]))
+    done = orchestration.at_sites(OPTS, [{**site("a"), **why}, site("b")])
+    first, *others = (each.get("warnings") for _, each in sorted(done["steps"].items()))
+    assert (first, any(others)) == (said, False)
 
 
 def test_sites_that_preflight_refused_are_no_sites_that_went_well(at_sites):

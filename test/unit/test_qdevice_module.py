@@ -151,6 +151,12 @@ def test_whose_certificate_it_is(node, cluster, authority, is_certified):
     assert node.module.certified(cluster, authority) is is_certified
 
 
+def test_the_authority_that_it_trusts(node):
+    assert node.module.authority() == ""
+    certified(node)
+    assert node.module.authority() == "QUJDREVG"
+
+
 def test_a_database_without_a_certificate_of_its_own(node):
     certified(node, own=["certutil: Could not find cert: Cluster Cert"])
     assert node.module.certified("cmf") is False
