@@ -423,11 +423,7 @@ def _compiled(**environment):
     try:
         return __salt__["pillar.items"](**_UNMASKED, **environment)
     except SaltException as error:
-        # A worker of salt-master that failed when it started answers with nothing, until the next start
-        raise CommandExecutionError(
-            f"the master gives this host no pillar ({str(error).rstrip('.')}); if that goes on, on the "
-            "master: service salt-master restart"
-        ) from None
+        raise CommandExecutionError(__utils__["cmha_advice.no_pillar"](error)) from None
 
 
 def _of_this_host(pillar):

@@ -4,7 +4,7 @@ What the orchestration has to see of a host before it begins: all of it at once,
 
 import time
 
-from salt.exceptions import SaltException
+from salt.exceptions import CommandExecutionError, SaltClientError, SaltReqTimeoutError
 
 
 def __virtual__():
@@ -56,8 +56,7 @@ def _seen(sls, environment):
 
 
 def _tested(sls, environment):
-    """What a test run of the state files says. Why a master gives no pillar, ``fitness`` says better."""
     try:
         return __salt__["state.apply"](sls, test=True, **environment)
-    except SaltException as error:
-        return [str(error)]
+    except (SaltClientError, SaltReqTimeoutError) as error:
+        raise CommandExecutionError(__utils__["cmha_advice.no_pillar"](error)) from None

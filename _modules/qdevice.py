@@ -49,7 +49,7 @@ def certified(cluster_name, authority=None):
     return authority is None or _encoded(_AUTHORITY) == authority
 
 
-def authority():
+def trusted():
     """
     The certificate of the authority that this node trusts, in base64; empty where it has none.
 
@@ -57,7 +57,7 @@ def authority():
 
     .. code-block:: bash
 
-        salt cms1 qdevice.authority
+        salt cms1 qdevice.trusted
     """
     return _encoded(_AUTHORITY)
 

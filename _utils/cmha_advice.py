@@ -1,5 +1,5 @@
 """
-Commands of cmha that its messages name, as one types them.
+Commands of cmha that its messages name, as one types them; and lines that end with one.
 
 Pure functions.
 """
@@ -37,3 +37,17 @@ def argument(name):
 def _in_yaml(name):
     """007 would be a number, and no a boolean."""
     return name if salt.utils.yaml.safe_load(name) == name else f'"{name}"'
+
+
+def no_pillar(error):
+    """
+    A line for a host that gets no pillar. A worker of salt-master that failed when it started answers with
+    nothing, until the next start.
+
+    error
+        What Salt has raised.
+    """
+    return (
+        f"the master gives this host no pillar ({str(error).rstrip('.')}); if that goes on, on the master: "
+        "service salt-master restart"
+    )

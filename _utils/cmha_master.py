@@ -50,7 +50,7 @@ _LONGEST_LOOK = {
     "cmha_host.fitness": 300,
     "cmha_host.health": 90,
     "qnetd.authority": 90,
-    "qdevice.authority": 90,
+    "qdevice.trusted": 90,
 }
 # or that only tests states, or takes modules in
 _LONGEST_WITHOUT_CHANGE = 300

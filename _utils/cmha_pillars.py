@@ -230,8 +230,8 @@ def _kept_pillars(opts):
 
 def _kept_by_environment(opts, minions):
     """Salt 3008 keeps the pillar of a minion with a ``pillarenv`` under both names. By each such minion, that
-    pillar; ``None`` where nobody knows which one is meant, and where it isn't cmha's: nothing may ever
-    refresh it."""
+    pillar; ``None`` where nobody knows which one is meant, and where it has no nodes of cmha's: it may never
+    be refreshed."""
     cache, environments = salt.cache.factory(opts), {}
     for name in cache.list("pillar") or ():
         minion, _, environment = name.rpartition(":")
@@ -241,7 +241,7 @@ def _kept_by_environment(opts, minions):
     for minion, there in environments.items():
         meant = [each for each in there if opts.get("pillarenv") in (None, each)]
         pillar = cache.fetch("pillar", f"{minion}:{meant[0]}") if len(meant) == 1 else None
-        kept[minion] = pillar if "cmha" in mapping(pillar) else None
+        kept[minion] = pillar if any(named([mapping(pillar).get("cmha")])) else None
     return kept
 
 

@@ -52,7 +52,7 @@ def trust_it(master, pair):
     (authority,) = master.ask([pair["qnetd"]], "qnetd.authority").values()
     if not authority or isinstance(authority, HostError):
         return False
-    trusted = master.ask([node["id"] for node in pair["nodes"]], "qdevice.authority")
+    trusted = master.ask([node["id"] for node in pair["nodes"]], "qdevice.trusted")
     return all(each == authority for each in trusted.values())
 
 

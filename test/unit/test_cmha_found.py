@@ -332,6 +332,17 @@ def test_pillars_that_were_kept_by_their_environment(master_of, kept_in, meant, 
     assert len(runner.read) == compiled
 
 
+def test_one_of_before_its_site_hides_nothing(master_of):
+    """A refresh doesn't reach what was kept for another environment than the minion's own."""
+    runner = master_of(of(SITE), configured={**KEPT, "cache": "localfs"}, forgotten=HOSTS)
+    runner.hosts.functions["cmha_host.digest"] = lambda host, **_: cmha_site.digest(SITE)
+    for host in HOSTS:
+        salt.cache.factory(runner.__opts__).store(
+            "pillar", f"{host}:dev", {"cmha": {"alerts": True}}
+        )
+    assert [site["site"] for site in runner.sites(pillarenv="dev")["sites"]] == ["east"]
+
+
 def test_the_summary_names_a_site_whose_pillar_does_not_render(master_of, both_fit):
     both = {**of(SITE), **west()}
     master_of(both, **both_fit).preflight()

@@ -23,7 +23,7 @@ def idle(pure, monkeypatch):
         {
             "state.apply": lambda host, sls, test: module.device,
             "qnetd.authority": "QUJD",
-            "qdevice.authority": module.trusted.get,
+            "qdevice.trusted": module.trusted.get,
         }
     )
     monkeypatch.setattr(module, "Master", module.master)
@@ -177,7 +177,7 @@ def test_who_interrupts_it_wants_no_orchestration(idle, monkeypatch, where):
 def test_of_certificates_all_pairs_are_asked_in_the_same_words(idle):
     """So they share their jobs."""
     assert of(idle, "cms", qnetd="qnetd", wants_certificate=True) == {"cms": SAID}
-    assert idle.master.asked[1:] == [("qnetd.authority",), ("qdevice.authority",)]
+    assert idle.master.asked[1:] == [("qnetd.authority",), ("qdevice.trusted",)]
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import facts
 import pytest
-from salt.exceptions import SaltClientError
+from salt.exceptions import CommandExecutionError, SaltClientError, SaltReqTimeoutError
 
 CLEAN = {"a": {"result": True, "changes": {}}, "b": {"result": True, "changes": {}}}
 
@@ -61,13 +61,16 @@ def test_a_host_without_a_cluster_is_not_looked_at_further(look):
     assert [each[0] for each in module.asked] == ["cmha_host.fitness"]
 
 
-def test_states_that_get_no_pillar_are_something_to_do(look):
+@pytest.mark.parametrize("error", [SaltClientError, SaltReqTimeoutError])
+def test_a_master_that_gives_no_pillar_is_waited_for_once(look, error):
     def apply(*_, **__):
-        raise SaltClientError("no answer")
+        raise error("no answer")
 
     module = look(True)
     module.__salt__["state.apply"] = apply
-    assert module.everything("cmha.host")["to_do"] == ["no answer"]
+    with pytest.raises(CommandExecutionError, match=r"gives this host no pillar \(no answer\)"):
+        module.everything("cmha.host")
+    assert module.asked == []
 
 
 @pytest.mark.parametrize(

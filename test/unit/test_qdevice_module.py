@@ -152,9 +152,9 @@ def test_whose_certificate_it_is(node, cluster, authority, is_certified):
 
 
 def test_the_authority_that_it_trusts(node):
-    assert node.module.authority() == ""
+    assert node.module.trusted() == ""
     certified(node)
-    assert node.module.authority() == "QUJDREVG"
+    assert node.module.trusted() == "QUJDREVG"
 
 
 def test_a_database_without_a_certificate_of_its_own(node):
