@@ -12,6 +12,12 @@ from guide import wait_for
 pytestmark = pytest.mark.lab(begins="converged")
 
 
+def settled(lab, host):
+    """Until Pacemaker has nothing left to do, and the server answers on a host."""
+    lab.on(host, "timeout", "120", "crm_resource", "--wait")
+    served(lab, host)
+
+
 def test_a_failover_is_verified_and_timed(lab):
     here = active_node(lab)
     code, data = lab.runner("cmha.failover", "cms", f"to={peer(here)}")
@@ -72,7 +78,7 @@ def test_a_service_that_does_not_start_on_the_target_is_told_and_a_second_try_re
 
     lab.on(there, "sed", "-i", "/^FAIL_START=yes/d", "/etc/default/cloudera-scm-server")
     lab.on("cms1", "crm_resource", "--cleanup", "--resource", SERVER)
-    served(lab, here)
+    settled(lab, here)
 
 
 def test_where_a_start_may_be_tried_for_ever_it_is_moved_home(lab):
@@ -88,7 +94,7 @@ def test_where_a_start_may_be_tried_for_ever_it_is_moved_home(lab):
     lab.on(there, "sed", "-i", "/^FAIL_START=yes/d", "/etc/default/cloudera-scm-server")
     lab.on("cms1", "crm_attribute", "-n", "start-failure-is-fatal", "-D")
     lab.on("cms1", "crm_resource", "--cleanup")
-    served(lab, here)
+    settled(lab, here)
 
 
 def test_no_orchestration_starts_a_pacemaker_that_would_draw_it_away(lab):
@@ -113,7 +119,8 @@ def test_what_has_to_be_where_it_is_does_not_start_there(lab):
     beside = {"agent": "ocf:pacemaker:Dummy", "params": {"fail_start_on": there}}
     declared = {"primitives": {"beside": beside}, "groups": {"all": ["beside", SERVER]}}
     lab.salt(["cms1"], "crm.apply", json.dumps(declared))
-    wait_for(lab, here, f"crm_resource --resource {SERVER} --locate | grep -q {here}")
+    # the service is restarted behind the new member
+    settled(lab, here)
     code, data = lab.runner("cmha.failover", "cms")
     assert (code, data["moves"]) == (1, [])
     assert "since this failed: beside (start on" in data["error"], data["error"]
@@ -122,6 +129,7 @@ def test_what_has_to_be_where_it_is_does_not_start_there(lab):
     assert "cli-" not in lab.cib(here)
     lab.salt(["cms1"], "crm.apply", "{}", "absent={groups: [all], primitives: [beside]}")
     lab.on("cms1", "crm_resource", "--cleanup")
+    settled(lab, here)
 
 
 def test_where_it_would_not_stay_is_refused(lab):
