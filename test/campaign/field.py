@@ -98,6 +98,7 @@ class Field:
             text = fencing.declared(self.settings, text)
         if self.protection == "device":
             self.lab.on("master", "systemctl", "start", "salt-minion")
+            self.lab.wait_for_minions("master")
             name = f"cluster_name: {PAIRS[self.pair].cluster_name}"
             text = text.replace(name, f"{name}{_DEVICE}", 1)
         if self.links:

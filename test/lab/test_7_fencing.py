@@ -237,6 +237,7 @@ def test_a_cut_network_leaves_one_server(lab):
     served(lab, survivor)
     never_twice(lab)
     lab.run("heal", cut)
+    lab.wait_for_minions(survivor)
     assert "; why: " in lab.runner("cmha.rejoin", fenced)[1]["fenced"]
     # nothing starts its cluster again: no fencing loop
     assert lab.code(fenced, "pidof", "corosync") != 0
@@ -275,6 +276,7 @@ def test_with_a_priority_the_active_host_survives_a_cut(lab):
     lab.run("cut", "cms2")
     wait_until_fenced(lab, before)
     lab.run("heal", "cms2")
+    lab.wait_for_minions("cms2")
     assert {host: boots(lab, host) - before[host] for host in CMS} == {"cms1": 1, "cms2": 0}
     served(lab, "cms2")
     never_twice(lab)
@@ -343,6 +345,7 @@ def test_status_says_when_nobody_could_fence(lab):
     lab.on(peer(active), "ip", "link", "set", "dev", "eth1", "up")
     lab.on(peer(active), "crm_resource", "--cleanup", "--resource", f"fence-{active}")
     wait_for(lab, peer(active), running)
+    lab.on(peer(active), "timeout", "60", "crm_resource", "--wait")
     it_is_good(lab)
 
 

@@ -161,6 +161,9 @@ def test_a_host_that_is_cut_off_stops_the_service_and_the_other_starts_it(lab, w
     wait_for(lab, there, f"crm_node --list | grep -q '{here} member'")
     lab.wait_for_minions(here)
     wait_for_votes(lab)
+    for host in CMS:
+        wait_for(lab, host, "crm_mon -1 | grep -q 'Online: . cms1 cms2 .'")
+    lab.on(there, "timeout", "60", "crm_resource", "--wait")
     assert lab.code(here, "service", SERVER, "status") == 3
     assert lab.code(there, "service", SERVER, "status") == 0
     code, report = status(lab)

@@ -116,4 +116,5 @@ def test_a_cut_network_leaves_one_server(lab):
     wait_for(lab, "cms1", fenced)
     lab.run("activity.py")
     lab.run("heal", cut)
+    lab.wait_for_minions("cms1")
     back(lab, "cms2")
