@@ -80,6 +80,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None):  # no
     over = [each for each in _failed(resource, node) if each not in failed_before]
     if over:
         __salt__["crm_resource.cleanup"](resource, node)
+        __salt__["crm_resource.wait"](timeout)  # Pacemaker has forgotten where it runs, and probes
     return {
         "away": round(client.away, 1),
         "seen_by": "Pacemaker's status" if port is None else f"the page on port {port}",

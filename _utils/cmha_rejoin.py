@@ -242,6 +242,7 @@ class _Rejoin(Pair):
         host = self.host_of[peer]
         with self.step(f"clean up what {self.resource} failed in on {peer}", [host]):
             self.master.need([host], "crm_resource.cleanup", self.resource, node=peer)
+            self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
         done += [
             f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"
             for each in failures

@@ -90,6 +90,7 @@ def moving(host, clock, answers_from, failures=lambda now: []):
             "crm.started": lambda _: ["x"] if clock.monotonic() > 2 else [],
             "crm.status": lambda: {"failures": failures(clock.monotonic())},
             "crm_resource.cleanup": lambda *arguments: asked.append(("cleanup", *arguments)),
+            "crm_resource.wait": lambda timeout: asked.append(("wait", timeout)),
             "scm_active.owner": lambda service: f"owner of {service}",
         }
     )
@@ -122,7 +123,8 @@ def test_what_fails_on_the_way_and_is_over_is_cleaned_up(host, clock):
     asked = moving(host, clock, 5, lambda now: [EARLIER, *([new, *others] if now > 3 else [])])
     found = host.move("cm", "cms2", ["a"], 7180)
     assert found["overcome"] == ["monitor failed on cms2: not running"]
-    assert asked[-1] == ("cleanup", "cm", "cms2")
+    # until Pacemaker has probed it again, status would say that it runs nowhere
+    assert asked[-2:] == [("cleanup", "cm", "cms2"), ("wait", 600)]
 
 
 def test_what_only_failed_before_is_left_as_it_is(host, clock):

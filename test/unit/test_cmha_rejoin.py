@@ -70,8 +70,10 @@ def test_what_it_failed_in_on_the_peer_before_it_ran_there_is_over(
     out.answers["crm_resource.cleanup"] = lambda host, resource=None, node=None: done.append(
         (host, resource, node)
     )
+    out.answers["crm_resource.wait"] = lambda host, timeout: done.append("waited")
     said = rejoin(confirm=True)
-    assert done == [("h2", None, "cms2"), *cleaned]
+    assert (done[::2], set(done[1::2])) == ([("h2", None, "cms2"), *cleaned], {"waited"})
+    assert done[-1] == "waited"
     line = f"cm: monitor failed on cms1: {FAILURE['reason']}; that is over, and cleaned up"
     assert (line in said["done"]) == bool(cleaned)
 
