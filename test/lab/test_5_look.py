@@ -49,7 +49,8 @@ def test_with_nothing_to_do_the_master_compiles_each_hosts_pillar_once(lab):
         lab.on("master", "rm", "/run/compiled")
         done = lab.orchestrate()
         compiled = lab.on("master", "sort", "/run/compiled").split()
-    assert (done.code, done.changed, compiled) == (0, {}, CMS + MGMT)
+    # Salt compiles the master's own for each orchestration
+    assert (done.code, done.changed, compiled) == (0, {}, [*CMS, "master_master", *MGMT])
 
 
 # --- preflight -----------------------------------------------------------------------------------
