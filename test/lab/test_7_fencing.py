@@ -456,7 +456,11 @@ def test_a_fencing_by_a_wrong_clock_does_not_hide_the_way_out_of_the_next_crash(
     """Pacemaker orders what it remembers by the time of day."""
     lab.on("cms1", *clock.INSTALL)
     lab.run("reboot", "cms1")
-    back(lab, "cms1")
+    # after a clean shutdown it starts its cluster by itself, as pillar says by now
+    for host in CMS:
+        wait_for(lab, host, "crm_mon -1 | grep -q 'Online: . cms1 cms2 .'")
+    lab.on("cms1", "timeout", "60", "crm_resource", "--wait")
+    it_is_good(lab)
     lab.on("cms1", *clock.off_by(clock.DAY))
     assert lab.runner("cmha.fence", "cms2", "confirm=True")[0] == 0
     lab.on("cms1", *clock.off_by(0))
