@@ -46,7 +46,7 @@ def certified(cluster_name, authority=None):
     own = _certificate(_OWN)
     if own is None or not re.search(rf'Subject: "CN={re.escape(cluster_name)}"', own):
         return False
-    return authority is None or _encoded(_AUTHORITY) == authority
+    return authority is None or trusted() == authority
 
 
 def trusted():

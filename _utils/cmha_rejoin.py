@@ -216,13 +216,17 @@ class _Rejoin(Pair):
                 self.apply([host], "cmha.start")
             done.append(f"Corosync and Pacemaker run on {host}, both nodes are online")
         with self.step(f"clean up the failures on {name}", [host]):
-            self.master.need([host], "crm_resource.cleanup", node=name)
-            self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
+            self._clean_up(host, node=name)
         done.append(f"failures on {name} are cleaned up")
         with self.step(f"verify that {self.resource} runs once", self.hosts):
             self.apply(self.hosts, "cmha.verify")
         where = self.master.need([host], "crm.started", self.resource)[host]
         done.append(f"{self.resource} runs on {' and '.join(where)}")
+
+    def _clean_up(self, host, *resource, node):
+        """Pacemaker forgets what runs there, too: until it has probed again, status would be wrong."""
+        self.master.need([host], "crm_resource.cleanup", *resource, node=node)
+        self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
 
     def _lacks_passwords(self, host):
         """As on a new disk. Others stay as they are: a new one is for both hosts to try."""
@@ -241,8 +245,7 @@ class _Rejoin(Pair):
             return
         host = self.host_of[peer]
         with self.step(f"clean up what {self.resource} failed in on {peer}", [host]):
-            self.master.need([host], "crm_resource.cleanup", self.resource, node=peer)
-            self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
+            self._clean_up(host, self.resource, node=peer)
         done += [
             f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"
             for each in failures
