@@ -1,13 +1,13 @@
 """Rounds of faults, chosen by a seeded generator, on a booted pair; after each, whether all is as it should.
 
-    make campaign ROUNDS=20 SEED=1 [PAIR=cms] [PROTECTION=fencing|device|guide] [FAULT=words] [HIGHSTATES=1]
+    make campaign ROUNDS=20 SEED=1 [PAIR=cms] [PROTECTION=fencing|device|guide] [FAULT=words] [HIGHSTATES=0]
                   [LINKS=2] [LAB=name] [KEEP=1]
 
 FAULT is a regular expression, and keeps to the faults that have it in their names, as the tables of
-docs/campaign.md have them: FAULT='disk is full, standby|both hosts'. With HIGHSTATES=1 a highstate runs on
-all hosts every few seconds. With LINKS=2 Corosync has a second network, which can be cut, too. With KEEP=1
-the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S: M short``;
-the exit status is 0 for M = 0 alone.
+docs/campaign.md have them: FAULT='disk is full, standby|both hosts'. A highstate runs on both hosts every
+few seconds, but not with HIGHSTATES=0. With LINKS=2 Corosync has a second network, which can be cut, too.
+With KEEP=1 the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S:
+M short``; the exit status is 0 for M = 0 alone.
 """
 
 import os
@@ -31,6 +31,7 @@ BY_ITSELF, BY_HAND = 120, 400
 HOLDS = (1, 5, 20, 45)  # for which a fault lasts that is mended
 # Whatever goes wrong in a round is that round's, and the last line is printed
 BROKEN = (Exception, pytest.fail.Exception)
+_CHOICES = {"PAIR": PAIRS, "PROTECTION": PROTECTIONS, "HIGHSTATES": ("0", "1"), "LINKS": ("1", "2")}
 
 
 def main(environment):
@@ -42,7 +43,7 @@ def main(environment):
         "LAB": "campaign",
         "KEEP": "",
         "FAULT": "",
-        "HIGHSTATES": "",
+        "HIGHSTATES": "1",
         "LINKS": "1",
     }
     words = {name: environment.get(name) or default for name, default in words.items()}
@@ -53,7 +54,7 @@ def main(environment):
     flags = {
         "links": words["LINKS"] == "2",
         "stays": bool(words["KEEP"]),
-        "highstates": bool(words["HIGHSTATES"]),
+        "scheduled": words["HIGHSTATES"] == "1",
     }
     field = Field(words["LAB"], words["PAIR"], words["PROTECTION"], **flags)
     if field.stands():
@@ -71,6 +72,7 @@ def main(environment):
         print(f"campaign: {error or 'interrupted'}", file=sys.stderr)
     if rounds:
         print(table.markdown(rounds))
+        print(f"{field.highstates.ran} highstates ran meanwhile")
     short = sum(bool(each.short) for each in rounds)
     print(f"{len(rounds)} rounds, seed {words['SEED']}: {short} short")
     return int(short > 0 or len(rounds) < wanted)
@@ -79,11 +81,9 @@ def main(environment):
 def _wrong(words):
     if not words["ROUNDS"].isdigit() or not int(words["ROUNDS"]):
         return f"ROUNDS={words['ROUNDS']}: should be a number, 1 or more"
-    for name, known in (("PAIR", PAIRS), ("PROTECTION", PROTECTIONS)):
+    for name, known in _CHOICES.items():
         if words[name] not in known:
             return f"{name}={words[name]}: should be {' or '.join(known)}"
-    if words["LINKS"] not in ("1", "2"):
-        return f"LINKS={words['LINKS']}: should be 1 or 2"
     try:
         possible = _possible(words)
     except re.error as error:
@@ -144,6 +144,7 @@ def _round(field, fault, which, holds):
             seen, by_hand, short = _struck(field, fault, which, holds)
     except BROKEN as error:
         short = [f"{type(error).__name__}: {error}"]
+    short += field.highstates.broken()
     waited = record.longest_wait(began for began, *_ in client.get("missed", ()))
     if field.protection == "fencing" and seen.twice:
         short.insert(0, f"two were active for {seen.twice:.2f} s")

@@ -16,6 +16,8 @@ _MINION = "[s]alt-minion"
 _SETTINGS = "/etc/default/cloudera-scm-*"
 # What an orchestration begins when it restarts a pair with fencing, one host after the other
 _STEPS = 12
+# and when it makes one
+_FIRST_STEPS = 7
 
 DAEMONS = (
     "corosync",
@@ -196,6 +198,20 @@ def _at_step(number):
     )
 
 
+def _at_first_step(number):
+    def strike(field, host):
+        field.take_apart()
+        field.begin_orchestration(number)
+        field.crash(host)
+
+    return Fault(
+        f"the host crashes at step {number} of a first orchestration",
+        strike,
+        _and_end,
+        unfinished=True,
+    )
+
+
 def _during(name, strike):
     return (
         Fault(f"the host crashes during {name}", strike, _and_crash, holds=True, unfinished=True),
@@ -354,6 +370,7 @@ FAULTS = (
     ),
     *_jumps("ahead", clock.DAY),
     *_jumps("back", -clock.DAY),
+    *map(_at_first_step, range(1, _FIRST_STEPS + 1)),
 )
 
 

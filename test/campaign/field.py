@@ -10,6 +10,7 @@ import time
 import activity
 import clock
 import conftest
+import highstates
 from cmhalab import fencing, hosts, minions, orders, settings
 from cmhalab.settings import LabError
 from guide import PAIRS, wait_for
@@ -38,18 +39,10 @@ LONGEST_ACTION = 900  # seconds
 _STEADY = 3  # seconds in which nothing may change
 
 
-# A highstate on all hosts, again and again, until nobody holds its standard input any more
-_HIGHSTATES = """
-while read -r -t 3 _; [ $? -gt 128 ]; do
-    salt --timeout=20 -L "$1" state.apply cmha >/dev/null 2>&1
-done
-"""
-
-
 class Field:
-    def __init__(self, name, pair, protection, *, links=False, stays=False, highstates=False):
+    def __init__(self, name, pair, protection, *, links=False, stays=False, scheduled=True):
         self.pair, self.protection, self.links, self.stays = pair, protection, links, stays
-        self.with_highstates, self._highstates = highstates, None
+        self.scheduled, self.highstates = scheduled, highstates.Highstates(self._begun)
         self.hosts, self.service = list(PAIRS[pair].hosts), PAIRS[pair].service
         self.lab = conftest.Lab(
             name,
@@ -76,14 +69,11 @@ class Field:
         done = self.orchestrate()
         if done.code or done.failed:
             raise LabError(f"the pair can't be made: {done.printed}")
-        if self.with_highstates:
-            words = ("bash", "-c", _HIGHSTATES, "bash", ",".join(self.hosts))
-            self._highstates = self._begun(*words, stdin=subprocess.PIPE)
+        if self.scheduled:
+            self.highstates.begin(self.hosts)
 
     def down(self):
-        if self._highstates:
-            self._highstates.communicate()
-            self._highstates = None
+        self.highstates.end()
         self.lab.run("down")
 
     def _give_clocks(self):
@@ -257,6 +247,14 @@ class Field:
         self.lab.on("master", "pkill", "-KILL", "-f", "[s]alt-run", check=False)
         self.lab.on("master", "systemctl", "restart", "salt-master")
         minions.wait_for(self.settings, hosts.reachable(self.settings, self.hosts))
+
+    def take_apart(self):
+        """Hosts as a first orchestration finds them, but for their packages: the service runs on one."""
+        _, data = self.lab.runner(
+            "cmha.clean", self.pair, f"keep={self.active_node()}", "confirm=True"
+        )
+        if data["error"]:
+            raise LabError(f"the pair can't be taken apart: {data['error']}")
 
     def change_pillar(self):
         """What a restart of Corosync on each host has to follow: the cluster gets another name."""

@@ -1,18 +1,22 @@
 """A few rounds of the campaign, as a seed has chosen them: `make campaign` has more."""
 
 import os
+import re
 import subprocess
 import sys
 
 from conftest import HERE, own_name
 
-ROUNDS, SEED = 2, 195419
+ROUNDS, SEED = 2, 1
+# By name: with each new fault, a seed chooses others
+FAULTS = "^(the network is cut, active|pacemakerd hangs, standby)$"
 
 
 def test_a_few_rounds(ready):
     tests = HERE.parent
     words = {
-        **dict.fromkeys(("PAIR", "PROTECTION", "FAULT", "HIGHSTATES", "KEEP"), ""),
+        **dict.fromkeys(("PAIR", "PROTECTION", "HIGHSTATES", "KEEP"), ""),
+        "FAULT": FAULTS,
         "ROUNDS": str(ROUNDS),
         "SEED": str(SEED),
         "LAB": own_name("rounds"),
@@ -29,3 +33,4 @@ def test_a_few_rounds(ready):
     assert (done.returncode, last) == (0, [f"{ROUNDS} rounds, seed {SEED}: 0 short"]), (
         done.stdout + done.stderr
     )
+    assert re.search(r"^[1-9]\d* highstates ran meanwhile$", done.stdout, re.MULTILINE)

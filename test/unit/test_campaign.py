@@ -2,10 +2,12 @@
 
 import contextlib
 import importlib.util
+import json
 import random
 from pathlib import Path
 
 import faults
+import highstates
 import pytest
 import record
 import table
@@ -99,13 +101,32 @@ def test_what_was_printed_can_be_counted_again():
     assert table.markdown(read) == table.markdown(rounds)
 
 
+def test_highstates_are_counted_and_their_tracebacks_told_once():
+    traceback = (
+        "An exception occurred: Traceback (most recent call last):\n  File x\nKeyError: 'a'\n"
+    )
+    answers = [
+        {"cms1": {"a": {"result": True, "comment": "is well"}}},
+        {"cms1": {"a": {"result": False, "comment": "the cluster doesn't answer"}}},
+        {"cms2": {"a": {"result": False, "comment": traceback}}},
+        {"cms1": [traceback]},
+        {"cms1": ['The function "state.apply" is running as PID 7']},
+        {"cms2": "Minion did not return. [No response]"},
+    ]
+    seen = highstates.Highstates(None)
+    seen.read(["Salt request timed out.\n", *map(json.dumps, answers)])
+    assert seen.ran == 3
+    assert seen.broken() == [f"highstate on {host}: KeyError: 'a'" for host in ("cms2", "cms1")]
+    assert seen.broken() == []
+
+
 class BrokenField:
     """A lab where a question has an answer that nobody foresaw."""
 
     protection, settings = "fencing", None
 
     def __init__(self, *_, **__):
-        self.calls = []
+        self.calls, self.highstates = [], highstates.Highstates(None)
         BrokenField.last = self
 
     def stands(self):
