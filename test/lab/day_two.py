@@ -54,6 +54,11 @@ def served(lab, host, seconds=120):
     wait_for(lab, host, PAGE, seconds)
 
 
+def at_rest(lab, host, seconds=60):
+    """Until Pacemaker has nothing left to do."""
+    lab.on(host, "timeout", str(seconds), "crm_resource", "--wait")
+
+
 def peer(name):
     pair = CMS if name in CMS else MGMT
     return next(each for each in pair if each != name)
@@ -107,7 +112,7 @@ def unwatched(lab, host):
     """No monitor looks at the server before a test has."""
     option = ("crm_resource", "--resource", SERVER, "--meta")
     lab.on(host, *option, "--parameter-value", "true", "--set-parameter", "maintenance")
-    lab.on(host, "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, host)
     try:
         yield
     finally:

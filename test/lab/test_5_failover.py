@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import activity
 import pytest
-from day_two import AGENT, SERVER, active_node, faults, orchestrate, peer, served, status
+from day_two import AGENT, SERVER, active_node, at_rest, faults, orchestrate, peer, served, status
 from guide import wait_for
 
 pytestmark = pytest.mark.lab(begins="converged")
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.lab(begins="converged")
 
 def settled(lab, host):
     """Until Pacemaker has nothing left to do, and the server answers on a host."""
-    lab.on(host, "timeout", "120", "crm_resource", "--wait")
+    at_rest(lab, host, 120)
     served(lab, host)
 
 

@@ -10,7 +10,18 @@ import activity
 import full_disk
 import pytest
 from conftest import CMS
-from day_two import AGENT, SERVER, active_node, faults, moved, peer, pillar, status, unwatched
+from day_two import (
+    AGENT,
+    SERVER,
+    active_node,
+    at_rest,
+    faults,
+    moved,
+    peer,
+    pillar,
+    status,
+    unwatched,
+)
 from guide import wait_for
 
 pytestmark = pytest.mark.lab(begins="converged")
@@ -47,7 +58,7 @@ def asked(lab, pair="cms"):
 
 def assert_all_is_well(lab, pair="cms"):
     for host in CMS:
-        lab.on(host, "timeout", "60", "crm_resource", "--wait")
+        at_rest(lab, host)
     wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
 
 
@@ -119,7 +130,7 @@ def test_corosync_is_killed_on_the_active_host(lab, here):
     there = peer(here)
     lab.on(here, "pkill", "-KILL", "-x", "corosync")
     wait_for(lab, there, f"crm_mon -1 | grep -q 'OFFLINE: . {here} .'")
-    lab.on(there, "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, there)
     code, report = asked(lab)
     assert (code, report["health"]) == (2, "bad")
     assert f"stop it on {here}" in report["problems"][0]
@@ -329,7 +340,7 @@ def test_a_second_one_that_a_second_monitor_finds(lab, pair, service):
     agent = lab.salt([active], "crm.agent", service)[active]
     primitive = {"agent": agent, "operations": {"monitor": monitors}}
     lab.salt([active], "crm.apply", json.dumps({"primitives": {service: primitive}}))
-    lab.on(active, "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, active)
     began = time.monotonic()
     lab.on(peer(active), f"/etc/init.d/{service}", "start")
     # Pacemaker stops both and starts one: somewhere a new one begins after the second

@@ -3,7 +3,7 @@
 import pytest
 import turns
 from conftest import CMS
-from day_two import WITH_DEVICE, WITHOUT_DEVICE, configuration
+from day_two import WITH_DEVICE, WITHOUT_DEVICE, at_rest, configuration
 from guide import wait_for
 
 pytestmark = [pytest.mark.lab(begins="converged"), turns.only("quorum device")]
@@ -163,7 +163,7 @@ def test_a_host_that_is_cut_off_stops_the_service_and_the_other_starts_it(lab, w
     wait_for_votes(lab)
     for host in CMS:
         wait_for(lab, host, "crm_mon -1 | grep -q 'Online: . cms1 cms2 .'")
-    lab.on(there, "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, there)
     assert lab.code(here, "service", SERVER, "status") == 3
     assert lab.code(there, "service", SERVER, "status") == 0
     code, report = status(lab)
