@@ -449,7 +449,7 @@ def unkept_passwords():
     wanted = _passwords()
     strangers = _strangers({kept["file"] for kept in wanted})
     if strangers:
-        in_use = _in_use()
+        in_use = __utils__["cmha_fence_passwords.in_use"](_primitives())
         strangers = [name for name in strangers if name not in in_use]
     return [*(kept["file"] for kept in wanted if not _has(kept)), *strangers]
 
@@ -499,12 +499,6 @@ def _with_passwords(params, device):
 
 def _path(name):
     return os.path.join(__utils__["cmha_fence_passwords.place"](), name)
-
-
-def _in_use():
-    there = _primitives()
-    absent = __utils__["cmha_fence_passwords.taken_away"](__pillar__.get("cmha"), __grains__["id"])
-    return __utils__["cmha_fence_passwords.in_use"](there, absent)
 
 
 def _strangers(wanted):

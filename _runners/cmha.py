@@ -244,7 +244,8 @@ def _fit(opts, only, pair, pace, **how):
     ]
     worked_at = [site for site in sites_ if site["steps"]]
     pace = {**pace, **({"canary": canary} if canary else {})}
-    summary, states = __utils__["cmha_steps.states"](worked_at, pace, refused)
+    locked = __utils__["cmha_lock.lasts"]()
+    summary, states = __utils__["cmha_steps.states"](worked_at, pace, refused, locked)
     return {
         "sites": sites_,
         "summary": summary,

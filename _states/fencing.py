@@ -54,6 +54,8 @@ def proven(name, devices, nodes=()):
             for each in new
             if devices[each]["here"] and devices[each]["target"]
         }
+        # as on a pair that was stopped when SBD got other disks
+        unsafe = __salt__["sbd.missing"](__salt__["crm.query"]())
         useless = {
             each: _why_useless(devices[each]) for each, answer in answers.items() if answer["works"]
         }
@@ -69,7 +71,8 @@ def proven(name, devices, nodes=()):
         nothing = (
             "nothing was configured: fencing that doesn't work stops the cluster at the next crash"
         )
-        return {**ret, "result": False, "comment": f"{'; '.join(wrong)}; {nothing}"}
+        said = [*wrong, nothing, *(f"as the cluster is now: {line}" for line in unsafe)]
+        return {**ret, "result": False, "comment": "; ".join(said)}
     if not new:
         return {**ret, "comment": f"the cluster has them already: {', '.join(devices)}"}
     answering = [each for each, answer in answers.items() if answer["works"]]
@@ -83,7 +86,7 @@ def proven(name, devices, nodes=()):
 
 def delayed(name, devices):
     """
-    Before devices are tried, those that the cluster has wait as long as pillar says, where they don't wait at
+    Before devices are tried, those that the cluster has wait as long as pillar says, where none waits at
     all since a quorum device decided who survives. If that is gone, a cut network would end both hosts.
 
     name
@@ -105,15 +108,16 @@ def delayed(name, devices):
     }
     try:
         there = __utils__["cib.model"](__salt__["crm.query"](), ["primitives"])["primitives"]
-        at_once = {
+        had = {
             device: each
             for device, each in devices.items()
             if there.get(device, {}).get("agent") == each["agent"]
-            and there[device].get("params", {}).get("pcmk_delay_base") == "0s"
         }
-        change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
-        if at_once:
-            ret["changes"] = change({"primitives": at_once})["changes"]
+        # a second one that waits as long as the first would be as bad as none
+        waits = __utils__["fence_device.waits"]
+        if had and not any(waits(each.get("params", {})) for each in there.values()):
+            change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
+            ret["changes"] = change({"primitives": had})["changes"]
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if ret["changes"]:

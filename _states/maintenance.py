@@ -16,7 +16,7 @@ def __virtual__():
     return True
 
 
-def left(name, nodes, timeout=120):
+def left(name, nodes, timeout=120, may_stay=False):
     """
     Leave the maintenance mode that cmha has entered, when all is well: the nodes are online, and Pacemaker
     has found the resource running on exactly one of them; or on none, since its host has crashed meanwhile:
@@ -24,12 +24,17 @@ def left(name, nodes, timeout=120):
     cluster doesn't have yet keeps it from nothing. Waits for that. Maintenance mode that somebody else has
     entered stays.
 
+    It isn't left while a fence device writes to a disk that SBD doesn't watch (``sbd.missing``): the cluster
+    would take a host for dead that runs on.
+
     name
         Id of the resource that has to run.
     nodes
         List of node names.
     timeout
         Seconds to wait.
+    may_stay
+        The fence devices are still to be changed, so that it is no failure to stay because of them.
 
     .. code-block:: yaml
 
@@ -53,7 +58,10 @@ def left(name, nodes, timeout=120):
                 "changes": change,
                 "comment": "would leave it when all is well",
             }
-        fault = seen["on"] and _wait_until_well(name, nodes, timeout)
+        unsafe = seen["on"] and "; ".join(__salt__["sbd.missing"](__salt__["crm.query"]()))
+        if unsafe and may_stay:
+            return {**ret, "comment": f"it stays until the fence devices are changed: {unsafe}"}
+        fault = unsafe or (seen["on"] and _wait_until_well(name, nodes, timeout))
         if fault:
             return {**ret, "result": False, "comment": f"{fault}. {_way_back(name)}"}
         changes = __salt__["maintenance.leave"]()

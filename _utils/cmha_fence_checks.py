@@ -30,12 +30,28 @@ def off(case):
     ]
 
 
+def weak(case):
+    """Fencing that works, and not in every case."""
+    pair = case.pair
+    if not cib_values.fences(pair["pacemaker"]["properties"]):
+        return []
+    lines = cmha_fencing.narrow_race(pair)
+    sbd = pair["fencing"]["sbd"]
+    watchdog = sbd and sbd["settings"]["SBD_WATCHDOG_DEV"]
+    if watchdog and "watchdog" not in watchdog:
+        lines.append(
+            f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): a host that hangs is taken for dead, "
+            "nothing resets it, and its service may go on; load a watchdog's driver, see docs/fencing.md, SBD"
+        )
+    return lines
+
+
 def open_passwords(case):
     """Those that everybody may read, though an agent can read them from a file."""
     left = {line for each in case.facts.values() for line in each.get("open_passwords", ())}
     return sorted(left) + [
         f"the password of {name} is in the CIB, which everybody in the group haclient can read; write it "
-        "into the device itself, and not into its template"
+        "into the device itself, not into its template, and without passwd_method"
         for name in cmha_fencing.open_passwords(case.pair)
     ]
 

@@ -124,20 +124,42 @@ def without(device, agent, params):
     return told
 
 
-def in_files(primitives):
+def in_files(primitives, templates):
     """
-    Primitives as Pacemaker is told them: those that fence read their passwords from files. One that has an
-    agent by its template stays as it is.
+    Primitives as Pacemaker is told them: those that fence read their passwords from files. A password that a
+    template has stays there.
 
-    primitives
-        Mapping by name.
+    primitives, templates
+        Mappings by name.
     """
-    return {
-        name: {**each, "params": without(name, each["agent"], each["params"])}
-        if fence_agents.is_one(each["agent"]) and each.get("params")
-        else each
-        for name, each in primitives.items()
+    changed = {
+        name: {**primitives[name], "params": without(name, agent, params)}
+        for name, agent, params in _devices(primitives, templates)
+        if params
     }
+    return {**primitives, **changed}
+
+
+def _devices(primitives, templates):
+    """Name, agent and own parameters of those that fence; they may not be checked yet."""
+    for name, each in primitives.items():
+        agent = str(each.get("agent"))
+        if agent.startswith("@"):
+            agent = templates.get(agent[1:], {}).get("agent")
+        if fence_agents.is_one(agent):
+            yield name, agent, mapping(each.get("params"))
+
+
+def is_open(agent, params):
+    """
+    Whether Pacemaker is told a password that the agent could read from a file.
+
+    agent, params
+        A device's, with those of its template.
+    """
+    return any(
+        not way.others or not way.others.items() <= params.items() for way in _said(agent, params)
+    )
 
 
 def left(primitives):
@@ -209,24 +231,22 @@ def _layers(pillar, pair):
 
 
 def _of_pair(pillar, pair):
-    fencing, primitives = {}, {}
+    fencing, primitives, templates = {}, {}, {}
     for layer_of_pillar in _layers(pillar, pair):
         said = mapping(layer_of_pillar.get("fencing"))
         fencing = overlaid(fence_agents.of_one_agent(fencing, said), said)
-        in_full = mapping(mapping(layer_of_pillar.get("pacemaker")).get("primitives"))
-        primitives = overlaid(primitives, dict(_spelt_out(in_full)))
-    devices = overlaid(_in_short(fencing, pair["nodes"]), primitives)
-    return [
-        each
-        for name, device in devices.items()
-        if fence_agents.is_one(device.get("agent"))
-        for each in kept(name, device["agent"], mapping(device.get("params")))
-    ]
+        pacemaker = mapping(layer_of_pillar.get("pacemaker"))
+        primitives = overlaid(primitives, _spelt_out(pacemaker.get("primitives")))
+        templates = overlaid(templates, _spelt_out(pacemaker.get("templates")))
+    primitives = overlaid(_in_short(fencing, pair["nodes"]), primitives)
+    return [each for device in _devices(primitives, templates) for each in kept(*device)]
 
 
-def _spelt_out(primitives):
-    for name, each in primitives.items():
-        yield name, {"agent": each} if isinstance(each, str) else mapping(each)
+def _spelt_out(section):
+    return {
+        name: {"agent": each} if isinstance(each, str) else mapping(each)
+        for name, each in mapping(section).items()
+    }
 
 
 def _in_short(fencing, nodes):
@@ -241,40 +261,22 @@ def _in_short(fencing, nodes):
     }
 
 
-def in_use(primitives, absent):
+def in_use(primitives):
     """
     The files that a cluster's devices read: without them nobody is fenced, whether pillar still has the
     device or not.
 
     primitives
         The cluster's, mapping by name.
-    absent
-        The names of those that pillar takes away.
 
     Returns a set of names in ``place``.
     """
     return {
         value.removeprefix(f"{_PLACE}/")
-        for name, each in primitives.items()
-        if name not in absent
+        for each in primitives.values()
         for value in map(str, each.get("params", {}).values())
         if is_there(value)
     }
-
-
-def taken_away(pillar, minion_id):
-    """
-    The primitives that pillar takes out of the cluster of a host (``pacemaker:absent``), a set of names.
-
-    pillar, minion_id
-        See ``passwords``.
-    """
-    absent = (
-        mapping(mapping(layer_of_pillar.get("pacemaker")).get("absent")).get("primitives")
-        for pair in _pairs_of(pillar, minion_id)
-        for layer_of_pillar in _layers(pillar, pair)
-    )
-    return {str(name) for each in absent if isinstance(each, list) for name in each}
 
 
 def is_ours(name, content):
@@ -304,11 +306,17 @@ def _file(device, way):
 
 def _ways(agent, params):
     """How an agent reads the passwords that its parameters say, but for those that are somewhere else."""
+    said_otherwise = {each for way in _of_agent(agent) for each in way.others}
+    return [] if said_otherwise & set(params) else _said(agent, params)
+
+
+def _of_agent(agent):
     name = agent.removeprefix("stonith:")
-    ways = _FENCE_AGENTS if name.startswith("fence_") else _GLUE.get(name, ())
-    said_otherwise = {each for way in ways for each in way.others}
-    if said_otherwise & set(params):
-        return []
+    return _FENCE_AGENTS if name.startswith("fence_") else _GLUE.get(name, ())
+
+
+def _said(agent, params):
+    ways = _of_agent(agent)
     return [way for way in ways if _is_plain(params.get(way.param)) and _is_free(way, params)]
 
 

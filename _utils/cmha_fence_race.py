@@ -7,6 +7,8 @@ Explained, "Fencing".
 """
 
 import math
+from collections import namedtuple
+from fractions import Fraction
 
 import cib_fencing
 import cib_meta
@@ -21,6 +23,9 @@ _APART, _APART_BY_CHANCE = 2_000, 5_000
 # An agent asks for the state first, and then has its host switched off
 _SESSIONS = 2
 _BY_PRIORITY = "priority-fencing-delay"
+
+# A node, the device that fences it first, and after how many milliseconds
+_Runner = namedtuple("_Runner", "node device least most")
 
 
 def __virtual__():
@@ -38,44 +43,89 @@ def at_once(pair, devices, times=None):
 
     Returns pairs of keys below ``pacemaker`` and a text: one, or none.
     """
+    runners = _runners(pair, devices)
+    if not runners or _is_by_chance(runners):
+        return
+    loser, survivor = sorted(runners, key=lambda each: (each.least, each.most))
+    apart, takes = survivor.least - loser.most, (times or {}).get(loser.device, 0)
+    if apart < _APART:
+        yield (
+            ("primitives", runners[0].device),
+            "both hosts are fenced at nearly the same time when the network between them is cut, and nobody "
+            f"is left; set {_advice(devices, runners)}",
+        )
+    elif apart < _SESSIONS * takes:
+        yield (
+            ("primitives", survivor.device),
+            f"{loser.device} took {takes / 1000:.1f} s to say whether {loser.node} is on. When the network "
+            f"is cut, {survivor.node} is fenced {apart / 1000:g} s after {loser.node}, maybe before that is "
+            f"off. Nobody would be left; set {fence_device.DELAY}: {_enough(takes)}s on {survivor.device}. "
+            f"To measure anew: crm_resource --refresh --resource {loser.device}",
+        )
+
+
+def narrow(pair, devices):
+    """
+    Where ``at_once`` has nothing to say, and both hosts may be fenced all the same: the delays are left to
+    chance, or short for what the agent does.
+
+    pair, devices
+        See ``at_once``.
+
+    Returns lines: one, or none.
+    """
+    runners = _runners(pair, devices)
+    if not runners or any(at_once(pair, devices)):
+        return
+    loser, survivor = sorted(runners, key=lambda each: (each.least, each.most))
+    apart, agent = survivor.least - loser.most, devices[loser.device]["agent"]
+    share = _share_at_once(loser, survivor)
+    if share:
+        yield (
+            f"when the network is cut, chance decides when each host is fenced. In {math.ceil(100 * share)} "
+            "of 100 cuts that is at nearly the same time, and nobody may be left; in place of "
+            f"{fence_device.LONGEST_DELAY}, set {_advice(devices, runners)}"
+        )
+    elif 2 * apart < cib_values.milliseconds(fence_agents.delay(agent)):
+        yield (
+            f"when the network is cut, {survivor.node} may be fenced {apart / 1000:g} s after {loser.node}. "
+            f"{agent} may need longer to end a host, and nobody would be left; set {fence_device.DELAY}: "
+            f"{fence_agents.delay(agent)} for {survivor.node}"
+        )
+
+
+def _runners(pair, devices):
+    """Both nodes, where the devices' delays decide between them; else nobody."""
     by_priority = cib_values.milliseconds(pair["pacemaker"]["properties"].get(_BY_PRIORITY))
     if quorum_device.decides(pair) or (by_priority and _has_priorities(pair["pacemaker"])):
-        return
-    names = [node["name"] for node in pair["nodes"]]
-    soonest = {node: _soonest(pair, devices, node) for node in names}
+        return []
+    soonest = {node["name"]: _soonest(pair, devices, node["name"]) for node in pair["nodes"]}
     if not all(soonest.values()):
-        return
-    spans = {node: span for node, (_, span) in soonest.items()}
-    if max(most - least for least, most in spans.values()) >= _APART_BY_CHANCE:
-        return
-    loser, survivor = sorted(names, key=spans.get)
-    apart = spans[survivor][0] - spans[loser][1]
-    if apart < _APART:
-        name = soonest[names[0]][0]
-        yield (
-            ("primitives", name),
-            "both hosts are fenced at nearly the same time when the network between them is cut, and nobody "
-            f"is left; set {_advice(devices[name], names)}",
-        )
-        return
-    quick, late = (soonest[node][0] for node in (loser, survivor))
-    takes = (times or {}).get(quick, 0)
-    if apart < _SESSIONS * takes:
-        yield (
-            ("primitives", late),
-            f"{quick} took {takes / 1000:.1f} s to say whether {loser} is on. When the network is cut, "
-            f"{survivor} is fenced {apart / 1000:g} s after {loser}, maybe before that is off. Nobody would "
-            f"be left; set {fence_device.DELAY}: {_enough(takes)}s on {late}. To measure anew: "
-            f"crm_resource --refresh --resource {quick}",
-        )
+        return []
+    return [_Runner(node, device, *span) for node, (device, span) in soonest.items()]
 
 
-def _advice(device, names):
+def _is_by_chance(runners):
+    return max(each.most - each.least for each in runners) >= _APART_BY_CHANCE
+
+
+def _share_at_once(*runners):
+    """Pacemaker draws whole seconds, from the least to just below the most."""
+    one, other = (
+        range(each.least // 1000, max(each.most // 1000, each.least // 1000 + 1))
+        for each in runners
+    )
+    near = range(1 - _APART // 1000, _APART // 1000)
+    return Fraction(sum(each + by in other for each in one for by in near), len(one) * len(other))
+
+
+def _advice(devices, runners):
+    first, second = runners
+    device = devices[first.device]
     delay = fence_agents.delay(device["agent"])
-    if len(device["nodes"]) < len(names):
+    if len(device["nodes"]) < len(runners):
         return f"{fence_device.DELAY}: {delay} on the device of one host"
-    first, second = names
-    return f"{fence_device.DELAY}: '{first}:{delay};{second}:0s'"
+    return f"{fence_device.DELAY}: '{first.node}:{delay};{second.node}:0s'"
 
 
 def _enough(takes):
@@ -128,11 +178,12 @@ def priority(pair, devices):
     longest = max(
         _span(each, node)[1] for each in devices.values() for node in each["nodes"] or [""]
     )
-    if wait < 2 * longest:
+    enough = max(2 * longest, longest + _APART)
+    if wait < enough:
         yield (
             keys,
             f"is {wait / 1000:g} s, and a device waits {longest / 1000:g} s: when the network is cut, both "
-            f"hosts may be fenced; set at least {2 * longest / 1000:g}s",
+            f"hosts may be fenced; set at least {enough / 1000:g}s",
         )
     if not _has_priorities(pair["pacemaker"]):
         yield (

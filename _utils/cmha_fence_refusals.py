@@ -306,13 +306,15 @@ def unused(pair, devices, at):
     """
     pacemaker = pair["pacemaker"]
     properties = pacemaker["properties"]
-    if not devices or not cib_values.fences(properties):
+    if not cib_values.fences(properties):
         return
     if not cib_values.is_true(properties.get("startup-fencing", "true")):
         raise SiteError(
             at("properties", "startup-fencing"),
             f"false starts {pair['service']} while a host that wasn't seen yet may run it; leave it out",
         )
+    if not devices:
+        return
     names = [node["name"] for node in pair["nodes"]]
     for name, device in devices.items():
         _refuse_for_others(name, device, names, pacemaker, at)

@@ -4,6 +4,7 @@ Fencing: what one device for each node means in Pacemaker's words, and what a ho
 Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"; the library of fence-agents.
 """
 
+import cib_fencing
 import cib_values
 import cmha_fence_doubts
 import cmha_fence_passwords
@@ -110,7 +111,7 @@ def open_passwords(pair):
     return [
         name
         for name, each in devices(pair, pair["nodes"][0]["name"]).items()
-        for _ in cmha_fence_passwords.kept(name, each["agent"], each["params"])
+        if cmha_fence_passwords.is_open(each["agent"], each["params"])
     ]
 
 
@@ -239,6 +240,16 @@ def duel(configuration, nodes, times=None):
     return [said for _, said in cmha_fence_race.at_once(pair, _for_whom(pair), times)]
 
 
+def narrow_race(pair):
+    """
+    See ``cmha_fence_race.narrow``.
+
+    pair
+        A pair of a site's model.
+    """
+    return list(cmha_fence_race.narrow(pair, _for_whom(pair)))
+
+
 def refuse_shared(pairs, path_of):
     """
     Refuse that hosts of a site, of one pair or of two, have one device, where that is seen.
@@ -343,11 +354,11 @@ def devices(pair, node):
     ``allow_unknown``, names of parameters.
     """
     pacemaker = pair["pacemaker"]
-    banned = {
-        each.get("rsc")
+    bans = [
+        each
         for each in pacemaker["locations"].values()
         if each.get("node") == node and each.get("score") == "-INFINITY"
-    }
+    ]
     (other,) = (each["name"] for each in pair["nodes"] if each["name"] != node)
     levels = pacemaker["fencing_levels"]
     found = {}
@@ -362,7 +373,7 @@ def devices(pair, node):
                 "params": params,
                 "primitive": _agent_and_params(primitive),
                 "template": {base: _agent_and_params(template)} if template else {},
-                "here": name not in banned,
+                "here": not any(cib_fencing.is_about(ban, name) for ban in bans),
                 "target": other if fence_agents.is_for(params, other) else None,
                 "time": fence_agents.time_for(
                     params,
@@ -383,11 +394,14 @@ def delays(devices_):
     devices_
         See ``devices``.
     """
-    name = fence_device.DELAY
+    names = (fence_device.DELAY, fence_device.LONGEST_DELAY)
     return {
-        device: {"agent": each["agent"], "params": {name: each["params"][name]}}
+        device: {
+            "agent": each["primitive"]["agent"],
+            "params": {name: each["params"][name] for name in names if name in each["params"]},
+        }
         for device, each in devices_.items()
-        if name in each["params"]
+        if fence_device.waits(each["params"])
     }
 
 

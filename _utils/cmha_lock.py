@@ -29,10 +29,8 @@ def __virtual__():
 
 def take(opts, site, action):
     """
-    Have a site for oneself until it is given back, or this process ends.
-
-    In a process that goes on for ever nobody can tell when an action has ended: the reactor of a master runs
-    an orchestration in a thread. There it is only asked whether somebody else is at work.
+    Have a site for oneself until it is given back, or this process ends. Where no lock ``lasts``, it is only
+    asked whether somebody else is at work.
 
     opts
         The master's configuration.
@@ -49,9 +47,17 @@ def take(opts, site, action):
     file, busy = _lock(opts, site, action)
     if file is not None:
         _kept[path] = file
-        if threading.current_thread() is not threading.main_thread():
+        if not lasts():
             give_back(opts, site)
     return busy
+
+
+def lasts():
+    """
+    Whether ``take`` keeps a site. In a process that goes on for ever nobody can tell when an action has
+    ended: the reactor of a master runs an orchestration in a thread. There a site has to be ``held``.
+    """
+    return threading.current_thread() is threading.main_thread()
 
 
 def give_back(opts, site):

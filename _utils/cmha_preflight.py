@@ -475,6 +475,7 @@ _CHECKS = (
     _Check("platform", _NEVER, _unknown_platforms),
     _Check("authentication", _NEVER, _open_traffic),
     _Check("fencing", _NEVER, cmha_fence_checks.off),
+    _Check("weak fencing", _NEVER, cmha_fence_checks.weak),
     _Check("open passwords", _NEVER, cmha_fence_checks.open_passwords),
     _Check("other fence devices", _NEVER, cmha_fence_checks.others),
     _Check("votes", _NEVER, _a_vote_for_nothing),

@@ -454,7 +454,8 @@ def _pacemaker(pair, checked, check_cib, at):
         raise SiteError(at(*keys), error.message) from None
     # Pacemaker takes it from Corosync once, and keeps it when Corosync's changes
     pacemaker["properties"].setdefault("cluster-name", pair["cluster_name"])
-    return {**pacemaker, "primitives": cmha_fence_passwords.in_files(pacemaker["primitives"])}
+    primitives = cmha_fence_passwords.in_files(pacemaker["primitives"], pacemaker["templates"])
+    return {**pacemaker, "primitives": primitives}
 
 
 def _refuse_mistyped(primitives, at):

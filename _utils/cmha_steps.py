@@ -63,7 +63,7 @@ def planned_state_files(pair):
 _WITHOUT_A_PLAN = ("cmha.qdevice", "cmha.managed", "cmha.cluster", "cmha.verify")
 
 
-def states(sites, pace, refused=()):
+def states(sites, pace, refused=(), locked=True):
     """
     The orchestration as states of ``_states/cmha.py``.
 
@@ -73,14 +73,16 @@ def states(sites, pace, refused=()):
         See ``cmha_only.meant``.
     refused
         The names of sites beside these that preflight refuses.
+    locked
+        Whether the sites stay locked since preflight, see ``cmha_lock.lasts``.
 
     Returns two lists of mappings, ``name``, ``function``, and ``arguments`` as a state file has them: the
     state that works at several sites, and the states of the steps, which then say what was done. With one
     site the first list is empty, and the steps work themselves.
     """
     number = len(sites) + len(refused)
-    # one that is looked at only when it is its turn needs that, too
-    if number < 2 and not (sites and sites[0].get("late")):
+    # one that is looked at, or locked, only when it is its turn needs that, too
+    if number < 2 and not any(site.get("late") or not locked for site in sites):
         return [], [_state(step, step["function"], step["arguments"]) for step in _all(sites)]
     # as a text: YAML takes seconds to read the data of many sites
     arguments = {"sites": json.dumps(sites), **pace, **({"refused": refused} if refused else {})}
@@ -175,8 +177,10 @@ def _of_pair(pair):
         "step",
         {"hosts": ids[:1], "sls": ["cmha.managed", "cmha.cluster"]},
     )
+    # again: a device's password goes when the cluster has the device no more
+    passwords = ["cmha.fence_passwords"] if pair["has_fence_devices"] else []
     yield (
         f"verify that {pair['resource']} runs once",
         "verified",
-        {"hosts": ids, "sls": ["cmha.verify"]},
+        {"hosts": ids, "sls": [*passwords, "cmha.verify"]},
     )

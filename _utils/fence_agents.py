@@ -54,7 +54,8 @@ _LATER, _LATER_IF_VIRTUAL = "4s", "15s"
 # of a host that runs that it was fenced
 _ONLY_HELPS = re.compile(r"stonith:(fence_(kdump|heuristics_ping)|external/kdumpcheck)")
 _ASKS_THE_NETWORK = "stonith:fence_heuristics_ping"
-# Those of cluster-glue that are no scripts
+# Those of cluster-glue
+_SCRIPTS = re.compile(r"external/[\w.-]+", re.ASCII)
 _COMPILED = re.compile(
     r"apcmaster|apcmastersnmp|apcsmart|baytech|bladehpi|cyclades|drac3|ibmhmc|ipmilan|meatware|null|nw_rpc100s|"
     r"rcd_serial|rhcs/.+|riloe|rps10|ssh|suicide|vacm|wti_mpc|wti_nps"
@@ -73,8 +74,7 @@ def is_possible(agent):
     agent
         As in a primitive.
     """
-    name = agent.removeprefix(_STONITH)
-    return bool(program(agent) or plugin(agent) or _COMPILED.fullmatch(name) or name == _OWN)
+    return bool(program(agent) or plugin(agent) or agent.removeprefix(_STONITH) == _OWN)
 
 
 def is_one(agent):
@@ -230,7 +230,7 @@ def plugin(agent):
         As in a primitive.
     """
     name = agent.removeprefix(_STONITH)
-    return name if re.fullmatch(r"external/[\w.-]+", name, re.ASCII) else None
+    return name if _SCRIPTS.fullmatch(name) or _COMPILED.fullmatch(name) else None
 
 
 def question_to_plugin(agent, params):

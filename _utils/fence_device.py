@@ -182,6 +182,16 @@ def span(said, node):
     return min(least, most), most
 
 
+def waits(said):
+    """
+    Whether a device fences any node later.
+
+    said
+        The device's parameters.
+    """
+    return any(span(said, node)[1] for node in ("", *dict(delays_of_nodes(said))))
+
+
 def delays_of_nodes(said):
     """
     See ``delays``; nothing where all nodes have the same.

@@ -18,4 +18,6 @@ cmha cluster manages {{ cmha.resource }}:
     - name: {{ data(cmha.resource) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
     - timeout: {{ data(cmha.timeouts.online) }}
+    # if SBD has got other disks: until cmha.verify
+    - may_stay: true
 {% endif %}

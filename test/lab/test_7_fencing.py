@@ -1,18 +1,22 @@
 """Fencing, proven by faults: fence_ipmilan, and a BMC of each host that really cuts its power. The tests
 tell one story, in their order."""
 
+import re
+
 import clock
 import pytest
 import recipes
 import turns
+import yaml
 from cmhalab import fencing, hosts, settings, waiting
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
-from conftest import CMS, booted_pair
+from conftest import CMS, HERE, booted_pair
 from day_two import (
     SERVER,
     WITH_DEVICE,
     WITHOUT_DEVICE,
     active_node,
+    at_rest,
     back,
     configuration,
     faults,
@@ -26,6 +30,8 @@ from day_two import (
 from guide import wait_for
 
 pytestmark = turns.only("fencing")
+
+SECRET = re.compile(r"passw|passphrase|secret|key|token|cookie|community|credential", re.IGNORECASE)
 
 OFTEN = "properties: {dc-deadtime: 2s}"
 WRONG = "not that word"
@@ -183,6 +189,17 @@ def test_highstate_declares_no_level_by_which_a_host_could_not_be_fenced(lab):
 def test_the_agents_know_what_the_recipes_say(lab, agent):
     known = lab.salt(["cms1"], "crm_agents.parameters", f"stonith:{agent}")["cms1"]
     assert recipes.parameters(recipes.fencing()[agent]) - set(known) == set()
+
+
+def test_each_secret_in_the_metadata_of_the_agents_is_known(lab):
+    """A unit test sees to it that cmha hides those of this list."""
+    listed = yaml.safe_load((HERE.parent / "secret-parameters.yaml").read_text())
+    each_one = 'for agent in /usr/sbin/fence_*; do timeout 9 "$agent" -o metadata </dev/null; done'
+    metadata = lab.on("cms1", "sh", "-c", each_one, check=False)
+    parameters = re.findall(r'<parameter name="(\w+)"(.*?)</parameter>', metadata, re.DOTALL)
+    speak_of_one = {name for name, text in parameters if SECRET.search(name + text)}
+    not_scripts = {name for name in speak_of_one if not name.endswith("_script")}
+    assert not_scripts - set(listed["harmless"]) == set(listed["fence-agents"])
 
 
 def test_nobody_can_read_the_password(lab):
@@ -345,7 +362,7 @@ def test_status_says_when_nobody_could_fence(lab):
     lab.on(peer(active), "ip", "link", "set", "dev", "eth1", "up")
     lab.on(peer(active), "crm_resource", "--cleanup", "--resource", f"fence-{active}")
     wait_for(lab, peer(active), running)
-    lab.on(peer(active), "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, peer(active))
     it_is_good(lab)
 
 
@@ -376,7 +393,7 @@ def test_status_says_when_the_active_host_could_not_fence_the_other(lab):
     (warnings,) = (step["warnings"] for step in done.steps.values() if step.get("warnings"))
     assert any(line.startswith(said) for line in warnings)
     lab.on(active, "crm_resource", "--cleanup", "--resource", f"fence-{peer(active)}")
-    lab.on(active, "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, active)
     it_is_good(lab)
 
 
@@ -459,7 +476,7 @@ def test_a_fencing_by_a_wrong_clock_does_not_hide_the_way_out_of_the_next_crash(
     # after a clean shutdown it starts its cluster by itself, as pillar says by now
     for host in CMS:
         wait_for(lab, host, "crm_mon -1 | grep -q 'Online: . cms1 cms2 .'")
-    lab.on("cms1", "timeout", "60", "crm_resource", "--wait")
+    at_rest(lab, "cms1")
     it_is_good(lab)
     lab.on("cms1", *clock.off_by(clock.DAY))
     assert lab.runner("cmha.fence", "cms2", "confirm=True")[0] == 0

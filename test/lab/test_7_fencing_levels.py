@@ -260,3 +260,31 @@ def test_a_device_that_pillar_has_no_more_can_still_fence(lab, site):
             lab.on(host, "ls", "/etc/cmha/fencing").split()
         )
     it_is_good(lab)
+
+
+def test_the_passwords_of_devices_go_after_them_in_the_same_run(lab, site):
+    absent = f"{PROPERTIES}\n    absent: {{primitives: [second-cms1, second-cms2]}}"
+    lab.write_pillar(by_glue(lab, site).replace(PROPERTIES, absent), CMS)
+    done = orchestrated(lab)
+    before, after = (f"lab cms: {step}" for step in ("keep the passwords", "verify"))
+    assert [
+        name.startswith(after) for name in done.changed if name.startswith((before, after))
+    ] == [True]
+    for host in CMS:
+        assert "second-" not in lab.on(host, "ls", "/etc/cmha/fencing")
+    assert orchestrated(lab).changed == {}
+    it_is_good(lab)
+
+
+@pytest.mark.parametrize(
+    ("agent", "params", "works"),
+    [
+        ("null", "{hostlist: cms2}", True),
+        ("apcmaster", "{ipaddr: 127.0.0.1, login: a, password: b}", False),
+    ],
+)
+def test_agents_of_cluster_glue_that_are_no_scripts_are_asked_too(lab, agent, params, works):
+    assert (
+        lab.salt(["cms1"], "fencing.ask", f"stonith:{agent}", params, "cms2")["cms1"]["works"]
+        is works
+    )

@@ -118,3 +118,25 @@ def test_a_cut_network_leaves_one_server(lab):
     lab.run("heal", cut)
     lab.wait_for_minions("cms1")
     back(lab, "cms2")
+
+
+def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
+    """SBD gets another disk, and its devices fail the proof. The lab's one disk gets a second file."""
+    other = "/dev/other-disk"
+    for host in CMS:
+        lab.on(host, "cp", "--archive", DISK, other)
+    site = lab.on("master", "cat", SITE).replace(DISK, other)
+    lab.write_pillar(
+        site.replace("fencing: {", "fencing: {params: {pcmk_reboot_timeout: 8s}, "), CMS
+    )
+    with lab.client() as seen:
+        done = lab.orchestrate()
+        assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
+        assert f"it writes to {DISK}, and SBD here watches {other}" in done.printed
+        assert "The cluster stays in maintenance mode" in done.printed
+        assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+        lab.write_pillar(site, CMS)
+        orchestrated(lab)
+    assert seen["missed"] == []
+    assert orchestrated(lab).changed == {}
+    it_is_good(lab)

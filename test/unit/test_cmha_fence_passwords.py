@@ -213,3 +213,40 @@ def test_a_password_that_is_not_needed_in_the_cib(files):
     }
     (line,) = files.left(devices)
     assert line.endswith("crm_resource --resource pdu --delete-parameter password")
+
+
+def of_a_template(in_template, in_device):
+    pillar = with_(OF_CMS, IPMI)
+    pillar["pairs"]["cms"]["pacemaker"] = {
+        "templates": {"bmc": {"agent": "stonith:fence_ipmilan", "params": in_template}},
+        "primitives": {
+            "second": {
+                "agent": "@bmc",
+                "params": {"ip": "198.51.100.77", "pcmk_host_list": "cms2", **in_device},
+            }
+        },
+    }
+    return pillar
+
+
+def test_the_own_password_of_a_device_of_a_template_is_in_a_file(files, site_model, pure):
+    pillar = of_a_template({"username": "fencer"}, {"password": "its own"})
+    pair = site_model(pillar)["pairs"][0]
+    assert "its own" not in str(pair)
+    assert pure("cmha_fencing").open_passwords(pair) == []
+    told = pair["pacemaker"]["primitives"]["second"]["params"]["password_script"]
+    (kept,) = (each for each in files.passwords(pillar, "cms1") if each["device"] == "second")
+    assert (told, kept["password"]) == (f"{files.place()}/{kept['file']}", "its own")
+
+
+@pytest.mark.parametrize(
+    ("agent", "params", "is_open"),
+    [
+        ("fence_x", {"password": "x"}, True),
+        ("fence_x", {"password_script": "/root/x"}, False),
+        ("external/ipmi", {"passwd": "x", "passwd_method": "param"}, True),
+        ("external/ipmi", {"passwd": "/root/x", "passwd_method": "file"}, False),
+    ],
+)
+def test_which_passwords_are_told_to_pacemaker(files, agent, params, is_open):
+    assert files.is_open(f"stonith:{agent}", params) is is_open

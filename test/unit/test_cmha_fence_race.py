@@ -82,3 +82,40 @@ def test_what_to_type_depends_on_whom_a_device_is_for(pure, params, advice):
     pair = {"nodes": nodes, "pacemaker": pacemaker, "corosync": {}}
     ((_, said),) = pure("cmha_fence_race").at_once(pair, devices)
     assert said.endswith(advice)
+
+
+BY_CHANCE = {"pcmk_delay_max": "5s"}
+
+
+@pytest.mark.parametrize(
+    ("agent", "first", "second", "told"),
+    [
+        ("fence_ipmilan", {"pcmk_delay_base": "2s"}, {}, None),
+        ("fence_ipmilan", {}, {}, None),  # that is refused
+        ("fence_ipmilan", BY_CHANCE, BY_CHANCE, "In 52 of 100 cuts"),
+        ("fence_ipmilan", {"pcmk_delay_max": "10s"}, {}, "In 20 of 100 cuts"),
+        ("fence_ipmilan", {"pcmk_delay_base": "4s", "pcmk_delay_max": "10s"}, {}, None),
+        ("fence_aws", {}, {"pcmk_delay_base": "2s"}, "set pcmk_delay_base: 15s for cms2"),
+        ("fence_aws", {"pcmk_delay_base": "10s"}, {}, None),
+    ],
+)
+def test_delays_that_do_not_always_leave_one(pure, agent, first, second, told):
+    devices = {
+        node: {"agent": f"stonith:{agent}", "params": params, "nodes": [node]}
+        for node, params in (("cms1", first), ("cms2", second))
+    }
+    pacemaker = {"properties": {}, "fencing_levels": {}, "primitives": devices}
+    pair = {"nodes": [{"name": name} for name in devices], "pacemaker": pacemaker}
+    said = list(pure("cmha_fence_race").narrow(pair, devices))
+    assert [told in line for line in said] == ([True] if told else [])
+
+
+@pytest.mark.parametrize(("wait", "told"), [("1s", ["set at least 2s"]), ("2s", [])])
+def test_a_priority_needs_its_time_also_where_no_device_waits(pure, wait, told):
+    devices = {"a": {"agent": "stonith:fence_x", "params": {}, "nodes": ["cms1", "cms2"]}}
+    primitives = {"cm": {"agent": "ocf:x:y", "meta": {"priority": "10"}}}
+    empty = pure("cib").empty()
+    wanted = {"primitives": primitives, "properties": {"priority-fencing-delay": wait}}
+    pair = {"pacemaker": pure("cib").model(pure("cib").difference(empty, wanted)["xml"])}
+    said = pure("cmha_fence_race").priority(pair, devices)
+    assert [line.rpartition("; ")[2] for _, line in said] == told

@@ -511,3 +511,19 @@ def test_a_slow_device_has_time(declared):
     operations = declared(IPMI)["primitives"]["fence-cms1"]["operations"]
     times = {name: [each["timeout"] for each in all_] for name, all_ in operations.items()}
     assert times == {"start": ["60s"], "monitor": ["60s"]}
+
+
+def test_a_pattern_keeps_a_device_off_a_host_too(fencing, cms):
+    pair = cms(with_(OF_CMS, IPMI))
+    ban = {"rsc-pattern": "^fence-.*1$", "node": "cms1", "score": "-INFINITY"}
+    pair["pacemaker"]["locations"] = {"away": ban}
+    here = {name: each["here"] for name, each in fencing.devices(pair, "cms1").items()}
+    assert here == {"fence-cms1": False, "fence-cms2": True}
+
+
+def test_watchdogs_alone_need_the_fencing_at_the_start_too(cms):
+    pillar = with_(OF_CMS, {"sbd": {}})
+    pillar["pairs"]["cms"]["corosync"] = {"quorum": {"device": DEVICE}}
+    pillar["pairs"]["cms"]["pacemaker"] = {"properties": {"startup-fencing": False}}
+    with pytest.raises(Exception, match="startup-fencing: false starts"):
+        cms(pillar)

@@ -516,6 +516,25 @@ RANDOM = {"pcmk_delay_max": "10s"}
 
 
 @pytest.mark.parametrize(
+    ("fencing", "told"),
+    [
+        (IPMI, None),
+        ({**IPMI, "params": {**IPMI["params"], **RANDOM}}, "In 28 of 100 cuts"),
+        ({"sbd": {"SBD_DEVICE": "/dev/disk/by-id/a"}}, None),
+        (
+            {"sbd": {"SBD_DEVICE": "/dev/disk/by-id/a", "SBD_WATCHDOG_DEV": "/dev/null"}},
+            "/dev/null is no watchdog",
+        ),
+    ],
+)
+def test_fencing_that_does_not_always_save_the_pair_is_told(judge, facts, fencing, told):
+    usual = judge(facts, with_(OF_CMS, IPMI))[1]
+    errors, warnings = judge(facts, with_(OF_CMS, fencing))
+    assert errors == []
+    assert [told in line for line in warnings if line not in usual] == ([True] if told else [])
+
+
+@pytest.mark.parametrize(
     ("pacemaker", "refused"),
     [
         ({}, True),

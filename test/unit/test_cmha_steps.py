@@ -183,6 +183,7 @@ FENCING = [
         ["cmha.fence_passwords"],
     ),
 ]
+WITH_PASSWORDS = (*OF_CMS[4][:3], ["cmha.fence_passwords", "cmha.verify"])
 CERTIFY = [("certify cms1 and cms2 at qnetd", "certified", None, None)]
 
 
@@ -195,7 +196,7 @@ CERTIFY = [("certify cms1 and cms2 at qnetd", "certified", None, None)]
             {"qnetd": "qnetd", "wants_certificate": True},
             [*OF_CMS[:1], *DEVICE, *CERTIFY, *OF_CMS[1:]],
         ),
-        ({"has_fence_devices": True}, [*OF_CMS[:3], *FENCING, *OF_CMS[3:]]),
+        ({"has_fence_devices": True}, [*OF_CMS[:3], *FENCING, OF_CMS[3], WITH_PASSWORDS]),
         # what somebody else's device wants isn't the orchestration's
         ({"wants_certificate": True}, OF_CMS),
     ],
@@ -316,3 +317,13 @@ def test_the_steps_before_the_first_that_has_something_to_do_say_so(pure):
 
 def test_nothing_to_do(render):
     assert render({"errors": [], "warnings": [], "summary": [], "states": []}) == {}
+
+
+@pytest.mark.parametrize(("locked", "functions"), [(True, []), (False, ["at_sites"])])
+def test_one_site_that_is_not_locked_by_now_is_locked_while_it_is_worked_at(
+    pure, locked, functions
+):
+    """As by a reactor."""
+    steps, site = pure("cmha_steps"), {"site": "east", "pairs": [CMS]}
+    summary, _ = steps.states([{**site, "steps": steps.of_site(site)}], {}, (), locked)
+    assert [each["function"] for each in summary] == functions

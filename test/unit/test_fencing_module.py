@@ -213,7 +213,10 @@ def test_an_agent_that_is_not_asked(module):
         (1, "failed:  1", "Invalid config info for external/x device.", "Invalid config info"),
     ],
 )
-def test_an_agent_of_cluster_glue_is_asked_as_pacemaker_asks(module, code, stdout, stderr, why):
+@pytest.mark.parametrize("plugin", ["external/ipmi", "apcmaster"])
+def test_an_agent_of_cluster_glue_is_asked_as_pacemaker_asks(  # noqa: PLR0917
+    module, plugin, code, stdout, stderr, why
+):
     host = module(code, stderr, stdout=stdout)
     host.keep_passwords()
     params = {
@@ -221,13 +224,13 @@ def test_an_agent_of_cluster_glue_is_asked_as_pacemaker_asks(module, code, stdou
         "pcmk_host_list": "cms2",
         "hostname": "cms2",
     }
-    answer = host.ask("stonith:external/ipmi", params, "cms2")
+    answer = host.ask(f"stonith:{plugin}", params, "cms2")
     assert answer["works"] is (code == 0)
     assert str(answer["why"]).startswith(str(why))
     ((command, said, _),) = host.asked
     assert command[0].endswith("/fence_legacy")
     assert said == {
-        "plugin": "external/ipmi",
+        "plugin": plugin,
         "passwd": params["passwd"],
         "hostname": "cms2",
         "action": "monitor",
@@ -461,13 +464,13 @@ def test_the_password_of_a_device_that_the_cluster_still_has_stays(module, files
     """Pillar has it no more; the cluster, and its levels, go on counting on it."""
     said = {"password_script": "/etc/cmha/fencing/bmc"}
     pillar = with_(OF_CMS, IPMI)
-    for absent, left in (([], []), (["bmc"], ["bmc"])):
+    for absent in ([], ["bmc"]):  # the transaction that takes it away may fail
         pillar["pairs"]["cms"]["pacemaker"] = {"absent": {"primitives": absent}}
         host = module(0, cib=with_device("bmc", said), pillar=pillar)
         host.keep_passwords()
         (host.place / "bmc").write_text(program(files, "x"))
-        assert host.keep_passwords() == left
-        assert (host.place / "bmc").exists() is not bool(left)
+        assert host.keep_passwords() == []
+        assert (host.place / "bmc").exists()
 
 
 def test_what_somebody_else_has_put_there_stays(module):

@@ -32,6 +32,7 @@ def state(load_file):
         unknown=(),
         slow=None,
         unwatched=None,
+        unsafe=(),
     ):
         asked = []
         return load_file(
@@ -44,6 +45,8 @@ def state(load_file):
                 "fencing.unproven": lambda devices: list(new),
                 "fencing.ask": lambda agent, params, target, device: asked.append(device) or answer,
                 "sbd.useless": lambda agent, params, time: unwatched or slow,
+                "sbd.missing": lambda xml: list(unsafe),
+                "crm.query": str,
                 "fencing.keep_passwords": lambda: list(unkept),
                 "fencing.unkept_passwords": lambda: list(unkept),
             },
@@ -148,9 +151,16 @@ def test_what_pacemaker_would_pass_over_is_refused(state, test):
     )
 
 
+def test_a_device_that_fails_the_proof_is_told_with_what_the_old_ones_would_do(state):
+    host, _ = state(DEVICES, ANSWERS["fails"], unsafe=["old: it writes to /dev/a"])
+    assert host.proven("cmf", DEVICES)["comment"].endswith(
+        "at the next crash; as the cluster is now: old: it writes to /dev/a"
+    )
+
+
 CIB = """<cib><configuration><crm_config/><nodes/><resources>
 <primitive id="fence-cms1" class="stonith" type="x"><instance_attributes id="i"><nvpair id="n"
-name="pcmk_delay_base" value="{}"/></instance_attributes></primitive>
+name="{}" value="{}"/></instance_attributes></primitive>
 <primitive id="fence-cms2" class="stonith" type="y"/></resources><constraints/></configuration></cib>"""
 WAITS = {"agent": "stonith:x", "params": {"pcmk_delay_base": "5s"}}
 
@@ -160,8 +170,11 @@ def delayed(load_file, pure):
     """What the state says where the cluster has a delay, and takes changes so."""
 
     def said(delay, change, test=False):
-        salt = {"crm.query": lambda: CIB.format(delay), "crm.plan" if test else "crm.apply": change}
-        utils = {"cib.model": pure("cib").model}
+        salt = {
+            "crm.query": lambda: CIB.format(*delay.split("=")),
+            "crm.plan" if test else "crm.apply": change,
+        }
+        utils = {"cib.model": pure("cib").model, "fence_device.waits": pure("fence_device").waits}
         host = load_file("_states/fencing.py", salt=salt, utils=utils, opts={"test": test})
         return host.delayed("cmf", {**dict.fromkeys(DEVICES, WAITS), "new": WAITS})
 
@@ -169,18 +182,31 @@ def delayed(load_file, pure):
 
 
 @pytest.mark.parametrize("test", [True, False])
-@pytest.mark.parametrize(("delay", "changes"), [("0s", {"x": "y"}), ("0s", {}), ("3s", {})])
-def test_devices_that_a_quorum_device_decided_between_wait_again(delayed, delay, changes, test):
+@pytest.mark.parametrize(
+    ("delay", "at_once", "changes"),
+    [
+        ("pcmk_delay_base=0s", True, {"x": "y"}),
+        ("pcmk_delay_base=0s", True, {}),
+        ("pcmk_delay_base=0", True, {"x": "y"}),
+        ("ip=192.0.2.1", True, {"x": "y"}),
+        ("pcmk_delay_base=3s", False, {}),
+        ("pcmk_delay_base=cms2:3s", False, {}),
+        ("pcmk_delay_max=10s", False, {}),
+    ],
+)
+def test_devices_that_a_quorum_device_decided_between_wait_again(
+    delayed, delay, at_once, changes, test
+):
     """Those that the cluster has; what else is new of them has to be proven first."""
     asked = []
     ret = delayed(delay, lambda declared: asked.append(declared) or {"changes": changes}, test)
     assert (ret["result"], ret["changes"]) == (None if changes and test else True, changes)
-    assert asked == ([{"primitives": {"fence-cms1": WAITS}}] if delay == "0s" else [])
+    assert asked == ([{"primitives": {"fence-cms1": WAITS}}] if at_once else [])
 
 
 def test_a_cluster_that_takes_no_delay_stays_as_it_is(delayed):
     def apply(_):
         raise CommandExecutionError("cms1: no DC")
 
-    ret = delayed("0s", apply)
+    ret = delayed("pcmk_delay_base=0s", apply)
     assert (ret["result"], ret["comment"]) == (False, "cms1: no DC")

@@ -193,7 +193,7 @@ class Cluster:
         self.nodes = {"cms1": {"online": True}, "cms2": {"online": True}}
         self.where, self.settled = ["cms1"], True
         self.error, self.ends = None, 0
-        self.wants = []
+        self.wants, self.unsafe = [], []
         self.after = lambda seconds: None
 
     def status(self):
@@ -214,7 +214,7 @@ def there():
 
 @pytest.fixture
 def ended(load_file, clock, there):
-    def run(test=False, timeout=120):
+    def run(test=False, timeout=120, **how):
         module = load_file(
             "_states/maintenance.py",
             opts={"test": test},
@@ -222,6 +222,8 @@ def ended(load_file, clock, there):
                 "maintenance.status": lambda: there.mode,
                 "maintenance.leave": there.end,
                 "maintenance.ends": lambda resource: there.wants,
+                "sbd.missing": lambda xml: there.unsafe,
+                "crm.query": str,
                 "crm.status": there.status,
                 "crm.settled": lambda: there.settled,
             },
@@ -234,7 +236,7 @@ def ended(load_file, clock, there):
 
         module.time = clock
         clock.sleep = sleep_and_see
-        return module.left("cm", ["cms1", "cms2"], timeout)
+        return module.left("cm", ["cms1", "cms2"], timeout, **how)
 
     return run
 
@@ -297,6 +299,14 @@ def test_a_prediction(ended, there):
     ret = ended(test=True)
     assert (ret["result"], there.ends) == (None, 0)
     assert ret["changes"] == {"maintenance mode": {"old": "on", "new": "off"}}
+
+
+@pytest.mark.parametrize("may_stay", [True, False])
+def test_it_stays_while_a_device_would_take_a_running_host_for_dead(ended, there, may_stay):
+    there.unsafe = ["fence-cms1: it writes to /dev/a"]
+    ret = ended(may_stay=may_stay)
+    assert (ret["result"], ret["changes"], there.ends) == (may_stay, {}, 0)
+    assert there.unsafe[0] in ret["comment"]
 
 
 NOT_WELL = [
