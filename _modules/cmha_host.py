@@ -286,7 +286,9 @@ def _compared(seen, cmha):
             ]
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with __salt__["cmha_seen.as_lines"](drift):
-            drift += _unconfigured_devices(seen["cib"]) + __salt__["sbd.missing"](seen["cib"])
+            drift += _unconfigured_devices(seen["cib"]) + __salt__["sbd_devices.missing"](
+                seen["cib"]
+            )
             properties = _properties(seen["cib"])
             drift += __salt__["sbd.problems"](properties, starts=True)
             quick = device and __salt__["sbd.too_quick"](
@@ -322,7 +324,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     ``packages``, ``{name: {'old': version, 'new': version}}``; ``downgrades``, see ``daemons.downgrades``;
     ``sbd``, see ``sbd.pending``; ``disks``, see ``sbd.disks_found``; ``unwritten``, planned, see
     ``cmha_highstate.for_orchestration``; ``invalid``, what Corosync says against these, see
-    ``cmha_conf.refused``.
+    ``cmha_conf.refused``, or why Pacemaker wouldn't start again.
 
     CLI Example:
 
@@ -341,6 +343,9 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     unwritten = __salt__["cmha_highstate.for_orchestration"](cmha, *declared) if planned else []
     packages = __salt__["daemons.other_versions"](cmha["versions"]) if running else {}
     noted = __salt__["corosync.refused"]() if found["changes"] else {}
+    invalid = __salt__["cmha_conf.refused"](cmha, pillar) if unwritten else None
+    if not invalid and (found["changes"] or packages):
+        invalid = _no_restart(cmha) or None
     return {
         "running": running,
         "pacemaker": __salt__["crm.running"](),
@@ -356,7 +361,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
         "sbd": __salt__["sbd.pending"](cmha["fencing"]["sbd"]) if running else {},
         "disks": __salt__["sbd.disks_found"](cmha["fencing"]["sbd"]),
         "unwritten": unwritten,
-        "invalid": __salt__["cmha_conf.refused"](cmha, pillar) if unwritten else None,
+        "invalid": invalid,
     }
 
 
@@ -468,11 +473,20 @@ def _sbd_unfit(cmha, running, cib):
     wanted, declared = cmha["fencing"]["sbd"], cmha["pacemaker"]
     if wanted:
         known = [*declared["primitives"], *declared.get("absent", {}).get("primitives", ())]
-        left = __salt__["sbd.left_behind"](cib, wanted, known)
+        left = __salt__["sbd_devices.left_behind"](cib, wanted, known)
         return __salt__["sbd.unfit"](wanted) + left
-    # a cluster that starts does so with what it has
-    counts = declared["properties"] if running else _properties(cib) | declared["properties"]
-    return __salt__["sbd.problems"](counts, starts=not running)
+    # a cluster that starts does so with what it has, whatever pillar says
+    lines = [] if running else __salt__["sbd.problems"](_properties(cib), starts=True)
+    lines = lines or __salt__["sbd.problems"](declared["properties"], starts=not running)
+    has_device = bool(__utils__["quorum_device.declared"](cmha))
+    return lines or __salt__["sbd.in_the_way"](declared["properties"], has_device)
+
+
+def _no_restart(cmha):
+    """Why Pacemaker wouldn't come back from one: it starts with the properties that it has now."""
+    if cmha["fencing"]["sbd"]:
+        return None
+    return "; ".join(__salt__["sbd.problems"](_properties(__salt__["crm.query"]()), starts=True))
 
 
 def _properties(cib):

@@ -13,8 +13,8 @@ from salt.exceptions import CommandExecutionError
 _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
 _LEFT_ALONE = (
-    "only a watchdog fences (SBD without a disk): with Corosync's two_node, the watchdog also ends the host "
-    "that is left; give the pair a quorum device, or give SBD a disk"
+    "SBD runs without a disk: with Corosync's two_node, its watchdog also ends the host that is left; give "
+    "the pair a quorum device, or give SBD a disk, or end the use of SBD (docs/fencing.md)"
 )
 _WAITS_FOR_WATCHDOGS = "2.1.8"
 _GIVES_UP = (
@@ -417,10 +417,11 @@ def _unfenced(dead, xml, others, online=True):
     """
     if __salt__["crm.node"]() not in others:
         return []
+    # whatever else fences
+    if __salt__["sbd.goes_by_quorum"]() and __salt__["corosync.two_node"]():
+        return [_LEFT_ALONE]
     if __utils__["cib_fencing.has_watchdog"](xml):
         # a host whose cluster it has lost ends itself; nobody has a device for another one
-        if __salt__["corosync.two_node"]():
-            return [_LEFT_ALONE]
         is_late = __utils__["cib_fencing.gives_watchdog_up"](xml)
         old = __utils__["version_order.is_before"](__salt__["crm.version"](), _WAITS_FOR_WATCHDOGS)
         return [_GIVES_UP] if is_late and old else []
@@ -487,7 +488,7 @@ def _silent(dead, devices, xml, online):
             continue
         params = device.get("params", {})
         time = __utils__["fence_agents.time_for"](params, properties)
-        useless = __salt__["sbd.useless"](device["agent"], params, time)
+        useless = __salt__["sbd_devices.useless"](device["agent"], params, time)
         if useless:
             silent[name] = f"{name}: {useless}"
     return silent

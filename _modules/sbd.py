@@ -16,7 +16,11 @@ _PROC = "/proc"
 _SERVICE = "sbd"
 
 _TIMEOUT = "stonith-watchdog-timeout"
-_ON_COMMAND_LINE = re.compile(r"(?:^|\s)-d\s*(\S+)")
+_DISK_OPTION, _NAME_OPTION = (re.compile(rf"(?:^|\s)-{each}\s*(\S+)") for each in "dn")
+_END = "systemctl disable sbd, when the cluster counts on it no more; see docs/fencing.md, SBD"
+_WITHOUT_IT = (
+    "to go on with the other disks, take it out of fencing:sbd:SBD_DEVICE, and orchestrate"
+)
 # For ``started_with``: of which file, and whose
 _READS = ("sbd", "sbd")
 
@@ -83,13 +87,16 @@ def unfit(wanted):
         salt cms1 sbd.unfit '{settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}'
     """
     watchdog = wanted["settings"]["SBD_WATCHDOG_DEV"]
-    lines = [__salt__["sbd_disk.unfit"](disk, wanted["timeout"]) for disk in wanted["disks"]]
+    found = [__salt__["sbd_disk.unfit"](disk, wanted["timeout"]) for disk in wanted["disks"]]
+    lines = [line for line in found if line]
+    if len(lines) < len(found):
+        lines = [f"{line}; {_WITHOUT_IT}" for line in lines]
     if not _is_watchdog(watchdog) and not _loads_driver():
         lines.append(
             f"{watchdog} isn't there, or is no watchdog, and SBD needs one: load its driver; without hardware"
             " for it: modprobe softdog, and for the next boot see docs/fencing.md, SBD"
         )
-    return [line for line in lines if line]
+    return lines
 
 
 def pending(wanted):
@@ -187,54 +194,6 @@ def remember():
     __salt__["started_with.note"](*_READS, _settings_file())
 
 
-def useless(agent, params, time):
-    """
-    Why a fence device would end no host, though it answers; see ``unwatched`` and ``too_slow``.
-
-    agent, params, time
-        See ``too_slow``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd.useless stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
-    """
-    return unwatched(agent, params) or too_slow(agent, params, time)
-
-
-def unwatched(agent, params):
-    """
-    Why a fence device that writes to SBD's disk would end no host, though the disk can be read: SBD watches
-    another one here. The disk keeps the names of the hosts, so whoever asks it finds them.
-
-    agent
-        As in a primitive.
-    params
-        The device's parameters.
-
-    Returns a line, or ``None``; that, too, where the agent is another one.
-
-    Source: ``sbd(8)``; ``fence_sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd.unwatched stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}'
-    """
-    named = _disks_of(agent, params)
-    watched = _watched()
-    there = {os.path.realpath(each) for each in watched}
-    others = [each for each in named if os.path.realpath(each) not in there]
-    if not others:
-        return None
-    return (
-        f"it writes to {' and '.join(others)}, and SBD here watches {' and '.join(watched) or 'no disk'} "
-        "(SBD_DEVICE): a host that is fenced so would run on; name the same disks in both"
-    )
-
-
 def too_quick(properties, sync_timeout):
     """
     Why the watchdog would end this host, too, when the other one is lost: it doesn't wait as long as Corosync
@@ -272,43 +231,44 @@ def too_quick(properties, sync_timeout):
     )
 
 
-def left_behind(xml, wanted, declared):
+def watched():
     """
-    The fence devices of a cluster that write to a disk which SBD will watch no more, since pillar has another
-    one or none: who is fenced so would run on.
-
-    xml
-        The CIB as text.
-    wanted
-        See ``pending``.
-    declared
-        The names of the devices that pillar has, which get its disks, or takes away.
-
-    Returns a list of lines.
+    The disks by which SBD learns here that this host is fenced, as its settings say; a list.
 
     CLI Example:
 
     .. code-block:: bash
 
-        salt cms1 sbd.left_behind "$(cat cib.xml)" '{disks: []}' '[]'
+        salt cms1 sbd.watched
     """
-    there = __utils__["cib.model"](xml, ["primitives"])["primitives"]
-    return [
-        f"{name} fences by a disk that SBD would watch no more, so a host would run on that is taken for "
-        f"dead; say pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
-        for name, each in there.items()
-        if name not in declared
-        and not set(_disks_of(each["agent"], each.get("params", {}))) <= set(wanted["disks"])
-    ]
+    named = __utils__["cmha_sbd.listed"](_setting("SBD_DEVICE", ""))
+    return named + _DISK_OPTION.findall(_setting("SBD_OPTS", ""))
 
 
-def missing(xml):
+def slot():
     """
-    Why nobody could fence this host by a disk, though the disk can be read: SBD, which would end the host,
-    doesn't run here, or watches another disk. Whoever writes to the disk takes it for dead all the same.
+    The name by which SBD takes its place on the disks when it starts here.
 
-    xml
-        The CIB as text.
+    Source: ``sbd(8)``, "-n".
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd.slot
+    """
+    return next(iter(_NAME_OPTION.findall(_setting("SBD_OPTS", ""))), os.uname().nodename)
+
+
+def in_the_way(properties, has_device):
+    """
+    Why an SBD that pillar doesn't set up, and that starts with Corosync, does harm here. It may be left of
+    an earlier pillar.
+
+    properties
+        The cluster's properties, by name, as pillar has them.
+    has_device
+        Whether pillar has a quorum device.
 
     Returns a list of lines.
 
@@ -318,74 +278,23 @@ def missing(xml):
 
     .. code-block:: bash
 
-        salt cms1 sbd.missing "$(cat cib.xml)"
+        salt cms1 sbd.in_the_way '{}' False
     """
-    if not any(map(__utils__["cmha_sbd.writes_to_disk"], __utils__["cib_fencing.agents"](xml))):
+    if not _read(_SETTINGS) or not __salt__["services.at_boot"](_SERVICE):
         return []
-    if running():
-        there = __utils__["cib.model"](xml, ["primitives"])["primitives"]
-        found = {
-            name: unwatched(each["agent"], each.get("params", {})) for name, each in there.items()
-        }
-        return [f"{name}: {why}" for name, why in found.items() if why]
-    return [
-        "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be "
-        "active; SBD starts with Corosync, see docs/fencing.md, SBD"
-    ]
-
-
-def too_slow(agent, params, time):
-    """
-    Why a fence device that writes to SBD's disk would fence nobody, though the disk can be read: SBD waits
-    for ``msgwait`` until the other host has ended, and Pacemaker ends the agent before that.
-
-    agent
-        As in a primitive.
-    params
-        The device's parameters.
-    time
-        Milliseconds that Pacemaker gives it, see ``fence_agents.time_for``.
-
-    Returns a line, or ``None``; that, too, where the agent is another one, or the disk doesn't say.
-
-    Source: ``sbd(8)``, "dump"; ``fence_sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd.too_slow stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
-    """
-    if not __utils__["cmha_sbd.writes_to_disk"](agent):
-        return None
-    disks = _disks_of(agent, params) or _disks(_setting("SBD_DEVICE", ""))
-    waits = max((_head(disk).get("msgwait", 0) for disk in disks), default=0)
-    if waits * 1000 < time:
-        return None
-    return (
-        f"SBD waits {waits} s (msgwait of {', '.join(disks)}) until the other host has ended, and Pacemaker "
-        f"ends the agent after {time / 1000:g} s, so nobody would be fenced; set pcmk_reboot_timeout: "
-        f"{2 * waits}s"
-    )
-
-
-def _watched():
-    """The disks by which SBD learns here that this host is fenced."""
-    options = _setting("SBD_OPTS", "")
-    return _disks(_setting("SBD_DEVICE", "")) + _ON_COMMAND_LINE.findall(options)
+    disks = watched()
+    if not disks and not has_device and not timeout(properties):
+        harm = "has no disk: without a quorum device it ends this host as soon as the other one is lost"
+    elif disks and not any(map(_head, disks)):
+        harm = f"can't, since {' and '.join(disks)} isn't there, or not prepared: Corosync can't start either"
+    else:
+        return []
+    return [f"SBD starts with Corosync here, and {harm}; to do without SBD: {_END}"]
 
 
 def _watchdogs_time():
     """Milliseconds, or a text that nobody understands."""
     return __utils__["cib_values.duration"](_setting("SBD_WATCHDOG_TIMEOUT", "5"))
-
-
-def _disks_of(agent, params):
-    return __utils__["cmha_sbd.named_disks"](agent, params)
-
-
-def _disks(said):
-    return __utils__["cmha_sbd.listed"](said)
 
 
 def _head(disk):
@@ -447,7 +356,13 @@ def goes_by_quorum():
 
         salt cms1 sbd.goes_by_quorum
     """
-    return running() and not _watched()
+    if not running():
+        return False
+    if not watched():
+        return True
+    # its settings may have got their disks since it was started
+    is_outdated = __salt__["started_with.is_outdated"](*_READS, _settings_file())
+    return is_outdated and __utils__["cib_fencing.has_watchdog"](__salt__["crm.query"]())
 
 
 def _setting(name, default):

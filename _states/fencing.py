@@ -55,9 +55,12 @@ def proven(name, devices, nodes=()):
             if devices[each]["here"] and devices[each]["target"]
         }
         # as on a pair that was stopped when SBD got other disks
-        unsafe = __salt__["sbd.missing"](__salt__["crm.query"]())
+        unsafe = __salt__["sbd_devices.missing"](__salt__["crm.query"]())
+        # also an old one: SBD may have other disks by now
         useless = {
-            each: _why_useless(devices[each]) for each, answer in answers.items() if answer["works"]
+            each: _why_useless(device)
+            for each, device in devices.items()
+            if device["here"] and answers.get(each, {"works": True})["works"]
         }
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
@@ -84,21 +87,24 @@ def proven(name, devices, nodes=()):
     }
 
 
-def delayed(name, devices):
+def delayed(name, delays, nodes):
     """
-    Before devices are tried, those that the cluster has wait as long as pillar says, where none waits at
-    all since a quorum device decided who survives. If that is gone, a cut network would end both hosts.
+    Before devices are tried, those that the cluster has wait as long as pillar says, if they would fence both
+    hosts at once: a quorum device decided who survives. If that is gone, a cut network would end both hosts.
 
     name
         The cluster_name.
-    devices
-        By name, what is declared of their delays.
+    delays
+        By the name of a device, the parameters by which it waits.
+    nodes
+        The names of the cluster's nodes.
 
     .. code-block:: yaml
 
         cmf:
           fencing.delayed:
-            - devices: {fence-cms1: {agent: stonith:fence_ipmilan, params: {pcmk_delay_base: 5s}}}
+            - delays: {fence-cms1: {pcmk_delay_base: 5s}}
+            - nodes: [cms1, cms2]
     """
     ret = {
         "name": name,
@@ -107,15 +113,14 @@ def delayed(name, devices):
         "comment": "they wait as long as they should",
     }
     try:
-        there = __utils__["cib.model"](__salt__["crm.query"](), ["primitives"])["primitives"]
+        there = __utils__["cib.model"](__salt__["crm.query"]())
+        # another agent has to be proven first
         had = {
-            device: each
-            for device, each in devices.items()
-            if there.get(device, {}).get("agent") == each["agent"]
+            device: {"agent": there["primitives"][device]["agent"], "params": params}
+            for device, params in delays.items()
+            if device in there["primitives"]
         }
-        # a second one that waits as long as the first would be as bad as none
-        waits = __utils__["fence_device.waits"]
-        if had and not any(waits(each.get("params", {})) for each in there.values()):
+        if had and __utils__["cmha_fencing.duel"](there, nodes):
             change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
             ret["changes"] = change({"primitives": had})["changes"]
     except CommandExecutionError as error:
@@ -163,7 +168,7 @@ def _would(devices, left, new):
 
 
 def _why_useless(device):
-    return __salt__["sbd.useless"](device["agent"], device["params"], device["time"])
+    return __salt__["sbd_devices.useless"](device["agent"], device["params"], device["time"])
 
 
 def _left_lines(left):

@@ -16,7 +16,7 @@ def __virtual__():
     return True
 
 
-def left(name, nodes, timeout=120, may_stay=False):
+def left(name, nodes, timeout=120, with_sbd=False):
     """
     Leave the maintenance mode that cmha has entered, when all is well: the nodes are online, and Pacemaker
     has found the resource running on exactly one of them; or on none, since its host has crashed meanwhile:
@@ -24,17 +24,15 @@ def left(name, nodes, timeout=120, may_stay=False):
     cluster doesn't have yet keeps it from nothing. Waits for that. Maintenance mode that somebody else has
     entered stays.
 
-    It isn't left while a fence device writes to a disk that SBD doesn't watch (``sbd.missing``): the cluster
-    would take a host for dead that runs on.
-
     name
         Id of the resource that has to run.
     nodes
         List of node names.
     timeout
         Seconds to wait.
-    may_stay
-        The fence devices are still to be changed, so that it is no failure to stay because of them.
+    with_sbd
+        SBD may have been started with other settings. The cluster then stays in maintenance mode as long as
+        it would take a host for dead that SBD lets run on (``sbd_devices.missing``). That is no failure.
 
     .. code-block:: yaml
 
@@ -42,6 +40,26 @@ def left(name, nodes, timeout=120, may_stay=False):
           maintenance.left:
             - nodes: [cms1.example.com, cms2.example.com]
     """
+    return _left(name, lambda: _wait_until_well(name, nodes, timeout), with_sbd)
+
+
+def left_with_sbd(name):
+    """
+    Leave the maintenance mode in which ``left`` has stayed because of SBD, if the cluster's fencing suits SBD
+    by now. That all is well was seen then; what has been configured since may move or restart the resource.
+
+    name
+        See ``left``.
+
+    .. code-block:: yaml
+
+        cloudera-scm-server:
+          maintenance.left_with_sbd: []
+    """
+    return _left(name, lambda: None, with_sbd=True)
+
+
+def _left(name, why_not, with_sbd):
     ret = {"name": name, "result": True, "changes": {}}
     try:
         seen = __salt__["maintenance.status"]()
@@ -58,12 +76,14 @@ def left(name, nodes, timeout=120, may_stay=False):
                 "changes": change,
                 "comment": "would leave it when all is well",
             }
-        unsafe = seen["on"] and "; ".join(__salt__["sbd.missing"](__salt__["crm.query"]()))
-        if unsafe and may_stay:
-            return {**ret, "comment": f"it stays until the fence devices are changed: {unsafe}"}
-        fault = unsafe or (seen["on"] and _wait_until_well(name, nodes, timeout))
+        fault = seen["on"] and why_not()
         if fault:
             return {**ret, "result": False, "comment": f"{fault}. {_way_back(name)}"}
+        unsafe = (
+            seen["on"] and with_sbd and __salt__["sbd_devices.missing"](__salt__["crm.query"]())
+        )
+        if unsafe:
+            return {**ret, "comment": f"it stays until fencing suits SBD: {'; '.join(unsafe)}"}
         changes = __salt__["maintenance.leave"]()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}

@@ -362,6 +362,13 @@ def _nodes_without(pair, devices):
 def _watchdog(pair):
     device = quorum_device.declared(pair)
     if not has_watchdog(pair):
+        sbd = pair["fencing"]["sbd"]
+        if sbd and not sbd["disks"] and not device:
+            yield (
+                ("properties", _WATCHDOG),
+                "is 0, and fencing:sbd runs SBD without a disk all the same: without a quorum device that "
+                "ends the host that is left. Add a quorum device or a disk, or take sbd out of pillar",
+            )
         return
     if device:
         # SBD's own time, which has to be longer than this, is on the hosts, and half of the property

@@ -5,6 +5,7 @@ Pure functions. Sources: the lists of files of Debian's and Ubuntu's packages; t
 """
 
 import cib_values
+import fence_agents
 
 # Agents with a package of their own, where each has one
 _ALONE = """
@@ -108,7 +109,7 @@ def by_program(agents, of_agents, of_plugins, sbd=False):
         base = _SHARED.get(agent, agent)
         if agent in _SBD and not sbd:
             continue
-        if name.startswith("external/") and of_plugins:
+        if fence_agents.plugin(name) and of_plugins:
             found["stonith"] = of_plugins
         elif name != agent and agent in _KNOWN:
             own = of_agents.format(agent=base.replace("_", "-"))

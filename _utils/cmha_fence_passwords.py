@@ -10,6 +10,7 @@ from collections import namedtuple
 
 import cib_values
 import fence_agents
+import fence_device
 from mappings import mapping, overlaid
 
 _PLACE = cib_values.PLACE_OF_PASSWORDS
@@ -141,13 +142,13 @@ def in_files(primitives, templates):
 
 
 def _devices(primitives, templates):
-    """Name, agent and own parameters of those that fence; they may not be checked yet."""
+    """Name, agent and own parameters of those that fence, and have a password to keep; they may not be
+    checked yet. A template may say where the password is."""
     for name, each in primitives.items():
-        agent = str(each.get("agent"))
-        if agent.startswith("@"):
-            agent = templates.get(agent[1:], {}).get("agent")
-        if fence_agents.is_one(agent):
-            yield name, agent, mapping(each.get("params"))
+        template, own = fence_device.template(each, templates), mapping(each.get("params"))
+        agent = template.get("agent", each.get("agent"))
+        if fence_agents.is_one(agent) and _ways(agent, {**mapping(template.get("params")), **own}):
+            yield name, agent, own
 
 
 def is_open(agent, params):

@@ -207,10 +207,11 @@ def misread(declared, at):
 
 
 def _devices(pacemaker):
-    """Fence devices and their templates: keys below ``pacemaker``, the agent, and the parameters."""
+    """Fence devices and their templates: keys below ``pacemaker``, the agent, and their own parameters."""
     for section in ("primitives", "templates"):
         for name, each in mapping(pacemaker.get(section)).items():
-            agent = str(mapping(each).get("agent"))
+            template = fence_device.template(each, pacemaker.get("templates"))
+            agent = str((template or mapping(each)).get("agent"))
             if fence_agents.is_one(agent):
                 yield (section, name), agent, mapping(each.get("params"))
 

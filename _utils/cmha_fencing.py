@@ -364,7 +364,7 @@ def devices(pair, node):
     found = {}
     for name, primitive in pacemaker["primitives"].items():
         base = primitive["agent"].removeprefix("@")
-        template = pacemaker["templates"].get(base, {}) if base != primitive["agent"] else {}
+        template = fence_device.template(primitive, pacemaker["templates"])
         agent = template.get("agent", primitive["agent"])
         if fence_agents.is_one(agent):
             params = {**template.get("params", {}), **primitive.get("params", {})}
@@ -389,20 +389,17 @@ def devices(pair, node):
 
 def delays(devices_):
     """
-    What pillar says of the time after which devices fence: as primitives, with nothing else.
+    By device, the parameters that say after what time it fences; not those of its template.
 
     devices_
         See ``devices``.
     """
     names = (fence_device.DELAY, fence_device.LONGEST_DELAY)
-    return {
-        device: {
-            "agent": each["primitive"]["agent"],
-            "params": {name: each["params"][name] for name in names if name in each["params"]},
-        }
-        for device, each in devices_.items()
-        if fence_device.waits(each["params"])
+    own = {device: each["primitive"].get("params", {}) for device, each in devices_.items()}
+    found = {
+        device: {name: each[name] for name in names if name in each} for device, each in own.items()
     }
+    return {device: each for device, each in found.items() if each}
 
 
 def _agent_and_params(primitive):

@@ -317,7 +317,8 @@ def _refuse_other_disks(pending):
         if None in seen.values() or len(set(seen.values())) > 1:
             raise HostError(
                 f"{disk} isn't one disk that {' and '.join(seen)} share; nothing was restarted. Give both "
-                "hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE)"
+                "hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE). Until then "
+                "Corosync may not start after a boot, since SBD has these settings already"
             )
 
 

@@ -184,6 +184,11 @@ class _Rejoin(Pair):
                 f"pillar has other values than the running Corosync of {peer} for {keys}: {name} might not "
                 f"find it; run the orchestration, which starts {name} and changes both"
             )
+        if planned.get("sbd"):
+            raise HostError(
+                f"pillar has other values than the SBD of {peer} for {', '.join(planned['sbd'])}: {name} "
+                f"might run on when it is fenced; run the orchestration, which starts {name} and changes both"
+            )
 
     def _until_then(self, peer_host):
         if self.pair["start_on_boot"] != "always":

@@ -10,6 +10,7 @@ import re
 
 import cib_values
 import fence_agents
+from mappings import mapping
 
 # By which parameters a device waits, and where it is
 DELAY, LONGEST_DELAY = "pcmk_delay_base", "pcmk_delay_max"
@@ -39,6 +40,18 @@ _BY_ITSELF = "AUTO"  # the device says its plugs itself
 
 def __virtual__():
     return True
+
+
+def template(primitive, templates):
+    """
+    The template of a primitive; an empty mapping where it has none.
+
+    primitive, templates
+        As pillar has them; they may not be checked yet.
+    """
+    agent = str(mapping(primitive).get("agent"))
+    found = mapping(templates).get(agent[1:]) if agent.startswith("@") else None
+    return {"agent": found} if isinstance(found, str) else mapping(found)
 
 
 def processor(agent, said):
@@ -180,16 +193,6 @@ def span(said, node):
     least = base if isinstance(base, int) else 0
     most = most if isinstance(most, int) and most else least
     return min(least, most), most
-
-
-def waits(said):
-    """
-    Whether a device fences any node later.
-
-    said
-        The device's parameters.
-    """
-    return any(span(said, node)[1] for node in ("", *dict(delays_of_nodes(said))))
 
 
 def delays_of_nodes(said):

@@ -8,7 +8,8 @@
 cmha fence devices wait for each other:
   fencing.delayed:
     - name: {{ data(cmha.cluster_name) }}
-    - devices: {{ data(cmha.fence_delays) }}
+    - delays: {{ data(cmha.fence_delays) }}
+    - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
     - require_in:
       - maintenance: cmha cluster manages {{ cmha.resource }}
 {% endif %}
@@ -18,6 +19,15 @@ cmha cluster manages {{ cmha.resource }}:
     - name: {{ data(cmha.resource) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
     - timeout: {{ data(cmha.timeouts.online) }}
-    # if SBD has got other disks: until cmha.verify
-    - may_stay: true
+{% if cmha.fencing.sbd %}
+    - with_sbd: true
+
+# If SBD has got other disks, that is after cmha.cluster, which changes the fence devices.
+cmha cluster manages {{ cmha.resource }} with SBD:
+  maintenance.left_with_sbd:
+    - name: {{ data(cmha.resource) }}
+    - order: last
+    - require:
+      - maintenance: cmha cluster manages {{ cmha.resource }}
+{% endif %}
 {% endif %}

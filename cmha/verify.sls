@@ -4,14 +4,6 @@
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
-cmha cluster manages {{ cmha.resource }} by now:
-  maintenance.left:
-    - name: {{ data(cmha.resource) }}
-    - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
-    - timeout: {{ data(cmha.timeouts.online) }}
-    - require_in:
-      - crm: cmha {{ cmha.resource }} runs once
-
 {% if cmha.corosync.quorum.device is defined %}
 cmha quorum device votes:
   qdevice.votes:

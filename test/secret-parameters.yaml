@@ -10,4 +10,6 @@ resource-agents:
 # They only speak of one
 harmless:
   [api_type, check_interval, cidr_netmask, extraopt, guest_ok, ip, monprofile, monuser, openrc, plug, port,
-   private_ip_address, secondary_private_ip, sudo, use_sudo, testconffile, ip_family, login, ipaddr]
+   private_ip_address, secondary_private_ip, sudo, use_sudo, testconffile, ip_family, login, ipaddr, auth,
+   auth_url, filter, identity_file, project_domain, project_domain_name, project_name, tenant_name,
+   user_domain, user_domain_name]

@@ -407,7 +407,6 @@ cms1:
   cmha.managed:
     cmha cluster manages cloudera-scm-server:
       maintenance.left:
-        may_stay: true
         name: cloudera-scm-server
         nodes: [cms1, cms2]
         timeout: 120
@@ -639,13 +638,6 @@ cms1:
         nodes: [cms1, cms2]
         port: 7180
         timeout: 600
-    cmha cluster manages cloudera-scm-server by now:
-      maintenance.left:
-        name: cloudera-scm-server
-        nodes: [cms1, cms2]
-        require_in:
-        - {crm: cmha cloudera-scm-server runs once}
-        timeout: 120
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
       test.show_notification: {text: 'Corosync''s files stay as they are on cms1. Pillar has new values
@@ -1061,7 +1053,6 @@ mgmt1:
   cmha.managed:
     cmha cluster manages cloudera-scm-agent:
       maintenance.left:
-        may_stay: true
         name: cloudera-scm-agent
         nodes: [mgmt1, mgmt2]
         timeout: 120
@@ -1293,13 +1284,6 @@ mgmt1:
         nodes: [mgmt1, mgmt2]
         port: null
         timeout: 600
-    cmha cluster manages cloudera-scm-agent by now:
-      maintenance.left:
-        name: cloudera-scm-agent
-        nodes: [mgmt1, mgmt2]
-        require_in:
-        - {crm: cmha cloudera-scm-agent runs once}
-        timeout: 120
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
       test.show_notification: {text: 'Corosync''s files stay as they are on mgmt1. Pillar has new values

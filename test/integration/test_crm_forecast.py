@@ -501,8 +501,9 @@ def unfenced(load_file):
                 "crm.node": lambda: "cms2",
                 "crm.status": lambda: {"failures": [{"resource": name} for name in failed]},
                 "fencing.ask": ask,
+                "sbd.goes_by_quorum": lambda: False,
                 "bounded.patience": contextlib.nullcontext,
-                "sbd.useless": lambda agent, params, time: slow if time == 60_000 else None,
+                "sbd_devices.useless": lambda agent, params, time: slow if time == 60_000 else None,
                 "bounded.run": lambda command: {
                     "retcode": 0,
                     "stdout": f"{listed}{len(answers)} fence devices found\n",
@@ -554,22 +555,23 @@ def test_a_device_that_pacemaker_would_give_up_fences_nobody(unfenced):
 
 
 @pytest.mark.parametrize("two_node", [True, False])
-def test_a_watchdog_alone_ends_the_host_that_is_left(load_file, two_node):
+def test_sbd_without_a_disk_ends_the_host_that_is_left(load_file, two_node):
     module = load_file(
         "_modules/crm_forecast.py",
         salt={
             "crm.node": lambda: "cms2",
             "crm.version": lambda: "2.1.5",
             "corosync.two_node": lambda: two_node,
+            "sbd.goes_by_quorum": lambda: True,
         },
         utils={
-            "cib_fencing.has_watchdog": lambda xml: True,
+            "cib_fencing.has_watchdog": lambda xml: not two_node,  # also where devices fence
             "cib_fencing.gives_watchdog_up": lambda xml: False,
             "version_order.is_before": lambda one, other: True,
         },
     )
     why = module._unfenced("cms1", "", ["cms2"])
-    assert [line.partition(" (")[0] for line in why] == ["only a watchdog fences"] * two_node
+    assert [line.partition(":")[0] for line in why] == ["SBD runs without a disk"] * two_node
 
 
 @pytest.mark.parametrize(
@@ -611,6 +613,7 @@ def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, v
             "crm.node": lambda: "cms2",
             "crm.version": lambda: version,
             "corosync.two_node": lambda: False,
+            "sbd.goes_by_quorum": lambda: True,
         },
         utils={
             "cib_fencing.has_watchdog": pure("cib_fencing").has_watchdog,

@@ -191,15 +191,15 @@ def test_the_agents_know_what_the_recipes_say(lab, agent):
     assert recipes.parameters(recipes.fencing()[agent]) - set(known) == set()
 
 
-def test_each_secret_in_the_metadata_of_the_agents_is_known(lab):
-    """A unit test sees to it that cmha hides those of this list."""
+def test_each_secret_in_the_metadata_of_the_agents_is_hidden(lab, pure):
     listed = yaml.safe_load((HERE.parent / "secret-parameters.yaml").read_text())
     each_one = 'for agent in /usr/sbin/fence_*; do timeout 9 "$agent" -o metadata </dev/null; done'
     metadata = lab.on("cms1", "sh", "-c", each_one, check=False)
     parameters = re.findall(r'<parameter name="(\w+)"(.*?)</parameter>', metadata, re.DOTALL)
     speak_of_one = {name for name, text in parameters if SECRET.search(name + text)}
-    not_scripts = {name for name in speak_of_one if not name.endswith("_script")}
-    assert not_scripts - set(listed["harmless"]) == set(listed["fence-agents"])
+    assert speak_of_one >= set(listed["fence-agents"])
+    shown = {name for name in speak_of_one if pure("cib_values").masked("x", name) == "x"}
+    assert {name for name in shown if not name.endswith("_script")} <= set(listed["harmless"])
 
 
 def test_nobody_can_read_the_password(lab):

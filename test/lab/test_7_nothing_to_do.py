@@ -73,6 +73,7 @@ MORE = {
     "qdevice.certified": sh("rm -r /etc/corosync/qdevice/net/nssdb"),
 }
 MORE_LOOKS = {
+    "maintenance.left_with_sbd": "goes on where maintenance.left has stayed",
     "pkg.installed": "curl is in the lab's image, and in none of its repositories",
     "qdevice.reached": "of its own host",
     "qdevice.votes": "the daemons are states of their own",

@@ -5,7 +5,18 @@ import pytest
 import turns
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from conftest import CMS, booted_pair
-from day_two import PAGE, SERVER, active_node, back, it_is_good, orchestrated, peer, served, status
+from day_two import (
+    PAGE,
+    SERVER,
+    active_node,
+    back,
+    faults,
+    it_is_good,
+    orchestrated,
+    peer,
+    served,
+    status,
+)
 from guide import wait_for
 
 pytestmark = turns.only("sbd")
@@ -139,4 +150,12 @@ def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
         orchestrated(lab)
     assert seen["missed"] == []
     assert orchestrated(lab).changed == {}
+    it_is_good(lab)
+
+
+def test_status_says_when_a_host_has_another_name_than_its_slot(lab):
+    lab.on("cms2", "hostname", "cms2.example.com")
+    said = "fence-cms2: it writes to the slot cms2, and SBD here takes the slot cms2.example.com"
+    assert any(said in line for line in faults(lab))
+    lab.on("cms2", "hostname", "cms2")
     it_is_good(lab)

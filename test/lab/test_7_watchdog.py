@@ -74,3 +74,23 @@ def test_a_crashed_host_is_taken_for_dead_when_its_watchdog_had_its_time(lab):
     wait_for(lab, peer(victim), PAGE, 180)
     lab.run("activity.py")
     back(lab, victim)
+
+
+def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):
+    """As docs/fencing.md says how to end its use; each shortcut is refused."""
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    off = "pacemaker: {properties: {stonith-watchdog-timeout: 0, stonith-enabled: false}}"
+    with_device = re.sub(r"fencing: .*", off, site)
+    without = re.sub(r"qnetd: master.*ffsplit}+\s+", "", with_device, flags=re.DOTALL)
+    lab.write_pillar(without, [*CMS, "master"])
+    assert "SBD starts with Corosync here, and has no disk" in lab.orchestrate().printed
+    for host in CMS:
+        lab.on(host, "systemctl", "disable", "sbd")
+    done = lab.orchestrate()
+    assert "Pacemaker would end itself" in done.printed
+    assert "nothing was restarted" in done.printed
+    for text in (with_device, without):
+        lab.write_pillar(text, [*CMS, "master"])
+        orchestrated(lab)
+    assert lab.salt(CMS, "sbd.running", check=False) == dict.fromkeys(CMS, False)
+    it_is_good(lab)

@@ -37,6 +37,7 @@ class Pair:
         self.maintenance = {"on": False, "ours": False}
         self.foreseen, self.planned_without, self.drawn_to, self.then = None, None, None, None
         self.depends, self.why = [], []
+        self.planned_sbd = {}
         self.planned, self.unfenced, self.follows = {}, [], True
         self.up, self.boots_when_fenced = {"h1": 1000.5, "h2": 1000.5}, True
         self.feature_sets = {"h1": "3.16.1", "h2": "3.16.1"}
@@ -46,7 +47,10 @@ class Pair:
             "cmha_causes.up": lambda host: self.up[host],
             "cmha_causes.causes": lambda host: {"logs": {}, "service": self.services[host]},
             "cmha_move.move": self.move,
-            "cmha_host.pending": lambda host, planned: {"corosync": self.planned},
+            "cmha_host.pending": lambda host, planned: {
+                "corosync": self.planned,
+                "sbd": self.planned_sbd,
+            },
             **dict.fromkeys(("corosync.stop", "corosync.leave"), self.stop),
             "crm_resource.check": self.check,
             "crm.feature_set": lambda host: self.feature_sets[host],

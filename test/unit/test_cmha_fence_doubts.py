@@ -4,7 +4,7 @@ import copy
 
 import pytest
 import recipes
-from pillars import SITE, with_
+from pillars import IPMI, OF_CMS, SITE, with_
 
 CMS = SITE["pairs"]["cms"]
 OF_EACH = {"cms1": {"ip": "x"}, "cms2": {"ip": "y"}}
@@ -549,3 +549,10 @@ def test_a_pattern_of_which_nobody_knows_what_it_finds_bans_no_device(doubts):
         "score": "-INFINITY",
     }
     assert doubts(pacemaker={"locations": {"others": others}}) == []
+
+
+def test_sbd_without_a_disk_beside_bmcs(site_model):
+    pillar = with_(OF_CMS, {**IPMI, "sbd": {}})
+    pillar["pairs"]["cms"]["pacemaker"] = {"properties": {"stonith-watchdog-timeout": 0}}
+    (line,) = site_model(pillar)["pairs"][0]["fencing"]["doubts"]
+    assert "without a quorum device that ends the host that is left" in line

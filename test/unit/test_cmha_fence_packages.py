@@ -24,7 +24,8 @@ def test_each_agent_is_in_the_package_that_debian_has_it_in(packages, formula_ya
         (["fence_xvm"], ALL, GLUE, {"fence_xvm": "fence-virt"}),
         (["external/ipmi"], EACH, GLUE, {"stonith": GLUE, "ipmitool": "ipmitool"}),
         (["external/ipmi"], EACH, None, {}),
-        (["external/sbd", "fence_sbd", "fence_watchdog", "stonith:null"], EACH, GLUE, {}),
+        (["external/sbd", "fence_sbd", "fence_watchdog"], EACH, GLUE, {}),
+        (["stonith:apcmaster"], EACH, GLUE, {"stonith": GLUE}),
         # what somebody has typed wrong, or written, keeps no other package from being installed
         (["fence_ipmlan", "fence_our_own"], EACH, GLUE, {}),
         (

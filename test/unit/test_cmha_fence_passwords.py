@@ -250,3 +250,14 @@ def test_the_own_password_of_a_device_of_a_template_is_in_a_file(files, site_mod
 )
 def test_which_passwords_are_told_to_pacemaker(files, agent, params, is_open):
     assert files.is_open(f"stonith:{agent}", params) is is_open
+
+
+def test_a_template_may_say_where_the_password_is(files):
+    templates = {"t": {"agent": "stonith:external/ipmi", "params": {"passwd_method": "file"}}}
+    primitives = {"f": {"agent": "@t", "params": {"passwd": "/root/ipmi"}}}
+    assert files.in_files(primitives, templates) == primitives
+
+
+def test_what_yaml_has_made_of_the_password_of_a_device_of_a_template(site_model):
+    with pytest.raises(Exception, match="second:params:password"):
+        site_model(of_a_template({}, {"password": True}))

@@ -71,8 +71,7 @@ def test_a_cut_network_ends_with_one_node(declared, common, second, delays):
 
 def test_the_delays_hold_nothing_secret(fencing, cms):
     found = fencing.delays(fencing.devices(cms(with_(OF_CMS, IPMI)), "cms1"))
-    waits = {"agent": "stonith:fence_ipmilan", "params": {"pcmk_delay_base": "4s"}}
-    assert found == {"fence-cms1": waits}
+    assert found == {"fence-cms1": {"pcmk_delay_base": "4s"}}
 
 
 @pytest.mark.parametrize(("policy", "delay"), [(None, "0s"), ("stop", "0s"), ("ignore", "4s")])

@@ -886,3 +886,16 @@ def test_a_host_of_whose_pillar_a_part_does_not_render_gets_no_states(host, ther
     ):
         host.fitness()
     assert host.health()["wrong"] is None
+
+
+def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(host):
+    def problems(properties, starts):
+        return ["SBD doesn't start"] * (starts and "stonith-watchdog-timeout" in properties)
+
+    host.__salt__["sbd.problems"] = problems
+    host._properties = lambda cib: {"stonith-watchdog-timeout": "70s"}
+    cmha = {"fencing": {"sbd": None}, "pacemaker": {"properties": {}}}
+    assert host._sbd_unfit(cmha, False, "") == ["SBD doesn't start"]
+    # one that runs can be told otherwise, and can't be restarted before
+    assert host._sbd_unfit(cmha, True, "") == []
+    assert host._no_restart(cmha) == "SBD doesn't start"

@@ -184,6 +184,10 @@ def test_only_the_hosts_own_failures_are_cleaned_up(rejoin, out):
             "pillar has other values than the running Corosync of cms1 for totem.transport, totem.secauth: "
             "cms2",
         ),
+        (
+            {"running": {"h1"}, "planned_sbd": {"SBD_DEVICE": {}}},
+            "pillar has other values than the SBD of cms1 for SBD_DEVICE: cms2 might run on",
+        ),
     ],
 )
 def test_rejoin_refuses_and_touches_nothing(rejoin, pair, actions, case, confirm):

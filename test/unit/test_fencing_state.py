@@ -13,6 +13,7 @@ DEVICES = {
     }
     for name in ("fence-cms1", "fence-cms2")
 }
+NODES = ["cms1", "cms2"]
 ANSWERS = {"works": {"works": True}, "fails": {"works": False, "why": "wrong password"}}
 NOT_ASKED = {"works": None, "why": "stonith:x isn't asked"}
 
@@ -44,8 +45,8 @@ def state(load_file):
                 "fencing.unknown": lambda devices: list(unknown),
                 "fencing.unproven": lambda devices: list(new),
                 "fencing.ask": lambda agent, params, target, device: asked.append(device) or answer,
-                "sbd.useless": lambda agent, params, time: unwatched or slow,
-                "sbd.missing": lambda xml: list(unsafe),
+                "sbd_devices.useless": lambda agent, params, time: unwatched or slow,
+                "sbd_devices.missing": lambda xml: list(unsafe),
                 "crm.query": str,
                 "fencing.keep_passwords": lambda: list(unkept),
                 "fencing.unkept_passwords": lambda: list(unkept),
@@ -158,55 +159,66 @@ def test_a_device_that_fails_the_proof_is_told_with_what_the_old_ones_would_do(s
     )
 
 
-CIB = """<cib><configuration><crm_config/><nodes/><resources>
-<primitive id="fence-cms1" class="stonith" type="x"><instance_attributes id="i"><nvpair id="n"
-name="{}" value="{}"/></instance_attributes></primitive>
-<primitive id="fence-cms2" class="stonith" type="y"/></resources><constraints/></configuration></cib>"""
-WAITS = {"agent": "stonith:x", "params": {"pcmk_delay_base": "5s"}}
+def test_an_old_device_whose_disk_sbd_watches_no_more(state):
+    host, asked = state(unwatched="it writes to /dev/a")
+    ret = host.proven("cmf", DEVICES)
+    assert (ret["result"], asked) == (False, [])
+    assert ret["comment"].startswith("fence-cms2: it writes to /dev/a; ")
+
+
+WAITS = {"pcmk_delay_base": "5s"}
 
 
 @pytest.fixture
 def delayed(load_file, pure):
-    """What the state says where the cluster has a delay, and takes changes so."""
+    """What the state says where the cluster's devices have these parameters, and it takes changes so."""
 
-    def said(delay, change, test=False):
-        salt = {
-            "crm.query": lambda: CIB.format(*delay.split("=")),
-            "crm.plan" if test else "crm.apply": change,
+    def said(params, change, test=False):
+        cib = pure("cib")
+        primitives = {
+            name: {
+                "agent": "stonith:x",
+                "params": {"pcmk_host_list": name[-4:], **params.get(name, {})},
+            }
+            for name in (*DEVICES, *params)
         }
-        utils = {"cib.model": pure("cib").model, "fence_device.waits": pure("fence_device").waits}
+        first = {node: {"target": node, "index": 1, "devices": f"fence-{node}"} for node in NODES}
+        xml = cib.difference(cib.empty(), {"primitives": primitives, "fencing_levels": first})[
+            "xml"
+        ]
+        salt = {"crm.query": lambda: xml, "crm.plan" if test else "crm.apply": change}
+        utils = {"cib.model": cib.model, "cmha_fencing.duel": pure("cmha_fencing").duel}
         host = load_file("_states/fencing.py", salt=salt, utils=utils, opts={"test": test})
-        return host.delayed("cmf", {**dict.fromkeys(DEVICES, WAITS), "new": WAITS})
+        return host.delayed("cmf", dict.fromkeys(("fence-cms1", "new"), WAITS), NODES)
 
     return said
 
 
 @pytest.mark.parametrize("test", [True, False])
 @pytest.mark.parametrize(
-    ("delay", "at_once", "changes"),
+    ("params", "at_once"),
     [
-        ("pcmk_delay_base=0s", True, {"x": "y"}),
-        ("pcmk_delay_base=0s", True, {}),
-        ("pcmk_delay_base=0", True, {"x": "y"}),
-        ("ip=192.0.2.1", True, {"x": "y"}),
-        ("pcmk_delay_base=3s", False, {}),
-        ("pcmk_delay_base=cms2:3s", False, {}),
-        ("pcmk_delay_max=10s", False, {}),
+        ({"fence-cms1": {"pcmk_delay_base": "0s"}}, True),
+        ({}, True),
+        ({"pdu-cms1": {"pcmk_delay_max": "10s"}}, True),  # of a later level
+        ({"fence-cms1": {"pcmk_delay_base": "3s"}}, False),
+        # a second one that waits as long would be as bad as none
+        ({"fence-cms2": {"delay": "5"}}, False),
     ],
 )
-def test_devices_that_a_quorum_device_decided_between_wait_again(
-    delayed, delay, at_once, changes, test
-):
+def test_devices_that_a_quorum_device_decided_between_wait_again(delayed, params, at_once, test):
     """Those that the cluster has; what else is new of them has to be proven first."""
-    asked = []
-    ret = delayed(delay, lambda declared: asked.append(declared) or {"changes": changes}, test)
+    asked, changes = [], {"x": "y"} if at_once else {}
+    ret = delayed(params, lambda declared: asked.append(declared) or {"changes": changes}, test)
     assert (ret["result"], ret["changes"]) == (None if changes and test else True, changes)
-    assert asked == ([{"primitives": {"fence-cms1": WAITS}}] if at_once else [])
+    assert (
+        asked == [{"primitives": {"fence-cms1": {"agent": "stonith:x", "params": WAITS}}}] * at_once
+    )
 
 
 def test_a_cluster_that_takes_no_delay_stays_as_it_is(delayed):
     def apply(_):
         raise CommandExecutionError("cms1: no DC")
 
-    ret = delayed("pcmk_delay_base=0s", apply)
+    ret = delayed({}, apply)
     assert (ret["result"], ret["comment"]) == (False, "cms1: no DC")

@@ -214,7 +214,7 @@ def there():
 
 @pytest.fixture
 def ended(load_file, clock, there):
-    def run(test=False, timeout=120, **how):
+    def run(test=False, timeout=120, at_last=False, **how):
         module = load_file(
             "_states/maintenance.py",
             opts={"test": test},
@@ -222,7 +222,7 @@ def ended(load_file, clock, there):
                 "maintenance.status": lambda: there.mode,
                 "maintenance.leave": there.end,
                 "maintenance.ends": lambda resource: there.wants,
-                "sbd.missing": lambda xml: there.unsafe,
+                "sbd_devices.missing": lambda xml: there.unsafe,
                 "crm.query": str,
                 "crm.status": there.status,
                 "crm.settled": lambda: there.settled,
@@ -236,6 +236,8 @@ def ended(load_file, clock, there):
 
         module.time = clock
         clock.sleep = sleep_and_see
+        if at_last:
+            return module.left_with_sbd("cm")
         return module.left("cm", ["cms1", "cms2"], timeout, **how)
 
     return run
@@ -301,12 +303,17 @@ def test_a_prediction(ended, there):
     assert ret["changes"] == {"maintenance mode": {"old": "on", "new": "off"}}
 
 
-@pytest.mark.parametrize("may_stay", [True, False])
-def test_it_stays_while_a_device_would_take_a_running_host_for_dead(ended, there, may_stay):
+@pytest.mark.parametrize("how", [{"with_sbd": True}, {"at_last": True}])
+def test_it_stays_while_a_device_would_take_a_running_host_for_dead(ended, there, how):
     there.unsafe = ["fence-cms1: it writes to /dev/a"]
-    ret = ended(may_stay=may_stay)
-    assert (ret["result"], ret["changes"], there.ends) == (may_stay, {}, 0)
+    ret = ended(**how)
+    assert (ret["result"], ret["changes"], there.ends) == (True, {}, 0)
     assert there.unsafe[0] in ret["comment"]
+
+
+def test_what_came_with_the_new_devices_may_restart_the_service(ended, there):
+    there.wants = ["Restart cm (cms1)"]
+    assert (ended(at_last=True)["result"], there.ends) == (True, 1)
 
 
 NOT_WELL = [

@@ -1,9 +1,12 @@
 """Whether SBD suits what a cluster shall count on: a file system and processes of the test's own."""
 
+import os
+
 import pytest
 from salt.exceptions import CommandExecutionError
 
 STONITH, FENCING = "stonith-watchdog-timeout", "fencing-watchdog-timeout"
+NODE = os.uname().nodename
 
 
 class Disks(dict):
@@ -36,6 +39,19 @@ def sbd(load_file, tmp_path):
     (tmp_path / "77").mkdir()
     (tmp_path / "77/comm").write_text("sbd\n")
     return module
+
+
+@pytest.fixture
+def devices(load_file, sbd):
+    """The module for fence devices on that host."""
+    sbd.__salt__.update(
+        {
+            f"sbd.{name}": getattr(sbd, name)
+            for name in "running watched slot goes_by_quorum".split()
+        }
+    )
+    sbd.__salt__["crm.node"] = lambda: NODE
+    return load_file("_modules/sbd_devices.py", salt=sbd.__salt__)
 
 
 @pytest.mark.parametrize("properties", [{}, {STONITH: "0"}, {FENCING: "0s"}])
@@ -108,11 +124,13 @@ def test_settings_that_cannot_be_read_are_the_default(sbd, tmp_path):
     ],
 )
 @pytest.mark.parametrize("time", [60_000, 61_000])
-def test_a_disk_whose_time_is_longer_than_pacemakers(sbd, tmp_path, agent, params, time):
+def test_a_disk_whose_time_is_longer_than_pacemakers(  # noqa: PLR0917
+    sbd, devices, tmp_path, agent, params, time
+):
     (tmp_path / "settings").write_text('SBD_DEVICE="/dev/a;/dev/b"\n')
     sbd.disks.update({"/dev/a": {"msgwait": 10}, "/dev/b": {"msgwait": 60}})
-    line = sbd.too_slow(agent, params, time)
-    assert sbd.useless(agent, params, time) == line
+    line = devices.too_slow(agent, params, time)
+    assert devices.useless(agent, params, time) == line
     if time > 60_000:
         assert line is None
     else:
@@ -121,8 +139,8 @@ def test_a_disk_whose_time_is_longer_than_pacemakers(sbd, tmp_path, agent, param
 
 
 @pytest.mark.parametrize("agent", ["stonith:fence_sbd", "stonith:fence_ipmilan"])
-def test_who_does_not_say_how_long_it_waits_is_not_too_slow(sbd, agent):
-    assert sbd.too_slow(agent, {"devices": "/dev/a"}, 1) is None
+def test_who_does_not_say_how_long_it_waits_is_not_too_slow(devices, agent):
+    assert devices.too_slow(agent, {"devices": "/dev/a"}, 1) is None
 
 
 @pytest.mark.parametrize(
@@ -136,13 +154,13 @@ def test_who_does_not_say_how_long_it_waits_is_not_too_slow(sbd, agent):
         ("", "/dev/a", "/dev/a, and SBD here watches no disk"),
     ],
 )
-def test_a_disk_that_sbd_does_not_watch(sbd, tmp_path, said, named, others):
+def test_a_disk_that_sbd_does_not_watch(devices, tmp_path, said, named, others):
     (tmp_path / "settings").write_text(said)
     for agent, param in (("fence_sbd", "devices"), ("external/sbd", "sbd_device")):
-        line = sbd.unwatched(f"stonith:{agent}", {param: named} if named else {})
+        line = devices.unwatched(f"stonith:{agent}", {param: named} if named else {})
         assert line is None if others is None else line.startswith(f"it writes to {others}")
-        assert sbd.useless(f"stonith:{agent}", {param: named} if named else {}, 60_000) == line
-    assert sbd.unwatched("stonith:fence_ipmilan", {"devices": "/dev/z"}) is None
+        assert devices.useless(f"stonith:{agent}", {param: named} if named else {}, 60_000) == line
+    assert devices.unwatched("stonith:fence_ipmilan", {"devices": "/dev/z"}) is None
 
 
 @pytest.mark.parametrize(
@@ -155,10 +173,10 @@ def test_whether_sbd_goes_by_quorum_alone(sbd, tmp_path, runs, said, alone):
     assert sbd.goes_by_quorum() is alone
 
 
-def test_one_disk_may_have_two_names(sbd, tmp_path):
+def test_one_disk_may_have_two_names(devices, tmp_path):
     (tmp_path / "by-id").symlink_to("/dev/a")
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
-    assert sbd.unwatched("stonith:fence_sbd", {"devices": str(tmp_path / "by-id")}) is None
+    assert devices.unwatched("stonith:fence_sbd", {"devices": str(tmp_path / "by-id")}) is None
 
 
 @pytest.mark.parametrize(
@@ -185,11 +203,13 @@ def test_a_watchdog_that_does_not_wait_for_the_quorum_device(sbd, tmp_path, said
         (["stonith:fence_ipmilan"], False, False),
     ],
 )
-def test_a_host_that_a_disk_cannot_end(sbd, tmp_path, agents, runs, told):
-    sbd.__utils__["cib_fencing.agents"] = lambda xml: agents
+def test_a_host_that_a_disk_cannot_end(  # noqa: PLR0917
+    sbd, devices, tmp_path, agents, runs, told
+):
+    devices.__utils__["cib_fencing.agents"] = lambda xml: agents
     if not runs:
         (tmp_path / "sbd.pid").unlink()
-    lines = sbd.missing(CIB.format("0", ""))
+    lines = devices.missing(CIB.format("0", ""))
     assert [line.partition(",")[0] for line in lines] == ["SBD doesn't run here"] * told
 
 
@@ -213,7 +233,7 @@ def test_a_host_where_sbd_could_not_run(sbd, tmp_path):
     sbd.unfit_disks["/dev/b", 15] = "/dev/b holds something"
     settings = {**WANTED["settings"], "SBD_WATCHDOG_DEV": str(tmp_path / "watchdog")}
     disk, watchdog = sbd.unfit({**WANTED, "settings": settings, "timeout": 15})
-    assert disk == "/dev/b holds something"
+    assert disk.startswith("/dev/b holds something; to go on with the other disks, take it out ")
     assert watchdog.startswith(
         f"{tmp_path}/watchdog isn't there, or is no watchdog, and SBD needs one"
     )
@@ -287,16 +307,16 @@ def test_the_cluster_waits_longer_before_its_watchdogs_do(  # noqa: PLR0917
     ("disks", "declared", "left"),
     [([], [], True), (["/dev/b"], [], True), (["/dev/a"], [], False), ([], ["f"], False)],
 )
-def test_devices_whose_disk_nobody_will_watch(sbd, disks, declared, left):
+def test_devices_whose_disk_nobody_will_watch(devices, disks, declared, left):
     xml = CIB.format("0", ON_DISK.format("/dev/a"))
-    lines = sbd.left_behind(xml, {"disks": disks}, declared)
+    lines = devices.left_behind(xml, {"disks": disks}, declared)
     assert [line.partition(" that SBD")[0] for line in lines] == ["f fences by a disk"] * left
 
 
 @pytest.mark.parametrize(("watches", "told"), [("/dev/a", 0), ("/dev/b", 1)])
-def test_a_device_whose_disk_nobody_watches(sbd, tmp_path, watches, told):
+def test_a_device_whose_disk_nobody_watches(devices, tmp_path, watches, told):
     (tmp_path / "settings").write_text(f"SBD_DEVICE={watches}")
-    lines = sbd.missing(CIB.format("0", ON_DISK.format("/dev/a")))
+    lines = devices.missing(CIB.format("0", ON_DISK.format("/dev/a")))
     assert [
         line.startswith("f: it writes to /dev/a, and SBD here watches /dev/b") for line in lines
     ] == [True] * told
@@ -308,3 +328,76 @@ def test_a_fencing_is_not_given_up_before_watchdogs_have_had_their_longer_time(s
     sbd.__salt__.update({"crm.running": lambda: True, "crm.apply": applied.append})
     assert sbd.gives_time({"SBD_WATCHDOG_TIMEOUT": "90"})
     assert applied == [{"properties": {STONITH: "180s", "stonith-timeout": "180s"}}]
+
+
+def test_so_is_a_device_of_a_template(devices, tmp_path):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/b")
+    template = ON_DISK.format("/dev/a").replace("primitive", "template")
+    (line,) = devices.missing(CIB.format("0", f'{template}<primitive id="g" template="f"/>'))
+    assert line.startswith("g: it writes to /dev/a")
+
+
+@pytest.mark.parametrize(
+    ("params", "options", "told"),
+    [
+        ({"plug": NODE.upper()}, "", False),
+        ({"plug": "earlier"}, "", True),
+        ({"plug": "earlier"}, "-n earlier", False),
+        ({"pcmk_host_map": f"{NODE}:earlier"}, "", True),
+        ({}, "-n other", True),
+        ({"plug": "peer", "pcmk_host_list": "peer"}, "", False),
+    ],
+)
+def test_a_slot_that_nobody_listens_to(devices, tmp_path, params, options, told):
+    (tmp_path / "settings").write_text(f'SBD_DEVICE=/dev/a\nSBD_OPTS="{options}"')
+    more = "".join(f'<nvpair id="{name}" name="{name}" value="{params[name]}"/>' for name in params)
+    device = ON_DISK.format("/dev/a").replace(
+        "</instance_attributes>", f"{more}</instance_attributes>"
+    )
+    lines = devices.missing(CIB.format("0", device))
+    assert [line.startswith("f: it writes to the slot") for line in lines] == [True] * told
+
+
+def counts_on_watchdogs(seconds):
+    has_one = '<nvpair id="h" name="have-watchdog" value="true"/></cluster_property_set>'
+    return CIB.format(seconds, "").replace("</cluster_property_set>", has_one)
+
+
+@pytest.mark.parametrize(
+    ("seconds", "disk", "is_new", "by_quorum", "told"),
+    [
+        ("70s", "", False, True, False),
+        ("70s", "/dev/a", False, False, True),
+        ("70s", "/dev/a", True, True, False),  # until its next start
+        ("0", "/dev/a", False, False, False),
+        ("0", "/dev/a", True, False, False),
+    ],
+)
+def test_a_disk_keeps_a_watchdog_from_ending_its_host(  # noqa: PLR0917
+    sbd, devices, tmp_path, seconds, disk, is_new, by_quorum, told
+):
+    (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
+    sbd.__salt__["crm.query"] = lambda: counts_on_watchdogs(seconds)
+    if is_new:
+        sbd.remember()
+    assert sbd.goes_by_quorum() is by_quorum
+    assert len(devices.missing(counts_on_watchdogs(seconds))) == told
+
+
+@pytest.mark.parametrize(
+    ("enabled", "disk", "has_device", "told"),
+    [
+        (True, "", False, "has no disk"),
+        (True, "", True, None),
+        (False, "", False, None),
+        (True, "/dev/a", False, None),
+        (True, "/dev/empty", False, "Corosync can't start"),
+        (True, "/dev/gone", False, "Corosync can't start"),
+    ],
+)
+def test_an_sbd_that_an_earlier_pillar_has_left(  # noqa: PLR0917
+    sbd, tmp_path, enabled, disk, has_device, told
+):
+    (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
+    sbd.enabled, sbd.disks = enabled, Disks({"/dev/a": {"id": "1"}, "/dev/empty": None})
+    assert [told in line for line in sbd.in_the_way({}, has_device)] == ([True] if told else [])

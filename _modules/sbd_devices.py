@@ -1,0 +1,198 @@
+"""
+Whether SBD on this host does what the cluster's fencing counts on. A device that writes to a disk reports
+success when its time is over, whatever became of the host.
+"""
+
+import os
+
+from salt.exceptions import CommandExecutionError
+
+_NOT_BY_QUORUM = (
+    "only a watchdog fences (stonith-watchdog-timeout), and SBD here has a disk, with which it lets this "
+    "host run on when it is cut off: two servers would be active; the cluster needs fence devices for that "
+    "disk"
+)
+
+
+def __virtual__():
+    return True
+
+
+def useless(agent, params, time):
+    """
+    Why a fence device would end no host, though it answers; see ``unwatched`` and ``too_slow``.
+
+    agent, params, time
+        See ``too_slow``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.useless stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
+    """
+    return unwatched(agent, params) or too_slow(agent, params, time)
+
+
+def unwatched(agent, params):
+    """
+    Why a fence device that writes to SBD's disk would end no host, though the disk can be read: SBD watches
+    another one here. The disk keeps the names of the hosts, so whoever asks it finds them.
+
+    agent
+        As in a primitive.
+    params
+        The device's parameters.
+
+    Returns a line, or ``None``; that, too, where the agent is another one.
+
+    Source: ``sbd(8)``; ``fence_sbd(8)``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.unwatched stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}'
+    """
+    named = _disks_of(agent, params)
+    watched = __salt__["sbd.watched"]()
+    there = {os.path.realpath(each) for each in watched}
+    others = [each for each in named if os.path.realpath(each) not in there]
+    if not others:
+        return None
+    return (
+        f"it writes to {' and '.join(others)}, and SBD here watches {' and '.join(watched) or 'no disk'} "
+        "(SBD_DEVICE): a host that is fenced so would run on; name the same disks in both"
+    )
+
+
+def too_slow(agent, params, time):
+    """
+    Why a fence device that writes to SBD's disk would fence nobody, though the disk can be read: SBD waits
+    for ``msgwait`` until the other host has ended, and Pacemaker ends the agent before that.
+
+    agent
+        As in a primitive.
+    params
+        The device's parameters.
+    time
+        Milliseconds that Pacemaker gives it, see ``fence_agents.time_for``.
+
+    Returns a line, or ``None``; that, too, where the agent is another one, or the disk doesn't say.
+
+    Source: ``sbd(8)``, "dump"; ``fence_sbd(8)``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.too_slow stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
+    """
+    if not __utils__["cmha_sbd.writes_to_disk"](agent):
+        return None
+    disks = _disks_of(agent, params) or __salt__["sbd.watched"]()
+    waits = max((_msgwait(disk) for disk in disks), default=0)
+    if waits * 1000 < time:
+        return None
+    return (
+        f"SBD waits {waits} s (msgwait of {', '.join(disks)}) until the other host has ended, and Pacemaker "
+        f"ends the agent after {time / 1000:g} s, so nobody would be fenced; set pcmk_reboot_timeout: "
+        f"{2 * waits}s"
+    )
+
+
+def left_behind(xml, wanted, declared):
+    """
+    The fence devices of a cluster that write to a disk which SBD will watch no more, since pillar has another
+    one or none: who is fenced so would run on.
+
+    xml
+        The CIB as text.
+    wanted
+        See ``cmha_sbd.set_up``.
+    declared
+        The names of the devices that pillar has, which get its disks, or takes away.
+
+    Returns a list of lines.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.left_behind "$(cat cib.xml)" '{disks: []}' '[]'
+    """
+    return [
+        f"{name} fences by a disk that SBD would watch no more, so a host would run on that is taken for "
+        f"dead; say pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
+        for name, agent, params in _on_disks(xml)
+        if name not in declared and not set(_disks_of(agent, params)) <= set(wanted["disks"])
+    ]
+
+
+def missing(xml):
+    """
+    Why SBD wouldn't end this host when the cluster takes it for dead: it doesn't run here, watches another
+    disk or another slot than a device writes to, or has a disk where only its watchdog fences.
+
+    xml
+        The CIB as text.
+
+    Returns a list of lines.
+
+    Source: ``sbd(8)``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.missing "$(cat cib.xml)"
+    """
+    on_disks = any(map(__utils__["cmha_sbd.writes_to_disk"], __utils__["cib_fencing.agents"](xml)))
+    if not on_disks:
+        counts_on_it = __utils__["cib_fencing.has_watchdog"](xml) and __salt__["sbd.watched"]()
+        return [_NOT_BY_QUORUM] if counts_on_it and not __salt__["sbd.goes_by_quorum"]() else []
+    if not __salt__["sbd.running"]():
+        return [
+            "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be "
+            "active; SBD starts with Corosync, see docs/fencing.md, SBD"
+        ]
+    found = {
+        name: unwatched(agent, params) or _for_another_slot(params)
+        for name, agent, params in _on_disks(xml)
+    }
+    return [f"{name}: {why}" for name, why in found.items() if why]
+
+
+def _on_disks(xml):
+    """Name, agent and parameters, also of its template, of each device that writes to SBD's disks."""
+    names = [
+        ("primitives", name) for name in __utils__["cib.model"](xml, ["primitives"])["primitives"]
+    ]
+    return [
+        (name, each["agent"], each.get("params", {}))
+        for (_, name), each in __utils__["cib.with_templates"](xml, names).items()
+        if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
+    ]
+
+
+def _for_another_slot(params):
+    """The disk keeps the slot of a name that the host had once, and whoever asks for it finds it."""
+    node, slot = __salt__["crm.node"](), __salt__["sbd.slot"]()
+    plug = __utils__["fence_device.plug"](__utils__["fence_agents.for_node"](params, node)) or node
+    if not __utils__["fence_agents.is_for"](params, node) or plug.lower() == slot.lower():
+        return None
+    return (
+        f"it writes to the slot {plug}, and SBD here takes the slot {slot} (uname -n): this host would run "
+        f"on when it is fenced so; give the host its name back, or the device plug: {slot}"
+    )
+
+
+def _disks_of(agent, params):
+    return __utils__["cmha_sbd.named_disks"](agent, params)
+
+
+def _msgwait(disk):
+    try:
+        return (__salt__["sbd_disk.head"](disk) or {}).get("msgwait", 0)
+    except CommandExecutionError:
+        return 0
