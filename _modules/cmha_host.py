@@ -344,8 +344,8 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     packages = __salt__["daemons.other_versions"](cmha["versions"]) if running else {}
     noted = __salt__["corosync.refused"]() if found["changes"] else {}
     invalid = __salt__["cmha_conf.refused"](cmha, pillar) if unwritten else None
-    if not invalid and (found["changes"] or packages):
-        invalid = _no_restart(cmha) or None
+    if not invalid and (found["way"] not in (None, "reload") or packages):
+        invalid = _no_restart(cmha)
     return {
         "running": running,
         "pacemaker": __salt__["crm.running"](),
@@ -486,7 +486,12 @@ def _no_restart(cmha):
     """Why Pacemaker wouldn't come back from one: it starts with the properties that it has now."""
     if cmha["fencing"]["sbd"]:
         return None
-    return "; ".join(__salt__["sbd.problems"](_properties(__salt__["crm.query"]()), starts=True))
+    lines = __salt__["sbd.problems"](_properties(__salt__["crm.query"]()), starts=True)
+    return (
+        "; ".join([*lines, "orchestrate that first, without what needs a restart"])
+        if lines
+        else None
+    )
 
 
 def _properties(cib):

@@ -17,7 +17,6 @@ _SERVICE = "sbd"
 
 _TIMEOUT = "stonith-watchdog-timeout"
 _DISK_OPTION, _NAME_OPTION = (re.compile(rf"(?:^|\s)-{each}\s*(\S+)") for each in "dn")
-_END = "systemctl disable sbd, when the cluster counts on it no more; see docs/fencing.md, SBD"
 _WITHOUT_IT = (
     "to go on with the other disks, take it out of fencing:sbd:SBD_DEVICE, and orchestrate"
 )
@@ -284,12 +283,16 @@ def in_the_way(properties, has_device):
         return []
     disks = watched()
     if not disks and not has_device and not timeout(properties):
-        harm = "has no disk: without a quorum device it ends this host as soon as the other one is lost"
-    elif disks and not any(map(_head, disks)):
-        harm = f"can't, since {' and '.join(disks)} isn't there, or not prepared: Corosync can't start either"
-    else:
-        return []
-    return [f"SBD starts with Corosync here, and {harm}; to do without SBD: {_END}"]
+        return [
+            "SBD starts with Corosync here, and has no disk: without a quorum device it ends this host as "
+            "soon as the other one is lost; docs/fencing.md, SBD, says how to end its use"
+        ]
+    if disks and not any(map(_head, disks)):
+        return [
+            f"SBD starts with Corosync here, and {' and '.join(disks)} isn't there, or not prepared: "
+            "Corosync can't start either; mend that, or do without SBD: systemctl disable sbd"
+        ]
+    return []
 
 
 def _watchdogs_time():

@@ -34,6 +34,25 @@ def useless(agent, params, time):
     return unwatched(agent, params) or too_slow(agent, params, time)
 
 
+def misses(agent, params):
+    """
+    Why this host would run on when a fence device has written to SBD's disk: SBD watches another disk here,
+    or another slot.
+
+    agent, params
+        See ``unwatched``, also for what it returns.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.misses stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80, plug: cms1}'
+    """
+    if not __utils__["cmha_sbd.writes_to_disk"](agent):
+        return None
+    return unwatched(agent, params) or _for_another_slot(params)
+
+
 def unwatched(agent, params):
     """
     Why a fence device that writes to SBD's disk would end no host, though the disk can be read: SBD watches
@@ -147,19 +166,18 @@ def missing(xml):
 
         salt cms1 sbd_devices.missing "$(cat cib.xml)"
     """
-    on_disks = any(map(__utils__["cmha_sbd.writes_to_disk"], __utils__["cib_fencing.agents"](xml)))
-    if not on_disks:
-        counts_on_it = __utils__["cib_fencing.has_watchdog"](xml) and __salt__["sbd.watched"]()
-        return [_NOT_BY_QUORUM] if counts_on_it and not __salt__["sbd.goes_by_quorum"]() else []
+    agents = __utils__["cib_fencing.agents"](xml)
+    if not agents and __utils__["cib_fencing.has_watchdog"](xml):
+        has_disk = __salt__["sbd.watched"]() and not __salt__["sbd.goes_by_quorum"]()
+        return [_NOT_BY_QUORUM] if has_disk else []
+    if not any(map(__utils__["cmha_sbd.writes_to_disk"], agents)):
+        return []
     if not __salt__["sbd.running"]():
         return [
             "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be "
             "active; SBD starts with Corosync, see docs/fencing.md, SBD"
         ]
-    found = {
-        name: unwatched(agent, params) or _for_another_slot(params)
-        for name, agent, params in _on_disks(xml)
-    }
+    found = {name: misses(agent, params) for name, agent, params in _on_disks(xml)}
     return [f"{name}: {why}" for name, why in found.items() if why]
 
 

@@ -56,11 +56,9 @@ def proven(name, devices, nodes=()):
         }
         # as on a pair that was stopped when SBD got other disks
         unsafe = __salt__["sbd_devices.missing"](__salt__["crm.query"]())
-        # also an old one: SBD may have other disks by now
         useless = {
-            each: _why_useless(device)
+            each: _why_useless(device, answers.get(each, {}).get("works"))
             for each, device in devices.items()
-            if device["here"] and answers.get(each, {"works": True})["works"]
         }
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
@@ -95,7 +93,7 @@ def delayed(name, delays, nodes):
     name
         The cluster_name.
     delays
-        By the name of a device, the parameters by which it waits.
+        See ``cmha_fencing.delays``.
     nodes
         The names of the cluster's nodes.
 
@@ -103,7 +101,7 @@ def delayed(name, delays, nodes):
 
         cmf:
           fencing.delayed:
-            - delays: {fence-cms1: {pcmk_delay_base: 5s}}
+            - delays: {primitives: {fence-cms1: {pcmk_delay_base: 5s}}}
             - nodes: [cms1, cms2]
     """
     ret = {
@@ -114,15 +112,10 @@ def delayed(name, delays, nodes):
     }
     try:
         there = __utils__["cib.model"](__salt__["crm.query"]())
-        # another agent has to be proven first
-        had = {
-            device: {"agent": there["primitives"][device]["agent"], "params": params}
-            for device, params in delays.items()
-            if device in there["primitives"]
-        }
-        if had and __utils__["cmha_fencing.duel"](there, nodes):
+        had = {section: _had(there[section], each) for section, each in delays.items()}
+        if any(had.values()) and __utils__["cmha_fencing.duel"](there, nodes):
             change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
-            ret["changes"] = change({"primitives": had})["changes"]
+            ret["changes"] = change(had)["changes"]
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if ret["changes"]:
@@ -156,6 +149,15 @@ def passwords_kept(name):
     return ret
 
 
+def _had(there, delays):
+    """With the agents that they have: another one has to be proven first."""
+    return {
+        name: {"agent": there[name]["agent"], "params": params}
+        for name, params in delays.items()
+        if name in there
+    }
+
+
 def _would(devices, left, new):
     if left:
         return {"result": False, "comment": "; ".join(left)}
@@ -167,8 +169,11 @@ def _would(devices, left, new):
     return {"comment": f"the cluster has them already: {', '.join(devices)}"}
 
 
-def _why_useless(device):
-    return __salt__["sbd_devices.useless"](device["agent"], device["params"], device["time"])
+def _why_useless(device, has_answered):
+    """Of an old one, too: SBD may have other disks by now, or this host another name."""
+    agent, params = device["agent"], device["params"]
+    why = has_answered and __salt__["sbd_devices.useless"](agent, params, device["time"])
+    return why or __salt__["sbd_devices.misses"](agent, params)
 
 
 def _left_lines(left):

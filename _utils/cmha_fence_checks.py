@@ -51,7 +51,7 @@ def open_passwords(case):
     left = {line for each in case.facts.values() for line in each.get("open_passwords", ())}
     return sorted(left) + [
         f"the password of {name} is in the CIB, which everybody in the group haclient can read; write it "
-        "into the device itself, not into its template, and without passwd_method"
+        "into the device itself, not into its template, and without password_script or passwd_method"
         for name in cmha_fencing.open_passwords(case.pair)
     ]
 

@@ -158,9 +158,8 @@ def is_open(agent, params):
     agent, params
         A device's, with those of its template.
     """
-    return any(
-        not way.others or not way.others.items() <= params.items() for way in _said(agent, params)
-    )
+    said = [way for way in _of_agent(agent) if _is_plain(params.get(way.param))]
+    return any(not way.others or not way.others.items() <= params.items() for way in said)
 
 
 def left(primitives):
@@ -307,18 +306,16 @@ def _file(device, way):
 
 def _ways(agent, params):
     """How an agent reads the passwords that its parameters say, but for those that are somewhere else."""
-    said_otherwise = {each for way in _of_agent(agent) for each in way.others}
-    return [] if said_otherwise & set(params) else _said(agent, params)
+    ways = _of_agent(agent)
+    said_otherwise = {each for way in ways for each in way.others}
+    if said_otherwise & set(params):
+        return []
+    return [way for way in ways if _is_plain(params.get(way.param)) and _is_free(way, params)]
 
 
 def _of_agent(agent):
     name = agent.removeprefix("stonith:")
     return _FENCE_AGENTS if name.startswith("fence_") else _GLUE.get(name, ())
-
-
-def _said(agent, params):
-    ways = _of_agent(agent)
-    return [way for way in ways if _is_plain(params.get(way.param)) and _is_free(way, params)]
 
 
 def _is_plain(password):

@@ -389,17 +389,20 @@ def devices(pair, node):
 
 def delays(devices_):
     """
-    By device, the parameters that say after what time it fences; not those of its template.
+    The parameters that say after what time devices fence: by section of the CIB, in it by name.
 
     devices_
         See ``devices``.
     """
-    names = (fence_device.DELAY, fence_device.LONGEST_DELAY)
-    own = {device: each["primitive"].get("params", {}) for device, each in devices_.items()}
-    found = {
-        device: {name: each[name] for name in names if name in each} for device, each in own.items()
-    }
-    return {device: each for device, each in found.items() if each}
+    names, found = (fence_device.DELAY, fence_device.LONGEST_DELAY), {}
+    for device, each in devices_.items():
+        own = {"primitives": {device: each["primitive"]}, "templates": each["template"]}
+        for section, declared in own.items():
+            for name, one in declared.items():
+                said = {key: value for key, value in one.get("params", {}).items() if key in names}
+                if said:
+                    found.setdefault(section, {})[name] = said
+    return found
 
 
 def _agent_and_params(primitive):

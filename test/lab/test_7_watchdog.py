@@ -5,6 +5,7 @@ import re
 
 import pytest
 import turns
+from cmhalab.shared_disk import IN_HOSTS as DISK
 from conftest import CMS, booted_pair
 from day_two import PAGE, active_node, back, it_is_good, orchestrated, peer, status
 from guide import wait_for
@@ -20,7 +21,7 @@ DEVICE = """cluster_name: cmf
 
 @pytest.fixture(scope="module")
 def lab(ready):
-    with booted_pair("watchdog") as lab:
+    with booted_pair("watchdog", LAB_DISK="yes") as lab:
         lab.on("master", "systemctl", "start", "salt-minion")
         lab.wait_for_minions("master")
         yield lab
@@ -74,6 +75,29 @@ def test_a_crashed_host_is_taken_for_dead_when_its_watchdog_had_its_time(lab):
     wait_for(lab, peer(victim), PAGE, 180)
     lab.run("activity.py")
     back(lab, victim)
+
+
+def test_sbd_gets_a_disk_and_loses_it_again(lab):
+    """In between, the cluster fences in a way by which SBD ends nobody: it stays in maintenance mode."""
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    with_disk = f"sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_DEV: /dev/null}}"
+    absent = "\n      pacemaker: {absent: {primitives: [fence-cms1, fence-cms2]}}"
+
+    def declare(text):
+        lab.write_pillar(re.sub(r"fencing: .*", text, site), [*CMS, "master"])
+
+    with lab.client() as seen:
+        declare(f"fencing: {{{with_disk}, params: {{pcmk_reboot_timeout: 8s}}}}")
+        done = lab.orchestrate()
+        assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
+        assert "as the cluster is now: only a watchdog fences" in done.printed
+        assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+        for text in (f"fencing: {{{with_disk}}}", rf"\g<0>{absent}"):
+            declare(text)
+            orchestrated(lab)
+            it_is_good(lab)
+    assert seen["missed"] == []
+    lab.write_pillar(site, [*CMS, "master"])
 
 
 def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):

@@ -244,6 +244,7 @@ def test_the_own_password_of_a_device_of_a_template_is_in_a_file(files, site_mod
     [
         ("fence_x", {"password": "x"}, True),
         ("fence_x", {"password_script": "/root/x"}, False),
+        ("fence_x", {"password_script": "/root/x", "password": "x"}, True),
         ("external/ipmi", {"passwd": "x", "passwd_method": "param"}, True),
         ("external/ipmi", {"passwd": "/root/x", "passwd_method": "file"}, False),
     ],

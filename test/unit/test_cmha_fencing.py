@@ -71,7 +71,16 @@ def test_a_cut_network_ends_with_one_node(declared, common, second, delays):
 
 def test_the_delays_hold_nothing_secret(fencing, cms):
     found = fencing.delays(fencing.devices(cms(with_(OF_CMS, IPMI)), "cms1"))
-    assert found == {"fence-cms1": {"pcmk_delay_base": "4s"}}
+    assert found == {"primitives": {"fence-cms1": {"pcmk_delay_base": "4s"}}}
+
+
+def test_the_delay_of_a_template_stays_its_own(fencing):
+    waits = {"pcmk_delay_max": "10s"}
+    device = {
+        "primitive": {"agent": "@t"},
+        "template": {"t": {"params": {**waits, "password": "x"}}},
+    }
+    assert fencing.delays({"a": device}) == {"templates": {"t": waits}}
 
 
 @pytest.mark.parametrize(("policy", "delay"), [(None, "0s"), ("stop", "0s"), ("ignore", "4s")])

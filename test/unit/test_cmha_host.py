@@ -898,4 +898,4 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
     assert host._sbd_unfit(cmha, False, "") == ["SBD doesn't start"]
     # one that runs can be told otherwise, and can't be restarted before
     assert host._sbd_unfit(cmha, True, "") == []
-    assert host._no_restart(cmha) == "SBD doesn't start"
+    assert host._no_restart(cmha).startswith("SBD doesn't start; orchestrate that first")

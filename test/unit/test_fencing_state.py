@@ -34,6 +34,7 @@ def state(load_file):
         slow=None,
         unwatched=None,
         unsafe=(),
+        misses=None,
     ):
         asked = []
         return load_file(
@@ -46,6 +47,7 @@ def state(load_file):
                 "fencing.unproven": lambda devices: list(new),
                 "fencing.ask": lambda agent, params, target, device: asked.append(device) or answer,
                 "sbd_devices.useless": lambda agent, params, time: unwatched or slow,
+                "sbd_devices.misses": lambda agent, params: misses,
                 "sbd_devices.missing": lambda xml: list(unsafe),
                 "crm.query": str,
                 "fencing.keep_passwords": lambda: list(unkept),
@@ -160,10 +162,16 @@ def test_a_device_that_fails_the_proof_is_told_with_what_the_old_ones_would_do(s
 
 
 def test_an_old_device_whose_disk_sbd_watches_no_more(state):
-    host, asked = state(unwatched="it writes to /dev/a")
+    host, asked = state(misses="it writes to /dev/a")
     ret = host.proven("cmf", DEVICES)
     assert (ret["result"], asked) == (False, [])
-    assert ret["comment"].startswith("fence-cms2: it writes to /dev/a; ")
+    assert ret["comment"].startswith("fence-cms1: it writes to /dev/a; ")
+
+
+def test_the_time_of_an_old_device_is_not_judged_by_pillar(state):
+    """Of one that somebody has made, pillar doesn't know how long Pacemaker waits."""
+    host, _ = state(slow="SBD waits 120 s")
+    assert host.proven("cmf", DEVICES)["result"] is True
 
 
 WAITS = {"pcmk_delay_base": "5s"}
@@ -189,7 +197,9 @@ def delayed(load_file, pure):
         salt = {"crm.query": lambda: xml, "crm.plan" if test else "crm.apply": change}
         utils = {"cib.model": cib.model, "cmha_fencing.duel": pure("cmha_fencing").duel}
         host = load_file("_states/fencing.py", salt=salt, utils=utils, opts={"test": test})
-        return host.delayed("cmf", dict.fromkeys(("fence-cms1", "new"), WAITS), NODES)
+        return host.delayed(
+            "cmf", {"primitives": dict.fromkeys(("fence-cms1", "new"), WAITS)}, NODES
+        )
 
     return said
 
