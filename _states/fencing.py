@@ -113,7 +113,9 @@ def delayed(name, delays, nodes):
     try:
         there = __utils__["cib.model"](__salt__["crm.query"]())
         had = {section: _had(there[section], each) for section, each in delays.items()}
-        if any(had.values()) and __utils__["cmha_fencing.duel"](there, nodes):
+        # a priority decides only while its resource runs
+        by_devices = {**there, "properties": {}}
+        if any(had.values()) and __utils__["cmha_fencing.duel"](by_devices, nodes):
             change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
             ret["changes"] = change(had)["changes"]
     except CommandExecutionError as error:
