@@ -286,9 +286,8 @@ def _compared(seen, cmha):
             ]
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with __salt__["cmha_seen.as_lines"](drift):
-            drift += _unconfigured_devices(seen["cib"]) + __salt__["sbd_devices.missing"](
-                seen["cib"]
-            )
+            drift += _unconfigured_devices(seen["cib"])
+            drift += __salt__["sbd_devices.missing"](seen["cib"])
             properties = _properties(seen["cib"])
             drift += __salt__["sbd.problems"](properties, starts=True)
             quick = device and __salt__["sbd.too_quick"](

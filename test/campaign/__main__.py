@@ -69,7 +69,7 @@ def main(environment):
     try:
         _campaign(field, words, rounds)
     except (KeyboardInterrupt, *BROKEN) as error:
-        print(f"campaign: {error or 'interrupted'}", file=sys.stderr)
+        print(f"campaign: {str(error) or 'interrupted'}", file=sys.stderr)
     if rounds:
         print(table.markdown(rounds))
         print(f"{field.highstates.ran} highstates ran meanwhile")
