@@ -872,6 +872,7 @@ def test_a_fencer_that_takes_its_time_is_waited_for(load_file):
             "crm.node": lambda: "cms2",
             "bounded.run": run,
             "bounded.patience": contextlib.nullcontext,
+            "sbd.goes_by_quorum": lambda: False,
         },
         grains={"id": "cms2"},
     )
