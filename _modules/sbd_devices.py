@@ -183,12 +183,9 @@ def missing(xml):
 
 def _on_disks(xml):
     """Name, agent and parameters, also of its template, of each device that writes to SBD's disks."""
-    names = [
-        ("primitives", name) for name in __utils__["cib.model"](xml, ["primitives"])["primitives"]
-    ]
     return [
         (name, each["agent"], each.get("params", {}))
-        for (_, name), each in __utils__["cib.with_templates"](xml, names).items()
+        for name, each in __utils__["cib_fencing.fence_devices"](xml).items()
         if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
     ]
 

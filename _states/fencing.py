@@ -54,20 +54,11 @@ def proven(name, devices, nodes=()):
             for each in new
             if devices[each]["here"] and devices[each]["target"]
         }
+        wrong = left + _wrong_lines(devices, answers)
         # as on a pair that was stopped when SBD got other disks
-        unsafe = __salt__["sbd_devices.missing"](__salt__["crm.query"]())
-        useless = {
-            each: _why_useless(device, answers.get(each, {}).get("works"))
-            for each, device in devices.items()
-        }
+        unsafe = __salt__["sbd_devices.missing"](__salt__["crm.query"]()) if wrong else []
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
-    wrong = left + [
-        f"{each} ({devices[each]['agent']}) doesn't work from {__grains__['id']}: {answer['why']}"
-        for each, answer in answers.items()
-        if answer["works"] is False
-    ]
-    wrong += [f"{each}: {why}" for each, why in useless.items() if why]
     if wrong:
         nothing = (
             "nothing was configured: fencing that doesn't work stops the cluster at the next crash"
@@ -111,7 +102,8 @@ def delayed(name, delays, nodes):
         "comment": "they wait as long as they should",
     }
     try:
-        there = __utils__["cib.model"](__salt__["crm.query"]())
+        sections = ["primitives", "templates", "locations", "fencing_levels"]
+        there = __utils__["cib.model"](__salt__["crm.query"](), sections)
         had = {section: _had(there[section], each) for section, each in delays.items()}
         # a priority decides only while its resource runs
         by_devices = {**there, "properties": {}}
@@ -169,6 +161,19 @@ def _would(devices, left, new):
             "comment": f"they would be asked whether they work: {', '.join(new)}",
         }
     return {"comment": f"the cluster has them already: {', '.join(devices)}"}
+
+
+def _wrong_lines(devices, answers):
+    silent = [
+        f"{each} ({devices[each]['agent']}) doesn't work from {__grains__['id']}: {answer['why']}"
+        for each, answer in answers.items()
+        if answer["works"] is False
+    ]
+    useless = {
+        each: _why_useless(device, answers.get(each, {}).get("works"))
+        for each, device in devices.items()
+    }
+    return silent + [f"{each}: {why}" for each, why in useless.items() if why]
 
 
 def _why_useless(device, has_answered):

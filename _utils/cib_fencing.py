@@ -119,7 +119,7 @@ def agents(xml, node=None):
     """
     return [
         device["agent"]
-        for device in _devices(xml).values()
+        for device in fence_devices(xml).values()
         if node is None or fence_agents.is_for(device.get("params", {}), node)
     ]
 
@@ -131,10 +131,16 @@ def devices(xml):
     xml
         A CIB as text.
     """
-    return list(_devices(xml))
+    return list(fence_devices(xml))
 
 
-def _devices(xml):
+def fence_devices(xml):
+    """
+    The cluster's fence devices by name, each with what its template says.
+
+    xml
+        A CIB as text.
+    """
     names = [
         ("primitives", each.get("id")) for each in ElementTree.fromstring(xml).iter("primitive")
     ]

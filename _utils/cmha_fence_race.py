@@ -46,8 +46,8 @@ def at_once(pair, devices, times=None):
     runners = _runners(pair, devices)
     if not runners or _is_by_chance(runners):
         return
-    loser, survivor = sorted(runners, key=lambda each: (each.least, each.most))
-    apart, takes = survivor.least - loser.most, (times or {}).get(loser.device, 0)
+    loser, survivor, apart = _outcome(runners)
+    takes = (times or {}).get(loser.device, 0)
     if apart < _APART:
         yield (
             ("primitives", runners[0].device),
@@ -77,8 +77,8 @@ def narrow(pair, devices):
     runners = _runners(pair, devices)
     if not runners or any(at_once(pair, devices)):
         return
-    loser, survivor = sorted(runners, key=lambda each: (each.least, each.most))
-    apart, agent = survivor.least - loser.most, devices[loser.device]["agent"]
+    loser, survivor, apart = _outcome(runners)
+    agent = devices[loser.device]["agent"]
     share = _share_at_once(loser, survivor)
     if share:
         yield (
@@ -103,6 +103,12 @@ def _runners(pair, devices):
     if not all(soonest.values()):
         return []
     return [_Runner(node, device, *span) for node, (device, span) in soonest.items()]
+
+
+def _outcome(runners):
+    """Who is fenced first, who second, and the least milliseconds between them."""
+    loser, survivor = sorted(runners, key=lambda each: (each.least, each.most))
+    return loser, survivor, survivor.least - loser.most
 
 
 def _is_by_chance(runners):
