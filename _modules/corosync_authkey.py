@@ -93,7 +93,7 @@ def place(path=None):
     if changes:
         if "key" in changes:
             # first: should this end between the two, the running key isn't taken for the new one
-            __salt__["started_with.note"](*_READS, path)
+            __salt__["started_with.note"](*_READS, __utils__["private_file.digest"](path))
         __utils__["private_file.put"](path, _pillar_key(), _MODE)
     return changes
 
@@ -113,10 +113,8 @@ def is_held(path=None, key=None):
 
         salt cms1 corosync_authkey.is_held
     """
-    path = __utils__["corosync_totem.key_file"](path)
-    return __salt__["started_with.digest"](*_READS, path) == (
-        key or __utils__["private_file.digest"](path)
-    )
+    there = __utils__["private_file.digest"](__utils__["corosync_totem.key_file"](path))
+    return __salt__["started_with.digest"](*_READS, there) == (key or there)
 
 
 def _pillar_key():

@@ -2,6 +2,7 @@
 SBD, which ends its host when the others take that for dead: whether it suits what a cluster shall count on.
 """
 
+import glob
 import os
 import re
 import stat
@@ -21,7 +22,11 @@ _WITHOUT_IT = (
     "to go on with the other disks, take it out of fencing:sbd:SBD_DEVICE, and orchestrate"
 )
 # For ``started_with``: of which file, and whose
-_READS = ("sbd", "sbd")
+_READS = ("sbd-settings", "sbd")
+# What cmha writes there; the rest is the administrator's
+_OURS = ("SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER")
+# How the process calls itself that reads a disk
+_WATCHER = re.compile(r"sbd: watcher: (?P<disk>\S+) - slot: (?P<number>\d+)")
 
 
 def __virtual__():
@@ -124,7 +129,7 @@ def pending(wanted):
     }
     if not running():
         changes["SBD"] = {"old": None, "new": "runs"}
-    elif not changes and __salt__["started_with.is_outdated"](*_READS, _settings_file()):
+    elif not changes and _is_outdated():
         changes["SBD"] = {"old": "runs with other settings", "new": "runs with those of pillar"}
     return changes
 
@@ -190,7 +195,15 @@ def remember():
 
         salt cms1 sbd.remember
     """
-    __salt__["started_with.note"](*_READS, _settings_file())
+    __salt__["started_with.note"](*_READS, _ours())
+
+
+def _ours():
+    return " ".join(f"{name}={_setting(name, '')}" for name in _OURS)
+
+
+def _is_outdated():
+    return __salt__["started_with.digest"](*_READS, _ours()) != _ours()
 
 
 def too_quick(properties, sync_timeout):
@@ -257,6 +270,28 @@ def slot():
         salt cms1 sbd.slot
     """
     return next(iter(_NAME_OPTION.findall(_setting("SBD_OPTS", ""))), os.uname().nodename)
+
+
+def slot_taken():
+    """
+    The name of the place at which the SBD that runs here listens: it keeps the one that it took at its start.
+    ``None`` where it reads no disk.
+
+    Source: ``sbd(8)``, "list"; the title of its process, in SBD's sbd-md.c.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd.slot_taken
+    """
+    titles = (_read([path]) for path in glob.glob(os.path.join(_PROC, "[0-9]*", "cmdline")))
+    watcher = next(filter(None, map(_WATCHER.match, titles)), None)
+    if not watcher:
+        return None
+    listed = __salt__["bounded.run"](["sbd", "-d", watcher["disk"], "list"])["stdout"]
+    names = dict(re.findall(r"^(\d+)\t([^\t]+)\t", listed, re.MULTILINE))
+    return names.get(watcher["number"])
 
 
 def in_the_way(properties, has_device):
@@ -364,8 +399,7 @@ def goes_by_quorum():
     if not watched():
         return True
     # its settings may have got their disks since it was started
-    is_outdated = __salt__["started_with.is_outdated"](*_READS, _settings_file())
-    return is_outdated and __utils__["cib_fencing.has_watchdog"](__salt__["crm.query"]())
+    return _is_outdated() and __utils__["cib_fencing.has_watchdog"](__salt__["crm.query"]())
 
 
 def _setting(name, default):
@@ -391,10 +425,6 @@ def _loads_driver():
     return (
         "modprobe" in __salt__["bounded.run"](["systemctl", "cat", f"{_SERVICE}.service"])["stdout"]
     )
-
-
-def _settings_file():
-    return next(filter(os.path.exists, _SETTINGS), _SETTINGS[0])
 
 
 def _first_line(paths):

@@ -8,9 +8,9 @@ import os
 from salt.exceptions import CommandExecutionError
 
 _NOT_BY_QUORUM = (
-    "only a watchdog fences (stonith-watchdog-timeout), and SBD here has a disk, with which it lets this "
-    "host run on when it is cut off: two servers would be active; the cluster needs fence devices for that "
-    "disk"
+    "the cluster counts on a watchdog (stonith-watchdog-timeout), and SBD here has a disk, with which it "
+    "lets this host run on when it is cut off: two servers would be active; the cluster needs fence "
+    "devices, and stonith-watchdog-timeout: 0"
 )
 
 
@@ -151,7 +151,8 @@ def left_behind(xml, wanted, declared):
 def missing(xml):
     """
     Why SBD wouldn't end this host when the cluster takes it for dead: it doesn't run here, watches another
-    disk or another slot than a device writes to, or has a disk where only its watchdog fences.
+    disk or another slot than a device writes to, or has a disk where its watchdog is counted on.
+    Pacemaker does that whenever no device can fence.
 
     xml
         The CIB as text.
@@ -167,11 +168,9 @@ def missing(xml):
         salt cms1 sbd_devices.missing "$(cat cib.xml)"
     """
     agents = __utils__["cib_fencing.agents"](xml)
-    if not agents and __utils__["cib_fencing.has_watchdog"](xml):
-        has_disk = __salt__["sbd.watched"]() and not __salt__["sbd.goes_by_quorum"]()
-        return [_NOT_BY_QUORUM] if has_disk else []
     if not any(map(__utils__["cmha_sbd.writes_to_disk"], agents)):
-        return []
+        by_watchdog = __utils__["cib_fencing.has_watchdog"](xml) and __salt__["sbd.watched"]()
+        return [_NOT_BY_QUORUM] if by_watchdog and not __salt__["sbd.goes_by_quorum"]() else []
     if not __salt__["sbd.running"]():
         return [
             "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be "
@@ -194,12 +193,21 @@ def _for_another_slot(params):
     """The disk keeps the slot of a name that the host had once, and whoever asks for it finds it."""
     node, slot = __salt__["crm.node"](), __salt__["sbd.slot"]()
     plug = __utils__["fence_device.plug"](__utils__["fence_agents.for_node"](params, node)) or node
-    if not __utils__["fence_agents.is_for"](params, node) or plug.lower() == slot.lower():
+    if not __utils__["fence_agents.is_for"](params, node):
         return None
-    return (
-        f"it writes to the slot {plug}, and SBD here takes the slot {slot} (uname -n): this host would run "
-        f"on when it is fenced so; give the host its name back, or the device plug: {slot}"
-    )
+    if plug.lower() != slot.lower():
+        return (
+            f"it writes to the slot {plug}, and SBD here takes the slot {slot} (uname -n): this host would "
+            f"run on when it is fenced so; give the host its name back, or the device plug: {slot}"
+        )
+    taken = __salt__["sbd.slot_taken"]() or slot
+    if plug.lower() != taken.lower():
+        return (
+            f"it writes to the slot {plug}, and SBD here listens at the slot {taken} since its start: this "
+            f"host would run on when it is fenced so; salt-run cmha.leave {node}, then salt-run cmha.rejoin "
+            f"{node}; in maintenance mode: systemctl restart corosync, on {node}"
+        )
+    return None
 
 
 def _disks_of(agent, params):

@@ -22,7 +22,7 @@ def __virtual__():
     return True
 
 
-def note(what, daemon, path):
+def note(what, daemon, now):
     """
     Remember what the daemon that runs here has of a file, before that is changed.
 
@@ -30,58 +30,38 @@ def note(what, daemon, path):
         What the file holds, a word: ``authkey``.
     daemon
         The name of its process.
-    path
-        The file.
+    now
+        What the daemon would read now: a digest of the file, or of what matters in it; ``None`` where there
+        is no file.
 
     CLI Example:
 
     .. code-block:: bash
 
-        salt cms1 started_with.note authkey corosync /etc/corosync/authkey
+        salt cms1 started_with.note authkey corosync 9f86d081884c7d65
     """
     running = _processes(daemon)
     # with the same process as at the last change, what it has is noted already
     if running and not running & _noted(what)["processes"]:
-        noted = {"processes": sorted(running), "digest": __utils__["private_file.digest"](path)}
+        noted = {"processes": sorted(running), "digest": now}
         __utils__["private_file.put"](_file(what), json.dumps(noted).encode(), _MODE)
 
 
-def digest(what, daemon, path):
+def digest(what, daemon, now):
     """
-    SHA-256 of a file, in hexadecimal, as the daemon that runs here has read it; where none runs, as the next
-    one will. ``None`` where there was no file.
+    The digest of a file as the daemon that runs here has read it; where none runs, as the next one will.
 
-    what, daemon, path
+    what, daemon, now
         See ``note``.
 
     CLI Example:
 
     .. code-block:: bash
 
-        salt cms1 started_with.digest authkey corosync /etc/corosync/authkey
+        salt cms1 started_with.digest authkey corosync 9f86d081884c7d65
     """
     noted = _noted(what)
-    return (
-        noted["digest"]
-        if noted["processes"] & _processes(daemon)
-        else __utils__["private_file.digest"](path)
-    )
-
-
-def is_outdated(what, daemon, path):
-    """
-    Whether a file has changed since the daemon that runs here has read it.
-
-    what, daemon, path
-        See ``note``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 started_with.is_outdated sbd sbd /etc/default/sbd
-    """
-    return digest(what, daemon, path) != __utils__["private_file.digest"](path)
+    return noted["digest"] if noted["processes"] & _processes(daemon) else now
 
 
 def _file(what):

@@ -1,5 +1,5 @@
 """
-How a cluster leaves the maintenance mode that cmha has entered.
+How a cluster leaves the maintenance mode that cmha has entered, and what keeps it there.
 """
 
 import time
@@ -59,6 +59,41 @@ def left_with_sbd(name):
     return _left(name, lambda: None, with_sbd=True)
 
 
+def entered_for_sbd(name):
+    """
+    Enter maintenance mode where the cluster would take a host for dead that SBD lets run on, as one that was
+    stopped when SBD got other disks. ``left_with_sbd`` leaves it.
+
+    name
+        See ``left``.
+
+    .. code-block:: yaml
+
+        cloudera-scm-server:
+          maintenance.entered_for_sbd: []
+    """
+    ret = {"name": name, "result": True, "changes": {}, "comment": "nothing to enter it for"}
+    try:
+        unsafe = _unsafe()
+        if not unsafe or __salt__["maintenance.status"]()["on"]:
+            return ret
+        if not __opts__["test"]:
+            __salt__["maintenance.enter"]()
+    except CommandExecutionError as error:
+        return {**ret, "result": False, "comment": str(error)}
+    return {
+        **ret,
+        "result": None if __opts__["test"] else True,
+        "changes": {"maintenance mode": {"old": "off", "new": "on"}},
+        "comment": f"until fencing suits SBD: {'; '.join(unsafe)}",
+    }
+
+
+def _unsafe():
+    xml = __salt__["crm.query"]()
+    return __salt__["sbd_devices.missing"](xml) if __salt__["fencing.on"](xml) else []
+
+
 def _left(name, why_not, with_sbd):
     ret = {"name": name, "result": True, "changes": {}}
     try:
@@ -79,9 +114,7 @@ def _left(name, why_not, with_sbd):
         fault = seen["on"] and why_not()
         if fault:
             return {**ret, "result": False, "comment": f"{fault}. {_way_back(name)}"}
-        unsafe = (
-            seen["on"] and with_sbd and __salt__["sbd_devices.missing"](__salt__["crm.query"]())
-        )
+        unsafe = seen["on"] and with_sbd and _unsafe()
         if unsafe:
             return {**ret, "comment": f"it stays until fencing suits SBD: {'; '.join(unsafe)}"}
         changes = __salt__["maintenance.leave"]()

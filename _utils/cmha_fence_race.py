@@ -131,7 +131,10 @@ def _advice(devices, runners):
     delay = fence_agents.delay(device["agent"])
     if len(device["nodes"]) < len(runners):
         return f"{fence_device.DELAY}: {delay} on the device of one host"
-    return f"{fence_device.DELAY}: '{first.node}:{delay};{second.node}:0s'"
+    return (
+        f"{fence_device.DELAY}: '{first.node}:{delay};{second.node}:0s' (before Pacemaker 2.1.2: one device "
+        "for each host, with the delay on one)"
+    )
 
 
 def _enough(takes):
@@ -165,7 +168,7 @@ def _has_priorities(pacemaker):
 
 def _span(device, node):
     """The least and the most milliseconds by which a device fences later."""
-    more = cib_values.milliseconds(device["params"].get("delay"))
+    more = cib_values.milliseconds(device["params"].get(fence_device.OWN_DELAY))
     least, most = fence_device.span(device["params"], node)
     return least + more, most + more
 

@@ -17,7 +17,6 @@ from pillar_values import SiteError, nearest
 _META = {"failure-timeout": "15min"}
 # A BMC may take its time: Pacemaker's own 20 s are too few for some
 _OPERATIONS = {"start": {"timeout": "60s"}, "monitor": {"interval": "60s", "timeout": "60s"}}
-_DELAYS = (fence_device.DELAY, fence_device.LONGEST_DELAY, "delay")
 # What tells Pacemaker whom a device fences: in the short form that is said by where a parameter stands
 _WHOM = ("pcmk_host_list", "pcmk_host_map", "pcmk_host_check")
 _OF_A_PAIR = "cmha:pairs:"
@@ -60,7 +59,9 @@ def layer(settings, nodes, foreign, path):
     named = {cmha_fence_passwords.device_of(node): node for node in devices}
     in_full = mapping(mapping(settings.get("pacemaker")).get("primitives"))
     said = [mapping(mapping(in_full.get(name)).get("params")) for name in named]
-    if not any(key in params for params in (*devices.values(), *said) for key in _DELAYS):
+    if not any(
+        key in params for params in (*devices.values(), *said) for key in fence_device.DELAYS
+    ):
         _delay_one(devices, "0s" if quorum_device.decides(settings) else fence_agents.delay(agent))
     return {
         "pacemaker": {

@@ -394,7 +394,7 @@ def delays(devices_):
     devices_
         See ``devices``.
     """
-    names, found = (fence_device.DELAY, fence_device.LONGEST_DELAY), {}
+    names, found = fence_device.DELAYS, {}
     for device, each in devices_.items():
         own = {"primitives": {device: each["primitive"]}, "templates": each["template"]}
         for section, declared in own.items():

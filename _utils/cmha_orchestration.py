@@ -235,7 +235,7 @@ def apply(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
 def verify(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
     """
     As ``apply``; and where that went well, warn of what ``cmha_status.warnings`` finds: what is seen counts,
-    and not that every step went well.
+    and not that every step went well. A cluster that is still in cmha's maintenance mode is a failure.
 
     opts, name, site, pair, hosts, sls
         See ``apply``.
@@ -247,6 +247,9 @@ def verify(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
         except HostError as error:  # it was interrupted
             return {**ret, "result": False, "comment": f"{ret['comment']}. {error}"}
         warnings = cmha_status.warnings(report)
+        if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
+            said = ". ".join([ret["comment"], *warnings])
+            return _with_way_back(opts, pair, {**ret, "result": False, "comment": said})
         if warnings:
             ret["warnings"] = [*ret.get("warnings", []), *warnings]
         ret["comment"] = ". ".join([ret["comment"], *cmha_outlook.outlook(report)])

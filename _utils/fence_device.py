@@ -14,6 +14,9 @@ from mappings import mapping
 
 # By which parameters a device waits, and where it is
 DELAY, LONGEST_DELAY = "pcmk_delay_base", "pcmk_delay_max"
+# The agent waits, and not Pacemaker
+OWN_DELAY = "delay"
+DELAYS = (DELAY, LONGEST_DELAY, OWN_DELAY)
 # Agents that speak to one machine's own management processor: its address says which machine
 _PROCESSORS = re.compile(
     r"(stonith:)?(fence_(ipmilan|ipmilanplus|idrac|drac5?|ilo[2345]?|ilo[345]?_ssh|ilo_mp|imm|redfish|amt|"

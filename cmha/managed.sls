@@ -19,8 +19,17 @@ cmha cluster manages {{ cmha.resource }}:
     - name: {{ data(cmha.resource) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
     - timeout: {{ data(cmha.timeouts.online) }}
-{% if cmha.fencing.sbd %}
+{% if cmha.fencing.sbd or cmha.fence_devices %}
     - with_sbd: true
+{% if cmha.fencing.sbd %}
+
+# A pair that was stopped has had no restart, and so no maintenance mode.
+cmha cluster counts on no SBD that would end nobody:
+  maintenance.entered_for_sbd:
+    - name: {{ data(cmha.resource) }}
+    - require:
+      - maintenance: cmha cluster manages {{ cmha.resource }}
+{% endif %}
 
 # If SBD has got other disks, that is after cmha.cluster, which changes the fence devices.
 cmha cluster manages {{ cmha.resource }} with SBD:

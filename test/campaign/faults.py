@@ -15,7 +15,7 @@ _SERVICE = "[c]loudera-stand-in/(server|agent).py"
 _MINION = "[s]alt-minion"
 _SETTINGS = "/etc/default/cloudera-scm-*"
 # What an orchestration begins when it restarts a pair with fencing, one host after the other
-_STEPS = 12
+_STEPS = 14
 # and when it makes one
 _FIRST_STEPS = 7
 

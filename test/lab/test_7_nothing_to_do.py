@@ -74,6 +74,7 @@ MORE = {
 }
 MORE_LOOKS = {
     "maintenance.left_with_sbd": "goes on where maintenance.left has stayed",
+    "maintenance.entered_for_sbd": "where status has a fault, which is asked apart",
     "pkg.installed": "curl is in the lab's image, and in none of its repositories",
     "qdevice.reached": "of its own host",
     "qdevice.votes": "the daemons are states of their own",

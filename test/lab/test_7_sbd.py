@@ -1,6 +1,8 @@
 """Fencing by SBD with a disk that both hosts share, which cmha sets up while the pair runs; without a
 watchdog, since none can be had here. The tests tell one story, in their order."""
 
+import re
+
 import pytest
 import turns
 from cmhalab.shared_disk import IN_HOSTS as DISK
@@ -9,6 +11,7 @@ from day_two import (
     PAGE,
     SERVER,
     active_node,
+    at_rest,
     back,
     faults,
     it_is_good,
@@ -131,6 +134,15 @@ def test_a_cut_network_leaves_one_server(lab):
     back(lab, "cms2")
 
 
+def test_a_setting_of_ones_own_keeps_no_host_from_its_rejoin(lab):
+    lab.state(CMS)
+    for host in CMS:
+        lab.on(host, "sh", "-c", "echo SBD_DELAY_START=no >>/etc/default/sbd")
+    victim = peer(active_node(lab))
+    assert lab.runner("cmha.fence", victim, "confirm=True")[0] == 0
+    back(lab, victim)
+
+
 def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
     """SBD gets another disk, and its devices fail the proof. The lab's one disk gets a second file."""
     other = "/dev/other-disk"
@@ -158,4 +170,37 @@ def test_status_says_when_a_host_has_another_name_than_its_slot(lab):
     said = "fence-cms2: it writes to the slot cms2, and SBD here takes the slot cms2.example.com"
     assert any(said in line for line in faults(lab))
     lab.on("cms2", "hostname", "cms2")
+    it_is_good(lab)
+
+
+def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
+    """And what it says to do helps."""
+    if active_node(lab) == "cms2":
+        lab.runner("cmha.failover", "cms")
+    lab.on("cms2", "hostname", "cms2.example.com")
+    lab.on("cms2", "systemctl", "restart", "corosync")
+    lab.on("cms2", "hostname", "cms2")
+    wait_for(lab, "cms2", "crm_mon -1 | grep -q 'Online:.*cms1 cms2'")
+    at_rest(lab, "cms2")
+    said = "SBD here listens at the slot cms2.example.com since its start"
+    assert any(said in line for line in faults(lab))
+    assert lab.runner("cmha.leave", "cms2", "confirm=True")[0] == 0
+    back(lab, "cms2")
+
+
+def test_a_pair_that_was_stopped_counts_on_no_old_disk_either(lab):
+    third = "/dev/third-disk"
+    for host in CMS:
+        lab.on(host, "cp", "--archive", DISK, third)
+        lab.on(host, "systemctl", "stop", "pacemaker", "corosync")
+    site = re.sub(r"SBD_DEVICE: [^,]+", f"SBD_DEVICE: {third}", lab.on("master", "cat", SITE))
+    lab.write_pillar(
+        site.replace("fencing: {", "fencing: {params: {pcmk_reboot_timeout: 8s}, "), CMS
+    )
+    done = lab.orchestrate()
+    assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
+    assert "The cluster stays in maintenance mode" in done.printed
+    assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+    lab.write_pillar(site, CMS)
+    orchestrated(lab)
     it_is_good(lab)

@@ -18,6 +18,9 @@ DEVICE = """cluster_name: cmf
         net: {host: 192.0.2.2, algorithm: ffsplit}}}}
       fencing: {sbd: {SBD_WATCHDOG_DEV: /dev/null}}"""
 
+# When its first process has begun, see proc(5)
+BEGAN = ("cut", "--delimiter= ", "--fields=22", "/proc/1/stat")
+
 
 @pytest.fixture(scope="module")
 def lab(ready):
@@ -60,11 +63,11 @@ def test_watchdogs_get_another_time_while_the_service_runs(lab, seconds):
 
 def test_a_host_that_is_cut_off_ends_itself(lab):
     cut = active_node(lab)
-    booted = lab.on(cut, "cat", "/proc/1/stat")
+    booted = lab.on(cut, *BEGAN)
     lab.run("cut", cut)
     wait_for(lab, peer(cut), PAGE, 180)
     lab.run("activity.py")  # never two at once
-    assert lab.on(cut, "cat", "/proc/1/stat", check=False) != booted
+    assert lab.on(cut, *BEGAN, check=False) != booted
     lab.run("heal", cut)
     back(lab, cut)
 
@@ -90,7 +93,7 @@ def test_sbd_gets_a_disk_and_loses_it_again(lab):
         declare(f"fencing: {{{with_disk}, params: {{pcmk_reboot_timeout: 8s}}}}")
         done = lab.orchestrate()
         assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
-        assert "as the cluster is now: only a watchdog fences" in done.printed
+        assert "as the cluster is now: the cluster counts on a watchdog" in done.printed
         assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
         for text in (f"fencing: {{{with_disk}}}", rf"\g<0>{absent}"):
             declare(text)

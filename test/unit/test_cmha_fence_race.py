@@ -65,11 +65,17 @@ def test_a_bmc_that_is_slower_than_the_delay(fencing, pure, declared, takes, tol
     assert all(each in said for each in told)
 
 
+FOR_BOTH = (
+    "set pcmk_delay_base: 'cms1:15s;cms2:0s' (before Pacemaker 2.1.2: one device for each host, with the "
+    "delay on one)"
+)
+
+
 @pytest.mark.parametrize(
     ("params", "advice"),
     [
         ({"pcmk_host_list": "cms1"}, "set pcmk_delay_base: 15s on the device of one host"),
-        ({}, "set pcmk_delay_base: 'cms1:15s;cms2:0s'"),  # one device for both
+        ({}, FOR_BOTH),
     ],
 )
 def test_what_to_type_depends_on_whom_a_device_is_for(pure, params, advice):

@@ -74,8 +74,8 @@ def test_the_delays_hold_nothing_secret(fencing, cms):
     assert found == {"primitives": {"fence-cms1": {"pcmk_delay_base": "4s"}}}
 
 
-def test_the_delay_of_a_template_stays_its_own(fencing):
-    waits = {"pcmk_delay_max": "10s"}
+@pytest.mark.parametrize("waits", [{"pcmk_delay_max": "10s"}, {"delay": "5"}])
+def test_the_delay_of_a_template_stays_its_own(fencing, waits):
     device = {
         "primitive": {"agent": "@t"},
         "template": {"t": {"params": {**waits, "password": "x"}}},

@@ -263,6 +263,7 @@ def test_a_verified_pair_that_would_not_survive_is_a_warning(
         "service": {"resource": "cm", "nodes": ["cms1"], "seen": ["cms1"], "lost": []},
         "survival": {"cms1": foreseen},
         "twice": [],
+        "maintenance": "off",
         "device": {},
         "fencing": {"unable": {}, "unclean": []},
         "drift": {},
@@ -279,6 +280,7 @@ def test_a_pair_whose_hosts_cannot_fence_each_other_is_a_warning(orchestration, 
         "service": {"resource": "cm", "nodes": ["cms1"], "seen": ["cms1"], "lost": []},
         "survival": {},
         "twice": [],
+        "maintenance": "off",
         "device": {},
         "fencing": {"unable": {"h1": ["no device can fence cms2"]}, "unclean": []},
         # as Pacemaker's fencer, which may go on with a device that was renamed
@@ -288,6 +290,11 @@ def test_a_pair_whose_hosts_cannot_fence_each_other_is_a_warning(orchestration, 
     ret = orchestration.verify(OPTS, "east cms: v", "east", CMS, ["h1"], "cmha.verify")
     said = ["h1: no device can fence cms2", "h2: Pacemaker would fence with old"]
     assert (ret["result"], ret["warnings"]) == (True, said)
+    # nothing fails over where SBD has kept it in maintenance mode
+    report["maintenance"] = "cmha"
+    monkeypatch.setattr(orchestration.cmha_reconfigure, "way_back", lambda *_: "It stays")
+    ret = orchestration.verify(OPTS, "east cms: v", "east", CMS, ["h1"], "cmha.verify")
+    assert (ret["result"], ret["comment"].split(". ")[-3:]) == (False, [*said, "It stays"])
 
 
 @pytest.mark.parametrize("test", [False, True])

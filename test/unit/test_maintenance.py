@@ -188,6 +188,8 @@ ON_AND_OURS = {"on": True, "ours": True}
 
 
 class Cluster:
+    fences = True
+
     def __init__(self):
         self.mode = ON_AND_OURS
         self.nodes = {"cms1": {"online": True}, "cms2": {"online": True}}
@@ -214,7 +216,7 @@ def there():
 
 @pytest.fixture
 def ended(load_file, clock, there):
-    def run(test=False, timeout=120, at_last=False, **how):
+    def run(test=False, timeout=120, state="left", **how):
         module = load_file(
             "_states/maintenance.py",
             opts={"test": test},
@@ -223,6 +225,8 @@ def ended(load_file, clock, there):
                 "maintenance.leave": there.end,
                 "maintenance.ends": lambda resource: there.wants,
                 "sbd_devices.missing": lambda xml: there.unsafe,
+                "maintenance.enter": lambda: there.mode.update(on=True, ours=True),
+                "fencing.on": lambda xml: there.fences,
                 "crm.query": str,
                 "crm.status": there.status,
                 "crm.settled": lambda: there.settled,
@@ -236,8 +240,8 @@ def ended(load_file, clock, there):
 
         module.time = clock
         clock.sleep = sleep_and_see
-        if at_last:
-            return module.left_with_sbd("cm")
+        if state != "left":
+            return getattr(module, state)("cm")
         return module.left("cm", ["cms1", "cms2"], timeout, **how)
 
     return run
@@ -303,7 +307,7 @@ def test_a_prediction(ended, there):
     assert ret["changes"] == {"maintenance mode": {"old": "on", "new": "off"}}
 
 
-@pytest.mark.parametrize("how", [{"with_sbd": True}, {"at_last": True}])
+@pytest.mark.parametrize("how", [{"with_sbd": True}, {"state": "left_with_sbd"}])
 def test_it_stays_while_a_device_would_take_a_running_host_for_dead(ended, there, how):
     there.unsafe = ["fence-cms1: it writes to /dev/a"]
     ret = ended(**how)
@@ -311,9 +315,30 @@ def test_it_stays_while_a_device_would_take_a_running_host_for_dead(ended, there
     assert there.unsafe[0] in ret["comment"]
 
 
+def test_a_device_of_a_cluster_that_fences_nobody_is_no_reason_to_stay(ended, there):
+    there.unsafe, there.fences = ["fence-cms1: it writes to /dev/a"], False
+    assert (ended(with_sbd=True)["result"], there.ends) == (True, 1)
+
+
+@pytest.mark.parametrize(
+    ("unsafe", "test", "result", "on"),
+    [
+        (["it writes"], False, True, True),
+        (["it writes"], True, None, False),
+        ([], False, True, False),
+    ],
+)
+def test_a_pair_that_was_stopped_enters_it_for_sbd(  # noqa: PLR0917
+    ended, there, unsafe, test, result, on
+):
+    there.unsafe, there.mode = unsafe, {"on": False, "ours": False}
+    ret = ended(state="entered_for_sbd", test=test)
+    assert (ret["result"], bool(ret["changes"]), there.mode["on"]) == (result, bool(unsafe), on)
+
+
 def test_what_came_with_the_new_devices_may_restart_the_service(ended, there):
     there.wants = ["Restart cm (cms1)"]
-    assert (ended(at_last=True)["result"], there.ends) == (True, 1)
+    assert (ended(state="left_with_sbd")["result"], there.ends) == (True, 1)
 
 
 NOT_WELL = [

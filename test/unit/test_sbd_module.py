@@ -26,8 +26,8 @@ def sbd(load_file, tmp_path):
             "bounded.run": lambda command: {"stdout": module.units[" ".join(command)]},
             "sbd_disk.head": lambda disk: module.disks[disk],
             "sbd_disk.unfit": lambda disk, watchdog: module.unfit_disks.get((disk, watchdog)),
-            "started_with.note": lambda *words: module.noted.append(words),
-            "started_with.is_outdated": lambda *words: words in module.noted,
+            "started_with.note": lambda what, daemon, now: module.noted.append(now),
+            "started_with.digest": lambda what, daemon, now: [*module.noted, now][0],
         },
     )
     module.disks, module.unfit_disks, module.noted = Disks(), {}, []
@@ -47,7 +47,7 @@ def devices(load_file, sbd):
     sbd.__salt__.update(
         {
             f"sbd.{name}": getattr(sbd, name)
-            for name in "running watched slot goes_by_quorum".split()
+            for name in "running watched slot slot_taken goes_by_quorum".split()
         }
     )
     sbd.__salt__["crm.node"] = lambda: NODE
@@ -252,7 +252,6 @@ def test_sbd_waits_for_the_next_start(sbd, tmp_path):
     assert sbd.pending(WANTED) == {"SBD_WATCHDOG_TIMEOUT": {"old": "6", "new": "5"}}
     sbd.remember()
     (tmp_path / "settings").write_text(AS_WANTED)
-    assert sbd.noted == [("sbd", "sbd", str(tmp_path / "settings"))]
     assert list(sbd.pending(WANTED)) == ["SBD"]
     sbd.noted.clear()
     assert sbd.pending(WANTED) == {}
@@ -358,6 +357,30 @@ def test_a_slot_that_nobody_listens_to(devices, tmp_path, params, options, told)
     assert [line.startswith("f: it writes to the slot") for line in lines] == [True] * told
 
 
+@pytest.mark.parametrize(("number", "told"), [(0, False), (2, True)])
+def test_sbd_listens_at_the_slot_that_it_took_at_its_start(sbd, devices, tmp_path, number, told):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
+    (tmp_path / "77/cmdline").write_text(f"sbd: watcher: /dev/a - slot: {number} - uuid: 7\0")
+    sbd.units["sbd -d /dev/a list"] = f"0\t{NODE}\tclear\t\n1\tpeer\tclear\t\n2\tearlier\tclear\t\n"
+    lines = devices.missing(CIB.format("0", ON_DISK.format("/dev/a")))
+    assert ["listens at the slot earlier since" in line for line in lines] == [True] * told
+
+
+def test_a_watchdog_is_counted_on_beside_other_devices_too(sbd, devices, tmp_path):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
+    bmc = '<resources><primitive id="b" class="stonith" type="fence_ipmilan"/>'
+    (line,) = devices.missing(counts_on_watchdogs("70s").replace("<resources>", bmc))
+    assert line.startswith("the cluster counts on a watchdog")
+
+
+def test_settings_of_ones_own_are_no_reason_for_a_restart(sbd, tmp_path):
+    ours = "".join(f"{name}={value}\n" for name, value in WANTED["settings"].items())
+    (tmp_path / "settings").write_text(ours)
+    sbd.remember()
+    (tmp_path / "settings").write_text(f"{ours}SBD_DELAY_START=yes\n")
+    assert sbd.pending(WANTED) == {}
+
+
 def counts_on_watchdogs(seconds):
     has_one = '<nvpair id="h" name="have-watchdog" value="true"/></cluster_property_set>'
     return CIB.format(seconds, "").replace("</cluster_property_set>", has_one)
@@ -376,10 +399,10 @@ def counts_on_watchdogs(seconds):
 def test_a_disk_keeps_a_watchdog_from_ending_its_host(  # noqa: PLR0917
     sbd, devices, tmp_path, seconds, disk, is_new, by_quorum, told
 ):
-    (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
-    sbd.__salt__["crm.query"] = lambda: counts_on_watchdogs(seconds)
     if is_new:
         sbd.remember()
+    (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
+    sbd.__salt__["crm.query"] = lambda: counts_on_watchdogs(seconds)
     assert sbd.goes_by_quorum() is by_quorum
     assert len(devices.missing(counts_on_watchdogs(seconds))) == told
 
