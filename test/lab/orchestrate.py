@@ -8,13 +8,14 @@ import subprocess
 import sys
 import tempfile
 import time
+from operator import itemgetter
 
 import salt.config
 import salt.utils.event
 
 COMMAND = ("salt-run", "--out=json", "state.orch", "cmha.orchestrate")
 STEP = re.compile(r"cmha/[^/]+/[^/]+/orchestrate/begin")
-STATE = re.compile(r"salt/job/\d+/prog/(?P<host>[^/]+)/\d+")
+RETURN = re.compile(r"salt/job/\d+/ret/[^/]+")
 WIDTH = 100
 
 
@@ -39,23 +40,24 @@ def main():
 
 
 def _tell(start, event):
-    line = _line(event) if event else None
-    if line:
+    for line in _lines(event["tag"], event["data"]) if event else ():
         print(f"{time.monotonic() - start:6.1f} s  {line}", file=sys.stderr, flush=True)
 
 
-def _line(event):
-    """An event of Salt's bus in words, or None when it is no step of the orchestration."""
-    tag, data = event["tag"], event["data"]
+def _lines(tag, data):
+    """An event of Salt's bus in words: a step that begins, or the states of a host that has done it."""
     if STEP.fullmatch(tag):
-        return f"{data['site']} {data['pair']}: {data['step']}"
-    state = STATE.fullmatch(tag)
-    if not state:
-        return None
-    done = data["data"]["ret"]
+        return [f"{data['site']} {data['pair']}: {data['step']}"]
+    if not RETURN.fullmatch(tag) or data.get("fun") != "state.apply":
+        return []
+    states = data["return"].values() if isinstance(data["return"], dict) else ()
+    return [_line(data["id"], each) for each in sorted(states, key=itemgetter("__run_num__"))]
+
+
+def _line(host, done):
     outcome = "FAILED" if done["result"] is False else "changed" if done["changes"] else "fine"
     comment = " ".join(str(done["comment"]).split())
-    line = f"    {state['host']:6} {outcome:8} {done['__id__']}: {comment}"
+    line = f"    {host:6} {outcome:8} {done.get('__id__')}: {comment}"
     return line if outcome == "FAILED" else line[:WIDTH]
 
 

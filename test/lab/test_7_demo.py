@@ -7,7 +7,7 @@ pytestmark = turns.only("demo")
 
 
 def test_the_demo_shows_a_host_that_is_fenced():
-    settings = {"LAB_BMC": "yes", "LAB_STATE_EVENTS": "yes", "FENCING": "1"}
+    settings = {"LAB_BMC": "yes", "FENCING": "1"}
     with booted(own_name("demo"), **settings) as lab:
         said = lab.run("demo").stdout
     assert "was fenced" in said

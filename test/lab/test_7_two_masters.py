@@ -16,7 +16,6 @@ set -e
 mkdir -p {PLACE}
 cp /etc/salt/master {PLACE}/master
 cat >>{PLACE}/master <<END
-state_events: no
 publish_port: 4605
 ret_port: 4606
 cachedir: /var/cache/salt/second

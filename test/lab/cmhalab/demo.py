@@ -30,7 +30,6 @@ def demo(words):
     if fenced:
         os.environ["LAB_BMC"] = "yes"
     sys.stdout.reconfigure(line_buffering=True)  # in order with what others print there
-    os.environ["LAB_STATE_EVENTS"] = "yes"  # what is shown while a host works comes from them
     lab = settings.from_environment()
     _title("Booting")
     began = time.monotonic()

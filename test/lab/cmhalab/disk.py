@@ -38,7 +38,7 @@ class Disk:
             shutil.copytree(tree, self.root, dirs_exist_ok=True, symlinks=True)
         self._name(host, settings.addresses())
         self._link_salt()
-        self._tell_salt(settings)
+        self._make_room_for_settings()
         self._start_salt_at_boot(host, init)
         if saved.exists():
             shutil.copytree(saved, self.root / IDENTITY, dirs_exist_ok=True)
@@ -86,13 +86,10 @@ class Disk:
         for program in Path(self.base.venv).glob("bin/salt*"):
             (self.root / "usr/local/bin" / program.name).symlink_to(program)
 
-    def _tell_salt(self, settings):
-        """What a lab's own settings say to master and minion; their files say the rest."""
+    def _make_room_for_settings(self):
+        """As Salt's packages do."""
         for daemon in ("master", "minion"):
-            if (self.root / "etc/salt" / daemon).exists():
-                place = self.root / f"etc/salt/{daemon}.d"
-                place.mkdir(exist_ok=True)
-                (place / "lab.conf").write_text(f"state_events: {settings.state_events}\n")
+            (self.root / f"etc/salt/{daemon}.d").mkdir(exist_ok=True)
 
     def _start_salt_at_boot(self, host, init):
         daemon = "salt-master" if host == MASTER else "salt-minion"

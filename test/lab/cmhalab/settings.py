@@ -64,7 +64,6 @@ class Settings:
     next_salt: str  # to which any host may be upgraded, or none
     disk: str  # yes: the cluster's hosts share a disk
     bmc: str  # yes: each host of the cluster has a BMC, and a second cable by which others reach it
-    state_events: str  # yes: each state of a run becomes an event, which doubles a run's time
     checkout: str = str(FORMULA)  # whose files the master serves, and whose digest a snapshot has
 
     @property
@@ -131,12 +130,10 @@ def from_environment(environment=os.environ):
         next_salt=environment.get("LAB_NEXT_SALT", ""),
         disk=environment.get("LAB_DISK", "no"),
         bmc=environment.get("LAB_BMC", "no"),
-        state_events=environment.get("LAB_STATE_EVENTS", "no"),
     )
     _check_suites(settings)
     _one_of("LAB_INIT", settings.init, INITS)
     _check_look_alikes(settings)
-    _one_of("LAB_STATE_EVENTS", settings.state_events, SWITCH)
     _one_of("LAB_DISK", settings.disk, SWITCH)
     _one_of("LAB_BMC", settings.bmc, SWITCH)
     if settings.bmc == "yes" and any(len(host) > 13 for host in hosts):
