@@ -103,8 +103,9 @@ def sites(only=None, saltenv=None, pillarenv=None):
 
 
 def _sites(opts, only):
-    found = _now(opts, only)
-    lost = __utils__["cmha_fit.lost"](opts, found.models)
+    answers = {}
+    found = _now(opts, only, answers)
+    lost = __utils__["cmha_fit.lost"](opts, found.models, answers)
     outline = __utils__["cmha_sites.outline"]
     there = [outline(site) for site in found.models if site["site"] not in lost]
     errors = [*__utils__["cmha_known.errors"](found), *lost.values()]
@@ -696,9 +697,10 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
 # --- helpers -------------------------------------------------------------------------------------
 
 
-def _now(opts, only):
+def _now(opts, only, answers=None):
     """The sites that there are; one that was known isn't passed over when its pillar doesn't render."""
-    return __utils__["cmha_known.now"](opts, only, __utils__["cmha_known.hosts"](opts, only))
+    known = __utils__["cmha_known.hosts"](opts, only)
+    return __utils__["cmha_known.now"](opts, only, known, answers)
 
 
 def _drills(opts, site, pair, by_fencing, batch):

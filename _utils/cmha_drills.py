@@ -42,7 +42,7 @@ def at_sites(opts, pairs, by_fencing=False, batch=1):
         return {"failed": done[site]["error"]}
 
     def all_went_well():
-        return not any(one["error"] for one in done.values())
+        return not any(one["error"] for one in done.copy().values())  # others add to it meanwhile
 
     # who interrupts it is told by the sites, each of which has ended
     with contextlib.suppress(KeyboardInterrupt, SystemExit):

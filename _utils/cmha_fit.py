@@ -33,9 +33,8 @@ def __virtual__():
     return True
 
 
-# Seconds for which several sites wait for the hosts of one, and those more for each host that is asked: the
-# master takes in the answers of a thousand in half a minute
-_OTHERS_WAIT, _FOR_EACH = 40, 0.1
+# Seconds for which several sites wait for the hosts of one, when all others have answered
+_OTHERS_WAIT = 40
 
 
 def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False, ours=None):
@@ -195,7 +194,7 @@ def _synced(opts):
     return ours
 
 
-def lost(opts, models):
+def lost(opts, models, answers):
     """
     Sites with a host that doesn't answer.
 
@@ -203,10 +202,14 @@ def lost(opts, models):
         The master's configuration.
     models
         A list of sites.
+    answers
+        By host, what it has just answered to another question: it isn't asked again.
 
     Returns by site a line that says which.
     """
-    unheard = silent(opts, {node["id"] for site in models for node in cmha_sites.nodes(site)})
+    hosts = {node["id"] for site in models for node in cmha_sites.nodes(site)}
+    unheard = {host: str(each) for host, each in answers.items() if is_silent(each)}
+    unheard.update(silent(opts, hosts - answers.keys()))
     lines = {}
     for site in models:
         ids = [node["id"] for node in cmha_sites.nodes(site)]
@@ -249,8 +252,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
     """
 
     processors = cmha_fencing.processors(models)
-    number = sum(len(pair["nodes"]) for pairs in chosen.values() for pair in pairs)
-    longest = _OTHERS_WAIT + _FOR_EACH * number if deep and several else None
+    longest = _OTHERS_WAIT if deep and several else None
 
     def at(name, pairs):
         try:

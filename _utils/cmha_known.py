@@ -19,6 +19,9 @@ from mappings import mapping
 
 _DEFAULTS = "cmha/defaults.yaml"
 
+# The pillars of so many sites are compiled sooner than their hosts answer
+_FEW = 2
+
 
 def __virtual__():
     return True
@@ -88,28 +91,24 @@ def settled(opts, only, also, look):
     return _of_those(opts, only, search.settle(look))
 
 
-def now(opts, only, also=()):
+def now(opts, only, also=(), answers=None):
     """
     What there is now, for whoever doesn't look at hosts anyway.
 
     opts, only, also
         See ``found``.
+    answers
+        A mapping, which gets what each host has answered that was asked for that.
 
     Returns a ``cmha_found.Found``.
     """
-    if only and not any(map(cmha_sites.is_glob, only)):  # few are compiled sooner than hosts answer
+    if only and len(only) <= _FEW and not any(map(cmha_sites.is_glob, only)):
         return found(opts, only, also)
-    defaults, wrong = _defaults(opts)
-    # a glob may mean a site whose name this master has yet to hear
-    search = cmha_found.begin(opts, defaults, wrong, None, also)
-    of_all = search.settle(functools.partial(_digests, opts))
-    if not only or not of_all.minions:
-        return of_all
-    models, pillars, errors_ = cmha_sites.read(of_all.minions, defaults, only, of_all.unread)
-    return _of_those(opts, only, of_all._replace(models=models, pillars=pillars, errors=errors_))
+    answers = {} if answers is None else answers
+    return settled(opts, only, also, functools.partial(_digests, opts, answers))
 
 
-def _digests(opts, of_search, due):
+def _digests(opts, answers, of_search, due):
     """By site, the digests of the pillar that its hosts see."""
     hosts_of = {
         model["site"]: [node["id"] for node in cmha_sites.nodes(model)]
@@ -117,9 +116,9 @@ def _digests(opts, of_search, due):
         if model["site"] in due
     }
     hosts_ = sorted(set().union(*hosts_of.values()))
-    seen = cmha_pillars.ask(opts, hosts_, "cmha_host.digest") if hosts_ else {}
+    answers.update(cmha_pillars.ask(opts, hosts_, "cmha_host.digest") if hosts_ else {})
     return {
-        site: {seen[host] for host in of_site if isinstance(seen.get(host), str)}
+        site: {answers[host] for host in of_site if isinstance(answers.get(host), str)}
         for site, of_site in hosts_of.items()
     }
 

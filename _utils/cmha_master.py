@@ -44,7 +44,7 @@ _LONGEST = 900
 _SLOW = {"state.apply": 30, "cmha_look.everything": 8}
 # and how many more for each host: a master takes in a hundred answers in a second, or fewer
 _FOR_EACH_HOST = 0.02
-# Seconds after which nobody waits any more for a host that only looks
+# Seconds without an answer to a job after which nobody waits any more for a host that only looks
 _LONGEST_LOOK = {
     "cmha_look.everything": 300,
     "cmha_host.fitness": 300,

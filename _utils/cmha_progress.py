@@ -29,6 +29,9 @@ _PATIENCE = 5
 # the time, since a master may wait for who is slow to read.
 _LISTEN = 0.01
 
+# So many hosts are named in a line
+_NAMED = 6
+
 # By this Salt asks a host whether it is still at a job
 _STILL_THERE = "saltutil.find_job"
 
@@ -191,8 +194,13 @@ def _go_on(opts, line, hosts, over):
             elif "return" in event and event.get("fun") != _STILL_THERE:
                 waiting.discard(event.get("id"))
             if time.monotonic() >= next_line and not over.is_set():
-                _print(line + (f" (waiting for {', '.join(sorted(waiting))})" if waiting else ""))
+                _print(line + (f" (waiting for {_some(waiting)})" if waiting else ""))
                 next_line += _PATIENCE
+
+
+def _some(hosts):
+    more = len(hosts) - _NAMED
+    return ", ".join(sorted(hosts)[:_NAMED]) + (f" and {more} more" if more > 0 else "")
 
 
 def _print(line, start="", end="\n"):

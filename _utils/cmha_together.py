@@ -80,7 +80,8 @@ def asked(question, hosts, job, patience=None, longest=None):
     patience
         The seconds for which others are waited for, at most.
     longest
-        The seconds for which hosts are waited for, at most; the default is as long as their job goes on.
+        The seconds for which hosts are waited for after the last answer to their job, from whomever: a master
+        needs minutes for a thousand. The default is as long as their job goes on.
 
     Returns the returns by host. A host that took longer has ``LATE``. If the job broke off, each host without
     a return has the job's error. It returns ``None`` where nobody works side by side with this thread.
@@ -188,6 +189,16 @@ class _Asked:
         self.returns, self.error = {}, None
         self.begun = False
         self.over = threading.Event()
+        self.heard = time.monotonic()  # when its job had an answer last
+
+    def wait(self, longest):
+        """Whether it was over in time."""
+        if longest is None:
+            return self.over.wait()
+        while (left := self.heard + longest - time.monotonic()) > 0:
+            if self.over.wait(left):
+                break
+        return self.over.is_set()
 
 
 def _forget_missing_paths():
@@ -234,7 +245,7 @@ class Together:
             those.append(mine)
             if those[0] is mine:
                 self._begin_when_no_other_comes(question, job, mine.over, patience)
-        in_time = mine.over.wait(longest)
+        in_time = mine.wait(longest)
         with self._changed:
             self._wake(mine)
             del self._waiting[threading.get_ident()]
@@ -308,6 +319,9 @@ class Together:
         wrong = None
         try:
             for host, returned in job(sorted(of_host)):
+                now = time.monotonic()
+                for each_one in those:
+                    each_one.heard = now
                 self._take(host, returned, of_host.get(host, ()))
         except BaseException as error:  # raised where somebody waits for it
             wrong = error

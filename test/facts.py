@@ -223,3 +223,8 @@ NOTHING_WAITS = answer(
     unwritten=[],
     invalid=None,
 )
+
+
+def grains(minion):
+    """Those of a host that is none."""
+    return {"id": minion, "os_family": "Debian", "oscodename": "bookworm"}

@@ -18,6 +18,7 @@ import threading
 import time
 from pathlib import Path
 
+import facts
 import salt.cache
 import salt.config
 import yaml
@@ -116,7 +117,7 @@ class Master:
     @staticmethod
     def keep(cache, minion, pillar):
         """What a master keeps of a minion that asks for its pillar."""
-        grains = {"id": minion, "os_family": "Debian", "oscodename": "bookworm"}
+        grains = facts.grains(minion)
         cache.store("grains", minion, grains)
         cache.store("pillar", minion, pillar)
         # as Salt 3006 keeps it

@@ -4,7 +4,8 @@
 
 Each has its own id and session with the master, over Salt's own channels, with real keys (one pair for all:
 to make a thousand takes minutes). They hear jobs on one subscription. What they return is what a well
-host answers (test/facts.py), after the seconds that it took on the lab's hosts; ``quick`` makes these none.
+host answers (test/facts.py), after the seconds that it took on the lab's hosts. Before that they have the
+master compile their pillar, where real hosts do; they ask for no files. ``quick``: no pillar, and no seconds.
 Prints "ready" when all have signed in, then a line for each job: its function, how many hosts it reached, and
 the seconds that each of them takes. Ends with its standard input.
 """
@@ -41,6 +42,7 @@ STEPS = {
     "cmha.verify": 3,
 }
 LOOK = "cmha_look.everything"
+WITH_PILLAR = ("state.apply", "cmha_host.", LOOK)
 
 # States in a return, and bytes of each: what the real ones have
 STATES = 40
@@ -69,6 +71,9 @@ class Host:
 
     def _maintenance_status(self, _):
         return {"on": False, "ours": False}
+
+    def _cmha_host_digest(self, _):
+        return self.digest
 
     def _cmha_host_fitness(self, _):
         nodes = self.pair["nodes"]
@@ -194,8 +199,22 @@ class Minions:
             self.under_way.discard(mine)
             return self.channels[host.name].send(ret, timeout=120)
 
-        self.loop.call_later(0 if self.quick else seconds, send)
+        async def work():
+            if function.startswith(WITH_PILLAR) and not self.quick:
+                await self._get_pillar(host.name)
+            self.loop.call_later(0 if self.quick else seconds, send)
+
+        self.loop.add_callback(work)
         return seconds
+
+    def _get_pillar(self, name):
+        """As ``salt.pillar.RemotePillar`` asks."""
+        load = {
+            "cmd": "_pillar", "ver": "2", "id": name, "grains": facts.grains(name), "saltenv": None,
+            "pillarenv": None, "pillar_override": {}, "extra_minion_data": {},
+        }  # fmt: skip
+        ask = self.channels[name].crypted_transfer_decode_dictentry
+        return ask(load, dictkey="pillar", timeout=600)
 
 
 def main(path):

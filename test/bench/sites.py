@@ -1,17 +1,18 @@
 """What many sites cost, against one: jobs, seconds, processors and memory, as sites grow in number.
 
-    make bench-sites               SITES="1 10 50 250"; QUICK=1: hosts answer at once
+    make bench-sites               SITES="1 10 50 250"; QUICK=1: hosts answer at once, and ask for no pillar
 
 A real salt-master on this machine's loopback, with this formula and sites of two pairs each; and minions that
 are none (test/simulated_minions.py): real keys, sessions and returns over Salt's own channels. What they
-return is made up, after the seconds that the lab's hosts took. So this measures Salt and cmha, and no host;
+return is made up, after the seconds that the lab's hosts took. They have their pillar compiled as
+often as real hosts do, and ask for no files. So this measures Salt and cmha, and no host;
 "own" is the time of the whole without that of the hosts, which take as long at one site as at many, side by
 side. The minions have the same processors as the master. "ratio" is by the
 seconds of the first number.
 
-First all pairs are bare; then there is nothing to do; then comes status. A last line gives the growth: the
-power of the number of sites by which a figure grows (0 not at all, 1 as the number itself). To bench.json (or
-$CMHA_BENCH) goes ``sites``.
+First all pairs are bare; then there is nothing to do; then come status and cmha.sites ("find"). A last line
+gives the growth: the power of the number of sites by which a figure grows (0 not at all, 1 as the number
+itself). To bench.json (or $CMHA_BENCH) goes ``sites``.
 """
 
 import math
@@ -36,7 +37,8 @@ def measured(number, quick):
         first = master.cost(*ORCHESTRATE)
         print(f"{number} sites: nothing to do", file=sys.stderr)
         again = master.cost(*ORCHESTRATE)
-        return {"first": first, "nothing": again, "status": master.cost("cmha.status")}
+        looks = {"status": master.cost("cmha.status"), "find": master.cost("cmha.sites")}
+        return {"first": first, "nothing": again, **looks}
 
 
 def growth(rows, what, key):
@@ -73,7 +75,7 @@ def main():
             cost["own"] = round(cost["seconds"] - (0 if quick else least), 2)
             cost["compared_to"] = f"{numbers[0]} sites"
             cost["ratio"] = round(cost["seconds"] / rows[numbers[0]][what]["seconds"], 2)
-    for what in ("first", "nothing", "status"):
+    for what in rows[numbers[0]]:
         print(f"\n{what:10}" + "".join(f"{each:>14}" for each in COLUMNS))
         for number, row in rows.items():
             print(f"{number:10}" + "".join(f"{row[what][each]:14}" for each in COLUMNS))

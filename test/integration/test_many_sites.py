@@ -79,6 +79,14 @@ def test_status_is_a_job_for_each_role(master, begun):
     assert jobs == [("cmha_host.health", NUMBER * 2)] * 2
 
 
+@pytest.mark.parametrize(
+    ("only", "sites"), [([], NUMBER), (["s000[01]"], 2), (["[s0000, s0001, s0002]"], 3)]
+)
+def test_to_find_sites_only_their_hosts_are_asked_and_once(master, begun, only, sites):
+    found, jobs = done(master, "cmha.sites", *only)
+    assert (len(found["sites"]), jobs) == (sites, [("cmha_host.digest", sites * 4)])
+
+
 def test_a_mistyped_argument_is_no_success(master):
     """Salt would print the function's documentation, and exit with 0: good, to a script."""
     ran = master.run("cmha.status", "sites=s0*")

@@ -1,8 +1,6 @@
 """What the orchestration would do is seen before, by a test run: so whatever somebody changes on a host is
 seen, and mended by the next orchestration. Each state of the formula in turn, as the hosts list them."""
 
-import json
-
 import cmha_steps
 import pytest
 import turns
@@ -118,8 +116,7 @@ def test_each_function_of_the_formula_is_known_here(chunks):
 
 def idle(lab, pair):
     """Whether the orchestration would do nothing at a pair."""
-    printed = lab.on("master", "salt-run", "--out=json", "cmha.fit_sites", f"pair={pair}")
-    (site,) = json.loads(printed[printed.index("{") :])["sites"]
+    (site,) = lab.runner("cmha.fit_sites", f"pair={pair}")[1]["sites"]
     return {step["function"] for step in site["steps"]} == {"idle"}
 
 

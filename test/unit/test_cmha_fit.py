@@ -317,7 +317,6 @@ def test_a_slow_site_holds_no_other_up(master_of, pure, monkeypatch, alone):
         return per_site[host](host, **more)
 
     monkeypatch.setattr("cmha_fit._OTHERS_WAIT", 0.3)
-    monkeypatch.setattr("cmha_fit._FOR_EACH", 0)
     runner = master_of(pillars, **{"cmha_host.fitness": fitness})
     found = runner.orchestration(
         said={"sites": ["west"]} if alone else None, keys=["cmha_only"] * alone

@@ -869,7 +869,6 @@ def test_the_only_site_that_is_slow_is_looked_at_when_it_is_its_turn(master_of, 
         return fit[host](host, **more)
 
     monkeypatch.setattr("cmha_fit._OTHERS_WAIT", 0.2)
-    monkeypatch.setattr("cmha_fit._FOR_EACH", 0)
     runner = master_of(pillars, **{"cmha_host.fitness": fitness})
     found = runner.orchestration(said={"pair": "mgmt"}, keys=["cmha_only"], synced=True)
     goes_on.set()

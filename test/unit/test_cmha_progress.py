@@ -149,6 +149,10 @@ def test_a_step_that_goes_on_says_for_whom_it_waits(go_on, events, waits):
     ]
 
 
+def test_of_many_hosts_a_line_names_some(progress):
+    assert progress._some({f"h{each}" for each in range(9)}) == "h0, h1, h2, h3, h4, h5 and 3 more"
+
+
 def test_the_lines_stop_with_the_step(progress, bus, clock, capsys):
     threads, heard = threading.active_count(), threading.Event()
     bus.heard_all = lambda: (clock.sleep(6), heard.set())

@@ -138,6 +138,18 @@ def test_a_host_that_hangs_is_waited_for_so_long(together, jobs):
     assert done["b"] == {"b1": "of b1", "b2": together.LATE}
 
 
+def test_as_long_as_answers_come_no_host_is_late(together):
+    """A master takes them in one after the other."""
+    hosts = [f"h{number}" for number in range(30)]
+
+    def job(asked):
+        for host in asked:
+            time.sleep(0.1)
+            yield host, True
+
+    assert together.alone(hosts, job, longest=2) == dict.fromkeys(hosts, True)
+
+
 def test_a_job_that_fails_fails_for_all_who_asked(together):
     def job(hosts):
         raise OSError("no master")

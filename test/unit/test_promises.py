@@ -513,8 +513,8 @@ def test_the_limits_that_people_are_told(load_file, docs, formula, formula_yaml)
     (seconds,) = re.findall(r"^_LONGEST = (\d+)$", master, re.MULTILINE)
     assert f"After {int(seconds) // 60} minutes they give" in page
     fit = (formula / "_utils/cmha_fit.py").read_text()
-    (look,) = re.findall(r"^_OTHERS_WAIT, _FOR_EACH = (\d+)", fit, re.MULTILINE)
-    assert f"If hosts need more than {look} s for that" in page
+    (look,) = re.findall(r"^_OTHERS_WAIT = (\d+)", fit, re.MULTILINE)
+    assert f"If hosts need {look} s more for that than all others" in page
     timeouts = formula_yaml("cmha/defaults.yaml")["timeouts"]
     for name, seconds in timeouts.items():
         assert f"at most {seconds} s (`timeouts:{name}`" in page
