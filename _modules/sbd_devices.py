@@ -9,8 +9,8 @@ from salt.exceptions import CommandExecutionError
 
 _NOT_BY_QUORUM = (
     "the cluster counts on a watchdog (stonith-watchdog-timeout), and SBD here has a disk, with which it "
-    "lets this host run on when it is cut off: two servers would be active; the cluster needs fence "
-    "devices, and stonith-watchdog-timeout: 0"
+    "lets this host run on when it is cut off: two servers would be active; let fence devices do it, and "
+    "say pacemaker: {properties: {stonith-watchdog-timeout: 0}}"
 )
 
 
@@ -146,6 +146,37 @@ def left_behind(xml, wanted, declared):
         for name, agent, params in _on_disks(xml)
         if name not in declared and not set(_disks_of(agent, params)) <= set(wanted["disks"])
     ]
+
+
+def watchdog_beside_disk(xml, wanted, devices, properties):
+    """
+    What ``missing`` will say when the cluster is as pillar wants it, since it will count on a watchdog while
+    SBD has a disk: beforehand, nothing has to be undone.
+
+    xml, wanted
+        See ``left_behind``; ``wanted`` is ``None`` where pillar leaves SBD alone.
+    devices
+        Those of pillar, see ``cmha_fencing.devices``.
+    properties
+        The cluster's properties that pillar has, by name.
+
+    Returns a list of lines.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd_devices.watchdog_beside_disk "$(cat cib.xml)" None '{}' '{}'
+    """
+    disks = wanted["disks"] if wanted else __salt__["sbd.running"]() and __salt__["sbd.watched"]()
+    if not disks or not devices:
+        return []
+    then = {**__utils__["cib_fencing.fence_devices"](xml), **devices}
+    if any(__utils__["cmha_sbd.writes_to_disk"](each["agent"]) for each in then.values()):
+        return []
+    if __utils__["cib_values.said_property"](properties, "stonith-watchdog-timeout")[1] is None:
+        properties = __utils__["cib.model"](xml, ["properties"])["properties"]
+    return [_NOT_BY_QUORUM] if __salt__["sbd.timeout"](properties) else []
 
 
 def missing(xml):

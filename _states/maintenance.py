@@ -73,6 +73,8 @@ def entered_for_sbd(name):
           maintenance.entered_for_sbd: []
     """
     ret = {"name": name, "result": True, "changes": {}, "comment": "nothing to enter it for"}
+    if __opts__["test"] and not __salt__["crm.running"]():
+        return {**ret, "comment": "that is seen when the cluster has started"}
     try:
         unsafe = _unsafe()
         if not unsafe or __salt__["maintenance.status"]()["on"]:

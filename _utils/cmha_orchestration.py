@@ -4,6 +4,7 @@ side by side. What it applies on hosts are the formula's state files.
 """
 
 import contextlib
+import functools
 import time
 
 import cmha_idle
@@ -208,7 +209,7 @@ def do(opts, step):
     return _FUNCTIONS[step["function"]](opts, step["name"], **step["arguments"])
 
 
-def apply(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
+def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
     """
     Apply state files on hosts, and say so while it goes on: events under ``cmha/``, lines on the terminal.
 
@@ -216,6 +217,8 @@ def apply(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
         The master's configuration.
     name, site, pair, hosts, sls
         See the state ``cmha.step``.
+    then
+        What is called with the return where that went well, and gives the return of the step.
 
     Returns the return of a state; in its ``changes`` what the hosts returned that changed something, or
     failed, as Salt's ``salt.state`` has it.
@@ -224,6 +227,8 @@ def apply(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
     with announced(opts, site, pair["pair"], "orchestrate", what=what, hosts=hosts) as outcome:
         ret = _applied(opts, name, hosts, [sls] if isinstance(sls, str) else sls)
         is_over = ret.pop("interrupted", False)
+        if ret["result"] and then:
+            ret = then(ret)
         if ret["result"] is False and hosts == [pair.get("qnetd")] and not is_over:
             ret = _without_device(opts, pair, ret)
         if ret["result"] is False:
@@ -240,20 +245,20 @@ def verify(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
     opts, name, site, pair, hosts, sls
         See ``apply``.
     """
-    ret = apply(opts, name, site, pair, hosts, sls)
-    if ret["result"]:
-        try:
-            (report,) = cmha_pair.health(opts, [(site, pair)])
-        except HostError as error:  # it was interrupted
-            return {**ret, "result": False, "comment": f"{ret['comment']}. {error}"}
-        warnings = cmha_status.warnings(report)
-        if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
-            said = ". ".join([ret["comment"], *warnings])
-            return _with_way_back(opts, pair, {**ret, "result": False, "comment": said})
-        if warnings:
-            ret["warnings"] = [*ret.get("warnings", []), *warnings]
-        ret["comment"] = ". ".join([ret["comment"], *cmha_outlook.outlook(report)])
-    return ret
+    return apply(opts, name, site, pair, hosts, sls, functools.partial(_as_seen, opts, site, pair))
+
+
+def _as_seen(opts, site, pair, ret):
+    try:
+        (report,) = cmha_pair.health(opts, [(site, pair)])
+    except HostError as error:  # it was interrupted
+        return {**ret, "result": False, "comment": f"{ret['comment']}. {error}"}
+    warnings = cmha_status.warnings(report)
+    if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
+        return {**ret, "result": False, "comment": ". ".join([ret["comment"], *warnings])}
+    if warnings:
+        ret["warnings"] = [*ret.get("warnings", []), *warnings]
+    return {**ret, "comment": ". ".join([ret["comment"], *cmha_outlook.outlook(report)])}
 
 
 def certify(opts, name, site, pair):

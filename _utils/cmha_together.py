@@ -24,6 +24,9 @@ _LEAST, _MOST, _PART = 0.2, 10, 0.25
 # side by side. The answers of a thousand hosts take a master that long.
 _EACH = 0.02
 
+# Seconds more for the first answer to a job, for each of its hosts: the master compiles all their pillars
+_FOR_A_PILLAR = 0.1
+
 # What stands in the place of a host's return, when there was no more time for it
 LATE = "late"
 
@@ -189,16 +192,21 @@ class _Asked:
         self.returns, self.error = {}, None
         self.begun = False
         self.over = threading.Event()
-        self.heard = time.monotonic()  # when its job had an answer last
+        self.since = time.monotonic()  # from when on hosts are waited for
 
     def wait(self, longest):
         """Whether it was over in time."""
         if longest is None:
             return self.over.wait()
-        while (left := self.heard + longest - time.monotonic()) > 0:
-            if self.over.wait(left):
+        while (left := self.since + longest - time.monotonic()) > 0:
+            if self.over.wait(min(left, longest)):
                 break
         return self.over.is_set()
+
+
+def _wait_from(moment, those):
+    for each_one in those:
+        each_one.since = moment
 
 
 def _forget_missing_paths():
@@ -318,10 +326,9 @@ class Together:
                 of_host.setdefault(host, []).append(each_one)
         wrong = None
         try:
+            _wait_from(time.monotonic() + _FOR_A_PILLAR * len(of_host), those)
             for host, returned in job(sorted(of_host)):
-                now = time.monotonic()
-                for each_one in those:
-                    each_one.heard = now
+                _wait_from(time.monotonic(), those)
                 self._take(host, returned, of_host.get(host, ()))
         except BaseException as error:  # raised where somebody waits for it
             wrong = error

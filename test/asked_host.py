@@ -86,6 +86,7 @@ class Host:
             "sbd.problems": [],
             "sbd.in_the_way": [],
             "sbd_devices.missing": [],
+            "sbd_devices.watchdog_beside_disk": [],
             "sbd_devices.left_behind": [],
             "sbd.pending": {},
             "sbd.disks_found": {},

@@ -139,10 +139,11 @@ def test_a_host_that_hangs_is_waited_for_so_long(together, jobs):
 
 
 def test_as_long_as_answers_come_no_host_is_late(together):
-    """A master takes them in one after the other."""
+    """A master compiles their pillars, and takes them in, one after the other."""
     hosts = [f"h{number}" for number in range(30)]
 
     def job(asked):
+        time.sleep(2.2)
         for host in asked:
             time.sleep(0.1)
             yield host, True

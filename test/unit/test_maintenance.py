@@ -188,7 +188,7 @@ ON_AND_OURS = {"on": True, "ours": True}
 
 
 class Cluster:
-    fences = True
+    fences = runs = True
 
     def __init__(self):
         self.mode = ON_AND_OURS
@@ -226,6 +226,7 @@ def ended(load_file, clock, there):
                 "maintenance.ends": lambda resource: there.wants,
                 "sbd_devices.missing": lambda xml: there.unsafe,
                 "maintenance.enter": lambda: there.mode.update(on=True, ours=True),
+                "crm.running": lambda: there.runs,
                 "fencing.on": lambda xml: there.fences,
                 "crm.query": str,
                 "crm.status": there.status,
@@ -334,6 +335,12 @@ def test_a_pair_that_was_stopped_enters_it_for_sbd(  # noqa: PLR0917
     there.unsafe, there.mode = unsafe, {"on": False, "ours": False}
     ret = ended(state="entered_for_sbd", test=test)
     assert (ret["result"], bool(ret["changes"]), there.mode["on"]) == (result, bool(unsafe), on)
+
+
+def test_a_test_run_takes_no_stopped_sbd_for_a_missing_one(ended, there):
+    there.unsafe, there.mode, there.runs = ["SBD doesn't run here"], {"on": False}, False
+    ret = ended(state="entered_for_sbd", test=True)
+    assert (ret["result"], ret["changes"]) == (True, {})
 
 
 def test_what_came_with_the_new_devices_may_restart_the_service(ended, there):

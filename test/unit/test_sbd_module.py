@@ -47,7 +47,7 @@ def devices(load_file, sbd):
     sbd.__salt__.update(
         {
             f"sbd.{name}": getattr(sbd, name)
-            for name in "running watched slot slot_taken goes_by_quorum".split()
+            for name in "running watched slot slot_taken goes_by_quorum timeout".split()
         }
     )
     sbd.__salt__["crm.node"] = lambda: NODE
@@ -371,6 +371,25 @@ def test_a_watchdog_is_counted_on_beside_other_devices_too(sbd, devices, tmp_pat
     bmc = '<resources><primitive id="b" class="stonith" type="fence_ipmilan"/>'
     (line,) = devices.missing(counts_on_watchdogs("70s").replace("<resources>", bmc))
     assert line.startswith("the cluster counts on a watchdog")
+
+
+@pytest.mark.parametrize(
+    ("wanted", "agent", "declared", "told"),
+    [
+        (None, "fence_ipmilan", {}, True),  # by hand: the disk, and the cluster's property
+        (None, "fence_ipmilan", {FENCING: "0"}, False),
+        (None, "fence_sbd", {}, False),
+        ({"disks": ["/dev/b"]}, "fence_ipmilan", {STONITH: "70s"}, True),
+        ({"disks": []}, "fence_ipmilan", {STONITH: "70s"}, False),
+    ],
+)
+def test_that_is_seen_before_anything_is_done(  # noqa: PLR0917
+    devices, tmp_path, wanted, agent, declared, told
+):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
+    of_pillar = {"f": {"agent": f"stonith:{agent}"}}
+    xml = CIB.format("70s", ON_DISK.format("/dev/a"))
+    assert len(devices.watchdog_beside_disk(xml, wanted, of_pillar, declared)) == told
 
 
 def test_settings_of_ones_own_are_no_reason_for_a_restart(sbd, tmp_path):
