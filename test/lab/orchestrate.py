@@ -17,6 +17,7 @@ COMMAND = ("salt-run", "--out=json", "state.orch", "cmha.orchestrate")
 STEP = re.compile(r"cmha/[^/]+/[^/]+/orchestrate/begin")
 RETURN = re.compile(r"salt/job/\d+/ret/[^/]+")
 WIDTH = 100
+SILENCE = 10  # seconds, at most
 
 
 def main():
@@ -29,19 +30,18 @@ def main():
         bus.connect_pub()
         start = time.monotonic()
         orchestration = subprocess.Popen(COMMAND, stdout=result, stderr=complaints)
-        while orchestration.poll() is None:
-            _tell(start, bus.get_event(wait=0.5, full=True))
-        while event := bus.get_event(wait=0.5, full=True):
-            _tell(start, event)
+        said = start
+        while (event := bus.get_event(wait=0.5, full=True)) or orchestration.poll() is None:
+            lines = _lines(event["tag"], event["data"]) if event else []
+            if not lines and time.monotonic() - said > SILENCE:
+                lines = ["    the hosts are at work"]
+            for line in lines:
+                said = time.monotonic()
+                print(f"{said - start:6.1f} s  {line}", file=sys.stderr, flush=True)
         _copy(result, sys.stdout)
         if orchestration.returncode:
             _copy(complaints, sys.stderr)
         return orchestration.returncode
-
-
-def _tell(start, event):
-    for line in _lines(event["tag"], event["data"]) if event else ():
-        print(f"{time.monotonic() - start:6.1f} s  {line}", file=sys.stderr, flush=True)
 
 
 def _lines(tag, data):
