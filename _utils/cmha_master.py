@@ -42,8 +42,6 @@ _LONGEST = 900
 
 # Seconds before the master begins to ask whether hosts still work at what takes long; they end nothing
 _SLOW = {"state.apply": 30, "cmha_look.everything": 8}
-# and how many more for each host: a master takes in a hundred answers in a second, or fewer
-_FOR_EACH_HOST = 0.02
 # Seconds without an answer to a job after which nobody waits any more for a host that only looks
 _LONGEST_LOOK = {
     "cmha_look.everything": 300,
@@ -157,7 +155,7 @@ class Master:
 
     def _returned(self, hosts, function, arguments, **how):
         """The full returns by host; by a job for all who ask the same side by side."""
-        job = functools.partial(self._job, function, arguments, **how)
+        job = functools.partial(self._job, function, arguments, cmha_together.how_many(), **how)
         question = [function, arguments, how]
         longest = _longest(function, how)
         longest = longest and min(longest, self.longest or longest)
@@ -166,30 +164,35 @@ class Master:
             return shared
         if longest:  # Salt itself waits as long as a host says that it still works
             return cmha_together.alone(hosts, job, longest)
-        how = self._patient(hosts, **how)
+        how = self._patient(len(hosts), **how)
         with _client(self.opts) as client:
             return client.cmd(
                 list(hosts), function, arguments, tgt_type="list", full_return=True, **how
             )
 
-    def _job(self, function, arguments, hosts, **how):
-        """The full returns, as they come."""
+    def _job(self, function, arguments, sites, hosts, **how):
+        """The full returns, as they come; while a pair of each of so many sites may be at work."""
         with _client(self.opts) as client:
             with (
                 _ONE_AT_A_TIME
             ):  # what the client loads at its first answer: Salt 3006 can't by two threads
                 client.returners.get(f"{self.opts.get('master_job_cache')}.get_load")
             # to name who is silent, Salt would read all its keys after each job
-            how = self._patient(hosts, expect_minions=False, **how)
+            how = self._patient(max(len(hosts), 2 * sites), expect_minions=False, **how)
             for returned in client.cmd_cli(hosts, function, arguments, tgt_type="list", **how):
                 yield from (returned or {}).items()
 
-    def _patient(self, hosts, **how):
-        """Many answers take the master a while; who has none by then is asked whether it still works."""
-        more = int(len(hosts) * _FOR_EACH_HOST)
+    def _patient(self, number, **how):
+        """So many hosts take the master a while; who has no answer by then is asked whether it still works.
+        That answer waits in the same queue, and Salt would take a host that is well for silent."""
+        more = int(number * cmha_together.FOR_A_HOST)
         if not more:
             return how
-        return {**how, "timeout": how.get("timeout", self.opts.get("timeout", 5)) + more}
+        return {
+            **how,
+            "timeout": how.get("timeout", self.opts.get("timeout", 5)) + more,
+            "gather_job_timeout": self.opts.get("gather_job_timeout", 10) + more // 2,
+        }
 
     def _deaf(self):
         """Why salt-master takes no job, or ``None``. One that restarts is waited for; Salt itself would try

@@ -24,8 +24,8 @@ _LEAST, _MOST, _PART = 0.2, 10, 0.25
 # side by side. The answers of a thousand hosts take a master that long.
 _EACH = 0.02
 
-# Seconds more for the first answer to a job, for each of its hosts: the master compiles all their pillars
-_FOR_A_PILLAR = 0.1
+# Seconds for which each host of a job keeps the master from all else: that compiles its pillar
+FOR_A_HOST = 0.1
 
 # What stands in the place of a host's return, when there was no more time for it
 LATE = "late"
@@ -94,6 +94,11 @@ def asked(question, hosts, job, patience=None, longest=None):
         return None
     text = json.dumps(question, sort_keys=True, default=repr)
     return together.ask(text, hosts, job, patience, longest)
+
+
+def how_many():
+    """How many work side by side, this thread among them."""
+    return _together.get().number if _together.get() else 1
 
 
 def alone(hosts, job, longest):
@@ -228,6 +233,7 @@ class Together:
 
     def __init__(self, number):
         _forget_missing_paths()
+        self.number = number
         self._changed = threading.Condition(threading.RLock())
         self._threads = set()
         self._awake = number  # who may still ask something
@@ -326,7 +332,7 @@ class Together:
                 of_host.setdefault(host, []).append(each_one)
         wrong = None
         try:
-            _wait_from(time.monotonic() + _FOR_A_PILLAR * len(of_host), those)
+            _wait_from(time.monotonic() + FOR_A_HOST * len(of_host), those)
             for host, returned in job(sorted(of_host)):
                 _wait_from(time.monotonic(), those)
                 self._take(host, returned, of_host.get(host, ()))

@@ -242,7 +242,7 @@ class Master:
         wall = time.monotonic() - began
         after = resource.getrusage(resource.RUSAGE_CHILDREN)
         if done.returncode:
-            said = f"{done.stdout[-3000:]}{done.stderr[-3000:]}"
+            said = f"{done.stdout[:3000]}…{done.stderr[:3000]}"
             raise RuntimeError(f"{' '.join(command)}: exit {done.returncode}\n{said}")
         return {
             "jobs": len(self.jobs),

@@ -75,14 +75,22 @@ def returned(value, retcode=0):
 
 
 @pytest.mark.parametrize(
-    ("number", "function", "timeout"),
-    [(49, "m.f", None), (100, "m.f", 7), (1000, "m.f", 25), (1000, "state.apply", 50)],
+    ("number", "function", "seconds"),
+    [(9, "m.f", (None, None)), (100, "m.f", (15, 15)), (1000, "state.apply", (130, 60))],
 )
-def test_many_hosts_have_more_time(master, number, function, timeout):
+def test_many_hosts_have_more_time(master, number, function, seconds):
     client = master.hear({})
     master.Master({"timeout": 5}).ask_once([f"h{each}" for each in range(number)], function)
     ((*_, how),) = client.jobs
-    assert how.get("timeout") == timeout
+    assert (how.get("timeout"), how.get("gather_job_timeout")) == seconds
+
+
+def test_so_have_few_while_many_sites_are_at_work(master, monkeypatch):
+    client = master.hear({})
+    monkeypatch.setattr("cmha_together.how_many", lambda: 250)
+    master.Master({"timeout": 5}).ask_once(["h1"], "cmha_host.health")
+    ((*_, how),) = client.jobs
+    assert (how["timeout"], how["gather_job_timeout"]) == (55, 35)
 
 
 def test_the_end_of_a_job_takes_no_module_from_who_loads_one(master, tmp_path, monkeypatch):
