@@ -102,10 +102,17 @@ def now(opts, only, also=(), answers=None):
 
     Returns a ``cmha_found.Found``.
     """
-    if only and len(only) <= _FEW and not any(map(cmha_sites.is_glob, only)):
-        return found(opts, only, also)
-    answers = {} if answers is None else answers
-    return settled(opts, only, also, functools.partial(_digests, opts, answers))
+    look = functools.partial(_digests, opts, {} if answers is None else answers)
+    if not any(map(cmha_sites.is_glob, only or ())):
+        is_few = only and len(only) <= _FEW
+        return found(opts, only, also) if is_few else settled(opts, only, also, look)
+    defaults, wrong = _defaults(opts)
+    # a glob may mean a site whose name this master has yet to hear
+    of_all = cmha_found.begin(opts, defaults, wrong, None, also).settle(look)
+    if not of_all.minions:
+        return of_all
+    models, pillars, errors_ = cmha_sites.read(of_all.minions, defaults, only, of_all.unread)
+    return _of_those(opts, only, of_all._replace(models=models, pillars=pillars, errors=errors_))
 
 
 def _digests(opts, answers, of_search, due):

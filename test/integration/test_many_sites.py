@@ -82,9 +82,9 @@ def test_status_is_a_job_for_each_role(master, begun):
 @pytest.mark.parametrize(
     ("only", "sites"), [([], NUMBER), (["s000[01]"], 2), (["[s0000, s0001, s0002]"], 3)]
 )
-def test_to_find_sites_only_their_hosts_are_asked_and_once(master, begun, only, sites):
+def test_to_find_sites_each_host_is_asked_once(master, begun, only, sites):
     found, jobs = done(master, "cmha.sites", *only)
-    assert (len(found["sites"]), jobs) == (sites, [("cmha_host.digest", sites * 4)])
+    assert (len(found["sites"]), jobs) == (sites, [("cmha_host.digest", NUMBER * 4)])
 
 
 def test_a_mistyped_argument_is_no_success(master):

@@ -10,6 +10,8 @@ import facts as facts_of_hosts
 import pytest
 from pillars import SITE, site_like
 
+TIMEOUTS = {"timeout", "gather_job_timeout"}
+
 
 class Hosts:
     """What hosts answer to jobs: ``functions`` by name, each gets the minion id. It takes the place of
@@ -30,7 +32,8 @@ class Hosts:
     def __exit__(self, *_):
         pass
 
-    def cmd(self, tgt, fun, arg, *, tgt_type, kwarg=None, full_return=False, timeout=None):
+    def cmd(self, tgt, fun, arg, *, tgt_type, kwarg=None, full_return=False, **seconds):
+        assert seconds.keys() <= TIMEOUTS
         assert tgt_type == "list"
         self.asked.append(fun)
         self.environments.append(kwarg)
@@ -39,8 +42,9 @@ class Hosts:
         assert full_return
         return dict(self._returns(tgt, fun, arg, kwarg))
 
-    def cmd_cli(self, tgt, fun, arg, *, tgt_type, expect_minions, kwarg=None, timeout=None):
+    def cmd_cli(self, tgt, fun, arg, *, tgt_type, expect_minions, kwarg=None, **seconds):
         """For many sites: the answers as they come."""
+        assert seconds.keys() <= TIMEOUTS
         assert tgt_type == "list"
         self.asked.append(fun)
         self.environments.append(kwarg)
