@@ -203,7 +203,8 @@ def _ours():
 
 
 def _is_outdated():
-    return __salt__["started_with.digest"](*_READS, _ours()) != _ours()
+    now = _ours()
+    return __salt__["started_with.digest"](*_READS, now) != now
 
 
 def too_quick(properties, sync_timeout):

@@ -145,11 +145,11 @@ def _devices(pair, devices):
                 f"{level} may see whether a host is on, and not switch it off; set operator, and give the "
                 "BMC's account that right",
             )
-        wait = cib_values.milliseconds(params.get("delay"))
+        wait = cib_values.milliseconds(params.get(fence_device.OWN_DELAY))
         limit = device["time"]
         if wait * _PART > limit:
             yield (
-                (*keys, "params", "delay"),
+                (*keys, "params", fence_device.OWN_DELAY),
                 f"is {wait / 1000:g} s, which counts: Pacemaker ends the fence agent after "
                 f"{limit / 1000:g} s; use {fence_device.DELAY}",
             )

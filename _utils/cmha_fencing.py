@@ -394,12 +394,13 @@ def delays(devices_):
     devices_
         See ``devices``.
     """
-    names, found = fence_device.DELAYS, {}
+    found = {}
     for device, each in devices_.items():
         own = {"primitives": {device: each["primitive"]}, "templates": each["template"]}
         for section, declared in own.items():
             for name, one in declared.items():
-                said = {key: value for key, value in one.get("params", {}).items() if key in names}
+                params = one.get("params", {})
+                said = {key: value for key, value in params.items() if key in fence_device.DELAYS}
                 if said:
                     found.setdefault(section, {})[name] = said
     return found
