@@ -470,11 +470,9 @@ def _database():
 def _sbd_unfit(cmha, running, cib):
     """Of one that pillar sets up it doesn't matter whether it is there yet."""
     wanted, declared = cmha["fencing"]["sbd"], cmha["pacemaker"]
-    beside = __salt__["sbd_devices.watchdog_beside_disk"](
-        cib, wanted, cmha["fence_devices"], declared["properties"]
-    )
-    if beside:
-        return beside
+    unsafe = __salt__["sbd_devices.foreseen"](cib, wanted, declared, cmha["node"]["name"])
+    if unsafe:
+        return unsafe
     if wanted:
         known = [*declared["primitives"], *declared.get("absent", {}).get("primitives", ())]
         left = __salt__["sbd_devices.left_behind"](cib, wanted, known)

@@ -48,9 +48,10 @@ def enter():
 
         salt cms1 maintenance.enter
     """
-    seen = status()
+    xml = __salt__["crm.query"]()  # once: the other host may enter it at the same time
+    seen = __utils__["cib.maintenance"](xml)
     if not seen["on"]:
-        there = __utils__["cib.model"](__salt__["crm.query"](), ["properties"])["properties"]
+        there = __utils__["cib.model"](xml, ["properties"])["properties"]
         before = there.get("maintenance-mode")
         __salt__["crm.apply"](__utils__["cib.into_maintenance"](before))
         __salt__["crm_resource.wait"](60)

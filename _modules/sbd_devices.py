@@ -12,6 +12,10 @@ _NOT_BY_QUORUM = (
     "lets this host run on when it is cut off: two servers would be active; let fence devices do it, and "
     "say pacemaker: {properties: {stonith-watchdog-timeout: 0}}"
 )
+_DOES_NOT_RUN = (
+    "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be active; "
+    "SBD starts with Corosync, see docs/fencing.md, SBD"
+)
 
 
 def __virtual__():
@@ -20,7 +24,8 @@ def __virtual__():
 
 def useless(agent, params, time):
     """
-    Why a fence device would end no host, though it answers; see ``unwatched`` and ``too_slow``.
+    Why a fence device would end no host, though it answers: SBD doesn't run here, or see ``unwatched`` and
+    ``too_slow``.
 
     agent, params, time
         See ``too_slow``.
@@ -31,7 +36,10 @@ def useless(agent, params, time):
 
         salt cms1 sbd_devices.useless stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
     """
-    return unwatched(agent, params) or too_slow(agent, params, time)
+    if not __utils__["cmha_sbd.writes_to_disk"](agent):
+        return None
+    stopped = None if __salt__["sbd.running"]() else _DOES_NOT_RUN
+    return unwatched(agent, params) or too_slow(agent, params, time) or stopped
 
 
 def misses(agent, params):
@@ -148,17 +156,17 @@ def left_behind(xml, wanted, declared):
     ]
 
 
-def watchdog_beside_disk(xml, wanted, devices, properties):
+def foreseen(xml, wanted, pacemaker, node):
     """
-    What ``missing`` will say when the cluster is as pillar wants it, since it will count on a watchdog while
-    SBD has a disk: beforehand, nothing has to be undone.
+    What ``missing`` will say when the cluster is as pillar wants it, and SBD has started anew: beforehand,
+    nothing has to be undone.
 
     xml, wanted
         See ``left_behind``; ``wanted`` is ``None`` where pillar leaves SBD alone.
-    devices
-        Those of pillar, see ``cmha_fencing.devices``.
-    properties
-        The cluster's properties that pillar has, by name.
+    pacemaker
+        What pillar declares, see ``cib_declared.check_whole``.
+    node
+        This host's name in the cluster.
 
     Returns a list of lines.
 
@@ -166,17 +174,35 @@ def watchdog_beside_disk(xml, wanted, devices, properties):
 
     .. code-block:: bash
 
-        salt cms1 sbd_devices.watchdog_beside_disk "$(cat cib.xml)" None '{}' '{}'
+        salt cms1 sbd_devices.foreseen "$(cat cib.xml)" None '{}' cms1
     """
-    disks = wanted["disks"] if wanted else __salt__["sbd.running"]() and __salt__["sbd.watched"]()
-    if not disks or not devices:
+    if not (wanted["disks"] if wanted else __salt__["sbd.watched"]()):
         return []
-    then = {**__utils__["cib_fencing.fence_devices"](xml), **devices}
-    if any(__utils__["cmha_sbd.writes_to_disk"](each["agent"]) for each in then.values()):
+    then = _as_declared(xml, pacemaker)
+    if not then or not __utils__["cib_fencing.fences"](then):
         return []
-    if __utils__["cib_values.said_property"](properties, "stonith-watchdog-timeout")[1] is None:
-        properties = __utils__["cib.model"](xml, ["properties"])["properties"]
-    return [_NOT_BY_QUORUM] if __salt__["sbd.timeout"](properties) else []
+    starts = bool(wanted) or __salt__["services.at_boot"]("sbd")
+    on_disks = _on_disks(then)
+    if not on_disks:
+        properties = __utils__["cib.model"](then, ["properties"])["properties"]
+        return [_NOT_BY_QUORUM] if starts and __salt__["sbd.timeout"](properties) else []
+    if not starts:
+        return [
+            "SBD doesn't start with Corosync here, so this host would go on when it is fenced by the disk: "
+            "two servers would be active; systemctl enable sbd"
+        ]
+    found = {name: _for_another_name(params, node) for name, _, params in on_disks}
+    return [f"{name}: {why}" for name, why in found.items() if why]
+
+
+def _as_declared(xml, pacemaker):
+    """``None`` where pillar doesn't go with this CIB: the cluster's own state says why."""
+    sections = dict(pacemaker)
+    absent, purge = sections.pop("absent", None), sections.pop("purge", None)
+    try:
+        return __utils__["cib.difference"](xml, sections, absent, purge)["xml"] or xml
+    except ValueError:
+        return None
 
 
 def missing(xml):
@@ -198,47 +224,60 @@ def missing(xml):
 
         salt cms1 sbd_devices.missing "$(cat cib.xml)"
     """
-    agents = __utils__["cib_fencing.agents"](xml)
-    if not any(map(__utils__["cmha_sbd.writes_to_disk"], agents)):
+    on_disks = _on_disks(xml)
+    if not on_disks:
         by_watchdog = __utils__["cib_fencing.has_watchdog"](xml) and __salt__["sbd.watched"]()
         return [_NOT_BY_QUORUM] if by_watchdog and not __salt__["sbd.goes_by_quorum"]() else []
     if not __salt__["sbd.running"]():
-        return [
-            "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be "
-            "active; SBD starts with Corosync, see docs/fencing.md, SBD"
-        ]
-    found = {name: misses(agent, params) for name, agent, params in _on_disks(xml)}
+        return [_DOES_NOT_RUN]
+    found = {name: misses(agent, params) for name, agent, params in on_disks}
     return [f"{name}: {why}" for name, why in found.items() if why]
 
 
 def _on_disks(xml):
-    """Name, agent and parameters, also of its template, of each device that writes to SBD's disks."""
+    """Name, agent and parameters, also of its template, of each device that writes to SBD's disks. By one
+    that somebody has stopped Pacemaker fences nobody."""
     return [
         (name, each["agent"], each.get("params", {}))
         for name, each in __utils__["cib_fencing.fence_devices"](xml).items()
         if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
+        and str(each.get("meta", {}).get("target-role")).lower() != "stopped"
     ]
 
 
 def _for_another_slot(params):
     """The disk keeps the slot of a name that the host had once, and whoever asks for it finds it."""
-    node, slot = __salt__["crm.node"](), __salt__["sbd.slot"]()
-    plug = __utils__["fence_device.plug"](__utils__["fence_agents.for_node"](params, node)) or node
+    node = __salt__["crm.node"]()
+    return _for_another_name(params, node) or _for_a_name_since_the_start(params, node)
+
+
+def _plug(params, node):
+    """The slot by which a device fences the node; ``None`` where it is for others."""
     if not __utils__["fence_agents.is_for"](params, node):
         return None
-    if plug.lower() != slot.lower():
-        return (
-            f"it writes to the slot {plug}, and SBD here takes the slot {slot} (uname -n): this host would "
-            f"run on when it is fenced so; give the host its name back, or the device plug: {slot}"
-        )
-    taken = __salt__["sbd.slot_taken"]() or slot
-    if plug.lower() != taken.lower():
-        return (
-            f"it writes to the slot {plug}, and SBD here listens at the slot {taken} since its start: this "
-            f"host would run on when it is fenced so; salt-run cmha.leave {node}, then salt-run cmha.rejoin "
-            f"{node}; in maintenance mode: systemctl restart corosync, on {node}"
-        )
-    return None
+    return __utils__["fence_device.plug"](__utils__["fence_agents.for_node"](params, node)) or node
+
+
+def _for_another_name(params, node):
+    plug, slot = _plug(params, node), __salt__["sbd.slot"]()
+    if not plug or plug.lower() == slot.lower():
+        return None
+    return (
+        f"it writes to the slot {plug}, and SBD here takes the slot {slot} (uname -n): this host would "
+        f"run on when it is fenced so; give the host its name back, or the device plug: {slot}"
+    )
+
+
+def _for_a_name_since_the_start(params, node):
+    plug = _plug(params, node)
+    taken = plug and __salt__["sbd.slot_taken"]()
+    if not taken or plug.lower() == taken.lower():
+        return None
+    return (
+        f"it writes to the slot {plug}, and SBD here listens at the slot {taken} since its start: this "
+        f"host would run on when it is fenced so; salt-run cmha.leave {node}, then salt-run cmha.rejoin "
+        f"{node}; in maintenance mode: systemctl restart corosync, on {node}"
+    )
 
 
 def _disks_of(agent, params):

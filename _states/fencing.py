@@ -9,7 +9,7 @@ def __virtual__():
     return True
 
 
-def proven(name, devices, nodes=()):
+def proven(name, devices, nodes=(), absent=()):
     """
     Ask each device that is new, or that pillar changes, whether the other node is on, where it may run on
     this host. Changes nothing.
@@ -20,6 +20,8 @@ def proven(name, devices, nodes=()):
         Mapping by name, see ``cmha_fencing.devices``. Where it is empty, those that the cluster has.
     nodes
         The names of the cluster's nodes.
+    absent
+        The names of primitives that pillar takes away: whether these work doesn't matter.
 
     A device that the cluster has already, with the password that pillar has, is Pacemaker's to watch, and
     isn't asked.
@@ -42,6 +44,7 @@ def proven(name, devices, nodes=()):
         return {**ret, "comment": f"they would be asked whether they work: {', '.join(devices)}"}
     try:
         devices = devices or __salt__["fencing.there"](nodes)
+        devices = {each: device for each, device in devices.items() if each not in absent}
         left = _left_lines(__salt__["fencing.undeclared"](devices))
         left += __salt__["fencing.unknown"](devices)
         new = __salt__["fencing.unproven"](devices)
@@ -145,11 +148,16 @@ def passwords_kept(name):
 
 def _had(there, delays):
     """With the agents that they have: another one has to be proven first."""
-    return {
-        name: {"agent": there[name]["agent"], "params": params}
-        for name, params in delays.items()
-        if name in there
-    }
+    agents = {name: there[name]["agent"] for name in delays if name in there}
+    known = {name: _known_to(agent, delays[name]) for name, agent in agents.items()}
+    return {name: {"agent": agents[name], "params": each} for name, each in known.items() if each}
+
+
+def _known_to(agent, delays):
+    """An agent of cluster-glue has no delay of its own: that is for the one which pillar has in its place."""
+    if not __utils__["fence_agents.plugin"](agent):
+        return delays
+    return {name: value for name, value in delays.items() if name != "delay"}
 
 
 def _would(devices, left, new):

@@ -165,7 +165,7 @@ def _of_pair(pair):
         yield (
             f"see that {both} can fence each other",
             "step",
-            {"hosts": ids, "sls": ["cmha.fencing"]},
+            {"hosts": ids, "sls": ["cmha.sbd_guard", "cmha.fencing"]},
         )
         yield (
             f"keep the passwords of fence devices on {both}",
@@ -177,10 +177,11 @@ def _of_pair(pair):
         "step",
         {"hosts": ids[:1], "sls": ["cmha.managed", "cmha.cluster"]},
     )
-    # again: a device's password goes when the cluster has the device no more
-    passwords = ["cmha.fence_passwords"] if pair["has_fence_devices"] else []
+    # again: a device's password goes when the cluster has the device no more, and the step before has left
+    # maintenance mode
+    again = ["cmha.fence_passwords", "cmha.verify", "cmha.sbd_guard"]
     yield (
         f"verify that {pair['resource']} runs once",
         "verified",
-        {"hosts": ids, "sls": [*passwords, "cmha.verify"]},
+        {"hosts": ids, "sls": again if pair["has_fence_devices"] else ["cmha.verify"]},
     )

@@ -9,4 +9,5 @@ cmha fence devices answer:
     - name: {{ data(cmha.cluster_name) }}
     - devices: {{ data(cmha.fence_devices) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
+    - absent: {{ data(cmha.pacemaker.absent.primitives | default([])) }}
 {% endif %}

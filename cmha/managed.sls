@@ -21,7 +21,6 @@ cmha cluster manages {{ cmha.resource }}:
     - timeout: {{ data(cmha.timeouts.online) }}
 {% if cmha.fencing.sbd or cmha.fence_devices %}
     - with_sbd: true
-{% if cmha.fencing.sbd %}
 
 # A pair that was stopped has had no restart, and so no maintenance mode.
 cmha cluster counts on no SBD that would end nobody:
@@ -29,7 +28,6 @@ cmha cluster counts on no SBD that would end nobody:
     - name: {{ data(cmha.resource) }}
     - require:
       - maintenance: cmha cluster manages {{ cmha.resource }}
-{% endif %}
 
 # If SBD has got other disks, that is after cmha.cluster, which changes the fence devices.
 cmha cluster manages {{ cmha.resource }} with SBD:

@@ -312,6 +312,7 @@ cms1:
   cmha.fencing:
     cmha fence devices answer:
       fencing.proven:
+        absent: []
         devices: {}
         name: cmf
         nodes: [cms1, cms2]
@@ -507,6 +508,9 @@ cms1:
         params: {}
         require:
         - {sls: cmha.packages}
+  cmha.sbd_guard:
+    cmha cluster counts on no SBD that would not end this host:
+      maintenance.entered_for_sbd: {name: cloudera-scm-server}
   cmha.server:
     cmha ocf server agent:
       file.managed:
@@ -958,6 +962,7 @@ mgmt1:
   cmha.fencing:
     cmha fence devices answer:
       fencing.proven:
+        absent: []
         devices: {}
         name: mgmt
         nodes: [mgmt1, mgmt2]
@@ -1153,6 +1158,9 @@ mgmt1:
         params: {}
         require:
         - {sls: cmha.packages}
+  cmha.sbd_guard:
+    cmha cluster counts on no SBD that would not end this host:
+      maintenance.entered_for_sbd: {name: cloudera-scm-agent}
   cmha.server:
     cmha ocf server agent:
       file.managed:

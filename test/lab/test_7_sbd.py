@@ -13,6 +13,7 @@ from day_two import (
     active_node,
     at_rest,
     back,
+    configuration,
     faults,
     it_is_good,
     orchestrated,
@@ -45,6 +46,12 @@ def refused(lab, said, step=None):
     assert said in done.printed
     assert done.failed == [step] if step else not done.restarted
     assert "fence-cms1" not in lab.cib("cms1")
+
+
+def restart_on(lab, host):
+    lab.on(host, "systemctl", "restart", "corosync")
+    wait_for(lab, host, "crm_mon -1 | grep -q 'Online:.*cms1 cms2'")
+    at_rest(lab, host)
 
 
 def test_a_disk_without_sbd_is_one_line(lab):
@@ -178,10 +185,8 @@ def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
     if active_node(lab) == "cms2":
         lab.runner("cmha.failover", "cms")
     lab.on("cms2", "hostname", "cms2.example.com")
-    lab.on("cms2", "systemctl", "restart", "corosync")
+    restart_on(lab, "cms2")
     lab.on("cms2", "hostname", "cms2")
-    wait_for(lab, "cms2", "crm_mon -1 | grep -q 'Online:.*cms1 cms2'")
-    at_rest(lab, "cms2")
     said = "SBD here listens at the slot cms2.example.com since its start"
     assert any(said in line for line in faults(lab))
     assert lab.runner("cmha.leave", "cms2", "confirm=True")[0] == 0
@@ -204,3 +209,52 @@ def test_a_pair_that_was_stopped_counts_on_no_old_disk_either(lab):
     lab.write_pillar(site, CMS)
     orchestrated(lab)
     it_is_good(lab)
+
+
+def test_no_host_is_restarted_that_would_take_another_slot(lab):
+    lab.on("cms2", "hostname", "cms2.example.com")
+    done = lab.orchestrate()
+    lab.on("cms2", "hostname", "cms2")
+    said = "fence-cms2: it writes to the slot cms2, and SBD here takes the slot cms2.example.com"
+    assert any(said in line for line in done.failed), done.printed
+    assert not any(name.startswith("lab cms: ") for name in done.steps)
+
+
+def test_the_second_hosts_sbd_keeps_the_pair_in_maintenance_mode_too(lab):
+    """It has had another name at its start. And what the line says to do helps."""
+    if active_node(lab) == "cms2":
+        lab.runner("cmha.failover", "cms")
+    lab.on("cms2", "hostname", "cms2.example.com")
+    restart_on(lab, "cms2")
+    lab.on("cms2", "hostname", "cms2")
+    done = lab.orchestrate()
+    assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
+    assert "in maintenance mode: systemctl restart corosync, on cms2" in done.printed
+    assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+    restart_on(lab, "cms2")
+    orchestrated(lab)
+    it_is_good(lab)
+
+
+def test_a_device_that_pillar_does_not_name_counts_until_it_is_stopped(lab):
+    disk = re.search(r"SBD_DEVICE: ([^,]+)", lab.on("master", "cat", SITE))[1]
+    device = f"by-hand stonith:fence_sbd params devices={disk} plug=nobody pcmk_host_list=cms2"
+    lab.on("cms1", "crm", "configure", "primitive", *device.split())
+    at_rest(lab, "cms1")
+    done = lab.orchestrate()
+    assert any("by-hand: it writes to the slot " in line for line in done.failed)
+    lab.on("cms1", "crm_resource", "-r", "by-hand", "--meta", "-p", "target-role", "-v", "Stopped")
+    orchestrated(lab)
+    lab.on("cms1", "crm", "--force", "configure", "delete", "by-hand")
+
+
+def test_a_watchdog_is_not_counted_on_beside_a_disk(lab):
+    """Pillar leaves SBD alone from now on, and takes its devices away."""
+    site = re.sub(r"fencing: .*\n  ", "", lab.on("master", "cat", SITE))
+    watchdog = "dc-deadtime: 2s, stonith-enabled: true, stonith-watchdog-timeout: 70s}"
+    absent = "absent: {primitives: [fence-cms1, fence-cms2]}"
+    lab.write_pillar(site.replace("dc-deadtime: 2s}", f"{watchdog}\n    {absent}"), CMS)
+    before = configuration(lab.cib("cms1"))
+    done = lab.orchestrate()
+    assert any("and SBD here has a disk" in line for line in done.failed), done.printed
+    assert configuration(lab.cib("cms1")) == before

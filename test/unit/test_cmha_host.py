@@ -894,10 +894,10 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
 
     host.__salt__["sbd.problems"] = problems
     host._properties = lambda cib: {"stonith-watchdog-timeout": "70s"}
-    cmha = {"fencing": {"sbd": None}, "pacemaker": {"properties": {}}, "fence_devices": {}}
+    cmha = {"fencing": {"sbd": None}, "pacemaker": {"properties": {}}, "node": {"name": "cms1"}}
     assert host._sbd_unfit(cmha, False, "") == ["SBD doesn't start"]
     # one that runs can be told otherwise, and can't be restarted before
     assert host._sbd_unfit(cmha, True, "") == []
     assert host._no_restart(cmha).startswith("SBD doesn't start; orchestrate that first")
-    host.__salt__["sbd_devices.watchdog_beside_disk"] = lambda *_: ["it has a disk"]
+    host.__salt__["sbd_devices.foreseen"] = lambda *_: ["it has a disk"]
     assert host._sbd_unfit(cmha, True, "") == ["it has a disk"]

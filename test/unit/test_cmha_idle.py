@@ -218,8 +218,8 @@ def test_all_state_files_of_the_steps_are_looked_at(pure):
     (pair,) = site("cms", qnetd="qnetd", wants_certificate=True, has_fence_devices=True)["pairs"]
     room = pure("cmha_steps")
     assert room.state_files(pair) == [
-        "cmha.prepare", "cmha.qdevice", "cmha.start", "cmha.managed", "cmha.fencing",
-        "cmha.fence_passwords", "cmha.cluster", "cmha.verify",
+        "cmha.prepare", "cmha.qdevice", "cmha.start", "cmha.managed", "cmha.sbd_guard",
+        "cmha.fencing", "cmha.fence_passwords", "cmha.cluster", "cmha.verify",
     ]  # fmt: skip
     (plain,) = site("cms")["pairs"]
     assert room.state_files(plain) == [

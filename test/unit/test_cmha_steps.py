@@ -175,7 +175,12 @@ DEVICE = [
 ]
 FENCING = [
     ("leave maintenance mode on cms1", "step", ONE, ["cmha.managed"]),
-    ("see that cms1 and cms2 can fence each other", "step", BOTH, ["cmha.fencing"]),
+    (
+        "see that cms1 and cms2 can fence each other",
+        "step",
+        BOTH,
+        ["cmha.sbd_guard", "cmha.fencing"],
+    ),
     (
         "keep the passwords of fence devices on cms1 and cms2",
         "step",
@@ -183,7 +188,7 @@ FENCING = [
         ["cmha.fence_passwords"],
     ),
 ]
-WITH_PASSWORDS = (*OF_CMS[4][:3], ["cmha.fence_passwords", "cmha.verify"])
+WITH_PASSWORDS = (*OF_CMS[4][:3], ["cmha.fence_passwords", "cmha.verify", "cmha.sbd_guard"])
 CERTIFY = [("certify cms1 and cms2 at qnetd", "certified", None, None)]
 
 

@@ -232,3 +232,22 @@ def test_a_cluster_that_takes_no_delay_stays_as_it_is(delayed):
 
     ret = delayed({}, apply)
     assert (ret["result"], ret["comment"]) == (False, "cms1: no DC")
+
+
+@pytest.mark.parametrize(
+    ("agent", "delays", "given"),
+    [
+        ("stonith:fence_ipmilan", {"delay": "10"}, {"delay": "10"}),
+        ("stonith:external/ipmi", {"delay": "10"}, None),
+        ("stonith:external/ipmi", {"delay": "10", **WAITS}, WAITS),
+    ],
+)
+def test_an_old_agent_gets_no_delay_that_only_the_new_one_knows(load_file, agent, delays, given):
+    had = load_file("_states/fencing.py")._had({"a": {"agent": agent}}, {"a": delays})
+    assert had == ({"a": {"agent": agent, "params": given}} if given else {})
+
+
+def test_a_device_that_pillar_takes_away_need_not_work(state):
+    module, _ = state(new=[], answer=None, misses="SBD here watches no disk")
+    assert module.proven("cmf", {}, NODES)["result"] is False
+    assert module.proven("cmf", {}, NODES, absent=list(DEVICES))["result"] is True

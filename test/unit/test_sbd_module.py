@@ -2,6 +2,7 @@
 
 import os
 
+import cib
 import pytest
 from salt.exceptions import CommandExecutionError
 
@@ -206,10 +207,10 @@ def test_a_watchdog_that_does_not_wait_for_the_quorum_device(sbd, tmp_path, said
 def test_a_host_that_a_disk_cannot_end(  # noqa: PLR0917
     sbd, devices, tmp_path, agents, runs, told
 ):
-    devices.__utils__["cib_fencing.agents"] = lambda xml: agents
+    primitives = {f"f{number}": {"agent": agent} for number, agent in enumerate(agents)}
     if not runs:
         (tmp_path / "sbd.pid").unlink()
-    lines = devices.missing(CIB.format("0", ""))
+    lines = devices.missing(cib.difference(cib.empty(), {"primitives": primitives})["xml"])
     assert [line.partition(",")[0] for line in lines] == ["SBD doesn't run here"] * told
 
 
@@ -373,23 +374,80 @@ def test_a_watchdog_is_counted_on_beside_other_devices_too(sbd, devices, tmp_pat
     assert line.startswith("the cluster counts on a watchdog")
 
 
+BMC = {"bmc": {"agent": "stonith:fence_ipmilan"}}
+BY_DISK = {"disk": {"agent": "stonith:fence_sbd", "params": {"devices": "/dev/a", "plug": NODE}}}
+FENCES = {"stonith-enabled": "true"}
+WATCHDOG = {**FENCES, STONITH: "70s"}
+BY_QUORUM = "the cluster counts on a watchdog"
+
+
+@pytest.fixture
+def foreseen(sbd, devices, tmp_path):
+    """The begin of each line, where SBD has a disk by hand, and the cluster is stopped."""
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
+    (tmp_path / "sbd.pid").unlink()
+    sbd.enabled = True
+
+    def lines(there, declared, wanted=None):
+        xml = cib.difference(cib.empty(), there)["xml"] or cib.empty()
+        return [line[:32] for line in devices.foreseen(xml, wanted, declared, NODE)]
+
+    return lines
+
+
 @pytest.mark.parametrize(
-    ("wanted", "agent", "declared", "told"),
+    ("there", "declared", "told"),
     [
-        (None, "fence_ipmilan", {}, True),  # by hand: the disk, and the cluster's property
-        (None, "fence_ipmilan", {FENCING: "0"}, False),
-        (None, "fence_sbd", {}, False),
-        ({"disks": ["/dev/b"]}, "fence_ipmilan", {STONITH: "70s"}, True),
-        ({"disks": []}, "fence_ipmilan", {STONITH: "70s"}, False),
+        ({"properties": WATCHDOG}, {"primitives": BMC}, True),
+        ({}, {"properties": WATCHDOG}, True),
+        ({"properties": WATCHDOG, "primitives": BY_DISK}, {}, False),
+        (
+            {"properties": WATCHDOG, "primitives": BY_DISK},
+            {"absent": {"primitives": ["disk"]}},
+            True,
+        ),
+        ({"properties": WATCHDOG}, {"properties": {STONITH: "0"}}, False),
+        ({"properties": WATCHDOG}, {"absent": {"properties": [STONITH]}}, False),
+        ({"properties": WATCHDOG}, {"properties": FENCES, "purge": ["properties"]}, False),
+        ({"properties": WATCHDOG}, {"properties": {"stonith-enabled": "false"}}, False),
+        ({"properties": WATCHDOG}, {"locations": {"a": {"rsc": "nobody"}}}, False),  # no such CIB
     ],
 )
-def test_that_is_seen_before_anything_is_done(  # noqa: PLR0917
-    devices, tmp_path, wanted, agent, declared, told
-):
+def test_that_is_seen_before_anything_is_done(foreseen, there, declared, told):
+    assert foreseen(there, declared) == [BY_QUORUM] * told
+
+
+@pytest.mark.parametrize("disks", [["/dev/b"], []])
+def test_so_it_is_of_the_disks_that_pillar_has(sbd, foreseen, disks):
+    sbd.enabled = False
+    assert foreseen({}, {"properties": WATCHDOG}, {"disks": disks}) == [BY_QUORUM] * len(disks)
+
+
+def test_no_cluster_is_to_count_on_an_sbd_that_would_not_start(sbd, foreseen):
+    sbd.enabled, by_disk = False, {"properties": FENCES, "primitives": BY_DISK}
+    assert foreseen(by_disk, {}) == foreseen({}, by_disk) == ["SBD doesn't start with Corosync "]
+    assert foreseen(by_disk, {}, {"disks": ["/dev/a"]}) == []
+
+
+def test_nor_on_one_that_would_take_another_slot(foreseen, tmp_path):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a\nSBD_OPTS='-n other'")
+    (line,) = foreseen({"properties": FENCES, "primitives": BY_DISK}, {})
+    assert line.startswith("disk: it writes to the slot ")
+
+
+def test_a_device_is_not_proven_while_sbd_does_not_run(devices, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
-    of_pillar = {"f": {"agent": f"stonith:{agent}"}}
-    xml = CIB.format("70s", ON_DISK.format("/dev/a"))
-    assert len(devices.watchdog_beside_disk(xml, wanted, of_pillar, declared)) == told
+    assert devices.useless(**BY_DISK["disk"], time=60000) is None
+    (tmp_path / "sbd.pid").unlink()
+    assert devices.useless(**BY_DISK["disk"], time=60000).startswith("SBD doesn't run here")
+    assert devices.useless("stonith:fence_ipmilan", {}, 60000) is None
+
+
+def test_a_device_that_was_stopped_needs_no_sbd(sbd, devices, foreseen):
+    sbd.enabled = False
+    stopped = {"disk": {**BY_DISK["disk"], "meta": {"target-role": "Stopped"}}}
+    there = {"properties": FENCES, "primitives": {**BMC, **stopped}}
+    assert foreseen(there, {}) == devices.missing(cib.difference(cib.empty(), there)["xml"]) == []
 
 
 def test_settings_of_ones_own_are_no_reason_for_a_restart(sbd, tmp_path):
