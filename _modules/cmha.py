@@ -37,12 +37,17 @@ def mapped(saltenv=None):
     saltenv
         The environment of the formula; the default is this minion's.
 
+    Where salt-ssh renders a state file, nothing can be made: the mapping has ``error`` and ``by_ssh``.
+
     CLI Example:
 
     .. code-block:: bash
 
         salt '*' cmha.mapped
     """
+
+    if _is_rendered_by_ssh():
+        return {"error": _not_by_ssh(), "by_ssh": True}
 
     def made():
         with __salt__["bounded.rendering"]():
@@ -72,7 +77,22 @@ def refused(error):
 
         salt '*' cmha.refused 'pillar cmha:site: missing'
     """
-    return data({"cmha pillar": {"test.fail_without_changes": [{"comment": error}]}})
+    # in a test run Salt has a comment of its own
+    named = [{"name": error}] if __opts__.get("test") else []
+    return data({"cmha pillar": {"test.fail_without_changes": [{"comment": error}, *named]}})
+
+
+def by_ssh():
+    """
+    Whether salt-ssh runs Salt on this host, and no minion or ``salt-call``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt-ssh '*' cmha.by_ssh
+    """
+    return os.path.basename(__opts__.get("root_dir") or "") == _OF_SALT_SSH
 
 
 def tables(saltenv=None):
@@ -280,11 +300,19 @@ def _need_pillar():
         raise CommandExecutionError(
             "this is for hosts, and runs at the master; did you mean salt-run state.orch cmha.orchestrate?"
         )
-    if not __pillar__ and os.path.basename(__opts__.get("root_dir") or "") == _OF_SALT_SSH:
-        raise CommandExecutionError(
-            f"{__grains__['id']}: cmha doesn't work by salt-ssh, which gives a host's modules no pillar; use "
-            "a minion, or salt-call --local there. See day-two.md, With several masters, and without one"
-        )
+    if _is_rendered_by_ssh():
+        raise CommandExecutionError(_not_by_ssh())
+
+
+def _is_rendered_by_ssh():
+    return by_ssh() and not __pillar__
+
+
+def _not_by_ssh():
+    return (
+        f"{__grains__['id']}: by salt-ssh only the state file cmha works, as a whole: salt-ssh "
+        f"{__grains__['id']} state.apply cmha. See day-two.md, With several masters, and without one"
+    )
 
 
 def declared(secrets=False):

@@ -119,8 +119,8 @@ def for_orchestration(cmha, text=None, key=None):
 
 
 def _has_master():
-    """Without one there is no orchestration that would do it."""
-    return __opts__.get("file_client") != "local"
+    """Without one there is no orchestration that would do it. Whoever uses salt-ssh may have one."""
+    return __opts__.get("file_client") != "local" or __salt__["cmha.by_ssh"]()
 
 
 def _pending(cmha, text=None, key=None):

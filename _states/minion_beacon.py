@@ -34,6 +34,8 @@ def present(name, settings):
           minion_beacon.present:
             - settings: {site: east, pair: cms, spool: /var/spool/cmha/alerts, interval: 2}
     """
+    if __salt__["cmha.by_ssh"]():
+        return _without_minion(name)
     wanted = [{key: value} for key, value in settings.items()]
     beacons = {**_of_main_file(), name: wanted}
     text = salt.utils.yaml.safe_dump({"beacons": beacons}, default_flow_style=False)
@@ -53,8 +55,15 @@ def absent(name):
         cmha_alerts:
           minion_beacon.absent
     """
+    if __salt__["cmha.by_ssh"]():
+        return _without_minion(name)
     ret = __states__["file.absent"](_file(name))
     return _applied_to_minion(ret, name, None, lambda: __salt__["beacons.delete"](name))
+
+
+def _without_minion(name):
+    comment = "beacons are a minion's, and salt-ssh has none"
+    return {"name": name, "result": True, "changes": {}, "comment": comment}
 
 
 def _file(name):

@@ -20,6 +20,7 @@ cmha log directory:
 {% if salt['file.directory_exists'](cmha.corosync.logging.logfile | default('')) %}
 cmha log file is a directory:
   test.fail_without_changes:
+    - name: {{ data(cmha.corosync.logging.logfile) }}
     - comment: {{ data(('pillar cmha:…:corosync:logging:logfile: ' ~ cmha.corosync.logging.logfile ~ ' is a directory on '
         ~ cmha.node.id ~ '; name a file')) }}
     - require_in:

@@ -2,7 +2,13 @@
 # Highstate: safe at any time, on any host, on both at once. The cluster is configured where it runs, and
 # not started where it doesn't. The orchestration makes the changes that both hosts must get at the same time.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
+{% if cmha.by_ssh is defined %}
+
+cmha by salt-ssh:
+  salt_ssh.applied:
+    - name: cmha
+    - files: salt://cmha
+{% elif cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {% set course = salt['cmha_highstate.course'](cmha) %}
 {% if course.hangs is defined %}
 
@@ -12,6 +18,7 @@ include:
 
 cmha cluster hangs:
   test.fail_without_changes:
+    - name: {{ data(course.hangs if opts.test else 'cmha cluster hangs') }}
     - comment: {{ data(course.hangs) }}
 {% else %}
 

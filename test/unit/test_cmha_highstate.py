@@ -244,6 +244,8 @@ def test_a_quorum_device_comes_by_the_orchestration(highstate, there):
     # where no master is, a highstate is all that there is
     highstate.__opts__["file_client"] = "local"
     assert highstate.course(there.mapping())["corosync"] == "cmha.corosync"
+    there.says["cmha.by_ssh"] = True  # who types that may have one
+    assert highstate.course(there.mapping())["corosync"] == "cmha.waiting"
 
 
 SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}

@@ -508,6 +508,14 @@ def test_another_formulas_crm(cmha):
     assert found["error"].startswith("cms1: the module crm on this host isn't cmha's; salt 'cms1' ")
 
 
+@pytest.mark.parametrize("test", [True, False])
+def test_a_test_run_has_the_line_as_its_name(cmha, test):
+    """Salt puts a comment of its own in its place."""
+    minion = cmha("cms1", None)
+    minion.__opts__["test"] = test
+    assert ('{"name": "no site"}' in minion.refused("no site")) is test
+
+
 @pytest.mark.parametrize("root", ["/var/tmp/.root_1_salt/running_data", "/"])
 def test_salt_ssh_gives_no_pillar(cmha, root):
     """And not the formula's own tables either."""
@@ -515,5 +523,5 @@ def test_salt_ssh_gives_no_pillar(cmha, root):
     minion.__salt__["cp.cache_files"] = lambda paths, saltenv: [""] * len(paths)
     minion.__pillar__.clear()
     minion.__opts__["root_dir"] = root
-    (line,) = minion.mapped().values()
-    assert ("cmha doesn't work by salt-ssh" in line) is (root != "/")
+    found = minion.mapped()
+    assert ("by salt-ssh only" in found["error"]) is ("by_ssh" in found) is (root != "/")

@@ -16,12 +16,14 @@ class Minion:
         self.beacons = {"load": []}
         self.is_refreshed = False
         self.refuses = False
+        self.by_ssh = False
         self.test = False
         self.asked = 0
         self.context = {}
 
     def salt(self):
         return {
+            "cmha.by_ssh": lambda: self.by_ssh,
             "beacons.list": self.list,
             "beacons.add": self.add,
             "beacons.modify": self.modify,
@@ -211,3 +213,10 @@ def test_beacons_of_the_minions_main_file_go_on(state, minion, tmp_path, text, o
     state.opts["conf_file"] = str(tmp_path / "minion")
     state("present", SETTINGS)
     assert yaml.safe_load(minion.text) == {"beacons": {**others, "watch": CONFIGURED}}
+
+
+@pytest.mark.parametrize("call", [("present", SETTINGS), ("absent",)])
+def test_salt_ssh_has_no_minion_to_wait_for(state, minion, call):
+    minion.by_ssh = True
+    ret = state(*call)
+    assert (ret["result"], ret["changes"], minion.text, minion.asked) == (True, {}, None, 0)
