@@ -11,7 +11,8 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
-_PAUSE = 1
+# Seconds between two looks; and where both hosts stand still until it has come, in each first run
+_PAUSE, _SHORT_PAUSE = 1, 0.4
 # Looks at a cluster that rests until nothing more is expected of it
 _PATIENCE = 10
 
@@ -63,7 +64,7 @@ def joined(name, nodes, timeout=120):
                     "start what runs on the other host already. Corosync is stopped again; see the network "
                     "and the firewalls between the hosts",
                 )
-            time.sleep(_PAUSE)
+            time.sleep(_SHORT_PAUSE)
     except CommandExecutionError as error:
         return _result(name, False, str(error))
     return _result(name, True, f"joined: {', '.join(nodes)}")
@@ -107,7 +108,7 @@ def online(name, nodes, timeout=120):
             return _result(name, None, f"would wait for: {'; '.join(faults)}")
         if time.monotonic() >= end:
             return _result(name, False, f"not online within {timeout} s: {'; '.join(faults)}")
-        time.sleep(_PAUSE)
+        time.sleep(_SHORT_PAUSE)
 
 
 def _faults_of_the_cluster(nodes):

@@ -34,7 +34,8 @@ _NAMED = 10
 # What ends a site's work, and not that of others: a defect, too, and who interrupts it
 _BROKEN = (Exception, KeyboardInterrupt, SystemExit)
 
-# Seconds for which it counts that preflight has seen a pair with nothing to do
+# Seconds for which it counts that preflight has seen a pair with nothing to do, beside those that a look at
+# all hosts takes the master: else each look at a thousand would be old at its end
 _FRESH = 60
 # and that it has found nothing wrong: with a batch, a site's turn may come hours later
 _STANDS = 300
@@ -70,8 +71,11 @@ class _AtSites:
         self._steps, self._failed, self._begun, self._well = {}, [], [], []
         self._broken = 0  # how many of those that failed had begun to work
         self._interrupted = False
+        self._fresh = _FRESH
 
     def run(self, sites, batch, canary, refused):
+        hosts = sum(len(pair["nodes"]) for site in sites for pair in site.get("pairs", ()))
+        self._fresh += hosts * cmha_together.FOR_A_HOST
         for site in sites:  # preflight has locked them all, and the last may be begun hours later
             cmha_lock.give_back(self._opts, site["site"])
         of_name = {site["site"]: site for site in sites}
@@ -145,7 +149,7 @@ class _AtSites:
     def _steps_of(self, site):
         """Where others came first, or were slow, a pair that had nothing to do may have something by now."""
         functions = {step["function"] for step in site["steps"]}
-        if "idle" not in functions or time.time() - site["asked"] < _FRESH:
+        if "idle" not in functions or time.time() - site["asked"] < self._fresh:
             return site["steps"]
         return cmha_steps.of_site(site, cmha_idle.seen_again(self._opts, site))
 

@@ -77,7 +77,7 @@ class Master:
         self._write_config()
         self.opts = salt.config.master_config(str(self.directory / "master"))
         self._accept()
-        self._process = self._minions = None
+        self._process = self._minions = self._first_job = None
         self._log, self._quick = self.directory / "salt-master.log", quick
         self.jobs = []  # each a function, how many hosts it reached, and the seconds that each of them takes
 
@@ -193,6 +193,8 @@ class Master:
 
     def _hear(self, lines):
         for line in lines:
+            if not self.jobs:
+                self._first_job = time.monotonic()
             self.jobs.append(json.loads(line))
 
     def __exit__(self, *_):
@@ -247,6 +249,7 @@ class Master:
         return {
             "jobs": len(self.jobs),
             "seconds": round(wall, 2),
+            "found": round(self._first_job - began, 2),
             "hosts": round(sum(seconds for _, _, seconds in self.jobs), 2),
             "master_cpu": round(self._seconds_of_processors() - cpu, 2),
             "salt_run_cpu": round(after.ru_utime + after.ru_stime - own.ru_utime - own.ru_stime, 2),

@@ -7,8 +7,8 @@ are none (test/simulated_minions.py): real keys, sessions and returns over Salt'
 return is made up, after the seconds that the lab's hosts took. They have their pillar compiled as
 often as real hosts do, and ask for no files. So this measures Salt and cmha, and no host;
 "own" is the time of the whole without that of the hosts, which take as long at one site as at many, side by
-side. The minions have the same processors as the master. "ratio" is by the
-seconds of the first number.
+side. "found" is the time until the first job has reached its hosts: salt-run starts, and finds the sites.
+The minions have the same processors as the master. "ratio" is by the seconds of the first number.
 
 First all pairs are bare; then there is nothing to do; then come status and cmha.sites ("find"). A last line
 gives the growth: the power of the number of sites by which a figure grows (0 not at all, 1 as the number
@@ -58,6 +58,7 @@ COLUMNS = (
     "seconds",
     "ratio",
     "own",
+    "found",
     "master_cpu",
     "salt_run_cpu",
     "master_mib",

@@ -649,6 +649,24 @@ def test_what_preflight_has_seen_counts_for_a_minute(
     assert [step["function"] for step in done] == ["step" if is_old else function]
 
 
+@pytest.mark.parametrize(("seconds", "again"), [(159, 0), (161, 250)])
+def test_the_look_at_a_thousand_hosts_is_not_old_at_its_end(
+    orchestration, monkeypatch, clock, seconds, again
+):
+    seen_again = []
+    monkeypatch.setattr(orchestration, "time", clock)
+    monkeypatch.setattr(orchestration, "do", lambda opts, step: {"result": True})
+    monkeypatch.setattr(orchestration.cmha_steps, "of_site", lambda each, seen: each["steps"])
+    monkeypatch.setattr(
+        orchestration.cmha_idle, "seen_again", lambda opts, each: seen_again.append(each)
+    )
+    step = {"name": "a cms: 0", "function": "idle", "arguments": {}}
+    idle = {"steps": [step], "asked": clock.time(), "pairs": [{"nodes": [{}, {}]}] * 2}
+    clock.sleep(seconds)
+    orchestration.at_sites(OPTS, [{**idle, "site": f"s{each}"} for each in range(250)])
+    assert len(seen_again) == again
+
+
 @pytest.mark.parametrize("wrong", [[], ["cms1: no disk", "cms2: no disk"]])
 def test_a_site_that_was_slow_is_looked_at_when_it_is_its_turn(orchestration, monkeypatch, wrong):
     monkeypatch.setattr(
