@@ -72,6 +72,15 @@ class Host:
     def _maintenance_status(self, _):
         return {"on": False, "ours": False}
 
+    def _crm_running(self, _):
+        return self.runs
+
+    def _crm_export(self, _):
+        return {"properties": {"stonith-enabled": "false"}}
+
+    def _cmha_host_plan(self, _):
+        return facts.answer("cmha_host.plan")
+
     def _cmha_host_digest(self, _):
         return self.digest
 

@@ -1,5 +1,6 @@
 """Several sites at a real salt-master, by real jobs. Their hosts are simulated: test/simulated_minions.py."""
 
+import itertools
 import json
 import signal
 import time
@@ -77,6 +78,50 @@ def test_status_is_a_job_for_each_role(master, begun):
         "good"
     }
     assert jobs == [("cmha_host.health", NUMBER * 2)] * 2
+
+
+@pytest.mark.parametrize(
+    ("function", "asked"),
+    [
+        ("preflight", ["cmha_host.fitness"]),
+        ("export", ["cmha_host.digest", "crm.running", "crm.export"]),
+        (
+            "plan",
+            [
+                "cmha_host.fitness",
+                "state.apply",
+                "cmha_host.pending",
+                "crm.running",
+                "cmha_host.plan",
+            ],
+        ),
+    ],
+)
+def test_others_ask_the_hosts_of_several_sites_by_one_job(master, begun, function, asked):
+    """A busy machine may leave a pair behind, for a job of its own."""
+    _, jobs = done(master, f"cmha.{function}")
+    assert list(dict.fromkeys(each for each, _ in jobs)) == asked
+    assert len(jobs) < NUMBER * len(asked)
+
+
+def test_a_canary_goes_first_and_then_a_batch_at_a_time(tmp_path_factory):
+    sites = [Site(number) for number in range(NUMBER)]
+    only = "pillar={cmha_only: {pair: cms, canary: s0002, batch: 1}}"
+    with (
+        Master(tmp_path_factory.mktemp("canary"), sites, quick=True) as master,
+        salt.utils.event.get_master_event(master.opts, master.opts["sock_dir"]) as bus,
+        master.begun("state.orch", "cmha.orchestrate", only) as process,
+    ):
+        told = []
+        while sum(each["step"].startswith("verify") for each in told) < 2 * NUMBER:
+            told.append(bus.get_event(wait=300, tag="cmha/"))
+        printed, _ = process.communicate()
+    assert process.returncode == 0, printed
+    assert [site for site, _ in itertools.groupby(each["site"] for each in told)] == [
+        "s0002",
+        "s0000",
+        "s0001",
+    ]
 
 
 @pytest.mark.parametrize(

@@ -4,8 +4,18 @@ seen, and mended by the next orchestration. Each state of the formula in turn, a
 import cmha_steps
 import pytest
 import turns
-from conftest import CMS, MGMT
-from day_two import KEY_FILE, orchestrate, pillar
+from cib_values import PLACE_OF_PASSWORDS
+from cmhalab import fencing, settings
+from conftest import CMS, MGMT, booted_pair
+from day_two import (
+    KEY_FILE,
+    WITH_DEVICE,
+    WITHOUT_DEVICE,
+    active_node,
+    orchestrate,
+    orchestrated,
+    pillar,
+)
 from guide import wait_for
 
 pytestmark = [pytest.mark.lab(begins="converged"), turns.only("sites")]
@@ -58,7 +68,7 @@ LOOKS = {
     "corosync.applied": "after a start only; what waits for one is asked apart",
     "packet_filter.kept": "no rules are loaded at boot here: see test_8_firewalls.py",
     "resource_agent.answers": "an ocf agent's file is a state of its own, an init script is its package's",
-    "crm.started": "the cluster starts it again by itself, before anybody looks",
+    "crm.started": "the cluster starts it again by itself; one that does not answer has a test below",
     "test.show_notification": "says something",
 }
 
@@ -88,13 +98,32 @@ WITH_EVERYTHING = """cluster_name: cmf
         authkey: {key}
         quorum: {{device: {{model: net, votes: 1, net: {{host: 192.0.2.2, algorithm: ffsplit}}}}}}"""
 
+# What a pair with fence devices has
+FENCED = {
+    "fencing.proven": sh("crm_resource --resource fence-cms2 --set-parameter username -v other"),
+    "fencing.delayed": sh("crm_resource --resource fence-cms1 --delete-parameter pcmk_delay_base"),
+    "fencing.passwords_kept": sh(f'for file in {PLACE_OF_PASSWORDS}/*; do echo >>"$file"; done'),
+}
+
+# On the host of a quorum device
+AT_DEVICE = {
+    "pkg.installed": sh('dpkg --remove "$1"'),
+    "cmd.run": sh("rm -r /etc/corosync/qnetd/nssdb"),
+    "service.running": sh('systemctl disable "$1"'),
+}
+AT_DEVICE_LOOKS = {"file.directory": "after a new authority only"}
+
 
 def states_of(lab, name):
     """The states that the orchestration has for a host of a pair, by function and name."""
     _, found = lab.runner("cmha.sites")
     (pair,) = (each for each in found["sites"][0]["pairs"] if each["pair"] == name)
     host = pair["nodes"][HOST]["id"]
-    listed = lab.salt([host], "state.show_low_sls", ",".join(cmha_steps.state_files(pair)))[host]
+    return states_in(lab, host, *cmha_steps.state_files(pair))
+
+
+def states_in(lab, host, *files):
+    listed = lab.salt([host], "state.show_low_sls", ",".join(files))[host]
     return {f"{each['state']}.{each['fun']}: {each['name']}": each for each in listed}
 
 
@@ -109,9 +138,12 @@ def chunks(lab):
     return found
 
 
+def functions_of(chunks):
+    return {name.split(":")[0] for name in chunks}
+
+
 def test_each_function_of_the_formula_is_known_here(chunks):
-    functions = {name.split(":")[0] for name in chunks}
-    assert functions - CHANGES.keys() - LOOKS.keys() == set()
+    assert functions_of(chunks) - CHANGES.keys() - LOOKS.keys() == set()
 
 
 def idle(lab, pair):
@@ -120,13 +152,15 @@ def idle(lab, pair):
     return {step["function"] for step in site["steps"]} == {"idle"}
 
 
-def not_mended(lab, pair, chunks, changes):
-    """What was changed and not seen, or not mended; each function that can be changed was."""
+def not_mended(lab, pair, chunks, changes, hosts=None):
+    """What was changed and not seen, or not mended, by default on the pair's hosts; each function that can be
+    changed was."""
+    hosts = hosts or PAIRS[pair]["hosts"]
     assert idle(lab, pair)
     missed, changed = [], set()
     for name, chunk in chunks.items():
         function = name.split(":")[0]
-        if function not in changes or not changes[function](lab, PAIRS[pair]["hosts"], chunk):
+        if function not in changes or not changes[function](lab, hosts, chunk):
             continue
         changed.add(function)
         done = lab.orchestrate(f"pillar={{cmha_only: {{pair: {pair}}}}}")
@@ -136,7 +170,7 @@ def not_mended(lab, pair, chunks, changes):
         wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
         if not idle(lab, pair):
             missed.append(f"{name}: not mended")
-    assert changed == {name.split(":")[0] for name in chunks} & changes.keys()
+    assert changed == functions_of(chunks) & changes.keys()
     return missed
 
 
@@ -144,6 +178,14 @@ def not_mended(lab, pair, chunks, changes):
 def test_whatever_is_changed_is_seen_and_mended(lab, chunks, pair):
     of_pair = {name: chunk for name, (whose, chunk) in chunks.items() if whose == pair}
     assert not_mended(lab, pair, of_pair, CHANGES) == []
+
+
+def test_a_service_that_does_not_answer_is_something_to_do(lab, chunks):
+    host, server = active_node(lab), "cloudera-stand-in/server.py"
+    lab.on(host, "pkill", "-STOP", "--full", server)
+    assert not idle(lab, "cms")
+    lab.on(host, "pkill", "-CONT", "--full", server)
+    assert idle(lab, "cms")
 
 
 def test_so_is_what_only_some_pairs_have(lab, chunks):
@@ -156,7 +198,35 @@ def test_so_is_what_only_some_pairs_have(lab, chunks):
     with pillar(lab, "cluster_name: cmf", WITH_EVERYTHING.format(key=key)):
         assert orchestrate(lab).failed == []
         new = {name: each for name, each in states_of(lab, "cms").items() if name not in chunks}
-        functions = {name.split(":")[0] for name in new}
         known = {name: each for name, each in {**CHANGES, **MORE}.items() if name not in MORE_LOOKS}
-        assert functions - known.keys() - LOOKS.keys() - MORE_LOOKS.keys() == set()
+        assert functions_of(new) - known.keys() - LOOKS.keys() - MORE_LOOKS.keys() == set()
         assert not_mended(lab, "cms", new, known) == []
+
+
+@pytest.fixture(scope="module")
+def with_bmcs(ready):
+    with booted_pair("nothing", LAB_BMC="yes") as lab:
+        yield lab
+
+
+def test_so_are_fence_devices(with_bmcs):
+    lab = with_bmcs
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    without = states_of(lab, "cms")
+    lab.write_pillar(fencing.declared(settings.from_environment(lab.environment), site), CMS)
+    orchestrated(lab)
+    new = {name: each for name, each in states_of(lab, "cms").items() if name not in without}
+    assert functions_of(new) - FENCED.keys() - LOOKS.keys() - MORE_LOOKS.keys() == set()
+    assert not_mended(lab, "cms", new, FENCED) == []
+
+
+def test_so_is_the_host_of_a_quorum_device(with_bmcs):
+    lab = with_bmcs
+    lab.on("master", "systemctl", "start", "salt-minion")
+    lab.wait_for_minions("master")
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    lab.write_pillar(site.replace(WITHOUT_DEVICE, WITH_DEVICE, 1), CMS)
+    orchestrated(lab)
+    there = states_in(lab, "master", "cmha.qnetd")
+    assert functions_of(there) - AT_DEVICE.keys() - AT_DEVICE_LOOKS.keys() == set()
+    assert not_mended(lab, "cms", there, AT_DEVICE, ["master"]) == []

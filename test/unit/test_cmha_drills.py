@@ -50,8 +50,15 @@ def test_none_is_begun_after_one_that_went_wrong(drills, how):
     assert [site for _, site, _ in drills.done] == (["a", "b"] if how == "wrong" else ["a"])
 
 
-def test_some_at_once(drills):
-    assert sorted(drills.at_sites({}, PAIRS, batch="100%")) == ["a", "b", "c"]
+def test_some_at_once(drills, monkeypatch):
+    all_there = threading.Barrier(len(PAIRS), timeout=30)
+
+    def failover(*_, **__):
+        all_there.wait()
+        return {"error": None}
+
+    monkeypatch.setattr(drills.cmha_failover, "failover", failover)
+    assert drills.at_sites({}, PAIRS, batch="100%") == {name: {"error": None} for name in PAIRS}
 
 
 @pytest.mark.parametrize("error", [OSError("no memory"), KeyError("x"), KeyboardInterrupt()])
