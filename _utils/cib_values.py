@@ -7,6 +7,7 @@ Pure functions. Sources: "Pacemaker Explained"; ``pacemaker-schedulerd(7)`` and
 """
 
 import difflib
+import functools
 import math
 import re
 
@@ -517,5 +518,9 @@ def is_nearly_secret(option):
     option
         The name that a value goes by.
     """
-    option = str(option).lower()
+    return _is_nearly_secret(str(option).lower())
+
+
+@functools.lru_cache(maxsize=1024)  # each of many sites has the same keys
+def _is_nearly_secret(option):
     return not _SECRET.search(option) and nearest(option, ("password", "passwd"), 0.8) is not None
