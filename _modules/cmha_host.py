@@ -473,10 +473,9 @@ def _sbd_unfit(cmha, running, cib):
     unsafe = __salt__["sbd_devices.foreseen"](cib, wanted, declared, cmha["node"]["name"])
     if unsafe:
         return unsafe
-    if wanted:
-        known = [*declared["primitives"], *declared.get("absent", {}).get("primitives", ())]
-        left = __salt__["sbd_devices.left_behind"](cib, wanted, known)
-        return __salt__["sbd.unfit"](wanted) + left
+    left = __salt__["sbd_devices.left_behind"](cib, wanted, declared)
+    if wanted or left:
+        return (__salt__["sbd.unfit"](wanted) if wanted else []) + left
     # a cluster that starts does so with what it has, whatever pillar says
     lines = [] if running else __salt__["sbd.problems"](_properties(cib), starts=True)
     lines = lines or __salt__["sbd.problems"](declared["properties"], starts=not running)

@@ -101,7 +101,7 @@ def _declared(devices):
 def there(nodes):
     """
     The fence devices that the cluster has, as this host sees them, for whoever declares none and turns
-    fencing on.
+    fencing on. One that somebody has stopped is left out, if there are others.
 
     nodes
         The names of the cluster's two nodes.
@@ -118,7 +118,9 @@ def there(nodes):
         "nodes": [{"name": name} for name in nodes],
         "fencing": {"devices": []},
     }
-    return __utils__["cmha_fencing.devices"](pair, __salt__["crm.node"]())
+    found = __utils__["cmha_fencing.devices"](pair, __salt__["crm.node"]())
+    is_stopped, primitives = __utils__["fence_device.is_stopped"], pacemaker["primitives"]
+    return {name: each for name, each in found.items() if not is_stopped(primitives[name])} or found
 
 
 def undeclared(devices):

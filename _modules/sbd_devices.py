@@ -128,17 +128,17 @@ def too_slow(agent, params, time):
     )
 
 
-def left_behind(xml, wanted, declared):
+def left_behind(xml, wanted, pacemaker):
     """
     The fence devices of a cluster that write to a disk which SBD will watch no more, since pillar has another
-    one or none: who is fenced so would run on.
+    one or none, or counts on the watchdog of an SBD without any: who is fenced so would run on.
 
     xml
         The CIB as text.
     wanted
-        See ``cmha_sbd.set_up``.
-    declared
-        The names of the devices that pillar has, which get its disks, or takes away.
+        See ``cmha_sbd.set_up``; ``None`` where pillar leaves SBD alone.
+    pacemaker
+        What pillar declares, see ``cib_declared.check_whole``. Its own devices get its disks.
 
     Returns a list of lines.
 
@@ -146,13 +146,21 @@ def left_behind(xml, wanted, declared):
 
     .. code-block:: bash
 
-        salt cms1 sbd_devices.left_behind "$(cat cib.xml)" '{disks: []}' '[]'
+        salt cms1 sbd_devices.left_behind "$(cat cib.xml)" '{disks: []}' '{}'
     """
+    by_watchdog = __salt__["sbd.timeout"](pacemaker.get("properties", {}))
+    if not wanted and (not by_watchdog or __salt__["sbd.watched"]()):
+        return []
+    disks = set(wanted["disks"]) if wanted else set()
+    declared = [
+        *pacemaker.get("primitives", ()),
+        *pacemaker.get("absent", {}).get("primitives", ()),
+    ]
     return [
         f"{name} fences by a disk that SBD would watch no more, so a host would run on that is taken for "
         f"dead; say pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
         for name, agent, params in _on_disks(xml)
-        if name not in declared and not set(_disks_of(agent, params)) <= set(wanted["disks"])
+        if name not in declared and not set(_disks_of(agent, params)) <= disks
     ]
 
 
@@ -161,10 +169,8 @@ def foreseen(xml, wanted, pacemaker, node):
     What ``missing`` will say when the cluster is as pillar wants it, and SBD has started anew: beforehand,
     nothing has to be undone.
 
-    xml, wanted
-        See ``left_behind``; ``wanted`` is ``None`` where pillar leaves SBD alone.
-    pacemaker
-        What pillar declares, see ``cib_declared.check_whole``.
+    xml, wanted, pacemaker
+        See ``left_behind``.
     node
         This host's name in the cluster.
 
@@ -235,13 +241,12 @@ def missing(xml):
 
 
 def _on_disks(xml):
-    """Name, agent and parameters, also of its template, of each device that writes to SBD's disks. By one
-    that somebody has stopped Pacemaker fences nobody."""
+    """Name, agent and parameters, also of its template, of each device that writes to SBD's disks."""
     return [
         (name, each["agent"], each.get("params", {}))
         for name, each in __utils__["cib_fencing.fence_devices"](xml).items()
         if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
-        and str(each.get("meta", {}).get("target-role")).lower() != "stopped"
+        and not __utils__["fence_device.is_stopped"](each)
     ]
 
 

@@ -235,6 +235,8 @@ def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
             ret = then(ret)
         if ret["result"] is False and hosts == [pair.get("qnetd")] and not is_over:
             ret = _without_device(opts, pair, ret)
+        if ret["result"] is False and "cmha.managed" in sls and not is_over:
+            _guard(opts, name, pair)
         if ret["result"] is False:
             ret = _with_way_back(opts, pair, ret)
             outcome["failed"] = ret["comment"]
@@ -282,6 +284,12 @@ def _without_device(opts, pair, ret):
         return ret
     line = f"{ret['comment']}. The pair goes on without the vote of its quorum device"
     return {**ret, "result": True, "comment": line, "warnings": [line]}
+
+
+def _guard(opts, name, pair):
+    """One host has left maintenance mode, and what the other one's SBD needs may not have come."""
+    if pair["has_fence_devices"]:
+        _applied(opts, name, [node["id"] for node in pair["nodes"]], ["cmha.sbd_guard"])
 
 
 def _with_way_back(opts, pair, ret):

@@ -219,3 +219,13 @@ def delays(base):
     for each in re.split(r"[; \t]+", base.strip()):
         node, _, value = each.partition(":")
         yield node, value
+
+
+def is_stopped(primitive):
+    """
+    Whether somebody has stopped a device: Pacemaker fences nobody by it then.
+
+    primitive
+        As ``cib.model`` has it.
+    """
+    return str(primitive.get("meta", {}).get("target-role")).lower() == "stopped"

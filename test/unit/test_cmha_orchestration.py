@@ -168,6 +168,18 @@ def test_who_interrupts_the_step_of_a_quorum_device_ends_all(orchestration, monk
     assert (ret["result"], "interrupted" in ret) == (False, False)
 
 
+@pytest.mark.parametrize(("devices", "answer"), [(True, BAD), (False, BAD), (True, GOOD)])
+def test_when_the_cluster_could_not_be_configured_each_host_looks_at_its_sbd(
+    orchestration, devices, answer
+):
+    orchestration.answers = [{"h1": answer}]
+    pair = {**CMS, "has_fence_devices": devices}
+    ret = orchestration.apply(OPTS, "c", "east", pair, ["h1"], ["cmha.managed", "cmha.cluster"])
+    guard = (["h1", "h2"], "state.apply", ("cmha.sbd_guard",), {})
+    assert orchestration.asked[1:] == [guard] * (devices and answer is BAD)
+    assert ret["result"] is (answer is GOOD)
+
+
 def test_a_step_that_fails_in_maintenance_mode_tells_the_way_back(orchestration, monkeypatch):
     monkeypatch.setattr(
         orchestration.cmha_reconfigure, "way_back", lambda opts, pair: "The pair stays"

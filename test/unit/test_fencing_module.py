@@ -550,3 +550,15 @@ def test_the_devices_that_somebody_has_put_into_the_cluster(module):
     assert (name, others) == ("f", [])
     assert (device["agent"], device["target"], device["here"]) == ("stonith:fence_x", "cms2", True)
     assert (device["on"], device["short"]) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("others", "asked"), [({}, ["old"]), ({"f": {"agent": "stonith:x"}}, ["f"])]
+)
+def test_one_that_was_stopped_is_not_asked_beside_others(module, pure, others, asked):
+    old = {"old": {"agent": "stonith:fence_sbd", "meta": {"target-role": "Stopped"}}}
+    host = module(
+        0, cib=pure("cib").difference(EMPTY_CIB, {"primitives": {**old, **others}})["xml"]
+    )
+    host.__salt__["crm.node"] = lambda: "cms1"
+    assert list(host.there(["cms1", "cms2"])) == asked

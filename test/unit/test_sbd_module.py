@@ -309,7 +309,7 @@ def test_the_cluster_waits_longer_before_its_watchdogs_do(  # noqa: PLR0917
 )
 def test_devices_whose_disk_nobody_will_watch(devices, disks, declared, left):
     xml = CIB.format("0", ON_DISK.format("/dev/a"))
-    lines = devices.left_behind(xml, {"disks": disks}, declared)
+    lines = devices.left_behind(xml, {"disks": disks}, {"primitives": declared})
     assert [line.partition(" that SBD")[0] for line in lines] == ["f fences by a disk"] * left
 
 
@@ -441,6 +441,21 @@ def test_a_device_is_not_proven_while_sbd_does_not_run(devices, tmp_path):
     (tmp_path / "sbd.pid").unlink()
     assert devices.useless(**BY_DISK["disk"], time=60000).startswith("SBD doesn't run here")
     assert devices.useless("stonith:fence_ipmilan", {}, 60000) is None
+
+
+@pytest.mark.parametrize(
+    ("disk", "declared", "told"),
+    [
+        ("", {"properties": WATCHDOG}, True),
+        ("", {"properties": WATCHDOG, "absent": {"primitives": ["disk"]}}, False),
+        ("/dev/a", {"properties": WATCHDOG}, False),
+        ("", {"properties": FENCES}, False),  # the proof of the cluster's devices tells
+    ],
+)
+def test_a_disk_is_left_behind_by_hand_too(devices, tmp_path, disk, declared, told):
+    (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
+    xml = cib.difference(cib.empty(), {"primitives": BY_DISK})["xml"]
+    assert len(devices.left_behind(xml, None, declared)) == told
 
 
 def test_a_device_that_was_stopped_needs_no_sbd(sbd, devices, foreseen):
