@@ -474,8 +474,10 @@ def _sbd_unfit(cmha, running, cib):
     if unsafe:
         return unsafe
     left = __salt__["sbd_devices.left_behind"](cib, wanted, declared)
-    if wanted or left:
-        return (__salt__["sbd.unfit"](wanted) if wanted else []) + left
+    if wanted:
+        return __salt__["sbd.unfit"](wanted) + left
+    if left:
+        return left
     # a cluster that starts does so with what it has, whatever pillar says
     lines = [] if running else __salt__["sbd.problems"](_properties(cib), starts=True)
     lines = lines or __salt__["sbd.problems"](declared["properties"], starts=not running)

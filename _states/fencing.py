@@ -149,15 +149,11 @@ def passwords_kept(name):
 def _had(there, delays):
     """With the agents that they have: another one has to be proven first."""
     agents = {name: there[name]["agent"] for name in delays if name in there}
-    known = {name: _known_to(agent, delays[name]) for name, agent in agents.items()}
+    known = {
+        name: __utils__["fence_device.known_delays"](agent, delays[name])
+        for name, agent in agents.items()
+    }
     return {name: {"agent": agents[name], "params": each} for name, each in known.items() if each}
-
-
-def _known_to(agent, delays):
-    """An agent of cluster-glue has no delay of its own: that is for the one which pillar has in its place."""
-    if not __utils__["fence_agents.plugin"](agent):
-        return delays
-    return {name: value for name, value in delays.items() if name != "delay"}
 
 
 def _would(devices, left, new):

@@ -229,3 +229,17 @@ def is_stopped(primitive):
         As ``cib.model`` has it.
     """
     return str(primitive.get("meta", {}).get("target-role")).lower() == "stopped"
+
+
+def known_delays(agent, said):
+    """
+    Those of a device's delays that an agent knows: one of cluster-glue has none of its own.
+
+    agent
+        As in a primitive.
+    said
+        The delays, by the name of their parameter.
+    """
+    if not fence_agents.plugin(agent):
+        return said
+    return {name: value for name, value in said.items() if name != OWN_DELAY}

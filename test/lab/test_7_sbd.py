@@ -54,6 +54,14 @@ def restart_on(lab, host):
     at_rest(lab, host)
 
 
+def start_sbd_of_cms2_by_another_name(lab):
+    if active_node(lab) == "cms2":
+        lab.runner("cmha.failover", "cms")
+    lab.on("cms2", "hostname", "cms2.example.com")
+    restart_on(lab, "cms2")
+    lab.on("cms2", "hostname", "cms2")
+
+
 def test_a_disk_without_sbd_is_one_line(lab):
     """A device that somebody has declared, of an SBD that nobody has set up."""
     orchestrated(lab)
@@ -182,11 +190,7 @@ def test_status_says_when_a_host_has_another_name_than_its_slot(lab):
 
 def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
     """And what it says to do helps."""
-    if active_node(lab) == "cms2":
-        lab.runner("cmha.failover", "cms")
-    lab.on("cms2", "hostname", "cms2.example.com")
-    restart_on(lab, "cms2")
-    lab.on("cms2", "hostname", "cms2")
+    start_sbd_of_cms2_by_another_name(lab)
     said = "SBD here listens at the slot cms2.example.com since its start"
     assert any(said in line for line in faults(lab))
     assert lab.runner("cmha.leave", "cms2", "confirm=True")[0] == 0
@@ -222,11 +226,7 @@ def test_no_host_is_restarted_that_would_take_another_slot(lab):
 
 def test_the_second_hosts_sbd_keeps_the_pair_in_maintenance_mode_too(lab):
     """It has had another name at its start. And what the line says to do helps."""
-    if active_node(lab) == "cms2":
-        lab.runner("cmha.failover", "cms")
-    lab.on("cms2", "hostname", "cms2.example.com")
-    restart_on(lab, "cms2")
-    lab.on("cms2", "hostname", "cms2")
+    start_sbd_of_cms2_by_another_name(lab)
     done = lab.orchestrate()
     assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
     assert "in maintenance mode: systemctl restart corosync, on cms2" in done.printed

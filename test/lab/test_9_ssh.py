@@ -83,8 +83,9 @@ def test_what_would_restart_the_service_is_left_alone(lab, by_ssh):
 
 
 def test_another_state_file_says_what_to_use_instead(by_ssh):
-    (line,) = failed(by_ssh("cms1", "state.apply", "cmha.start"))
-    assert line.startswith("cms1: by salt-ssh only the state file cmha works")
+    (only,) = by_ssh("cms1", "state.apply", "cmha.start").values()
+    assert only["result"] is False
+    assert only["comment"].startswith("cms1: by salt-ssh only the state file cmha works")
 
 
 @pytest.mark.parametrize(
