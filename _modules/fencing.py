@@ -110,8 +110,9 @@ def there(nodes):
 
     CLI Example: none; parameters are secrets.
     """
+    xml = __salt__["crm.query"]()
     pacemaker = __utils__["cib.model"](
-        __salt__["crm.query"](), ["primitives", "templates", "locations", "fencing_levels"]
+        xml, ["primitives", "templates", "locations", "fencing_levels"]
     )
     pair = {
         "pacemaker": {**pacemaker, "properties": {"stonith-enabled": "true"}},
@@ -119,8 +120,8 @@ def there(nodes):
         "fencing": {"devices": []},
     }
     found = __utils__["cmha_fencing.devices"](pair, __salt__["crm.node"]())
-    is_stopped, primitives = __utils__["fence_device.is_stopped"], pacemaker["primitives"]
-    return {name: each for name, each in found.items() if not is_stopped(primitives[name])} or found
+    stopped, model = __utils__["cib_meta.stopped_at"], __utils__["cib.model"](xml)
+    return {name: each for name, each in found.items() if not stopped(model, name)} or found
 
 
 def undeclared(devices):

@@ -258,6 +258,27 @@ def watched():
     return named + _DISK_OPTION.findall(_setting("SBD_OPTS", ""))
 
 
+def read_disks():
+    """
+    The disks that the SBD which runs here reads; a list. It keeps those of its start, whatever its settings
+    say by now. One that is lost may be missing.
+
+    Source: the titles of its processes, in SBD's sbd-md.c.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd.read_disks
+    """
+    return sorted({watcher["disk"] for watcher in _watchers()})
+
+
+def _watchers():
+    titles = (_read([path]) for path in glob.glob(os.path.join(_PROC, "[0-9]*", "cmdline")))
+    return filter(None, map(_WATCHER.match, titles))
+
+
 def slot():
     """
     The name by which SBD takes its place on the disks when it starts here.
@@ -286,8 +307,7 @@ def slot_taken():
 
         salt cms1 sbd.slot_taken
     """
-    titles = (_read([path]) for path in glob.glob(os.path.join(_PROC, "[0-9]*", "cmdline")))
-    watcher = next(filter(None, map(_WATCHER.match, titles)), None)
+    watcher = next(_watchers(), None)
     if not watcher:
         return None
     listed = __salt__["bounded.run"](["sbd", "-d", watcher["disk"], "list"])["stdout"]
@@ -387,7 +407,7 @@ def running():
 def goes_by_quorum():
     """
     Whether SBD runs here without a disk: then it ends this host as soon as that has no quorum, in maintenance
-    mode, too.
+    mode, too. One whose settings have lost their disks counts as such: it is after its next start.
 
     CLI Example:
 

@@ -58,7 +58,7 @@ def misses(agent, params):
     """
     if not __utils__["cmha_sbd.writes_to_disk"](agent):
         return None
-    return unwatched(agent, params) or _for_another_slot(params)
+    return unwatched(agent, params) or _unread(agent, params) or _for_another_slot(params)
 
 
 def unwatched(agent, params):
@@ -83,8 +83,7 @@ def unwatched(agent, params):
     """
     named = _disks_of(agent, params)
     watched = __salt__["sbd.watched"]()
-    there = {os.path.realpath(each) for each in watched}
-    others = [each for each in named if os.path.realpath(each) not in there]
+    others = _others(named, watched)
     if not others:
         return None
     return (
@@ -151,7 +150,7 @@ def left_behind(xml, wanted, pacemaker):
     by_watchdog = __salt__["sbd.timeout"](pacemaker.get("properties", {}))
     if not wanted and (not by_watchdog or __salt__["sbd.watched"]()):
         return []
-    disks = set(wanted["disks"]) if wanted else set()
+    disks = wanted["disks"] if wanted else ()
     declared = [
         *pacemaker.get("primitives", ()),
         *pacemaker.get("absent", {}).get("primitives", ()),
@@ -160,7 +159,7 @@ def left_behind(xml, wanted, pacemaker):
         f"{name} fences by a disk that SBD would watch no more, so a host would run on that is taken for "
         f"dead; say pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
         for name, agent, params in _on_disks(xml)
-        if name not in declared and not set(_disks_of(agent, params)) <= disks
+        if name not in declared and _others(_disks_of(agent, params), disks)
     ]
 
 
@@ -189,10 +188,10 @@ def foreseen(xml, wanted, pacemaker, node):
         return []
     starts = bool(wanted) or __salt__["services.at_boot"]("sbd")
     on_disks = _on_disks(then)
-    if not on_disks:
-        properties = __utils__["cib.model"](then, ["properties"])["properties"]
-        return [_NOT_BY_QUORUM] if starts and __salt__["sbd.timeout"](properties) else []
-    if not starts:
+    properties = __utils__["cib.model"](then, ["properties"])["properties"]
+    if starts and __salt__["sbd.timeout"](properties) and not _is_any_for(on_disks, node):
+        return [_NOT_BY_QUORUM]
+    if on_disks and not starts:
         return [
             "SBD doesn't start with Corosync here, so this host would go on when it is fenced by the disk: "
             "two servers would be active; systemctl enable sbd"
@@ -231,13 +230,22 @@ def missing(xml):
         salt cms1 sbd_devices.missing "$(cat cib.xml)"
     """
     on_disks = _on_disks(xml)
-    if not on_disks:
-        by_watchdog = __utils__["cib_fencing.has_watchdog"](xml) and __salt__["sbd.watched"]()
-        return [_NOT_BY_QUORUM] if by_watchdog and not __salt__["sbd.goes_by_quorum"]() else []
-    if not __salt__["sbd.running"]():
+    if _is_left_to_the_watchdog(xml, on_disks):
+        return [_NOT_BY_QUORUM]
+    if on_disks and not __salt__["sbd.running"]():
         return [_DOES_NOT_RUN]
     found = {name: misses(agent, params) for name, agent, params in on_disks}
     return [f"{name}: {why}" for name, why in found.items() if why]
+
+
+def _is_left_to_the_watchdog(xml, on_disks):
+    """Whether that is counted on for this host, though SBD has a disk here."""
+    if not __utils__["cib_fencing.has_watchdog"](xml):
+        return False
+    by_settings = __salt__["sbd.watched"]() and not __salt__["sbd.goes_by_quorum"]()
+    if not by_settings and not __salt__["sbd.read_disks"]():
+        return False
+    return not (on_disks and _is_any_for(on_disks, __salt__["crm.node"]()))
 
 
 def _on_disks(xml):
@@ -246,8 +254,38 @@ def _on_disks(xml):
         (name, each["agent"], each.get("params", {}))
         for name, each in __utils__["cib_fencing.fence_devices"](xml).items()
         if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
-        and not __utils__["fence_device.is_stopped"](each)
+        and not __utils__["cib_meta.stopped_at"](__utils__["cib.model"](xml), name)
     ]
+
+
+def _is_any_for(on_disks, node):
+    return any(_plug(params, node) for _, _, params in on_disks)
+
+
+def _others(disks, known):
+    """One disk may have several names."""
+    there = {os.path.realpath(each) for each in known}
+    return [each for each in disks if os.path.realpath(each) not in there]
+
+
+def _unread(agent, params):
+    """SBD's settings have got other disks since its start. It heeds what it finds on any one."""
+    named = _disks_of(agent, params) or __salt__["sbd.watched"]()
+    read = __salt__["sbd.read_disks"]()
+    if not read or _others(read, named) != read:
+        return None
+    return (
+        f"it writes to {' and '.join(named) or 'no disk'}, and SBD here reads {' and '.join(read)} since its "
+        f"start: this host would run on when it is fenced so; {_restart()}"
+    )
+
+
+def _restart():
+    node = __salt__["crm.node"]()
+    return (
+        f"salt-run cmha.leave {node}, then salt-run cmha.rejoin {node}; in maintenance mode: systemctl "
+        f"restart corosync, on {node}"
+    )
 
 
 def _for_another_slot(params):
@@ -280,8 +318,7 @@ def _for_a_name_since_the_start(params, node):
         return None
     return (
         f"it writes to the slot {plug}, and SBD here listens at the slot {taken} since its start: this "
-        f"host would run on when it is fenced so; salt-run cmha.leave {node}, then salt-run cmha.rejoin "
-        f"{node}; in maintenance mode: systemctl restart corosync, on {node}"
+        f"host would run on when it is fenced so; {_restart()}"
     )
 
 

@@ -1,6 +1,6 @@
 """
-Which meta attribute counts for a resource: what stands nearest to it, its own before those of its template
-and of its group, and these before the cluster's defaults.
+Which meta attribute counts for a resource: what stands nearest to it, its own before those of its template,
+its group and its clone, and these before the cluster's defaults.
 
 Pure functions, on what pillar or ``cib_declared.check`` has below ``pacemaker``. What isn't what it should
 be counts for nothing; it is refused where its section is checked.
@@ -36,14 +36,32 @@ def nearest(declared, resource, name, sets=True):
     return None, ()
 
 
+def stopped_at(declared, resource):
+    """
+    Where it is said that a resource is stopped (``target-role``): a tuple of keys, empty where it isn't. By a
+    device that is stopped Pacemaker fences nobody.
+
+    declared, resource
+        See ``nearest``.
+    """
+    role, keys = nearest(declared, resource, "target-role", sets=False)
+    return keys if str(role).lower() == "stopped" else ()
+
+
 def _nearest_first(declared, resource, sets):
     said = mapping(declared.get("primitives")).get(resource)
     primitive = mapping(said)
     yield from _of(primitive, ("primitives", resource), sets)
     agent = primitive.get("agent", said)
+    groups = [
+        name
+        for name, each in mapping(declared.get("groups")).items()
+        if resource in listed(each.get("members") if isinstance(each, dict) else each)
+    ]
     for section, is_its in (
         ("templates", lambda name, _: agent == f"@{name}"),
-        ("groups", lambda _, each: resource in listed(each.get("members"))),
+        ("groups", lambda name, _: name in groups),
+        ("clones", lambda _, each: each.get("resource") in (resource, *groups)),
     ):
         for name, each in mapping(declared.get(section)).items():
             if isinstance(each, dict) and is_its(name, each):

@@ -340,8 +340,7 @@ def _why_useless(pacemaker, name, device, node):
         return f"{name} isn't for {node}"
     if device["agent"] == _WAITS_FOR_A_MESSAGE:
         return f"{name} hears nothing of a host without power"
-    role, _ = cib_meta.nearest(pacemaker, name, "target-role", sets=False)
-    return f"{name} is stopped (target-role)" if str(role).lower() == "stopped" else None
+    return f"{name} is stopped (target-role)" if cib_meta.stopped_at(pacemaker, name) else None
 
 
 def _nodes_without(pair, devices):

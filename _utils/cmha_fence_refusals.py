@@ -370,8 +370,8 @@ def _has_remote_nodes(pacemaker):
 
 def _fault(pacemaker, name, node, names, at):
     """Why nobody can fence a node with a device, or ``None``."""
-    role, keys = cib_meta.nearest(pacemaker, name, "target-role", sets=False)
-    if str(role).lower() == "stopped":
+    keys = cib_meta.stopped_at(pacemaker, name)
+    if keys:
         return SiteError(at(*keys), f"Stopped keeps {name} from fencing; leave it out")
     others = [each for each in names if each != node]
     bans = [_ban(pacemaker, name, each) for each in others]

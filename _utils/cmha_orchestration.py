@@ -28,7 +28,10 @@ _MEET = "cmha.start"
 # Seconds for which that waits for other sites that do the same
 _AT_ONCE = 0.5
 
-# So many sites are named where something is said of them
+# Where a step with one of these fails, a host may not have looked at its SBD since maintenance mode was left
+_UNGUARDED = frozenset(("cmha.managed", "cmha.sbd_guard"))
+
+# Of sites that weren't begun, so many are named
 _NAMED = 10
 
 # What ends a site's work, and not that of others: a defect, too, and who interrupts it
@@ -235,8 +238,8 @@ def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
             ret = then(ret)
         if ret["result"] is False and hosts == [pair.get("qnetd")] and not is_over:
             ret = _without_device(opts, pair, ret)
-        if ret["result"] is False and "cmha.managed" in sls and not is_over:
-            _guard(opts, name, pair)
+        if ret["result"] is False and _UNGUARDED.intersection(sls) and not is_over:
+            ret = _guarded(opts, pair, ret)
         if ret["result"] is False:
             ret = _with_way_back(opts, pair, ret)
             outcome["failed"] = ret["comment"]
@@ -286,10 +289,21 @@ def _without_device(opts, pair, ret):
     return {**ret, "result": True, "comment": line, "warnings": [line]}
 
 
-def _guard(opts, name, pair):
-    """One host has left maintenance mode, and what the other one's SBD needs may not have come."""
-    if pair["has_fence_devices"]:
-        _applied(opts, name, [node["id"] for node in pair["nodes"]], ["cmha.sbd_guard"])
+def _guarded(opts, pair, ret):
+    """One host has left maintenance mode, and what the other one's SBD needs may not have come. Each is asked
+    by itself: a step waits for no busy host once it has failed on another."""
+    if not pair["has_fence_devices"]:
+        return ret
+    answers, said = ret["changes"].get("ret", {}), [ret["comment"]]
+    for host in (node["id"] for node in pair["nodes"]):
+        if answers.get(host) is False:  # it has given no answer
+            continue
+        seen = _applied(opts, ret["name"], [host], ["cmha.sbd_guard"])
+        if seen["result"] is False:
+            said.append(f"Whether fencing would end {host} isn't seen; see salt-run cmha.status")
+        if seen.get("interrupted"):
+            break
+    return {**ret, "comment": ". ".join(said)}
 
 
 def _with_way_back(opts, pair, ret):

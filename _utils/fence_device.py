@@ -221,16 +221,6 @@ def delays(base):
         yield node, value
 
 
-def is_stopped(primitive):
-    """
-    Whether somebody has stopped a device: Pacemaker fences nobody by it then.
-
-    primitive
-        As ``cib.model`` has it.
-    """
-    return str(primitive.get("meta", {}).get("target-role")).lower() == "stopped"
-
-
 def known_delays(agent, said):
     """
     Those of a device's delays that an agent knows: one of cluster-glue has none of its own.

@@ -197,6 +197,22 @@ def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
     back(lab, "cms2")
 
 
+def test_and_when_the_running_sbd_reads_another_disk_than_its_settings_name(lab):
+    """They were changed by hand, and so was the device."""
+    (disk,) = lab.salt(["cms2"], "sbd.read_disks")["cms2"]
+
+    def name(old, new):
+        lab.on("cms2", "sed", "-i", f"s,{old},{new},", "/etc/default/sbd")
+        lab.on("cms1", "crm_resource", "-r", "fence-cms2", "-p", "devices", "-v", new)
+        at_rest(lab, "cms1")
+
+    name(disk, DISK)
+    said = f"fence-cms2: it writes to {DISK}, and SBD here reads {disk} since its start"
+    assert any(said in line for line in faults(lab))
+    name(DISK, disk)
+    it_is_good(lab)
+
+
 def test_a_pair_that_was_stopped_counts_on_no_old_disk_either(lab):
     third = "/dev/third-disk"
     for host in CMS:

@@ -175,9 +175,19 @@ def test_when_the_cluster_could_not_be_configured_each_host_looks_at_its_sbd(
     orchestration.answers = [{"h1": answer}]
     pair = {**CMS, "has_fence_devices": devices}
     ret = orchestration.apply(OPTS, "c", "east", pair, ["h1"], ["cmha.managed", "cmha.cluster"])
-    guard = (["h1", "h2"], "state.apply", ("cmha.sbd_guard",), {})
-    assert orchestration.asked[1:] == [guard] * (devices and answer is BAD)
+    guards = [([host], "state.apply", ("cmha.sbd_guard",), {}) for host in ("h1", "h2")]
+    assert orchestration.asked[1:] == guards * (devices and answer is BAD)
     assert ret["result"] is (answer is GOOD)
+
+
+@pytest.mark.parametrize("then", [GOOD, BAD])
+def test_so_does_a_host_that_was_busy_when_its_peer_was_lost(orchestration, then):
+    lost = orchestration.HostError("h1 doesn't answer")
+    orchestration.answers = [{"h1": lost, "h2": BUSY}, {"h2": BUSY}, {"h2": then}]
+    pair, sls = {**CMS, "has_fence_devices": True}, ["cmha.sbd_guard", "cmha.fencing"]
+    ret = orchestration.apply(OPTS, "c", "east", pair, ["h1", "h2"], sls)
+    assert orchestration.asked[1:] == [(["h2"], "state.apply", ("cmha.sbd_guard",), {})] * 2
+    assert ("Whether fencing would end h2 isn't seen" in ret["comment"]) is (then is BAD)
 
 
 def test_a_step_that_fails_in_maintenance_mode_tells_the_way_back(orchestration, monkeypatch):

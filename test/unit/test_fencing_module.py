@@ -555,10 +555,13 @@ def test_the_devices_that_somebody_has_put_into_the_cluster(module):
 @pytest.mark.parametrize(
     ("others", "asked"), [({}, ["old"]), ({"f": {"agent": "stonith:x"}}, ["f"])]
 )
-def test_one_that_was_stopped_is_not_asked_beside_others(module, pure, others, asked):
-    old = {"old": {"agent": "stonith:fence_sbd", "meta": {"target-role": "Stopped"}}}
-    host = module(
-        0, cib=pure("cib").difference(EMPTY_CIB, {"primitives": {**old, **others}})["xml"]
-    )
+@pytest.mark.parametrize("section", ["primitives", "groups"])
+def test_one_that_was_stopped_is_not_asked_beside_others(module, pure, section, others, asked):
+    there = {
+        "primitives": {"old": {"agent": "stonith:fence_sbd"}, **others},
+        "groups": {"g": {"members": ["old"]}},
+    }
+    next(iter(there[section].values()))["meta"] = {"target-role": "Stopped"}
+    host = module(0, cib=pure("cib").difference(EMPTY_CIB, there)["xml"])
     host.__salt__["crm.node"] = lambda: "cms1"
     assert list(host.there(["cms1", "cms2"])) == asked

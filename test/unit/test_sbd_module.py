@@ -48,7 +48,7 @@ def devices(load_file, sbd):
     sbd.__salt__.update(
         {
             f"sbd.{name}": getattr(sbd, name)
-            for name in "running watched slot slot_taken goes_by_quorum timeout".split()
+            for name in "running watched read_disks slot slot_taken goes_by_quorum timeout".split()
         }
     )
     sbd.__salt__["crm.node"] = lambda: NODE
@@ -458,11 +458,62 @@ def test_a_disk_is_left_behind_by_hand_too(devices, tmp_path, disk, declared, to
     assert len(devices.left_behind(xml, None, declared)) == told
 
 
-def test_a_device_that_was_stopped_needs_no_sbd(sbd, devices, foreseen):
+STOPPED = {"target-role": "Stopped"}
+WAYS_TO_STOP = [
+    {"primitives": {**BMC, "disk": {**BY_DISK["disk"], "meta": STOPPED}}},
+    {"groups": {"g": {"members": ["disk"], "meta": STOPPED}}},
+    {"clones": {"c": {"resource": "disk", "meta": STOPPED}}},
+    {"groups": {"g": {"members": ["disk"]}}, "clones": {"c": {"resource": "g", "meta": STOPPED}}},
+    {"rsc_defaults": STOPPED},
+]
+
+
+@pytest.mark.parametrize("how", WAYS_TO_STOP)
+def test_a_device_that_was_stopped_needs_no_sbd(sbd, devices, foreseen, how):
     sbd.enabled = False
-    stopped = {"disk": {**BY_DISK["disk"], "meta": {"target-role": "Stopped"}}}
-    there = {"properties": FENCES, "primitives": {**BMC, **stopped}}
+    there = {"properties": FENCES, "primitives": {**BMC, **BY_DISK}, **how}
     assert foreseen(there, {}) == devices.missing(cib.difference(cib.empty(), there)["xml"]) == []
+
+
+OF_THE_PEER = {"disk": {"agent": "stonith:fence_sbd", "params": {"pcmk_host_list": "peer"}}}
+
+
+@pytest.mark.parametrize("how", [*WAYS_TO_STOP, {"primitives": OF_THE_PEER}])
+def test_a_device_that_does_not_fence_this_host_leaves_it_to_the_watchdog(devices, foreseen, how):
+    there = {"properties": WATCHDOG, "primitives": BY_DISK, **how}
+    xml = cib.difference(counts_on_watchdogs("70s"), there)["xml"]
+    assert foreseen(there, {}) == [line[:32] for line in devices.missing(xml)] == [BY_QUORUM]
+
+
+def started_with(tmp_path, *disks):
+    for number, disk in enumerate(disks, 80):
+        (tmp_path / str(number)).mkdir()
+        (tmp_path / f"{number}/cmdline").write_text(f"sbd: watcher: {disk} - slot: 0 - uuid: 7\0")
+
+
+def test_sbd_keeps_a_disk_that_its_settings_have_lost(sbd, devices, tmp_path):
+    assert (sbd.goes_by_quorum(), devices.missing(counts_on_watchdogs("70s"))) == (True, [])
+    started_with(tmp_path, "/dev/a")
+    (line,) = devices.missing(counts_on_watchdogs("70s"))
+    # who restarts hosts one by one has to know what it will be
+    assert (sbd.goes_by_quorum(), line[:32]) == (True, BY_QUORUM)
+
+
+@pytest.mark.parametrize(
+    ("read", "told"), [([], False), (["/dev/b"], True), (["/dev/a", "/dev/b"], False)]
+)
+def test_and_reads_none_that_they_have_got_since_its_start(sbd, devices, tmp_path, read, told):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
+    started_with(tmp_path, *read)
+    sbd.units.update({f"sbd -d {disk} list": f"0\t{NODE}\tclear\t\n" for disk in read})
+    lines = devices.missing(CIB.format("0", ON_DISK.format("/dev/a")))
+    assert ["/dev/a, and SBD here reads /dev/b since" in line for line in lines] == [True] * told
+
+
+def test_a_disk_under_another_name_is_not_left_behind(devices, tmp_path):
+    (tmp_path / "link").symlink_to("/dev/a")
+    xml = cib.difference(cib.empty(), {"primitives": BY_DISK})["xml"]
+    assert devices.left_behind(xml, {"disks": [str(tmp_path / "link")]}, {}) == []
 
 
 def test_settings_of_ones_own_are_no_reason_for_a_restart(sbd, tmp_path):
