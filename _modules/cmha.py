@@ -10,9 +10,6 @@ import salt.utils.path
 import salt.utils.yaml
 from salt.exceptions import CommandExecutionError
 
-# What the formula knows before pillar says anything, and by platform: files below salt://cmha
-_TABLES = ("defaults", "platforms")
-
 # The mapping of a run of states, in __context__
 _MADE = "cmha.mapping"
 
@@ -95,7 +92,7 @@ def by_ssh():
     return os.path.basename(__opts__.get("root_dir") or "") == _OF_SALT_SSH
 
 
-def tables(saltenv=None):
+def tables(saltenv=None, digest=None):
     """
     What the formula knows by itself: the content of ``cmha/defaults.yaml`` and of ``cmha/platforms.yaml``.
     Raises ``CommandExecutionError`` where the master hasn't got them, and where this is no host with a
@@ -103,6 +100,9 @@ def tables(saltenv=None):
 
     saltenv
         See ``mapped``.
+    digest
+        Of those that the master has, see ``cmha_served.defaults``. Where this host has fetched the same
+        before, it doesn't ask for them.
 
     CLI Example:
 
@@ -112,21 +112,36 @@ def tables(saltenv=None):
     """
     _need_pillar()
     saltenv = saltenv or __opts__.get("saltenv") or "base"
-    return __salt__["bounded.once"](("tables", saltenv), lambda: _fetched(saltenv))
+    return __salt__["bounded.once"](
+        ("tables", saltenv), lambda: list(map(_read, _kept(saltenv, digest) or _fetched(saltenv)))
+    )
+
+
+def _kept(saltenv, digest):
+    """The paths of the tables in the minion's cache, if they are the master's."""
+    if not digest:
+        return None
+    names = __utils__["cmha_code.tables"]()
+    paths = [os.path.join(__opts__["cachedir"], "files", saltenv, name) for name in names]
+    is_there = all(map(os.path.isfile, paths))
+    return paths if is_there and __utils__["cmha_code.digest"](paths) == digest else None
 
 
 def _fetched(saltenv):
-    names = [f"salt://cmha/{table}.yaml" for table in _TABLES]
-    found = []
-    for name, path in zip(names, __salt__["cp.cache_files"](names, saltenv=saltenv)):
+    names = [f"salt://{name}" for name in __utils__["cmha_code.tables"]()]
+    paths = __salt__["cp.cache_files"](names, saltenv=saltenv)
+    for name, path in zip(names, paths):
         if not path:
             raise CommandExecutionError(
                 f"{__grains__['id']}: the master has no {name} in the environment {saltenv}; set this "
                 "minion's saltenv, or name it: saltenv=…"
             )
-        with salt.utils.files.fopen(path, encoding="utf-8") as file:
-            found.append(salt.utils.yaml.safe_load(file))
-    return found
+    return paths
+
+
+def _read(path):
+    with salt.utils.files.fopen(path, encoding="utf-8") as file:
+        return salt.utils.yaml.safe_load(file)
 
 
 def mapping(defaults, platforms, pillar=None):

@@ -159,8 +159,8 @@ def health(known=None, saltenv=None, pillarenv=None):
     one line in the answer.
 
     known
-        What the master knows of this host's pair: a mapping with ``resource``, ``service`` and ``port``. The
-        default is what pillar says.
+        What the master knows of this host's pair: a mapping with ``resource``, ``service`` and ``port``; the
+        default is what pillar says. It may have ``tables``, their digest, see ``cmha.tables``.
     saltenv, pillarenv
         See ``fitness``.
 
@@ -223,7 +223,7 @@ def health(known=None, saltenv=None, pillarenv=None):
         seen = __salt__["cmha_seen.cluster"]()
         pillar, wanted, wrong = None, None, None
         if not seen["waits"]:
-            pillar, wanted, wrong = _declared(saltenv, pillarenv)
+            pillar, wanted, wrong = _declared(saltenv, pillarenv, (known or {}).get("tables"))
         given = known or wanted or {}
         of_service = map(given.get, ("resource", "service", "port"))
         with _in_memory(pillar):
@@ -248,19 +248,19 @@ def _in_memory(pillar):
         __pillar__["cmha"] = before
 
 
-def _declared(saltenv, pillarenv):
+def _declared(saltenv, pillarenv, digest_):
     """Pillar as it is now, and what ``_wanted`` says of it. Without pillar, why there is none."""
     try:
         pillar = _pillar(saltenv, pillarenv)
     except CommandExecutionError as error:
         return None, None, str(error)
-    return pillar, *_wanted(pillar, saltenv)
+    return pillar, *_wanted(pillar, saltenv, digest_)
 
 
-def _wanted(pillar, saltenv):
+def _wanted(pillar, saltenv, digest_):
     """What the map gives this host, or why nothing. It asks the cluster, and would wait for what hangs."""
     try:
-        return _mapping(pillar, saltenv), None
+        return _mapping(pillar, saltenv, digest_), None
     except CommandExecutionError as error:
         wrong = str(error)
     try:
@@ -434,9 +434,9 @@ def _of_this_host(pillar):
     return __utils__["cmha_site.of_host"](pillar, __grains__["id"])
 
 
-def _mapping(pillar, saltenv):
+def _mapping(pillar, saltenv, digest_=None):
     saltenv = saltenv or __opts__.get("saltenv") or "base"
-    tables = __salt__["cmha.tables"](saltenv)
+    tables = __salt__["cmha.tables"](saltenv, digest_)
     cmha = __salt__["bounded.once"](
         ("mapping", saltenv, repr(pillar)),
         lambda: __salt__["cmha.mapping"](*tables, pillar=pillar),

@@ -1,6 +1,6 @@
 """
-The formula's modules, by a digest: a host's are compared with those that the master would give it, since to
-compare takes less than to sync.
+The formula's modules and tables, by a digest: a host's are compared with those that the master would give
+it, since to compare takes less than to sync.
 """
 
 import glob
@@ -19,6 +19,11 @@ def __virtual__():
     return True
 
 
+def tables():
+    """What the formula knows before pillar says anything, and by platform: files below ``salt://``."""
+    return ["cmha/defaults.yaml", "cmha/platforms.yaml"]
+
+
 def synced(directory, kinds=KINDS):
     """
     A digest of the modules that Salt has synced to a directory.
@@ -35,7 +40,7 @@ def synced(directory, kinds=KINDS):
 
 def digest(paths):
     """
-    A digest of modules: of the name, the kind and the content of each.
+    A digest of modules, or tables: of the name, the kind and the content of each.
 
     paths
         Those of their files, below a directory that is called like their kind.

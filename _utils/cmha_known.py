@@ -6,6 +6,7 @@ as hosts see the same, see ``cmha_found``; what it knew of a site whose pillar i
 
 import functools
 
+import cmha_code
 import cmha_found
 import cmha_memory
 import cmha_only
@@ -14,10 +15,7 @@ import cmha_pillars
 import cmha_served
 import cmha_sites
 import cmha_typed
-import salt.utils.yaml
 from mappings import mapping
-
-_DEFAULTS = "cmha/defaults.yaml"
 
 # The pillars of so many sites are compiled sooner than their hosts answer
 _FEW = 2
@@ -400,24 +398,22 @@ def _remember(opts, known):
 
 def _defaults(opts):
     """The formula's defaults, and what is wrong with its environment. What nobody has said of that is found
-    out here, once, and written down in ``opts``."""
+    out here, once, and written down in ``opts``; so is the digest of the tables, for hosts."""
     wanted = opts["saltenv"]
     opts["saltenv"] = wanted or "base"
-    defaults = _formulas_defaults(opts, opts["saltenv"])
+    defaults, opts["cmha_tables"] = cmha_served.defaults(opts, opts["saltenv"])
     if defaults:
         return defaults, None
-    known = {each: _formulas_defaults(opts, each) for each in cmha_served.environments(opts)}
-    others = [each for each, defaults in known.items() if defaults]
+    known = {each: cmha_served.defaults(opts, each) for each in cmha_served.environments(opts)}
+    others = [each for each, (defaults, _) in known.items() if defaults]
     if len(others) == 1 and not wanted:
         (opts["saltenv"],) = others
-        return known[others[0]], None
+        defaults, opts["cmha_tables"] = known[others[0]]
+        return defaults, None
     there = "nor in another"
     if others:
         there = f"it is in {' and '.join(others)}; say which: saltenv={others[0]}"
-    where = f"this master has no salt://{_DEFAULTS} in the environment {opts['saltenv']}"
+    where = (
+        f"this master has no salt://{cmha_code.tables()[0]} in the environment {opts['saltenv']}"
+    )
     return None, f"{where}; {there}"
-
-
-def _formulas_defaults(opts, saltenv):
-    text = cmha_served.text(opts, _DEFAULTS, saltenv)
-    return salt.utils.yaml.safe_load(text) if text else None

@@ -53,6 +53,9 @@ _LONGEST_LOOK = {
 # or that only tests states, or takes modules in
 _LONGEST_WITHOUT_CHANGE = 300
 
+# Seconds for which the bus is read without a rest
+_LISTEN = 0.05
+
 _ONE_AT_A_TIME = threading.Lock()
 
 # Seconds for which a salt-master may listen nowhere that is about to start
@@ -111,7 +114,7 @@ class Master:
         """Until hosts have done the states that they are busy with, or the end; those that still do them, as
         ``busy`` returns them."""
         waits = f"waiting for other states to end: {_each(occupied)}"
-        with cmha_progress.printed(self.opts, waits, occupied):
+        with cmha_progress.printed(self.opts, waits):
             while occupied and time.monotonic() <= end:
                 try:
                     time.sleep(1)
@@ -155,32 +158,28 @@ class Master:
 
     def _returned(self, hosts, function, arguments, **how):
         """The full returns by host; by a job for all who ask the same side by side."""
-        job = functools.partial(self._job, function, arguments, cmha_together.how_many(), **how)
         question = [function, arguments, how]
         longest = _longest(function, how)
         longest = longest and min(longest, self.longest or longest)
-        shared = cmha_together.asked(question, hosts, job, self.patience, longest)
-        if shared is not None:
-            return shared
-        if longest:  # Salt itself waits as long as a host says that it still works
-            return cmha_together.alone(hosts, job, longest)
-        how = self._patient(len(hosts), **how)
-        with _client(self.opts) as client:
-            return client.cmd(
-                list(hosts), function, arguments, tgt_type="list", full_return=True, **how
-            )
+        with cmha_progress.waiting_for(hosts) as answered:
+            sites = cmha_together.how_many()
+            job = functools.partial(self._job, function, arguments, sites, answered, **how)
+            shared = cmha_together.asked(question, hosts, job, self.patience, longest)
+            return cmha_together.alone(hosts, job, longest) if shared is None else shared
 
-    def _job(self, function, arguments, sites, hosts, **how):
+    def _job(self, function, arguments, sites, answered, hosts, **how):
         """The full returns, as they come; while a pair of each of so many sites may be at work."""
+        # to name who is silent, Salt would read all its keys after each job
+        how = self._patient(max(len(hosts), 2 * sites), expect_minions=False, **how)
+        left = set(hosts)
         with _client(self.opts) as client:
-            with (
-                _ONE_AT_A_TIME
-            ):  # what the client loads at its first answer: Salt 3006 can't by two threads
-                client.returners.get(f"{self.opts.get('master_job_cache')}.get_load")
-            # to name who is silent, Salt would read all its keys after each job
-            how = self._patient(max(len(hosts), 2 * sites), expect_minions=False, **how)
             for returned in client.cmd_cli(hosts, function, arguments, tgt_type="list", **how):
-                yield from (returned or {}).items()
+                for host, each in (returned or {}).items():
+                    left.discard(host)
+                    answered(host)
+                    yield host, each
+                if not left:
+                    return
 
     def _patient(self, number, **how):
         """So many hosts take the master a while; who has no answer by then is asked whether it still works.
@@ -254,21 +253,35 @@ class Master:
     def announced(self, site, pair, action, what, hosts):
         return cmha_progress.announced(self.opts, site, pair, action, what=what, hosts=hosts)
 
-    def printed(self, line, hosts):
-        return cmha_progress.printed(self.opts, line, hosts, at_once=False)
+    def printed(self, line):
+        return cmha_progress.printed(self.opts, line, at_once=False)
 
 
 @contextlib.contextmanager
 def _client(opts):
     """Salt's client. At its end it would take away what all loaders of this process have loaded, and a thread
     that loads a module at that moment would fail."""
-    with salt.client.get_local_client(mopts=opts) as client:
+    # One after the other, the first job is out sooner. And what the client loads at its first answer, Salt
+    # 3006 can't load by two threads.
+    with _ONE_AT_A_TIME:
+        client = salt.client.get_local_client(mopts=opts)
+        client.returners.get(f"{opts.get('master_job_cache')}.get_load")
+    client.get_returns_no_block = functools.partial(_heard, client)
+    with client:
         try:
             yield client
         finally:
             for kind, held in list(vars(client).items()):
                 if isinstance(held, salt.loader.lazy.LazyLoader):
                     setattr(client, kind, {})
+
+
+def _heard(client, tag, match_type=None):
+    """A job's events, and ``None`` when there has been none for a moment. Salt's own rests after each event
+    that is somebody else's: where a hundred come in a second it falls behind, and takes hosts for silent
+    whose answers it hasn't read yet."""
+    while True:
+        yield client.event.get_event(wait=_LISTEN, tag=tag, match_type=match_type, full=True)
 
 
 def _refuses(host, port):
@@ -355,7 +368,7 @@ def fitness(opts, hosts, ours, sls=None, longest=None):
     """
     master = Master(opts, longest=longest)
     question = ("cmha_look.everything", sls) if sls else ("cmha_host.fitness",)
-    with master.printed("preflight", hosts):
+    with master.printed("preflight"):
         # in one job: a pair's hosts try at the same time whether they hear each other
         answers = master.ask(hosts, *question)
         there = [host for host, each in answers.items() if not is_silent(each)]

@@ -65,14 +65,17 @@ def _facts(master, pairs):
         of_known.setdefault(_known(pair), []).extend(node["id"] for node in pair["nodes"])
     if not of_known:
         return {}
+    tables = master.opts.get("cmha_tables")
+    more = {"tables": tables} if tables else {}
     of = ", ".join(f"{site} {pair['pair']}" for site, pair in pairs[:3])
-    every = [host for hosts in of_known.values() for host in hosts]
-    with master.printed(f"{of}{', …' if len(pairs) > 3 else ''}: status", every):
+    with master.printed(f"{of}{', …' if len(pairs) > 3 else ''}: status"):
         return cmha_together.each(
             master.opts,
             None,
             of_known,
-            lambda known, hosts: master.ask(hosts, "cmha_host.health", dict(zip(_KNOWN, known))),
+            lambda known, hosts: master.ask(
+                hosts, "cmha_host.health", dict(zip(_KNOWN, known), **more)
+            ),
         )
 
 

@@ -30,7 +30,7 @@ class _Plan(cmha_pair.Pair):
     def run(self):
         planned = {"hosts": {}, "restart": None, "cluster": None, "error": None}
         try:
-            with self.master.printed(f"{self.site} {self.pair['pair']}: plan", self.hosts):
+            with self.master.printed(f"{self.site} {self.pair['pair']}: plan"):
                 sls = ",".join(cmha_steps.planned_state_files(self.pair))
                 answers = self.master.ask(self.hosts, "state.apply", sls, test=True)
             lost = [str(each) for each in answers.values() if isinstance(each, HostError)]

@@ -25,21 +25,17 @@ _TIME = 11
 
 # Seconds between two lines of a step that goes on
 _PATIENCE = 5
-# Seconds after which it is seen that a step is over: who waits for that waits so long. The bus is read all
-# the time, since a master may wait for who is slow to read.
-_LISTEN = 0.01
 
 # So many hosts are named in a line
 _NAMED = 6
-
-# By this Salt asks a host whether it is still at a job
-_STILL_THERE = "saltutil.find_job"
 
 # What a person reads; in other formats a progress is nobody's
 _FOR_PEOPLE = (None, "nested", "highstate", "cmha")
 
 # Where many are worked at side by side: those, and the one that is this thread's
 _mine = contextvars.ContextVar("cmha_progress", default=None)
+# The hosts that haven't answered, of the step that is printed
+_waiting = contextvars.ContextVar("cmha_waiting", default=None)
 
 
 def __virtual__():
@@ -129,7 +125,7 @@ def announced(opts, site, pair, action, *, what, hosts):
     tell(opts, site, pair, action, "begin", **data)
     began = time.monotonic()
     try:
-        with printed(opts, f"{site} {pair}: {what}", hosts):
+        with printed(opts, f"{site} {pair}: {what}"):
             yield outcome
     except BaseException as error:
         outcome["failed"] = str(error) or type(error).__name__
@@ -143,7 +139,7 @@ def announced(opts, site, pair, action, *, what, hosts):
 
 
 @contextlib.contextmanager
-def printed(opts, line, hosts, at_once=True):
+def printed(opts, line, at_once=True):
     """
     While the body runs, say so on the terminal of salt-run, as ``announced`` does, and nowhere else.
 
@@ -151,8 +147,6 @@ def printed(opts, line, hosts, at_once=True):
         The master's configuration.
     line
         What is done, in words.
-    hosts
-        The minions that work at it.
     at_once
         Whether to say it when it begins, and not only when it takes long.
     """
@@ -166,14 +160,36 @@ def printed(opts, line, hosts, at_once=True):
         return
     if at_once:
         _print(line)
-    over = threading.Event()
-    clock = threading.Thread(target=_go_on, args=(opts, line, frozenset(hosts), over), daemon=True)
+    over, waiting = threading.Event(), set()
+    clock = threading.Thread(target=_go_on, args=(line, waiting, over), daemon=True)
     clock.start()
+    before = _waiting.set(waiting)
     try:
         yield
     finally:
+        _waiting.reset(before)
         over.set()
         clock.join()
+
+
+@contextlib.contextmanager
+def waiting_for(hosts):
+    """
+    While the body runs, the line that is ``printed`` names these hosts.
+
+    hosts
+        Minion ids.
+
+    Gives a function, which any thread calls with a host that has answered.
+    """
+    waiting = _waiting.get()
+    if waiting is None:
+        waiting = set()
+    waiting.update(hosts)
+    try:
+        yield waiting.discard
+    finally:
+        waiting.difference_update(hosts)
 
 
 def _somebody_reads(opts):
@@ -182,20 +198,11 @@ def _somebody_reads(opts):
     return is_there and opts.get("output") in _FOR_PEOPLE
 
 
-def _go_on(opts, line, hosts, over):
+def _go_on(line, waiting, over):
     """Until the step is over, say every few seconds that it goes on, and for whom it waits."""
-    waiting = set()
-    next_line = time.monotonic() + _PATIENCE
-    with salt.utils.event.get_event("master", opts["sock_dir"], opts=opts, listen=True) as bus:
-        while not over.is_set():
-            event = bus.get_event(wait=_LISTEN, tag="salt/job/") or {}
-            if "minions" in event:  # a new job
-                waiting.update(hosts.intersection(event["minions"]))
-            elif "return" in event and event.get("fun") != _STILL_THERE:
-                waiting.discard(event.get("id"))
-            if time.monotonic() >= next_line and not over.is_set():
-                _print(line + (f" (waiting for {_some(waiting)})" if waiting else ""))
-                next_line += _PATIENCE
+    while not over.wait(_PATIENCE):
+        hosts = waiting.copy()  # other threads change it
+        _print(line + (f" (waiting for {_some(hosts)})" if hosts else ""))
 
 
 def _some(hosts):

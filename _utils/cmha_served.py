@@ -8,31 +8,31 @@ import contextlib
 import cmha_code
 import salt.fileserver
 import salt.utils.files
+import salt.utils.yaml
 
 
 def __virtual__():
     return True
 
 
-def text(opts, path, saltenv):
+def defaults(opts, saltenv):
     """
-    The content of a file.
+    The formula's defaults.
 
     opts
         The master's configuration.
-    path
-        As after ``salt://``.
     saltenv
         An environment.
 
-    Returns ``None`` where the environment has no such file.
+    Returns their content, and a digest of all ``cmha_code.tables``; each is ``None`` where the environment
+    hasn't got it.
     """
     with _files(opts) as files:
-        found = files.find_file(path, saltenv)["path"]
-    if not found:
-        return None
-    with salt.utils.files.fopen(found) as file:
-        return file.read()
+        paths = [files.find_file(name, saltenv)["path"] for name in cmha_code.tables()]
+    if not paths[0]:
+        return None, None
+    with salt.utils.files.fopen(paths[0]) as file:
+        return salt.utils.yaml.safe_load(file), cmha_code.digest(paths) if all(paths) else None
 
 
 def environments(opts):
@@ -51,7 +51,7 @@ def modules(opts, saltenv):
     The modules that minions and this master get of an environment.
 
     opts, saltenv
-        See ``text``.
+        See ``defaults``.
 
     Returns by kind (see ``cmha_code``) a list of paths.
     """

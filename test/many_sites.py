@@ -5,15 +5,16 @@ sessions and returns over Salt's own channels; what they return is made up.
 """
 
 import contextlib
+import functools
 import json
 import os
 import re
-import resource
 import shutil
 import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from pathlib import Path
@@ -204,6 +205,16 @@ class Master:
         os.killpg(self._process.pid, signal.SIGTERM)
         self._process.wait()
 
+    @contextlib.contextmanager
+    def minions_held(self):
+        """They hear and say nothing until what this gives is called."""
+        let_go = functools.partial(self._minions.send_signal, signal.SIGCONT)
+        self._minions.send_signal(signal.SIGSTOP)
+        try:
+            yield let_go
+        finally:
+            let_go()
+
     def run(self, *command):
         """A command of salt-run, with data for its output."""
         return self._ran("salt-run", "--out=json", *command)
@@ -237,24 +248,27 @@ class Master:
     def cost(self, *command):
         """What a command of salt-run costs, which has to go well."""
         del self.jobs[:]
-        cpu, own = self._seconds_of_processors(), resource.getrusage(resource.RUSAGE_CHILDREN)
-        began = time.monotonic()
-        with Peak(self._process.pid) as peak:
-            done = self.run(*command)
-        wall = time.monotonic() - began
-        after = resource.getrusage(resource.RUSAGE_CHILDREN)
-        if done.returncode:
-            said = f"{done.stdout[:3000]}…{done.stderr[:3000]}"
-            raise RuntimeError(f"{' '.join(command)}: exit {done.returncode}\n{said}")
+        cpu, began = self._seconds_of_processors(), time.monotonic()
+        words = ["salt-run", "-c", str(self.directory), "--out=json", *command]
+        with Peak(self._process.pid) as peak, tempfile.TemporaryFile("w+") as said:
+            process = subprocess.Popen(words, stdout=said, stderr=said)
+            _, status, used = os.wait4(process.pid, 0)  # what this one process has used
+            wall = time.monotonic() - began
+            process.returncode = os.waitstatus_to_exitcode(status)
+            if process.returncode:
+                said.seek(0)
+                raise RuntimeError(
+                    f"{' '.join(command)}: exit {process.returncode}\n{said.read(6000)}"
+                )
         return {
             "jobs": len(self.jobs),
             "seconds": round(wall, 2),
             "found": round(self._first_job - began, 2),
             "hosts": round(sum(seconds for _, _, seconds in self.jobs), 2),
             "master_cpu": round(self._seconds_of_processors() - cpu, 2),
-            "salt_run_cpu": round(after.ru_utime + after.ru_stime - own.ru_utime - own.ru_stime, 2),
+            "salt_run_cpu": round(used.ru_utime + used.ru_stime, 2),
             "master_mib": round(peak.bytes / 2**20),
-            "salt_run_mib": round(after.ru_maxrss / 2**10),
+            "salt_run_mib": round(used.ru_maxrss / 2**10),
         }
 
     def _seconds_of_processors(self):

@@ -8,7 +8,8 @@ return is made up, after the seconds that the lab's hosts took. They have their 
 often as real hosts do, and ask for no files. So this measures Salt and cmha, and no host;
 "own" is the time of the whole without that of the hosts, which take as long at one site as at many, side by
 side. "found" is the time until the first job has reached its hosts: salt-run starts, and finds the sites.
-The minions have the same processors as the master. "ratio" is by the seconds of the first number.
+The minions have the same processors as the master. "ratio" is by the seconds of the first number, and
+"own_ratio" by its "own". Each figure is of one run.
 
 First all pairs are bare; then there is nothing to do; then come status and cmha.sites ("find"). A last line
 gives the growth: the power of the number of sites by which a figure grows (0 not at all, 1 as the number
@@ -58,6 +59,7 @@ COLUMNS = (
     "seconds",
     "ratio",
     "own",
+    "own_ratio",
     "found",
     "master_cpu",
     "salt_run_cpu",
@@ -70,18 +72,23 @@ def main():
     numbers = [int(each) for each in (os.environ.get("SITES") or "1 10 50 250").split()]
     quick = bool(os.environ.get("QUICK"))
     rows = {number: measured(number, quick) for number in numbers}
+    least = rows[numbers[0]]
     for row in rows.values():
         for what, cost in row.items():
-            least = rows[numbers[0]][what]["hosts"]
-            cost["own"] = round(cost["seconds"] - (0 if quick else least), 2)
-            cost["compared_to"] = f"{numbers[0]} sites"
-            cost["ratio"] = round(cost["seconds"] / rows[numbers[0]][what]["seconds"], 2)
+            cost["own"] = round(cost["seconds"] - (0 if quick else least[what]["hosts"]), 2)
+            cost["own_ratio"] = round(cost["own"] / least[what]["own"], 2)
+            cost.update(figures.row(cost["seconds"], f"{numbers[0]} sites", least[what]["seconds"]))
     for what in rows[numbers[0]]:
         print(f"\n{what:10}" + "".join(f"{each:>14}" for each in COLUMNS))
         for number, row in rows.items():
             print(f"{number:10}" + "".join(f"{row[what][each]:14}" for each in COLUMNS))
         print(f"{'growth':10}" + "".join(f"{growth(rows, what, each):14.2f}" for each in COLUMNS))
-    figures.keep(sites=rows)
+    figures.keep(sites={number: _kept(row, quick) for number, row in rows.items()})
+
+
+def _kept(row, quick):
+    """Jobs and seconds of the first run; the others below their names."""
+    return {**row["first"], "quick": quick, **{key: row[key] for key in row if key != "first"}}
 
 
 if __name__ == "__main__":

@@ -132,6 +132,23 @@ def test_to_find_sites_each_host_is_asked_once(master, begun, only, sites):
     assert (len(found["sites"]), jobs) == (sites, [("cmha_host.digest", NUMBER * 4)])
 
 
+def test_answers_are_heard_on_a_busy_bus(master, begun):
+    """Salt's own client reads a hundred events of others in a second, and gives hosts up meanwhile."""
+    with (
+        salt.utils.event.get_master_event(master.opts, master.opts["sock_dir"]) as bus,
+        master.minions_held() as let_go,
+        master.begun("cmha.status", "pair=cms") as process,
+    ):
+        while bus.get_event(wait=300, tag="salt/job/").get("fun") != "cmha_host.health":
+            pass
+        bus.close_pub()
+        for number in range(3000):
+            bus.fire_event({}, f"of/others/{number}")
+        let_go()
+        printed, _ = process.communicate()
+    assert process.returncode == 0, printed
+
+
 def test_a_mistyped_argument_is_no_success(master):
     """Salt would print the function's documentation, and exit with 0: good, to a script."""
     ran = master.run("cmha.status", "sites=s0*")

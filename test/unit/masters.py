@@ -74,7 +74,7 @@ class FakeMaster(Master):
         yield {}
 
     @contextlib.contextmanager
-    def printed(self, line, hosts):
+    def printed(self, line):
         yield
 
     def _note(self, what, hosts, arguments, options):

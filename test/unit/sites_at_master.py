@@ -8,6 +8,7 @@ from types import MappingProxyType
 import cmha_site
 import facts as facts_of_hosts
 import pytest
+import salt.utils.yaml
 from pillars import SITE, site_like
 
 TIMEOUTS = {"timeout", "gather_job_timeout"}
@@ -32,18 +33,8 @@ class Hosts:
     def __exit__(self, *_):
         pass
 
-    def cmd(self, tgt, fun, arg, *, tgt_type, kwarg=None, full_return=False, **seconds):
-        assert seconds.keys() <= TIMEOUTS
-        assert tgt_type == "list"
-        self.asked.append(fun)
-        self.environments.append(kwarg)
-        if isinstance(fun, list):  # a sync, whose answers nobody reads
-            return {}
-        assert full_return
-        return dict(self._returns(tgt, fun, arg, kwarg))
-
     def cmd_cli(self, tgt, fun, arg, *, tgt_type, expect_minions, kwarg=None, **seconds):
-        """For many sites: the answers as they come."""
+        """The answers as they come; those of a sync nobody reads."""
         assert seconds.keys() <= TIMEOUTS
         assert tgt_type == "list"
         self.asked.append(fun)
@@ -149,9 +140,12 @@ def master_of(load_file, formula, monkeypatch, tmp_path):
         monkeypatch.setattr("salt.utils.minions.get_minion_data", kept)
         monkeypatch.setattr("salt.client.get_local_client", lambda mopts: hosts)
         defaults = (formula / "cmha/defaults.yaml").read_text()
-        served = {"cmha/defaults.yaml": dict.fromkeys(environments, defaults)}
         fakes = {
-            "cmha_served.text": lambda opts, path, saltenv: served[path].get(saltenv),
+            "cmha_served.defaults": lambda opts, saltenv: (
+                (salt.utils.yaml.safe_load(defaults), f"tables of {saltenv}")
+                if saltenv in environments
+                else (None, None)
+            ),
             "cmha_served.environments": lambda opts: list(environments),
             "cmha_served.modules": lambda opts, saltenv: dict.fromkeys(KINDS, ()) | (modules or {}),
             "cmha_pair.seen": lambda opts, pairs: ([], {}),

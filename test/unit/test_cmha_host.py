@@ -854,6 +854,14 @@ def test_all_is_read_in_the_environment_that_is_meant(host, there, function):
     assert there.pillar_of == [{"saltenv": "prod", "pillarenv": "dev"}]
 
 
+def test_a_look_tells_which_tables_the_master_has(host, there):
+    there.conf = "x"
+    asked, tables = [], host.__salt__["cmha.tables"]
+    host.__salt__["cmha.tables"] = lambda *words: asked.append(words) or tables()
+    host.health({"resource": "cloudera-scm-server", "tables": "a digest"}, saltenv="prod")
+    assert asked == [("prod", "a digest")]
+
+
 def test_without_one_the_minions_own_counts(host, there):
     there.conf = "x"
     for own, read in (({}, "base"), ({"saltenv": "prod"}, "prod")):

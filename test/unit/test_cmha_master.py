@@ -28,12 +28,9 @@ class Client:
     def __exit__(self, *_):
         pass
 
-    def cmd(self, *job, **options):
-        self.jobs.append((*job, options))
-        return self.returns.pop(0) if self.returns else {}
-
     def cmd_cli(self, *job, **options):
-        for host, each in self.cmd(*job, **options).items():
+        self.jobs.append((*job, options))
+        for host, each in (self.returns.pop(0) if self.returns else {}).items():
             yield {host: each}
 
 
@@ -65,6 +62,26 @@ def test_each_question_has_a_client_of_its_own(master, monkeypatch):
     for _ in range(2):
         master.ask(OPTS, ["h1"], "m.f")
     assert [len(client.jobs) for client in made] == [1, 1]
+
+
+@pytest.mark.parametrize("function", ["m.f", "cmha_host.health"])
+def test_a_line_names_the_hosts_that_have_not_answered(master, monkeypatch, function):
+    waits = []
+    monkeypatch.setattr("cmha_progress._go_on", lambda line, waiting, over: waits.append(waiting))
+
+    def cmd_cli(*_, **__):
+        for host in ("h2", "h1"):
+            waits.append(set(waits[0]))
+            yield {host: returned(True)}
+        waits.append(set(waits[0]))
+
+    master.hear().cmd_cli = cmd_cli
+    monkeypatch.setattr("threading.Thread.start", threading.Thread.run)
+    monkeypatch.setattr("threading.Thread.join", lambda _: None)
+    at_a_terminal = master.Master({"__cli": "salt-run"})
+    with at_a_terminal.printed("status"):
+        at_a_terminal.ask_once(["h1", "h2", "h3"], function)
+    assert waits == [set(), {"h1", "h2", "h3"}, {"h1", "h3"}, {"h3"}]
 
 
 def returned(value, retcode=0):
@@ -103,8 +120,8 @@ def test_the_end_of_a_job_takes_no_module_from_who_loads_one(master, tmp_path, m
     }
     for name, module in loaded.items():
         monkeypatch.setitem(sys.modules, name, module)
-    full = {"h1": returned(True)}
-    monkeypatch.setattr("salt.client.LocalClient.cmd", lambda *_, **__: full)
+    full = [{"h1": returned(True)}]
+    monkeypatch.setattr("salt.client.LocalClient.cmd_cli", lambda *_, **__: full)
     assert master.Master(opts).ask_once(["h1"], "m.f") == {"h1": True}
     assert loaded.items() <= sys.modules.items()
 
@@ -114,7 +131,7 @@ def test_an_answer_is_an_answer(master, value):
     client = master.hear({"h1": returned(value)})
     assert master.ask({}, ["h1"], "m.f", 1, b=2) == {"h1": value}
     assert client.jobs == [
-        (["h1"], "m.f", (1,), {"kwarg": {"b": 2}, "tgt_type": "list", "full_return": True})
+        (["h1"], "m.f", (1,), {"kwarg": {"b": 2}, "tgt_type": "list", "expect_minions": False})
     ]
 
 
@@ -181,7 +198,9 @@ def test_a_host_whose_key_is_not_accepted(master, accepted):
 def test_a_master_that_takes_no_job(master):
     """Salt's client then raises, each of its reasons in its own way, and may have sent the job before."""
     client = master.hear()
-    client.cmd = lambda *_, **__: (_ for _ in ()).throw(SaltClientError("Salt request\ntimed out"))
+    client.cmd_cli = lambda *_, **__: (_ for _ in ()).throw(
+        SaltClientError("Salt request\ntimed out")
+    )
     answers = master.ask({}, ["h1", "h2"], "m.f")
     assert {host: (str(each), each.state) for host, each in answers.items()} == {
         host: (
@@ -426,7 +445,7 @@ class Hosts:
     """Salt's client at hosts that have other states to do: by host, what it says each time."""
 
     def __init__(self, **said):
-        self.said, self.asked = said, []
+        self.said, self.asked, self.returners = said, [], {}
 
     def __enter__(self):
         return self
@@ -434,9 +453,9 @@ class Hosts:
     def __exit__(self, *_):
         pass
 
-    def cmd(self, hosts, function, *_, **__):
+    def cmd_cli(self, hosts, function, *_, **__):
         self.asked.append((function, *hosts))
-        return {host: returned(self._next(host, function)) for host in hosts}
+        return [{host: returned(self._next(host, function))} for host in hosts]
 
     def _next(self, host, function):
         left = self.said[host]

@@ -1,5 +1,6 @@
 """What pillar declares for this host's cluster, as `crm.plan` and `crm.apply` take it."""
 
+import cmha_code
 import pytest
 import yaml
 from pillars import IPMI, OF_CMS, SITE, with_
@@ -525,3 +526,31 @@ def test_salt_ssh_gives_no_pillar(cmha, root):
     minion.__opts__["root_dir"] = root
     found = minion.mapped()
     assert ("by salt-ssh only" in found["error"]) is ("by_ssh" in found) is (root != "/")
+
+
+# --- the tables ------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("kept", "is_fetched"),
+    [
+        ({"defaults": "a: 1", "platforms": "b: 1"}, False),
+        ({"defaults": "a: 1", "platforms": "b: 2"}, True),
+        ({"defaults": "a: 2", "platforms": "b: 1"}, True),
+        ({"defaults": "a: 1"}, True),
+    ],
+)
+def test_tables_that_are_the_masters_are_not_fetched_again(cmha, tmp_path, kept, is_fetched):
+    def written(directory, tables):
+        (directory / "cmha").mkdir(parents=True)
+        for name, text in tables.items():
+            (directory / f"cmha/{name}.yaml").write_text(text)
+        return [str(directory / f"cmha/{name}.yaml") for name in tables]
+
+    of_master, fetched = written(tmp_path, {"defaults": "a: 1", "platforms": "b: 1"}), []
+    written(tmp_path / "files/prod", kept)
+    minion = cmha("cms1", SITE)
+    minion.__opts__["cachedir"] = str(tmp_path)
+    minion.__salt__["cp.cache_files"] = lambda names, saltenv: fetched.append(saltenv) or of_master
+    assert minion.tables("prod", cmha_code.digest(of_master)) == [{"a": 1}, {"b": 1}]
+    assert fetched == ["prod"] * is_fetched

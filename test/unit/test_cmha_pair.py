@@ -81,6 +81,19 @@ def test_a_host_in_two_pairs_is_asked_about_both(master_of):
     assert report["sites"]["west"]["cms"]["health"] == "bad"
 
 
+@pytest.mark.parametrize("saltenv", ["base", "prod"])
+def test_status_tells_hosts_which_tables_this_master_has(master_of, saltenv):
+    pillars, told = of(SITE), set()
+    (health,) = health_of(pillars, {"cms1": {SERVER}, "mgmt1": {AGENT}}).values()
+
+    def heard(host, known, **_):
+        told.add(known["tables"])
+        return health(host, known)
+
+    master_of(pillars, environments=[saltenv], **SEEN, **{"cmha_host.health": heard}).status()
+    assert told == {f"tables of {saltenv}"}
+
+
 def test_a_busy_master_loses_no_answer_that_has_come(master_of):
     """A host is lost. Salt asks whether it still works at the job, and the master is too slow for that."""
     pillars = of(SITE)

@@ -2,17 +2,17 @@
 
 import contextlib
 import contextvars
+import queue
 import threading
 
 import pytest
 
 
 class Bus:
-    """The master's event bus: what is fired, and, for who listens, what comes."""
+    """The master's event bus: what is fired."""
 
     def __init__(self):
-        self.fired, self.coming = [], []
-        self.heard_all = lambda: None
+        self.fired = []
 
     @contextlib.contextmanager
     def open(self, *_, **__):
@@ -20,13 +20,6 @@ class Bus:
 
     def fire_event(self, data, tag):
         self.fired.append((tag, data))
-
-    def get_event(self, wait, tag):
-        assert tag == "salt/job/"
-        if self.coming:
-            return self.coming.pop(0)
-        self.heard_all()
-        return None
 
 
 @pytest.fixture
@@ -37,8 +30,7 @@ def bus():
 @pytest.fixture
 def progress(pure, bus, clock, monkeypatch):
     module = pure("cmha_progress")
-    for name in ("get_master_event", "get_event"):
-        monkeypatch.setattr(f"salt.utils.event.{name}", bus.open)
+    monkeypatch.setattr("salt.utils.event.get_master_event", bus.open)
     module.time = clock
     monkeypatch.setattr(module, "_BEGAN", 0.0)
     return module
@@ -105,68 +97,47 @@ def test_at_the_terminal_a_step_is_a_line_on_stderr(progress, bus, clock, capsys
 
 
 @pytest.fixture
-def go_on(progress, bus, clock, capsys):
-    """The lines of a step that takes eleven seconds, in which these events come."""
+def next_line(progress, monkeypatch):
+    """Gives a line that is made from now on, while a step goes on."""
+    lines = queue.SimpleQueue()
+    monkeypatch.setattr(progress, "_PATIENCE", 0.001)
+    monkeypatch.setattr(progress, "_print", lines.put)
 
-    def lines(events):
-        over = threading.Event()
+    def line():
+        for _ in range(lines.qsize() + 1):  # one more may be in the making
+            lines.get(timeout=60)
+        return lines.get(timeout=60)
 
-        def time_passes():
-            clock.sleep(2.5)
-            if clock.monotonic() > 11:
-                over.set()
-
-        bus.coming, bus.heard_all = list(events), time_passes
-        progress._go_on(AT_A_TERMINAL, "east cms: move it", frozenset(STEP["hosts"]), over)
-        return capsys.readouterr().err.splitlines()
-
-    return lines
+    return line
 
 
-NEW_JOB = {"minions": ["h2", "h1", "elsewhere"]}
+def test_a_step_that_goes_on_says_for_whom_it_waits(progress, next_line):
+    with announced(progress, AT_A_TERMINAL):
+        assert next_line() == "east cms: move it"
+        with progress.waiting_for(["h2", "h1"]) as answered:
+            assert next_line() == "east cms: move it (waiting for h1, h2)"
+            answered("h1")
+            assert next_line() == "east cms: move it (waiting for h2)"
+        assert next_line() == "east cms: move it"
 
 
-@pytest.mark.parametrize(
-    ("events", "waits"),
-    [
-        ([], ""),
-        ([NEW_JOB], " (waiting for h1, h2)"),
-        ([NEW_JOB, {"id": "h1", "return": {}}], " (waiting for h2)"),
-        ([NEW_JOB, {"id": "h1", "return": {}}, {"id": "h2", "return": False}], ""),
-        # Salt asks whether it is still at it
-        (
-            [NEW_JOB, {"id": "h1", "fun": "saltutil.find_job", "return": {}}],
-            " (waiting for h1, h2)",
-        ),
-        # another job meanwhile
-        ([{"minions": ["elsewhere"]}, {"id": "elsewhere", "return": 1}], ""),
-    ],
-)
-def test_a_step_that_goes_on_says_for_whom_it_waits(go_on, events, waits):
-    assert go_on(events) == [
-        f"    5.0 s  east cms: move it{waits}",
-        f"   10.0 s  east cms: move it{waits}",
-    ]
+def test_it_waits_for_its_own_hosts_again_after_a_line_in_between(progress, next_line):
+    with announced(progress, AT_A_TERMINAL):
+        with progress.printed(AT_A_TERMINAL, "waiting for other states"):
+            pass
+        with progress.waiting_for(["h1"]):
+            assert next_line() == "east cms: move it (waiting for h1)"
 
 
 def test_of_many_hosts_a_line_names_some(progress):
     assert progress._some({f"h{each}" for each in range(9)}) == "h0, h1, h2, h3, h4, h5 and 3 more"
 
 
-def test_the_lines_stop_with_the_step(progress, bus, clock, capsys):
-    threads, heard = threading.active_count(), threading.Event()
-    bus.heard_all = lambda: (clock.sleep(6), heard.set())
+def test_the_lines_stop_with_the_step(progress, next_line):
+    threads = threading.active_count()
     with announced(progress, AT_A_TERMINAL):
-        assert heard.wait(10)
-    assert len(capsys.readouterr().err.splitlines()) > 1
+        next_line()
     assert threading.active_count() == threads
-
-
-def test_a_step_that_ends_while_it_is_listened_to(progress, bus, clock, capsys):
-    over = threading.Event()
-    bus.heard_all = lambda: (clock.sleep(60), over.set())
-    progress._go_on(AT_A_TERMINAL, "line", frozenset(), over)
-    assert capsys.readouterr().err == ""
 
 
 # --- many side by side ---------------------------------------------------------------------------

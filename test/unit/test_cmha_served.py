@@ -28,10 +28,18 @@ def served(pure):
     return pure("cmha_served")
 
 
-def test_a_file_of_an_environment(served, opts):
-    assert served.text(opts, "cmha/defaults.yaml", "prod") == "x: ü"
-    assert served.text(opts, "cmha/defaults.yaml", "base") is None
+def test_the_defaults_of_an_environment(served, opts):
+    assert served.defaults(opts, "prod") == ({"x": "ü"}, None)
+    assert served.defaults(opts, "base") == (None, None)
     assert served.environments(opts) == ["base", "prod"]
+
+
+@pytest.mark.parametrize("table", ["defaults", "platforms"])
+def test_the_digest_is_of_both_tables(served, opts, roots, table):
+    (roots / "cmha/platforms.yaml").write_text("a: 1")
+    _, before = served.defaults(opts, "prod")
+    (roots / f"cmha/{table}.yaml").write_text("a: 2")
+    assert served.defaults(opts, "prod")[1] not in (before, None)
 
 
 def test_modules_by_their_kind(served, opts, roots):
