@@ -150,9 +150,8 @@ def _plan(data):
     found = []
     for site, pair, plan in _pairs(data):
         body = [*_plan_of_cluster(plan), *_plan_of_restart(plan), *_plan_of_hosts(plan)]
-        found.append(
-            (f"{site} {pair}{'' if body or plan['error'] else ': nothing differs'}", "good")
-        )
+        heading = f"{site} {pair}{'' if body or plan['error'] else ': nothing differs'}"
+        found.append((heading, "bad" if plan["error"] else "good"))
         found += body
     return found
 

@@ -218,7 +218,7 @@ def _fit(opts, only, pair, pace, **how):
     there = [*(site["site"] for site in fit), *seen.refused]
     canary, refused = __utils__["cmha_sites.called"](pace.get("canary"), there), seen.refused
     if canary and canary not in begun_at:
-        errors = [*errors, __utils__["cmha_only.no_canary"](canary, there)]
+        errors = [*errors, __utils__["cmha_only.no_canary"](canary, there, refused)]
         fit, refused = [], []  # a summary would count the refused ones alone
     warnings = seen.warnings + [
         f"site {site['site']} has no pair {pair}, and is left out"
@@ -411,6 +411,7 @@ def plan(site=None, pair=None, saltenv=None, pillarenv=None):
         for each, planned in pairs.items()
         if planned["error"]
     ]
+    errors = list(dict.fromkeys(errors))  # preflight has said the same of a host that is lost
     return _report("plan", bool(errors), sites=seen, errors=errors, warnings=warnings)
 
 
@@ -419,7 +420,7 @@ def plan(site=None, pair=None, saltenv=None, pillarenv=None):
 
 @_typed
 def failover(  # noqa: PLR0917
-    pair, to=None, site=None, drill=False, saltenv=None, pillarenv=None, batch=1
+    pair, to=None, site=None, drill=False, saltenv=None, pillarenv=None, batch=1, fail_fast=1
 ):
     """
     The guide's test of the failover: move a pair's service to its other node, and verify that it is active
@@ -440,8 +441,9 @@ def failover(  # noqa: PLR0917
     saltenv, pillarenv
         See ``sites``.
     batch
-        Of a drill at several sites, how many are begun at once: a number, or a percentage. After the first
-        that goes wrong no other is begun.
+        Of a drill at several sites, how many are begun at once: a number, or a percentage.
+    fail_fast
+        After so many of these have gone wrong, no other is begun. With ``False`` all are.
 
     Returns a mapping: ``site``, ``pair``, what ``cmha_failover.failover`` (with ``drill=fence``
     ``cmha_fence.drill``) describes, and ``retcode`` 1 when something went wrong. With a glob: ``pair``,
@@ -457,9 +459,10 @@ def failover(  # noqa: PLR0917
         salt-run cmha.failover cms drill=fence
         salt-run cmha.failover cms site='eu-*' drill=True batch=2
     """
-    if not __utils__["cmha_only.is_batch"](batch):
-        wanted = "a number of sites, as 5, or a percentage, as 10%"
-        return _refused("failover", f"batch should be {wanted}, is {batch!r}; nothing was done")
+    pace = {"batch": batch, "fail_fast": fail_fast}
+    wrong = __utils__["cmha_only.wrong_pace"](pace)
+    if wrong:
+        return _refused("failover", " ".join(wrong))
     opts, pair, to = (
         _opts(saltenv, pillarenv),
         __utils__["cmha_typed.name"](pair),
@@ -467,7 +470,7 @@ def failover(  # noqa: PLR0917
     )
     at_several = isinstance(site, list) or __utils__["cmha_sites.is_glob"](site)
     if drill in (True, "fence") and not to and at_several:
-        return _drills(opts, site, pair, drill == "fence", batch)
+        return _drills(opts, site, pair, drill == "fence", pace)
     if drill == "fence":
         if to:
             error = "drill=fence takes no to: the node is fenced where the service runs"
@@ -703,7 +706,7 @@ def _now(opts, only, answers=None):
     return __utils__["cmha_known.now"](opts, only, known, answers)
 
 
-def _drills(opts, site, pair, by_fencing, batch):
+def _drills(opts, site, pair, by_fencing, pace):
     only = __utils__["cmha_typed.names"](site)
     known, found = __utils__["cmha_known.sought"](opts, only, "pair", pair, several=True)
     if not found:
@@ -715,7 +718,7 @@ def _drills(opts, site, pair, by_fencing, batch):
     errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
     if errors:
         return _report("drills", True, pair=pair, sites={}, not_begun=sorted(pairs), errors=errors)
-    done = __utils__["cmha_drills.at_sites"](opts, pairs, by_fencing, batch)
+    done = __utils__["cmha_drills.at_sites"](opts, pairs, by_fencing, **pace)
     left = sorted(pairs.keys() - done.keys())
     failed = bool(left) or any(each["error"] for each in done.values())
     return _report("drills", failed, pair=pair, sites=done, not_begun=left, errors=[])

@@ -16,9 +16,9 @@ def __virtual__():
     return True
 
 
-def at_sites(opts, pairs, by_fencing=False, batch=1):
+def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
     """
-    Drill pairs, one after another, or some at once. After the first that goes wrong no other is begun.
+    Drill pairs, one after another, or some at once.
 
     opts
         The master's configuration.
@@ -28,6 +28,8 @@ def at_sites(opts, pairs, by_fencing=False, batch=1):
         See ``cmha_fence.drill``; else ``cmha_failover.failover`` moves the service there and back.
     batch
         See ``cmha_orchestration.at_once``.
+    fail_fast
+        After so many have gone wrong no other is begun; ``False`` for no such end.
 
     Returns by site, of those that were begun, what either of these returns, or only ``error``, a line.
     """
@@ -41,12 +43,13 @@ def at_sites(opts, pairs, by_fencing=False, batch=1):
             done[site] = {"error": line_on(error)}
         return {"failed": done[site]["error"]}
 
-    def all_went_well():
-        return not any(one["error"] for one in done.copy().values())  # others add to it meanwhile
+    def goes_on():
+        wrong = [one for one in done.copy().values() if one["error"]]  # others add to it meanwhile
+        return not fail_fast or len(wrong) < fail_fast
 
     # who interrupts it is told by the sites, each of which has ended
     with contextlib.suppress(KeyboardInterrupt, SystemExit):
-        each(opts, "sites", pairs, at, at_once(batch, len(pairs)), all_went_well)
+        each(opts, "sites done", pairs, at, at_once(batch, len(pairs)), goes_on)
     # who interrupts it twice doesn't wait for them
     still = {"error": "interrupted, and still under way; salt-run cmha.status says where it ends"}
     return {**dict.fromkeys(begun, still), **done}

@@ -288,7 +288,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
             "taken": bool(taken),
         }
 
-    return each(opts, "sites", chosen, at)
+    return each(opts, "sites looked at", chosen, at)
 
 
 def silent(opts, minions):

@@ -59,11 +59,9 @@ def meant(said, keys, of_site=()):
         raise SiteError(
             "cmha_only:pair", f"should be the name of a pair, is {pair!r}; nothing was done"
         )
-    for key, (is_right, words) in _PACE.items():
-        if key in said and not is_right(said[key]):
-            raise SiteError(
-                f"cmha_only:{key}", f"should be {words}, is {said[key]!r}; nothing was done"
-            )
+    wrong = wrong_pace(said)
+    if wrong:
+        raise SiteError(f"cmha_only:{wrong[0]}", wrong[1])
     pace = {key: said[key] for key in _PACE if said.get(key)}
     if "fail_fast" in pace and pace.get("batch") in (None, "100%"):
         raise SiteError(
@@ -71,6 +69,21 @@ def meant(said, keys, of_site=()):
             "needs a batch of fewer than all, as 10%: else all sites are begun at once; nothing was done",
         )
     return sites, pair, pace
+
+
+def wrong_pace(said):
+    """
+    What is wrong with how fast somebody wants to go.
+
+    said
+        A mapping that may have ``batch``, ``fail_fast`` and ``canary``.
+
+    Returns the key and a line, or ``None``.
+    """
+    for key, (is_right, words) in _PACE.items():
+        if key in said and not is_right(said[key]):
+            return key, f"should be {words}, is {said[key]!r}; nothing was done"
+    return None
 
 
 def need_read(typed):
@@ -87,18 +100,22 @@ def need_read(typed):
             raise SiteError(key, f"isn't read{_WHERE}; nothing was done")
 
 
-def no_canary(name, there):
+def no_canary(name, there, refused):
     """
     What is said when a site can't go first.
 
     name
         Its name.
     there
-        The names of the sites that are meant. What is wrong with one of them is said elsewhere.
+        The names of the sites that are meant.
+    refused
+        Of these, those that preflight refuses. Why is said elsewhere.
     """
     line = f"cmha_only:canary: the site {name} can't go first"
     if name not in there:
         line += f": it is none of the sites that are meant{cmha_sites.did_you_mean(name, there)}"
+    elif name not in refused:
+        line += ": it has no such pair (cmha_only:pair)"
     return f"{line}; nothing was done"
 
 
@@ -135,19 +152,13 @@ def _is_number(value):
     return isinstance(value, int) and not isinstance(value, bool) and value > 0
 
 
-def is_batch(value):
-    """
-    Whether something says how many sites are begun at once.
-
-    value
-        A number, or a percentage as text, to be right.
-    """
+def _is_batch(value):
     return _is_number(value) or bool(re.fullmatch(r"([1-9]|[1-9]\d|100)%", str(value)))
 
 
 # What may be said of the pace, and in which words it is asked for
 _PACE = {
-    "batch": (is_batch, "a number of sites, as 5, or a percentage, as 10%"),
+    "batch": (_is_batch, "a number of sites, as 5, or a percentage, as 10%"),
     "fail_fast": (
         lambda value: value is False or _is_number(value),
         "a number of failures, as 1, or false",

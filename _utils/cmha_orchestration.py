@@ -91,7 +91,7 @@ class _AtSites:
         ended = {*left, *self._failed, *self._well}
         under_way = [site["site"] for site in sites if site["site"] not in ended]
         foreseen = any(each["result"] is None for each in self._steps.values())
-        less = self._failed or left or under_way or not sites
+        less = self._failed or left or under_way or refused or not sites
         return {
             "steps": self._steps,
             "result": False if less else None if foreseen else True,
@@ -103,7 +103,7 @@ class _AtSites:
     def _work(self, of_name, at_most):
         # who interrupts it is told by the sites, each of which has ended
         try:
-            cmha_together.each(self._opts, "sites", of_name, self._at, at_most, self._goes_on)
+            cmha_together.each(self._opts, "sites done", of_name, self._at, at_most, self._goes_on)
         except (KeyboardInterrupt, SystemExit):
             self._interrupted = True
 
@@ -173,17 +173,14 @@ def _failed(step, why):
 
 
 def _summary(well, number, failed, under_way, left, refused):  # noqa: PLR0917
+    some = [*left[:_NAMED], "…"] if len(left) > _NAMED else left
     kinds = (
-        (failed, "failed"),
-        (under_way, "interrupted, and still under way"),
-        (left, "not begun"),
-        (refused, "refused by preflight"),
+        (failed, "failed", failed),
+        (under_way, "interrupted, and still under way", under_way),
+        (left, "not begun", some),
+        (refused, "refused by preflight", refused),
     )
-    parts = [
-        f"{len(names)} {what}: {', '.join(names[:_NAMED])}{', …' if len(names) > _NAMED else ''}"
-        for names, what in kinds
-        if names
-    ]
+    parts = [f"{len(names)} {what}: {', '.join(named)}" for names, what, named in kinds if names]
     return "; ".join([*parts, f"{well} of {number + len(refused)} sites went well"])
 
 

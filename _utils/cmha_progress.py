@@ -233,7 +233,7 @@ class Many:
     opts
         The master's configuration.
     what
-        What they are, in words: ``sites``.
+        What is counted, in words: ``sites done``.
     number
         How many they are.
     """
@@ -292,7 +292,7 @@ class Many:
         """How far all of them are."""
         with self._lock:
             under_way = sorted(self._under_way.values(), key=lambda each: each[1])
-            counts = [f"{self._done} of {self._number} {self._what} done"]
+            counts = [f"{self._done} of {self._number} {self._what}"]
             if self._failed:
                 counts.append(f"{self._failed} failed")
         if not under_way:

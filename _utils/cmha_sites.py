@@ -54,11 +54,12 @@ def read(pillars, defaults, only=None, unread=None):
         By minion id, why a pillar doesn't render.
 
     Returns the sites' models (see ``cmha_site.site``), their pillars by site, and lines on what is wrong with
-    the others.
+    the others. They are in the order of ``only``, else in that of their names.
     """
     by_site = _by_site(pillars)
-    chosen = {name for each in only or by_site for name in _matching(by_site, each)}
-    wanted = {name: minions for name, minions in by_site.items() if name in chosen}
+    names = sorted(by_site)
+    chosen = [name for each in only for name in _matching(names, each)] if only else names
+    wanted = {name: by_site[name] for name in chosen}
     errors = [
         f"{_unnamed(each)}{did_you_mean(each, by_site)}"
         for each in only or []

@@ -49,7 +49,7 @@ def each(opts, what, things, work, at_most=None, go_on=None):  # noqa: PLR0917
     opts
         The master's configuration.
     what
-        What the things are, in words, for a line on all of them: ``sites``. With ``None`` each has its own.
+        What is counted, in words, for a line on all of them: ``sites done``. With ``None`` each has its own.
     things
         A mapping by name.
     work

@@ -91,8 +91,9 @@ def test_what_is_lost_is_one_line_and_the_others_are_seen(lab, lost):
         "west": "good",
     }
     done = lab.orchestrate()
-    assert done.failed[0].startswith("site north: nothing was done there: cms4 doesn't answer")
-    assert len(done.failed) == 1
+    summary, line = done.failed
+    assert done.steps[summary]["comment"] == "1 refused by preflight: north; 2 of 3 sites went well"
+    assert line.startswith("site north: nothing was done there: cms4 doesn't answer")
     assert steps_of(done, "east")
 
 
@@ -101,6 +102,20 @@ def test_a_canary_that_is_not_fit_keeps_the_others_from_being_begun(lab, lost):
     assert done.code != 0
     assert done.failed[-1] == "cmha_only:canary: the site north can't go first; nothing was done"
     assert not steps_of(done, "east")
+
+
+def test_drills_at_two_sites_at_once_go_on_after_one_that_is_refused(lab, lost):
+    before = {site: lab.started(SITES[site][0], SERVER) for site in ("east", "west")}
+    words = ("cms", "site=[north, west, east]", "drill=True")
+    code, data = lab.runner("cmha.failover", *words)
+    assert (code, list(data["sites"]), data["not_begun"]) == (1, ["north"], ["east", "west"])
+    code, data = lab.runner("cmha.failover", *words, "batch=3", "fail_fast=False")
+    assert (code, data["not_begun"]) == (1, [])
+    assert data["sites"]["north"]["error"].startswith("refused")
+    for site, (active,) in before.items():
+        there, back = data["sites"][site]["moves"]
+        assert (data["sites"][site]["error"], there["from"], back["to"]) == (None, active, active)
+        assert lab.started(active, SERVER) == [active]
 
 
 def test_jobs_hardly_grow_with_the_number_of_sites(lab, lost):

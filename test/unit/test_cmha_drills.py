@@ -50,6 +50,12 @@ def test_none_is_begun_after_one_that_went_wrong(drills, how):
     assert [site for _, site, _ in drills.done] == (["a", "b"] if how == "wrong" else ["a"])
 
 
+@pytest.mark.parametrize(("fail_fast", "begun"), [(1, "a"), (2, "ab"), (False, "abc")])
+def test_or_after_so_many(drills, fail_fast, begun):
+    drills.wrong.update(a="no", b="no")
+    assert list(drills.at_sites({}, PAIRS, fail_fast=fail_fast)) == list(begun)
+
+
 def test_some_at_once(drills, monkeypatch):
     all_there = threading.Barrier(len(PAIRS), timeout=30)
 

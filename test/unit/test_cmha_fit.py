@@ -41,9 +41,28 @@ def test_a_canary_that_cannot_go_first_lets_nobody_go(master_of, pure, said, fir
         assert [site["site"] for site in found["sites"]] == ["east", "west"]
         assert {"canary": "east"} in found["summary"][0]["arguments"]
     else:
-        why = ": it is none of the sites that are meant" if said["canary"] == "north" else ""
+        why = {
+            "north": ": it is none of the sites that are meant",
+            "west": ": it has no such pair (cmha_only:pair)",
+        }[said["canary"]]
         line = f"cmha_only:canary: the site {said['canary']} can't go first{why}; nothing was done"
         assert (found["sites"], found["states"], found["errors"][-1]) == ([], [], line)
+
+
+@pytest.mark.parametrize(
+    ("said", "order"),
+    [
+        (None, ["east", "north", "west"]),
+        ({"sites": ["west", "east"]}, ["west", "east"]),
+        ({"sites": ["north", "*"]}, ["north", "east", "west"]),
+    ],
+)
+def test_sites_have_their_turns_as_they_were_typed(master_of, pure, said, order):
+    """And not by the names of their hosts."""
+    pillars = {**of(SITE), **west(), **of(site_like("north", "a-"), "a-")}
+    fitness = {"cmha_host.fitness": lambda host: facts(pure, pillars[host])(host)}
+    found = master_of(pillars, **fitness).orchestration(said=said, keys=["cmha_only"] * bool(said))
+    assert [site["site"] for site in found["sites"]] == order
 
 
 def test_a_refused_canary_has_no_summary_that_forgets_the_others(master_of, pure):

@@ -715,12 +715,18 @@ def test_what_it_warns_of_then_is_said_unless_it_was(orchestration, monkeypatch,
 def test_sites_that_preflight_refused_are_no_sites_that_went_well(at_sites):
     done, _ = at_sites("a", "b", refused=["c"])
     assert (done["result"], done["comment"]) == (
-        True,
+        False,
         "1 refused by preflight: c; 2 of 3 sites went well",
     )
 
 
-def test_of_many_some_are_named(at_sites):
+def test_all_that_failed_are_named(at_sites):
     names = [f"s{n:02}" for n in range(15)]
     done, _ = at_sites(*names, failing=[f"{name} cms: 0" for name in names])
-    assert done["comment"] == f"15 failed: {', '.join(names[:10])}, …; 0 of 15 sites went well"
+    assert done["comment"] == f"15 failed: {', '.join(names)}; 0 of 15 sites went well"
+
+
+def test_of_those_that_were_not_begun_some_are_named(at_sites):
+    names = [f"s{n:02}" for n in range(15)]
+    done, _ = at_sites(*names, failing=["s00 cms: 0"], canary="s00")
+    assert f"; 14 not begun: {', '.join(names[1:11])}, …; " in done["comment"]

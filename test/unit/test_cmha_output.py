@@ -146,7 +146,7 @@ def test_a_plan_of_nothing(cmha):
 
 def test_a_plan_that_failed_is_not_called_good(cmha):
     data = {**planned(error="cms1: no"), "errors": ["site east, pair cms: cms1: no"]}
-    assert cmha.lines(data) == [("site east, pair cms: cms1: no", "bad"), ("east cms", "good")]
+    assert cmha.lines(data) == [("site east, pair cms: cms1: no", "bad"), ("east cms", "bad")]
 
 
 def test_a_plan(cmha):

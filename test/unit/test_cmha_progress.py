@@ -150,7 +150,7 @@ def test_a_site_that_failed_is_a_complete_line_at_once(progress, monkeypatch, ca
     """Whatever the terminal's width is: why it failed stands at the line's end."""
     monkeypatch.setattr(progress, "_changes", lambda: changes)
     monkeypatch.setenv("COLUMNS", "60")
-    many = progress.Many(AT_A_TERMINAL, "sites", 3)
+    many = progress.Many(AT_A_TERMINAL, "sites done", 3)
     many.over("north", WHY)
     assert capsys.readouterr().err.endswith(f"    0.0 s  north: {WHY}\n")
     many._say(many.line())
@@ -169,7 +169,7 @@ def test_in_a_log_the_line_on_all_of_them_comes_again_and_again(progress, monkey
             thrice.set()
 
     monkeypatch.setattr(progress, "_print", heard)
-    with progress.Many(AT_A_TERMINAL, "sites", 4):
+    with progress.Many(AT_A_TERMINAL, "sites done", 4):
         assert thrice.wait(60)
     assert set(said) == {"0 of 4 sites done"}
 
@@ -177,7 +177,7 @@ def test_in_a_log_the_line_on_all_of_them_comes_again_and_again(progress, monkey
 @pytest.mark.parametrize("more", [{"quiet": True}, {"output": "json"}])
 def test_who_reads_data_gets_no_line_on_many(progress, monkeypatch, capsys, more):
     monkeypatch.setattr(progress, "_PATIENCE", 0)
-    many = progress.Many({**AT_A_TERMINAL, **more}, "sites", 4)
+    many = progress.Many({**AT_A_TERMINAL, **more}, "sites done", 4)
     with many:
         many.mine("a")
         many.over("a", "no disk")
@@ -186,7 +186,7 @@ def test_who_reads_data_gets_no_line_on_many(progress, monkeypatch, capsys, more
 
 
 def test_the_line_on_all_of_them(progress, clock):
-    many = progress.Many(OPTS, "sites", 4)
+    many = progress.Many(OPTS, "sites done", 4)
     for name in ("a", "b", "c"):
         many.mine(name)
     many.over("a")
@@ -203,7 +203,7 @@ def test_the_line_on_all_of_them(progress, clock):
 
 
 def told_by_one_of_many(progress, work):
-    with progress.Many(OPTS, "sites", 2) as many:
+    with progress.Many(OPTS, "sites done", 2) as many:
         context = contextvars.copy_context()
         context.run(many.mine, "east")
         context.run(work)

@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import cmha_master
+import facts as facts_of_hosts
 import pytest
 import salt.pillar
 import salt.utils.args
@@ -420,6 +421,17 @@ def test_status_of_one_pair_asks_no_other(master_of):
 def test_status_of_what_is_not_there_is_no_success(master_of, arguments, error):
     report = master_of(of(SITE)).status(**arguments)
     assert (report["errors"], report["retcode"]) == ([error], 2)
+
+
+def test_a_plan_tells_of_a_lost_host_once(master_of, fitness):
+    answers = {
+        "cmha_host.fitness": fitness,
+        "state.apply": lambda *_, **__: {},
+        "crm.running": lambda _: False,
+        "cmha_host.plan": lambda _: facts_of_hosts.answer("cmha_host.plan"),
+    }
+    report = master_of(of(SITE), {"cms1", "mgmt1", "mgmt2"}, **answers).plan(pair="cms")
+    assert sum("cms2 doesn't answer" in line for line in report["errors"]) == 1
 
 
 def test_a_plan_that_fails(master_of, fitness):
@@ -986,8 +998,9 @@ def drilled(master_of):
     def run(pillars, *words, wrong=None, **options):
         asked = []
 
-        def at_sites(opts, pairs, by_fencing, batch):
-            asked.append((sorted(pairs), by_fencing, batch))
+        def at_sites(opts, pairs, by_fencing, batch, fail_fast):
+            assert fail_fast == options.get("fail_fast", 1)
+            asked.append((list(pairs), by_fencing, batch))
             done = {site: {"error": None} for site in pairs}
             return {**done, **(wrong or {})} if wrong != {} else {}
 
@@ -1027,6 +1040,21 @@ def test_a_pillar_that_does_not_render_is_no_concern_of_a_drill_elsewhere(drille
 def test_a_drill_takes_a_list(drilled):
     asked, _ = drilled({**of(SITE), **west()}, "cms", site=["east", "w*"], drill=True)
     assert asked == [(["east", "west"], False, 1)]
+
+
+@pytest.mark.parametrize("first", ["west", "w*"])
+def test_drills_have_their_turns_as_they_were_typed(drilled, first):
+    asked, _ = drilled(
+        {**of(SITE), **west()}, "cms", site=[first, "east"], drill=True, fail_fast=False
+    )
+    assert asked == [(["west", "east"], False, 1)]
+
+
+@pytest.mark.parametrize("fail_fast", [0, True, "x"])
+def test_an_end_of_drills_that_is_none(drilled, fail_fast):
+    asked, report = drilled(of(SITE), "cms", site="*", drill=True, fail_fast=fail_fast)
+    assert (asked, report["retcode"]) == ([], 1)
+    assert report["error"].startswith("fail_fast should be a number of failures")
 
 
 def test_a_drill_that_went_wrong_somewhere_is_the_exit_code(drilled):
