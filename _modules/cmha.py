@@ -124,7 +124,9 @@ def _kept(saltenv, digest):
     names = __utils__["cmha_code.tables"]()
     paths = [os.path.join(__opts__["cachedir"], "files", saltenv, name) for name in names]
     is_there = all(map(os.path.isfile, paths))
-    return paths if is_there and __utils__["cmha_code.digest"](paths) == digest else None
+    return (
+        paths if is_there and __utils__["cmha_code.of_tables"](saltenv, paths) == digest else None
+    )
 
 
 def _fetched(saltenv):

@@ -250,12 +250,13 @@ def _is_left_to_the_watchdog(xml, on_disks):
 
 def _on_disks(xml):
     """Name, agent and parameters, also of its template, of each device that writes to SBD's disks."""
-    return [
+    found = [
         (name, each["agent"], each.get("params", {}))
         for name, each in __utils__["cib_fencing.fence_devices"](xml).items()
         if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
-        and not __utils__["cib_meta.stopped_at"](__utils__["cib.model"](xml), name)
     ]
+    model = found and __utils__["cib.model"](xml)
+    return [each for each in found if not __utils__["cib_meta.stopped_at"](model, each[0])]
 
 
 def _is_any_for(on_disks, node):
@@ -272,7 +273,8 @@ def _unread(agent, params):
     """SBD's settings have got other disks since its start. It heeds what it finds on any one."""
     named = _disks_of(agent, params) or __salt__["sbd.watched"]()
     read = __salt__["sbd.read_disks"]()
-    if not read or _others(read, named) != read:
+    is_heard = len(_others(read, named)) < len(read)
+    if is_heard or not read:
         return None
     return (
         f"it writes to {' and '.join(named) or 'no disk'}, and SBD here reads {' and '.join(read)} since its "

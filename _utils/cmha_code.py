@@ -24,6 +24,18 @@ def tables():
     return ["cmha/defaults.yaml", "cmha/platforms.yaml"]
 
 
+def of_tables(saltenv, paths):
+    """
+    A digest of the ``tables``. A minion may go by another environment than its master.
+
+    saltenv
+        The environment that has them.
+    paths
+        Those of their files.
+    """
+    return f"{saltenv} {digest(paths)}"
+
+
 def synced(directory, kinds=KINDS):
     """
     A digest of the modules that Salt has synced to a directory.

@@ -165,7 +165,11 @@ class Master:
             sites = cmha_together.how_many()
             job = functools.partial(self._job, function, arguments, sites, answered, **how)
             shared = cmha_together.asked(question, hosts, job, self.patience, longest)
-            return cmha_together.alone(hosts, job, longest) if shared is None else shared
+            if shared is not None:
+                return shared
+            if longest:  # Salt itself waits as long as a host says that it still works
+                return cmha_together.alone(hosts, job, longest)
+            return dict(job(list(hosts)))
 
     def _job(self, function, arguments, sites, answered, hosts, **how):
         """The full returns, as they come; while a pair of each of so many sites may be at work."""
@@ -178,7 +182,7 @@ class Master:
                     left.discard(host)
                     answered(host)
                     yield host, each
-                if not left:
+                if not left:  # Salt would listen once more
                     return
 
     def _patient(self, number, **how):
@@ -281,7 +285,11 @@ def _heard(client, tag, match_type=None):
     that is somebody else's: where a hundred come in a second it falls behind, and takes hosts for silent
     whose answers it hasn't read yet."""
     while True:
-        yield client.event.get_event(wait=_LISTEN, tag=tag, match_type=match_type, full=True)
+        end, event = time.monotonic() + _LISTEN, None
+        while event is None and time.monotonic() < end:
+            # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
+            event = client.event.get_event(tag=tag, match_type=match_type, full=True, no_block=True)
+        yield event
 
 
 def _refuses(host, port):

@@ -228,11 +228,12 @@ def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
     failed, as Salt's ``salt.state`` has it.
     """
     what = name.removeprefix(f"{site} {pair['pair']}: ")
+    sls = [sls] if isinstance(sls, str) else sls
     with announced(opts, site, pair["pair"], "orchestrate", what=what, hosts=hosts) as outcome:
-        ret = _applied(opts, name, hosts, [sls] if isinstance(sls, str) else sls)
-        is_over = ret.pop("interrupted", False)
+        ret = _applied(opts, name, hosts, sls)
         if ret["result"] and then:
             ret = then(ret)
+        is_over = ret.pop("interrupted", False)
         if ret["result"] is False and hosts == [pair.get("qnetd")] and not is_over:
             ret = _without_device(opts, pair, ret)
         if ret["result"] is False and _UNGUARDED.intersection(sls) and not is_over:
@@ -258,7 +259,12 @@ def _as_seen(opts, site, pair, ret):
     try:
         (report,) = cmha_pair.health(opts, [(site, pair)])
     except HostError as error:  # it was interrupted
-        return {**ret, "result": False, "comment": f"{ret['comment']}. {error}"}
+        return {
+            **ret,
+            "result": False,
+            "comment": f"{ret['comment']}. {error}",
+            "interrupted": True,
+        }
     warnings = cmha_status.warnings(report)
     if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
         return {**ret, "result": False, "comment": ". ".join([ret["comment"], *warnings])}
@@ -293,10 +299,9 @@ def _guarded(opts, pair, ret):
         return ret
     answers, said = ret["changes"].get("ret", {}), [ret["comment"]]
     for host in (node["id"] for node in pair["nodes"]):
-        if answers.get(host) is False:  # it has given no answer
-            continue
-        seen = _applied(opts, ret["name"], [host], ["cmha.sbd_guard"])
-        if seen["result"] is False:
+        is_lost = answers.get(host) is False
+        seen = {} if is_lost else _applied(opts, ret["name"], [host], ["cmha.sbd_guard"])
+        if is_lost or seen["result"] is False:
             said.append(f"Whether fencing would end {host} isn't seen; see salt-run cmha.status")
         if seen.get("interrupted"):
             break

@@ -24,7 +24,7 @@ def defaults(opts, saltenv):
     saltenv
         An environment.
 
-    Returns their content, and a digest of all ``cmha_code.tables``; each is ``None`` where the environment
+    Returns their content, and ``cmha_code.of_tables``; each is ``None`` where the environment
     hasn't got it.
     """
     with _files(opts) as files:
@@ -32,7 +32,8 @@ def defaults(opts, saltenv):
     if not paths[0]:
         return None, None
     with salt.utils.files.fopen(paths[0]) as file:
-        return salt.utils.yaml.safe_load(file), cmha_code.digest(paths) if all(paths) else None
+        found = salt.utils.yaml.safe_load(file)
+    return found, cmha_code.of_tables(saltenv, paths) if all(paths) else None
 
 
 def environments(opts):

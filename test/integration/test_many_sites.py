@@ -5,7 +5,9 @@ import json
 import signal
 import time
 from collections import Counter
+from types import SimpleNamespace
 
+import cmha_master
 import pytest
 import salt.cache
 import salt.utils.event
@@ -132,21 +134,26 @@ def test_to_find_sites_each_host_is_asked_once(master, begun, only, sites):
     assert (len(found["sites"]), jobs) == (sites, [("cmha_host.digest", NUMBER * 4)])
 
 
-def test_answers_are_heard_on_a_busy_bus(master, begun):
-    """Salt's own client reads a hundred events of others in a second, and gives hosts up meanwhile."""
-    with (
-        salt.utils.event.get_master_event(master.opts, master.opts["sock_dir"]) as bus,
-        master.minions_held() as let_go,
-        master.begun("cmha.status", "pair=cms") as process,
-    ):
-        while bus.get_event(wait=300, tag="salt/job/").get("fun") != "cmha_host.health":
-            pass
-        bus.close_pub()
-        for number in range(3000):
-            bus.fire_event({}, f"of/others/{number}")
-        let_go()
-        printed, _ = process.communicate()
-    assert process.returncode == 0, printed
+def test_answers_are_heard_on_a_busy_bus(master, monkeypatch):
+    """Salt's own client rests after each event of others, and gives hosts up meanwhile."""
+    host, others, rests = master.sites[0].minions[0], 600, []
+
+    def rest(seconds):
+        if not rests:  # the answer comes after those of others
+            with salt.utils.event.get_master_event(master.opts, master.opts["sock_dir"]) as bus:
+                for number in range(others):
+                    bus.fire_event({}, f"of/others/{number}")
+                assert bus.get_event(wait=300, tag=f"of/others/{number}", full=True)
+                let_go()
+                assert bus.get_event(wait=300, tag=f"salt/job/*/ret/{host}", match_type="fnmatch")
+        rests.append(seconds)
+        time.sleep(seconds)
+
+    monkeypatch.setattr(cmha_master, "_LISTEN", 0.5)  # a busy machine reads little in less
+    monkeypatch.setattr("salt.client.time", SimpleNamespace(time=time.time, sleep=rest))
+    with master.minions_held() as let_go:
+        assert cmha_master.ask({**master.opts, "timeout": 900}, [host], "test.ping") == {host: True}
+    assert len(rests) < others / 3
 
 
 def test_a_mistyped_argument_is_no_success(master):

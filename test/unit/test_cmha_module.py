@@ -552,5 +552,7 @@ def test_tables_that_are_the_masters_are_not_fetched_again(cmha, tmp_path, kept,
     minion = cmha("cms1", SITE)
     minion.__opts__["cachedir"] = str(tmp_path)
     minion.__salt__["cp.cache_files"] = lambda names, saltenv: fetched.append(saltenv) or of_master
-    assert minion.tables("prod", cmha_code.digest(of_master)) == [{"a": 1}, {"b": 1}]
+    assert minion.tables("prod", cmha_code.of_tables("prod", of_master)) == [{"a": 1}, {"b": 1}]
     assert fetched == ["prod"] * is_fetched
+    minion.tables("prod", cmha_code.of_tables("base", of_master))
+    assert len(fetched) == is_fetched + 1

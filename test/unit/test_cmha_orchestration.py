@@ -188,6 +188,17 @@ def test_so_does_a_host_that_was_busy_when_its_peer_was_lost(orchestration, then
     ret = orchestration.apply(OPTS, "c", "east", pair, ["h1", "h2"], sls)
     assert orchestration.asked[1:] == [(["h2"], "state.apply", ("cmha.sbd_guard",), {})] * 2
     assert ("Whether fencing would end h2 isn't seen" in ret["comment"]) is (then is BAD)
+    assert "Whether fencing would end h1 isn't seen" in ret["comment"]
+
+
+def test_who_interrupts_the_last_look_has_nothing_more_begun(orchestration, monkeypatch):
+    def interrupted(*_):
+        raise orchestration.Interrupted("interrupted")
+
+    monkeypatch.setattr(orchestration.cmha_pair, "health", interrupted)
+    pair = {**CMS, "has_fence_devices": True}
+    ret = orchestration.verify(OPTS, "v", "east", pair, ["h1", "h2"], ["cmha.sbd_guard"])
+    assert (ret["result"], len(orchestration.asked), "interrupted" in ret) == (False, 1, False)
 
 
 def test_a_step_that_fails_in_maintenance_mode_tells_the_way_back(orchestration, monkeypatch):
