@@ -27,11 +27,17 @@ PAIRS = {
 HOST, PEER = 0, 1
 
 
-def sh(script, where=HOST):
-    """A change of what a state names ($1), by a shell script: whether there was anything to change."""
-    return lambda lab, hosts, chunk: (
-        lab.code(hosts[where], "sh", "-ec", script, "sh", chunk["name"]) == 0
-    )
+def sh(script, where=HOST, only_if="true"):
+    """A change of what a state names ($1), by a shell script that has to go well: whether there was anything
+    to change."""
+
+    def change(lab, hosts, chunk):
+        if lab.code(hosts[where], "sh", "-c", only_if, "sh", chunk["name"]):
+            return False
+        lab.on(hosts[where], "sh", "-ec", script, "sh", chunk["name"])
+        return True
+
+    return change
 
 
 # Nothing that the pair's own traffic meets
@@ -46,10 +52,10 @@ CHANGES = {
     "file.managed": sh('echo "# mine" >>"$1"'),
     "file.directory": sh('mv "$1" "$1.away"'),
     "file.absent": sh('mkdir -p "$(dirname "$1")"; touch "$1"'),
-    "file.replace": sh('[ -e "$1" ]; echo START=no >"$1"'),
-    "pkg.installed": sh('[ "$1" = curl ]; dpkg --remove --force-depends curl'),
+    "file.replace": sh('echo START=no >"$1"', only_if='[ -e "$1" ]'),
+    "pkg.installed": sh("dpkg --remove --force-depends curl", only_if='[ "$1" = curl ]'),
     "daemons.installed": sh("dpkg --remove --force-depends crmsh"),
-    "daemons.not_at_boot": sh('systemctl cat "$1" >/dev/null; systemctl enable "$1"'),
+    "daemons.not_at_boot": sh('systemctl enable "$1"', only_if='systemctl cat "$1"'),
     "daemons.known": sh('touch "$(systemctl show --property=FragmentPath --value "$1")"'),
     "daemons.running": sh("systemctl stop pacemaker corosync", PEER),
     "crm.joined": sh("systemctl stop pacemaker corosync", PEER),
@@ -178,6 +184,20 @@ def not_mended(lab, pair, chunks, changes, hosts=None):
 def test_whatever_is_changed_is_seen_and_mended(lab, chunks, pair):
     of_pair = {name: chunk for name, (whose, chunk) in chunks.items() if whose == pair}
     assert not_mended(lab, pair, of_pair, CHANGES) == []
+
+
+@pytest.mark.parametrize("change", ["chmod o+w", "chown nobody"])
+def test_so_are_the_mode_and_the_owner_of_files(lab, chunks, change):
+    files = [
+        each["name"]
+        for name, (pair, each) in chunks.items()
+        if pair == "cms" and name.startswith("file.managed")
+    ]
+    stat = (CMS[HOST], "stat", "--format=%n %a %U", *files)
+    before = lab.on(*stat)
+    lab.on(CMS[HOST], *change.split(), *files)
+    orchestrated(lab)
+    assert lab.on(*stat) == before
 
 
 def test_a_service_that_does_not_answer_is_something_to_do(lab, chunks):
