@@ -307,10 +307,12 @@ class Peak:
         self._thread.join()
 
     def _look(self):
-        while not self._ended.wait(1):
+        while True:
             total = 0
             for pid in family(self._pid):
                 with contextlib.suppress(OSError, AttributeError):
                     text = Path(f"/proc/{pid}/smaps_rollup").read_text()
                     total += int(re.search(r"^Pss:\s+(\d+)", text, re.MULTILINE)[1]) * 1024
             self.bytes = max(self.bytes, total)
+            if self._ended.wait(1):
+                return

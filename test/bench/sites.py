@@ -39,6 +39,7 @@ def measured(number, quick):
         print(f"{number} sites: nothing to do", file=sys.stderr)
         again = master.cost(*ORCHESTRATE)
         looks = {"status": master.cost("cmha.status"), "find": master.cost("cmha.sites")}
+        looks["status"]["hosts"] /= looks["status"]["jobs"]  # one for each role, side by side
         return {"first": first, "nothing": again, **looks}
 
 
