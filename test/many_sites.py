@@ -14,7 +14,6 @@ import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from pathlib import Path
@@ -249,17 +248,13 @@ class Master:
         """What a command of salt-run costs, which has to go well."""
         del self.jobs[:]
         cpu, began = self._seconds_of_processors(), time.monotonic()
-        words = ["salt-run", "-c", str(self.directory), "--out=json", *command]
-        with Peak(self._process.pid) as peak, tempfile.TemporaryFile("w+") as said:
-            process = subprocess.Popen(words, stdout=said, stderr=said)
+        with Peak(self._process.pid) as peak, self.begun(*command) as process:
+            said = process.stdout.read()
             _, status, used = os.wait4(process.pid, 0)  # what this one process has used
             wall = time.monotonic() - began
             process.returncode = os.waitstatus_to_exitcode(status)
-            if process.returncode:
-                said.seek(0)
-                raise RuntimeError(
-                    f"{' '.join(command)}: exit {process.returncode}\n{said.read(6000)}"
-                )
+        if process.returncode:
+            raise RuntimeError(f"{' '.join(command)}: exit {process.returncode}\n{said[:6000]}")
         return {
             "jobs": len(self.jobs),
             "seconds": round(wall, 2),

@@ -4,6 +4,7 @@ import contextlib
 import contextvars
 import queue
 import threading
+from types import SimpleNamespace
 
 import pytest
 
@@ -119,6 +120,18 @@ def test_a_step_that_goes_on_says_for_whom_it_waits(progress, next_line):
             answered("h1")
             assert next_line() == "east cms: move it (waiting for h2)"
         assert next_line() == "east cms: move it"
+
+
+def test_it_says_so_every_five_seconds_and_not_when_it_is_over(progress, clock, capsys):
+    def is_over_after(seconds):
+        clock.sleep(seconds)
+        return clock.monotonic() > 11
+
+    progress._go_on("east cms: move it", {"h1"}, SimpleNamespace(wait=is_over_after))
+    assert capsys.readouterr().err.splitlines() == [
+        "    5.0 s  east cms: move it (waiting for h1)",
+        "   10.0 s  east cms: move it (waiting for h1)",
+    ]
 
 
 def test_it_waits_for_its_own_hosts_again_after_a_line_in_between(progress, next_line):
