@@ -10,6 +10,7 @@ import os
 import socket
 import time
 
+import salt.utils.network
 from salt.exceptions import CommandExecutionError, SaltException
 
 try:
@@ -88,7 +89,7 @@ def fitness(saltenv=None, pillarenv=None):
         "nodename": os.uname().nodename,
         "platform": cmha["platform"],
         "treated_as": cmha["treated_as"],
-        "addresses": __salt__["network.ip_addrs"]() + __salt__["network.ip_addrs6"](),
+        "addresses": _addresses(),
         "resolves": {node["name"]: _resolved(node["name"]) for node in cmha["nodes"]},
         **versions,
         "to_come": {
@@ -444,6 +445,15 @@ def _mapping(pillar, saltenv, digest_=None):
     if "error" in cmha:
         raise CommandExecutionError(cmha["error"])
     return {**cmha, "saltenv": saltenv}
+
+
+def _addresses():
+    """Salt's module ``network`` would start five programs for them."""
+    seen = salt.utils.network.interfaces()
+    return [
+        *salt.utils.network.ip_addrs(interface_data=seen),
+        *salt.utils.network.ip_addrs6(interface_data=seen),
+    ]
 
 
 def _resolved(name):

@@ -6,7 +6,9 @@ All of it goes by Salt jobs. What is printed for people is data in every other f
 ``retcode`` is the exit code of ``salt-run``.
 """
 
+import atexit
 import contextlib
+import gc
 import inspect
 import logging
 
@@ -36,6 +38,7 @@ def _typed(function):
     needed = [name for name, each in own.parameters.items() if each.default is each.empty]
 
     def called(*positional, **named):
+        _end_promptly()
         own = () if __opts__.get("__cli") == "salt-run" else _OF_OTHER_CLIENTS
         named = {
             name: each
@@ -160,6 +163,7 @@ def orchestration(  # noqa: PLR0917
     """
     if __opts__.get("fun") == "cmha.orchestration":  # typed by a person, who meant to do something
         return orchestrate()
+    _end_promptly()
     opts = _opts(saltenv, pillarenv)
     ours, current = __utils__["cmha_served.code"](opts)
     if not current and not synced:
@@ -698,6 +702,12 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
 
 
 # --- helpers -------------------------------------------------------------------------------------
+
+
+def _end_promptly():
+    """When all is printed, Python would search all of Salt for garbage: a tenth of the time of a status."""
+    if __opts__.get("__cli") == "salt-run":
+        atexit.register(gc.freeze)
 
 
 def _now(opts, only, answers=None):

@@ -101,23 +101,25 @@ def online(name, nodes, timeout=120):
     nodes = _by_name(nodes)
     end = time.monotonic() + timeout
     while True:
-        faults = _faults_of_the_cluster(nodes)
+        is_last = __opts__["test"] or time.monotonic() >= end
+        faults = _faults_of_the_cluster(nodes, every=is_last)
         if not faults:
             return _result(name, True, f"online: {', '.join(nodes)}; DC {__salt__['crm.dc']()}")
         if __opts__["test"]:
             return _result(name, None, f"would wait for: {'; '.join(faults)}")
-        if time.monotonic() >= end:
+        if is_last:
             return _result(name, False, f"not online within {timeout} s: {'; '.join(faults)}")
         time.sleep(_SHORT_PAUSE)
 
 
-def _faults_of_the_cluster(nodes):
+def _faults_of_the_cluster(nodes, every):
+    """Unless ``every`` one is wanted, Corosync isn't asked while Pacemaker misses a node."""
     try:
-        seen = __salt__["crm.status"]()
-        members = __salt__["corosync.members"]()
+        faults = _missing_nodes(nodes, __salt__["crm.status"]()["nodes"])
+        if every or not faults:
+            faults = _missing_members(nodes, __salt__["corosync.members"]()) + faults
     except CommandExecutionError as error:
         return [str(error)]
-    faults = _missing_members(nodes, members) + _missing_nodes(nodes, seen["nodes"])
     if not faults and __salt__["crm.dc"]() is None:
         faults = ["no designated controller (DC) is elected yet"]
     return faults

@@ -23,6 +23,10 @@ VOTES = {"state": "Connected", "tls": True, "votes": True}
 SURVIVAL = {"cms1": {"takes_over": "cms2", "why": []}}
 NOTHING = {"changes": {}, "way": None}
 
+INTERFACES = {
+    "lo": {"inet": [{"address": "127.0.0.1"}], "inet6": [{"address": "::1"}]},
+    "eth0": {"inet": [{"address": "192.0.2.11"}], "inet6": [{"address": "2001:db8::1"}]},
+}
 DATABASE = {"host": "db1", "name": "scm"}
 
 TOLD = {"running": True, "text": "runs", "left": False, "fault": None, "frozen": None}
@@ -106,8 +110,6 @@ class Host:
             "resource_agent.seen": TOLD,
             "daemons.downgrades": [],
             "daemons.other_versions": {},
-            "network.ip_addrs": ["192.0.2.11"],
-            "network.ip_addrs6": ["2001:db8::1"],
             "packet_filter.active": ["nftables"],
             "packet_filter.lines": lambda backend, rule: {"one": True, "other": True},
             "pillar.items": self.pillar_items,
@@ -199,6 +201,7 @@ def host(load_file, there, monkeypatch):
     there.beside = beside
     module.time = Clock()
     there.module = module
+    monkeypatch.setattr(module.salt.utils.network, "interfaces", lambda: INTERFACES)
     monkeypatch.setattr(module, "_resolved", lambda name: [f"address of {name}"])
     uname = SimpleNamespace(sysname="Linux", nodename="cms1", release="6.1.0", machine="x86_64")
     monkeypatch.setattr(module.os, "uname", lambda: uname)

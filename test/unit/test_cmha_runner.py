@@ -675,6 +675,15 @@ def test_an_action_with_an_error_is_no_success(master_of):
     assert master_of(of(SITE), utils=utils).failover("cms")["retcode"] == 1
 
 
+@pytest.mark.parametrize(("client", "times"), [("salt-run", 1), ("salt-master", 0)])
+def test_only_a_salt_run_ends_without_a_search_for_garbage(master_of, monkeypatch, client, times):
+    runner, at_the_end = master_of(of(SITE)), []
+    runner.__opts__["__cli"] = client
+    monkeypatch.setattr(runner.atexit, "register", at_the_end.append)
+    runner.sites()
+    assert at_the_end == [runner.gc.freeze] * times
+
+
 # --- a key ------------------------------------------------------------------------------------------
 
 

@@ -179,6 +179,17 @@ def test_a_node_that_isnt_online(state, cluster, how, word):
     assert f"cms2 is {word} in Pacemaker, which sees cms1 online, cms2 {word}" in result["comment"]
 
 
+def test_while_pacemaker_misses_a_node_corosync_is_asked_only_to_say_why(state, cluster, members):
+    cluster.mon = cluster.mon.replace('name="cms2" id="2" online="true"', 'name="cms2" id="2"')
+    del members[2]
+    asked = []
+    state.__salt__["corosync.members"] = lambda: asked.append("members") or members
+    said = state.online("cms", NODES, timeout=5)["comment"]
+    assert "cms2 (10.1.0.12, nodeid 2) hasn't joined" in said
+    assert "cms2 is offline in Pacemaker" in said
+    assert asked == ["members"]
+
+
 def test_a_node_that_nobody_knows(state):
     result = state.online("cms", {"cms1": {}, "cms9": {}}, timeout=3)
     assert "cms9 is unknown in Pacemaker, which sees cms1 online, cms2 online" in result["comment"]
