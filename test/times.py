@@ -13,10 +13,14 @@ import time
 from collections import Counter
 from pathlib import Path
 
+from xdist.scheduler import LoadFileScheduling
+
 # A report's property: by command how often, and for how many seconds
 OF_THE_LAB = "commands of the lab"
 
 OF_BOOTED_HOSTS = "test/lab/"
+# Its tests boot a lab for each parameter: each of these counts as a file
+BY_PARAMETER = "test/lab/test_9_platforms.py"
 
 NOTED = Path(__file__).with_name("times.json")
 SLOWEST = 10
@@ -26,6 +30,15 @@ LONGEST_REASON = 600  # characters of why a test failed, where it is named
 
 def pytest_configure(config):
     config.pluginmanager.register(Times(config), "times of this run")
+
+
+def pytest_xdist_make_scheduler(config, log):
+    return _ByFile(config, log) if config.getvalue("dist") == "loadfile" else None
+
+
+class _ByFile(LoadFileScheduling):
+    def _split_scope(self, nodeid):
+        return file_of(nodeid)
 
 
 def pytest_collection_modifyitems(items):
@@ -135,7 +148,9 @@ class Times:
 
 
 def file_of(test):
-    return test.partition("::")[0]
+    file, _, name = test.partition("::")
+    _, bracket, parameter = name.partition("[")
+    return file + bracket + parameter if file == BY_PARAMETER else file
 
 
 def read():
@@ -144,5 +159,6 @@ def read():
 
 
 def write(seconds):
-    noted = {file: max(1, round(seconds[file])) for file in sorted(seconds) if Path(file).exists()}
+    there = [file for file in sorted(seconds) if Path(file.partition("[")[0]).exists()]
+    noted = {file: max(1, round(seconds[file])) for file in there}
     NOTED.write_text(json.dumps(noted, indent=1) + "\n")

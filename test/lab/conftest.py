@@ -321,9 +321,10 @@ def lab(standing, request):
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item):
     """A file that was begun is ended; another one isn't begun when it is too late."""
-    if item.path not in begun and turns.is_too_late():
+    file = times.file_of(item.nodeid)
+    if file not in begun and turns.is_too_late():
         pytest.skip("no time was left (CMHA_UNTIL) for this file")
-    begun.add(item.path)
+    begun.add(file)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -2,6 +2,7 @@
 
 import json
 import threading
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -157,7 +158,8 @@ def test_a_worker_of_a_run_says_nothing(run):
 
 def test_what_is_noted_is_of_files_that_there_are(formula):
     for file, seconds in json.loads((formula / "test/times.json").read_text()).items():
-        assert (formula / file).exists(), f"{file} is gone: CMHA_TIMES=write make test"
+        path = formula / file.partition("[")[0]
+        assert path.exists(), f"{file} is gone: CMHA_TIMES=write make test"
         assert seconds >= 1
 
 
@@ -179,3 +181,15 @@ def test_of_a_file_that_was_skipped_nothing_is_noted(noted, run, monkeypatch):
     run.pytest_runtest_logreport(skipped)
     run.pytest_terminal_summary(Terminal())
     assert "new.py" not in json.loads(noted.read_text())
+
+
+def test_each_platform_counts_as_a_file(noted):
+    platforms = Path(times.BY_PARAMETER)
+    platforms.parent.mkdir(parents=True)
+    platforms.touch()
+    times.write({f"{platforms}[trixie]": 300, f"{platforms}[rhel-9]": 500})
+    run = items(*(f"{platforms}::{test}[{on}]" for test in "ab" for on in ("trixie", "rhel-9")))
+    times.pytest_collection_modifyitems(run)
+    names = [each.nodeid.partition("::")[2] for each in run]
+    assert names == ["a[rhel-9]", "b[rhel-9]", "a[trixie]", "b[trixie]"]
+    assert times.file_of("slow.py::a[trixie]") == "slow.py"
