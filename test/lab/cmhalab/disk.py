@@ -34,7 +34,7 @@ class Disk:
             shutil.copytree(self.root / IDENTITY, saved, dirs_exist_ok=True)
         self._mount()
         init = settings.init_of(host)
-        for tree in _trees(host, init):
+        for tree in _trees(host, init, settings.salt):
             shutil.copytree(tree, self.root, dirs_exist_ok=True, symlinks=True)
         self._name(host, settings.addresses())
         self._link_salt()
@@ -110,11 +110,13 @@ def service_of(host):
     return None
 
 
-def _trees(host, init):
+def _trees(host, init, salt):
     """The directories of the checkout that are copied onto a host's disk."""
     service = service_of(host)
     if host == MASTER:
         yield LAB / "disk" / "master"
+        if salt.endswith("-plain"):
+            yield LAB / "disk" / "plain"
     yield LAB / "disk" / "minion"  # the master's is off; a test may switch it on
     if init != "systemd":
         yield LAB / "disk" / init
