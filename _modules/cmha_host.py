@@ -75,7 +75,7 @@ def fitness(saltenv=None, pillarenv=None):
     running = __salt__["corosync.running"]()
     members = __salt__["corosync.members"]().values()
     # before a package manager is asked, which may take its time: the peer tries at the same time
-    ports = {} if running else _ports(cmha)
+    heard = {} if running else _ports(cmha)
     cib = __salt__["crm.query"]()
     maintenance = __utils__["cib.maintenance"](cib)
     versions = {
@@ -107,7 +107,7 @@ def fitness(saltenv=None, pillarenv=None):
         "conf": __salt__["cmha_conf.whose"](cmha["nodes"]),
         "running": running,
         "members": [each["address"] for each in members if each["status"] == "joined"],
-        "ports": ports,
+        "ports": heard,
         "firewall_open": all(
             _is_there(rule, cmha["firewall"]["backend"]) for rule in cmha["rules"]
         ),
@@ -133,6 +133,22 @@ def fitness(saltenv=None, pillarenv=None):
         "misunderstood": __salt__["crm_agents.misunderstood"](cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
     }
+
+
+def ports(saltenv=None, pillarenv=None):
+    """
+    Try whether this host hears its peer. Returns a mapping with ``ports`` alone, see ``fitness``.
+
+    saltenv, pillarenv
+        See ``fitness``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt -L cms1,cms2 cmha_host.ports
+    """
+    return {"ports": _ports(_mapping(_pillar(saltenv, pillarenv), saltenv))}
 
 
 def digest(saltenv=None, pillarenv=None):
@@ -203,13 +219,15 @@ def health(known=None, saltenv=None, pillarenv=None):
     ``pillar``
         A digest of what this host sees of it; ``None`` where something hangs, or the master gives none.
     ``wrong``
-        What is wrong with pillar or platform, or ``None``. Without them nothing is known of the next three.
+        What is wrong with pillar or platform, or ``None``. Without them nothing is known of the next four.
     ``drift``
         A list of lines: what isn't as pillar says, or as the file on disk says.
     ``at_boot``
         Daemons that start at boot, or ``None``.
     ``device``
         See ``qdevice.status``; ``None`` where there is none, or Corosync doesn't run.
+    ``disks``
+        See ``sbd.disks_found``.
     ``pacemaker``, ``host``
         The version of Pacemaker, and its feature set; when the host has booted (seconds of the epoch), and
         the version of Corosync.
@@ -274,7 +292,7 @@ def _compared(seen, cmha):
     """What isn't as pillar says."""
     drift, at_boot = _unsaved(seen["cib"]) if seen["cluster"] else [], None
     if cmha is None:
-        return {"drift": drift, "at_boot": at_boot, "device": None}
+        return {"drift": drift, "at_boot": at_boot, "device": None, "disks": {}}
     device = seen["corosync"] and __utils__["quorum_device.declared"](cmha)
     with __salt__["cmha_seen.as_lines"](drift):
         at_boot = _at_boot(cmha)
@@ -306,6 +324,7 @@ def _compared(seen, cmha):
         "drift": drift + (_cib_drift(cmha) if seen["cluster"] else []),
         "at_boot": at_boot,
         "device": __salt__["qdevice.status"]() if device else None,
+        "disks": __salt__["sbd.disks_found"](cmha["fencing"]["sbd"]),
     }
 
 

@@ -3,6 +3,7 @@ Whether sites can be worked on: preflight, at all of them side by side.
 """
 
 import functools
+import threading
 import time
 from collections import namedtuple
 
@@ -19,8 +20,8 @@ import cmha_steps
 import cmha_typed
 import quorum_device
 import salt.utils.extmods
-from cmha_master import HostError, Interrupted, ask, fitness, is_late, is_silent
-from cmha_together import each
+from cmha_master import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
+from cmha_together import each, how_many
 
 Preflighted = namedtuple("Preflighted", "sites errors warnings refused")
 Preflighted.__doc__ = """
@@ -35,6 +36,11 @@ def __virtual__():
 
 # Seconds for which several sites wait for the hosts of one, when all others have answered
 _OTHERS_WAIT = 40
+
+# The hosts of so many pairs get their pillars within the seconds for which each listens for the other
+_FEW_PAIRS = threading.Semaphore(8)
+# Seconds for which these wait for others, who wait for them
+_AT_ONCE = 0.1
 
 
 def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False, ours=None):
@@ -374,8 +380,24 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
             answers.update({host: each["fitness"] for host, each in there.items()})
         for pair in pairs:
             if pair["nodes"][0]["id"] in hosts:
+                answers.update(_tried_among_few(opts, pair, answers) if how_many() > 1 else {})
                 _judge(site, pair, answers, (digest, asked, answered), found)
     return found
+
+
+def _tried_among_few(opts, pair, answers):
+    """Facts of hosts that didn't hear each other, with another try. Each begins to listen when it has its
+    pillar: among hundreds, one may be done before the other one has it."""
+    here = {node["id"]: answers[node["id"]] for node in pair["nodes"]}
+    here = {host: each for host, each in here.items() if not isinstance(each, HostError)}
+    if not cmha_preflight.is_unheard(here):
+        return {}
+    with _FEW_PAIRS:
+        again = Master(opts, patience=_AT_ONCE).ask(list(here), "cmha_host.ports")
+    return {
+        host: said if isinstance(said, HostError) else {**here[host], "ports": said["ports"]}
+        for host, said in again.items()
+    }
 
 
 def _questions(pairs, deep):

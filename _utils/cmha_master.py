@@ -10,6 +10,7 @@ import threading
 import time
 
 import cmha_answers
+import cmha_bus
 import cmha_code
 import cmha_presence
 import cmha_progress
@@ -27,7 +28,7 @@ _OTHER_ARGUMENTS = ("Passed invalid arguments", "keyword arguments are not valid
 # What a host does with this master's files, or with pillar: in the environment that has them
 _IN_AN_ENVIRONMENT = (
     "state.apply", "cmha_causes.causes", "cmha_host.fitness", "cmha_host.health", "cmha_host.pending",
-    "cmha_host.plan", "cmha_host.digest", "cmha_look.everything",
+    "cmha_host.plan", "cmha_host.digest", "cmha_host.ports", "cmha_look.everything",
 )  # fmt: skip
 
 # Salt makes Ctrl-C a SystemExit
@@ -47,14 +48,12 @@ _LONGEST_LOOK = {
     "cmha_look.everything": 300,
     "cmha_host.fitness": 300,
     "cmha_host.health": 90,
+    "cmha_host.ports": 90,
     "qnetd.authority": 90,
     "qdevice.trusted": 90,
 }
 # or that only tests states, or takes modules in
 _LONGEST_WITHOUT_CHANGE = 300
-
-# Seconds for which the bus is read without a rest
-_LISTEN = 0.05
 
 _ONE_AT_A_TIME = threading.Lock()
 
@@ -270,7 +269,7 @@ def _client(opts):
     with _ONE_AT_A_TIME:
         client = salt.client.get_local_client(mopts=opts)
         client.returners.get(f"{opts.get('master_job_cache')}.get_load")
-    client.get_returns_no_block = functools.partial(_heard, client)
+    cmha_bus.Listener(client, cmha_together.given_up)
     with client:
         try:
             yield client
@@ -278,18 +277,6 @@ def _client(opts):
             for kind, held in list(vars(client).items()):
                 if isinstance(held, salt.loader.lazy.LazyLoader):
                     setattr(client, kind, {})
-
-
-def _heard(client, tag, match_type=None):
-    """A job's events, and ``None`` when there has been none for a moment. Salt's own rests after each event
-    that is somebody else's: where a hundred come in a second it falls behind, and takes hosts for silent
-    whose answers it hasn't read yet."""
-    while True:
-        end, event = time.monotonic() + _LISTEN, None
-        while event is None and time.monotonic() < end:
-            # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
-            event = client.event.get_event(tag=tag, match_type=match_type, full=True, no_block=True)
-        yield event
 
 
 def _refuses(host, port):

@@ -168,7 +168,7 @@ def _ports(case):
             f"{host} doesn't hear {peer['id']} on UDP port {port} ({outcome}); see the network and the "
             "firewalls between them"
             for port, outcome in each["ports"].items()
-            if outcome != "heard" and _was_tried(pair, facts)
+            if outcome != "heard" and _was_tried(facts)
         ]
     return lines
 
@@ -244,14 +244,25 @@ def _runs_this_pair(fact):
     return fact["running"] and fact["cluster"]["is"] == "this pair"
 
 
-def _was_tried(pair, facts):
+def is_unheard(facts):
+    """
+    Whether the hosts of a pair have tried to hear each other, and one of them didn't.
+
+    facts
+        See ``judge``.
+    """
+    outcomes = {outcome for each in facts.values() for outcome in each["ports"].values()}
+    return len(facts) > 1 and _was_tried(facts) and bool(outcomes - {"heard"})
+
+
+def _was_tried(facts):
     """Whether silence means anything: both hosts listened, and their own firewalls let the pair talk."""
     return all(not each["running"] and each["firewall_open"] for each in facts.values())
 
 
 def _untried_ports(case):
-    pair, facts = case.pair, case.facts
-    if any(each["running"] for each in facts.values()) or _was_tried(pair, facts):
+    facts = case.facts
+    if any(each["running"] for each in facts.values()) or _was_tried(facts):
         return []
     silent = {
         port

@@ -5,6 +5,7 @@ start, and SBD, which starts with it, and packages of another version.
 
 import contextlib
 
+import cmha_sbd
 import crm_commands
 import pacemaker_versions
 from cmha_master import HostError, Master
@@ -63,7 +64,7 @@ def nothing_waits(pending):
     pending
         By host, what ``cmha_host.pending`` says from pillar.
     """
-    return all(
+    return not _other_disks(pending) and all(
         each["running"] and each["pacemaker"] and not _something(each) for each in pending.values()
     )
 
@@ -310,16 +311,18 @@ def _refuse_again(pending):
             )
 
 
+def _other_disks(pending):
+    return cmha_sbd.not_shared({host: each.get("disks", {}) for host, each in pending.items()})
+
+
 def _refuse_other_disks(pending):
     """SBD doesn't start by a disk that isn't prepared, nor Corosync without SBD."""
-    for disk in next(iter(pending.values())).get("disks", ()):
-        seen = {host: each.get("disks", {}).get(disk) for host, each in pending.items()}
-        if None in seen.values() or len(set(seen.values())) > 1:
-            raise HostError(
-                f"{disk} isn't one disk that {' and '.join(seen)} share; nothing was restarted. Give both "
-                "hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE). Until then "
-                "Corosync may not start after a boot, since SBD has these settings already"
-            )
+    for disk in _other_disks(pending):
+        raise HostError(
+            f"{disk} isn't one disk that {' and '.join(pending)} share; nothing was restarted. Give both "
+            "hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE). Until then "
+            "Corosync may not start after a boot, since SBD has these settings already"
+        )
 
 
 def _refuse_invalid(pending):

@@ -57,6 +57,36 @@ def disks(value, path):
     return [_disk(each, path) for each in named]
 
 
+def not_shared(found):
+    """
+    The disks that aren't one for all hosts.
+
+    found
+        By host, what ``sbd.disks_found`` says.
+
+    Returns a list of their files.
+    """
+    names = dict.fromkeys(disk for each in found.values() for disk in each)
+    ids = {disk: {each.get(disk) for each in found.values()} for disk in names}
+    return [disk for disk, seen in ids.items() if None in seen or len(seen) > 1]
+
+
+def two_disks(found):
+    """
+    Lines on names by which each node finds a prepared disk, and not the same one. Each host by itself sees
+    nothing wrong then.
+
+    found
+        By node, what ``sbd.disks_found`` says.
+    """
+    return [
+        f"{disk} is another disk on each of {' and '.join(found)}: a node that is fenced by it may run on. "
+        "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE)"
+        for disk in not_shared(found)
+        if all(each.get(disk) for each in found.values())
+    ]
+
+
 def need_disks(agent, params, path):
     """
     Refuse a fence device of SBD whose disks aren't some, or may be others after the next boot.

@@ -11,6 +11,7 @@ import cmha_advice
 import cmha_fenced
 import cmha_outlook
 import cmha_presence
+import cmha_sbd
 import cmha_service
 import cmha_site
 import crm_commands
@@ -333,6 +334,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
         lines.append("the cluster has no quorum, and goes on (no-quorum-policy)")
     # both hosts say the same
     lines += dict.fromkeys(line for each in of_node.values() for line in each.get("duel", []))
+    lines += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
     lines += _unsure(report, view, of_node)
     lines += cmha_service.untold(pair, of_node)
     databases = {name: each.get("database") for name, each in of_node.items()}

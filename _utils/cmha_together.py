@@ -8,6 +8,7 @@ its own hosts have answered, whatever others of that job do.
 
 import contextlib
 import contextvars
+import functools
 import json
 import os
 import sys
@@ -32,6 +33,8 @@ LATE = "late"
 
 # Those who work side by side with this thread
 _together = contextvars.ContextVar("cmha_together", default=None)
+# Who is told of hosts that are given up, by the thread that carries out a job
+_of_job = contextvars.ContextVar("cmha_together of a job", default=lambda hosts: None)
 
 
 def __virtual__():
@@ -94,6 +97,17 @@ def asked(question, hosts, job, patience=None, longest=None):
         return None
     text = json.dumps(question, sort_keys=True, default=repr)
     return together.ask(text, hosts, job, patience, longest)
+
+
+def given_up(hosts):
+    """
+    For a job, while it goes on: whoever waits for no other hosts than these waits no longer, and has no
+    return of them.
+
+    hosts
+        A set of minion ids: all that no longer say that they work at it.
+    """
+    _of_job.get()(hosts)
 
 
 def how_many():
@@ -193,7 +207,7 @@ class _Asked:
     """One who waits for a job."""
 
     def __init__(self, hosts):
-        self.missing = set(hosts)
+        self.missing, self.given_up = set(hosts), set()
         self.returns, self.error = {}, None
         self.begun = False
         self.over = threading.Event()
@@ -267,8 +281,10 @@ class Together:
         self._took.seconds = time.monotonic() - began
         if mine.error and not mine.returns:
             raise mine.error
-        missing = mine.error or (None if in_time else LATE)
-        return {**mine.returns, **(dict.fromkeys(mine.missing, missing) if missing else {})}
+        if mine.error:
+            return {**mine.returns, **dict.fromkeys(mine.missing, mine.error)}
+        late = () if in_time else mine.missing - mine.given_up
+        return {**mine.returns, **dict.fromkeys(late, LATE)}
 
     def enter(self):
         """A thread begins."""
@@ -331,6 +347,7 @@ class Together:
             for host in each_one.missing:
                 of_host.setdefault(host, []).append(each_one)
         wrong = None
+        _of_job.set(functools.partial(self._give_up, those))
         try:
             _wait_from(time.monotonic() + FOR_A_HOST * len(of_host), those)
             for host, returned in job(sorted(of_host)):
@@ -350,6 +367,13 @@ class Together:
                 self._wake(each_one)
             self._jobs -= 1
             self._changed.notify_all()
+
+    def _give_up(self, those, hosts):
+        with self._changed:
+            for each_one in those:
+                each_one.given_up = hosts
+                if each_one.missing <= hosts:
+                    self._wake(each_one)
 
     def _take(self, host, returned, those):
         for each_one in those:

@@ -130,6 +130,7 @@ _ANSWERS = {
         "drift": ["corosync.conf says totem.token 7000, pillar says None"],
         "at_boot": ["pacemaker"],
         "device": {"state": "Connected", "tls": True, "votes": True},
+        "disks": {"/dev/disk/by-id/scsi-3600a0b80": "6f1c"},
         "pacemaker": {"version": "2.1.5", "feature_set": "3.16.1"},
         "host": {"booted": 1_700_000_000, "corosync": "3.1.7"},
     },
@@ -146,6 +147,7 @@ _ANSWERS = {
         "unwritten": ["totem.transport"],
         "invalid": "cms1: Corosync refuses what pillar has for corosync.conf: no such cipher",
     },
+    "cmha_host.ports": {"ports": {"5404": "heard", "5405": "heard"}},
     "cmha_causes.why_fenced": "peer is no longer part of the cluster",
     "cmha_causes.causes": {
         "booted": 1_700_000_000,
@@ -190,7 +192,7 @@ def answer(function, **changes):
 
 
 # What hosts say lately: one of before doesn't have it
-_LATELY = ("twice", "unfenced", "pillar", "pacemaker", "host")
+_LATELY = ("twice", "unfenced", "pillar", "disks", "pacemaker", "host")
 
 
 def health(cluster, **changes):

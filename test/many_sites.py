@@ -79,6 +79,8 @@ class Master:
         self._accept()
         self._process = self._minions = self._first_job = None
         self._log, self._quick = self.directory / "salt-master.log", quick
+        self._faults = self.directory / "faults.json"
+        self.befall()
         self.jobs = []  # each a function, how many hosts it reached, and the seconds that each of them takes
 
     def _write_config(self):
@@ -163,6 +165,7 @@ class Master:
             json.dumps(
                 {
                     "quick": self._quick,
+                    "faults": str(self._faults),
                     "code": cmha_code.synced(str(modules)),
                     "sites": [site.for_minions() for site in self.sites],
                     "opts": {
@@ -213,6 +216,13 @@ class Master:
             yield let_go
         finally:
             let_go()
+
+    def befall(self, **hosts):
+        """From now on a host is ``off``; one has ``booted``, and forgotten each job; or one is ``hanging``,
+        at work for ever. All others are well."""
+        new = self._faults.with_suffix(".new")
+        new.write_text(json.dumps({host: fault for fault, host in hosts.items()}))
+        new.replace(self._faults)
 
     def run(self, *command):
         """A command of salt-run, with data for its output."""

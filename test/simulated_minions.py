@@ -16,6 +16,7 @@ import json
 import sys
 import threading
 import time
+from pathlib import Path
 
 import facts
 import salt.channel.client
@@ -156,8 +157,8 @@ class Host:
 class Minions:
     """All of them, signed in at the master."""
 
-    def __init__(self, opts, hosts, quick):
-        self.opts, self.hosts, self.quick = opts, hosts, quick
+    def __init__(self, opts, hosts, quick, faults):
+        self.opts, self.hosts, self.quick, self.faults = opts, hosts, quick, Path(faults)
         self.loop, self.channels, self.listens = IOLoop.current(), {}, None
         self.tokens, self.under_way = {}, set()
 
@@ -182,19 +183,22 @@ class Minions:
     def heard(self, payload):
         load = payload["load"]
         meant = [self.hosts[each] for each in load["tgt"] if each in self.hosts]
-        each_takes = [self._answer_later(host, load) for host in meant]
+        faults = json.loads(self.faults.read_text())
+        each_takes = [self._answer_later(host, load, faults.get(host.name)) for host in meant]
         if meant and load["fun"] != "saltutil.find_job":
             print(json.dumps([load["fun"], len(meant), max(each_takes)]), flush=True)
         done = asyncio.Future()  # Salt 3008 waits for it, 3006 doesn't
         done.set_result(None)
         return done
 
-    def _answer_later(self, host, load):
-        """The seconds that it takes."""
+    def _answer_later(self, host, load, fault):
+        """The seconds that it takes. ``fault``: see ``many_sites.Master.befall``."""
         function, mine = load["fun"], (host.name, load["jid"])
+        if fault == "off" or (fault and function != "saltutil.find_job"):
+            return 0
         arguments = [each for each in load["arg"] if not isinstance(each, dict)]
         if function == "saltutil.find_job":
-            at_it = (host.name, arguments[0]) in self.under_way
+            at_it = fault == "hanging" or (host.name, arguments[0]) in self.under_way
             seconds, value = 0, {"jid": arguments[0]} if at_it else {}
         else:
             seconds, value = host.answer(function, arguments)
@@ -238,7 +242,7 @@ def main(path):
         for pair in each["pairs"]
         for number, node in enumerate(pair["nodes"])
     }
-    minions = Minions(opts, hosts, config["quick"])
+    minions = Minions(opts, hosts, config["quick"], config["faults"])
     minions.loop.run_sync(minions.sign_in)
     print("ready", flush=True)
 

@@ -3,11 +3,13 @@
 import itertools
 import json
 import signal
+import threading
 import time
 from collections import Counter
 from types import SimpleNamespace
 
 import cmha_master
+import cmha_together
 import pytest
 import salt.cache
 import salt.utils.event
@@ -149,11 +151,37 @@ def test_answers_are_heard_on_a_busy_bus(master, monkeypatch):
         rests.append(seconds)
         time.sleep(seconds)
 
-    monkeypatch.setattr(cmha_master, "_LISTEN", 0.5)  # a busy machine reads little in less
+    monkeypatch.setattr("cmha_bus._LISTEN", 0.5)  # a busy machine reads little in less
     monkeypatch.setattr("salt.client.time", SimpleNamespace(time=time.time, sleep=rest))
     with master.minions_held() as let_go:
         assert cmha_master.ask({**master.opts, "timeout": 900}, [host], "test.ping") == {host: True}
     assert len(rests) < others / 3
+
+
+@pytest.mark.parametrize("fault", ["off", "booted"])
+def test_a_host_that_hangs_keeps_no_other_site_from_seeing_that_one_is_lost(master, fault):
+    """Salt waits for all hosts of a job as long as one of them says that it works at it."""
+    hosts = {site.model["site"]: site.minions for site in master.sites[:2]}
+    lost, hanging = (first for first, *_ in hosts.values())
+    asks = cmha_master.Master({**master.opts, "timeout": 1, "gather_job_timeout": 1})
+    too_long = threading.Timer(200, master.befall)
+
+    def ask(_, of_site):
+        answers = asks.ask(of_site, "test.ping")
+        if lost in answers:
+            assert too_long.is_alive()
+            master.befall()
+        return answers
+
+    master.befall(**{fault: lost}, hanging=hanging)
+    too_long.start()
+    try:
+        answers = cmha_together.each(master.opts, None, hosts, ask)["s0000"]
+    finally:
+        too_long.cancel()
+        master.befall()
+    assert cmha_master.is_silent(answers[lost])
+    assert not cmha_master.is_late(answers[lost])
 
 
 def test_a_mistyped_argument_is_no_success(master):

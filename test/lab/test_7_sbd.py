@@ -1,11 +1,13 @@
 """Fencing by SBD with a disk that both hosts share, which cmha sets up while the pair runs; without a
 watchdog, since none can be had here. The tests tell one story, in their order."""
 
+import os
 import re
 
 import pytest
 import turns
 from cmhalab.shared_disk import IN_HOSTS as DISK
+from cmhalab.shared_disk import SharedDisk
 from conftest import CMS, booted_pair
 from day_two import (
     PAGE,
@@ -228,6 +230,23 @@ def test_a_pair_that_was_stopped_counts_on_no_old_disk_either(lab):
     assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
     lab.write_pillar(site, CMS)
     orchestrated(lab)
+    it_is_good(lab)
+
+
+def test_two_disks_of_one_name_are_seen(lab, tmp_path):
+    """The second host has got a copy of the disk, with another id. Each host alone sees nothing wrong."""
+    disk = re.search(r"SBD_DEVICE: ([^,]+)", lab.on("master", "cat", SITE))[1]
+    other = SharedDisk(tmp_path / "disk")
+    number = os.stat(other.device).st_rdev
+    lab.on("cms2", "mv", disk, "/dev/the-shared-one")
+    lab.on("cms2", "mknod", disk, "b", str(os.major(number)), str(os.minor(number)))
+    lab.on("cms2", "dd", "if=/dev/the-shared-one", f"of={disk}", "bs=1M", "count=1", "conv=fsync")
+    lab.on("cms2", "sh", "-c", f"printf another | dd of={disk} bs=1 seek=40 conv=notrunc,fsync")
+    assert any(f"{disk} is another disk on each of" in line for line in faults(lab))
+    done = lab.orchestrate()
+    assert done.code != 0
+    assert f"{disk} isn't one disk that cms1 and cms2 share" in done.printed
+    lab.on("cms2", "mv", "/dev/the-shared-one", disk)
     it_is_good(lab)
 
 

@@ -368,6 +368,44 @@ def test_nor_does_one_that_is_looked_at_again_since_its_pillar_is_new(master_of,
     assert [site["site"] for site in found["sites"] if site.get("late")] == ["west"]
 
 
+@pytest.mark.parametrize(
+    ("again", "said"),
+    [
+        ({"ports": {"5405": "heard"}}, None),
+        ({"ports": {"5405": "silent"}}, "w-cms1 doesn't hear w-cms2 on UDP port 5405"),
+        ("ERROR: no pillar", "w-cms1: no pillar"),
+    ],
+)
+@pytest.mark.parametrize("action", ["preflight", "orchestration"])
+def test_hosts_that_have_missed_each_other_among_many_try_again(
+    master_of, both_fit, action, again, said
+):
+    asked = []
+
+    def fitness(host):
+        missed = {"ports": {"5405": "silent"}} if host.startswith("w-cms") else {}
+        return both_fit["cmha_host.fitness"](host, **missed)
+
+    functions = {
+        "cmha_host.fitness": fitness,
+        "cmha_host.ports": lambda host: asked.append(host) or again,
+    }
+    errors = getattr(master_of({**of(SITE), **west()}, **functions), action)()["errors"]
+    assert asked == ["w-cms1", "w-cms2"]
+    assert said in errors[0] if said else errors == []
+
+
+@pytest.mark.parametrize(("sites", "more"), [(1, {}), (2, {"firewall_open": False})])
+def test_nobody_tries_again_where_that_would_tell_nothing(master_of, both_fit, sites, more):
+    def fitness(host):
+        return both_fit["cmha_host.fitness"](host, ports={"5405": "silent"}, **more)
+
+    pillars = {**of(SITE), **(west() if sites > 1 else {})}
+    runner = master_of(pillars, **{"cmha_host.fitness": fitness})
+    runner.preflight()
+    assert set(runner.hosts.asked) == {"cmha_host.fitness"}
+
+
 def test_a_defect_at_one_site_is_no_other_ones(master_of, both_fit, monkeypatch):
     judge = cmha_fit.cmha_preflight.judge
 

@@ -69,6 +69,7 @@ def test_every_link_is_tried(host, there):
     }
     found = host.fitness()
     assert found["ports"] == {"5405": "192.0.2.12", "5406 (link 1)": "198.51.100.12"}
+    assert host.ports() == {"ports": found["ports"]}
     assert found["authenticated"] is False
 
 
@@ -250,6 +251,7 @@ CIB = (
 
 
 def test_health(host, there, pure):
+    there.says["sbd.disks_found"] = {"/dev/sbd": "6f1c"}
     there.says.update({"crm.query": CIB, "corosync.running": True})
     found = host.health()
     maintenance = found.pop("maintenance")
@@ -285,6 +287,7 @@ def test_health(host, there, pure):
         "host": {"booted": 1_700_000_000, "corosync": "3.1.7"},
         "drift": [],
         "at_boot": [],
+        "disks": {"/dev/sbd": "6f1c"},
         "device": None,
     }
 

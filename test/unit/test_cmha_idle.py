@@ -57,6 +57,13 @@ def test_nothing_to_do(idle):
     assert idle.master.asked == []
 
 
+@pytest.mark.parametrize(("other", "said"), [("6f1c", {"cms": SAID}), ("77ab", {}), (None, {})])
+def test_a_disk_that_the_hosts_do_not_share_is_for_the_steps_to_refuse(idle, other, said):
+    for host, disk in (("h1", "6f1c"), ("h2", other)):
+        idle.seen[host] = everything(pending={**NOTHING, "disks": {"/dev/sbd": disk}})
+    assert of(idle, "cms") == said
+
+
 def test_a_site_is_looked_at_again(idle):
     idle.master.answers["cmha_look.everything"] = lambda host, sls: idle.seen[host]
     assert idle.seen_again({}, site("cms")) == {"cms": SAID}

@@ -150,6 +150,17 @@ def test_two_servers_with_two_databases(judge, facts):
     assert "test at db1.example.com on cms2: after a failover" in report["problems"][0]
 
 
+@pytest.mark.parametrize(
+    ("other", "lines"),
+    [({"/dev/sbd": "77ab"}, 1), ({"/dev/sbd": "6f1c"}, 0), ({"/dev/sbd": None}, 0), ({}, 0)],
+)
+def test_two_disks_of_one_name(judge, facts, other, lines):
+    """Of a disk that it can't read, a host tells itself."""
+    facts[CMS1]["disks"], facts[CMS2]["disks"] = {"/dev/sbd": "6f1c"}, other
+    said = [line.partition(":")[0] for line in judge(facts)["problems"]]
+    assert said == ["/dev/sbd is another disk on each of cms1 and cms2"] * lines
+
+
 def test_a_good_pair(judge, facts):
     assert judge(facts) == {
         "health": "good",

@@ -138,6 +138,37 @@ def test_a_host_that_hangs_is_waited_for_so_long(together, jobs):
     assert done["b"] == {"b1": "of b1", "b2": together.LATE}
 
 
+def test_hosts_that_are_given_up_are_waited_for_only_beside_one_that_works(together, patient):
+    a_went_on = threading.Event()
+
+    def job(_):
+        yield "a2", "of a2"
+        together.given_up({"a1", "b1"})
+        assert a_went_on.wait(30)
+        yield from (("b1", "of b1"), ("b2", "of b2"))
+
+    def work(_, hosts):
+        answers = together.asked(["f"], hosts, job)
+        a_went_on.set()
+        return answers
+
+    done = together.each(OPTS, "sites", things("a", "b"), work)
+    assert done == {"a": {"a2": "of a2"}, "b": {"b1": "of b1", "b2": "of b2"}}
+
+
+def test_a_host_that_is_given_up_is_not_late(together):
+    over = threading.Event()
+
+    def job(_):
+        together.given_up({"h1"})
+        over.wait(30)
+        yield from ()
+
+    answers = together.alone(["h1", "h2"], job, longest=1)
+    over.set()
+    assert answers == {"h2": together.LATE}
+
+
 def test_as_long_as_answers_come_no_host_is_late(together):
     """A master compiles their pillars, and takes them in, one after the other."""
     hosts = [f"h{number}" for number in range(30)]
