@@ -5,7 +5,6 @@ Source: ``LocalClient.get_iter_returns`` of Salt 3006 and 3008.
 """
 
 import time
-from collections import Counter
 
 # Seconds for which the bus is read without a rest
 _LISTEN = 0.05
@@ -24,14 +23,20 @@ class Listener:
 
     client
         Salt's ``LocalClient``, for one job.
+    hosts
+        The minion ids that the job is for.
+    timeout
+        The job's: the seconds for which Salt waits after a host's last word, at least.
     given_up
         What is called with the hosts that no longer say that they work at the job, each time that Salt asks
         them. Salt itself waits for those as long as any other host works.
     """
 
-    def __init__(self, client, given_up):
-        self._client, self._given_up = client, given_up
-        self._unsaid = Counter()
+    def __init__(self, client, hosts, timeout, given_up):
+        self._client, self._timeout, self._given_up = client, timeout, given_up
+        self._questions = []  # their job ids
+        # by host: when it has spoken last, and how often all had been asked by then
+        self._last_word = dict.fromkeys(hosts, (time.monotonic(), 0))
         client.get_returns_no_block, client.gather_job_info = self._events, self._ask_who_works
 
     def _events(self, tag, match_type=None):
@@ -41,15 +46,34 @@ class Listener:
         while True:
             end, event = time.monotonic() + _LISTEN, None
             while event is None and time.monotonic() < end:
-                # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
-                event = self._client.event.get_event(
-                    tag=tag, match_type=match_type, full=True, no_block=True
-                )
-            if event and event["data"].get("return"):
-                del self._unsaid[event["data"].get("id")]
+                event = self._next(tag, match_type)
             yield event
 
-    def _ask_who_works(self, jid, hosts, *arguments, **options):
-        self._given_up({host for host in hosts if self._unsaid[host] >= _ROUNDS})
-        self._unsaid.update(hosts)
-        return type(self._client).gather_job_info(self._client, jid, hosts, *arguments, **options)
+    def _next(self, tag, match_type):
+        # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
+        event = self._client.event.get_event(
+            tag=tag, match_type=match_type, full=True, no_block=True
+        )
+        if event and event["data"].get("return"):
+            self._last_word[event["data"].get("id")] = time.monotonic(), len(self._questions)
+        return event
+
+    def _ask_who_works(self, *question, **options):
+        self._hear_late_answers()
+        self._given_up(
+            {
+                host
+                for host, (when, asked) in self._last_word.items()
+                if len(self._questions) - asked >= _ROUNDS
+                and time.monotonic() - when >= self._timeout
+            }
+        )
+        sent = type(self._client).gather_job_info(self._client, *question, **options)
+        self._questions.append(sent.get("jid", "none"))
+        return sent
+
+    def _hear_late_answers(self):
+        """Salt reads only the answers to its last question."""
+        tag = f"salt/job/({'|'.join(self._questions)})/"
+        while self._questions and self._next(tag, "regex"):
+            pass

@@ -13,6 +13,7 @@ import cmha_known
 import cmha_lock
 import cmha_postponed
 import cmha_preflight
+import cmha_presence
 import cmha_served
 import cmha_site
 import cmha_sites
@@ -367,10 +368,6 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
         asked = time.time()
         answers = fitness(opts, hosts, ours, sls, longest)
         answered = time.time()
-        found["silent"].update(
-            {host: str(each) for host, each in answers.items() if is_silent(each)}
-        )
-        found["late"].update(host for host, each in answers.items() if is_late(each))
         if deep:
             there = {
                 host: each for host, each in answers.items() if not isinstance(each, Exception)
@@ -380,20 +377,29 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
             answers.update({host: each["fitness"] for host, each in there.items()})
         for pair in pairs:
             if pair["nodes"][0]["id"] in hosts:
-                answers.update(_tried_among_few(opts, pair, answers) if how_many() > 1 else {})
+                answers.update(_tried_among_few(opts, pair, answers, longest))
                 _judge(site, pair, answers, (digest, asked, answered), found)
+        found["silent"].update(
+            {host: str(each) for host, each in answers.items() if is_silent(each)}
+        )
+        found["late"].update(host for host, each in answers.items() if is_late(each))
     return found
 
 
-def _tried_among_few(opts, pair, answers):
+def _tried_among_few(opts, pair, answers, longest):
     """Facts of hosts that didn't hear each other, with another try. Each begins to listen when it has its
     pillar: among hundreds, one may be done before the other one has it."""
     here = {node["id"]: answers[node["id"]] for node in pair["nodes"]}
     here = {host: each for host, each in here.items() if not isinstance(each, HostError)}
-    if not cmha_preflight.is_unheard(here):
+    if how_many() == 1 or not cmha_preflight.is_unheard(pair, here):
         return {}
-    with _FEW_PAIRS:
-        again = Master(opts, patience=_AT_ONCE).ask(list(here), "cmha_host.ports")
+    if not _FEW_PAIRS.acquire(timeout=longest):
+        said = "has had no turn yet to try once more whether it hears its peer"
+        return {host: HostError(f"{host} {said}", cmha_presence.LATE) for host in here}
+    try:
+        again = Master(opts, _AT_ONCE, longest).ask(list(here), "cmha_host.ports")
+    finally:
+        _FEW_PAIRS.release()
     return {
         host: said if isinstance(said, HostError) else {**here[host], "ports": said["ports"]}
         for host, said in again.items()

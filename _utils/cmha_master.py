@@ -176,6 +176,7 @@ class Master:
         how = self._patient(max(len(hosts), 2 * sites), expect_minions=False, **how)
         left = set(hosts)
         with _client(self.opts) as client:
+            cmha_bus.Listener(client, hosts, self._timeout(how), cmha_together.given_up)
             for returned in client.cmd_cli(hosts, function, arguments, tgt_type="list", **how):
                 for host, each in (returned or {}).items():
                     left.discard(host)
@@ -192,9 +193,12 @@ class Master:
             return how
         return {
             **how,
-            "timeout": how.get("timeout", self.opts.get("timeout", 5)) + more,
+            "timeout": self._timeout(how) + more,
             "gather_job_timeout": self.opts.get("gather_job_timeout", 10) + more // 2,
         }
+
+    def _timeout(self, how):
+        return how.get("timeout", self.opts.get("timeout", 5))
 
     def _deaf(self):
         """Why salt-master takes no job, or ``None``. One that restarts is waited for; Salt itself would try
@@ -269,7 +273,6 @@ def _client(opts):
     with _ONE_AT_A_TIME:
         client = salt.client.get_local_client(mopts=opts)
         client.returners.get(f"{opts.get('master_job_cache')}.get_load")
-    cmha_bus.Listener(client, cmha_together.given_up)
     with client:
         try:
             yield client

@@ -244,15 +244,16 @@ def _runs_this_pair(fact):
     return fact["running"] and fact["cluster"]["is"] == "this pair"
 
 
-def is_unheard(facts):
+def is_unheard(pair, facts):
     """
-    Whether the hosts of a pair have tried to hear each other, and one of them didn't.
+    Whether it stands against a pair that its hosts have tried to hear each other, and one of them didn't.
 
-    facts
+    pair, facts
         See ``judge``.
     """
-    outcomes = {outcome for each in facts.values() for outcome in each["ports"].values()}
-    return len(facts) > 1 and _was_tried(facts) and bool(outcomes - {"heard"})
+    if len(facts) < 2 or "reach" in pair["preflight"]["ignore"] or not _was_tried(facts):
+        return False
+    return any({"silent", "one way"} & {*each["ports"].values()} for each in facts.values())
 
 
 def _was_tried(facts):

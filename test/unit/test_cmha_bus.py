@@ -1,40 +1,63 @@
 """Which hosts are given up, by what they say when Salt asks whether they still work."""
 
+import re
 from types import SimpleNamespace
 
 import pytest
 
+ROUND = 10  # seconds from one question to the next
+
 
 class Client:
-    """Salt's client, on a bus with ``events``."""
+    """Salt's client, on a bus with ``events``. Its questions have the job ids 0, 1, …"""
 
     def __init__(self):
-        self.events = []
-        self.event = SimpleNamespace(get_event=lambda **_: self.events.pop(0))
+        self.events, self.asked = [], 0
+        self.event = SimpleNamespace(get_event=self._get_event)
 
-    def gather_job_info(self, jid, tgt, tgt_type):
-        return {"jid": f"{jid} on {tgt_type} {tgt}"}
+    def _get_event(self, tag, **_):
+        found = [each for each in self.events if re.search(tag, each["tag"])]
+        return self.events.pop(self.events.index(found[0])) if found else None
+
+    def gather_job_info(self, *_):
+        self.asked += 1
+        return {"jid": str(self.asked - 1)}
 
 
-WORKS, DOES_NOT = {"id": "h1", "return": {"jid": "7"}}, {"id": "h1", "return": {}}
+SAYS = {
+    "w": {"id": "h1", "return": {"jid": "7"}},  # it works
+    "l": {"id": "h1", "return": {"jid": "7"}},  # so it says, to the question before
+    "n": {"id": "h1", "return": {}},  # it doesn't
+    "o": {"id": "h2", "return": {"jid": "7"}},  # another one does
+    "-": {},
+}
 
 
 @pytest.mark.parametrize(
-    ("said", "given_up"),
+    ("timeout", "said", "given_up"),
     [
-        ([WORKS, WORKS, WORKS], "...."),
-        ([{}, {}, {}], "..xx"),
-        ([DOES_NOT, DOES_NOT, DOES_NOT], "..xx"),
-        ([{}, WORKS, {}], "...."),
-        ([{}, {}, WORKS], "..x."),
-        ([{**WORKS, "id": "h2"}] * 3, "..xx"),
+        (5, "wwww", "...."),
+        (5, "----", "..xx"),
+        (5, "nnnn", "..xx"),
+        (5, "oooo", "..xx"),
+        (5, "-w---", "....x"),
+        (5, "--w-", "..x."),
+        (5, "-lllll", "......"),
+        (35, "w-----", "....xx"),
     ],
 )
-def test_a_host_is_given_up_while_it_has_not_said_twice_that_it_works(pure, said, given_up):
-    client, told = Client(), []
-    pure("cmha_bus").Listener(client, told.append)
-    for data in [*said, {}]:
-        assert client.gather_job_info("7", ["h1"], "list") == {"jid": "7 on list ['h1']"}
-        client.events.append({"data": data})
-        assert next(client.get_returns_no_block("salt/job/8")) == {"data": data}
-    assert told == [{"h1"} if each == "x" else set() for each in given_up]
+def test_a_host_is_given_up_while_it_leaves_unsaid_that_it_works(
+    pure, clock, timeout, said, given_up
+):
+    bus, client, told = pure("cmha_bus"), Client(), []
+    bus.time = clock
+    bus.Listener(client, ["h1"], timeout, told.append)
+    for each in said:
+        # Salt may have left it out: its key was deleted, or its answer was an error
+        jid = int(client.gather_job_info("7", ["h2"], "list")["jid"]) - (each == "l")
+        event = {"tag": f"salt/job/{jid}/ret/h", "data": SAYS[each]}
+        client.events.append(event)
+        if each != "l":
+            assert next(client.get_returns_no_block(f"salt/job/{jid}")) == event
+        clock.sleep(ROUND)
+    assert "".join("x" if "h1" in each else "." for each in told) == given_up

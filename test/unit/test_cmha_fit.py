@@ -395,12 +395,33 @@ def test_hosts_that_have_missed_each_other_among_many_try_again(
     assert said in errors[0] if said else errors == []
 
 
-@pytest.mark.parametrize(("sites", "more"), [(1, {}), (2, {"firewall_open": False})])
-def test_nobody_tries_again_where_that_would_tell_nothing(master_of, both_fit, sites, more):
+@pytest.mark.parametrize("why", ["no turn", "slow"])
+def test_no_other_site_waits_long_for_such_a_try(master_of, both_fit, monkeypatch, why):
     def fitness(host):
-        return both_fit["cmha_host.fitness"](host, ports={"5405": "silent"}, **more)
+        missed = {"ports": {"5405": "silent"}} if host.startswith("w-cms") else {}
+        return both_fit["cmha_host.fitness"](host, **missed)
 
-    pillars = {**of(SITE), **(west() if sites > 1 else {})}
+    over = threading.Event()
+    monkeypatch.setattr("cmha_fit._OTHERS_WAIT", 2)
+    monkeypatch.setattr("cmha_fit._FEW_PAIRS", threading.Semaphore(why == "slow"))
+    functions = {"cmha_host.fitness": fitness, "cmha_host.ports": lambda host: over.wait(20)}
+    found = master_of({**of(SITE), **west()}, **functions).orchestration()
+    over.set()
+    assert found["errors"] == []
+    assert [site["site"] for site in found["sites"] if site.get("late")] == ["west"]
+
+
+@pytest.mark.parametrize("why", ["one site", "firewall", "ignored", "port in use"])
+def test_nobody_tries_again_where_that_would_tell_nothing(master_of, pure, why):
+    pillars = {**of(SITE), **(west() if why != "one site" else {})}
+    for pillar in pillars.values() if why == "ignored" else ():
+        pillar["preflight"] = {"ignore": ["reach"]}
+    outcome = "can't be used on 192.0.2.11" if why == "port in use" else "silent"
+
+    def fitness(host):
+        seen = {"ports": {"5405": outcome}, "firewall_open": why != "firewall"}
+        return facts(pure, pillars[host])(host, **seen)
+
     runner = master_of(pillars, **{"cmha_host.fitness": fitness})
     runner.preflight()
     assert set(runner.hosts.asked) == {"cmha_host.fitness"}
