@@ -389,8 +389,7 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
 def _tried_among_few(opts, pair, answers, longest):
     """Facts of hosts that didn't hear each other, with another try. Each begins to listen when it has its
     pillar: among hundreds, one may be done before the other one has it."""
-    here = {node["id"]: answers[node["id"]] for node in pair["nodes"]}
-    here = {host: each for host, each in here.items() if not isinstance(each, HostError)}
+    here, _ = _of_pair(pair, answers)
     if how_many() == 1 or not cmha_preflight.is_unheard(pair, here):
         return {}
     if not _FEW_PAIRS.acquire(timeout=longest):
@@ -415,11 +414,16 @@ def _questions(pairs, deep):
     return [(hosts, sls) for sls, hosts in of_sls.items()]
 
 
-def _judge(site, pair, answers, of_question, found):
-    at = f"site {site}, pair {pair['pair']}: "
+def _of_pair(pair, answers):
+    """By host of a pair, its facts; and a line for each that has given none."""
     here = {node["id"]: answers[node["id"]] for node in pair["nodes"]}
     errors = [str(each) for each in here.values() if isinstance(each, Exception)]
-    here = {host: each for host, each in here.items() if not isinstance(each, Exception)}
+    return {host: each for host, each in here.items() if not isinstance(each, Exception)}, errors
+
+
+def _judge(site, pair, answers, of_question, found):
+    at = f"site {site}, pair {pair['pair']}: "
+    here, errors = _of_pair(pair, answers)
     found["digests"].update(each["pillar"] for each in here.values())
     wrong, less = cmha_preflight.judge(pair, here, *of_question) if here else ([], [])
     found["wrong"] += [at + line for line in errors + wrong]

@@ -368,6 +368,15 @@ def test_nor_does_one_that_is_looked_at_again_since_its_pillar_is_new(master_of,
     assert [site["site"] for site in found["sites"] if site.get("late")] == ["west"]
 
 
+@pytest.fixture
+def one_pair_unheard(both_fit):
+    def fitness(host):
+        missed = {"ports": {"5405": "silent"}} if host.startswith("w-cms") else {}
+        return both_fit["cmha_host.fitness"](host, **missed)
+
+    return {"cmha_host.fitness": fitness}
+
+
 @pytest.mark.parametrize(
     ("again", "said"),
     [
@@ -378,16 +387,12 @@ def test_nor_does_one_that_is_looked_at_again_since_its_pillar_is_new(master_of,
 )
 @pytest.mark.parametrize("action", ["preflight", "orchestration"])
 def test_hosts_that_have_missed_each_other_among_many_try_again(
-    master_of, both_fit, action, again, said
+    master_of, one_pair_unheard, action, again, said
 ):
     asked = []
 
-    def fitness(host):
-        missed = {"ports": {"5405": "silent"}} if host.startswith("w-cms") else {}
-        return both_fit["cmha_host.fitness"](host, **missed)
-
     functions = {
-        "cmha_host.fitness": fitness,
+        **one_pair_unheard,
         "cmha_host.ports": lambda host: asked.append(host) or again,
     }
     errors = getattr(master_of({**of(SITE), **west()}, **functions), action)()["errors"]
@@ -396,15 +401,11 @@ def test_hosts_that_have_missed_each_other_among_many_try_again(
 
 
 @pytest.mark.parametrize("why", ["no turn", "slow"])
-def test_no_other_site_waits_long_for_such_a_try(master_of, both_fit, monkeypatch, why):
-    def fitness(host):
-        missed = {"ports": {"5405": "silent"}} if host.startswith("w-cms") else {}
-        return both_fit["cmha_host.fitness"](host, **missed)
-
+def test_no_other_site_waits_long_for_such_a_try(master_of, one_pair_unheard, monkeypatch, why):
     over = threading.Event()
     monkeypatch.setattr("cmha_fit._OTHERS_WAIT", 2)
     monkeypatch.setattr("cmha_fit._FEW_PAIRS", threading.Semaphore(why == "slow"))
-    functions = {"cmha_host.fitness": fitness, "cmha_host.ports": lambda host: over.wait(20)}
+    functions = {**one_pair_unheard, "cmha_host.ports": lambda host: over.wait(20)}
     found = master_of({**of(SITE), **west()}, **functions).orchestration()
     over.set()
     assert found["errors"] == []
