@@ -22,6 +22,8 @@ _LOST_RACE_WORDS = (
     "Application of an update diff failed",
     "Application of update diff failed",
 )
+# What Pacemaker 3 says of a patch whose versions it finds incomplete
+_INCOMPLETE = "Invalid argument"
 
 # What becomes of a patch: taken; refused, since somebody else was faster; refused for what it says; or
 # nobody answers
@@ -76,6 +78,8 @@ def carried_out(look, declared, serves):
             done.update(wanted["changes"])
             if made_now:
                 return done
+        elif outcome == _REFUSED and _INCOMPLETE in said and not exact:
+            exact, made_for = True, None
         elif outcome == _REFUSED and made_now:
             raise CommandExecutionError(
                 f"{__grains__['id']}: the cluster refused the change: {said}"

@@ -6,9 +6,9 @@ Source: ``cibadmin(8)``, ``crm_diff(8)``.
 
 from xml.etree import ElementTree
 
-# Where a patch has the version of what it was made from, and of what it makes of it. The cluster raises the
-# epoch by itself.
-_VERSIONED = ("source", "target", "diff-removed", "diff-added", "cib")
+# Where a patch of format 1 has the version of what it was made from, and of what it makes of it. The cluster
+# raises the epoch by itself.
+_VERSIONED = ("diff-removed", "diff-added", "cib")
 
 
 def __virtual__():
@@ -64,16 +64,24 @@ def onto(patch, xml, exact=False):
     xml
         Text of the CIB that it is meant for.
     exact
-        Make it one that is refused when the status has moved too, and that names the version that it makes:
-        Pacemaker before 1.1.12 takes no other.
+        Make it one that is refused when the status has moved too: Pacemaker before 1.1.12 takes no other.
 
     The version of a CIB is admin_epoch, epoch and num_updates; the last one counts status updates,
     which never rest on a live cluster. The digest covers the status too.
+
+    From Pacemaker 3.0.2 on, a version in a patch must have all three numbers. So a patch of format 2 names no
+    source, and the next epoch as its target: Pacemaker takes it only while one of the target's numbers is
+    above the CIB's, that is, until somebody edits. Every node applies the patch, so its form must not depend
+    on one node's version. Source: Pacemaker's ``lib/common/patchset.c``, ``check_patchset_versions``.
     """
     root = ElementTree.fromstring(patch.replace(_ANEW, ""))
     root.attrib.pop("digest", None)
     if exact:
-        return _exact(root, version(xml))
+        return _with_versions(root, version(xml))
+    versions = root.find("version")
+    if versions is not None:
+        versions.remove(versions.find("source"))
+        return _with_versions(root, version(xml))
     now = ElementTree.fromstring(xml)
     for element in root.iter():
         if element.tag in _VERSIONED:
@@ -84,7 +92,7 @@ def onto(patch, xml, exact=False):
     return ElementTree.tostring(root, encoding="unicode")
 
 
-def _exact(root, now):
+def _with_versions(root, now):
     admin_epoch, epoch, num_updates = now
     before = {"admin_epoch": admin_epoch, "epoch": epoch, "num_updates": num_updates}
     after = {**before, "epoch": str(int(epoch) + 1), "num_updates": "0"}

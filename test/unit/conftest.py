@@ -117,14 +117,28 @@ class Cluster:
         if self.before_patch:
             self.before_patch.pop(0)(self)
         patch = ElementTree.fromstring(stdin)
-        source, now = patch.find("version/source"), ElementTree.fromstring(self.cib)
-        if any(now.get(name) != value for name, value in source.attrib.items()):
-            return 103, "Call failed: Update was older than existing configuration"
+        refusal = self._refusal_of(patch.find("version"))
+        if refusal:
+            return refusal
         if without_version(patch.find("old").text) != without_version(self.cib):
             return 78, "Call failed: Update does not conform to the configured schema"
         self.cib = patch.find("new").text
         self.somebody_edits("", "")
         return 0, ""
+
+    def _refusal_of(self, version):
+        """The rule of Pacemaker 3.0.2, check_patchset_versions() in lib/common/patchset.c."""
+        names = ("admin_epoch", "epoch", "num_updates")
+        now = [int(ElementTree.fromstring(self.cib).get(name)) for name in names]
+        numbers = {"source": now, "target": [*now[:2], now[2] + 1]}
+        for each in version:
+            if not set(names) <= set(each.attrib):
+                return 70, "Call failed: Invalid argument"
+            numbers[each.tag] = [int(each.get(name)) for name in names]
+        grows = any(new > old for old, new in zip(now, numbers["target"]))
+        if numbers["source"] != now or not grows:
+            return 103, "Call failed: Update was older than existing configuration"
+        return None
 
     @staticmethod
     def _crm_diff(command, _stdin):
@@ -137,7 +151,9 @@ class Cluster:
             name: ElementTree.fromstring(old).get(name)
             for name in ("admin_epoch", "epoch", "num_updates")
         }
-        ElementTree.SubElement(ElementTree.SubElement(patch, "version"), "source", versions)
+        version = ElementTree.SubElement(patch, "version")
+        for tag in ("source", "target"):
+            ElementTree.SubElement(version, tag, versions)
         ElementTree.SubElement(patch, "old").text = old
         ElementTree.SubElement(patch, "new").text = new
         return 1, ElementTree.tostring(patch, encoding="unicode")

@@ -6,14 +6,15 @@ import cib_patch
 from cib_texts import xml
 
 
-def test_a_patch_has_the_version_of_what_it_is_for_and_none_of_the_status():
+def test_a_patch_names_the_next_version_of_what_it_is_for_and_no_source():
     patch = cib_patch.onto(
         '<diff format="2" digest="d"><version><source admin_epoch="0" epoch="5" num_updates="3"/>'
         '<target admin_epoch="0" epoch="5" num_updates="3"/></version><change epoch="x"/></diff>',
         xml().replace('epoch="7"', 'epoch="17"'),
     )
-    source, target = ElementTree.fromstring(patch).find("version")
-    assert source.attrib == target.attrib == {"admin_epoch": "0", "epoch": "17"}
+    (only,) = ElementTree.fromstring(patch).find("version")
+    assert only.tag == "target"
+    assert only.attrib == {"admin_epoch": "0", "epoch": "18", "num_updates": "0"}
     assert 'epoch="x"' in patch
     assert "digest" not in patch
 

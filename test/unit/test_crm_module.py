@@ -1,5 +1,6 @@
 """The `crm` module against a cluster in memory: what it starts, what it writes, what it refuses."""
 
+import re
 import tempfile
 from xml.etree import ElementTree
 
@@ -67,6 +68,24 @@ def test_a_lost_race_loses_nobodys_edit(crm, cluster):
     assert crm.plan(DECLARED)["changes"] == {}
 
 
+def test_a_status_that_never_rests_loses_nobodys_edit(crm, cluster):
+    theirs = '<cluster_property_set id="p"><nvpair id="px" name="x" value="theirs"/></cluster_property_set>'
+    updates = iter(range(100, 999))
+
+    def status_moves(it):
+        it.cib = re.sub(r'num_updates="\d+"', f'num_updates="{next(updates)}"', it.cib)
+
+    def both_move(it):
+        it.somebody_edits("<crm_config/>", f"<crm_config>{theirs}</crm_config>")
+        status_moves(it)
+
+    cluster.before_patch += [both_move, *[status_moves] * 99]
+    crm.apply(DECLARED)
+    assert len(cluster.writes()) == 3  # as if the status rested
+    assert 'value="theirs"' in cluster.cib
+    assert crm.plan(DECLARED)["changes"] == {}
+
+
 def test_a_race_that_is_always_lost_ends(crm, cluster):
     cluster.before_patch += [lambda it: it.somebody_edits("", "")] * 99
     with pytest.raises(CommandExecutionError, match="^cms1: someone changed .* try again"):
@@ -90,7 +109,7 @@ def pacemaker_1_1_10(cluster):
 
     def patch(stdin):
         version = ElementTree.fromstring(stdin).find("version")
-        source, target = version.find("source").attrib, version.find("target")
+        said = {each.tag: each.attrib for each in version}
         now = ElementTree.fromstring(cluster.cib)
         names = ("admin_epoch", "epoch", "num_updates")
         wanted = {
@@ -98,22 +117,29 @@ def pacemaker_1_1_10(cluster):
             "epoch": str(int(now.get("epoch")) + 1),
             "num_updates": "0",
         }
-        if (
-            source != {name: now.get(name) for name in names}
-            or target is None
-            or target.attrib != wanted
-        ):
+        if said != {"source": {name: now.get(name) for name in names}, "target": wanted}:
             return 206, "Call failed: Application of an update diff failed"
         return taken(stdin)
 
-    def diff(command, stdin):
-        code, text = made(command, stdin)
-        root = ElementTree.fromstring(text)
-        ElementTree.SubElement(root.find("version"), "target", root.find("version/source").attrib)
-        return code, ElementTree.tostring(root, encoding="unicode")
+    taken, cluster._patch = cluster._patch, patch
 
-    taken, made = cluster._patch, cluster._crm_diff
-    cluster._patch, cluster._crm_diff = patch, diff
+
+def test_a_pacemaker_that_asks_for_the_source_of_a_patch(crm, cluster):
+    """Its makers think of that: the note at pcmk__xml_patchset_versions()."""
+
+    def patch(stdin):
+        return taken(stdin) if "<source" in stdin else (70, "Call failed: Invalid argument")
+
+    taken, cluster._patch = cluster._patch, patch
+    assert list(crm.apply(DECLARED)["changes"]) == ["properties:no-quorum-policy", "primitives:cm"]
+    assert crm.plan(DECLARED)["changes"] == {}
+
+
+def test_a_patch_that_is_invalid_in_both_forms_is_an_error(crm, cluster):
+    cluster._patch = lambda stdin: (70, "Call failed: Invalid argument")
+    with pytest.raises(CommandExecutionError, match="refused the change: .*Invalid argument"):
+        crm.apply(DECLARED)
+    assert len(cluster.writes()) == 2
 
 
 def test_a_pacemaker_that_takes_only_the_exact_version(crm, cluster):
