@@ -23,7 +23,7 @@ _CALLS_PLUGINS = "fence_legacy"
 _SAYS_NO = re.compile(r"failed: .* ?\d+$")
 _MODE = 0o700  # of the directory that has the passwords
 # Pacemaker's versions: that knows pcmk_delay_base; that prefers plug to port, where an agent knows both
-_KNOWS_DELAY_BASE, _KNOWS_DELAYS_OF_NODES, _TAKES_PLUG = "1.1.18", "2.1.2", "3.0.2"
+_KNOWS_DELAY_BASE, _KNOWS_DELAYS_OF_NODES, _TAKES_PLUG = "1.1.18", "2.1.2", "3.0.1"
 # Seconds for an agent: as long as Pacemaker's own monitor of a short device may take, a BMC can be slow
 _PATIENCE = 60
 # By this an agent knows that somebody else limits its time, and leaves its own limits out
@@ -267,7 +267,7 @@ def ask(  # noqa: PLR0917
     with _with_passwords(params, device) as tried:
         if program:
             actions = __salt__["crm_agents.actions"](agent)
-            question = __utils__["fence_agents.question"](tried, target, known, actions)
+            question = __utils__["fence_agents.question"](tried, target, known, actions, _takes())
         else:
             question = __utils__["fence_agents.question_to_plugin"](agent, tried)
         limit = __salt__["bounded.stretched"](seconds)

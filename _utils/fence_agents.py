@@ -11,7 +11,7 @@ import cib_values
 # How the name of a fence agent begins in a primitive
 _STONITH = "stonith:"
 
-# What tells an agent whom to fence, in the order in which Pacemaker before 3.0.2 looks for it
+# What tells an agent whom to fence, in the order in which Pacemaker before 3.0.1 looks for it
 PLUGS = ("port", "plug")
 # What says how long a device may take to fence, in place of the cluster's time, and that, in milliseconds
 TIMES = ("pcmk_reboot_timeout", "pcmk_off_timeout")
@@ -246,7 +246,7 @@ def question_to_plugin(agent, params):
     return _lines({"plugin": plugin(agent), **own_params(params), "action": "monitor"})
 
 
-def question(params, target, known, actions=()):
+def question(params, target, known, actions=(), takes="port"):
     """
     What a fence agent reads when it is asked whether a node is on: as Pacemaker asks, whose own parameters
     aren't the agent's. A few agents can only be asked whether they work.
@@ -259,9 +259,12 @@ def question(params, target, known, actions=()):
         Names of the parameters that the agent knows.
     actions
         Names of its actions, where it says them.
+    takes
+        See ``plugs_twice``.
     """
     own = own_params(params)
-    plug = params.get("pcmk_host_argument") or next((name for name in PLUGS if name in known), None)
+    preferred = next((name for name in (takes, *PLUGS) if name in known), None)
+    plug = params.get("pcmk_host_argument") or preferred
     if plug and plug != "none" and not plugs_said(own):
         own[plug] = host_map(params).get(target.lower(), target)
     only_monitors = "monitor" in actions and "status" not in actions

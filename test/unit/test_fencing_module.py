@@ -155,6 +155,20 @@ def test_a_device_that_pacemaker_would_send_two_plugs_does_not_work(module):
     )
 
 
+@pytest.mark.parametrize(
+    ("version", "takes", "other"),
+    [("3.0.0", "port", "plug"), ("3.0.1", "plug", "port"), ("3.0.1-3.el10", "plug", "port")],
+)
+def test_pacemaker_sends_plug_from_3_0_1_on(module, version, takes, other):
+    host = module(0)
+    host.__salt__["crm.version"] = lambda: version
+    host.__salt__["crm_agents.parameters"] = lambda agent: {"plug": {}, "port": {}}
+    assert host.ask("stonith:fence_x", {takes: "3"}, "cms2")["works"]
+    assert f"would send {takes}" in host.ask("stonith:fence_x", {other: "3"}, "cms2")["why"]
+    host.ask("stonith:fence_x", {}, "cms2")
+    assert host.asked[-1][1] == {takes: "cms2", "action": "status"}
+
+
 def test_a_device_that_the_cluster_has_reads_the_password_that_is_kept(module):
     host = module(0)
     host.keep_passwords()
