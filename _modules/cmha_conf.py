@@ -132,7 +132,9 @@ def _tried(cmha, key, directory):
     conf = os.path.join(directory, "corosync.conf")
     said = text({**cmha, "corosync": {**corosync, "totem": totem, "logging": logging}})
     __utils__["private_file.put"](conf, said.encode(), 0o600)
-    return __salt__["bounded.run"](["sh", "-c", f"{cmha['conf_check']} {conf}"])
+    # before its first start Corosync 3.1.10 has no /var/lib/corosync, and its check needs such a directory
+    check = f"STATE_DIRECTORY={directory} {cmha['conf_check']} {conf}"
+    return __salt__["bounded.run"](["sh", "-c", check])
 
 
 def drift(cmha):

@@ -17,6 +17,16 @@ cmha log directory:
     - require_in:
       - file: cmha corosync.conf
 {% endif %}
+{% if cmha.major >= 3 %}
+# The check of corosync.conf needs it, and from Corosync 3.1.10 on only the first start makes it.
+cmha corosync state directory:
+  file.directory:
+    - name: /var/lib/corosync
+    - require:
+      - sls: cmha.packages
+    - require_in:
+      - file: cmha corosync.conf
+{% endif %}
 {% if salt['file.directory_exists'](cmha.corosync.logging.logfile | default('')) %}
 cmha log file is a directory:
   test.fail_without_changes:

@@ -253,6 +253,13 @@ cms1:
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-server
   cmha.corosync:
+    cmha corosync state directory:
+      file.directory:
+        name: /var/lib/corosync
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {file: cmha corosync.conf}
     cmha corosync.conf:
       file.managed:
         check_cmd: corosync -t -c
@@ -903,6 +910,13 @@ mgmt1:
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-agent
   cmha.corosync:
+    cmha corosync state directory:
+      file.directory:
+        name: /var/lib/corosync
+        require:
+        - {sls: cmha.packages}
+        require_in:
+        - {file: cmha corosync.conf}
     cmha corosync.conf:
       file.managed:
         check_cmd: corosync -t -c

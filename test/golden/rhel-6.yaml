@@ -23,6 +23,7 @@ cms1:
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed:
         check_cmd: isn't there
@@ -125,6 +126,7 @@ mgmt1:
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed:
         check_cmd: isn't there

@@ -12,6 +12,7 @@ cms1:
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}
@@ -53,6 +54,7 @@ mgmt1:
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}

@@ -20,6 +20,7 @@ cms1:
       packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed:
         check_cmd: isn't there
@@ -104,6 +105,7 @@ mgmt1:
       packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed:
         check_cmd: isn't there

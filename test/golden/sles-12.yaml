@@ -9,6 +9,7 @@ cms1:
       packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}
@@ -32,6 +33,7 @@ mgmt1:
       packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}

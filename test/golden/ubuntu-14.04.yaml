@@ -12,6 +12,7 @@ cms1:
         - {sls: cmha.packages}
     cmha corosync-qdevice.service not at boot: isn't there
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}
@@ -40,6 +41,7 @@ mgmt1:
         - {sls: cmha.packages}
     cmha corosync-qdevice.service not at boot: isn't there
   cmha.corosync:
+    cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}

@@ -474,6 +474,8 @@ def test_what_both_hosts_must_get_is_tried_by_corosync_before(host, there, retco
         seen.append((conf.stat().st_mode & 0o777, keyfile.read_bytes()))
         # the directory that pillar names may not be there yet
         assert f"logfile: {conf.parent}/" in conf.read_text()
+        # nor is /var/lib/corosync, before the first start of 3.1.10
+        assert command[-1].startswith(f"STATE_DIRECTORY={conf.parent} ")
         return {"retcode": retcode, "stdout": "", "stderr": "no such\n cipher aes1"}
 
     key = bytes(range(256))

@@ -147,6 +147,8 @@ def make_rpm(look, names, packages, debian, deb):
         requires |= needed_by(packages[each], packages)
     requires = {names.get(each, each) for each in requires} - {name}
     lay_out(tree)
+    if name == "corosync" and look.get("systemd_makes_state_directory"):
+        leave_state_directory_to_systemd(tree)
     units = sorted(
         path.name for path in tree.glob("usr/lib/systemd/system/*.service") if "@" not in path.name
     )
@@ -231,6 +233,14 @@ def lay_out(tree):
     for unit in tree.glob("usr/lib/systemd/system/*"):
         if unit.is_file():
             unit.write_text(unit.read_text().replace("/etc/default/", "/etc/sysconfig/"))
+
+
+def leave_state_directory_to_systemd(tree):
+    """As Corosync's own spec file and unit do from 3.1.10 on."""
+    shutil.rmtree(tree / "var/lib/corosync")
+    unit = tree / "usr/lib/systemd/system/corosync.service"
+    text = unit.read_text()
+    unit.write_text(text.replace("[Service]\n", "[Service]\nStateDirectory=corosync\n"))
 
 
 def merge(old, new):
