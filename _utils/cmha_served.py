@@ -98,4 +98,5 @@ def _files(opts):
     try:
         yield files
     finally:
-        files.destroy()
+        if hasattr(files, "destroy"):  # since Salt 3006.26, 3007.15 and 3008.2
+            files.destroy()

@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 import salt.config
+import salt.fileserver
 
 
 @pytest.fixture
@@ -31,6 +32,11 @@ def served(pure):
 def test_the_defaults_of_an_environment(served, opts):
     assert served.defaults(opts, "prod") == ({"x": "ü"}, None)
     assert served.defaults(opts, "base") == (None, None)
+    assert served.environments(opts) == ["base", "prod"]
+
+
+def test_a_file_server_that_has_no_destroy(served, opts, monkeypatch):
+    monkeypatch.delattr(salt.fileserver.Fileserver, "destroy", raising=False)
     assert served.environments(opts) == ["base", "prod"]
 
 
