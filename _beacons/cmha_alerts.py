@@ -217,8 +217,12 @@ def _sent(event, opts):
     load = {"cmd": "_minion_event", "id": opts["id"], "tag": tag, "data": data}
     try:
         with salt.channel.client.ReqChannel.factory(opts) as channel:
-            channel.send(load, tries=1, timeout=_PATIENCE)
+            # older masters (3006.9, 3007.0) want the minion's token, and their channel adds none
+            load["tok"] = channel.auth.gen_token(b"salt")
+            answer = channel.send(load, tries=1, timeout=_PATIENCE)
     except Exception as error:  # whatever it is, the alert stays and is tried again
         log.info("alerts wait: the master doesn't take %s: %r", tag, error)
         return False
-    return True
+    if answer is not None:  # a master that refuses answers {}, "" or False
+        log.warning("alerts wait: the master has refused %s; its log says why", tag)
+    return answer is None

@@ -60,6 +60,11 @@ class Master:
         self.events = []
         self.is_away = False
         self.before_answer = lambda: None
+        self.refusals = []
+        self.auth = self
+
+    def gen_token(self, clear):
+        return b"signed " + clear
 
     def factory(self, opts):
         assert opts["id"] == "cms1"
@@ -78,7 +83,12 @@ class Master:
         self.before_answer()
         if self.is_away:
             raise TimeoutError("no answer")
+        if load.get("tok") != b"signed salt":  # as Salt 3006.9
+            return {}
+        if self.refusals:
+            return self.refusals.pop()
         self.events.append((load["tag"], load["data"]))
+        return None
 
 
 @pytest.fixture
@@ -220,6 +230,17 @@ def test_without_a_master_alerts_wait_and_none_is_lost(run, spool, master):
     run()
     assert [data["kind"] for _, data in master.events] == ["resource", "node"]
     assert spool.names() == []
+
+
+@pytest.mark.parametrize("refusal", [{}, "", False])
+def test_an_alert_that_the_master_refuses_waits(run, spool, master, caplog, refusal):
+    master.refusals = [refusal]
+    spool.put("1", LOST)
+    run()
+    assert (spool.names(), master.events) == (["1"], [])
+    assert "the master has refused cmha/east/cms/alert/node" in caplog.text
+    run()
+    assert (spool.names(), len(master.events)) == ([], 1)
 
 
 def test_none_overtakes_one_that_the_master_did_not_take(run, spool, master):
