@@ -16,7 +16,9 @@ VARIANTS = ("next_stop_hard", "hard_stop_confirmed", "stop_supervisord")
 
 # What a directory holds decides: agent (running, stopped, failed), role (its pid), hard (next_stop_hard
 # was said), dead (and systemd doesn't know), fails-ACTION (exits like this), end (how roles end: now, later,
-# never, or half: as one whose storage hangs, it has no environment any more), missing (a unit).
+# never, or half: as one whose storage hangs, it has no environment any more; or by-signal: the service's stop
+# leaves them), missing (a unit), generated (the agent's unit is made of its script), units/NAME (a
+# supervisor's ExecStart), state-NAME (of that unit, where it isn't as the agent's), masked (a unit).
 PLAY = """\
 cd {play}
 echo "$*" >> calls
@@ -102,17 +104,38 @@ if [ -e busy ]; then # it says nothing, once
 fi
 case $1-$2 in
     start-*-agent) start ;;
-    start-*-supervisord) ;;
+    start-*supervisord) rm -f "state-$2" ;;
     stop-*-agent) sed -i s/running/stopped/ agent ;;
-    stop-*-supervisord) end_roles ;;
-    show---property=ActiveState) # of the agent's unit
-        sed 's/running/active/; s/stopped/inactive/; s/^/ActiveState=/' agent ;;
+    stop-*supervisord)
+        rm -f "state-$2"
+        end_roles ;;
+    show---property=ActiveState)
+        [ -e "state-$3" ] && state=state-$3 || state=agent
+        sed 's/running/active/; s/stopped/inactive/; s/^/ActiveState=/' "$state" ;;
     reset-failed-*-agent) sed -i s/failed/stopped/ agent ;;
-    show---property=LoadState)
-        [ "$(cat missing)" = "$3" ] && echo LoadState=not-found || echo LoadState=loaded ;;
+    show---property=LoadState*)
+        case $3 in
+            "$(cat missing)") echo LoadState=not-found ;;
+            "$(cat masked)") echo LoadState=masked ;;
+            *-agent) echo LoadState=loaded ;;
+            *) [ -e "units/$3" ] && echo LoadState=loaded || echo LoadState=not-found ;;
+        esac
+        case $2 in
+            *SourcePath) [ -e generated ] && echo "SourcePath=$PWD/init.d/$3" || echo SourcePath= ;;
+            *ExecStart) [ ! -e "units/$3" ] || echo "ExecStart={{ path=$(cat "units/$3") ; }}" ;;
+        esac ;;
     *) exit 1 ;;
 esac
 """
+
+# In the place of the shell's own: no signal ends a role that the test wants to end later, or never.
+KILL = """\
+kill() {{
+    case $(cat {play}/end) in now | by-signal) command kill "$@" ;; esac
+}}
+"""
+
+SUPERVISOR_UNITS = {6: "supervisord", 7: "cloudera-scm-supervisord"}
 
 
 class AgentHost(PlayedHost):
@@ -130,19 +153,72 @@ class AgentHost(PlayedHost):
         self.set("agent", "stopped")
         self.set("end", "now")
         self.set("missing", "nothing")
+        self.set("masked", "nothing")
+        (directory / "units").mkdir()
+        # stands for /opt/cloudera, and for each of Cloudera's directories
+        self.clouderas = directory / self._mark
+        self._others = []
         self._write_commands()
 
     def install(self, variant, processes=None):
-        """The agent, as Salt renders it; the host has the init script that two variants look for."""
+        """The agent, as Salt renders it, on a host where it stops in this way."""
         text = jinja2.Template(self._template).render(
             service="cloudera-scm-agent",
             agent_stop=variant,
             agent_processes=processes or f"^SUPERVISOR_PROCESS_NAME=[0-9]+-{self._mark}-",
         )
-        for path, own in (("/etc/init.d", "init.d"), ("/var/run", "run")):
-            text = text.replace(path, str(self._directory / own))
+        for path, own in {
+            "/etc/init.d": self._directory / "init.d",
+            "/var/run": self._directory / "run",
+            "/run/systemd/system": self._directory / "systemd",
+            "opt/cloudera|cmf/agent|cloudera-scm-agent": self._mark,
+            "$PYTHON(": f"$PYTHON/{self._mark}$WORD(",
+            "/system\\.slice/": f"/{self._mark}/",
+            "#!/bin/sh\n": "#!/bin/sh\n" + KILL.format(play=self._directory),
+        }.items():
+            assert path in text
+            text = text.replace(path, str(own))
         self.script.write_text(text)
         self.script.chmod(0o755)
+        if variant != "hard_stop_confirmed":
+            self.boot_with_systemd()
+        self.install_cloudera(7 if variant == "stop_supervisord" else 5)
+
+    def boot_with_systemd(self):
+        (self._directory / "systemd").mkdir(exist_ok=True)
+
+    def install_cloudera(self, release):
+        """Its packages, in the place of those that are there. What runs goes on."""
+        script = self._directory / "init.d/cloudera-scm-agent"
+        for file in (script, self._directory / "generated", *self._directory.glob("units/*")):
+            file.unlink(missing_ok=True)
+        if release == 5:
+            self.write_script()
+            self.set("generated")
+        else:
+            self.set(f"units/{SUPERVISOR_UNITS[release]}", self.clouderas / "bin/supervisord")
+
+    def write_script(self, text=None):
+        self._write_program("init.d/cloudera-scm-agent", text or SCRIPT.format(play=self._play()))
+
+    def remove_cloudera(self):
+        """A supervisor's unit stays."""
+        (self._directory / "init.d/cloudera-scm-agent").unlink(missing_ok=True)
+        self.set("missing", "cloudera-scm-agent")
+
+    def spawn(self, program, *arguments, ignores_term=False):
+        """A process of a program in Python that no service manager knows."""
+        program.parent.mkdir(parents=True, exist_ok=True)
+        term = "SIG_IGN" if ignores_term else "SIG_DFL"
+        program.write_text(
+            f"import signal\nsignal.signal(signal.SIGTERM, signal.{term})\n"
+            "print(flush=True)\nsignal.pause()\n"
+        )
+        process = subprocess.Popen([sys.executable, program, *arguments], stdout=subprocess.PIPE)
+        self._others.append(process)
+        with process.stdout:
+            process.stdout.readline()
+        return process
 
     def run(self, action, timeout_ms=0, **variables):
         """The agent's answer; ``calls`` are those that change something."""
@@ -170,14 +246,17 @@ class AgentHost(PlayedHost):
     def clean(self):
         with suppress(FileNotFoundError, ProcessLookupError):
             os.kill(self._role(), signal.SIGKILL)
+        for process in self._others:
+            process.kill()
+            process.wait()
 
     def _role(self):
         return int((self._directory / "role").read_text())
 
+    def _play(self):
+        return PLAY.format(play=self._directory, mark=self._mark, role=self._directory / "bin/role")
+
     def _write_commands(self):
-        role = self._directory / "bin/role"
         self._write_program("bin/role", ROLE.format(python=sys.executable))
-        play = PLAY.format(play=self._directory, mark=self._mark, role=role)
-        self._write_program("bin/service", SERVICE.format(play=play))
-        self._write_program("bin/systemctl", SYSTEMCTL.format(play=play))
-        self._write_program("init.d/cloudera-scm-agent", SCRIPT.format(play=play))
+        self._write_program("bin/service", SERVICE.format(play=self._play()))
+        self._write_program("bin/systemctl", SYSTEMCTL.format(play=self._play()))

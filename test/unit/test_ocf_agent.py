@@ -22,7 +22,7 @@ HARD_STOPS = {
         f"reset-failed {SERVICE}",
     ],
     "hard_stop_confirmed": [f"{SERVICE} hard_stop_confirmed"],
-    "stop_supervisord": [f"stop {SERVICE}", f"stop {UNIT}", f"reset-failed {SERVICE}"],
+    "stop_supervisord": [f"stop {SERVICE}", f"stop {UNIT}", f"reset-failed {SERVICE} {UNIT}"],
 }
 # Each action whose failure is a failure of the stop
 STEPS = [
@@ -174,7 +174,7 @@ def test_a_role_that_ends_and_may_still_write_is_waited_for(agent, tmp_path):
     done = agent.run("stop", timeout_ms=2000)
     assert not agent.has_roles()
     assert done.returncode == GENERIC
-    assert done.stderr.endswith(f"processes of roles: {role}\n")
+    assert done.stderr.endswith(f"its processes: {role}\n")
     # nor does another look, or another stop, take it for gone
     agent.set("end", "never")
     assert agent.run("monitor").returncode == GENERIC
@@ -190,7 +190,7 @@ def test_a_stop_that_leaves_the_roles_running_fails(agent):
     agent.set("end", "never")
     done = agent.run("stop")
     assert done.returncode == GENERIC
-    assert "cloudera-scm-agent is stopped; processes of roles:" in done.stderr
+    assert "cloudera-scm-agent is stopped; its processes:" in done.stderr
     assert agent.run("stop").returncode == GENERIC  # nor does it by trying again
 
 
@@ -226,9 +226,8 @@ def test_a_systemd_that_begins_anew_is_asked_again(host, variant, action, answer
     assert host.run(action, timeout_ms=PATIENCE).returncode == answer
 
 
-def test_where_its_package_is_gone_nothing_has_to_stop(agent, tmp_path):
-    (tmp_path / "init.d/cloudera-scm-agent").unlink()
-    agent.set("missing", SERVICE)
+def test_where_its_package_is_gone_nothing_has_to_stop(agent):
+    agent.remove_cloudera()
     done = agent.run("stop")
     assert (done.returncode, done.calls) == (SUCCESS, [])
 
@@ -278,11 +277,10 @@ def test_validation_finds_the_service(agent):
     assert agent.run("validate-all").returncode == SUCCESS
 
 
-def test_roles_run_though_the_package_is_gone(agent, tmp_path):
+def test_roles_run_though_the_package_is_gone(agent):
     """Were it not installed, Pacemaker would stop nothing here, and start it on the other host."""
     agent.run("start")
-    (tmp_path / "init.d/cloudera-scm-agent").unlink()
-    agent.set("missing", SERVICE)
+    agent.remove_cloudera()
     agent.set("agent", "stopped")
     agent.set("fails-status", 127)
     assert agent.run("monitor").returncode == GENERIC
@@ -293,9 +291,8 @@ def test_roles_run_though_the_package_is_gone(agent, tmp_path):
 
 
 @pytest.mark.parametrize("action", ["start", "monitor", "validate-all"])
-def test_nothing_happens_where_the_service_is_missing(agent, tmp_path, action):
-    (tmp_path / "init.d/cloudera-scm-agent").unlink()
-    agent.set("missing", SERVICE)
+def test_nothing_happens_where_the_service_is_missing(agent, action):
+    agent.remove_cloudera()
     done = agent.run(action)
     assert (done.returncode, done.calls) == (INSTALLED, [])
 
