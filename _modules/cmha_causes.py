@@ -13,6 +13,12 @@ _UPTIME = "/proc/uptime"
 _FIRST_PROCESS = "/proc/1/stat"
 _SYSLOGS = ("/var/log/syslog", "/var/log/messages")
 _WARNINGS = 2000  # lines in which one is looked for
+# The kernel's line at a boot; Python and grep read it alike
+_BOOT = "kernel: .*Linux version [0-9]"
+_UP_TO_THE_SECOND = re.compile(r".*?\d\d:\d\d:\d\d")
+_NOT_IN_THE_JOURNAL = (
+    "unknown: the journal has lost that boot; mkdir /var/log/journal keeps it on disk"
+)
 
 
 def __virtual__():
@@ -32,7 +38,7 @@ def causes(lines=10, saltenv=None, pillarenv=None):
     this one, what the cluster's daemons said last), ``service`` (``running``, ``stopped``, or why nobody can
     tell).
 
-    Source: ``journalctl(1)``; on a host without it, syslog's files.
+    Source: ``journalctl(1)``; on a host without it, or whose journal is in memory, syslog's files.
 
     CLI Example:
 
@@ -119,18 +125,56 @@ def _logs(lines):
         "warnings since this boot": _said(*show, "--boot=0", "--priority=warning"),
         "corosync and pacemaker": _said(*show, *units, f"--lines={lines}"),
     }
-    # Salt's own chatter is no cause
+    has_boot_before = bool(logs["last lines of the boot before"])
+    logs = {name: _last(said, lines) for name, said in logs.items()}
+    if has_boot_before:
+        return logs
+    before = _syslog_before_boot(100 * lines)
+    daemons = _of_daemons(before) + logs["corosync and pacemaker"]
     return {
-        name: [line for line in said if "salt-minion[" not in line][-lines:]
-        for name, said in logs.items()
+        **logs,
+        "last lines of the boot before": _last(before, lines) or _end_of_syslog(lines),
+        "warnings of the boot before": [_NOT_IN_THE_JOURNAL],
+        "corosync and pacemaker": daemons[-lines:],
     }
+
+
+def _last(said, lines):
+    # Salt's own chatter is no cause
+    return [line for line in said if "salt-minion[" not in line][-lines:]
+
+
+def _syslog_before_boot(lines):
+    """The end of the boot before this one; nothing where syslog doesn't show where this one began."""
+    for path in _SYSLOGS:
+        # a crash leaves zeros in the file
+        found = _said("grep", "--text", f"--before-context={lines}", _BOOT, path)
+        said = [line.replace("\0", "") for line in found[-lines - 1 :]]
+        if len(said) < 2:
+            continue
+        *before, boot = said
+        # some kernels say something else first
+        second = _UP_TO_THE_SECOND.match(boot)
+        while second and before and before[-1].startswith(second[0]):
+            before.pop()
+        starts = [number for number, line in enumerate(before) if re.search(_BOOT, line)]
+        return before[max(starts, default=0) :]
+    return []
+
+
+def _end_of_syslog(lines):
+    said = _syslog(lines)["syslog"]
+    return said and ["syslog doesn't show where this boot began; its last lines:", *said]
 
 
 def _syslog(lines):
     """It doesn't know boots: what came after the crash may be all that its end holds."""
     said = _said("tail", "--quiet", f"--lines={100 * lines}", *_SYSLOGS)
-    daemons = [line for line in said if any(daemon in line for daemon in ("corosync", "pacemaker"))]
-    return {"syslog": said[-lines:], "corosync and pacemaker": daemons[-lines:]}
+    return {"syslog": said[-lines:], "corosync and pacemaker": _of_daemons(said)[-lines:]}
+
+
+def _of_daemons(said):
+    return [line for line in said if any(daemon in line for daemon in ("corosync", "pacemaker"))]
 
 
 def _said(*command):

@@ -1,6 +1,7 @@
 """What a host knows about why it went down."""
 
 import os
+import subprocess
 
 import pytest
 
@@ -64,6 +65,67 @@ def test_causes_on_a_host_without_a_journal(logs):
         "corosync and pacemaker": ["pacemakerd: 3", "pacemakerd: 4", "corosync[7]: bye"],
     }
     assert commands == [["tail", "--quiet", "--lines=300", "/var/log/syslog", "/var/log/messages"]]
+
+
+@pytest.fixture
+def in_memory(load_file, monkeypatch, tmp_path):
+    """The logs of a host whose journal knows only this boot, by what its /var/log/messages holds."""
+
+    def run(command):
+        if command[0] == "journalctl":
+            return {"stdout": "since the boot" if "--boot=0" in command else ""}
+        return {
+            "stdout": subprocess.run(command, capture_output=True, text=True, check=False).stdout
+        }
+
+    host = load_file(
+        "_modules/cmha_causes.py",
+        salt={"bounded.run": run, "cmha_host.service": lambda *environments: "stopped"},
+    )
+    host._SYSLOGS = (str(tmp_path / "syslog"), str(tmp_path / "messages"))
+    monkeypatch.setattr(host.salt.utils.path, "which", lambda name: "/bin/journalctl")
+
+    def logs(*messages):
+        if messages:
+            (tmp_path / "messages").write_text("".join(f"{line}\n" for line in messages))
+        return host.causes(3)["logs"]
+
+    return logs
+
+
+@pytest.mark.parametrize("stamp", ["Dec  6 03:{}:07", "2026-12-06T03:{}:07.000120+01:00"])
+@pytest.mark.parametrize("filler", [0, 900])
+def test_a_journal_in_memory_leaves_the_boot_before_to_syslog(in_memory, stamp, filler):
+    def line(minute, text):
+        return f"{stamp.format(minute)} cms1 {text}"
+
+    end = [line(12, "corosync[9]: token lost"), line(13, "kernel: soft lockup")]
+    found = in_memory(
+        line(10, "pacemakerd[5]: of two boots ago"),
+        line(11, "kernel: Linux version 5.14.0"),
+        *[line(11, "cron[3]: before")] * filler,
+        *end,
+        line(13, "salt-minion[2]: chatter"),
+        # a crash leaves zeros at the end of a file
+        "\0\0\0" + line(20, "kernel: Booting Linux on physical CPU 0x0"),
+        line(20, "kernel: [    0.000000] Linux version 5.14.0"),
+        *[line(21, "cron[3]: after")] * filler,
+    )
+    first = line(11, "cron[3]: before" if filler else "kernel: Linux version 5.14.0")
+    assert found["last lines of the boot before"] == [first, *end]
+    assert found["corosync and pacemaker"] == end[:1]
+    assert "mkdir /var/log/journal" in found["warnings of the boot before"][0]
+    assert found["warnings since this boot"] == ["since the boot"]
+
+
+def test_a_syslog_that_does_not_show_the_boot(in_memory):
+    assert in_memory()["last lines of the boot before"] == []
+    assert in_memory("a", "b", "c", "d")["last lines of the boot before"] == [
+        "syslog doesn't show where this boot began; its last lines:",
+        "b",
+        "c",
+        "d",
+    ]
 
 
 @pytest.mark.parametrize("journal", [True, False])
