@@ -129,7 +129,7 @@ def fitness(saltenv=None, pillarenv=None):
         # who names a package has it installed
         "no_agent": []
         if cmha["fencing"]["packages"]
-        else __salt__["fencing.strangers"](cmha["fence_devices"]),
+        else __salt__["fencing.strangers"](cmha["fence_devices"], bool(cmha["fence_plugins"])),
         "misunderstood": __salt__["crm_agents.misunderstood"](cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
     }

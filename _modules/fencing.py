@@ -264,6 +264,8 @@ def ask(  # noqa: PLR0917
     twice = __utils__["fence_agents.plugs_twice"](params, known, _takes())
     if twice:
         return _answer(False, _twice_line(params, twice))
+    of_sbd = __salt__["sbd.environment"]() if __utils__["cmha_sbd.writes_to_disk"](agent) else {}
+    env = {**of_sbd, **_AS_PACEMAKER}
     with _with_passwords(params, device) as tried:
         if program:
             actions = __salt__["crm_agents.actions"](agent)
@@ -271,16 +273,18 @@ def ask(  # noqa: PLR0917
         else:
             question = __utils__["fence_agents.question_to_plugin"](agent, tried)
         limit = __salt__["bounded.stretched"](seconds)
-        said = __salt__["bounded.run"]([path], stdin=question, seconds=limit, env=_AS_PACEMAKER)
+        said = __salt__["bounded.run"]([path], stdin=question, seconds=limit, env=env)
     return _judged(said, params, target, online)
 
 
-def strangers(devices):
+def strangers(devices, has_plugins=True):
     """
     Fence devices whose agent isn't on this host, and in no package that cmha knows: most are mistyped.
 
     devices
         Mapping by name, see ``cmha_fencing.devices``.
+    has_plugins
+        Whether the platform has the agents of cluster-glue.
 
     Returns a list of lines.
 
@@ -291,10 +295,23 @@ def strangers(devices):
         for name, each in devices.items()
         if not __utils__["cmha_fence_packages.knows"](each["agent"])
     }
-    return [
+    lines = [
         f"{name}: {_there_is_no(program)}"
         for name, program in found.items()
         if program and not salt.utils.path.which(program)
+    ]
+    return lines if has_plugins else lines + _unsupported_plugins(devices)
+
+
+def _unsupported_plugins(devices):
+    if all(map(salt.utils.path.which, (_CALLS_PLUGINS, "stonith"))):
+        return []  # somebody has brought them
+    plugin = __utils__["fence_agents.plugin"]
+    return [
+        f"{name}: {plugin(each['agent'])} is an agent of cluster-glue, which this distribution's Pacemaker "
+        "doesn't support; use an agent of fence-agents, such as fence_ipmilan"
+        for name, each in devices.items()
+        if plugin(each["agent"])
     ]
 
 

@@ -258,6 +258,23 @@ def watched():
     return named + _DISK_OPTION.findall(_setting("SBD_OPTS", ""))
 
 
+def environment():
+    """
+    Those of SBD's settings that ``fence_sbd`` reads from its environment, where Pacemaker's unit puts them;
+    a mapping.
+
+    Source: Pacemaker's ``pacemaker.service``; ``fence_sbd(8)``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 sbd.environment
+    """
+    settings = {name: _setting(name, "") for name in ("SBD_DEVICE", "SBD_OPTS")}
+    return {name: value for name, value in settings.items() if value}
+
+
 def read_disks():
     """
     The disks that the SBD which runs here reads; a list. It keeps those of its start, whatever its settings

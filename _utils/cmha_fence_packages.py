@@ -9,13 +9,13 @@ import fence_agents
 
 # Agents with a package of their own, where each has one
 _ALONE = """
-    ack_manual aliyun alom amt apc apc_snmp aws azure_arm bladecenter brocade cdu cisco_mds
-    cisco_ucs compute crosslink cyberpower_ssh docker drac drac5 dummy eaton_snmp eaton_ssh ecloud
-    emerson eps gce hds_cb heuristics_ping hpblade ibm_powervs ibm_vpc ibmblade ibmz ifmib ilo2
-    ilo_moonshot ilo_mp ilo_ssh intelmodular ipdu ipmilan ironic kdump kubevirt ldom lpar mpath
-    netio nutanix_ahv openstack ovh ovm powerman pve raritan raritan_px3 rcd_serial redfish rhevm
-    rsa rsb sanbox2 sbd scsi skalar vbox virsh vmware vmware_rest vmware_soap vmware_vcloud wti
-    xenapi
+    ack_manual aliyun alom amt amt_ws apc apc_snmp aws aws_vpc_net azure_arm bladecenter brocade cdu
+    cisco_mds cisco_ucs compute crosslink cyberpower_ssh docker drac drac5 dummy eaton_snmp
+    eaton_ssh ecloud emerson eps gce hds_cb hetzner_cloud heuristics_ping hpblade ibm_powervs
+    ibm_vpc ibmblade ibmz ifmib ilo2 ilo_moonshot ilo_mp ilo_ssh intelmodular ipdu ipmilan ironic
+    kdump kubevirt ldom lpar mpath netio nutanix_ahv openstack ovh ovm powerman pve raritan
+    raritan_px3 rcd_serial redfish rhevm rsa rsb sanbox2 sbd scsi skalar vbox virsh vmware
+    vmware_rest vmware_soap vmware_vcloud wti xenapi
 """.split()
 # Agents that are in the package of another one there
 _SHARED = {

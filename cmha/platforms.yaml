@@ -110,9 +110,9 @@ Suse:
     11: {service_manager: sysvinit, corosync_major: 1}
     12: {corosync_major: 2}
     15: {corosync_major: 2}
-    16: {firewall_backend: nftables}
+    16: &suse_16 {firewall_backend: nftables, fence_agents: 'fence-agents-{agent}', fence_plugins: null}
     42: {corosync_major: 2}  # openSUSE Leap 42, which is SLES 12
-    20150101: {firewall_backend: nftables, rolling: Tumbleweed}
+    20150101: {<<: *suse_16, rolling: Tumbleweed}
 
 # Where service managers differ, by the grain init: the host's own, whatever its distribution starts with.
 #   agent_stop  how cloudera-scm-agent stops the roles' processes too. systemd-based agents don't know

@@ -162,6 +162,29 @@ def test_what_cmha_does_there(minion, platform):
     )
 
 
+@pytest.mark.parametrize(
+    ("platform", "needed"),
+    [
+        ("sles-15", {"fence-agents", "cluster-glue"}),
+        ("sles-16", {"fence-agents-ipmilan"}),
+        ("tumbleweed", {"fence-agents-ipmilan"}),
+    ],
+)
+def test_suses_packages_of_fence_agents(minion, platform, needed):
+    devices = {
+        "one": {"agent": "stonith:fence_ipmilan", "params": {"pcmk_host_list": "cms1"}},
+        "two": {"agent": "stonith:external/ipmi", "params": {"pcmk_host_list": "cms2"}},
+    }
+    pacemaker = {"primitives": devices, "properties": {"stonith-enabled": True}}
+    found = packages_of(minion, platform, with_("pairs:cms:pacemaker", pacemaker))
+    assert found - packages_of(minion, platform, SITE) == {*needed, "ipmitool"}
+
+
+def packages_of(minion, platform, pillar):
+    files = show(minion(reports(platform)[0]), pillar, ["cmha.packages"])
+    return set(files["cmha.packages"]["cmha packages"]["daemons.installed"]["pkgs"])
+
+
 @cache
 def said_of(platform):
     """What the golden files say that cmha does there."""

@@ -38,3 +38,9 @@ def test_each_agent_is_in_the_package_that_debian_has_it_in(packages, formula_ya
 )
 def test_what_has_to_be_there(packages, agents, of_agents, of_plugins, needed):
     assert packages(agents, of_agents, of_plugins) == needed
+
+
+@pytest.mark.parametrize("name", ["amt-ws", "aws-vpc-net", "hetzner-cloud"])
+def test_agents_that_only_the_spec_file_has(packages, name):
+    program = f"fence_{name.replace('-', '_')}"
+    assert packages([f"stonith:{program}"], EACH, None) == {program: f"fence-agents-{name}"}

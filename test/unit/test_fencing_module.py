@@ -208,6 +208,37 @@ def test_only_what_is_called_by_its_name_is_looked_for(module):
     assert module(0).strangers(devices) == []
 
 
+@pytest.mark.parametrize(
+    ("has_plugins", "programs", "is_told"),
+    [(True, [], False), (False, [], True), (False, ["stonith"], False)],
+)
+def test_an_agent_of_cluster_glue_where_the_platform_has_none(
+    module, tmp_path, has_plugins, programs, is_told
+):
+    for name in programs:
+        (tmp_path / name).symlink_to("fence_legacy")
+    devices = {"fence-cms2": {"agent": "stonith:external/ipmi"}, "x": {"agent": "stonith:fence_x"}}
+    line = (
+        "fence-cms2: external/ipmi is an agent of cluster-glue, which this distribution's Pacemaker "
+        "doesn't support; use an agent of fence-agents, such as fence_ipmilan"
+    )
+    assert module(0).strangers(devices, has_plugins) == ([line] if is_told else [])
+
+
+@pytest.mark.parametrize("agent", ["fence_sbd", "fence_x"])
+def test_the_agent_of_sbd_gets_its_settings_as_from_pacemaker(module, tmp_path, agent):
+    def run(command, env, **_):
+        """As fence_sbd without devices."""
+        code = 0 if env.get("SBD_DEVICE") == "/dev/a;/dev/b" else 1
+        return {"retcode": code, "stdout": "", "stderr": "No SBD devices specified."}
+
+    (tmp_path / "fence_sbd").symlink_to("fence_x")
+    host = module(0)
+    host.__salt__["bounded.run"] = run
+    host.__salt__["sbd.environment"] = lambda: {"SBD_DEVICE": "/dev/a;/dev/b"}
+    assert host.ask(f"stonith:{agent}", {}, "cms2")["works"] is (agent == "fence_sbd")
+
+
 def test_an_agent_that_is_not_asked(module):
     host, agent = module(1), "stonith:reboot"
     assert ask(host, agent) == {"works": None, "why": f"{agent} isn't asked", "late": False}

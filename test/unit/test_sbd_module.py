@@ -567,3 +567,9 @@ def test_an_sbd_that_an_earlier_pillar_has_left(  # noqa: PLR0917
     (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
     sbd.enabled, sbd.disks = enabled, Disks({"/dev/a": {"id": "1"}, "/dev/empty": None})
     assert [told in line for line in sbd.in_the_way({}, has_device)] == ([True] if told else [])
+
+
+def test_what_a_fence_agent_finds_of_its_settings(sbd, tmp_path):
+    assert sbd.environment() == {}
+    (tmp_path / "settings").write_text('#SBD_OPTS=-v\nSBD_DEVICE="/dev/a;/dev/b"\nSBD_OPTS=\n')
+    assert sbd.environment() == {"SBD_DEVICE": "/dev/a;/dev/b"}

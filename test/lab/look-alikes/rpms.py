@@ -147,6 +147,8 @@ def make_rpm(look, names, packages, debian, deb):
         requires |= needed_by(packages[each], packages)
     requires = {names.get(each, each) for each in requires} - {name}
     lay_out(tree)
+    for path in look.get("dropped", []):
+        remove(tree / path)
     if name == "corosync" and look.get("systemd_makes_state_directory"):
         leave_state_directory_to_systemd(tree)
     units = sorted(
