@@ -10,6 +10,12 @@ from xml.etree import ElementTree
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+
 _WRITTEN = 3  # seconds within which a change is on the disk
 # The CIB manager, by its name before Pacemaker 2 or since, writes again when it gets this signal
 _WRITE_AGAIN = ("pkill", "-PIPE", "-x", "cib|pacemaker-based")
@@ -64,7 +70,7 @@ def save():
             said = answer["stderr"].strip() or f"exit {answer['retcode']}"
             raise CommandExecutionError(f"{__grains__['id']}: {command[0]} fails: {said}")
     if outdated(__salt__["crm.query"]()):
-        place = os.path.dirname(__utils__["cib.file"]())
+        place = os.path.dirname(cib_configuration.file())
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}; is there space? "
             "Its log says why, see 'disk writes' there"
@@ -95,7 +101,7 @@ def _configuration(cib):
 
 def _on_disk():
     try:
-        with salt.utils.files.fopen(__utils__["cib.file"]()) as cib:
-            return __utils__["cib.masked_xml"](cib.read())
+        with salt.utils.files.fopen(cib_configuration.file()) as cib:
+            return cib_configuration.masked_xml(cib.read())
     except (OSError, ValueError):  # not there, or no CIB
-        return __utils__["cib.empty"]()
+        return cib_configuration.empty()

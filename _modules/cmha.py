@@ -10,6 +10,33 @@ import salt.utils.path
 import salt.utils.yaml
 from salt.exceptions import CommandExecutionError
 
+# salt-ssh brings no directory below _utils. It has to get as far as ``mapped``, see the state salt_ssh.
+try:
+    import _cmha
+
+    _cmha.refresh()
+
+    from _cmha.cib import configuration as cib_configuration
+    from _cmha.cib import declaration as cib_declared
+    from _cmha.corosync import firewall_rules as cmha_firewall
+    from _cmha.corosync import firewall_syntax as packet_rules
+    from _cmha.corosync import quorum_device
+    from _cmha.fencing import devices as cmha_fencing
+    from _cmha.fencing import packages as cmha_fence_packages
+    from _cmha.fencing import passwords as cmha_fence_passwords
+    from _cmha.pacemaker import values as cib_values
+    from _cmha.pillar import corosync_conflicts as cmha_refusals
+    from _cmha.pillar import corosync_settings as cmha_corosync
+    from _cmha.pillar import platform as cmha_platform
+    from _cmha.pillar import site as cmha_site
+    from _cmha.util import code_digest as cmha_code
+    from _cmha.util import commands as cmha_advice
+    from _cmha.util import versions as version_order
+
+    _LIBRARY_MISSING = None
+except ModuleNotFoundError as missing:
+    _LIBRARY_MISSING = f"{missing}; saltutil.sync_all brings cmha's library"
+
 # The mapping of a run of states, in __context__
 _MADE = "cmha.mapping"
 
@@ -21,6 +48,8 @@ _FIRST_COROSYNC_WITH_VOTES = "2.0"
 
 
 def __virtual__():
+    if _LIBRARY_MISSING and not by_ssh():
+        return False, _LIBRARY_MISSING
     return True
 
 
@@ -121,16 +150,14 @@ def _kept(saltenv, digest):
     """The paths of the tables in the minion's cache, if they are the master's."""
     if not digest:
         return None
-    names = __utils__["cmha_code.tables"]()
+    names = cmha_code.tables()
     paths = [os.path.join(__opts__["cachedir"], "files", saltenv, name) for name in names]
     is_there = all(map(os.path.isfile, paths))
-    return (
-        paths if is_there and __utils__["cmha_code.of_tables"](saltenv, paths) == digest else None
-    )
+    return paths if is_there and cmha_code.of_tables(saltenv, paths) == digest else None
 
 
 def _fetched(saltenv):
-    names = [f"salt://{name}" for name in __utils__["cmha_code.tables"]()]
+    names = [f"salt://{name}" for name in cmha_code.tables()]
     paths = __salt__["cp.cache_files"](names, saltenv=saltenv)
     for name, path in zip(names, paths):
         if not path:
@@ -212,7 +239,7 @@ def _mapping(defaults, platforms, pillar):
     try:
         _need_own_crm()
         site, pair, node = _here(defaults, _own_pillar() if pillar is None else pillar)
-        platform = __utils__["cmha_platform.platform"](
+        platform = cmha_platform.platform(
             platforms, __grains__, _is_unit_only(pair["service"]), pair["platform"]
         )
         # what is written for it before it is there has to suit what comes, whatever the platform has had
@@ -220,17 +247,15 @@ def _mapping(defaults, platforms, pillar):
             "corosync", pair["versions"].get("corosync")
         )
         major = __salt__["corosync.major"](platform["corosync_major"], version)
-        pair = __utils__["cmha_corosync.for_version"](pair, major, version)
-        rules = __utils__["cmha_firewall.rules"](pair)
+        pair = cmha_corosync.for_version(pair, major, version)
+        rules = cmha_firewall.rules(pair)
         firewall = _firewall(pair["firewall"], platform) if rules else pair["firewall"]
         backend = firewall["backend"] if rules else None
-        has_device = bool(__utils__["quorum_device.declared"](pair))
-        devices = __utils__["cmha_fencing.devices"](pair, node["name"])
+        has_device = bool(quorum_device.declared(pair))
+        devices = cmha_fencing.devices(pair, node["name"])
         for_fencing, for_sbd = _fence_packages(platform, pair, devices)
-        packages = __utils__["cmha_platform.packages"](
-            platform, pair["crmsh"], backend, has_device, for_fencing
-        )
-        daemons = _services(__utils__["cmha_site.daemons"](has_device))
+        packages = cmha_platform.packages(platform, pair["crmsh"], backend, has_device, for_fencing)
+        daemons = _services(cmha_site.daemons(has_device))
         _need_systemd_for_sbd(pair)
     except (ValueError, CommandExecutionError) as error:
         return {"error": str(error)}
@@ -241,22 +266,22 @@ def _mapping(defaults, platforms, pillar):
         "saltenv": __opts__.get("saltenv") or "base",
         "site": site["site"],
         "node": node,
-        "orchestrate": __utils__["cmha_advice.orchestrate"](site["site"], pair["pair"]),
+        "orchestrate": cmha_advice.orchestrate(site["site"], pair["pair"]),
         "firewall": firewall,
         "rules": rules,
         "packages": packages,
         "sbd_packages": for_sbd,
         "fence_devices": devices,
-        "fence_delays": __utils__["cmha_fencing.delays"](devices),
-        "fence_passwords": __utils__["cmha_fence_passwords.place"](),
+        "fence_delays": cmha_fencing.delays(devices),
+        "fence_passwords": cmha_fence_passwords.place(),
         "sbd_settings": os.path.join(os.path.dirname(platform["defaults_file"]), "sbd"),
-        "wants_certificate": __utils__["quorum_device.wants_certificate"](pair),
-        "device_port": __utils__["quorum_device.port"](pair),
+        "wants_certificate": quorum_device.wants_certificate(pair),
+        "device_port": quorum_device.port(pair),
         "daemons": daemons,
         "idle_daemons": [
-            each for each in _services(__utils__["cmha_site.daemons"](True)) if each not in daemons
+            each for each in _services(cmha_site.daemons(True)) if each not in daemons
         ],
-        "at_boot": _services(__utils__["cmha_site.at_boot"](pair["start_on_boot"], has_device)),
+        "at_boot": _services(cmha_site.at_boot(pair["start_on_boot"], has_device)),
         "alert": _alert(defaults),
     }
 
@@ -274,7 +299,7 @@ def _needed_for_fencing(platform, pair, devices):
     if named is not None:
         return named
     agents = [each["agent"] for each in devices.values()]
-    needed = __utils__["cmha_fence_packages.by_program"](
+    needed = cmha_fence_packages.by_program(
         agents,
         platform["fence_agents"],
         platform["fence_plugins"],
@@ -353,42 +378,42 @@ def declared(secrets=False):
         _, pair, _ = _here(defaults, __pillar__.get("cmha"))
     except ValueError as error:
         raise CommandExecutionError(f"{__grains__['id']}: {error}") from None
-    return pair["pacemaker"] if secrets else __utils__["cib.masked"](pair["pacemaker"])
+    return pair["pacemaker"] if secrets else cib_configuration.masked(pair["pacemaker"])
 
 
 def _own_pillar():
-    __utils__["cmha_refusals.beside"](__pillar__)
+    cmha_refusals.beside(__pillar__)
     pillar = __pillar__.get("cmha")
     if not (__pillar__.get("cmha_only") or {}).get("pair"):
         return pillar
-    return __utils__["cmha_site.of_host"](pillar, __grains__["id"])
+    return cmha_site.of_host(pillar, __grains__["id"])
 
 
 def _here(defaults, pillar):
     """The site, the pair and the node of this host, by its pillar."""
-    site = __utils__["cmha_site.site"](pillar, defaults, __utils__["cib_declared.check_whole"])
-    pair, node = __utils__["cmha_site.pair_of"](site, __grains__["id"])
+    site = cmha_site.site(pillar, defaults, cib_declared.check_whole)
+    pair, node = cmha_site.pair_of(site, __grains__["id"])
     if pair["agent_by_host"]:
-        pair = __utils__["cmha_site.with_agent"](pair, _agent(pair))
-    is_before = __utils__["version_order.is_before"]
-    stops = __utils__["cib_values.quorum_policy"](pair["pacemaker"]["properties"]) == "stop"
+        pair = cmha_site.with_agent(pair, _agent(pair))
+    is_before = version_order.is_before
+    stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
     if stops and is_before(__salt__["corosync.version"](), _FIRST_COROSYNC_WITH_VOTES):
-        pair = __utils__["cmha_fencing.without_votes"](pair)
+        pair = cmha_fencing.without_votes(pair)
     # what will yet be installed has them
     if pair["alerts"] and is_before(__salt__["crm.version"](), _FIRST_WITH_ALERTS):
-        pair = __utils__["cmha_site.without_alerts"](pair)
+        pair = cmha_site.without_alerts(pair)
     return site, pair, node
 
 
 def _firewall(settings, platform):
     """The settings of the firewall, with the backend of this host."""
-    backend = __utils__["packet_rules.choose"](
+    backend = packet_rules.choose(
         settings["backend"],
         __salt__["packet_filter.active"](),
         platform["firewall_backend"],
         __grains__["id"],
     )
-    __utils__["cmha_platform.need_place_to_save"](platform, backend, settings["save"])
+    cmha_platform.need_place_to_save(platform, backend, settings["save"])
     return {**settings, "backend": backend}
 
 
@@ -399,7 +424,7 @@ def _agent(pair):
     script = pair["pacemaker"]["primitives"][resource]["agent"]
     name = script.partition(":")[2]
     unit = f"systemd:{name}"
-    there = __utils__["cib.agent"](__salt__["crm.query"](), resource)
+    there = cib_configuration.agent(__salt__["crm.query"](), resource)
     if there in (script, unit):
         return there
     return unit if __grains__.get("init") == "systemd" and _is_unit_only(name) else script
@@ -407,7 +432,7 @@ def _agent(pair):
 
 def _services(daemons):
     init = __grains__.get("init")
-    return [__utils__["cmha_platform.service"](daemon, init) for daemon in daemons]
+    return [cmha_platform.service(daemon, init) for daemon in daemons]
 
 
 def _is_unit_only(service):

@@ -6,6 +6,15 @@ import hashlib
 import os
 import tempfile
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.corosync import conf as corosync_conf
+from _cmha.corosync import render as corosync_text
+from _cmha.pillar import site as cmha_site
+from _cmha.util import private_file
+
 _IN_MEMORY = "/run"
 
 # What both hosts have to start with, and an orchestration that was cut short has left in the file
@@ -39,7 +48,7 @@ def whose(nodes):
         return "none"
     if text.startswith("# Written by Salt (cmha)"):
         return "cmha"
-    named = __utils__["corosync_conf.addresses"](text)
+    named = corosync_conf.addresses(text)
     if named and named <= {address for node in nodes for address in node["addresses"]}:
         return "this pair"
     return "packaged" if named <= {"127.0.0.1", "::1"} else "another"
@@ -58,7 +67,7 @@ def text(cmha):
 
         salt cms1 cmha_conf.text "$(cat mapping.json)"
     """
-    return __utils__["corosync_text.text"](cmha)
+    return corosync_text.text(cmha)
 
 
 def in_use():
@@ -89,7 +98,7 @@ def declared(cmha, pillar):
 
     CLI Example: none; the pillar would be in the job's arguments.
     """
-    key = __utils__["cmha_site.authkey"](pillar, __grains__["id"])
+    key = cmha_site.authkey(pillar, __grains__["id"])
     return text(cmha), hashlib.sha256(key).hexdigest() if key else None
 
 
@@ -107,7 +116,7 @@ def refused(cmha, pillar):
     """
     if not cmha["conf_check"]:
         return None
-    key = __utils__["cmha_site.authkey"](pillar, __grains__["id"])
+    key = cmha_site.authkey(pillar, __grains__["id"])
     try:
         # in memory: there may be a key in it
         with tempfile.TemporaryDirectory(prefix="cmha-", dir=_IN_MEMORY) as directory:
@@ -126,12 +135,12 @@ def _tried(cmha, key, directory):
     totem, logging = dict(corosync["totem"]), dict(corosync["logging"])
     if key:
         totem["keyfile"] = os.path.join(directory, "authkey")
-        __utils__["private_file.put"](totem["keyfile"], key, 0o400)
+        private_file.put(totem["keyfile"], key, 0o400)
     if "logfile" in logging:
         logging["logfile"] = os.path.join(directory, "corosync.log")
     conf = os.path.join(directory, "corosync.conf")
     said = text({**cmha, "corosync": {**corosync, "totem": totem, "logging": logging}})
-    __utils__["private_file.put"](conf, said.encode(), 0o600)
+    private_file.put(conf, said.encode(), 0o600)
     # before its first start Corosync 3.1.10 has no /var/lib/corosync, and its check needs such a directory
     check = f"STATE_DIRECTORY={directory} {cmha['conf_check']} {conf}"
     return __salt__["bounded.run"](["sh", "-c", check])
@@ -152,12 +161,10 @@ def drift(cmha):
 
         salt cms1 cmha_conf.drift "$(cat mapping.json)"
     """
-    file, wanted = (
-        __utils__["corosync_conf.keys"](said) for said in (__salt__["corosync.conf"](), text(cmha))
-    )
+    file, wanted = (corosync_conf.keys(said) for said in (__salt__["corosync.conf"](), text(cmha)))
     lines = [
         f"corosync.conf says {key} {change['old']}, pillar says {change['new']}"
-        for key, change in __utils__["corosync_conf.difference"](file, wanted).items()
+        for key, change in corosync_conf.difference(file, wanted).items()
     ]
     key = __salt__["corosync_authkey.compared"](cmha["key_file"])
     if key["changes"]:

@@ -5,6 +5,15 @@ on any host, on both at once or on one alone.
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.fencing import in_cib as cib_fencing
+from _cmha.pacemaker import fence_agents
+from _cmha.pacemaker import values as cib_values
+
 # SBD's settings without which it doesn't run, or fences nobody
 _FOR_BOTH_SBDS = {"SBD_DEVICE", "SBD_WATCHDOG_DEV"}
 
@@ -219,11 +228,11 @@ def _fencing_waits(cmha):
     if unproven:
         return f"both hosts first have to test {' and '.join(unproven)}"
     xml, declared = __salt__["crm.query"](), cmha["pacemaker"]["properties"]
-    there = __utils__["cib.model"](xml, ["properties"])["properties"]
+    there = cib_configuration.model(xml, ["properties"])["properties"]
     watchdog = __salt__["sbd.timeout"](declared)
     if watchdog and watchdog != __salt__["sbd.timeout"](there):
         return "both hosts have to check their SBD before the cluster relies on a watchdog"
-    is_true = __utils__["cib_values.is_true"]
+    is_true = cib_values.is_true
     was_on = is_true(there.get("stonith-enabled", "false")) or __salt__["fencing.on"](xml)
     if not was_on:
         by_hand = is_true(declared["stonith-enabled"]) and not devices
@@ -231,8 +240,8 @@ def _fencing_waits(cmha):
     if not is_true(declared["stonith-enabled"]):
         return "pillar turns fencing off, which is on"
     absent = cmha["pacemaker"].get("absent", {}).get("primitives", ())
-    agent = __utils__["cib.agent"]
-    gone = [name for name in absent if __utils__["fence_agents.is_one"](agent(xml, name))]
+    agent = cib_configuration.agent
+    gone = [name for name in absent if fence_agents.is_one(agent(xml, name))]
     if gone:
         return f"pillar takes the fence device {' and '.join(gone)} away"
     return _changes_of_fencing(xml, cmha["pacemaker"]) if _has_master() else None
@@ -243,5 +252,5 @@ def _changes_of_fencing(xml, declared):
         changes = __salt__["crm.differences"](declared)
     except CommandExecutionError:  # the cluster's own state fails for that, and says it
         return None
-    named = " and ".join(__utils__["cib_fencing.concerned"](xml, declared, changes))
+    named = " and ".join(cib_fencing.concerned(xml, declared, changes))
     return f"pillar changes {named}, on which fencing depends" if named else None

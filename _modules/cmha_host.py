@@ -18,6 +18,21 @@ try:
 except ImportError:
     secret = None
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.cloudera import database as scm_database
+from _cmha.corosync import quorum_device
+from _cmha.corosync import totem as corosync_totem
+from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.pillar import platform as cmha_platform
+from _cmha.pillar import site as cmha_site
+from _cmha.util import code_digest as cmha_code
+from _cmha.util import commands as cmha_advice
+
 _UNMASKED = {"unmask": True} if secret else {}
 
 # Seconds in which a tool that a look needs has to answer; and all of them
@@ -77,15 +92,15 @@ def fitness(saltenv=None, pillarenv=None):
     # before a package manager is asked, which may take its time: the peer tries at the same time
     heard = {} if running else _ports(cmha)
     cib = __salt__["crm.query"]()
-    maintenance = __utils__["cib.maintenance"](cib)
+    maintenance = cib_configuration.maintenance(cib)
     versions = {
         "corosync": __salt__["corosync.version"](),
         "pacemaker": __salt__["crm.version"](),
     }
     return {
-        "pillar": __utils__["cmha_site.digest"](pillar),
+        "pillar": cmha_site.digest(pillar),
         "time": now,
-        "code": __utils__["cmha_code.synced"](__opts__["extension_modules"]),
+        "code": cmha_code.synced(__opts__["extension_modules"]),
         "nodename": os.uname().nodename,
         "platform": cmha["platform"],
         "treated_as": cmha["treated_as"],
@@ -122,9 +137,9 @@ def fitness(saltenv=None, pillarenv=None):
         "certified": not cmha["wants_certificate"]
         or __salt__["qdevice.certified"](cmha["cluster_name"]),
         "fenced": __salt__["fencing.on"](cib),
-        "fence_devices": __utils__["cib_fencing.devices"](cib),
-        "open_passwords": __utils__["cmha_fence_passwords.left"](
-            __utils__["cib.model"](cib, ["primitives"])["primitives"]
+        "fence_devices": cib_fencing.devices(cib),
+        "open_passwords": cmha_fence_passwords.left(
+            cib_configuration.model(cib, ["primitives"])["primitives"]
         ),
         # who names a package has it installed
         "no_agent": []
@@ -164,7 +179,7 @@ def digest(saltenv=None, pillarenv=None):
 
         salt cms1 cmha_host.digest
     """
-    return __utils__["cmha_site.digest"](_pillar(saltenv, pillarenv))
+    return cmha_site.digest(_pillar(saltenv, pillarenv))
 
 
 def health(known=None, saltenv=None, pillarenv=None):
@@ -250,7 +265,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **__salt__["cmha_seen.service"](seen, *of_service, _FOR_EACH),
                 "wrong": wrong,
-                "pillar": pillar and __utils__["cmha_site.digest"](pillar),
+                "pillar": pillar and cmha_site.digest(pillar),
                 **_compared(seen, wanted),
             }
 
@@ -293,7 +308,7 @@ def _compared(seen, cmha):
     drift, at_boot = _unsaved(seen["cib"]) if seen["cluster"] else [], None
     if cmha is None:
         return {"drift": drift, "at_boot": at_boot, "device": None, "disks": {}}
-    device = seen["corosync"] and __utils__["quorum_device.declared"](cmha)
+    device = seen["corosync"] and quorum_device.declared(cmha)
     with __salt__["cmha_seen.as_lines"](drift):
         at_boot = _at_boot(cmha)
     with __salt__["cmha_seen.as_lines"](drift):
@@ -310,7 +325,7 @@ def _compared(seen, cmha):
             properties = _properties(seen["cib"])
             drift += __salt__["sbd.problems"](properties, starts=True)
             quick = device and __salt__["sbd.too_quick"](
-                properties, __utils__["quorum_device.sync_timeout"](device)
+                properties, quorum_device.sync_timeout(device)
             )
             drift += [quick] if quick else []
     if seen["corosync"]:
@@ -447,11 +462,11 @@ def _compiled(**environment):
     try:
         return __salt__["pillar.items"](**_UNMASKED, **environment)
     except SaltException as error:
-        raise CommandExecutionError(__utils__["cmha_advice.no_pillar"](error)) from None
+        raise CommandExecutionError(cmha_advice.no_pillar(error)) from None
 
 
 def _of_this_host(pillar):
-    return __utils__["cmha_site.of_host"](pillar, __grains__["id"])
+    return cmha_site.of_host(pillar, __grains__["id"])
 
 
 def _mapping(pillar, saltenv, digest_=None):
@@ -492,7 +507,7 @@ def _own_key(cmha):
 def _database():
     """Of two names, nobody else can tell whether they are one host's."""
     found = __salt__["scm_settings.database"]()
-    host = found and __utils__["scm_database.place"](found)
+    host = found and scm_database.place(found)
     return {**found, "addresses": _resolved(host)} if host else found
 
 
@@ -510,7 +525,7 @@ def _sbd_unfit(cmha, running, cib):
     # a cluster that starts does so with what it has, whatever pillar says
     lines = [] if running else __salt__["sbd.problems"](_properties(cib), starts=True)
     lines = lines or __salt__["sbd.problems"](declared["properties"], starts=not running)
-    has_device = bool(__utils__["quorum_device.declared"](cmha))
+    has_device = bool(quorum_device.declared(cmha))
     return lines or __salt__["sbd.in_the_way"](declared["properties"], has_device)
 
 
@@ -527,7 +542,7 @@ def _no_restart(cmha):
 
 
 def _properties(cib):
-    return __utils__["cib.model"](cib, ["properties"])["properties"]
+    return cib_configuration.model(cib, ["properties"])["properties"]
 
 
 def _started(cmha):
@@ -554,7 +569,7 @@ def _ports(cmha):
     here = cmha["node"]
     (peer,) = (node for node in cmha["nodes"] if node["id"] != here["id"])
     seen = {}
-    for link in __utils__["corosync_totem.links"](cmha):
+    for link in corosync_totem.links(cmha):
         number = link["number"]
         own, other = here["addresses"][number], peer["addresses"][number]
         if link["proto"] == "udp":  # the other, sctp, can't be tried with packets
@@ -566,18 +581,16 @@ def _ports(cmha):
 
 def _at_boot(cmha):
     """What starts at boot, by the daemons' own names."""
-    daemons = __utils__["cmha_site.daemons"](bool(__utils__["quorum_device.declared"](cmha)))
+    daemons = cmha_site.daemons(bool(quorum_device.declared(cmha)))
     return [
         daemon
         for daemon in (*daemons, "cmha-boot", cmha["service"])
-        if __salt__["services.at_boot"](
-            __utils__["cmha_platform.service"](daemon, __grains__.get("init"))
-        )
+        if __salt__["services.at_boot"](cmha_platform.service(daemon, __grains__.get("init")))
     ]
 
 
 def _of_device(cmha, question):
-    device = __utils__["quorum_device.declared"](cmha)
+    device = quorum_device.declared(cmha)
     if not device:
         return None
     return __salt__[question](device["net"]["host"], cmha["device_port"])
@@ -595,7 +608,7 @@ def _unsaved(xml):
     return [
         f"Pacemaker has stopped saving its configuration on this host, as after the disk was full (version "
         f"{versions[0]} is saved, the cluster has {versions[1]}), and would lose the changes when both hosts "
-        f"go down; make space in {os.path.dirname(__utils__['cib.file']())}, then salt {__grains__['id']} "
+        f"go down; make space in {os.path.dirname(cib_configuration.file())}, then salt {__grains__['id']} "
         "cib_disk.save"
     ]
 

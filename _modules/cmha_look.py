@@ -6,6 +6,13 @@ import time
 
 from salt.exceptions import CommandExecutionError, SaltClientError, SaltReqTimeoutError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.util import commands as cmha_advice
+from _cmha.util import state_returns
+
 
 def __virtual__():
     return True
@@ -47,8 +54,8 @@ def _seen(sls, environment):
     seen = dict.fromkeys(("to_do", "files", "pending", "health"))
     if fitness["running"]:
         seen = {
-            "to_do": __utils__["state_returns.to_do"](states),
-            "files": __utils__["state_returns.files_to_do"](states),
+            "to_do": state_returns.to_do(states),
+            "files": state_returns.files_to_do(states),
             "pending": __salt__["cmha_host.pending"](planned=True, **environment),
             "health": __salt__["cmha_host.health"](**environment),
         }
@@ -59,4 +66,4 @@ def _tested(sls, environment):
     try:
         return __salt__["state.apply"](sls, test=True, **environment)
     except (SaltClientError, SaltReqTimeoutError) as error:
-        raise CommandExecutionError(__utils__["cmha_advice.no_pillar"](error)) from None
+        raise CommandExecutionError(cmha_advice.no_pillar(error)) from None

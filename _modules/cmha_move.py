@@ -6,6 +6,12 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.pacemaker import crm_mon
+
 # How often the client asks, and how long it waits for an answer, in seconds
 _PAUSE = 0.1
 _PATIENCE = 1
@@ -85,7 +91,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None):  # no
         "away": round(client.away, 1),
         "seen_by": "Pacemaker's status" if port is None else f"the page on port {port}",
         "started": started,
-        "overcome": [__utils__["crm_mon.failure"](each) for each in over],
+        "overcome": [crm_mon.failure(each) for each in over],
     }
 
 

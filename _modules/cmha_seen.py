@@ -9,6 +9,16 @@ import contextlib
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.fencing import devices as cmha_fencing
+from _cmha.fencing import in_cib as cib_fencing
+from _cmha.pacemaker import values as cib_values
+from _cmha.util import versions as version_order
+
 # Daemons without which the cluster goes on when they are replaced
 _REPLACED = ("pacemaker-execd", "pacemaker-sched", "pacemaker-attrd", "pacemaker-fence")
 # Daemons that Pacemaker's tools wait for
@@ -44,8 +54,8 @@ def cluster():
         ],
         "waits": bool(hangs),
         **seen,
-        "leftovers": __utils__["cib.move_constraints"](seen["cib"]) if seen["cib"] else [],
-        "maintenance": __utils__["cib.maintenance"](seen["cib"]) if seen["cib"] else None,
+        "leftovers": cib_configuration.move_constraints(seen["cib"]) if seen["cib"] else [],
+        "maintenance": cib_configuration.maintenance(seen["cib"]) if seen["cib"] else None,
         "pacemaker": _pacemaker(),
         "host": {
             "booted": __salt__["cmha_causes.booted"](),
@@ -72,7 +82,7 @@ def service(seen, resource, service, port, seconds):
     CLI Example: none; it takes what another function returned.
     """
     cib, cluster = seen["cib"], seen["cluster"]
-    known = __utils__["cib.primitive"](cib, resource) if cib else None
+    known = cib_configuration.primitive(cib, resource) if cib else None
     agent = known["agent"] if known else f"service:{service}"
     params = known.get("params") if known else None
     here = cluster["resources"].get(resource, {}).get("started", []) if cluster else []
@@ -91,7 +101,7 @@ def service(seen, resource, service, port, seconds):
             unsure = str(error)
     agent_says = __salt__["resource_agent.seen"](agent, params, service)
     return {
-        "since": {node: __utils__["cib.since"](cib, resource, node) for node in here},
+        "since": {node: cib_configuration.since(cib, resource, node) for node in here},
         "service": {
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
@@ -135,8 +145,8 @@ def as_lines(lines):
 def _watched_every(cib, known):
     if not known:
         return None
-    by_default = __utils__["cib.model"](cib, ["op_defaults"])["op_defaults"]
-    return __utils__["cib.monitored_every"](known.get("operations", {}), by_default)
+    by_default = cib_configuration.model(cib, ["op_defaults"])["op_defaults"]
+    return cib_configuration.monitored_every(known.get("operations", {}), by_default)
 
 
 def _given_up():
@@ -173,8 +183,8 @@ def _of_cluster(hangs):
                 cluster = __salt__["crm.status"]()
                 seen["cluster"] = {
                     **cluster,
-                    "fencing": __utils__["cib_fencing.fences"](seen["cib"], cluster["fencing"]),
-                    "goes_on": __utils__["cib_fencing.goes_on_without_quorum"](seen["cib"]),
+                    "fencing": cib_fencing.fences(seen["cib"], cluster["fencing"]),
+                    "goes_on": cib_fencing.goes_on_without_quorum(seen["cib"]),
                 }
             elif seen["corosync"]:
                 hangs += _deaf("pacemaker-based", "cib")
@@ -197,7 +207,7 @@ def _recovers(line):
     """
     if not line.startswith(_REPLACED):
         return False
-    return not __utils__["version_order.is_before"](__salt__["crm.version"](), "2.1.3")
+    return not version_order.is_before(__salt__["crm.version"](), "2.1.3")
 
 
 def _hangs(name, hangs):
@@ -242,12 +252,12 @@ def _unfenced(cluster, here):
 def _duel(cluster, cib):
     """Where each of two nodes keeps its quorum alone, each fences the other when the network is cut."""
     nodes = sorted(name for name, node in cluster["nodes"].items() if not node["remote"])
-    if not cluster["fencing"] or len(nodes) != 2 or __utils__["cib_fencing.has_watchdog"](cib):
+    if not cluster["fencing"] or len(nodes) != 2 or cib_fencing.has_watchdog(cib):
         return []
-    configuration = __utils__["cib.model"](cib)
-    policy = __utils__["cib_values.quorum_policy"](configuration["properties"])
+    configuration = cib_configuration.model(cib)
+    policy = cib_values.quorum_policy(configuration["properties"])
     with contextlib.suppress(CommandExecutionError):  # that Corosync hangs is said already
         if policy == "ignore" or __salt__["corosync.two_node"]():
-            times = __utils__["cib_fencing.times"](cib)
-            return __utils__["cmha_fencing.duel"](configuration, nodes, times)
+            times = cib_fencing.times(cib)
+            return cmha_fencing.duel(configuration, nodes, times)
     return []

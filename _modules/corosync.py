@@ -17,6 +17,16 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.cib import document as cib_document
+from _cmha.corosync import conf as corosync_conf
+from _cmha.corosync import totem as corosync_totem
+from _cmha.pillar import platform as cmha_platform
+
 # corosync-cmapctl(8) since 2.0; corosync-objctl(8) in 1.x.
 _MAP_READERS = ("corosync-cmapctl", "corosync-objctl")
 
@@ -183,19 +193,19 @@ def pending(text=None, key=None, at_rest=False):
         salt cms1 corosync.pending
     """
     running = _map()
-    wanted = __utils__["corosync_conf.keys"](conf() if text is None else text)
+    wanted = corosync_conf.keys(conf() if text is None else text)
     if running is not None:
-        held = __utils__["corosync_conf.memory"](running)
+        held = corosync_conf.memory(running)
     elif at_rest:
-        held = __utils__["corosync_conf.keys"](conf())
+        held = corosync_conf.keys(conf())
     else:
         return {"changes": {}, "way": None}
-    changes = __utils__["corosync_conf.difference"](held, wanted)
+    changes = corosync_conf.difference(held, wanted)
     if all(map(_authenticator(), (held, wanted))):
-        path = __utils__["corosync_totem.key_file"](wanted.get("totem.keyfile"))
+        path = corosync_totem.key_file(wanted.get("totem.keyfile"))
         if not __salt__["corosync_authkey.is_held"](path, key):
             changes["totem.authkey"] = {"old": _SECRET, "new": _SECRET}
-    return {"changes": changes, "way": __utils__["corosync_conf.way"](changes, wanted)}
+    return {"changes": changes, "way": corosync_conf.way(changes, wanted)}
 
 
 def refused():
@@ -250,7 +260,7 @@ def _authenticator():
 
     def authenticates(keys):
         totem = {key[len("totem.") :]: keys[key] for key in keys if key.startswith("totem.")}
-        return __utils__["corosync_totem.is_authenticated"](totem, here)
+        return corosync_totem.is_authenticated(totem, here)
 
     return authenticates
 
@@ -307,7 +317,7 @@ def shows_key():
 
         salt cms1 corosync.shows_key
     """
-    return __utils__["corosync_conf.shows_key"](conf())
+    return corosync_conf.shows_key(conf())
 
 
 def reload():
@@ -410,13 +420,13 @@ def cluster(nodes):
         up = running()
         addresses = {member["address"] for member in members().values()}
         cib = __salt__["crm.query"]()
-    known = set(__utils__["cib_document.nodes"](cib))
+    known = set(cib_document.nodes(cib))
     answer = _whose(
         nodes,
         up,
         addresses,
         known,
-        has_resources=bool(__utils__["cib.model"](cib, ["primitives"])["primitives"]),
+        has_resources=bool(cib_configuration.model(cib, ["primitives"])["primitives"]),
     )
     seen = f"nodes in the CIB: {_listed(known)}; members: {_listed(addresses)}"
     return {"is": answer, "runs": answer if up else "none", "seen": seen}
@@ -466,7 +476,7 @@ def remains(key_file=None):
 
         salt cms1 corosync.remains
     """
-    files, cib = (CONF, __utils__["corosync_totem.key_file"](key_file)), _cib()
+    files, cib = (CONF, corosync_totem.key_file(key_file)), _cib()
     found = [path for path in files if os.path.exists(path)]
     return found + ([cib] if os.path.isdir(cib) and os.listdir(cib) else [])
 
@@ -500,7 +510,7 @@ def set_aside(key_file=None):
 
 def _cib():
     """The directory in which Pacemaker keeps its configuration."""
-    return os.path.dirname(__utils__["cib.file"]())
+    return os.path.dirname(cib_configuration.file())
 
 
 def _set_cib_aside(prefix):
@@ -525,7 +535,7 @@ def _stop_in_order():
 
 
 def _stop_daemons():
-    device = __utils__["cmha_platform.service"]("corosync-qdevice", __grains__.get("init"))
+    device = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
     for daemon in ("pacemaker", device, "corosync"):
         __salt__["daemons.stop"](daemon)
 

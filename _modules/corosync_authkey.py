@@ -8,6 +8,14 @@ import stat
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.corosync import totem as corosync_totem
+from _cmha.pillar import site as cmha_site
+from _cmha.util import private_file
+
 _OWNER, _MODE = "0:0", 0o400
 
 # For ``started_with``: of which file, and whose
@@ -37,12 +45,12 @@ def compared(path=None):
 
         salt cms1 corosync_authkey.compared
     """
-    path = __utils__["corosync_totem.key_file"](path)
+    path = corosync_totem.key_file(path)
     key, there = _pillar_key(), os.path.exists(path)
     found = {"in_pillar": key is not None, "there": there, "changes": {}}
     if key is None:
         return found
-    if __utils__["private_file.digest"](path) != hashlib.sha256(key).hexdigest():
+    if private_file.digest(path) != hashlib.sha256(key).hexdigest():
         found["changes"]["key"] = {"old": _SECRET if there else None, "new": _SECRET}
     if there:
         seen = os.stat(path)
@@ -68,7 +76,7 @@ def fingerprint(path=None):
 
         salt '*' corosync_authkey.fingerprint
     """
-    digest = __utils__["private_file.digest"](__utils__["corosync_totem.key_file"](path))
+    digest = private_file.digest(corosync_totem.key_file(path))
     return digest and digest[:16]
 
 
@@ -88,13 +96,13 @@ def place(path=None):
 
         salt cms1 corosync_authkey.place
     """
-    path = __utils__["corosync_totem.key_file"](path)
+    path = corosync_totem.key_file(path)
     changes = compared(path)["changes"]
     if changes:
         if "key" in changes:
             # first: should this end between the two, the running key isn't taken for the new one
-            __salt__["started_with.note"](*_READS, __utils__["private_file.digest"](path))
-        __utils__["private_file.put"](path, _pillar_key(), _MODE)
+            __salt__["started_with.note"](*_READS, private_file.digest(path))
+        private_file.put(path, _pillar_key(), _MODE)
     return changes
 
 
@@ -113,12 +121,12 @@ def is_held(path=None, key=None):
 
         salt cms1 corosync_authkey.is_held
     """
-    there = __utils__["private_file.digest"](__utils__["corosync_totem.key_file"](path))
+    there = private_file.digest(corosync_totem.key_file(path))
     return __salt__["started_with.digest"](*_READS, there) == (key or there)
 
 
 def _pillar_key():
     try:
-        return __utils__["cmha_site.authkey"](__pillar__["cmha"], __grains__["id"])
+        return cmha_site.authkey(__pillar__["cmha"], __grains__["id"])
     except ValueError as error:
         raise CommandExecutionError(str(error)) from None

@@ -20,6 +20,19 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.checks import scenarios as cib_cases
+from _cmha.cib import configuration as cib_configuration
+from _cmha.cib import declaration as cib_declared
+from _cmha.cib import document as cib_document
+from _cmha.pacemaker import change_summary as crm_summary
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import crm_mon
+from _cmha.pillar import resource_conflicts as cmha_resource_refusals
+
 log = logging.getLogger(__name__)
 
 # CRM_EX_USAGE, of sysexits.h
@@ -161,7 +174,7 @@ def agent(resource):
 
         salt 'cms1*' crm.agent cloudera-scm-server
     """
-    return __utils__["cib.agent"](_query()[0], resource)
+    return cib_configuration.agent(_query()[0], resource)
 
 
 # --- reading -------------------------------------------------------------------------------------
@@ -180,7 +193,7 @@ def query():
 
         salt 'cms1*' crm.query
     """
-    return __utils__["cib.masked_xml"](_query()[0])
+    return cib_configuration.masked_xml(_query()[0])
 
 
 def nodes():
@@ -193,7 +206,7 @@ def nodes():
 
         salt 'cms1*' crm.nodes
     """
-    return __utils__["cib_document.nodes"](_query()[0])
+    return cib_document.nodes(_query()[0])
 
 
 def status(file=None):
@@ -222,11 +235,11 @@ def status(file=None):
         answer = _run(["crm_mon", "--as-xml", "--inactive"], env=env)
     _require_in_time(answer, "Pacemaker")
     if answer["retcode"] != 0:
-        how = __utils__["crm_commands.how_to_start"](__grains__["id"])
+        how = crm_commands.how_to_start(__grains__["id"])
         raise CommandExecutionError(
             f"{__grains__['id']}: no cluster status: {_said(answer)}; {how}"
         )
-    return __utils__["crm_mon.status"](answer["stdout"])
+    return crm_mon.status(answer["stdout"])
 
 
 def started(resource, seen=None):
@@ -347,7 +360,7 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     warnings = __salt__["crm_refusals.of_plan"](xml, wanted, declared, serves) if live else []
     effects = __salt__["crm_scheduler.effects"](wanted["xml"]) if live and wanted["xml"] else []
     return {
-        "summary": __utils__["crm_summary.lines"](wanted["changes"], effects),
+        "summary": crm_summary.lines(wanted["changes"], effects),
         "warnings": warnings,
         "changes": wanted["changes"],
         "effects": effects,
@@ -380,13 +393,13 @@ def disrupted(resource, declared=None, absent=None, purge=None):
     if wanted["xml"] is None:
         return []
     primitives = {
-        **__utils__["cib.model"](wanted["xml"], ["primitives"])["primitives"],
-        **__utils__["cib.model"](xml, ["primitives"])["primitives"],
+        **cib_configuration.model(wanted["xml"], ["primitives"])["primitives"],
+        **cib_configuration.model(xml, ["primitives"])["primitives"],
     }
     same = [resource]
     if resource in primitives:
-        same += __utils__["cmha_resource_refusals.others_for"](primitives, resource)
-    names = {name for each in same for name in (each, *__utils__["cib_cases.belongs"](xml, each))}
+        same += cmha_resource_refusals.others_for(primitives, resource)
+    names = {name for each in same for name in (each, *cib_cases.belongs(xml, each))}
     return __salt__["crm_scheduler.disrupted"](xml, wanted["xml"], names)
 
 
@@ -472,7 +485,7 @@ def export(secrets=False):
 
         salt 'cms1*' crm.export --out=json
     """
-    return __utils__["cib.export"](_query()[0], secrets)
+    return cib_configuration.export(_query()[0], secrets)
 
 
 # --- what crm_resource does now ------------------------------------------------------------------
@@ -506,7 +519,7 @@ def _node_by_number():
     if not __salt__["bounded.hurried"]():
         return None
     number, (xml, live) = _THIS_NODE.search(__salt__["corosync.cmap"]()), _query()
-    names = {each: name for name, each in __utils__["cib_document.nodes"](xml).items()}
+    names = {each: name for name, each in cib_document.nodes(xml).items()}
     return names.get(number[1]) if number and live else None
 
 
@@ -533,19 +546,19 @@ def _crmadmin(question):
     """
     for limit in (["--timeout=5000ms"], ["--timeout=5000"], []):
         answer = _run(["crmadmin", question, *limit], seconds=_CONTROLLER)
-        if answer["retcode"] != _USAGE and not __utils__["crm_commands.is_unknown"](answer):
+        if answer["retcode"] != _USAGE and not crm_commands.is_unknown(answer):
             break
     return answer
 
 
 def _said(answer):
-    return __utils__["crm_commands.said"](answer)
+    return crm_commands.said(answer)
 
 
 def _require_nodes(xml, wanted):
     if wanted is None:
         return
-    found, wanted = set(__utils__["cib_document.nodes"](xml)), set(wanted)
+    found, wanted = set(cib_document.nodes(xml)), set(wanted)
     faults = [f"{node} is missing" for node in sorted(wanted - found)]
     faults += [f"{node} doesn't belong" for node in sorted(found - wanted)]
     if faults:
@@ -561,18 +574,18 @@ def _query():
     live = _query_cluster() if installed() else None
     if live is not None:
         return live, True
-    return _on_disk() or __utils__["cib.empty"](), False
+    return _on_disk() or cib_configuration.empty(), False
 
 
 def _on_disk():
     """``None``, too, where the file was cut short, as by a power cut: Pacemaker then takes an older copy."""
-    path = __utils__["cib.file"]()
+    path = cib_configuration.file()
     if not os.path.exists(path):
         return None
     with salt.utils.files.fopen(path, errors="replace") as file:
         text = file.read()
     try:
-        __utils__["cib_document.nodes"](text)
+        cib_document.nodes(text)
     except ValueError:
         return None
     return text
@@ -582,7 +595,7 @@ def _query_live():
     __salt__["crm_refusals.without_pacemaker"]()
     live = _query_cluster()
     if live is None:
-        how = __utils__["crm_commands.how_to_start"](__grains__["id"])
+        how = crm_commands.how_to_start(__grains__["id"])
         raise CommandExecutionError(f"{__grains__['id']}: no cluster runs here; {how}")
     return live
 
@@ -614,13 +627,13 @@ def _wanted(declared, absent, purge):
 
 def _refuse_unknown_words(declared):
     try:
-        __utils__["cib_declared.check_words"](declared)
+        cib_declared.check_words(declared)
     except ValueError as error:
         raise CommandExecutionError(f"{__grains__['id']}: {error}") from None
 
 
 def _difference(xml, declared, absent, purge):
     try:
-        return __utils__["cib.difference"](xml, declared, absent, purge)
+        return cib_configuration.difference(xml, declared, absent, purge)
     except ValueError as error:
         raise CommandExecutionError(f"{__grains__['id']}: {error}") from None

@@ -4,6 +4,13 @@ What the resource agents of this host say of the resources that a configuration 
 
 import logging
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.pacemaker import agent_metadata
+
 log = logging.getLogger(__name__)
 
 # Who has metadata; an init script and a unit have no parameters
@@ -38,8 +45,8 @@ def faults(xml, changes, allowed=()):
     found, touched = [], _touched(changes)
     if not touched:
         return found
-    primitives = __utils__["cib.with_templates"](xml, list(touched))
-    inherited = __utils__["cib.inherited"](xml)
+    primitives = cib_configuration.with_templates(xml, list(touched))
+    inherited = cib_configuration.inherited(xml)
     for (section, name), names in touched.items():
         primitive = primitives[section, name]
         agent = primitive["agent"] if primitive else ""
@@ -50,7 +57,7 @@ def faults(xml, changes, allowed=()):
         given = {**dict.fromkeys(inherited.get(name, ())), **own}
         # a template needn't be whole: whoever is made from it may have the rest
         looked_at = list(own) if names is None and section == "templates" else names
-        found_wrong = __utils__["agent_metadata.faults"](agent, known, given, looked_at)
+        found_wrong = agent_metadata.faults(agent, known, given, looked_at)
         # what a group says to all in it needn't be for each
         faulty = [(each, fault) for each, fault in found_wrong if each in own or each not in given]
         faulty += _wrong_actions(agent, given, looked_at)
@@ -77,7 +84,7 @@ def misunderstood(declared, xml=None):
     """
     wanted = {key: value for key, value in declared.items() if key not in ("absent", "purge")}
     try:
-        found = __utils__["cib.difference"](xml or __salt__["crm.query"](), wanted)
+        found = cib_configuration.difference(xml or __salt__["crm.query"](), wanted)
     except ValueError:
         return []
     changes = {
@@ -97,7 +104,7 @@ def _is_own(path, wanted):
 
 def _wrong_actions(agent, given, names):
     known = actions(agent) if agent.startswith("stonith:fence_") else []
-    wrong = __utils__["agent_metadata.wrong_action"]
+    wrong = agent_metadata.wrong_action
     looked_at = given if names is None else names
     found = ((name, wrong(agent, known, name, given.get(name))) for name in looked_at)
     return [(name, fault) for name, fault in found if fault]
@@ -172,9 +179,9 @@ def _described(agent):
     if key not in __context__:
         answer = __salt__["bounded.run"](["crm_resource", "--show-metadata", agent])
         xml = answer["stdout"] if answer["retcode"] == 0 else ""
-        known = __utils__["agent_metadata.parameters"](xml)
+        known = agent_metadata.parameters(xml)
         if known is None:
             log.info("%s says nothing of its parameters", agent)
-        actions_ = __utils__["agent_metadata.actions"](xml)
+        actions_ = agent_metadata.actions(xml)
         __context__[key] = {"parameters": known, "actions": actions_}
     return __context__[key]

@@ -9,6 +9,19 @@ import re
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.checks import obstacles as cib_obstacles
+from _cmha.checks import scenarios as cib_cases
+from _cmha.cib import configuration as cib_configuration
+from _cmha.corosync import votes as corosync_votes
+from _cmha.fencing import in_cib as cib_fencing
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import crm_mon, crm_simulate, fence_agents
+from _cmha.util import versions as version_order
+
 # Seconds for a fence device: fence_ipmilan itself gives up after 20
 _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
@@ -89,11 +102,11 @@ def dependent(resource):
     """
     seen = __salt__["crm.status"]()
     xml = _resolved()
-    goes_on = __utils__["cib_fencing.goes_on_without_quorum"](xml)
+    goes_on = cib_fencing.goes_on_without_quorum(xml)
     here, nodes = __salt__["crm.node"](), seen["nodes"]
     if seen["resources"].get(resource, {}).get("started") != [here]:
         return []
-    belongs = __utils__["cib_cases.belongs"](xml, resource)
+    belongs = cib_cases.belongs(xml, resource)
     if goes_on and not belongs and not _moves_here(seen["resources"], here):
         return []
     by_place = "it needs what runs there" if belongs else "what runs there would take its place"
@@ -103,7 +116,7 @@ def dependent(resource):
             continue
         quorate = _quorate_without(node["id"])
         why = by_place if quorate or goes_on else "the cluster has no quorum then"
-        left = __utils__["cib_cases.without_node"](xml, node["id"], nodes[here]["id"], quorate)
+        left = cib_cases.without_node(xml, node["id"], nodes[here]["id"], quorate)
         if not _started_after(left, resource):
             lines.append(f"if {name} dies, {resource} stops on {here}, too: {why}")
     return lines
@@ -112,7 +125,7 @@ def dependent(resource):
 def _moves_here(resources, here):
     """Whether anything runs elsewhere that may come here when its node dies. Fence devices need no place."""
     return any(
-        set(each["nodes"]) - {here} and not __utils__["fence_agents.is_one"](each["agent"])
+        set(each["nodes"]) - {here} and not fence_agents.is_one(each["agent"])
         for each in resources.values()
     )
 
@@ -137,7 +150,7 @@ def restarts(resource, every):
         salt cms1 crm_forecast.restarts cloudera-scm-server 30
     """
     xml = _resolved()
-    if not _MAY_STAY_DEAD.search(xml) and not __utils__["cib_cases.belongs"](xml, resource):
+    if not _MAY_STAY_DEAD.search(xml) and not cib_cases.belongs(xml, resource):
         return True
     died = f"{resource}_monitor_{round(every * 1000)}@{__salt__['crm.node']()}=7"
     then = _after(xml, None, "--op-inject", died)
@@ -194,8 +207,8 @@ def after_move(resource, node):
 
         salt cms1 crm_forecast.after_move cloudera-scm-server cms2
     """
-    held = __utils__["cib_cases.held"](_cib(), resource, node)
-    return _started_after(held, resource, then=__utils__["cib_cases.released"])
+    held = cib_cases.held(_cib(), resource, node)
+    return _started_after(held, resource, then=cib_cases.released)
 
 
 def after_return(resource, node, cleared=()):
@@ -219,7 +232,7 @@ def after_return(resource, node, cleared=()):
 
         salt cms1 crm_forecast.after_return cloudera-scm-server cms2
     """
-    forgiven = __utils__["cib_obstacles.forgiven"](_resolved(), node, cleared)
+    forgiven = cib_obstacles.forgiven(_resolved(), node, cleared)
     return _started(_after(forgiven, None, "--node-up", node), resource)
 
 
@@ -252,13 +265,13 @@ def stays(node, resource=None):
         resource is None or _waits_for_fencing(xml, resource, nodes[node]["id"], others)
     ):
         return False
-    if __utils__["cib_fencing.goes_on_without_quorum"](xml):
+    if cib_fencing.goes_on_without_quorum(xml):
         return True
     if len(others) != 1:  # more than two nodes are cut in many ways
         return False
     if _quorate_without(others[0], device=False):
         return True
-    cut = __utils__["cib_cases.without_node"](xml, others[0], nodes[node]["id"], False)
+    cut = cib_cases.without_node(xml, others[0], nodes[node]["id"], False)
     return resource is not None and node in _started_after(cut, resource)
 
 
@@ -316,17 +329,15 @@ def _is_up(node):
 
 
 def _fences(seen, xml):
-    return __utils__["cib_fencing.fences"](xml, seen["fencing"])
+    return cib_fencing.fences(xml, seen["fencing"])
 
 
 def _switches_nobody_off(xml, node):
     """Whether that is so of each fence device that there is for a node, and fences by itself."""
     agents = [
-        agent
-        for agent in __utils__["cib_fencing.agents"](xml, node)
-        if not __utils__["fence_agents.only_helps"](agent)
+        agent for agent in cib_fencing.agents(xml, node) if not fence_agents.only_helps(agent)
     ]
-    return bool(agents) and all(map(__utils__["fence_agents.switches_nobody_off"], agents))
+    return bool(agents) and all(map(fence_agents.switches_nobody_off, agents))
 
 
 def _without(dead, xml, seen, resource):
@@ -336,7 +347,7 @@ def _without(dead, xml, seen, resource):
     quorate = _quorate_without(nodes[dead]["id"])
 
     def after(cib):
-        return _after(__utils__["cib_cases.without_node"](cib, nodes[dead]["id"], left[0], quorate))
+        return _after(cib_cases.without_node(cib, nodes[dead]["id"], left[0], quorate))
 
     def takes_over(cib, then=None):
         where = _started(then or after(cib), resource)
@@ -371,7 +382,7 @@ def _without(dead, xml, seen, resource):
 def _lost(dead, xml, resource, now, then):
     """What belongs to a resource, as its address, and runs nowhere when a node has died: it ran there, or
     doesn't run now either, though it has a place beside the resource."""
-    belongs = __utils__["cib_cases.belongs"]
+    belongs = cib_cases.belongs
     beside = belongs(xml, resource, by_order=False)
     return [
         name
@@ -383,17 +394,17 @@ def _lost(dead, xml, resource, now, then):
 
 def _waits_for_fencing(xml, resource, dead, left):
     """Whether the start of a resource elsewhere comes after the fencing of a dead node; both by their ids."""
-    said = __utils__["cib_fencing.waits_for_it"](xml, resource)
-    if said is False and __utils__["cib_cases.belongs"](xml, resource):
+    said = cib_fencing.waits_for_it(xml, resource)
+    if said is False and cib_cases.belongs(xml, resource):
         said = None  # what is started before it may wait
     if said is not None or not left:
         return said is not False
     with __salt__["crm_scheduler.workspace"]() as directory:
-        cib = __utils__["cib_cases.without_node"](xml, dead, left[0], True)
+        cib = cib_cases.without_node(xml, dead, left[0], True)
         graph = os.path.join(directory, "graph")
         _simulated(directory, cib, "--save-dotfile", graph)
         with salt.utils.files.fopen(graph) as file:
-            return __utils__["crm_simulate.starts_after_fencing"](file.read(), resource)
+            return crm_simulate.starts_after_fencing(file.read(), resource)
 
 
 def _not_fenced(dead, nodes, xml, others):
@@ -420,10 +431,10 @@ def _unfenced(dead, xml, others, online=True):
     # whatever else fences
     if __salt__["sbd.goes_by_quorum"]() and __salt__["corosync.two_node"]():
         return [_LEFT_ALONE]
-    if __utils__["cib_fencing.has_watchdog"](xml):
+    if cib_fencing.has_watchdog(xml):
         # a host whose cluster it has lost ends itself; nobody has a device for another one
-        is_late = __utils__["cib_fencing.gives_watchdog_up"](xml)
-        old = __utils__["version_order.is_before"](__salt__["crm.version"](), _WAITS_FOR_WATCHDOGS)
+        is_late = cib_fencing.gives_watchdog_up(xml)
+        old = version_order.is_before(__salt__["crm.version"](), _WAITS_FOR_WATCHDOGS)
         return [_GIVES_UP] if is_late and old else []
     answer = __salt__["bounded.run"](["stonith_admin", "--list", dead])
     if answer.get("late"):  # it asks the devices themselves, and some take their time
@@ -443,13 +454,9 @@ def _unfenced(dead, xml, others, online=True):
         return [f"no fence device that runs can fence {dead}; see stonith_admin --list {dead}"]
     devices = _devices(xml, answer["stdout"])
     silent = _silent(dead, devices, xml, online)
-    levels = __utils__["cib_fencing.fencing_levels"](xml, dead)
+    levels = cib_fencing.fencing_levels(xml, dead)
     works = set(devices) - set(silent)
-    helps = {
-        name
-        for name, each in devices.items()
-        if __utils__["fence_agents.asks_the_network"](each["agent"])
-    }
+    helps = {name for name, each in devices.items() if fence_agents.asks_the_network(each["agent"])}
     why = _lacking(dead, levels, works, helps)
     if not levels and silent and not works:
         why = [f"no fence device that answers can fence {dead}: {'; '.join(silent.values())}"]
@@ -459,7 +466,7 @@ def _unfenced(dead, xml, others, online=True):
 def _devices(xml, listed):
     """Those lines of the fencer's list that are devices, and what they are."""
     lines = [("primitives", line.strip()) for line in listed.splitlines()]
-    known = __utils__["cib.with_templates"](xml, lines)
+    known = cib_configuration.with_templates(xml, lines)
     return {name: device for (_, name), device in known.items() if device}
 
 
@@ -467,9 +474,9 @@ def _silent(dead, devices, xml, online):
     """Why devices don't answer this host, by device: the fencer lists all that may run here, whatever they
     answer. A BMC may take its time. What a rule says of parameters, only Pacemaker knows."""
     silent = {}
-    properties = __utils__["cib.model"](xml, ["properties"])["properties"]
+    properties = cib_configuration.model(xml, ["properties"])["properties"]
     for name, device in devices.items():
-        if __utils__["fence_agents.only_helps"](device["agent"]):
+        if fence_agents.only_helps(device["agent"]):
             silent[name] = f"{name}: {device['agent']} by itself switches no host off"
             continue
         if device.get("params_sets"):
@@ -487,7 +494,7 @@ def _silent(dead, devices, xml, online):
             silent[name] = f"{name}: {answer['why']}"
             continue
         params = device.get("params", {})
-        time = __utils__["fence_agents.time_for"](params, properties)
+        time = fence_agents.time_for(params, properties)
         useless = __salt__["sbd_devices.useless"](device["agent"], params, time)
         if useless:
             silent[name] = f"{name}: {useless}"
@@ -516,14 +523,12 @@ def _lacking(dead, levels, running, helps=frozenset()):
 
 
 def _why_not(node, dead, state, xml, takes_over):
-    condition = __utils__["crm_mon.condition"](state)
-    if not __utils__["crm_mon.is_in"](condition):
+    condition = crm_mon.condition(state)
+    if not crm_mon.is_in(condition):
         return [f"{node} is {condition}"]
-    search = __utils__["cib_obstacles.search"](
-        __utils__["cib_obstacles.obstacles"](xml, node, dead)
-    )
+    search = cib_obstacles.search(cib_obstacles.obstacles(xml, node, dead))
     while search.part is not None:
-        search.tell(takes_over(__utils__["cib_obstacles.without"](xml, search.part)) == node)
+        search.tell(takes_over(cib_obstacles.without(xml, search.part)) == node)
     if search.found is None:
         return [
             f"Pacemaker wouldn't start it on {node}, and nothing was found that keeps it from there; see "
@@ -551,7 +556,7 @@ def _after(cib, then=None, *options):
         if then:
             with salt.utils.files.fopen(after) as file:
                 said, after = _simulated(directory, then(file.read()))
-        found = __utils__["crm_mon.after_simulation"](said)
+        found = crm_mon.after_simulation(said)
         return __salt__["crm.status"](after)["resources"] if found is None else found
 
 
@@ -560,16 +565,16 @@ def _simulated(directory, cib, *options):
     done what it would do with it."""
     before, after = os.path.join(directory, "before"), os.path.join(directory, "after")
     with salt.utils.files.fopen(before, "w") as file:
-        file.write(__utils__["crm_simulate.unvalidated"](cib, __salt__["crm.version"]()))
+        file.write(crm_simulate.unvalidated(cib, __salt__["crm.version"]()))
     command = ["crm_simulate", "--simulate", "--xml-file", before, "--save-output", after, *options]
     env = {"CIB_shadow_dir": directory}
     answer = __salt__["bounded.run"]([*command, "--output-as=xml"], env=env)
-    if __utils__["crm_commands.is_unknown"](answer):  # before Pacemaker 2.1
+    if crm_commands.is_unknown(answer):  # before Pacemaker 2.1
         answer = __salt__["bounded.run"](command, env=env)
     # where another resource is in the way of itself, the rest is done all the same
     is_done = answer["retcode"] == 0 or _IN_PARTS.search(answer["stdout"] + answer["stderr"])
     if not is_done or not os.path.exists(after):
-        said = __utils__["crm_commands.said"](answer)[:300]
+        said = crm_commands.said(answer)[:300]
         raise CommandExecutionError(f"{__grains__['id']}: crm_simulate fails: {said}")
     return answer["stdout"], after
 
@@ -592,7 +597,7 @@ def _quorate_without(nodeid, device=True):
     ties = re.search(
         r"^quorum\.auto_tie_breaker_node \(str\) = (.*)$", __salt__["corosync.cmap"](), re.MULTILINE
     )
-    return __utils__["corosync_votes.quorate_without"](
+    return corosync_votes.quorate_without(
         answer["stdout"], str(nodeid), ties.group(1).strip() if ties else "lowest", device
     )
 
@@ -603,9 +608,7 @@ def _joined():
 
 
 def _resolved():
-    return __salt__["bounded.once"](
-        ("resolved CIB",), lambda: __utils__["cib_cases.resolved"](_cib())
-    )
+    return __salt__["bounded.once"](("resolved CIB",), lambda: cib_cases.resolved(_cib()))
 
 
 def _cib():

@@ -7,6 +7,17 @@ import re
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.checks import cold_start as cib_fresh
+from _cmha.cib import configuration as cib_configuration
+from _cmha.cib import declaration as cib_declared
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import unknown_words as pacemaker_words
+from _cmha.pillar import resource_conflicts as cmha_resource_refusals
+
 log = logging.getLogger(__name__)
 
 # crm_verify(8), before Pacemaker 3 and since
@@ -57,7 +68,7 @@ def without_cluster():
     """
     without_pacemaker()
     if not __salt__["crm.running"]():
-        how = __utils__["crm_commands.how_to_start"](__grains__["id"])
+        how = crm_commands.how_to_start(__grains__["id"])
         raise CommandExecutionError(f"{__grains__['id']}: no cluster runs here; {how}")
 
 
@@ -73,7 +84,7 @@ def without_dc():
 
         salt 'cms1*' crm_refusals.without_dc
     """
-    if __utils__["crm_commands.on_a_file"]():
+    if crm_commands.on_a_file():
         return
     # each time it has five seconds: one that is busy with a busy cluster may need more
     if all(__salt__["crm.dc"]() is None for _ in range(_QUESTIONS)):
@@ -155,9 +166,9 @@ def _refuse_second(before, wanted, serves):
         for path, change in wanted["changes"].items()
         if path.startswith("primitives:") and path.count(":") == 1 and change["old"] is None
     ]
-    there = __utils__["cib.model"](wanted["xml"], ["primitives"])["primitives"] if made else {}
+    there = cib_configuration.model(wanted["xml"], ["primitives"])["primitives"] if made else {}
     for new in made:
-        for other in __utils__["cmha_resource_refusals.others_for"](there, new):
+        for other in cmha_resource_refusals.others_for(there, new):
             agent = there[other]["agent"]
             if not _is_served_once(serves, new, other, agent):
                 continue
@@ -178,11 +189,11 @@ def _is_served_once(serves, one, other, agent):
 def _refuse_both_at_once(before, there, made, serves):
     """Refuse to take a resource out in the step in which another one for its service comes: Pacemaker stops
     the one and starts the other at the same time, perhaps on two hosts."""
-    was = __utils__["cib.model"](before, ["primitives"])["primitives"]
+    was = cib_configuration.model(before, ["primitives"])["primitives"]
     gone = {name: each for name, each in was.items() if name not in there}
     seen = __salt__["crm.status"]()["resources"] if gone else {}
     for new in made:
-        for old in __utils__["cmha_resource_refusals.others_for"]({**gone, new: there[new]}, new):
+        for old in cmha_resource_refusals.others_for({**gone, new: there[new]}, new):
             is_meant = _is_served_once(serves, new, old, gone[old]["agent"])
             if is_meant and seen.get(old, {}).get("active"):
                 raise CommandExecutionError(
@@ -194,7 +205,7 @@ def _refuse_both_at_once(before, there, made, serves):
 
 def _require_agents(changes):
     """Refuse a resource whose agent isn't here, before Pacemaker fails to start it."""
-    if __utils__["crm_commands.on_a_file"]():
+    if crm_commands.on_a_file():
         return  # this host isn't the cluster's
     for path, change in changes.items():
         agent = _new_agent(path, change["new"])
@@ -206,9 +217,7 @@ def _require_agents(changes):
 
 def _require_watchdog(changes, declared):
     """Refuse that Pacemaker counts on a watchdog that isn't there: it would end itself."""
-    if __utils__["crm_commands.on_a_file"]() or not any(
-        "-watchdog-timeout" in path for path in changes
-    ):
+    if crm_commands.on_a_file() or not any("-watchdog-timeout" in path for path in changes):
         return
     problems = __salt__["sbd.problems"]((declared or {}).get("properties") or {})
     if problems:
@@ -218,7 +227,7 @@ def _require_watchdog(changes, declared):
 def _warnings(before, wanted, declared, found):
     """What Pacemaker may ignore of what changes, and what it newly finds odd; it refuses nothing for that.
     ``found``: what ``crm_verify`` says."""
-    if __utils__["crm_commands.on_a_file"]() or wanted["xml"] is None:
+    if crm_commands.on_a_file() or wanted["xml"] is None:
         return []
     lines = _not_understood(wanted, declared)
     odd = _odd(found)
@@ -229,7 +238,7 @@ def _warnings(before, wanted, declared, found):
 def _not_understood(wanted, declared):
     """Refuses what the agents, or Pacemaker itself, wouldn't understand of what changes: Pacemaker would pass
     it on, or ignore it. Returns lines on what it may not understand."""
-    if __utils__["crm_commands.on_a_file"]() or wanted["xml"] is None:
+    if crm_commands.on_a_file() or wanted["xml"] is None:
         return []
     allowed = declared.get("allow_unknown") or ()
     lines = __salt__["crm_agents.faults"](wanted["xml"], wanted["changes"], allowed)
@@ -242,11 +251,9 @@ def _not_understood(wanted, declared):
 
 def _strange(declared, changes):
     """Lines on words of other versions. Distributions have some of them, so Pacemaker's own word counts."""
-    words = __utils__["cib_declared.words_of_some_versions"](declared, changes)
+    words = cib_declared.words_of_some_versions(declared, changes)
     here = __salt__["crm.version"]() if words else None
-    faults = {
-        path: __utils__["pacemaker_words.unknown_to"](here, word) for path, _, word in words if here
-    }
+    faults = {path: pacemaker_words.unknown_to(here, word) for path, _, word in words if here}
     # by name; of a value, the daemons don't say whether they know it
     properties = {path: name for path, name, word in words if path == f"properties:{word}"}
     known = __salt__["crm_options.known"]() if any(map(faults.get, properties)) else None
@@ -309,23 +316,21 @@ def _refuse_unserved(before, wanted, resource):
     until then, and nobody would know."""
     if resource is None:
         return
-    by_hand = __utils__["cib_fresh.kept_stopped"](before)
-    by_hand &= __utils__["cib_fresh.kept_stopped"](wanted["xml"])
-    now, then = (__utils__["cib_fresh.just_come"](xml, by_hand) for xml in (before, wanted["xml"]))
-    had, has = (__utils__["cib_fresh.primitives"](xml, resource) for xml in (now, then))
+    by_hand = cib_fresh.kept_stopped(before)
+    by_hand &= cib_fresh.kept_stopped(wanted["xml"])
+    now, then = (cib_fresh.just_come(xml, by_hand) for xml in (before, wanted["xml"]))
+    had, has = (cib_fresh.primitives(xml, resource) for xml in (now, then))
     if has == []:
         raise CommandExecutionError(
             f"{__grains__['id']}: serves: there would be no resource {resource}"
         )
-    nodes = __utils__["cib_fresh.nodes"](then)
+    nodes = cib_fresh.nodes(then)
     if has is None or not nodes:
         return
     starts = __salt__["crm_scheduler.starts"]
     for gone in [None, *nodes] if len(nodes) > 1 else [None]:
-        case = __utils__["cib_fresh.lost"](then, gone)
-        if starts(case, has) is False and (
-            not had or starts(__utils__["cib_fresh.lost"](now, gone), had)
-        ):
+        case = cib_fresh.lost(then, gone)
+        if starts(case, has) is False and (not had or starts(cib_fresh.lost(now, gone), had)):
             left = next(node for node in nodes if node != gone)
             why = __salt__["crm_scheduler.what_keeps"](case, has, left, gone) or wanted["changes"]
             raise CommandExecutionError(
@@ -341,9 +346,7 @@ def _faults(answer):
     if answer["retcode"] == 0 or any(words in answer["stderr"] for words in _MERE_WARNINGS):
         return []
     said = [line.strip() for line in answer["stderr"].splitlines() if "<" not in line]
-    errors = [line for line in said if re.search(r"\berror\b", line)] or [
-        __utils__["crm_commands.said"](answer)
-    ]
+    errors = [line for line in said if re.search(r"\berror\b", line)] or [crm_commands.said(answer)]
     schema = [_NO_FIT] if "schema validation" in answer["stderr"] else []
     crash = ["crm_verify ends itself"] if answer["retcode"] in _ENDED_BY_A_SIGNAL else []
     return [*schema, *crash, *errors]

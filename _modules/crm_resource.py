@@ -9,6 +9,12 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.pacemaker import cli as crm_commands
+
 # Seconds for which a cluster rests that won't do anything more
 _PATIENCE = 10
 
@@ -181,7 +187,7 @@ def wait(timeout=600):
     answer = __salt__["bounded.run"](
         ["crm_resource", "--wait", f"--timeout={int(timeout)}s"], seconds=int(timeout) + _USUAL
     )
-    if __utils__["crm_commands.is_unknown"](answer):
+    if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
         while not __salt__["crm.settled"]():
             if time.monotonic() > end:
@@ -237,7 +243,7 @@ def check(resource):
     """
     __salt__["crm_refusals.without_pacemaker"]()
     answer = __salt__["bounded.run"](["crm_resource", "--resource", resource, "--force-check"])
-    code, said = answer["retcode"], __utils__["crm_commands.said"](answer)
+    code, said = answer["retcode"], crm_commands.said(answer)
     if code == _UNIMPLEMENTED_CODE:
         code, said = _checked_otherwise(resource, code, said)
     return {"running": _RUNNING_CODES.get(code), "rc": code, "text": said}
@@ -262,7 +268,7 @@ def _crm_resource(doing, *options):
 
 
 def _raise_failed(doing, answer):
-    said = __utils__["crm_commands.said"](answer)
+    said = crm_commands.said(answer)
     raise CommandExecutionError(f"{__grains__['id']}: {doing} failed: {said}")
 
 

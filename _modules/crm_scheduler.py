@@ -8,6 +8,15 @@ import tempfile
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.checks import cold_start as cib_fresh
+from _cmha.checks import obstacles as cib_obstacles
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import crm_simulate
+
 log = logging.getLogger(__name__)
 
 # crm_simulate(8): what it has come to; and where actions wait for each other
@@ -32,7 +41,7 @@ def effects(xml):
 
     CLI Example: none; a CIB doesn't fit a command line.
     """
-    return __utils__["crm_simulate.effects"](_simulate(xml)["stdout"])
+    return crm_simulate.effects(_simulate(xml)["stdout"])
 
 
 def disrupted(before, after, resources):
@@ -51,21 +60,19 @@ def disrupted(before, after, resources):
 
     CLI Example: none; a CIB doesn't fit a command line.
     """
-    already, then = (
-        _ended(__utils__["cib_fresh.in_use"](xml), resources) for xml in (before, after)
-    )
+    already, then = (_ended(cib_fresh.in_use(xml), resources) for xml in (before, after))
     return [line for line in then if line not in already]
 
 
 def _ended(xml, resources):
     answer = _simulate(xml)
     if _SUMMARY not in answer["stdout"]:
-        said = __utils__["crm_commands.said"](answer)[:300]
+        said = crm_commands.said(answer)[:300]
         raise CommandExecutionError(f"{__grains__['id']}: crm_simulate says nothing: {said}")
-    effects_ = __utils__["crm_simulate.effects"](answer["stdout"])
+    effects_ = crm_simulate.effects(answer["stdout"])
     return [
-        __utils__["crm_simulate.described"](each)
-        for each in __utils__["crm_simulate.disruptive"](effects_)
+        crm_simulate.described(each)
+        for each in crm_simulate.disruptive(effects_)
         if each["what"] in resources
     ]
 
@@ -81,7 +88,7 @@ def waits_for_itself(xml):
 
     CLI Example: none; a CIB doesn't fit a command line.
     """
-    answer = _simulate(__utils__["cib_fresh.only_ordered"](xml))
+    answer = _simulate(cib_fresh.only_ordered(xml))
     return _LOOP in answer["stdout"] + answer["stderr"]
 
 
@@ -105,12 +112,12 @@ def starts(xml, primitives):
         log.warning(
             "what a change does to %s isn't known: %s",
             primitives,
-            __utils__["crm_commands.said"](answer),
+            crm_commands.said(answer),
         )
         return None
     started = {
         effect["what"].partition(":")[0]
-        for effect in __utils__["crm_simulate.effects"](answer["stdout"])
+        for effect in crm_simulate.effects(answer["stdout"])
         if effect["action"] == "Start" and "blocked" not in effect["where"] + effect["why"]
     }
     return started.issuperset(primitives)
@@ -135,11 +142,9 @@ def what_keeps(xml, primitives, node, gone):
 
     CLI Example: none; a CIB doesn't fit a command line.
     """
-    search = __utils__["cib_obstacles.search"](
-        __utils__["cib_obstacles.obstacles"](xml, node, gone or "")
-    )
+    search = cib_obstacles.search(cib_obstacles.obstacles(xml, node, gone or ""))
     while search.part is not None:
-        search.tell(starts(__utils__["cib_obstacles.without"](xml, search.part), primitives))
+        search.tell(starts(cib_obstacles.without(xml, search.part), primitives))
     return [obstacle.what for obstacle in search.found or ()]
 
 

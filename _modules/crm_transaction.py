@@ -10,6 +10,13 @@ import tempfile
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import patch as cib_patch
+
 log = logging.getLogger(__name__)
 
 # Others may edit at the same time; each lost race costs one more read.
@@ -66,10 +73,8 @@ def carried_out(look, declared, serves):
         # Old versions report a lost race also for a form of patch that they don't know. If the CIB is still
         # the one with which the race was lost, it was that.
         if lost_with is not None and not exact:
-            exact = __utils__["cib_patch.version"](lost_with) == __utils__["cib_patch.version"](
-                before
-            )
-        outcome, said = _push(__utils__["cib_patch.onto"](patch, before, exact))
+            exact = cib_patch.version(lost_with) == cib_patch.version(before)
+        outcome, said = _push(cib_patch.onto(patch, before, exact))
         lost_with = before if outcome == _LOST else None
         if outcome == _UNKNOWN:
             _require_taken(look, said)
@@ -116,7 +121,7 @@ def _patch(before, after):
     """A patch by ``crm_diff``, from files: arguments show to everyone in the process list."""
     with tempfile.TemporaryDirectory(prefix="cmha-") as directory:
         old, new = os.path.join(directory, "old.xml"), os.path.join(directory, "new.xml")
-        comparable = __utils__["cib_patch.comparable"](before, after)
+        comparable = cib_patch.comparable(before, after)
         for path, text in ((old, comparable), (new, after)):
             with salt.utils.files.fopen(path, "w") as file:
                 file.write(text)
@@ -126,7 +131,7 @@ def _patch(before, after):
     # 1 means that they differ
     if answer["retcode"] != 1:
         raise CommandExecutionError(
-            f"{__grains__['id']}: crm_diff failed: {__utils__['crm_commands.said'](answer)}"
+            f"{__grains__['id']}: crm_diff failed: {crm_commands.said(answer)}"
         )
     return answer["stdout"]
 
@@ -136,7 +141,7 @@ def _push(patch):
     answer = __salt__["bounded.run"](
         ["cibadmin", "--patch", "--xml-pipe"], stdin=patch, rstrip=False
     )
-    said = __utils__["crm_commands.said"](answer)
+    said = crm_commands.said(answer)
     if answer["retcode"] == 0:
         return _TAKEN, said
     if answer.get("late"):

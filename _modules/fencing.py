@@ -12,6 +12,21 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.fencing import devices as cmha_fencing
+from _cmha.fencing import packages as cmha_fence_packages
+from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import fence_agents
+from _cmha.pacemaker import meta_attributes as cib_meta
+from _cmha.pacemaker import values as cib_values
+from _cmha.util import private_file
+from _cmha.util import versions as version_order
+
 # Of an agent's status
 _ON, _OFF = 0, 2
 _SAYS_OFF = re.compile(r"^Status: OFF$", re.MULTILINE)
@@ -52,16 +67,16 @@ def on(xml=None):
 
         salt cms1 fencing.on
     """
-    there = __utils__["cib.model"](
+    there = cib_configuration.model(
         xml or __salt__["crm.query"](), ["properties", "primitives", "templates"]
     )
     has_devices = any(
-        __utils__["fence_agents.is_one"](each["agent"])
+        fence_agents.is_one(each["agent"])
         for section in ("primitives", "templates")
         for each in there[section].values()
     )
     fences = has_devices or bool(__salt__["sbd.timeout"](there["properties"]))
-    return fences and __utils__["cib_values.fences"](there["properties"])
+    return fences and cib_values.fences(there["properties"])
 
 
 def unproven(devices):
@@ -76,8 +91,8 @@ def unproven(devices):
 
     CLI Example: none; parameters are secrets.
     """
-    there = __utils__["cib.model"](__salt__["crm.query"](), ["properties"])["properties"]
-    is_on = __utils__["cib_values.fences"](there)
+    there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
+    is_on = cib_values.fences(there)
     changes = __salt__["crm.plan"](declared=_declared(devices))["changes"]
     touched = {path.split(":")[1] for path in changes}
     touched |= {kept["device"] for kept in _passwords() if not _has(kept)}
@@ -111,7 +126,7 @@ def there(nodes):
     CLI Example: none; parameters are secrets.
     """
     xml = __salt__["crm.query"]()
-    pacemaker = __utils__["cib.model"](
+    pacemaker = cib_configuration.model(
         xml, ["primitives", "templates", "locations", "fencing_levels"]
     )
     pair = {
@@ -119,8 +134,8 @@ def there(nodes):
         "nodes": [{"name": name} for name in nodes],
         "fencing": {"devices": []},
     }
-    found = __utils__["cmha_fencing.devices"](pair, __salt__["crm.node"]())
-    stopped, model = __utils__["cib_meta.stopped_at"], __utils__["cib.model"](xml)
+    found = cmha_fencing.devices(pair, __salt__["crm.node"]())
+    stopped, model = cib_meta.stopped_at, cib_configuration.model(xml)
     return {name: each for name, each in found.items() if not stopped(model, name)} or found
 
 
@@ -137,7 +152,7 @@ def undeclared(devices):
     CLI Example: none; parameters are secrets.
     """
     there = _primitives()
-    is_kept = __utils__["cmha_fence_passwords.is_there"]
+    is_kept = cmha_fence_passwords.is_there
     found = []
     for name, each in devices.items():
         if each["short"] and there.get(name, {}).get("agent") == each["agent"]:
@@ -206,7 +221,7 @@ def unknown(devices):
     }
     if not version or not said:
         return []
-    is_before = __utils__["version_order.is_before"]
+    is_before = version_order.is_before
     if is_before(version, _KNOWS_DELAY_BASE):
         what, instead = "pcmk_delay_base", "set pcmk_delay_max on one of the two devices"
     elif is_before(version, _KNOWS_DELAYS_OF_NODES):
@@ -249,19 +264,19 @@ def ask(  # noqa: PLR0917
 
     CLI Example: none; parameters are secrets.
     """
-    if __utils__["fence_agents.has_secrets_of_pacemaker"](params):
+    if fence_agents.has_secrets_of_pacemaker(params):
         return _answer(
             None, f"{agent} isn't asked: its secrets are Pacemaker's (crm resource secret)"
         )
-    program = __utils__["fence_agents.program"](agent)
-    plugin = __utils__["fence_agents.plugin"](agent)
+    program = fence_agents.program(agent)
+    plugin = fence_agents.plugin(agent)
     if not program and not plugin:
         return _answer(None, f"{agent} isn't asked")
     path = salt.utils.path.which(program or _CALLS_PLUGINS)
     if path is None:
         return _answer(False, _there_is_no(program or plugin))
     known = list(__salt__["crm_agents.parameters"](agent) or {})
-    twice = __utils__["fence_agents.plugs_twice"](params, known, _takes())
+    twice = fence_agents.plugs_twice(params, known, _takes())
     if twice:
         return _answer(False, _twice_line(params, twice))
     of_sbd = __salt__["sbd.environment"]() if __utils__["cmha_sbd.writes_to_disk"](agent) else {}
@@ -269,9 +284,9 @@ def ask(  # noqa: PLR0917
     with _with_passwords(params, device) as tried:
         if program:
             actions = __salt__["crm_agents.actions"](agent)
-            question = __utils__["fence_agents.question"](tried, target, known, actions, _takes())
+            question = fence_agents.question(tried, target, known, actions, _takes())
         else:
-            question = __utils__["fence_agents.question_to_plugin"](agent, tried)
+            question = fence_agents.question_to_plugin(agent, tried)
         limit = __salt__["bounded.stretched"](seconds)
         said = __salt__["bounded.run"]([path], stdin=question, seconds=limit, env=env)
     return _judged(said, params, target, online)
@@ -291,9 +306,9 @@ def strangers(devices, has_plugins=True):
     CLI Example: none; parameters are secrets.
     """
     found = {
-        name: __utils__["fence_agents.program"](each["agent"])
+        name: fence_agents.program(each["agent"])
         for name, each in devices.items()
-        if not __utils__["cmha_fence_packages.knows"](each["agent"])
+        if not cmha_fence_packages.knows(each["agent"])
     }
     lines = [
         f"{name}: {_there_is_no(program)}"
@@ -316,7 +331,7 @@ def _unsupported_plugins(devices):
 
 
 def _there_is_no(agent):
-    meant = __utils__["cmha_fence_packages.meant"](agent)
+    meant = cmha_fence_packages.meant(agent)
     and_then = f"{meant} Else" if meant else ";"
     return f"there is no {agent}{and_then} name its package in cmha:fencing:packages"
 
@@ -330,7 +345,7 @@ def _judged(said, params, target, online):
         line = f"says that {target} is off, but {target} is online; this device belongs to another host"
         return _answer(False, line)
     secrets = [kept["password"] for kept in _passwords()]
-    line = __utils__["fence_agents.answer"](said["stderr"] or said["stdout"], params, secrets)
+    line = fence_agents.answer(said["stderr"] or said["stdout"], params, secrets)
     if _SAYS_NO.match(line):
         line = "the device refuses, or doesn't answer; its agent says more in the system's log"
     return _answer(False, line, late=bool(said.get("late")))
@@ -339,7 +354,7 @@ def _judged(said, params, target, online):
 def _takes():
     """Which name of two Pacemaker takes for an agent's plug."""
     version = __salt__["crm.version"]()
-    old = version and __utils__["version_order.is_before"](version, _TAKES_PLUG)
+    old = version and version_order.is_before(version, _TAKES_PLUG)
     return "port" if old else "plug"
 
 
@@ -383,7 +398,7 @@ def fence(node, seconds=1200):
             f"{took:.0f} s; see stonith_admin --history {node}"
         )
     if done["retcode"] != 0:
-        said = __utils__["fence_agents.answer"](done["stderr"] or done["stdout"], {})
+        said = fence_agents.answer(done["stderr"] or done["stdout"], {})
         raise CommandExecutionError(f"{__grains__['id']}: {node} wasn't fenced: {said}")
     history = __salt__["bounded.run"](["stonith_admin", "--history", node])
     lines = [line.strip() for line in history["stdout"].splitlines() if node in line]
@@ -392,8 +407,8 @@ def fence(node, seconds=1200):
 
 def _for_a_device():
     """Seconds that the cluster gives a device which doesn't say itself how long it may take."""
-    there = __utils__["cib.model"](__salt__["crm.query"](), ["properties"])["properties"]
-    return max(__utils__["fence_agents.time_for"]({}, there) // 1000, 1)
+    there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
+    return max(fence_agents.time_for({}, there) // 1000, 1)
 
 
 def confirm_off(node):
@@ -416,7 +431,7 @@ def confirm_off(node):
     """
     answer = __salt__["bounded.run"](["stonith_admin", "--confirm", node])
     if answer["retcode"] != 0:
-        said = __utils__["fence_agents.answer"](answer["stderr"] or answer["stdout"], {})
+        said = fence_agents.answer(answer["stderr"] or answer["stdout"], {})
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker didn't accept that {node} is off: {said}"
         )
@@ -424,7 +439,7 @@ def confirm_off(node):
         # a host that has booted alone has no quorum before it has seen the other
         answer = __salt__["bounded.run"](["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
         if answer["retcode"] != 0:
-            said = __utils__["crm_commands.said"](answer)
+            said = crm_commands.said(answer)
             raise CommandExecutionError(f"{__grains__['id']}: it has no quorum still: {said}")
 
 
@@ -446,7 +461,7 @@ def keep_passwords():
     try:
         for name in changed:
             if name in wanted:
-                __utils__["private_file.put"](_path(name), *_to_write(wanted[name]))
+                private_file.put(_path(name), *_to_write(wanted[name]))
             else:
                 os.unlink(_path(name))
     except OSError as error:
@@ -469,7 +484,7 @@ def unkept_passwords():
     wanted = _passwords()
     strangers = _strangers({kept["file"] for kept in wanted})
     if strangers:
-        in_use = __utils__["cmha_fence_passwords.in_use"](_primitives())
+        in_use = cmha_fence_passwords.in_use(_primitives())
         strangers = [name for name in strangers if name not in in_use]
     return [*(kept["file"] for kept in wanted if not _has(kept)), *strangers]
 
@@ -490,7 +505,7 @@ def missing_passwords():
 
 def _primitives(xml=None):
     """Those of the cluster, by name."""
-    return __utils__["cib.model"](xml or __salt__["crm.query"](), ["primitives"])["primitives"]
+    return cib_configuration.model(xml or __salt__["crm.query"](), ["primitives"])["primitives"]
 
 
 def _answer(works, why=None, late=False):
@@ -501,7 +516,7 @@ def _passwords():
     pillar = __pillar__.get("cmha")
     if not pillar:
         return []
-    return __utils__["cmha_fence_passwords.passwords"](pillar, __grains__["id"])
+    return cmha_fence_passwords.passwords(pillar, __grains__["id"])
 
 
 @contextlib.contextmanager
@@ -512,19 +527,19 @@ def _with_passwords(params, device):
         for kept in _passwords():
             path = _path(kept["file"])
             if kept["device"] == device and params.get(kept["reads"]) == path:
-                tried[kept["reads"]] = __utils__["private_file.beside"](path, *_to_write(kept))
+                tried[kept["reads"]] = private_file.beside(path, *_to_write(kept))
                 files.callback(os.unlink, tried[kept["reads"]])
         yield tried
 
 
 def _path(name):
-    return os.path.join(__utils__["cmha_fence_passwords.place"](), name)
+    return os.path.join(cmha_fence_passwords.place(), name)
 
 
 def _strangers(wanted):
     """Files of cmha's, of devices that are no more; what somebody else has put there stays."""
     try:
-        there = os.listdir(__utils__["cmha_fence_passwords.place"]())
+        there = os.listdir(cmha_fence_passwords.place())
     except (FileNotFoundError, NotADirectoryError):
         return []
     return sorted(name for name in set(there) - wanted if _is_ours(name))
@@ -532,7 +547,7 @@ def _strangers(wanted):
 
 def _is_ours(name):
     content = _read(_path(name))
-    return content is not None and __utils__["cmha_fence_passwords.is_ours"](name, content)
+    return content is not None and cmha_fence_passwords.is_ours(name, content)
 
 
 def _has(kept):

@@ -13,6 +13,13 @@ Source: "Pacemaker Explained", cluster options.
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.pacemaker import crm_simulate
+
 
 def __virtual__():
     return True
@@ -30,7 +37,7 @@ def status():
 
         salt cms1 maintenance.status
     """
-    return __utils__["cib.maintenance"](__salt__["crm.query"]())
+    return cib_configuration.maintenance(__salt__["crm.query"]())
 
 
 def enter():
@@ -49,11 +56,11 @@ def enter():
         salt cms1 maintenance.enter
     """
     xml = __salt__["crm.query"]()  # once: the other host may enter it at the same time
-    seen = __utils__["cib.maintenance"](xml)
+    seen = cib_configuration.maintenance(xml)
     if not seen["on"]:
-        there = __utils__["cib.model"](xml, ["properties"])["properties"]
+        there = cib_configuration.model(xml, ["properties"])["properties"]
         before = there.get("maintenance-mode")
-        __salt__["crm.apply"](__utils__["cib.into_maintenance"](before))
+        __salt__["crm.apply"](cib_configuration.into_maintenance(before))
         __salt__["crm_resource.wait"](60)
         seen = status()
         if not seen["on"] or not __salt__["crm.status"]()["maintenance"]:
@@ -80,7 +87,7 @@ def leave():
     seen = status()
     if not seen["ours"]:
         return {}
-    return __salt__["crm.apply"](*__utils__["cib.out_of_maintenance"](seen))["changes"]
+    return __salt__["crm.apply"](*cib_configuration.out_of_maintenance(seen))["changes"]
 
 
 def ends(resource):
@@ -99,9 +106,9 @@ def ends(resource):
 
         salt cms1 maintenance.ends cloudera-scm-server
     """
-    then = __salt__["crm.plan"](*__utils__["cib.out_of_maintenance"](status()))["effects"]
+    then = __salt__["crm.plan"](*cib_configuration.out_of_maintenance(status()))["effects"]
     return [
-        __utils__["crm_simulate.described"](each)
-        for each in __utils__["crm_simulate.disruptive"](then)
+        crm_simulate.described(each)
+        for each in crm_simulate.disruptive(then)
         if each["what"] == resource and each["action"] != "Recover"
     ]

@@ -13,6 +13,12 @@ from collections import namedtuple
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.corosync import firewall_syntax as packet_rules
+
 _UFW_CONF = "/etc/ufw/ufw.conf"
 
 # What iptables-save says in place of rules where some are nft's own, though a new one could be added
@@ -48,7 +54,7 @@ def active():
     """
     ways = {
         "firewalld": ("firewall-cmd", lambda: _runs("firewalld")),
-        "ufw": ("ufw", lambda: __utils__["packet_rules.ufw_enabled"](_read(_UFW_CONF))),
+        "ufw": ("ufw", lambda: packet_rules.ufw_enabled(_read(_UFW_CONF))),
         "nftables": ("nft", lambda: _is_on("nftables") and _nft_chains()),
     }
     return [
@@ -138,9 +144,7 @@ def nft_script(rules, before=""):
         salt cms1 packet_filter.nft_script \\
             '[{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}]'
     """
-    return __utils__["packet_rules.nft_script"](
-        _said("nft", "list", "chains"), rules, _has_iptables(), before
-    )
+    return packet_rules.nft_script(_said("nft", "list", "chains"), rules, _has_iptables(), before)
 
 
 def saved(path, rules):
@@ -162,14 +166,14 @@ def saved(path, rules):
             '[{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}]'
     """
     text = _read(path)
-    return [rule for rule in rules if __utils__["packet_rules.iptables_saved"](text, rule)]
+    return [rule for rule in rules if packet_rules.iptables_saved(text, rule)]
 
 
 # --- where a rule has to stand, by backend -------------------------------------------------------
 
 
 def _places(backend, rule):
-    fault = __utils__["packet_rules.fault"](rule)
+    fault = packet_rules.fault(rule)
     if backend not in _BACKENDS:
         fault = f"backend should be {', '.join(_BACKENDS)}, is {backend!r}"
     if fault:
@@ -186,13 +190,13 @@ def _iptables(rule):
 
 
 def _of_iptables(command, rule):
-    chain, text = rule["chain"], __utils__["packet_rules.iptables_rule"](rule)
+    chain, text = rule["chain"], packet_rules.iptables_rule(rule)
 
     def now():
         return _iptables_save(command)["stdout"]
 
     def there():
-        return __utils__["packet_rules.iptables_saved"](now(), rule)
+        return packet_rules.iptables_saved(now(), rule)
 
     def add():
         said = _iptables_does(command, "-I", chain, "1", *text.split())
@@ -207,8 +211,8 @@ def _of_iptables(command, rule):
         raise CommandExecutionError(f"{command} on {__grains__['id']}: {said}")
 
     rules = now()
-    stands = __utils__["packet_rules.iptables_saved"](rules, rule)
-    is_late = stands and __utils__["packet_rules.iptables_dropped"](rules, rule)
+    stands = packet_rules.iptables_saved(rules, rule)
+    is_late = stands and packet_rules.iptables_dropped(rules, rule)
     return _Place(f"{command} {chain} {text}", stands and not is_late, add, remove, is_late)
 
 
@@ -235,11 +239,11 @@ def _iptables_save(command):
 
 def _nftables(rule):
     for chain in _nft_chains(rule):
-        text = __utils__["packet_rules.nft_rule"](chain[0], rule)
-        commented = __utils__["packet_rules.nft_commented"](chain, rule)
+        text = packet_rules.nft_rule(chain[0], rule)
+        commented = packet_rules.nft_commented(chain, rule)
         listing = _said("nft", "--handle", "list", "chain", *chain)
-        handles = __utils__["packet_rules.nft_handles"](listing, text)
-        is_late = bool(handles) and __utils__["packet_rules.nft_dropped"](listing, chain[0], rule)
+        handles = packet_rules.nft_handles(listing, text)
+        is_late = bool(handles) and packet_rules.nft_dropped(listing, chain[0], rule)
         yield _Place(
             f"nft {' '.join(chain)} {text}",
             bool(handles) and not is_late,
@@ -250,11 +254,11 @@ def _nftables(rule):
 
 
 def _firewalld(rule):
-    rich = __utils__["packet_rules.rich_rules"](rule)
+    rich = packet_rules.rich_rules(rule)
     if not rich:
         return
     listed = {
-        permanent: __utils__["packet_rules.zones"](__salt__["firewalld.list_zones"](permanent))
+        permanent: packet_rules.zones(__salt__["firewalld.list_zones"](permanent))
         for permanent in (False, True)
     }
     # an interface that no zone names is in the default one
@@ -278,11 +282,11 @@ def _firewalld(rule):
 
 
 def _ufw(rule):
-    text = __utils__["packet_rules.ufw_rule"](rule)
-    there = text in __utils__["packet_rules.ufw_added"](_said("ufw", "show", "added"))
+    text = packet_rules.ufw_rule(rule)
+    there = text in packet_rules.ufw_added(_said("ufw", "show", "added"))
 
     def add():
-        prepends = __utils__["packet_rules.ufw_prepends"](_said("ufw", "version"))
+        prepends = packet_rules.ufw_prepends(_said("ufw", "version"))
         _said("ufw", *(["prepend"] if prepends else []), *text.split())
 
     yield _Place(f"ufw {text}", there, add, lambda: _said("ufw", "delete", *text.split()))
@@ -305,9 +309,7 @@ def _is_on(service):
 def _nft_chains(rule=None):
     if not salt.utils.path.which("nft"):
         return []
-    return __utils__["packet_rules.nft_chains"](
-        _said("nft", "list", "chains"), rule, _has_iptables()
-    )
+    return packet_rules.nft_chains(_said("nft", "list", "chains"), rule, _has_iptables())
 
 
 def _has_iptables():

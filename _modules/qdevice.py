@@ -18,6 +18,15 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.corosync import conf as corosync_conf
+from _cmha.corosync import quorum_device
+from _cmha.pillar import platform as cmha_platform
+from _cmha.util import certificates
+
 _DIRECTORY = "/etc/corosync/qdevice/net/nssdb"
 _AUTHORITY, _OWN = "QNet CA", "Cluster Cert"
 _REQUEST = f"{_DIRECTORY}/qdevice-net-node.crq"
@@ -85,7 +94,7 @@ def request(cluster_name, authority):
         aside = f"{_DIRECTORY}.{'replaced' if _certificate(_OWN) else 'unfinished'}"
         shutil.rmtree(aside, ignore_errors=True)
         os.rename(_DIRECTORY, aside)
-    with __utils__["certificates.in_file"](authority) as path:
+    with certificates.in_file(authority) as path:
         _need(_CERTUTIL, "-i", "-c", path)
     _need(_CERTUTIL, "-r", "-n", cluster_name)
     # its exit code is 0 whatever becomes of it
@@ -119,13 +128,13 @@ def accept(certificate, cluster_name):
 
         salt cms1 qdevice.accept MIID… cmf
     """
-    with __utils__["certificates.in_file"](certificate) as path:
+    with certificates.in_file(certificate) as path:
         _need(_CERTUTIL, "-M", "-c", path)
     if not certified(cluster_name):
         raise CommandExecutionError(
             f"{__grains__['id']}: {_CERTUTIL} -M took no certificate of {cluster_name}; see NSS's certutil"
         )
-    daemon = __utils__["cmha_platform.service"]("corosync-qdevice", __grains__.get("init"))
+    daemon = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
     silent = __salt__["services.seen"](daemon)["active"] and not status()["votes"]
     if silent and not __salt__["service.restart"](daemon):
         raise CommandExecutionError(
@@ -148,8 +157,8 @@ def is_new(host, port):
 
         salt cms1 qdevice.is_new 192.0.2.2 5403
     """
-    held = __utils__["corosync_conf.memory"](__salt__["corosync.cmap"]())
-    return bool(held) and not __utils__["quorum_device.is_held"](held, host, port)
+    held = corosync_conf.memory(__salt__["corosync.cmap"]())
+    return bool(held) and not quorum_device.is_held(held, host, port)
 
 
 def status():
@@ -220,7 +229,7 @@ def _certificate(nickname, *options):
 
 
 def _encoded(nickname):
-    return __utils__["certificates.encoded"](_certificate(nickname, "-a") or "")
+    return certificates.encoded(_certificate(nickname, "-a") or "")
 
 
 def _need(*command):

@@ -14,6 +14,12 @@ import re
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.util import certificates
+
 _DIRECTORY = "/etc/corosync/qnetd/nssdb"
 _NAME = re.compile(r"[A-Za-z0-9._-]+")
 
@@ -34,7 +40,7 @@ def authority():
 
         salt qnetd.example.com qnetd.authority
     """
-    return __utils__["certificates.encoded"](_read(f"{_DIRECTORY}/qnetd-cacert.crt").decode())
+    return certificates.encoded(_read(f"{_DIRECTORY}/qnetd-cacert.crt").decode())
 
 
 def sign(request, cluster_name):
@@ -60,7 +66,7 @@ def sign(request, cluster_name):
     with contextlib.suppress(FileNotFoundError):
         # an earlier node's: the tool's exit code is 0 whatever becomes of it, so the outcome has to tell
         os.unlink(signed)
-    with _alone(), __utils__["certificates.in_file"](request) as path:
+    with _alone(), certificates.in_file(request) as path:
         said = __salt__["bounded.run"](
             ["corosync-qnetd-certutil", "-s", "-c", path, "-n", cluster_name]
         )

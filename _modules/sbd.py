@@ -10,6 +10,15 @@ import stat
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import sbd as cmha_sbd
+from _cmha.pacemaker import values as cib_values
+
 # Where a distribution keeps its settings, and where its process says that it runs
 _SETTINGS = ("/etc/sysconfig/sbd", "/etc/default/sbd")
 _PID = ("/run/sbd.pid", "/var/run/sbd.pid")
@@ -170,7 +179,7 @@ def gives_time(settings, test=False):
 
         salt cms1 sbd.gives_time '{SBD_WATCHDOG_TIMEOUT: "35"}' test=True
     """
-    there = __utils__["cib.model"](__salt__["crm.query"](), ["properties"])["properties"]
+    there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
     waits, needs = timeout(there), int(settings["SBD_WATCHDOG_TIMEOUT"])
     if not isinstance(waits, int) or waits <= 0 or waits > needs * 1000:
         return True
@@ -179,7 +188,7 @@ def gives_time(settings, test=False):
     if not test:
         name, _ = _said(there)
         times = {name: f"{2 * needs}s"}
-        if __utils__["cib_fencing.gives_watchdog_up"]({**there, **times}):
+        if cib_fencing.gives_watchdog_up({**there, **times}):
             times["stonith-timeout"] = times[name]
         __salt__["crm.apply"]({"properties": times})
     return True
@@ -235,7 +244,7 @@ def too_quick(properties, sync_timeout):
         or needs > sync_timeout
     ):
         return None
-    least = __utils__["cmha_sbd.least_timeout"](sync_timeout)
+    least = cmha_sbd.least_timeout(sync_timeout)
     return (
         f"SBD's watchdog waits {needs / 1000:g} s here (SBD_WATCHDOG_TIMEOUT), and Corosync up to "
         f"{sync_timeout / 1000:g} s for the quorum device when a host is lost: the host that is left may be "
@@ -254,7 +263,7 @@ def watched():
 
         salt cms1 sbd.watched
     """
-    named = __utils__["cmha_sbd.listed"](_setting("SBD_DEVICE", ""))
+    named = cmha_sbd.listed(_setting("SBD_DEVICE", ""))
     return named + _DISK_OPTION.findall(_setting("SBD_OPTS", ""))
 
 
@@ -370,7 +379,7 @@ def in_the_way(properties, has_device):
 
 def _watchdogs_time():
     """Milliseconds, or a text that nobody understands."""
-    return __utils__["cib_values.duration"](_setting("SBD_WATCHDOG_TIMEOUT", "5"))
+    return cib_values.duration(_setting("SBD_WATCHDOG_TIMEOUT", "5"))
 
 
 def _head(disk):
@@ -396,12 +405,12 @@ def timeout(properties):
 
         salt cms1 sbd.timeout '{stonith-watchdog-timeout: 10s}'
     """
-    return __utils__["cib_values.duration"](str(_said(properties)[1]))
+    return cib_values.duration(str(_said(properties)[1]))
 
 
 def _said(properties):
     """The property, under the name that it has here, and its value."""
-    name, value = __utils__["cib_values.said_property"](properties, _TIMEOUT)
+    name, value = cib_values.said_property(properties, _TIMEOUT)
     return name, "0" if value is None else value
 
 
@@ -437,7 +446,7 @@ def goes_by_quorum():
     if not watched():
         return True
     # its settings may have got their disks since it was started
-    return _is_outdated() and __utils__["cib_fencing.has_watchdog"](__salt__["crm.query"]())
+    return _is_outdated() and cib_fencing.has_watchdog(__salt__["crm.query"]())
 
 
 def _setting(name, default):

@@ -7,6 +7,16 @@ import os
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import sbd as cmha_sbd
+from _cmha.pacemaker import fence_agents, fence_device
+from _cmha.pacemaker import meta_attributes as cib_meta
+
 _NOT_BY_QUORUM = (
     "the cluster counts on a watchdog (stonith-watchdog-timeout), and SBD here has a disk, with which it "
     "lets this host run on when it is cut off: two servers would be active; let fence devices do it, and "
@@ -36,7 +46,7 @@ def useless(agent, params, time):
 
         salt cms1 sbd_devices.useless stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
     """
-    if not __utils__["cmha_sbd.writes_to_disk"](agent):
+    if not cmha_sbd.writes_to_disk(agent):
         return None
     stopped = None if __salt__["sbd.running"]() else _DOES_NOT_RUN
     return unwatched(agent, params) or too_slow(agent, params, time) or stopped
@@ -56,7 +66,7 @@ def misses(agent, params):
 
         salt cms1 sbd_devices.misses stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80, plug: cms1}'
     """
-    if not __utils__["cmha_sbd.writes_to_disk"](agent):
+    if not cmha_sbd.writes_to_disk(agent):
         return None
     return unwatched(agent, params) or _unread(agent, params) or _for_another_slot(params)
 
@@ -114,7 +124,7 @@ def too_slow(agent, params, time):
 
         salt cms1 sbd_devices.too_slow stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
     """
-    if not __utils__["cmha_sbd.writes_to_disk"](agent):
+    if not cmha_sbd.writes_to_disk(agent):
         return None
     disks = _disks_of(agent, params) or __salt__["sbd.watched"]()
     waits = max((_msgwait(disk) for disk in disks), default=0)
@@ -184,11 +194,11 @@ def foreseen(xml, wanted, pacemaker, node):
     if not (wanted["disks"] if wanted else __salt__["sbd.watched"]()):
         return []
     then = _as_declared(xml, pacemaker)
-    if not then or not __utils__["cib_fencing.fences"](then):
+    if not then or not cib_fencing.fences(then):
         return []
     starts = bool(wanted) or __salt__["services.at_boot"]("sbd")
     on_disks = _on_disks(then)
-    properties = __utils__["cib.model"](then, ["properties"])["properties"]
+    properties = cib_configuration.model(then, ["properties"])["properties"]
     if starts and __salt__["sbd.timeout"](properties) and not _is_any_for(on_disks, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
@@ -205,7 +215,7 @@ def _as_declared(xml, pacemaker):
     sections = dict(pacemaker)
     absent, purge = sections.pop("absent", None), sections.pop("purge", None)
     try:
-        return __utils__["cib.difference"](xml, sections, absent, purge)["xml"] or xml
+        return cib_configuration.difference(xml, sections, absent, purge)["xml"] or xml
     except ValueError:
         return None
 
@@ -240,7 +250,7 @@ def missing(xml):
 
 def _is_left_to_the_watchdog(xml, on_disks):
     """Whether that is counted on for this host, though SBD has a disk here."""
-    if not __utils__["cib_fencing.has_watchdog"](xml):
+    if not cib_fencing.has_watchdog(xml):
         return False
     by_settings = __salt__["sbd.watched"]() and not __salt__["sbd.goes_by_quorum"]()
     if not by_settings and not __salt__["sbd.read_disks"]():
@@ -252,11 +262,11 @@ def _on_disks(xml):
     """Name, agent and parameters, also of its template, of each device that writes to SBD's disks."""
     found = [
         (name, each["agent"], each.get("params", {}))
-        for name, each in __utils__["cib_fencing.fence_devices"](xml).items()
-        if __utils__["cmha_sbd.writes_to_disk"](each["agent"])
+        for name, each in cib_fencing.fence_devices(xml).items()
+        if cmha_sbd.writes_to_disk(each["agent"])
     ]
-    model = found and __utils__["cib.model"](xml)
-    return [each for each in found if not __utils__["cib_meta.stopped_at"](model, each[0])]
+    model = found and cib_configuration.model(xml)
+    return [each for each in found if not cib_meta.stopped_at(model, each[0])]
 
 
 def _is_any_for(on_disks, node):
@@ -298,9 +308,9 @@ def _for_another_slot(params):
 
 def _plug(params, node):
     """The slot by which a device fences the node; ``None`` where it is for others."""
-    if not __utils__["fence_agents.is_for"](params, node):
+    if not fence_agents.is_for(params, node):
         return None
-    return __utils__["fence_device.plug"](__utils__["fence_agents.for_node"](params, node)) or node
+    return fence_device.plug(fence_agents.for_node(params, node)) or node
 
 
 def _for_another_name(params, node):
@@ -325,7 +335,7 @@ def _for_a_name_since_the_start(params, node):
 
 
 def _disks_of(agent, params):
-    return __utils__["cmha_sbd.named_disks"](agent, params)
+    return cmha_sbd.named_disks(agent, params)
 
 
 def _msgwait(disk):

@@ -7,6 +7,12 @@ import re
 
 import salt.utils.files
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cloudera import database as scm_database
+
 _DIRECTORIES = ("/etc/default", "/etc/sysconfig")
 _OWN_FAILOVER = re.compile(r"^[^#\n]*-Dcom\.cloudera\.cmf\.haMode=true\b", re.MULTILINE)
 _DATABASE = "/etc/cloudera-scm-server/db.properties"
@@ -42,7 +48,7 @@ def database():
 
         salt cms1 scm_settings.database
     """
-    return __utils__["scm_database.named"](_text(_DATABASE))
+    return scm_database.named(_text(_DATABASE))
 
 
 def _text(path):

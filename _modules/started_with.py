@@ -13,6 +13,12 @@ import os
 
 import salt.utils.files
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.util import private_file
+
 _PLACE = "/var/run"
 _PROC = "/proc"
 _MODE = 0o400
@@ -44,7 +50,7 @@ def note(what, daemon, now):
     # with the same process as at the last change, what it has is noted already
     if running and not running & _noted(what)["processes"]:
         noted = {"processes": sorted(running), "digest": now}
-        __utils__["private_file.put"](_file(what), json.dumps(noted).encode(), _MODE)
+        private_file.put(_file(what), json.dumps(noted).encode(), _MODE)
 
 
 def digest(what, daemon, now):

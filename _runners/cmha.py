@@ -12,6 +12,33 @@ import gc
 import inspect
 import logging
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.actions import clean as cmha_clean
+from _cmha.actions import drills as cmha_drills
+from _cmha.actions import failover as cmha_failover
+from _cmha.actions import fence as cmha_fence
+from _cmha.actions import leave as cmha_leave
+from _cmha.actions import orchestrate as cmha_orchestration
+from _cmha.actions import pair as cmha_pair
+from _cmha.actions import plan as cmha_plan
+from _cmha.actions import preflight as cmha_fit
+from _cmha.actions import rejoin as cmha_rejoin
+from _cmha.actions import status as cmha_status
+from _cmha.actions import steps as cmha_steps
+from _cmha.actions import unchanged as cmha_idle
+from _cmha.corosync import authkey as cmha_key
+from _cmha.master import arguments as cmha_typed
+from _cmha.master import fileserver as cmha_served
+from _cmha.master import lock as cmha_lock
+from _cmha.master import lookup as cmha_known
+from _cmha.master import site_cache as cmha_memory
+from _cmha.pillar import selection as cmha_only
+from _cmha.pillar import site_list as cmha_sites
+from _cmha.util import code_digest as cmha_code
+
 log = logging.getLogger(__name__)
 
 _EXIT = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
@@ -45,19 +72,17 @@ def _typed(function):
             for name, each in named.items()
             if not name.startswith("__") and (name in known or name not in own)
         }
-        line = __utils__["cmha_typed.misunderstood"](
-            function.__name__, known, needed, positional, named
-        )
-        typed = __utils__["cmha_typed.verbatim"](
+        line = cmha_typed.misunderstood(function.__name__, known, needed, positional, named)
+        typed = cmha_typed.verbatim(
             __opts__, function.__name__, known, {**dict(zip(known, positional)), **named}
         )
-        line = line or __utils__["cmha_typed.mistyped"](typed)
+        line = line or cmha_typed.mistyped(typed)
         if line:
             return _refused(function.__name__, line)
         try:
             return function(**typed)
         except BaseException as error:
-            if function.__name__ not in _LOOKS or not __utils__["cmha_fit.is_interrupted"](error):
+            if function.__name__ not in _LOOKS or not cmha_fit.is_interrupted(error):
                 raise
         return _refused(function.__name__, "interrupted; nothing was changed")
 
@@ -102,16 +127,16 @@ def sites(only=None, saltenv=None, pillarenv=None):
         salt-run cmha.sites
         salt-run cmha.sites '[east]'
     """
-    return _sites(_opts(saltenv, pillarenv), __utils__["cmha_typed.names"](only))
+    return _sites(_opts(saltenv, pillarenv), cmha_typed.names(only))
 
 
 def _sites(opts, only):
     answers = {}
     found = _now(opts, only, answers)
-    lost = __utils__["cmha_fit.lost"](opts, found.models, answers)
-    outline = __utils__["cmha_sites.outline"]
+    lost = cmha_fit.lost(opts, found.models, answers)
+    outline = cmha_sites.outline
     there = [outline(site) for site in found.models if site["site"] not in lost]
-    errors = [*__utils__["cmha_known.errors"](found), *lost.values()]
+    errors = [*cmha_known.errors(found), *lost.values()]
     return {"sites": there, "errors": errors, **({"retcode": 1} if errors else {})}
 
 
@@ -165,12 +190,12 @@ def orchestration(  # noqa: PLR0917
         return orchestrate()
     _end_promptly()
     opts = _opts(saltenv, pillarenv)
-    ours, current = __utils__["cmha_served.code"](opts)
+    ours, current = cmha_served.code(opts)
     if not current and not synced:
-        __utils__["cmha_code.forget"](opts["extension_modules"])
+        cmha_code.forget(opts["extension_modules"])
         return None
     found = _meant(opts, (said, keys, of_site), alone=alone, ours=ours)
-    return {**found, "high": __utils__["cmha_steps.high"](found)}
+    return {**found, "high": cmha_steps.high(found)}
 
 
 def _meant(opts, typed, **how):
@@ -182,12 +207,12 @@ def _meant(opts, typed, **how):
         "errors": ["interrupted while preflight looked at the hosts; nothing was done"],
     }
     try:
-        only, pair, pace = __utils__["cmha_known.meant"](opts, *typed)
+        only, pair, pace = cmha_known.meant(opts, *typed)
         return _fit(opts, only, pair, pace, **how)
     except ValueError as error:
         return {**nothing, "errors": [str(error)]}
     except BaseException as error:
-        if __utils__["cmha_fit.is_interrupted"](error):
+        if cmha_fit.is_interrupted(error):
             return interrupted
         raise
 
@@ -209,10 +234,10 @@ def orchestrate(*_, **__):
 
 def _fit(opts, only, pair, pace, **how):
     """See ``fit_sites``. ``pace``: how fast an orchestration goes on, see ``cmha_only.meant``."""
-    seen = __utils__["cmha_fit.preflighted"](
-        opts, __utils__["cmha_typed.names"](only), pair, all_answer=True, deep=True, **how
+    seen = cmha_fit.preflighted(
+        opts, cmha_typed.names(only), pair, all_answer=True, deep=True, **how
     )
-    outline, errors = __utils__["cmha_sites.outline"], seen.errors
+    outline, errors = cmha_sites.outline, seen.errors
     fit = [
         outline({**each["site"], "pairs": each["pairs"]})
         for each in seen.sites
@@ -220,9 +245,9 @@ def _fit(opts, only, pair, pace, **how):
     ]
     begun_at = [site["site"] for site in fit if site["pairs"]]
     there = [*(site["site"] for site in fit), *seen.refused]
-    canary, refused = __utils__["cmha_sites.called"](pace.get("canary"), there), seen.refused
+    canary, refused = cmha_sites.called(pace.get("canary"), there), seen.refused
     if canary and canary not in begun_at:
-        errors = [*errors, __utils__["cmha_only.no_canary"](canary, there, refused)]
+        errors = [*errors, cmha_only.no_canary(canary, there, refused)]
         fit, refused = [], []  # a summary would count the refused ones alone
     warnings = seen.warnings + [
         f"site {site['site']} has no pair {pair}, and is left out"
@@ -230,7 +255,7 @@ def _fit(opts, only, pair, pace, **how):
         if begun_at and not site["pairs"]
     ]
     left = len(begun_at) - bool(canary)
-    begun = __utils__["cmha_orchestration.at_once"](pace.get("batch"), left)
+    begun = cmha_orchestration.at_once(pace.get("batch"), left)
     if pace.get("fail_fast") and 1 < left <= begun:
         warnings = [
             *warnings,
@@ -238,8 +263,8 @@ def _fit(opts, only, pair, pace, **how):
             "batch would leave some to be spared",
         ]
     by_host = {each["site"]["site"]: each["seen"] for each in seen.sites}
-    idle = __utils__["cmha_idle.of_sites"](opts, fit, by_host)
-    steps = __utils__["cmha_steps.of_site"]
+    idle = cmha_idle.of_sites(opts, fit, by_host)
+    steps = cmha_steps.of_site
     when = {
         each["site"]["site"]: {"asked": each["asked"], **({"late": True} if each["late"] else {})}
         for each in seen.sites
@@ -249,8 +274,8 @@ def _fit(opts, only, pair, pace, **how):
     ]
     worked_at = [site for site in sites_ if site["steps"]]
     pace = {**pace, **({"canary": canary} if canary else {})}
-    locked = __utils__["cmha_lock.lasts"]()
-    summary, states = __utils__["cmha_steps.states"](worked_at, pace, refused, locked)
+    locked = cmha_lock.lasts()
+    summary, states = cmha_steps.states(worked_at, pace, refused, locked)
     return {
         "sites": sites_,
         "summary": summary,
@@ -286,7 +311,7 @@ def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
         salt-run cmha.preflight site=east pair=cms --out=json
     """
     opts = _opts(saltenv, pillarenv)
-    seen = __utils__["cmha_fit.preflighted"](opts, __utils__["cmha_typed.names"](site), pair)
+    seen = cmha_fit.preflighted(opts, cmha_typed.names(site), pair)
     pairs = {each["site"]["site"]: [pair["pair"] for pair in each["pairs"]] for each in seen.sites}
     said = {"errors": seen.errors, "warnings": seen.warnings}
     return _report("preflight", bool(seen.errors), sites=pairs, **said)
@@ -316,11 +341,11 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None):
         salt-run cmha.export site=east
     """
     opts = _opts(saltenv, pillarenv)
-    found = _now(opts, __utils__["cmha_typed.names"](site))
-    outlines = map(__utils__["cmha_sites.outline"], found.models)
+    found = _now(opts, cmha_typed.names(site))
+    outlines = map(cmha_sites.outline, found.models)
     pairs = [(each["site"], pair) for each in outlines for pair in each["pairs"]]
-    exported, errors = {}, __utils__["cmha_known.errors"](found)
-    answers = __utils__["cmha_pair.exports"](opts, pairs, secrets)
+    exported, errors = {}, cmha_known.errors(found)
+    answers = cmha_pair.exports(opts, pairs, secrets)
     for (where, pair), answer in zip(pairs, answers):
         if isinstance(answer, dict):
             exported.setdefault(where, {})[pair["pair"]] = {"pacemaker": answer}
@@ -360,10 +385,10 @@ def status(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
         salt-run cmha.status site=east --out=json
         salt-run cmha.status site='eu-*' verbose=True
     """
-    opts, pair = _opts(saltenv, pillarenv), __utils__["cmha_typed.name"](pair)
-    only = __utils__["cmha_typed.names"](site)
-    known, seen = __utils__["cmha_known.health"](opts, only, pair)
-    hidden = known["hidden"] + __utils__["cmha_known.nowhere"](pair, known["sites"].values(), only)
+    opts, pair = _opts(saltenv, pillarenv), cmha_typed.name(pair)
+    only = cmha_typed.names(site)
+    known, seen = cmha_status.health(opts, only, pair)
+    hidden = known["hidden"] + cmha_known.nowhere(pair, known["sites"].values(), only)
     worst = max(
         (_EXIT[each["health"]] for pairs in seen.values() for each in pairs.values()), default=0
     )
@@ -397,17 +422,15 @@ def plan(site=None, pair=None, saltenv=None, pillarenv=None):
         salt-run cmha.plan site=east pair=cms --out=json
     """
     opts = _opts(saltenv, pillarenv)
-    looked_at, errors, warnings, _ = __utils__["cmha_fit.preflighted"](
-        opts, __utils__["cmha_typed.names"](site), pair
-    )
-    outline = __utils__["cmha_sites.outline"]
+    looked_at, errors, warnings, _ = cmha_fit.preflighted(opts, cmha_typed.names(site), pair)
+    outline = cmha_sites.outline
     of_all = [
         (each["site"]["site"], pair)
         for each in looked_at
         for pair in outline({**each["site"], "pairs": each["pairs"]})["pairs"]
     ]
     seen = {each["site"]["site"]: {} for each in looked_at}
-    for (where, each), planned in zip(of_all, __utils__["cmha_plan.plans"](opts, of_all)):
+    for (where, each), planned in zip(of_all, cmha_plan.plans(opts, of_all)):
         seen[where][each["pair"]] = planned
     errors += [
         f"site {name}, pair {each}: {planned['error']}"
@@ -464,23 +487,23 @@ def failover(  # noqa: PLR0917
         salt-run cmha.failover cms site='eu-*' drill=True batch=2
     """
     pace = {"batch": batch, "fail_fast": fail_fast}
-    wrong = __utils__["cmha_only.wrong_pace"](pace)
+    wrong = cmha_only.wrong_pace(pace)
     if wrong:
         return _refused("failover", " ".join(wrong))
     opts, pair, to = (
         _opts(saltenv, pillarenv),
-        __utils__["cmha_typed.name"](pair),
-        __utils__["cmha_typed.name"](to),
+        cmha_typed.name(pair),
+        cmha_typed.name(to),
     )
-    at_several = isinstance(site, list) or __utils__["cmha_sites.is_glob"](site)
+    at_several = isinstance(site, list) or cmha_sites.is_glob(site)
     if drill in (True, "fence") and not to and at_several:
         return _drills(opts, site, pair, drill == "fence", pace)
     if drill == "fence":
         if to:
             error = "drill=fence takes no to: the node is fenced where the service runs"
             return _report("failover", True, error=error)
-        return _with_pair(opts, "fence", __utils__["cmha_fence.drill"], site, pair)
-    work = __utils__["cmha_failover.failover"]
+        return _with_pair(opts, "fence", cmha_fence.drill, site, pair)
+    work = cmha_failover.failover
     return _with_pair(opts, "failover", work, site, pair, to=to, drill=drill)
 
 
@@ -511,7 +534,7 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         salt-run cmha.leave cms1
         salt-run cmha.leave cms1 confirm=True
     """
-    work = __utils__["cmha_leave.leave"]
+    work = cmha_leave.leave
     return _with_node(_opts(saltenv, pillarenv), "leave", work, node, site, confirm)
 
 
@@ -540,7 +563,7 @@ def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         salt-run cmha.rejoin cms2
         salt-run cmha.rejoin cms2 confirm=True
     """
-    work = __utils__["cmha_rejoin.rejoin"]
+    work = cmha_rejoin.rejoin
     return _with_node(_opts(saltenv, pillarenv), "rejoin", work, node, site, confirm)
 
 
@@ -579,7 +602,7 @@ def fence(  # noqa: PLR0917
         salt-run cmha.fence cms2 confirm=True
         salt-run cmha.fence cms2 is_off=True confirm=True
     """
-    work = __utils__["cmha_fence.fence"]
+    work = cmha_fence.fence
     opts = _opts(saltenv, pillarenv)
     return _with_node(opts, "fence", work, node, site, confirm, is_off=is_off)
 
@@ -614,10 +637,8 @@ def clean(  # noqa: PLR0917
         salt-run cmha.clean cms keep=cms1 confirm=True
     """
     opts = _opts(saltenv, pillarenv)
-    work = __utils__["cmha_clean.clean"]
-    return _with_pair(
-        opts, "clean", work, site, pair, keep=__utils__["cmha_typed.name"](keep), confirm=confirm
-    )
+    work = cmha_clean.clean
+    return _with_pair(opts, "clean", work, site, pair, keep=cmha_typed.name(keep), confirm=confirm)
 
 
 @_typed
@@ -639,20 +660,20 @@ def forget(site, saltenv=None, pillarenv=None):
 
         salt-run cmha.forget east
     """
-    names = __utils__["cmha_typed.names"](site) or []
-    if len(names) != 1 or __utils__["cmha_sites.is_glob"](names[0]):
+    names = cmha_typed.names(site) or []
+    if len(names) != 1 or cmha_sites.is_glob(names[0]):
         return _report("forget", True, error=f"say the name of one site; {site!r} is none")
     (site,) = names
-    found = __utils__["cmha_known.now"](_opts(saltenv, pillarenv), None)
+    found = cmha_known.now(_opts(saltenv, pillarenv), None)
     if site in {str(each.get("site")) for each in found.minions.values()}:
         named = f"pillar still names the site {site}; remove it there, then run this again"
         return _report("forget", True, error=named)
     if (saltenv or pillarenv) and not found.minions:
         why = f"nothing was forgotten, since no site at all is found there: {found.errors[0]}"
         return _report("forget", True, error=why)
-    if site not in __utils__["cmha_memory.recall"](__opts__):
+    if site not in cmha_memory.recall(__opts__):
         return _report("forget", True, error=f"no site {site} is known")
-    __utils__["cmha_memory.forget"](__opts__, site)
+    cmha_memory.forget(__opts__, site)
     return _report("forget", False, error=None, site=site)
 
 
@@ -695,7 +716,7 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
         log.warning("generation=%s: this is called major=%s now", generation, generation)
         major = generation
     try:
-        print(__utils__["cmha_key.made"](major, gpg, gnupghome), end="", flush=True)
+        print(cmha_key.made(major, gpg, gnupghome), end="", flush=True)
     except ValueError as error:
         return _report("keygen", True, error=str(error))
     return _report("keygen", False)
@@ -712,23 +733,23 @@ def _end_promptly():
 
 def _now(opts, only, answers=None):
     """The sites that there are; one that was known isn't passed over when its pillar doesn't render."""
-    known = __utils__["cmha_known.hosts"](opts, only)
-    return __utils__["cmha_known.now"](opts, only, known, answers)
+    known = cmha_known.hosts(opts, only)
+    return cmha_known.now(opts, only, known, answers)
 
 
 def _drills(opts, site, pair, by_fencing, pace):
-    only = __utils__["cmha_typed.names"](site)
-    known, found = __utils__["cmha_known.sought"](opts, only, "pair", pair, several=True)
+    only = cmha_typed.names(site)
+    known, found = cmha_known.sought(opts, only, "pair", pair, several=True)
     if not found:
         line = _not_one("drills", "pair", pair, known, found)["error"]
         return _report("drills", True, pair=pair, sites={}, not_begun=[], errors=[line])
     pairs = dict(found)
-    wrong = [__utils__["cmha_sites.wrong_with"](known, name, pair) for name in pairs]
-    nowhere = __utils__["cmha_known.nowhere"](pair, known["sites"].values(), only)
+    wrong = [cmha_sites.wrong_with(known, name, pair) for name in pairs]
+    nowhere = cmha_known.nowhere(pair, known["sites"].values(), only)
     errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
     if errors:
         return _report("drills", True, pair=pair, sites={}, not_begun=sorted(pairs), errors=errors)
-    done = __utils__["cmha_drills.at_sites"](opts, pairs, by_fencing, **pace)
+    done = cmha_drills.at_sites(opts, pairs, by_fencing, **pace)
     left = sorted(pairs.keys() - done.keys())
     failed = bool(left) or any(each["error"] for each in done.values())
     return _report("drills", failed, pair=pair, sites=done, not_begun=left, errors=[])
@@ -736,15 +757,15 @@ def _drills(opts, site, pair, by_fencing, pace):
 
 def _with_node(opts, action, work, node, site, confirm, **more):  # noqa: PLR0917
     """The report on what is done with a node, by its name or minion id."""
-    node = __utils__["cmha_typed.name"](node)
-    only = __utils__["cmha_typed.names"](site)
-    known, found = __utils__["cmha_known.sought"](opts, only, "node", node)
+    node = cmha_typed.name(node)
+    only = cmha_typed.names(site)
+    known, found = cmha_known.sought(opts, only, "node", node)
     if len(found) != 1 or known.get("unsure"):
         if len({name for name, *_ in found}) == 1 < len(found):
-            return _report(action, True, error=__utils__["cmha_typed.ambiguous"](node, found))
+            return _report(action, True, error=cmha_typed.ambiguous(node, found))
         return _not_one(action, "node", node, known, found)
     ((name, pair, host),) = found
-    wrong = __utils__["cmha_sites.wrong_with"](known, name, pair["pair"])
+    wrong = cmha_sites.wrong_with(known, name, pair["pair"])
     if wrong:
         return _report(action, True, error=wrong)
     where = (name, pair["pair"])
@@ -754,13 +775,13 @@ def _with_node(opts, action, work, node, site, confirm, **more):  # noqa: PLR091
 
 
 def _with_pair(opts, action, work, site, pair, **options):
-    pair = __utils__["cmha_typed.name"](pair)
-    only = __utils__["cmha_typed.names"](site)
-    known, found = __utils__["cmha_known.sought"](opts, only, "pair", pair)
+    pair = cmha_typed.name(pair)
+    only = cmha_typed.names(site)
+    known, found = cmha_known.sought(opts, only, "pair", pair)
     if len(found) != 1 or known.get("unsure"):
         return _not_one(action, "pair", pair, known, found)
     ((name, outline),) = found
-    wrong = __utils__["cmha_sites.wrong_with"](known, name, pair)
+    wrong = cmha_sites.wrong_with(known, name, pair)
     if wrong:
         return _report(action, True, error=wrong)
     acts = options.get("confirm", True)
@@ -769,8 +790,8 @@ def _with_pair(opts, action, work, site, pair, **options):
 
 def _not_one(action, kind, name, known, found):
     """The report on a name that no site has, or several."""
-    sites_, others = [site for site, *_ in found], __utils__["cmha_known.names"](known, kind)
-    error = __utils__["cmha_typed.not_one"](kind, name, sites_, others)
+    sites_, others = [site for site, *_ in found], cmha_known.names(known, kind)
+    error = cmha_typed.not_one(kind, name, sites_, others)
     lines = [*known["hidden"], *known["seen_anyway"].values()]
     if len(sites_) == 1:
         error = f"it may have a {kind} {name}, as {sites_[0]} has; say which, by site=NAME"
@@ -782,14 +803,14 @@ def _not_one(action, kind, name, known, found):
 def _done(opts, action, where, acts, work):
     """The report on what is done with a pair; where something is touched, with its site for oneself."""
     site, pair = where
-    alone = __utils__["cmha_lock.held"](opts, site, action) if acts else contextlib.nullcontext()
+    alone = cmha_lock.held(opts, site, action) if acts else contextlib.nullcontext()
     with alone as busy:
         if busy:
             return _report(action, True, error=busy)
         try:
             done = work()
         except BaseException as error:
-            if not __utils__["cmha_fit.is_interrupted"](error):
+            if not cmha_fit.is_interrupted(error):
                 raise
             said = "interrupted; salt-run cmha.status shows how the pair is"
             done = {"error": str(error) if isinstance(error, Exception) else said}

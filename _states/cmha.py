@@ -5,6 +5,12 @@ state files.
 
 import json
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.actions import orchestrate as cmha_orchestration
+
 # Where this run keeps what was done at sites side by side
 _DONE = "cmha_at_sites"
 
@@ -39,9 +45,7 @@ def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()): 
             - canary: east
     """
     sites = json.loads(sites) if isinstance(sites, str) else sites
-    done = __utils__["cmha_orchestration.at_sites"](
-        __opts__, sites, batch, fail_fast, canary, refused
-    )
+    done = cmha_orchestration.at_sites(__opts__, sites, batch, fail_fast, canary, refused)
     __context__[_DONE] = done.pop("steps")
     return {"name": name, "changes": {}, **done}
 
@@ -178,4 +182,4 @@ def idle(name, comment, warnings=(), verified=None):
 
 def _do(function, name, arguments):
     step_ = {"name": name, "function": function, "arguments": arguments}
-    return __utils__["cmha_orchestration.do"](__opts__, step_)
+    return cmha_orchestration.do(__opts__, step_)

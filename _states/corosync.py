@@ -5,6 +5,12 @@ the cluster that it is to have.
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.checks import host_state as cmha_presence
+
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
 __running__ = {}
 
@@ -38,7 +44,7 @@ def no_other_cluster(name, nodes):
         return {**ret, "result": False, "comment": str(error)}
     if found["is"] != "another":
         return {**ret, "comment": f"no cluster but {name} here"}
-    line = __utils__["cmha_presence.of_another_cluster"](__grains__["id"], found["seen"])
+    line = cmha_presence.of_another_cluster(__grains__["id"], found["seen"])
     return {**ret, "result": False, "comment": f"{line}. Pillar has {_described(nodes)}"}
 
 

@@ -11,6 +11,12 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.pacemaker import crm_mon
+
 # Seconds between two looks; and where both hosts stand still until it has come, in each first run
 _PAUSE, _SHORT_PAUSE = 1, 0.4
 # Looks at a cluster that rests until nothing more is expected of it
@@ -155,12 +161,12 @@ def _addresses(members):
 
 
 def _missing_nodes(nodes, seen):
-    conditions = {node: __utils__["crm_mon.condition"](each) for node, each in seen.items()}
+    conditions = {node: crm_mon.condition(each) for node, each in seen.items()}
     others = ", ".join(f"{node} {each}" for node, each in sorted(conditions.items())) or "nobody"
     return [
         f"{node} is {conditions.get(node, 'unknown')} in Pacemaker, which sees {others}"
         for node in nodes
-        if not __utils__["crm_mon.is_in"](conditions.get(node))
+        if not crm_mon.is_in(conditions.get(node))
     ]
 
 
@@ -511,9 +517,7 @@ def _fault_of_the_resource(name, nodes, port):
 
 
 def _failures(name, seen):
-    said = [
-        __utils__["crm_mon.failure"](each) for each in seen["failures"] if each["resource"] == name
-    ]
+    said = [crm_mon.failure(each) for each in seen["failures"] if each["resource"] == name]
     return f" ({'; '.join(said)})" if said else ""
 
 

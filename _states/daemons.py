@@ -9,6 +9,12 @@ test run predicts every change.
 
 import contextlib
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.util import replaced_file
+
 
 def __virtual__():
     return True
@@ -149,7 +155,7 @@ def upgraded_by_people(name, option, packages, instead_of=None):
     value = " ".join([*there, *missing])
     if not __opts__["test"]:
         try:
-            with __utils__["replaced_file.replaced"](name) as new:
+            with replaced_file.replaced(name) as new:
                 __salt__["ini.set_option"](new, {"base": {option: value}})
         except OSError as error:
             comment = f"{name} on {__grains__['id']} stays as it was: {error}"

@@ -4,6 +4,14 @@ Fence devices that were seen to work from this host, before its cluster counts o
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration as cib_configuration
+from _cmha.fencing import devices as cmha_fencing
+from _cmha.pacemaker import fence_device
+
 
 def __virtual__():
     return True
@@ -106,11 +114,11 @@ def delayed(name, delays, nodes):
     }
     try:
         sections = ["primitives", "templates", "locations", "fencing_levels"]
-        there = __utils__["cib.model"](__salt__["crm.query"](), sections)
+        there = cib_configuration.model(__salt__["crm.query"](), sections)
         had = {section: _had(there[section], each) for section, each in delays.items()}
         # a priority decides only while its resource runs
         by_devices = {**there, "properties": {}}
-        if any(had.values()) and __utils__["cmha_fencing.duel"](by_devices, nodes):
+        if any(had.values()) and cmha_fencing.duel(by_devices, nodes):
             change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
             ret["changes"] = change(had)["changes"]
     except CommandExecutionError as error:
@@ -149,10 +157,7 @@ def passwords_kept(name):
 def _had(there, delays):
     """With the agents that they have: another one has to be proven first."""
     agents = {name: there[name]["agent"] for name in delays if name in there}
-    known = {
-        name: __utils__["fence_device.known_delays"](agent, delays[name])
-        for name, agent in agents.items()
-    }
+    known = {name: fence_device.known_delays(agent, delays[name]) for name, agent in agents.items()}
     return {name: {"agent": agents[name], "params": each} for name, each in known.items() if each}
 
 

@@ -6,6 +6,12 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.pacemaker import cli as crm_commands
+
 _PAUSE = 1
 # Looks in a row by which a cluster that rests has found out where the resource runs
 _SURE = 10
@@ -167,5 +173,5 @@ def _way_back(resource):
     return (
         f"The cluster stays in maintenance mode: {resource} is left as it is, and nothing fails over. Mend "
         "the host, then run the orchestration again: when it goes well, the cluster leaves maintenance mode. "
-        + __utils__["crm_commands.by_hand_out_of_maintenance"]()
+        + crm_commands.by_hand_out_of_maintenance()
     )

@@ -11,6 +11,12 @@ import os
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.util import replaced_file
+
 _SCRIPT = "/etc/cmha/nftables.sh"
 # Their unit and their ruleset are left alone: it runs ours after its own, at each start and reload
 _DROP_IN = "/etc/systemd/system/nftables.service.d/cmha.conf"
@@ -239,7 +245,7 @@ def _saved(ret, rules, saved, is_outdated):
         if not __opts__["test"]:
             try:
                 os.makedirs(os.path.dirname(path), exist_ok=True)
-                with __utils__["replaced_file.replaced"](path) as new:
+                with replaced_file.replaced(path) as new:
                     __salt__["iptables.save"](new, family)
                     if is_outdated(new, own):
                         raise OSError("it isn't as iptables-save should have written it")

@@ -5,6 +5,10 @@ salt-ssh renders state files at the master, and gives no pillar to the modules t
 it gets one state, which takes the formula along. That renders and applies it on the host.
 """
 
+import importlib
+import os
+import sys
+
 try:
     from salt.utils import secret  # Salt 3008 masks pillar
 except ImportError:
@@ -44,7 +48,7 @@ def applied(name, files):
     how = {"saltenv": __env__, "pillar": _pillar(), "test": __opts__["test"]}
     # this run is the one that Salt would wait for
     states = __salt__["state.sls"](name, concurrent=True, **how)
-    why = __utils__["state_returns.why_failed"](states)
+    why = _why_failed(states)
     comment = why or f"{files} was rendered on the host"
     ret = {"name": name, "result": not why, "changes": {}, "comment": comment}
     if not isinstance(states, dict):
@@ -55,6 +59,15 @@ def applied(name, files):
         "sub_state_run": _in_order(states),
         **({"warnings": warnings} if warnings else {}),
     }
+
+
+def _why_failed(states):
+    """salt-ssh doesn't bring the library: it is here only after the sync."""
+    directory = os.path.join(__opts__["extension_modules"], "utils")
+    if directory not in sys.path:
+        sys.path.append(directory)
+    importlib.invalidate_caches()
+    return importlib.import_module("_cmha.util.state_returns").why_failed(states)
 
 
 def _pillar():

@@ -1,6 +1,6 @@
 #!jinja|yaml
 # The orchestration's first step, on both hosts. Starts nothing, restarts nothing. What only a restart applies is
-# written later, when the host's cluster is stopped: see _utils/cmha_reconfigure.py.
+# written later, when the host's cluster is stopped: see _utils/_cmha/actions/reconfigure.py.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 

@@ -170,7 +170,7 @@ def there(formula):
 @pytest.fixture
 def host(load_file, there, monkeypatch):
     """The module cmha_host on cms1."""
-    utils = {"cmha_code.synced": lambda directory: f"code of {directory}"}
+    utils = {"util.code_digest.synced": lambda directory: f"code of {directory}"}
     grains = {
         "id": "cms1",
         "os": "Debian",

@@ -2,6 +2,7 @@
 
 import contextlib
 import importlib.util
+import inspect
 from pathlib import Path
 
 import pytest
@@ -43,16 +44,23 @@ def defaults(formula_yaml):
     return formula_yaml("cmha/defaults.yaml")
 
 
-class Utils(dict):
-    """What Salt's loader gives of _utils: a test has to name only what it replaces."""
+class Replaced:
+    """A module of the library as one file of the formula sees it, with some functions replaced."""
 
-    def __missing__(self, name):
-        module, _, function = name.partition(".")
-        return getattr(importlib.import_module(module), function)
+    def __init__(self, module, functions):
+        self._module, self._functions = module, functions
+
+    def __getattr__(self, name):
+        key = f"{self._module.__name__.removeprefix('_cmha.')}.{name}"
+        return self._functions[key] if key in self._functions else getattr(self._module, name)
 
 
-def load(path, **dunders):
-    """A file of the formula as a module, with what Salt's loader would give it (``salt={...}``)."""
+def load(path, utils=None, **dunders):
+    """A file of the formula as a module, with what Salt's loader would give it (``salt={...}``).
+
+    ``utils`` replaces functions of the library for this module alone: ``{"cib.configuration.file": …}``.
+    The module keeps that mapping as ``library``.
+    """
     if isinstance(dunders.get("salt"), dict):
         dunders["salt"].setdefault("bounded.run", _unbounded(dunders["salt"]))
         dunders["salt"].setdefault("bounded.hurried", lambda: False)
@@ -64,16 +72,17 @@ def load(path, **dunders):
         for name, function in _as_salt_says(dunders["salt"]).items():
             dunders["salt"].setdefault(name, function)
     dunders.setdefault("context", {})
-    if (
-        type(dunders.setdefault("utils", {})) is dict
-    ):  # Salt's own loader would load all that it has
-        dunders["utils"] = Utils(dunders["utils"])
     name = Path(path).stem
     spec = importlib.util.spec_from_file_location(name, FORMULA / path)
     module = importlib.util.module_from_spec(spec)
     for dunder, value in dunders.items():
         setattr(module, f"__{dunder}__", value)
     spec.loader.exec_module(module)
+    if not path.startswith("_utils/"):
+        module.library = {} if utils is None else utils
+        for alias, each in list(vars(module).items()):
+            if inspect.ismodule(each) and each.__name__.startswith("_cmha."):
+                setattr(module, alias, Replaced(each, module.library))
     return module
 
 
@@ -84,7 +93,7 @@ def _beside(module, *names):
         others[name] = other = load(
             f"_modules/{name}.py",
             salt=module.__salt__,
-            utils=module.__utils__,
+            utils=module.library,
             grains=module.__grains__,
         )
         for function in vars(other).values():
@@ -138,16 +147,16 @@ def beside():
 
 @pytest.fixture(scope="session")
 def pure():
-    """Loads a module of _utils as what it is: pure functions that need no loader."""
-    return lambda name: load(f"_utils/{name}.py")
+    """Loads a module of the library anew, by its folder and name: ``pure("pillar.site")``."""
+    return lambda name: load(f"_utils/_cmha/{name.replace('.', '/')}.py")
 
 
 @pytest.fixture(scope="session")
 def cmha_site(pure):
-    return pure("cmha_site")
+    return pure("pillar.site")
 
 
 @pytest.fixture(scope="session")
 def site_model(pure, cmha_site, defaults):
     """Reads a site's pillar as the formula does."""
-    return lambda pillar: cmha_site.site(pillar, defaults, pure("cib_declared").check_whole)
+    return lambda pillar: cmha_site.site(pillar, defaults, pure("cib.declaration").check_whole)

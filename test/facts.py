@@ -1,4 +1,4 @@
-"""What a good host answers to the master's questions, by function: see ``_utils/cmha_answers.py``."""
+"""What a good host answers to the master's questions, by function: see ``_utils/_cmha/master/answers.py``."""
 
 import copy
 

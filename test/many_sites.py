@@ -26,11 +26,12 @@ import yaml
 REPO = Path(__file__).resolve().parents[1]
 sys.path.append(str(REPO / "_utils"))
 
-import cib_declared  # noqa: E402
-import cmha_code  # noqa: E402
-import cmha_site  # noqa: E402
 import served  # noqa: E402
 from pillars import site_like  # noqa: E402
+
+from _cmha.cib import declaration as cib_declared  # noqa: E402
+from _cmha.pillar import site as cmha_site  # noqa: E402
+from _cmha.util import code_digest as cmha_code  # noqa: E402
 
 _LONGEST = 180  # seconds for which a salt-master may start, on a busy machine
 

@@ -28,6 +28,10 @@ import salt.config
 import salt.loader
 
 FORMULA = Path(__file__).resolve().parents[2]
+sys.path.append(str(FORMULA / "_utils"))
+
+from _cmha.cib import configuration  # noqa: E402
+
 TOOLS = FORMULA / "test/tools/pacemaker-tools"
 SIZES = (1, 10, 100, 1000)
 RUNS = 5
@@ -117,10 +121,9 @@ class Floor:
 
     def __init__(self, shop, size):
         self._shop = shop
-        self._utils = salt.loader.utils(shop.crm.opts)
 
     def prepare(self, wanted):
-        difference = self._utils["cib.difference"](self._shop.cib.read_text(), wanted)
+        difference = configuration.difference(self._shop.cib.read_text(), wanted)
         self._new = difference["xml"] and self._shop.write("new.xml", difference["xml"])
 
     def apply(self, _wanted):

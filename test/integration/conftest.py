@@ -95,13 +95,13 @@ def another_cib_file(cib_file, tmp_path):
 @pytest.fixture(scope="session")
 def corosync_conf(pure):
     """The corosync.conf that a node of a pair gets, fitted to its Corosync."""
-    text = pure("corosync_text").text
+    text = pure("corosync.render").text
     return lambda cmha, node: text({**cmha, "site": "east", "node": node})
 
 
 @pytest.fixture
 def cib(pure):
-    return pure("cib")
+    return pure("cib.configuration")
 
 
 @pytest.fixture(scope="session")

@@ -44,7 +44,7 @@ def entries(text):
 
 
 def known(pure, *sections):
-    table = pure("corosync_keys").SECTIONS
+    table = pure("corosync.keys").SECTIONS
     return {key for section in sections for key, (those, _) in table[section].items() if 3 in those}
 
 
@@ -90,9 +90,9 @@ def corosync_takes(tree, corosync_conf, pure, site_model, tmp_path):
         pillar = with_("pairs:cms:nodes", nodes(*networks))
         pillar["pairs"]["cms"]["nodes"]["cms1"]["name"] = home
         (pair, _) = site_model({**pillar, "corosync": corosync})["pairs"]
-        cmha = pure("cmha_corosync").for_version(pair, 3)
+        cmha = pure("pillar.corosync_settings").for_version(pair, 3)
         (tmp_path / "authkey").write_bytes(
-            pure("cmha_site").authkey({**pillar, "corosync": corosync}, "cms1") or b""
+            pure("pillar.site").authkey({**pillar, "corosync": corosync}, "cms1") or b""
         )
         cmha["corosync"]["totem"]["keyfile"] = str(tmp_path / "authkey")
         cmha["corosync"]["logging"]["logfile"] = str(tmp_path / "corosync.log")

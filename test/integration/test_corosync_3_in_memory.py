@@ -118,7 +118,9 @@ def conf(pure, site_model, corosync_conf):
         for number, node in enumerate(pillar["pairs"]["cms"]["nodes"].values(), 1):
             node.update(of_node, address=f"{of_node.get('address', '192.0.2.')}{number}")
         (pair, _) = site_model(pillar)["pairs"]
-        return corosync_conf(pure("cmha_corosync").for_version(pair, 3), pair["nodes"][0])
+        return corosync_conf(
+            pure("pillar.corosync_settings").for_version(pair, 3), pair["nodes"][0]
+        )
 
     return printed
 
@@ -127,7 +129,7 @@ def conf(pure, site_model, corosync_conf):
 def groups(pure, conf):
     """Settings of pillar that one Corosync takes together: in all of them, every key with every value."""
     found, refused = [], []
-    for variant in variants(pure("corosync_keys")):
+    for variant in variants(pure("corosync.keys")):
         for number, base in enumerate(
             [*found, *({"totem": {"transport": each}} for each in TRANSPORTS)]
         ):
@@ -174,7 +176,7 @@ def held_of(pacemaker_tools, tmp_path):
 @pytest.fixture
 def differences(pure):
     """What Corosync holds otherwise than a file says, as the formula sees it."""
-    rules = pure("corosync_conf")
+    rules = pure("corosync.conf")
     return lambda held, wanted: rules.difference(rules.memory(held), rules.keys(wanted))
 
 
@@ -198,7 +200,7 @@ def reloadable(group, way):
 
 
 def test_a_reload_takes_in_what_needs_no_restart(pure, conf, groups, held_of, differences):
-    rules = pure("corosync_conf")
+    rules = pure("corosync.conf")
     stay = {}
     for group in groups:
         before = conf({"totem": {"transport": group["totem"]["transport"]}})

@@ -565,9 +565,9 @@ def test_sbd_without_a_disk_ends_the_host_that_is_left(load_file, two_node):
             "sbd.goes_by_quorum": lambda: True,
         },
         utils={
-            "cib_fencing.has_watchdog": lambda xml: not two_node,  # also where devices fence
-            "cib_fencing.gives_watchdog_up": lambda xml: False,
-            "version_order.is_before": lambda one, other: True,
+            "fencing.in_cib.has_watchdog": lambda xml: not two_node,  # also where devices fence
+            "fencing.in_cib.gives_watchdog_up": lambda xml: False,
+            "util.versions.is_before": lambda one, other: True,
         },
     )
     why = module._unfenced("cms1", "", ["cms2"])
@@ -600,7 +600,7 @@ def test_who_ends_itself_when_the_other_one_is_stopped(  # noqa: PLR0917
             "corosync.two_node": lambda: two_node,
             "bounded.run": lambda command: {"stdout": "Quorum: 2\nFlags: Quorate Qdevice\n"},
         },
-        utils={"corosync_votes.quorate_without": pure("corosync_votes").quorate_without},
+        utils={"corosync.votes.quorate_without": pure("corosync.votes").quorate_without},
     )
     assert module.ended_alone() is ends
 
@@ -616,9 +616,9 @@ def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, v
             "sbd.goes_by_quorum": lambda: True,
         },
         utils={
-            "cib_fencing.has_watchdog": pure("cib_fencing").has_watchdog,
-            "cib_fencing.gives_watchdog_up": pure("cib_fencing").gives_watchdog_up,
-            "version_order.is_before": pure("version_order").is_before,
+            "fencing.in_cib.has_watchdog": pure("fencing.in_cib").has_watchdog,
+            "fencing.in_cib.gives_watchdog_up": pure("fencing.in_cib").gives_watchdog_up,
+            "util.versions.is_before": pure("util.versions").is_before,
         },
     )
     watchdog = (

@@ -29,7 +29,7 @@ def crm(salt_modules, cib_file):
 
 
 @pytest.fixture
-def spied(load_file, beside, salt_modules, salt_utils, cib_file):
+def spied(load_file, beside, salt_modules, cib_file):
     """The module with the real `cmd.run_all`, whose calls can be seen and interrupted."""
 
     class Spy:
@@ -50,7 +50,6 @@ def spied(load_file, beside, salt_modules, salt_utils, cib_file):
     spy.crm = load_file(
         "_modules/crm.py",
         salt={"cmd.run_all": spy.run_all},
-        utils=salt_utils,
         grains={"id": "cms1"},
     )
     spy.crm.__salt__["crm.installed"] = spy.crm.installed
@@ -573,7 +572,7 @@ def test_what_somebody_has_started_is_started(spied, cib_file):
 def test_the_scheduler_reads_a_cluster_on_nodes_that_have_just_come(cib_file, pure, crm, function):
     """With every section, and each id once."""
     crm("apply", {**EVERYTHING, "alerts": {"cmha": "/bin/true"}})
-    fresh = getattr(pure("cib_fresh"), function)(cib_file.text())
+    fresh = getattr(pure("checks.cold_start"), function)(cib_file.text())
     cib_file.run("crm_simulate", "--simulate", "--xml-pipe", stdin=fresh)
 
 

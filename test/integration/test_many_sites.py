@@ -8,12 +8,13 @@ import time
 from collections import Counter
 from types import SimpleNamespace
 
-import cmha_master
-import cmha_together
 import pytest
 import salt.cache
 import salt.utils.event
 from many_sites import Master, Site
+
+from _cmha.master import batching as cmha_together
+from _cmha.master import client as cmha_master
 
 NUMBER = 3
 LOOK = "cmha_look.everything"
@@ -151,7 +152,7 @@ def test_answers_are_heard_on_a_busy_bus(master, monkeypatch):
         rests.append(seconds)
         time.sleep(seconds)
 
-    monkeypatch.setattr("cmha_bus._LISTEN", 0.5)  # a busy machine reads little in less
+    monkeypatch.setattr("_cmha.master.bus._LISTEN", 0.5)  # a busy machine reads little in less
     monkeypatch.setattr("salt.client.time", SimpleNamespace(time=time.time, sleep=rest))
     with master.minions_held() as let_go:
         assert cmha_master.ask({**master.opts, "timeout": 900}, [host], "test.ping") == {host: True}

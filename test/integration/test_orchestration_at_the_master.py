@@ -98,7 +98,7 @@ def test_the_orchestration_needs_no_sync_before(master, orchestrate):
 def test_a_change_of_the_formula_counts_at_once(file_root, orchestrate):
     """Also what the first question has imported before anything is synced."""
     assert orchestrate({})[1][0].startswith("no minion's pillar")
-    source = file_root / "_utils/cmha_found.py"
+    source = file_root / "_utils/_cmha/master/discovery.py"
     before = source.read_text()
     source.write_text(before.replace("no minion's pillar", "nobody's pillar"))
     try:

@@ -1,8 +1,9 @@
 """A pillar file that is no YAML: what people mistype, as Salt reads it, and the one line that they get."""
 
-import cmha_pillars
 import pytest
 import salt.config
+
+from _cmha.master import pillar_cache as cmha_pillars
 
 COLON = "no colon may be there: "
 

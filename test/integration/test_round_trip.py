@@ -7,10 +7,11 @@ from xml.etree import ElementTree
 from xml.sax.saxutils import quoteattr
 
 import pytest
-from cib_values import meant
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 from lxml import etree
+
+from _cmha.pacemaker.values import meant
 
 SCHEMA = "pacemaker-3.9"
 WORDS = "ip cpu rack timeout passwd target-role resource-stickiness x.y #uname fail-count-a".split()
@@ -399,7 +400,7 @@ EMPTY = (
 )
 @given(xml=cibs())
 def test_any_cib(pure, schema, xml):
-    cib = pure("cib")
+    cib = pure("cib.configuration")
     assert schema(xml) == []
     exported = cib.export(xml, secrets=True)
     assert cib.difference(xml, exported)["changes"] == {}
@@ -453,7 +454,7 @@ def test_the_cibs_that_crmsh_is_tested_with(pure, pacemaker_tools, name):
     example = Path(pacemaker_tools, f"../usr/share/crmsh/tests/cibtests/{name}.exp.xml")
     if not example.exists():
         pytest.skip("crmsh is installed without its tests")
-    cib = pure("cib")
+    cib = pure("cib.configuration")
     xml = example.read_text()
     exported = cib.export(xml, secrets=True)
     assert exported

@@ -32,4 +32,4 @@ def test_debians_own_cluster_is_taken_away(lab, after_debians_own, orchestrated,
     assert nodes == [("1", "cms1"), ("2", "cms2")]
     assert 'value="debian"' not in cib
     assert lab.on("cms1", "sh", "-c", "ls -d /var/lib/pacemaker/cib-packaged-*")
-    assert pure("cib").model(cib) == pure("cib").model(orchestrated)
+    assert pure("cib.configuration").model(cib) == pure("cib.configuration").model(orchestrated)

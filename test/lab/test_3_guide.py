@@ -19,7 +19,7 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     follow(lab, pair, names=pair.hosts)
     active, pid = running(lab, pair)
     guide, formula = (
-        pure("cib").model(xml) for xml in (lab.cib(pair.hosts[0]), orchestrated[name])
+        pure("cib.configuration").model(xml) for xml in (lab.cib(pair.hosts[0]), orchestrated[name])
     )
 
     # Deliberate: the alert that feeds the events, and operations with time limits of minutes, where the
@@ -40,7 +40,9 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     (state,) = (each for each in states if each["changes"])
     ours = (f"{pair.service}:operations", "alerts:cmha", "properties:dc-deadtime")
     assert all(any(each in path for each in ours) for path in state["changes"])
-    assert pure("cib").model(lab.cib(pair.hosts[0])) == pure("cib").model(orchestrated[name])
+    assert pure("cib.configuration").model(lab.cib(pair.hosts[0])) == pure(
+        "cib.configuration"
+    ).model(orchestrated[name])
 
 
 def test_the_agents_mode_is_the_other_deliberate_difference(lab, orchestrated):

@@ -198,7 +198,7 @@ def test_each_secret_in_the_metadata_of_the_agents_is_hidden(lab, pure):
     parameters = re.findall(r'<parameter name="(\w+)"(.*?)</parameter>', metadata, re.DOTALL)
     speak_of_one = {name for name, text in parameters if SECRET.search(name + text)}
     assert speak_of_one >= set(listed["fence-agents"])
-    shown = {name for name in speak_of_one if pure("cib_values").masked("x", name) == "x"}
+    shown = {name for name in speak_of_one if pure("pacemaker.values").masked("x", name) == "x"}
     assert {name for name in shown if not name.endswith("_script")} <= set(listed["harmless"])
 
 

@@ -1,10 +1,8 @@
 """What the orchestration would do is seen before, by a test run: so whatever somebody changes on a host is
 seen, and mended by the next orchestration. Each state of the formula in turn, as the hosts list them."""
 
-import cmha_steps
 import pytest
 import turns
-from cib_values import PLACE_OF_PASSWORDS
 from cmhalab import fencing, settings
 from conftest import CMS, MGMT, booted_pair
 from day_two import (
@@ -17,6 +15,9 @@ from day_two import (
     pillar,
 )
 from guide import wait_for
+
+from _cmha.actions import steps as cmha_steps
+from _cmha.pacemaker.values import PLACE_OF_PASSWORDS
 
 pytestmark = [pytest.mark.lab(begins="converged"), turns.only("sites")]
 

@@ -52,7 +52,7 @@ def running(lab):
 @pytest.fixture(scope="module")
 def with_crmsh(lab, pure):
     """The cluster of hosts as the guide has them, before these are."""
-    return pure("cib").model(lab.cib("cms1"))
+    return pure("cib.configuration").model(lab.cib("cms1"))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -90,7 +90,7 @@ def test_a_pair_whose_server_is_a_unit(lab, pillar):
 def test_neither_crmsh_nor_pcs_is_needed(lab, pure, with_crmsh):
     for host in CMS:
         assert lab.on(host, "sh", "-c", "command -v crm pcs; true") == ""
-    without = pure("cib").model(lab.cib("cms1"))
+    without = pure("cib.configuration").model(lab.cib("cms1"))
     assert with_crmsh["primitives"][SERVER].pop("agent") == LSB
     assert without["primitives"][SERVER].pop("agent") == SYSTEMD
     assert without == with_crmsh

@@ -193,13 +193,13 @@ class Cluster:
 
 @pytest.fixture
 def cib(pure):
-    return pure("cib")
+    return pure("cib.configuration")
 
 
 @pytest.fixture(scope="session")
 def full(pure):
     """A CIB that holds everything that can be declared."""
-    cib = pure("cib")
+    cib = pure("cib.configuration")
     return cib.difference(cib_texts.empty(cib), EVERYTHING)["xml"]
 
 
@@ -211,7 +211,7 @@ def cluster():
 @pytest.fixture
 def crm(load_file, beside, cluster, clock, monkeypatch):
     """The module, on a cluster in memory, with a clock that doesn't make one wait."""
-    utils = {"cib.file": lambda: "/nonexistent/cib.xml"}
+    utils = {"cib.configuration.file": lambda: "/nonexistent/cib.xml"}
     module = load_file(
         "_modules/crm.py",
         salt={

@@ -2,7 +2,7 @@
 
 import contextlib
 
-from cmha_master import HostError, Master
+from _cmha.master.client import HostError, Master
 
 PAIR = {
     "pair": "cms",

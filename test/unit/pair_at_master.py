@@ -1,16 +1,17 @@
 """A pair as its hosts answer the master, for the tests of what the master does with one."""
 
-import cmha_clean
-import cmha_failover
-import cmha_fence
-import cmha_leave
-import cmha_pair
-import cmha_presence
-import cmha_rejoin
 import facts
 import pytest
-from cmha_master import HostError
 from masters import PAIR, FakeMaster
+
+from _cmha.actions import clean as cmha_clean
+from _cmha.actions import failover as cmha_failover
+from _cmha.actions import fence as cmha_fence
+from _cmha.actions import leave as cmha_leave
+from _cmha.actions import pair as cmha_pair
+from _cmha.actions import rejoin as cmha_rejoin
+from _cmha.checks import host_state as cmha_presence
+from _cmha.master.client import HostError
 
 FAILURE = {
     **facts.FAILURE,

@@ -5,11 +5,12 @@ import importlib
 import time
 from types import MappingProxyType
 
-import cmha_site
 import facts as facts_of_hosts
 import pytest
 import salt.utils.yaml
 from pillars import SITE, site_like
+
+from _cmha.pillar import site as cmha_site
 
 TIMEOUTS = {"timeout", "gather_job_timeout"}
 
@@ -141,26 +142,28 @@ def master_of(load_file, formula, monkeypatch, tmp_path):
         monkeypatch.setattr("salt.client.get_local_client", lambda mopts: hosts)
         defaults = (formula / "cmha/defaults.yaml").read_text()
         fakes = {
-            "cmha_served.defaults": lambda opts, saltenv: (
+            "master.fileserver.defaults": lambda opts, saltenv: (
                 (salt.utils.yaml.safe_load(defaults), f"tables of {saltenv}")
                 if saltenv in environments
                 else (None, None)
             ),
-            "cmha_served.environments": lambda opts: list(environments),
-            "cmha_served.modules": lambda opts, saltenv: dict.fromkeys(KINDS, ()) | (modules or {}),
-            "cmha_pair.seen": lambda opts, pairs: ([], {}),
-            "cmha_memory.recall": lambda opts: dict(memory),
-            "cmha_memory.remember": lambda opts, sites: memory.update(
+            "master.fileserver.environments": lambda opts: list(environments),
+            "master.fileserver.modules": lambda opts, saltenv: (
+                dict.fromkeys(KINDS, ()) | (modules or {})
+            ),
+            "actions.pair.seen": lambda opts, pairs: ([], {}),
+            "master.site_cache.recall": lambda opts: dict(memory),
+            "master.site_cache.remember": lambda opts, sites: memory.update(
                 {each["site"]: {"at": 0, "site": each} for each in sites}
             ),
-            "cmha_memory.forget": lambda opts, name: memory.pop(name, None),
+            "master.site_cache.forget": lambda opts, name: memory.pop(name, None),
             # to be called by nobody
-            **dict.fromkeys(("cmha_failover.failover", "cmha_clean.clean")),
+            **dict.fromkeys(("actions.failover.failover", "actions.clean.clean")),
             **(utils or {}),
         }
         for name, fake in fakes.items():
-            module, _, function = name.partition(".")
-            monkeypatch.setattr(importlib.import_module(module), function, fake)
+            module, _, function = name.rpartition(".")
+            monkeypatch.setattr(importlib.import_module(f"_cmha.{module}"), function, fake)
         monkeypatch.setattr(
             "salt.utils.extmods.sync", lambda opts, kind, saltenv: synced.append(saltenv)
         )
@@ -204,8 +207,8 @@ def facts(pure, site):
 
     def fitness(minion, **changes):
         here = {
-            "pillar": pure("cmha_site").digest(site),
-            "code": pure("cmha_code").digest([]),
+            "pillar": pure("pillar.site").digest(site),
+            "code": pure("util.code_digest").digest([]),
             "time": time.time(),
             "nodename": minion,
             "addresses": [nodes[minion]],
@@ -246,7 +249,7 @@ def noted():
         return do
 
     names = ("failover", "leave", "rejoin", "clean", "fence")
-    return done, {f"cmha_{name}.{name}": action(name) for name in names}
+    return done, {f"actions.{name}.{name}": action(name) for name in names}
 
 
-GOOD = {"cmha_pair.seen": lambda opts, pairs: ([{"health": "good"} for _ in pairs], {})}
+GOOD = {"actions.pair.seen": lambda opts, pairs: ([{"health": "good"} for _ in pairs], {})}

@@ -12,14 +12,15 @@ import os
 import random
 from xml.etree import ElementTree
 
-import cib_declared
-import cib_document
-import printable
 import pytest
 from everything import EVERYTHING
 from hypothesis import HealthCheck, Phase, given, settings
 from hypothesis import strategies as st
 from pillars import SITE
+
+from _cmha.cib import declaration as cib_declared
+from _cmha.cib import document as cib_document
+from _cmha.util import printable
 
 LONG = "CMHA_FUZZ" in os.environ
 PARTS = 20 if LONG else 1  # of a long fuzz, so that every worker has something to do until its end
@@ -232,12 +233,16 @@ NO_IDS = ("obj_ref", "resource_ref", "role", "node", "acl_target")
 @pytest.fixture(scope="module")
 def full(pure):
     """A CIB with something in every section."""
-    return pure("cib").difference(CIB, EVERYTHING)["xml"]
+    return pure("cib.configuration").difference(CIB, EVERYTHING)["xml"]
 
 
 @pytest.mark.parametrize("how", [spoiled, spoiled_attributes])
 def test_a_cib(pure, full, how):
-    cib, obstacles, fencing = pure("cib"), pure("cib_obstacles"), pure("cib_fencing")
+    cib, obstacles, fencing = (
+        pure("cib.configuration"),
+        pure("checks.obstacles"),
+        pure("fencing.in_cib"),
+    )
 
     @fuzz
     def one(seed):
@@ -261,7 +266,7 @@ def test_a_cib(pure, full, how):
 
 
 def test_what_is_declared(pure, full):
-    cib = pure("cib")
+    cib = pure("cib.configuration")
 
     @fuzz
     def one(seed):
@@ -278,13 +283,17 @@ def test_the_clusters_status(pure, how):
     def one(seed):
         refused(pure_mon.status, how(MON, seed))
 
-    pure_mon = pure("crm_mon")
+    pure_mon = pure("pacemaker.crm_mon")
     one()
 
 
 def test_the_lines_of_tools(pure):
-    simulate, conf, rules = pure("crm_simulate"), pure("corosync_conf"), pure("packet_rules")
-    votes = pure("corosync_votes")
+    simulate, conf, rules = (
+        pure("pacemaker.crm_simulate"),
+        pure("corosync.conf"),
+        pure("corosync.firewall_syntax"),
+    )
+    votes = pure("corosync.votes")
 
     @fuzz
     def one(seed):
@@ -312,7 +321,7 @@ def test_the_lines_of_tools(pure):
 
 
 def test_a_pillar(site_model, pure):
-    fitted = pure("cmha_corosync").for_version
+    fitted = pure("pillar.corosync_settings").for_version
 
     @fuzz
     def one(seed):
@@ -373,7 +382,7 @@ def test_an_alert(load_file, tmp_path, caplog):
 
 
 def test_an_answer_of_a_host(pure):
-    answers = pure("cmha_answers")
+    answers = pure("master.answers")
     known = list(answers.SHAPES)
 
     @fuzz

@@ -11,7 +11,7 @@ import yaml
 @pytest.fixture(scope="module")
 def leaves(pure):
     """The paths below cmha that pillar may have, each as a tuple of names; of each role and pair once."""
-    rules = pure("cmha_pillar")
+    rules = pure("pillar.schema")
 
     def below(place, path):
         for key, rule in place.items():
@@ -208,7 +208,7 @@ def _words(keys, section, key, rule):
 
 def test_the_page_of_corosyncs_keys(pure, formula):
     page = formula / "docs/corosync-keys.md"
-    written = keys_page(pure("corosync_keys"))
+    written = keys_page(pure("corosync.keys"))
     if os.environ.get("CMHA_GOLDEN") == "write":
         page.write_text(written)
     assert page.read_text() == written
@@ -252,7 +252,7 @@ def test_every_key_of_pillar_is_read(leaves, formula):
 
 def test_the_checks_of_preflight(pure, docs, formula):
     """In preflight's table and in the documentation they are the same, and mean the same."""
-    preflight = pure("cmha_preflight")
+    preflight = pure("checks.preflight")
     words = {
         preflight._ALWAYS: "error",
         preflight._UNLESS_IGNORED: "error, can be ignored",
@@ -279,8 +279,8 @@ def anchor(heading):
 
 def test_every_check_of_preflight_has_an_example(formula):
     """Three words of what it says stand in a test, also of one that nobody may ignore."""
-    tree = ast.parse((formula / "_utils/cmha_preflight.py").read_text())
-    of_fencing = ast.parse((formula / "_utils/cmha_fence_checks.py").read_text())
+    tree = ast.parse((formula / "_utils/_cmha/checks/preflight.py").read_text())
+    of_fencing = ast.parse((formula / "_utils/_cmha/checks/preflight_fencing.py").read_text())
     functions = {
         f"{room}{each.name}": each
         for room, body in (("", tree.body), ("cmha_fence_checks.", of_fencing.body))
@@ -430,7 +430,7 @@ def state_files(pure, formula, **pair):
     pair = {"pair": "cms", "nodes": nodes, "cluster_name": "cmf", "resource": "cm", **pair}
     steps = [
         sls
-        for step in pure("cmha_steps").of_site({"site": "s", "pairs": [pair]})
+        for step in pure("actions.steps").of_site({"site": "s", "pairs": [pair]})
         for sls in step["arguments"].get("sls", ())
     ]
     files = {sls.removeprefix("cmha.") for sls in steps} - {"prepare"} | {"corosync"}
@@ -508,11 +508,11 @@ def test_the_attempts_that_a_transaction_makes(load_file, docs, formula):
 def test_the_limits_that_people_are_told(load_file, docs, formula, formula_yaml):
     page, master = (
         docs[formula / "docs/day-two.md"],
-        (formula / "_utils/cmha_master.py").read_text(),
+        (formula / "_utils/_cmha/master/client.py").read_text(),
     )
     (seconds,) = re.findall(r"^_LONGEST = (\d+)$", master, re.MULTILINE)
     assert f"After {int(seconds) // 60} minutes they give" in page
-    fit = (formula / "_utils/cmha_fit.py").read_text()
+    fit = (formula / "_utils/_cmha/actions/preflight.py").read_text()
     (look,) = re.findall(r"^_OTHERS_WAIT = (\d+)", fit, re.MULTILINE)
     assert f"If hosts need {look} s more for that than all others" in page
     timeouts = formula_yaml("cmha/defaults.yaml")["timeouts"]
@@ -536,14 +536,14 @@ def test_the_times_of_fencing_and_of_the_servers_own_agent(
     pure, load_file, docs, formula, defaults
 ):
     fencing, page = docs[formula / "docs/fencing.md"], docs[formula / "docs/day-two.md"]
-    short = pure("cmha_fence_short")
+    short = pure("fencing.short_form")
     assert (
         f"a monitor every {short._OPERATIONS['monitor']['interval'].removesuffix('s')} s" in fencing
     )
     assert (
         f"tries after {short._META['failure-timeout'].removesuffix('min')} min whether" in fencing
     )
-    recheck = pure("cmha_fencing")._WITH_DEVICES["cluster-recheck-interval"]
+    recheck = pure("fencing.devices")._WITH_DEVICES["cluster-recheck-interval"]
     assert f"The pair gets `cluster-recheck-interval: {recheck}`" in fencing
     device = load_file("_modules/crm_forecast.py")._FOR_A_DEVICE
     assert f"makes status up to {device} seconds slower" in " ".join(fencing.split())
@@ -579,13 +579,13 @@ QUOTED = [
     (
         "day-two.md",
         "no older than the guide's ({})",
-        "_utils/cmha_preflight.py",
+        "_utils/_cmha/checks/preflight.py",
         '_OLDEST_PACEMAKER = "(.+)"',
     ),
     (
         "fencing.md",
         "Pacemaker is older than {}: it",
-        "_utils/cmha_preflight.py",
+        "_utils/_cmha/checks/preflight.py",
         '_FIRST_WITH_UNITS = "(.+)"',
     ),
     (
@@ -604,19 +604,29 @@ QUOTED = [
     (
         "fencing.md",
         "the lower nodeid): by {} s,",
-        "_utils/fence_agents.py",
+        "_utils/_cmha/pacemaker/fence_agents.py",
         r'^_LATER, .* = "(\d+)s"',
     ),
     (
         "fencing.md",
         "and by {} s if the hosts are virtual machines",
-        "_utils/fence_agents.py",
+        "_utils/_cmha/pacemaker/fence_agents.py",
         r'^_LATER, .* "(\d+)s"$',
     ),
     ("README.md", "Pacemaker before {} has no", "_modules/cmha.py", '_FIRST_WITH_ALERTS = "(.+)"'),
     ("server.md", "(a parameter, {})", "cmha/files/server.jinja", r"^STARTING=.*:-(\d+)"),
-    ("quorum-device.md", "TCP {} must be open", "_utils/corosync_totem.py", r"^QNETD_PORT = (\d+)"),
-    ("day-two.md", "That counts for {} s:", "_utils/cmha_orchestration.py", r"^_FRESH = (\d+)"),
+    (
+        "quorum-device.md",
+        "TCP {} must be open",
+        "_utils/_cmha/corosync/totem.py",
+        r"^QNETD_PORT = (\d+)",
+    ),
+    (
+        "day-two.md",
+        "That counts for {} s:",
+        "_utils/_cmha/actions/orchestrate.py",
+        r"^_FRESH = (\d+)",
+    ),
 ]
 
 
@@ -629,7 +639,7 @@ def test_a_number_is_the_codes(docs, formula, page, words, file, constant):  # n
 
 def test_how_far_apart_two_hosts_are_fenced(pure, docs, formula):
     page = docs[formula / "docs/fencing.md"]
-    doubts, refusals = pure("cmha_fence_race"), pure("cmha_fence_refusals")
+    doubts, refusals = pure("fencing.race"), pure("fencing.conflicts")
     assert f"`stonith-timeout` under {refusals._SHORTEST // 1000} s" in page
     assert f"they differ by less than {doubts._APART // 1000} s" in page
     assert f"`pcmk_delay_max` is under {doubts._APART_BY_CHANCE // 1000} s" in page
@@ -649,7 +659,7 @@ def test_every_answer_of_a_host_is_described(pure, formula):
     """Each field, where people look for it: ``salt '*' sys.doc cmha_host``."""
     tree = ast.parse((formula / "_modules/cmha_host.py").read_text())
     described = {each.name: ast.get_docstring(each) for each in tree.body if hasattr(each, "args")}
-    for function, shape in pure("cmha_answers").SHAPES.items():
+    for function, shape in pure("master.answers").SHAPES.items():
         module, _, name = function.partition(".")
         if module == "cmha_host" and name != "plan":
             missing = [field for field in shape if f"``{field}``" not in described[name]]
@@ -658,7 +668,7 @@ def test_every_answer_of_a_host_is_described(pure, formula):
 
 def test_hosts_are_asked_with_the_masters_environment(formula):
     """Else one that compiles pillar anew, or reads the formula's files, answers from its own."""
-    text = (formula / "_utils/cmha_master.py").read_text()
+    text = (formula / "_utils/_cmha/master/client.py").read_text()
     told = set(
         re.findall(r'"(\w+\.\w+)"', text.partition("_IN_AN_ENVIRONMENT = (")[2].partition(")")[0])
     )
@@ -672,7 +682,7 @@ def test_hosts_are_asked_with_the_masters_environment(formula):
         and f'"{path.stem}.{each.name}"' in asked
         and f"{path.stem}.{each.name}" not in told
     ]
-    assert not missing, "write into _IN_AN_ENVIRONMENT of _utils/cmha_master.py"
+    assert not missing, "write into _IN_AN_ENVIRONMENT of _utils/_cmha/master/client.py"
 
 
 def test_every_release_is_documented(formula_yaml, docs, formula):
@@ -806,10 +816,10 @@ def test_no_utility_is_given_a_function_that_needs_salt(formula, kind):
 
 
 def test_an_example_of_sections_can_be_declared(pure, docs, formula):
-    known = {section.key for section in pure("cib_sections").SECTIONS}
+    known = {section.key for section in pure("cib.sections").SECTIONS}
     blocks = re.findall(r"```yaml\n(.*?)```", docs[formula / "docs/cib.md"], re.DOTALL)
     examples = [yaml.safe_load(block) for block in blocks]
     examples = [each for each in examples if {key.removesuffix("_sets") for key in each} <= known]
     assert examples
     for each in examples:
-        assert pure("cib_declared").check_whole(each, "pacemaker")
+        assert pure("cib.declaration").check_whole(each, "pacemaker")

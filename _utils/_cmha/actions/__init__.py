@@ -1,0 +1,1 @@
+"""What an administrator has done: orchestrate, fail over, fence, leave, rejoin, clean."""

@@ -1,0 +1,160 @@
+"""
+The end of a pair: its service goes on without a cluster.
+"""
+
+from _cmha.actions.pair import Pair, in_our_maintenance
+from _cmha.checks import status_service as cmha_service
+from _cmha.master.client import HostError
+
+
+def __virtual__():
+    return True
+
+
+def clean(opts, site, pair, keep, confirm=False):
+    """
+    Take a pair apart: its service goes on, without a cluster, on one host, where it starts at boot again.
+
+    opts, site, pair
+        See ``cmha_reconfigure.reconfigure``.
+    keep
+        Name or minion id of the node where the service goes on.
+    confirm
+        Do it. Without it only the steps are listed.
+
+    Returns a mapping: ``steps``, lines on what is, or would be, done; ``next``, a line on what to do now;
+    ``error``, a line, or ``None``.
+    """
+    return _Clean(opts, site, pair).run(keep, confirm)
+
+
+_IN_MAINTENANCE = ("online", "in maintenance")
+
+
+class _Clean(Pair):
+    action = "clean"
+
+    def run(self, keep, confirm):
+        done = {"steps": [], "next": None, "error": None}
+        try:
+            name, report = self.node(keep), self.health()
+            states = set(report["nodes"].values())
+            # one that was interrupted when one host was stopped goes on
+            is_begun = report["maintenance"] == "cmha" and states <= {"stopped", *_IN_MAINTENANCE}
+            if states not in ({"online"}, {"stopped"}) and not is_begun:
+                seen = ", ".join(f"{node} is {state}" for node, state in report["nodes"].items())
+                raise HostError(
+                    f"refused: {seen}; both hosts have to be online in their cluster, or both stopped"
+                )
+            active = self.active_node(report) if states == {"online"} else None
+            seen = report["service"]["seen"]
+            if active and seen != [active]:
+                raise HostError(
+                    f"refused: Pacemaker has {self.resource} on {active}, and it runs on "
+                    f"{' and '.join(seen) or 'no host'}; see salt-run cmha.status"
+                )
+            if active is None:
+                self._refuse_second(name, seen)
+            elif active != name:
+                self.refuse_unless_it_moves(report, active, name)
+            steps = self._steps(report, name, active, name in seen or active is not None)
+            if not confirm:
+                done["steps"] = [line for lines, _ in steps for line in lines]
+                done["next"] = "nothing was touched; confirm=True does it"
+            else:
+                for lines, take in steps:
+                    take()
+                    done["steps"] += lines
+                done["next"] = (
+                    f"take the pair {self.pair['pair']} out of the site's pillar now, and cmha out of the "
+                    "pillar's and the states' top.sls for these hosts: a highstate would switch the start at "
+                    "boot off again. The packages are still there"
+                )
+        except HostError as error:
+            done["error"] = f"{error}{self._way_back() if confirm else ''}"
+        return done
+
+    def _refuse_second(self, keep, seen):
+        """Without a cluster nobody sees two of them."""
+        others = [node for node in seen if node != keep]
+        if others:
+            raise HostError(
+                f"refused: {self.pair['service']} runs on {' and '.join(others)}, outside the cluster. Keep "
+                f"it there, with keep={others[0]}, or stop it there first: "
+                f"{cmha_service.how_to_stop(self.pair)}"
+            )
+
+    def _way_back(self):
+        if not in_our_maintenance(self.master, self.hosts):
+            return ""
+        return (
+            f". The cluster stays in maintenance mode: {self.resource} is left as it is, and nothing fails "
+            "over. Mend what is wrong, and clean again; or run the orchestration: the pair stays, and its "
+            "cluster leaves that mode"
+        )
+
+    def _steps(self, report, keep, active, runs):
+        """In their order: the lines that say it, and what does it."""
+        both = " and ".join(self.hosts)
+        steps = []
+        if active not in (None, keep):
+            steps.append(
+                (
+                    [f"move {self.resource} from {active} to {keep}"],
+                    lambda: self.move_and_verify(report, active, keep),
+                )
+            )
+        if active:
+            steps.append(
+                (
+                    [f"maintenance mode, so that {self.resource} runs on"],
+                    lambda: self._enter_maintenance(keep),
+                )
+            )
+        steps.append(([f"stop Pacemaker and Corosync on {both}"], self._stop_cluster))
+        gone = [
+            "take cmha's files, firewall rules and the cluster's configuration away (set aside as *.removed)",
+            f"{self.pair['service']} starts at boot on {self.host_of[keep]}, and on no other host",
+        ]
+        if not runs:
+            gone.append(
+                f"nobody starts {self.pair['service']}; when you want it, on {self.host_of[keep]}: service "
+                f"{self.pair['service']} start"
+            )
+        if report["others"]:
+            gone.append(
+                f"nobody looks after {' and '.join(report['others'])} any more, or starts it at boot, as the "
+                "cluster did"
+            )
+        steps.append((gone, lambda: self._take_apart(keep, runs)))
+        return steps
+
+    def _enter_maintenance(self, keep):
+        host = self.host_of[keep]
+        self.enter_maintenance(host)
+        where = self.master.need([host], "crm.started", self.resource)[host]
+        if where != [keep]:
+            raise HostError(
+                f"{self.resource} runs on {' and '.join(where) or 'no host'}, and not on {keep}; nothing was "
+                "taken apart"
+            )
+
+    def _stop_cluster(self):
+        self.master.need_rest(self.hosts)
+        with self.step(f"stop Pacemaker and Corosync on {' and '.join(self.hosts)}", self.hosts):
+            self.master.need(self.hosts, "corosync.stop")
+
+    def _take_apart(self, keep, runs):
+        with self.step(f"take the pair apart, {self.resource} stays on {keep}", self.hosts):
+            self.apply(self.hosts, "cmha.clean", cmha_clean={"keep": self.host_of[keep]})
+            if runs:
+                self._verify_alone(keep)
+
+    def _verify_alone(self, keep):
+        answers = self.master.need(self.hosts, "service.status", self.pair["service"])
+        for host, runs in answers.items():
+            if runs is not (self.name_of[host] == keep):
+                raise HostError(
+                    f"{self.pair['service']} {'runs' if runs else 'is stopped'} on {host}, where it should "
+                    f"{'be stopped' if runs else 'run'}"
+                )

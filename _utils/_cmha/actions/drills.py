@@ -1,0 +1,64 @@
+"""
+The drill of a failover at several sites.
+"""
+
+import contextlib
+
+from _cmha.actions import failover as cmha_failover
+from _cmha.actions import fence as cmha_fence
+from _cmha.actions.orchestrate import at_once
+from _cmha.master import lock as cmha_lock
+from _cmha.master.batching import each
+from _cmha.master.client import line_on
+
+
+def __virtual__():
+    return True
+
+
+def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
+    """
+    Drill pairs, one after another, or some at once.
+
+    opts
+        The master's configuration.
+    pairs
+        By site, a pair as ``cmha.sites`` lists it.
+    by_fencing
+        See ``cmha_fence.drill``; else ``cmha_failover.failover`` moves the service there and back.
+    batch
+        See ``cmha_orchestration.at_once``.
+    fail_fast
+        After so many have gone wrong no other is begun; ``False`` for no such end.
+
+    Returns by site, of those that were begun, what either of these returns, or only ``error``, a line.
+    """
+    begun, done = [], {}
+
+    def at(site, pair):
+        begun.append(site)
+        try:
+            done[site] = _drill(opts, site, pair, by_fencing)
+        except (Exception, KeyboardInterrupt) as error:
+            done[site] = {"error": line_on(error)}
+        return {"failed": done[site]["error"]}
+
+    def goes_on():
+        wrong = [one for one in done.copy().values() if one["error"]]  # others add to it meanwhile
+        return not fail_fast or len(wrong) < fail_fast
+
+    # who interrupts it is told by the sites, each of which has ended
+    with contextlib.suppress(KeyboardInterrupt, SystemExit):
+        each(opts, "sites done", pairs, at, at_once(batch, len(pairs)), goes_on)
+    # who interrupts it twice doesn't wait for them
+    still = {"error": "interrupted, and still under way; salt-run cmha.status says where it ends"}
+    return {**dict.fromkeys(begun, still), **done}
+
+
+def _drill(opts, site, pair, by_fencing):
+    with cmha_lock.held(opts, site, "failover") as busy:
+        if busy:
+            return {"error": busy}
+        if by_fencing:
+            return cmha_fence.drill(opts, site, pair)
+        return cmha_failover.failover(opts, site, pair, drill=True)

@@ -1,0 +1,229 @@
+"""
+A node is fenced on a person's word: the proof that fencing works, and the end of a host that hangs.
+"""
+
+import time
+
+from _cmha.actions.pair import Pair
+from _cmha.checks.host_state import SILENT
+from _cmha.master.client import HostError, is_silent
+
+_ONLINE = "online"
+
+
+def __virtual__():
+    return True
+
+
+def fence(opts, site, pair, host, confirm=False, is_off=False):  # noqa: PLR0917
+    """
+    Show what it would mean to fence a node, and, confirmed, have Pacemaker do it.
+
+    opts, site, pair
+        See ``cmha_reconfigure.reconfigure``.
+    host
+        Minion id of the host.
+    confirm
+        Fence it. Without it nothing is touched.
+    is_off
+        It has no power, as a person has seen: Pacemaker, which waits for its end, is told so instead.
+
+    Returns a mapping: ``host``; ``by``, the node that has it fenced, or is told; ``service`` (see
+    ``cmha_status.judge``); ``done``, lines on what was done; ``next``, a line on what to do now, or
+    ``None``; ``error``, a line, or ``None``.
+    """
+    return _Fence(opts, site, pair).run(host, confirm, is_off)
+
+
+def drill(opts, site, pair):
+    """
+    Have the node fenced where the service is, and see that it starts on the other one.
+
+    opts, site, pair
+        See ``cmha_reconfigure.reconfigure``.
+
+    Returns what ``fence`` does; ``host`` is ``None`` when nobody knows where the service is.
+    """
+    return _Fence(opts, site, pair).drill()
+
+
+class _Fence(Pair):
+    action = "fence"
+
+    def run(self, host, confirm, is_off):
+        return (self._confirmed_off if is_off else self._run)(self.health(), host, confirm)
+
+    def drill(self):
+        report = self.health()
+        try:
+            active = self.active_node(report)
+        except HostError as error:
+            nothing = {"host": None, "by": None, "done": [], "next": None}
+            return {**nothing, "service": report["service"], "error": str(error)}
+        return self._run(report, self.host_of[active], confirm=True)
+
+    def _begun(self, report, host):
+        name = self.name_of[host]
+        peer = self.peer_of(name)
+        done = {"host": host, "by": peer, "done": [], "next": None, "error": None}
+        done["service"] = report["service"]
+        return name, peer, done
+
+    def _confirmed_off(self, report, host, confirm):
+        name, peer, done = self._begun(report, host)
+        try:
+            self._refuse_without(report, peer)
+            self._refuse_unless_silent(host)
+            if name in report["fencing"]["to_be_ended"]:
+                raise HostError(
+                    f"refused: {peer} still hears {name} in the cluster, so it is on; take its power away "
+                    "first"
+                )
+            if report["quorum"] is False and self.pair["device"]:
+                raise HostError(
+                    f"refused: {peer} has no quorum, as the quorum device doesn't vote; mend that first"
+                )
+            # without quorum it may wait for the node, and not say so
+            if name not in report["fencing"]["unclean"] and report["quorum"] is not False:
+                raise HostError(
+                    f"refused: Pacemaker isn't waiting for {name} to be fenced; see salt-run cmha.status"
+                )
+            if not confirm:
+                done["next"] = (
+                    f"first make sure that {host} has no power, and can't get it back (its plugs are out). "
+                    f"Then salt-run cmha.fence node={host} is_off=True confirm=True tells Pacemaker that "
+                    f"{host} is off, and {self.resource} starts on {peer}. If {host} is on after all, "
+                    f"{self.resource} then runs on both hosts"
+                )
+                return done
+            peer_host = self.host_of[peer]
+            with self.step(f"tell {peer} that {name} is off", [peer_host]):
+                self.master.need([peer_host], "fencing.confirm_off", name)
+            line = f"Pacemaker was told that {name} is off"
+            done["done"].append(line)
+            self._follow(line, peer, done["done"])
+            done["next"] = f"when {host} works again: salt-run cmha.rejoin node={host} confirm=True"
+        except HostError as error:
+            done["error"] = str(error)
+        return done
+
+    def _refuse_unless_silent(self, host):
+        """What it says of its cluster may be an error: that it says anything counts. And nobody may take one
+        for silent that couldn't be asked."""
+        answer = self.master.ask([host], "test.ping")[host]
+        if not is_silent(answer):
+            raise HostError(f"refused: {host} answers this master, so it is on")
+        if answer.state != SILENT:
+            raise HostError(f"refused, since nobody can tell whether {host} is on: {answer}")
+
+    def _run(self, report, host, confirm):
+        name, peer, done = self._begun(report, host)
+        where = report["service"]["nodes"]
+        runs_here = name in where
+        try:
+            self._refuse(report, name, peer, runs_here)
+            if not confirm:
+                then = f", and {self.resource} starts on {peer}" if runs_here else ""
+                if not where:
+                    then = f". {self.resource} runs on no host now; nobody can foresee whether it starts then"
+                back = "leaves it off" if name in self.pair["leaves_off"] else "gives it back"
+                done["next"] = (
+                    f"salt-run cmha.fence node={host} confirm=True takes its power away, without a shutdown, "
+                    f"and {back}{then}"
+                )
+                return done
+            began = time.monotonic()
+            self._fence(name, peer, done["done"])
+            self._need_end_of(host, began)
+            if where:
+                self._follow(f"{name} was fenced", peer, done["done"])
+            else:
+                done["done"].append(self._where_it_is(peer))
+            done["next"] = self._way_back(host, name)
+        except HostError as error:
+            done["error"] = str(error)
+        return done
+
+    def _way_back(self, host, name):
+        first = (
+            f"switch {host} on, which stays off as pillar has it. "
+            if name in self.pair["leaves_off"]
+            else ""
+        )
+        if self.pair["start_on_boot"] == "always":
+            return f"{first}{host} boots, and joins its cluster by itself (start_on_boot: always)"
+        return (
+            f"{first}when {host} has booted, and you have looked: salt-run cmha.rejoin node={host} "
+            "confirm=True"
+        )
+
+    def _need_end_of(self, host, began):
+        """A device that switches another host off, or nothing, says all the same that it has done it. By how
+        long the host has been up, and not by its clock, which may be wrong after a boot."""
+        up = self.master.ask([host], "cmha_causes.up")[host]
+        if isinstance(up, (int, float)) and up > time.monotonic() - began:
+            raise HostError(
+                f"{host} was never off, though Pacemaker takes it for fenced: its fence device switches "
+                f"another host, or nothing. {self.resource} may run on both hosts now, see salt-run "
+                "cmha.status; correct the device in pillar, and run the orchestration"
+            )
+
+    def _refuse_without(self, report, peer):
+        peer_host = self.host_of[peer]
+        if peer_host in report["silent"]:
+            raise HostError(f"refused, nothing was fenced: {report['silent'][peer_host]}")
+        if report["nodes"][peer] != _ONLINE:
+            raise HostError(
+                f"refused, nothing was fenced: {peer} has to be online, and is {report['nodes'][peer]}"
+            )
+
+    def _refuse(self, report, name, peer, runs_here):
+        peer_host = self.host_of[peer]
+        self._refuse_without(report, peer)
+        if runs_here:
+            survival = report["survival"].get(name, {})
+            if survival.get("takes_over") != peer:
+                why = "; ".join(survival.get("why") or report["problems"])
+                raise HostError(
+                    f"refused, nothing was fenced: nobody would take {self.resource} over: {why}"
+                )
+        why = [] if runs_here else report["depends"]
+        why = why or self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
+        if why:
+            raise HostError(f"refused, nothing was fenced: {'; '.join(why)}")
+
+    def _fence(self, name, peer, done):
+        peer_host = self.host_of[peer]
+        with self.step(f"fence {name} from {peer}", [peer_host]):
+            try:
+                seen = self.master.need([peer_host], "fencing.fence", name)[peer_host]
+            except HostError as error:
+                if not is_silent(error):
+                    raise
+                raise HostError(
+                    f"{error}. It was to fence {name}. Perhaps the fence device for {name} has switched "
+                    f"{peer} off: first of all compare the addresses of both devices in pillar with "
+                    "the hosts' own. Then both may be off, and stay off: switch them on by hand, correct "
+                    "pillar, and run the orchestration"
+                ) from None
+        done.append(f"{name} was fenced in {seen['seconds']:.1f} s: {seen['said']}")
+
+    def _where_it_is(self, peer):
+        peer_host = self.host_of[peer]
+        self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
+        return f"{self.resource} runs on {' and '.join(where) or 'no host, as before'}"
+
+    def _follow(self, action, peer, done):
+        peer_host = self.host_of[peer]
+        with self.step(f"wait for {self.resource} on {peer}", [peer_host]):
+            longest = self.pair["timeouts"]["started"]
+            self.master.need([peer_host], "crm_resource.comes_up", self.resource, peer, longest)
+            where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
+            answer = self.master.need([peer_host], "crm_resource.check", self.resource)[peer_host]
+        if where != [peer] or not answer["running"]:
+            raise HostError(
+                f"{action}, but {self.resource} runs on {' and '.join(where) or 'no node'}: "
+                f"{answer['text']}; see salt-run cmha.status"
+            )
+        done.append(f"{self.resource} runs on {peer}")

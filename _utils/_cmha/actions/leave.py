@@ -1,0 +1,146 @@
+"""
+A host leaves its cluster in order, for patches, a repair or a boot; ``cmha_rejoin`` takes it back.
+"""
+
+from _cmha.actions.pair import Pair
+from _cmha.checks import outlook as cmha_outlook
+from _cmha.master.client import HostError
+from _cmha.pacemaker import feature_sets as pacemaker_versions
+
+
+def __virtual__():
+    return True
+
+
+def leave(opts, site, pair, host, confirm=False):
+    """
+    Take a host out of its cluster while its peer serves; the service moves there first where it has to.
+
+    opts, site, pair
+        See ``cmha_reconfigure.reconfigure``.
+    host
+        Minion id of the host.
+    confirm
+        Do it. Without it only the steps are listed.
+
+    Returns a mapping: ``host``; ``steps``, lines on what is, or would be, done; ``next``, a line on what to
+    do now; ``error``, a line, or ``None``.
+    """
+    return _Leave(opts, site, pair).run(host, confirm)
+
+
+class _Leave(Pair):
+    action = "leave"
+
+    def run(self, host, confirm):
+        done = {"host": host, "steps": [], "next": None, "error": None}
+        name = self.name_of[host]
+        peer = self.peer_of(name)
+        way_back = f"salt-run cmha.rejoin node={host} confirm=True"
+        try:
+            report = self.health()
+            if report["nodes"][name] == "stopped":
+                self._see_that_it_is_out(report, host, confirm)
+                done["next"] = f"nothing: {name} is out of its cluster already. Back: {way_back}"
+                return done
+            active = self.active_node(report)
+            self._refuse(report, host, active)
+            staying = [each for each in self.hosts if each != host or not confirm]
+            for line, take in self._steps(report, host, active, peer):
+                if confirm:
+                    take()
+                done["steps"].append(line)
+            then = "nothing was touched; confirm=True does it"
+            if confirm:
+                then = self._what_now(host, peer, way_back)
+            done["next"] = "; ".join(
+                [*pacemaker_versions.mixed(report["pacemaker"], staying), then]
+            )
+        except HostError as error:
+            done["error"] = str(error)
+        return done
+
+    def _what_now(self, host, peer, way_back):
+        by_itself = (
+            ". It comes back by itself when it boots (start_on_boot: always)"
+            if self.pair["start_on_boot"] == "always"
+            else ""
+        )
+        return (
+            f"{host} can be patched, repaired and booted now. Nobody takes over from {peer} until it is "
+            f"back: {way_back}{by_itself}"
+        )
+
+    def _see_that_it_is_out(self, report, host, confirm):
+        """Something may be left, as Corosync after a leave that was interrupted."""
+        if self.name_of[host] in report["service"]["seen"]:
+            raise HostError(
+                f"refused: {self.resource} runs on {host}, outside the cluster; the orchestration takes it in"
+            )
+        if confirm:
+            self.master.need([host], "corosync.leave")
+
+    def _refuse(self, report, host, active):
+        name = self.name_of[host]
+        peer = self.peer_of(name)
+        faults = [report["silent"][host]] if host in report["silent"] else []
+        faults += [f"{host}: {line}" for line in report["hangs"].get(host, [])]
+        if report["maintenance"] != "off":
+            faults.append(
+                f"the cluster is in maintenance mode: {self.resource} would run on where it is, and nobody "
+                "would see it"
+            )
+        if active == peer:
+            faults += self._why_not_served(report, peer)
+        if self.host_of[peer] not in report["silent"]:
+            faults += self._why_ended(peer)
+        if faults:
+            raise HostError(f"refused: {'; '.join(faults)}")
+        if active == name:
+            self.refuse_unless_it_moves(report, active, peer)
+
+    def _why_not_served(self, report, peer):
+        """Why the service that its peer has wouldn't go on without the host that leaves."""
+        host = self.host_of[peer]
+        if host in report["silent"]:
+            yield report["silent"][host]
+        elif report["nodes"][peer] != "online":
+            yield f"{peer}, where {self.resource} is, is {report['nodes'][peer]}"
+        elif peer not in report["service"]["seen"]:
+            yield f"{self.resource} doesn't run on {peer}, where Pacemaker has it started"
+        elif report["service"]["answers"].get(peer) is False:
+            yield f"{self.resource} gives no page on {peer}, and may need {self.peer_of(peer)} soon"
+        yield from (f"{host}: {line}" for line in report["hangs"].get(host, []))
+        yield from report["depends"]
+        if host in report["unsure"]:
+            yield f"nobody can tell whether {self.resource} goes on alone: {report['unsure'][host]}"
+
+    def _why_ended(self, peer):
+        """SBD without a disk counts the hosts itself."""
+        host = self.host_of[peer]
+        if self.master.need([host], "crm_forecast.ended_alone")[host]:
+            yield (
+                f"the watchdog of {host} ends it as soon as it is alone (SBD without a disk); a quorum "
+                "device that votes lets it go on"
+            )
+
+    def _steps(self, report, host, active, peer):
+        """In their order: the line that says it, and what does it."""
+        if active != peer:
+            yield (
+                f"move {self.resource} from {active} to {peer}",
+                lambda: self.move_and_verify(report, active, peer),
+            )
+        yield f"stop Pacemaker and Corosync on {host}", lambda: self._stop(host, peer)
+
+    def _stop(self, host, peer):
+        # after a move it is another question than before
+        faults = list(self._why_not_served(self.health(), peer))
+        if faults:
+            raise HostError(f"{host} stays in its cluster: {'; '.join(faults)}")
+        with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
+            self.master.need([host], "corosync.leave")
+        report = self.health()
+        if report["service"]["nodes"] != [peer] or report["service"]["seen"] != [peer]:
+            lines = report["problems"] or cmha_outlook.outlook(report)
+            raise HostError(f"{host} has left its cluster, but {'; '.join(lines)}")

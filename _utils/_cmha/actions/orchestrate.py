@@ -1,0 +1,423 @@
+"""
+How the orchestration works at sites: at each the steps of ``cmha_steps``, one after the other; at all sites
+side by side. What it applies on hosts are the formula's state files.
+"""
+
+import contextlib
+import functools
+import time
+
+import salt.utils.state
+
+from _cmha.actions import certify as cmha_qdevice
+from _cmha.actions import pair as cmha_pair
+from _cmha.actions import postponed as cmha_postponed
+from _cmha.actions import reconfigure as cmha_reconfigure
+from _cmha.actions import steps as cmha_steps
+from _cmha.actions import unchanged as cmha_idle
+from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import status as cmha_status
+from _cmha.master import batching as cmha_together
+from _cmha.master import lock as cmha_lock
+from _cmha.master.client import HostError, Interrupted, Master, busy, line_on
+from _cmha.master.progress import announced
+from _cmha.util import state_returns
+
+# In this one hosts wait for each other: it is begun on both, or on none.
+_MEET = "cmha.start"
+
+# Seconds for which that waits for other sites that do the same
+_AT_ONCE = 0.5
+
+# Where a step with one of these fails, a host may not have looked at its SBD since maintenance mode was left
+_UNGUARDED = frozenset(("cmha.managed", "cmha.sbd_guard"))
+
+# Of sites that weren't begun, so many are named
+_NAMED = 10
+
+# What ends a site's work, and not that of others: a defect, too, and who interrupts it
+_BROKEN = (Exception, KeyboardInterrupt, SystemExit)
+
+# Seconds for which it counts that preflight has seen a pair with nothing to do, beside those that a look at
+# all hosts takes the master: else each look at a thousand would be old at its end
+_FRESH = 60
+# and that it has found nothing wrong: with a batch, a site's turn may come hours later
+_STANDS = 300
+
+
+class _Refused(HostError):
+    """Nothing was begun at a site, since it can't be worked on any more."""
+
+
+def __virtual__():
+    return True
+
+
+def at_sites(opts, sites, batch=None, fail_fast=None, canary=None, refused=()):  # noqa: PLR0917
+    """
+    Work at sites side by side. One that fails, or is slow, holds no other up. Each is locked while it is
+    worked at, and no longer.
+
+    opts
+        The master's configuration.
+    sites, batch, fail_fast, canary, refused
+        See the state ``cmha.at_sites``.
+
+    Returns a mapping: ``steps``, by name the return of a state, for each step that was tried; ``result`` and
+    ``comment`` of the whole.
+    """
+    return _AtSites(opts, fail_fast).run(sites, batch, canary, refused)
+
+
+class _AtSites:
+    def __init__(self, opts, fail_fast):
+        self._opts, self._fail_fast = opts, fail_fast
+        self._steps, self._failed, self._begun, self._well = {}, [], [], []
+        self._broken = 0  # how many of those that failed had begun to work
+        self._interrupted = False
+        self._fresh = _FRESH
+
+    def run(self, sites, batch, canary, refused):
+        hosts = sum(len(pair["nodes"]) for site in sites for pair in site.get("pairs", ()))
+        self._fresh += hosts * cmha_together.FOR_A_HOST
+        for site in sites:  # preflight has locked them all, and the last may be begun hours later
+            cmha_lock.give_back(self._opts, site["site"])
+        of_name = {site["site"]: site for site in sites}
+        first = {canary: of_name.pop(canary)} if canary in of_name else {}
+        self._work(first, None)
+        if not self._failed and not self._interrupted:
+            self._work(of_name, at_once(batch, len(of_name)))
+        left = [site["site"] for site in sites if site["site"] not in self._begun]
+        # who interrupts it twice doesn't wait for them
+        ended = {*left, *self._failed, *self._well}
+        under_way = [site["site"] for site in sites if site["site"] not in ended]
+        foreseen = any(each["result"] is None for each in self._steps.values())
+        less = self._failed or left or under_way or refused or not sites
+        return {
+            "steps": self._steps,
+            "result": False if less else None if foreseen else True,
+            "comment": _summary(
+                len(self._well), len(sites), sorted(self._failed), under_way, left, refused
+            ),
+        }
+
+    def _work(self, of_name, at_most):
+        # who interrupts it is told by the sites, each of which has ended
+        try:
+            cmha_together.each(self._opts, "sites done", of_name, self._at, at_most, self._goes_on)
+        except (KeyboardInterrupt, SystemExit):
+            self._interrupted = True
+
+    def _do(self, step):
+        """What one site can't go on with is no other's concern, nor is a defect."""
+        try:
+            return do(self._opts, step)
+        except _BROKEN as error:
+            return _failed(step, line_on(error))
+
+    def _goes_on(self):
+        return not self._fail_fast or self._broken < self._fail_fast
+
+    def _at(self, name, site):
+        self._begun.append(name)
+        with self._alone(name) as busy:
+            try:
+                warnings = _looked_at_again(site)
+                steps = self._steps_of(site)
+            except _BROKEN as error:
+                done = _failed(site["steps"][0], line_on(error))
+                return self._ended_by(name, done, not isinstance(error, _Refused))
+            for step in steps:
+                # who interrupts it twice doesn't wait for it
+                self._steps[step["name"]] = _failed(step, "interrupted, and still under way")
+                done = _failed(step, busy) if busy else self._do(step)
+                if warnings and step is steps[0]:
+                    done = {**done, "warnings": [*warnings, *done.get("warnings", ())]}
+                self._steps[step["name"]] = done
+                if done["result"] is False:
+                    return self._ended_by(name, done, not busy)
+        self._well.append(name)
+        return {}
+
+    def _ended_by(self, name, done, was_begun):
+        self._steps[done["name"]] = done
+        self._failed.append(name)
+        self._broken += was_begun
+        return {"failed": f"{done['name'].removeprefix(f'{name} ')}: {done['comment']}"}
+
+    def _alone(self, name):
+        if self._opts["test"]:
+            return contextlib.nullcontext()
+        return cmha_lock.held(self._opts, name, "orchestrate")
+
+    def _steps_of(self, site):
+        """Where others came first, or were slow, a pair that had nothing to do may have something by now."""
+        functions = {step["function"] for step in site["steps"]}
+        if "idle" not in functions or time.time() - site["asked"] < self._fresh:
+            return site["steps"]
+        return cmha_steps.of_site(site, cmha_idle.seen_again(self._opts, site))
+
+
+def _looked_at_again(site):
+    """Refuses a site that preflight couldn't wait for, or saw long ago, if something is wrong there. Returns
+    the warnings that nobody has had yet."""
+    if not site.get("late") and time.time() - site["asked"] <= _STANDS:
+        return []
+    wrong, warnings = cmha_postponed.looked_at(site["site"])
+    if wrong:
+        raise _Refused("; ".join(wrong))
+    return warnings if site.get("late") else []
+
+
+def _failed(step, why):
+    return {"name": step["name"], "result": False, "changes": {}, "comment": why}
+
+
+def _summary(well, number, failed, under_way, left, refused):  # noqa: PLR0917
+    some = [*left[:_NAMED], "…"] if len(left) > _NAMED else left
+    kinds = (
+        (failed, "failed", failed),
+        (under_way, "interrupted, and still under way", under_way),
+        (left, "not begun", some),
+        (refused, "refused by preflight", refused),
+    )
+    parts = [f"{len(names)} {what}: {', '.join(named)}" for names, what, named in kinds if names]
+    return "; ".join([*parts, f"{well} of {number + len(refused)} sites went well"])
+
+
+def at_once(batch, number):
+    """
+    How many sites are begun at once.
+
+    batch
+        A number, a percentage, as text, or ``None`` for all.
+    number
+        How many sites there are.
+    """
+    if batch is None:
+        return None
+    text = str(batch)
+    return max(1, number * int(text[:-1]) // 100) if text.endswith("%") else int(text)
+
+
+def do(opts, step):
+    """
+    One step.
+
+    opts
+        The master's configuration.
+    step
+        See ``cmha_steps.of_site``.
+
+    Returns the return of a state.
+    """
+    return _FUNCTIONS[step["function"]](opts, step["name"], **step["arguments"])
+
+
+def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
+    """
+    Apply state files on hosts, and say so while it goes on: events under ``cmha/``, lines on the terminal.
+
+    opts
+        The master's configuration.
+    name, site, pair, hosts, sls
+        See the state ``cmha.step``.
+    then
+        What is called with the return where that went well, and gives the return of the step.
+
+    Returns the return of a state; in its ``changes`` what the hosts returned that changed something, or
+    failed, as Salt's ``salt.state`` has it.
+    """
+    what = name.removeprefix(f"{site} {pair['pair']}: ")
+    sls = [sls] if isinstance(sls, str) else sls
+    with announced(opts, site, pair["pair"], "orchestrate", what=what, hosts=hosts) as outcome:
+        ret = _applied(opts, name, hosts, sls)
+        if ret["result"] and then:
+            ret = then(ret)
+        is_over = ret.pop("interrupted", False)
+        if ret["result"] is False and hosts == [pair.get("qnetd")] and not is_over:
+            ret = _without_device(opts, pair, ret)
+        if ret["result"] is False and _UNGUARDED.intersection(sls) and not is_over:
+            ret = _guarded(opts, pair, ret)
+        if ret["result"] is False:
+            ret = _with_way_back(opts, pair, ret)
+            outcome["failed"] = ret["comment"]
+    return ret
+
+
+def verify(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
+    """
+    As ``apply``; and where that went well, warn of what ``cmha_status.warnings`` finds: what is seen counts,
+    and not that every step went well. A cluster that is still in cmha's maintenance mode is a failure.
+
+    opts, name, site, pair, hosts, sls
+        See ``apply``.
+    """
+    return apply(opts, name, site, pair, hosts, sls, functools.partial(_as_seen, opts, site, pair))
+
+
+def _as_seen(opts, site, pair, ret):
+    try:
+        (report,) = cmha_pair.health(opts, [(site, pair)])
+    except HostError as error:  # it was interrupted
+        return {
+            **ret,
+            "result": False,
+            "comment": f"{ret['comment']}. {error}",
+            "interrupted": True,
+        }
+    warnings = cmha_status.warnings(report)
+    if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
+        return {**ret, "result": False, "comment": ". ".join([ret["comment"], *warnings])}
+    if warnings:
+        ret["warnings"] = [*ret.get("warnings", []), *warnings]
+    return {**ret, "comment": ". ".join([ret["comment"], *cmha_outlook.outlook(report)])}
+
+
+def certify(opts, name, site, pair):
+    """
+    See ``cmha_qdevice.certify``.
+
+    opts, name, site, pair
+        See ``apply``.
+    """
+    ret = {"name": name, **cmha_qdevice.certify(opts, site, pair, opts["test"])}
+    return _with_way_back(opts, pair, ret) if ret["result"] is False else ret
+
+
+def _without_device(opts, pair, ret):
+    """A device that the pair had before, and is broken now, keeps no stopped pair from its start."""
+    if not cmha_qdevice.was_set_up(opts, pair):
+        return ret
+    line = f"{ret['comment']}. The pair goes on without the vote of its quorum device"
+    return {**ret, "result": True, "comment": line, "warnings": [line]}
+
+
+def _guarded(opts, pair, ret):
+    """One host has left maintenance mode, and what the other one's SBD needs may not have come. Each is asked
+    by itself: a step waits for no busy host once it has failed on another."""
+    if not pair["has_fence_devices"]:
+        return ret
+    answers, said = ret["changes"].get("ret", {}), [ret["comment"]]
+    for host in (node["id"] for node in pair["nodes"]):
+        is_lost = answers.get(host) is False
+        seen = {} if is_lost else _applied(opts, ret["name"], [host], ["cmha.sbd_guard"])
+        if is_lost or seen["result"] is False:
+            said.append(f"Whether fencing would end {host} isn't seen; see salt-run cmha.status")
+        if seen.get("interrupted"):
+            break
+    return {**ret, "comment": ". ".join(said)}
+
+
+def _with_way_back(opts, pair, ret):
+    way_back = cmha_reconfigure.way_back(opts, pair)
+    return {**ret, "comment": ". ".join(filter(None, (ret["comment"], way_back)))}
+
+
+def reconfigure(opts, name, site, pair):
+    """
+    See ``cmha_reconfigure.reconfigure``.
+
+    opts, name, site, pair
+        See ``apply``.
+    """
+    return {"name": name, **cmha_reconfigure.attempt(opts, site, pair, opts["test"])}
+
+
+def idle(opts, name, comment, warnings=(), verified=None):
+    """
+    Nothing is done. Where it is seen that all is well, the events of the step are sent.
+
+    opts
+        The master's configuration.
+    name, comment, warnings, verified
+        See the state ``cmha.idle``.
+    """
+    if verified:
+        site, pair, hosts = (verified[key] for key in ("site", "pair", "hosts"))
+        what = name.removeprefix(f"{site} {pair}: ")
+        with announced(opts, site, pair, "orchestrate", what=what, hosts=hosts):
+            pass
+    ret = {"name": name, "result": True, "changes": {}, "comment": comment}
+    return {**ret, "warnings": list(warnings)} if warnings else ret
+
+
+_FUNCTIONS = {
+    "idle": idle,
+    "step": apply,
+    "verified": verify,
+    "certified": certify,
+    "reconfigured": reconfigure,
+}
+
+
+def _applied(opts, name, hosts, sls):
+    """A host that is busy with other states gets these when it has done those."""
+    # what both hosts have to begin together isn't held back for other sites
+    master = Master(opts, patience=_AT_ONCE if _MEET in sls else None)
+    options = {"test": True} if opts["test"] else {}
+    answers, left, comments = {}, hosts, []
+    try:
+        if _MEET in sls:
+            master.need_rest(hosts)
+        while left:
+            answers.update(master.ask_once(left, "state.apply", ",".join(sls), **options))
+            left = list(busy(answers))
+            done = [each for host, each in answers.items() if host not in left]
+            if not left or not all(map(_went_well, done)):
+                break
+            comments.append(f"{' and '.join(left)} had other states to do first")
+            master.need_rest(left)
+    except HostError as error:  # it was interrupted, or others don't end
+        ended = {"interrupted": isinstance(error, Interrupted)}
+        return {**_ret(opts, name, answers, str(error)), **ended}
+    return _ret(opts, name, answers, None, comments)
+
+
+def _ret(opts, name, answers, wrong, comments=()):
+    """The return of a state that had these answers, by host; ``wrong``: a line on what else ended it."""
+    failed = {host: _why(each) for host, each in answers.items() if not _went_well(each)}
+    changed = [host for host, each in answers.items() if host not in failed and _changes(each)]
+    kept = {
+        host: False if isinstance(each, HostError) else each
+        for host, each in answers.items()
+        if host in failed or host in changed
+    }
+    if wrong:
+        said, result = [wrong], False
+    elif failed:
+        why = [
+            f"{host}: {each}" if not each.startswith(host) else each
+            for host, each in failed.items()
+        ]
+        said, result = [f"Run failed on minions: {', '.join(failed)}", *why], False
+    else:
+        said, result = [_went(answers, changed)], None if opts["test"] and changed else True
+    return {
+        "name": name,
+        "result": result,
+        "changes": {"out": "highstate", "ret": kept} if kept else {},
+        "comment": ". ".join([*comments, *said]),
+    }
+
+
+def _went(answers, changed):
+    rest = [host for host in answers if host not in changed]
+    updated = f". Updating {', '.join(changed)}" if changed else ""
+    same = f". No changes made to {', '.join(rest)}" if rest else ""
+    return f"States ran successfully{updated}{same}"
+
+
+def _went_well(answer):
+    return isinstance(answer, dict) and salt.utils.state.check_result(answer, recurse=True)
+
+
+def _changes(answer):
+    return any(each.get("changes") for each in answer.values() if isinstance(each, dict))
+
+
+def _why(answer):
+    """In one line why states didn't go well on a host."""
+    if isinstance(answer, HostError):
+        return str(answer)
+    return state_returns.why_failed(answer) or "it answered without a state"

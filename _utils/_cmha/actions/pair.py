@@ -1,0 +1,315 @@
+"""
+What every action with a pair starts from: who asks its hosts, and how the pair is.
+"""
+
+from _cmha.checks import status as cmha_status
+from _cmha.master import arguments as cmha_typed
+from _cmha.master import batching as cmha_together
+from _cmha.master.client import HostError, Master
+from _cmha.pacemaker import crm_mon
+
+# What a host has to know of its pair, whatever pillar says
+_KNOWN = ("resource", "service", "port")
+
+_IN_THE_CLUSTER = ("online", "standby", "in maintenance")
+
+# Seconds for which a job waits for others where none can come
+_AT_ONCE = 0.001
+
+
+def __virtual__():
+    return True
+
+
+def health(opts, pairs):
+    """
+    How pairs are, by one look at all their hosts at once.
+
+    opts
+        The master's configuration.
+    pairs
+        A list of pairs, each a site's name and a pair as ``cmha.sites`` lists it.
+
+    Returns a list of what ``cmha_status.judge`` says of each.
+    """
+    answers = _facts(Master(opts), pairs)
+    return [_judged(site, pair, answers) for site, pair in pairs]
+
+
+def seen(opts, pairs):
+    """
+    As ``health``, for who works at no site yet; and which pillar hosts see.
+
+    opts, pairs
+        See ``health``.
+
+    Returns what ``health`` does; and by minion id a digest of the pillar that the host sees, if it says so.
+    """
+    # whoever is asked the same is in one list already: no job waits for others
+    answers = _facts(Master(opts, patience=_AT_ONCE), pairs)
+    digests = {
+        host: each["pillar"]
+        for of_pair in answers.values()
+        for host, each in of_pair.items()
+        if not isinstance(each, HostError) and each.get("pillar")
+    }
+    return [_judged(site, pair, answers) for site, pair in pairs], digests
+
+
+def _facts(master, pairs):
+    """What hosts say, by what is known of their pair: a host may be in two while it goes from one to another.
+    Those of which the same is known are one job: each host returns what it was asked, so that mustn't grow
+    with the number of pairs."""
+    of_known = {}
+    for _, pair in pairs:
+        of_known.setdefault(_known(pair), []).extend(node["id"] for node in pair["nodes"])
+    if not of_known:
+        return {}
+    tables = master.opts.get("cmha_tables")
+    more = {"tables": tables} if tables else {}
+    of = ", ".join(f"{site} {pair['pair']}" for site, pair in pairs[:3])
+    with master.printed(f"{of}{', …' if len(pairs) > 3 else ''}: status"):
+        return cmha_together.each(
+            master.opts,
+            None,
+            of_known,
+            lambda known, hosts: master.ask(
+                hosts, "cmha_host.health", dict(zip(_KNOWN, known), **more)
+            ),
+        )
+
+
+def _known(pair):
+    return tuple(pair[key] for key in _KNOWN)
+
+
+def _judged(site, pair, answers):
+    here = {node["id"]: answers[_known(pair)][node["id"]] for node in pair["nodes"]}
+    silent = {host: each for host, each in here.items() if isinstance(each, HostError)}
+    facts = {host: each for host, each in here.items() if host not in silent}
+    return cmha_status.judge({**pair, "site": site}, facts, silent)
+
+
+def exports(opts, pairs, secrets):
+    """
+    The configuration of pairs' clusters, as pillar data; all pairs side by side.
+
+    opts, pairs
+        See ``health``.
+    secrets
+        Show secrets, and don't mask them.
+
+    Returns a list of what ``crm.export`` says, or a ``HostError``, or ``None`` where the cluster runs on no
+    host.
+    """
+    return side_by_side(opts, pairs, lambda _, pair: _exported(Master(opts), pair, secrets))
+
+
+def _exported(master, pair, secrets):
+    running = master.ask([node["id"] for node in pair["nodes"]], "crm.running")
+    host = next((each for each, answer in running.items() if answer is True), None)
+    if host:
+        return master.ask([host], "crm.export", secrets)[host]
+    return next((answer for answer in running.values() if isinstance(answer, HostError)), None)
+
+
+def in_our_maintenance(master, hosts):
+    """
+    Whether a pair is in the maintenance mode that cmha has entered.
+
+    master, hosts
+        Who asks, and a list of the pair's minion ids.
+
+    Where the cluster is stopped, the CIB on the disk tells.
+    """
+    answers = master.ask(hosts, "maintenance.status").values()
+    return any(isinstance(each, dict) and each["on"] and each["ours"] for each in answers)
+
+
+def side_by_side(opts, pairs, work):
+    """
+    What is done with each of some pairs, at the same time.
+
+    opts, pairs
+        See ``health``.
+    work
+        A function of a site's name and a pair.
+
+    Returns a list of what ``work`` returned.
+    """
+    of_name = {f"{site} {pair['pair']}": (site, pair) for site, pair in pairs}
+    what = "pairs looked at" if len({site for site, _ in pairs}) > 1 else None
+    done = cmha_together.each(opts, what, of_name, lambda _, where: work(*where))
+    return [done[name] for name in of_name]
+
+
+class Pair:
+    """A pair and the master that asks its hosts. ``action`` names, in events, what is done."""
+
+    action = None
+
+    def __init__(self, opts, site, pair):
+        self.master, self.site, self.pair = Master(opts), site, pair
+        self.resource = pair["resource"]
+        self.hosts = [node["id"] for node in pair["nodes"]]
+        self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
+        self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
+
+    def health(self):
+        return _judged(self.site, self.pair, _facts(self.master, [(self.site, self.pair)]))
+
+    def node(self, said):
+        """The name of the node that is meant: by its minion id first, see ``cmha_typed.nodes``."""
+        if said in self.name_of:
+            return self.name_of[said]
+        meant = cmha_typed.nodes(said, self.pair["nodes"])
+        if len(meant) != 1:
+            known = " and ".join(self.host_of)
+            raise HostError(f"the pair {self.pair['pair']} has no node {said}; it has {known}")
+        return meant[0]["name"]
+
+    def peer_of(self, name):
+        return next(each for each in self.host_of if each != name)
+
+    def step(self, what, hosts):
+        return self.master.announced(self.site, self.pair["pair"], self.action, what, hosts)
+
+    def apply(self, hosts, *sls, **pillar):
+        """Applies state files to this pair; what is wrong in pillar about another one is not its concern."""
+        only = {"cmha_only": {"pair": self.pair["pair"]}}
+        self.master.apply(hosts, *sls, pillar={**only, **pillar})
+
+    def enter_maintenance(self, host):
+        with self.step("enter maintenance mode", [host]):
+            self.master.need([host], "maintenance.enter")
+
+    def active_node(self, report):
+        where = report["service"]["nodes"]
+        if len(where) != 1:
+            raise HostError(f"refused: {report['problems'][0]}")
+        if where[0] not in self.host_of:
+            raise HostError(
+                f"refused: {self.resource} runs on {where[0]}, which is no node of this pair"
+            )
+        return where[0]
+
+    def refuse_unless_it_moves(self, report, active, target, *back):
+        """``back``: nodes to which the service is to come back afterwards."""
+        self._refuse_unless_ready(report, active, target, *back)
+        self._refuse_unless_foreseen(report, active, target)
+        self.refuse_unless_it_stays(active, target)
+
+    def _refuse_unless_ready(self, report, active, *targets):
+        faults = {
+            fault: None
+            for target in targets
+            for fault in _why_not_ready(report, self.resource, target, self.host_of[target])
+        }
+        if faults:
+            raise HostError(f"refused, {self.resource} stays on {active}: {'; '.join(faults)}")
+
+    def _refuse_unless_foreseen(self, report, active, target):
+        """What Pacemaker says that it would do, before it is asked to, without what earlier moves have left
+        behind."""
+        trial = {"cmha-trial": {"rsc": self.resource, "node": target, "score": "INFINITY"}}
+        gone = {"locations": [each["id"] for each in self.move_constraints(report)]}
+        host = self.host_of[target]
+        plan = self.master.need([host], "crm.plan", {"locations": trial}, gone)[host]
+        moves = [each for each in plan["effects"] if each["what"] == self.resource]
+        if not any(each["where"].endswith(f"-> {target}") for each in moves):
+            said = "; ".join(f"{each['action']} ({each['where']})" for each in moves) or "nothing"
+            why = report["survival"].get(active, {}).get("why") or ["see its constraints"]
+            raise HostError(
+                f"refused, {self.resource} stays on {active}: Pacemaker would not move it to {target}. It "
+                f"would do this instead: {said}; {'; '.join(why)}"
+            )
+
+    def refuse_unless_it_stays(self, active, target):
+        """When the move is done, nothing holds it there; what draws it elsewhere would move it once more."""
+        host = self.host_of[target]
+        after = self.master.need([host], "crm_forecast.after_move", self.resource, target)[host]
+        if after != [target]:
+            there = " and ".join(after) or "no node"
+            why = f"a move to {target} wouldn't last. Pacemaker would then start it on {there}"
+            if active == target:
+                why = f"only what an earlier move left holds it there, and not on {there}"
+            raise HostError(
+                f"refused, {self.resource} stays on {active}: {why}. See crm_simulate -L -s for the cause: a "
+                "preference for a node, with a higher score than resource-stickiness"
+            )
+
+    def move_constraints(self, report):
+        return [each for each in report["leftovers"] if each["resource"] == self.resource]
+
+    def clear_moves(self, report):
+        """Clears what interrupted moves have left behind; returns its ids."""
+        left = self.move_constraints(report)
+        if left:
+            host = self._live_host(report)
+            with self.step("clear the constraints that an earlier move left", [host]):
+                self.master.need([host], "crm_resource.clear", self.resource)
+        return [each["id"] for each in left]
+
+    def _live_host(self, report):
+        seen = report["nodes"]
+        live = [
+            self.host_of[name] for each in _IN_THE_CLUSTER for name in seen if seen[name] == each
+        ]
+        if not live:
+            raise HostError(
+                "refused: no host is in its cluster, and can clear what a move has left"
+            )
+        return live[0]
+
+    def move_and_verify(self, report, active, target):
+        self.clear_moves(report)
+        self.move(active, target)
+        self.verify(target)
+
+    def move(self, active, target):
+        """Moves the service; returns what a client saw of it. What the agents say is for ``verify``."""
+        host = self.host_of[target]
+        with self.step(f"move {self.resource} from {active} to {target}", [host]):
+            seen = self.master.need(
+                [host], "cmha_move.move", self.resource, target,
+                [node["address"] for node in self.pair["nodes"]], self.pair["port"],
+                self.pair["timeouts"]["started"], service=self.pair["service"],
+            )[host]  # fmt: skip
+        return {
+            "from": active,
+            "to": target,
+            **{key: seen[key] for key in ("away", "seen_by", "overcome")},
+        }
+
+    def verify(self, active):
+        """The agent itself says on each host what Pacemaker believes."""
+        try:
+            answers = self.master.need(self.hosts, "crm_resource.check", self.resource)
+        except HostError as error:
+            raise HostError(
+                f"{self.resource} was started on {active}; that it runs there alone isn't verified: {error}"
+            ) from None
+        for host, answer in answers.items():
+            expected = self.name_of[host] == active
+            if answer["running"] is not expected:
+                raise HostError(
+                    f"{self.resource} should {'run' if expected else 'be stopped'} on {host}, but its "
+                    f"resource agent there says rc {answer['rc']}: {answer['text']}"
+                )
+
+
+def _why_not_ready(report, resource, target, host):
+    if host in report["silent"]:
+        yield report["silent"][host]
+    elif report["nodes"][target] != "online":
+        yield f"{target} is {report['nodes'][target]}"
+    for line in report["unable"].get(host, []) + report["hangs"].get(host, []):
+        yield f"{host}: {line}"
+    if report["maintenance"] != "off":
+        yield "the cluster is in maintenance mode"
+    for each in report["failures"]:
+        if (each["resource"], each["node"]) == (resource, target):
+            yield (
+                f"{crm_mon.failure(each)} ({each['when']}); when that is mended: "
+                f"crm_resource --cleanup --resource {resource}"
+            )

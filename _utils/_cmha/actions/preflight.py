@@ -1,0 +1,431 @@
+"""
+Whether sites can be worked on: preflight, at all of them side by side.
+"""
+
+import functools
+import threading
+import time
+from collections import namedtuple
+
+import salt.utils.extmods
+
+from _cmha.actions import postponed as cmha_postponed
+from _cmha.actions import steps as cmha_steps
+from _cmha.checks import host_state as cmha_presence
+from _cmha.checks import preflight as cmha_preflight
+from _cmha.corosync import quorum_device
+from _cmha.fencing import devices as cmha_fencing
+from _cmha.master import arguments as cmha_typed
+from _cmha.master import fileserver as cmha_served
+from _cmha.master import lock as cmha_lock
+from _cmha.master import lookup as cmha_known
+from _cmha.master.batching import each, how_many
+from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
+from _cmha.pillar import site as cmha_site
+from _cmha.pillar import site_list as cmha_sites
+from _cmha.util import code_digest as cmha_code
+
+Preflighted = namedtuple("Preflighted", "sites errors warnings refused")
+Preflighted.__doc__ = """
+What was seen of sites: a list of mappings, each what ``look`` says of one, and ``site``, its model; all that
+is wrong, and all warnings, two lists of lines; and the names of those that can't be worked on.
+"""
+
+
+def __virtual__():
+    return True
+
+
+# Seconds for which several sites wait for the hosts of one, when all others have answered
+_OTHERS_WAIT = 40
+
+# The hosts of so many pairs get their pillars within the seconds for which each listens for the other
+_FEW_PAIRS = threading.Semaphore(8)
+# Seconds for which these wait for others, who wait for them
+_AT_ONCE = 0.1
+
+
+def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=False, ours=None):
+    """
+    Find sites, and see whether they can be worked on.
+
+    opts, only
+        See ``cmha_known.found``.
+    pair
+        Name of a pair; the default is all.
+    all_answer
+        Only sites whose hosts all answer.
+    alone
+        Only sites where nobody else is at work. Whoever asks has those that can be worked on for itself then.
+    deep
+        See, too, whether there is anything to do.
+    ours
+        See ``cmha_master.fitness``; without it this master syncs its own modules where they are others.
+
+    Returns a ``Preflighted``.
+    """
+    pair = cmha_typed.name(pair)
+    left_out, looked_at = {}, {}  # by site: a line that says why; what was seen there
+    taken = set()  # the sites that this process has for itself
+
+    def see(found, due):
+        # what was held against these may have been an old pillar of another site
+        due = {*due, *(name for name, each in looked_at.items() if _is_judged_by_others(each))}
+        models = [site for site in found.models if site["site"] in due]
+        for name in due:
+            left_out.pop(name, None)
+            looked_at.pop(name, None)
+        if alone:
+            models = _without(left_out, models, _busy(opts, models))
+            mine = [site["site"] for site in models]
+            # of several, each is locked when its turn comes: a slow host would keep others from all of them
+            if len(found.models) > 1:
+                _give_back(opts, mine)
+                taken.difference_update(mine)
+            else:
+                taken.update(mine)
+        chosen = {
+            site["site"]: [each for each in site["pairs"] if not pair or each["pair"] == pair]
+            for site in models
+        }
+        at_devices = found.models + (_others(opts, chosen, found.models) if only else [])
+        code = ours or (_synced(opts) if models else None)
+        seen = look(opts, chosen, found.pillars, code, at_devices, deep, len(found.models) > 1)
+        for name, each_one in seen.items():
+            if deep:
+                again = functools.partial(
+                    look, opts, {name: chosen[name]}, found.pillars, code, at_devices
+                )
+                cmha_postponed.put_off(name, functools.partial(_said_of, name, again))
+            if each_one["late"]:
+                each_one.update(wrong=[], warnings=[], silent={}, seen={})
+        if all_answer:
+            lines = {name: _lost_line(name, each["silent"]) for name, each in seen.items()}
+            models = _without(
+                left_out, models, {name: line for name, line in lines.items() if line}
+            )
+        looked_at.update({site["site"]: {"site": site, **seen[site["site"]]} for site in models})
+        return {name: each["digests"] for name, each in seen.items()}
+
+    found = cmha_known.settled(opts, only, cmha_known.hosts(opts, only), see)
+    unread, lost = cmha_known.missing(opts, only, found)
+    cmha_known.remember(opts, found.models)
+    names = [site["site"] for site in found.models]
+    if alone and not taken:
+        left = [each["site"] for each in looked_at.values() if each["pairs"] and not each["wrong"]]
+        if len(left) == 1:  # it has no turn to wait for
+            _without(left_out, left, _busy(opts, left))
+            taken.update(names)
+    seen = [looked_at[name] for name in names if name in looked_at and name not in left_out]
+    fit = {each["site"]["site"] for each in seen if not each["wrong"]}
+    worked_at = {each["site"]["site"] for each in seen if each["pairs"] and not each["wrong"]}
+    # one whose pillar was right when it was taken may be none of them any more; or it has no such pair
+    _give_back(opts, taken - worked_at)
+    errors = [
+        *cmha_known.errors(found),
+        *(left_out[name] for name in names if name in left_out),
+        *cmha_known.nowhere(pair, found.models, only),
+        *(line for each in seen for line in each["wrong"]),
+    ]
+    warnings = [line for each in seen for line in each["warnings"]] + lost
+    return Preflighted(seen, errors, warnings, sorted({*found.pillars, *unread} - fit))
+
+
+def is_interrupted(error):
+    """
+    Whether an error means that a person has interrupted this process, or a question to hosts.
+
+    error
+        An exception. For the runner, which can't import its class.
+    """
+    return isinstance(error, (Interrupted, KeyboardInterrupt, SystemExit))
+
+
+def _said_of(name, look_again):
+    """What is wrong with a site, and warnings, by a look at it alone."""
+    seen = look_again()[name]
+    lost_ = _lost_line(name, seen["silent"])
+    return [lost_] if lost_ else seen["wrong"], seen["warnings"]
+
+
+def _is_judged_by_others(seen):
+    return seen["taken"] or any(pair["fencing"].get("shared") for pair in seen["pairs"])
+
+
+def _without(left_out, models, lines):
+    """The sites but those that there is a line for, which are left out by it."""
+    left_out.update(lines)
+    return [site for site in models if site["site"] not in lines]
+
+
+def _busy(opts, models):
+    """By site that this process can't have for itself, a line that says why."""
+    lines = {site["site"]: cmha_lock.take(opts, site["site"], "orchestrate") for site in models}
+    return {name: line for name, line in lines.items() if line}
+
+
+def _give_back(opts, names):
+    for name in names:
+        cmha_lock.give_back(opts, name)
+
+
+def _others(opts, chosen, meant):
+    """The models of sites, beside those that are meant, that have a device of one of the chosen pairs."""
+    pairs = [(site, pair) for site, pairs in chosen.items() for pair in pairs]
+    if not any(quorum_device.declared(pair) or cmha_fencing.has_devices(pair) for _, pair in pairs):
+        return []
+    # it would take minutes to compile the pillars of a thousand; those kept say whose have to be
+    names = {model["site"] for model in meant}
+    of_all = cmha_known.found(opts, None, doubted=()).models
+    kept = [model for model in of_all if model["site"] not in names]
+    processors = cmha_fencing.processors(kept)
+    others = {
+        other
+        for site, pair in pairs
+        for _, _, other, _ in cmha_fencing.of_other_sites(site, pair, processors)
+    }
+    others |= {
+        model["site"]
+        for model in kept
+        for site, pair in pairs
+        if quorum_device.taken_for_another(site, pair, [model])
+    }
+    return cmha_known.found(opts, sorted(others)).models if others else []
+
+
+def _synced(opts):
+    """The digest of the modules that hosts get from this master; it has what it needs of them itself then."""
+    ours, current = cmha_served.code(opts)
+    if not current:
+        for kind in cmha_code.OF_MASTER:
+            salt.utils.extmods.sync(opts, kind, saltenv=opts["saltenv"])
+    return ours
+
+
+def lost(opts, models, answers):
+    """
+    Sites with a host that doesn't answer.
+
+    opts
+        The master's configuration.
+    models
+        A list of sites.
+    answers
+        By host, what it has just answered to another question: it isn't asked again.
+
+    Returns by site a line that says which.
+    """
+    hosts = {node["id"] for site in models for node in cmha_sites.nodes(site)}
+    unheard = {host: str(each) for host, each in answers.items() if is_silent(each)}
+    unheard.update(silent(opts, hosts - answers.keys()))
+    lines = {}
+    for site in models:
+        ids = [node["id"] for node in cmha_sites.nodes(site)]
+        lines[site["site"]] = _lost_line(
+            site["site"], {host: unheard[host] for host in ids if host in unheard}
+        )
+    return {name: line for name, line in lines.items() if line}
+
+
+def _lost_line(site, unheard):
+    """``None`` where each host answers."""
+    said = "; ".join(unheard[host] for host in sorted(unheard))
+    return f"site {site}: nothing was done there: {said}" if said else None
+
+
+def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noqa: PLR0917
+    """
+    Look at pairs of sites.
+
+    opts
+        The master's configuration.
+    chosen
+        By site, a list of models of pairs.
+    pillars
+        By site, its pillar.
+    ours
+        See ``cmha_master.fitness``.
+    models
+        Those of all sites, where pairs have a device that other sites may have, too.
+    deep
+        See, too, whether there is anything to do.
+    several
+        Whether there is more than one site to work at, be it looked at now or not.
+
+    Returns by site a mapping: ``pairs`` as they can be worked on; ``wrong`` and ``warnings``, lists of lines;
+    ``seen``, by host what ``cmha_look.everything`` says, where that was asked; ``silent``, by host that
+    doesn't answer a line; ``late``, whether hosts are only slow, and other sites shouldn't wait for them;
+    ``digests``, a set: of the pillar that the hosts see; ``asked``, when they were, in
+    seconds of the epoch; ``taken``, whether its quorum device would take a pair for another one.
+    """
+
+    processors = cmha_fencing.processors(models)
+    longest = _OTHERS_WAIT if deep and several else None
+
+    def at(name, pairs):
+        try:
+            return seen_at(name, pairs)
+        except HostError:  # it was interrupted
+            raise
+        except Exception as error:  # a defect is no other site's concern
+            wrong = [
+                f"site {name}: preflight ended with {error!r}, a defect of cmha; nothing was done"
+            ]
+            return {
+                **_nothing_seen(),
+                "pairs": pairs,
+                "wrong": wrong,
+                "late": False,
+                "taken": False,
+            }
+
+    def seen_at(name, pairs):
+        taken = _taken_at_device(name, pairs, models)
+        pairs, unheard = _with_devices_that_answer(opts, name, pairs)
+        pairs = [_beside_others(name, pair, processors) for pair in pairs]
+        seen = _preflight(opts, name, pillars[name], pairs, ours, deep, longest)
+        return {
+            "pairs": pairs,
+            "wrong": seen["wrong"] + taken,
+            "warnings": unheard + seen["warnings"],
+            "seen": seen["seen"],
+            "silent": seen["silent"],
+            "late": bool(longest and seen["late"]) and seen["late"] == set(seen["silent"]),
+            "digests": seen["digests"],
+            "asked": seen["asked"],
+            "taken": bool(taken),
+        }
+
+    return each(opts, "sites looked at", chosen, at)
+
+
+def silent(opts, minions):
+    """
+    Ask minions whether they are there.
+
+    opts
+        The master's configuration.
+    minions
+        A set of minion ids.
+
+    Returns by minion that doesn't answer what is said instead.
+    """
+    answers = ask(opts, sorted(minions), "test.ping") if minions else {}
+    return {minion: str(answer) for minion, answer in answers.items() if answer is not True}
+
+
+def _with_devices_that_answer(opts, site, pairs):
+    """Pairs, and a line for each whose quorum device's minion doesn't answer. To such a pair the device is
+    somebody else's: it is left as it is, and what it has to be for that is for preflight to see."""
+    asked = {pair["qnetd"] for pair in pairs if pair["qnetd"]}
+    unheard = silent(opts, asked)
+    lines = [
+        f"site {site}, pair {pair['pair']}: {pair['qnetd']}, the minion of its quorum device, "
+        "doesn't answer this master; the device is left as it is"
+        for pair in pairs
+        if pair["qnetd"] in unheard
+    ]
+    return [{**pair, "qnetd": None} if pair["qnetd"] in unheard else pair for pair in pairs], lines
+
+
+def _beside_others(site, pair, processors):
+    """A pair, with what its fence devices have in common with those of other sites."""
+    shared = [
+        f"{device} is at {address}, as the device of {node} of site {other}: fencing would switch that host "
+        "off instead; set the right address, or, where each site has its own management network, preflight: "
+        "{ignore: [other sites]}"
+        for device, address, other, node in cmha_fencing.of_other_sites(site, pair, processors)
+    ]
+    return {**pair, "fencing": {**pair["fencing"], "shared": shared}}
+
+
+def _taken_at_device(site, pairs, models):
+    """A line for each pair that its quorum device would take for another one, of whatever site."""
+    problems = {pair["pair"]: quorum_device.taken_for_another(site, pair, models) for pair in pairs}
+    return [
+        f"site {site}, pair {name}: pillar cmha:pairs:{name}:cluster_name: {problem}"
+        for name, problem in problems.items()
+        if problem
+    ]
+
+
+def _nothing_seen():
+    return {
+        "wrong": [],
+        "warnings": [],
+        "seen": {},
+        "silent": {},
+        "late": set(),
+        "digests": set(),
+        "asked": time.time(),
+    }
+
+
+def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
+    """What is wrong with pairs of a site, and what their hosts say."""
+    found = _nothing_seen()
+    digest = cmha_site.digest(pillar)
+    for hosts, sls in _questions(pairs, deep):
+        asked = time.time()
+        answers = fitness(opts, hosts, ours, sls, longest)
+        answered = time.time()
+        if deep:
+            there = {
+                host: each for host, each in answers.items() if not isinstance(each, Exception)
+            }
+            found["seen"].update(there)
+            answered -= min((each["spent"] for each in there.values()), default=0)
+            answers.update({host: each["fitness"] for host, each in there.items()})
+        for pair in pairs:
+            if pair["nodes"][0]["id"] in hosts:
+                answers.update(_tried_among_few(opts, pair, answers, longest))
+                _judge(site, pair, answers, (digest, asked, answered), found)
+        found["silent"].update(
+            {host: str(each) for host, each in answers.items() if is_silent(each)}
+        )
+        found["late"].update(host for host, each in answers.items() if is_late(each))
+    return found
+
+
+def _tried_among_few(opts, pair, answers, longest):
+    """Facts of hosts that didn't hear each other, with another try. Each begins to listen when it has its
+    pillar: among hundreds, one may be done before the other one has it."""
+    here, _ = _of_pair(pair, answers)
+    if how_many() == 1 or not cmha_preflight.is_unheard(pair, here):
+        return {}
+    if not _FEW_PAIRS.acquire(timeout=longest):
+        said = "has had no turn yet to try once more whether it hears its peer"
+        return {host: HostError(f"{host} {said}", cmha_presence.LATE) for host in here}
+    try:
+        again = Master(opts, _AT_ONCE, longest).ask(list(here), "cmha_host.ports")
+    finally:
+        _FEW_PAIRS.release()
+    return {
+        host: said if isinstance(said, HostError) else {**here[host], "ports": said["ports"]}
+        for host, said in again.items()
+    }
+
+
+def _questions(pairs, deep):
+    """Hosts that are asked the same, with the state files that it is about: all at once where that can be."""
+    of_sls = {}
+    for pair in pairs:
+        sls = ",".join(cmha_steps.state_files(cmha_sites.outlined(pair))) if deep else None
+        of_sls.setdefault(sls, []).extend(node["id"] for node in pair["nodes"])
+    return [(hosts, sls) for sls, hosts in of_sls.items()]
+
+
+def _of_pair(pair, answers):
+    """By host of a pair, its facts; and a line for each that has given none."""
+    here = {node["id"]: answers[node["id"]] for node in pair["nodes"]}
+    errors = [str(each) for each in here.values() if isinstance(each, Exception)]
+    return {host: each for host, each in here.items() if not isinstance(each, Exception)}, errors
+
+
+def _judge(site, pair, answers, of_question, found):
+    at = f"site {site}, pair {pair['pair']}: "
+    here, errors = _of_pair(pair, answers)
+    found["digests"].update(each["pillar"] for each in here.values())
+    wrong, less = cmha_preflight.judge(pair, here, *of_question) if here else ([], [])
+    found["wrong"] += [at + line for line in errors + wrong]
+    found["warnings"] += [at + line for line in less]

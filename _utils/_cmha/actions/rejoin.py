@@ -1,0 +1,271 @@
+"""
+A host that was down comes back into its cluster, when a person has seen why.
+"""
+
+import re
+
+from _cmha.actions.pair import Pair
+from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import status_fencing as cmha_fenced
+from _cmha.checks import status_service as cmha_service
+from _cmha.master.client import HostError
+from _cmha.pacemaker import crm_mon
+from _cmha.pacemaker import feature_sets as pacemaker_versions
+from _cmha.util import commands as cmha_advice
+
+
+def __virtual__():
+    return True
+
+
+def rejoin(opts, site, pair, host, confirm=False):
+    """
+    Show why a host is out of its cluster, and, confirmed, bring it back.
+
+    opts, site, pair
+        See ``cmha_reconfigure.reconfigure``.
+    host
+        Minion id of the host.
+    confirm
+        Start its cluster. Without it nothing is touched.
+
+    Returns a mapping: ``host``; ``service`` (see ``cmha_status.judge``); ``failures``; ``fenced``, a line on
+    the last time that Pacemaker fenced it, or ``None``; ``causes`` (see ``cmha_causes.causes``); ``done``,
+    lines on what was done; ``next``, a line on what to do now, or ``None``; ``error``, a line, or ``None``.
+    """
+    return _Rejoin(opts, site, pair).run(host, confirm)
+
+
+# Of a node that is neither in its cluster nor out of it
+_ON_ITS_WAY = {
+    "pending": (
+        "is joining its cluster; try again in a minute. If it goes on joining, see there: journalctl "
+        "--unit=pacemaker"
+    ),
+    "shutting down": "is leaving its cluster; try again when that has ended",
+}
+
+
+class _Rejoin(Pair):
+    action = "rejoin"
+
+    def run(self, host, confirm):
+        name, peer = self.name_of[host], self.peer_of(self.name_of[host])
+        done = {"host": host, "done": [], "next": None, "error": None, "causes": None}
+        report = self.health()
+        failures = [each for each in report["failures"] if each["node"] == name]
+        fenced = report["fencing"]["last"].get(name)
+        done["fenced"] = self._how_fenced(name, peer, fenced) if fenced else None
+        done.update(service=report["service"], failures=failures)
+        try:
+            if host in report["silent"]:
+                raise HostError(report["silent"][host])
+            if host in report["hangs"]:
+                raise HostError(f"{host}: {_what_to_do_with(host, report['hangs'][host])}")
+            state = report["nodes"][name]
+            if state in ("offline", "unclean"):
+                raise HostError(
+                    f"{host}: its cluster runs, and is {state} for {peer}: they don't hear each other; see "
+                    "the network and the firewalls between them"
+                )
+            if state in _ON_ITS_WAY:
+                raise HostError(f"{host} {_ON_ITS_WAY[state]}")
+            out = state == "stopped"
+            if not out and not failures:
+                done["next"] = self._nothing(report, name)
+                return done
+            done["causes"] = self.master.need([host], "cmha_causes.causes")[host]
+            self._refuse(report, name, peer, done["causes"]["service"])
+            left = self._drawn_back(report, name) if out else []
+            moves = self._moves_back(report, name, peer, left)
+            if not confirm:
+                what = "starts its cluster" if out else "cleans up"
+                done["next"] = self._what_it_does(host, peer, what, left, moves)
+            else:
+                if left:
+                    self._clear(name, peer, left, done["done"])
+                done["done"] += [moves] if moves else []
+                self._bring_back(host, name, out, done["done"])
+                self._forgive(report, peer, done["done"])
+                done["done"] += cmha_outlook.outlook(self.health())
+        except HostError as error:
+            done["error"] = str(error)
+        return done
+
+    def _nothing(self, report, name):
+        state = report["nodes"][name]
+        why = _why_it_takes_nothing_over(report) if state != "online" else []
+        if state == "online" and not report["service"]["nodes"]:
+            why = [f"but {self.resource} runs on no host, see salt-run cmha.status"]
+        return "; ".join([f"nothing: {name} is in the cluster ({state})", *why])
+
+    def _what_it_does(self, host, peer, what, left, moves):
+        line = f"when you know why: salt-run cmha.rejoin node={host} confirm=True, which {what}"
+        if left:
+            line += (
+                f", and first clears {' and '.join(left)}: that is left of a move, and would take "
+                f"{self.resource} away from {peer}"
+            )
+        return f"{line}. {moves}" if moves else line
+
+    def _how_fenced(self, name, peer, event):
+        """With the reason, which the peer's log has: it was the one that decided. Where a person did, that
+        would be the reason of an earlier fencing."""
+        host, line = self.host_of[peer], cmha_fenced.line(name, event)
+        if str(event["asked_by"]).startswith("stonith_admin"):
+            return line
+        why = self.master.ask([host], "cmha_causes.why_fenced", name)[host]
+        return f"{line}; why: {why}" if isinstance(why, str) else line
+
+    def _drawn_back(self, report, name):
+        """What a move to that node has left behind, when the node died: it would be done after all."""
+        return [
+            each["id"]
+            for each in self.move_constraints(report)
+            if each["node"] == name and each["id"].startswith("cli-prefer")
+        ]
+
+    def _moves_back(self, report, name, peer, left):
+        """Whether Pacemaker takes the service away from the peer as soon as the node is there, and no failure
+        counts any more."""
+        if report["service"]["nodes"] != [peer] or report["nodes"][peer] != "online":
+            return None
+        host = self.host_of[peer]
+        then = self.master.need(
+            [host], "crm_forecast.after_return", self.resource, name, cleared=left
+        )[host]
+        if then == [peer]:
+            return None
+        return (
+            f"Pacemaker then moves {self.resource} from {peer} to {' and '.join(then) or 'no host'}, and it "
+            "is away meanwhile: a constraint draws it there, with a higher score than resource-stickiness"
+        )
+
+    def _clear(self, name, peer, left, done):
+        host = self.host_of[peer]
+        with self.step(f"clear what a move to {name} has left", [host]):
+            self.master.need([host], "crm_resource.clear", self.resource, node=name)
+        done.append(f"{' and '.join(left)} is cleared, so {self.resource} stays on {peer}")
+
+    def _refuse(self, report, name, peer, service):
+        host, peer_host = self.host_of[name], self.host_of[peer]
+        # Pacemaker still lists what ran there when it left in order
+        elsewhere = [node for node in report["service"]["nodes"] if node != name]
+        if report["nodes"][name] != "stopped":
+            return
+        if report["nodes"][peer] == "stopped":
+            then = pacemaker_versions.apart(report["pacemaker"])
+            start = f"{cmha_advice.orchestrate(self.site, self.pair['pair'])} starts both"
+            raise HostError(
+                f"the cluster doesn't run on {peer} either, so nothing has failed over. When you know why: "
+                f"{then or start}"
+            )
+        if report["nodes"][peer] == "silent":
+            raise HostError(
+                f"nobody knows whether {self.resource} runs on {peer_host}: {report['silent'][peer_host]}. "
+                f"If {peer_host} has no power, and won't get it back soon: on {host}, service "
+                f"{self.pair['service']} start. When both hosts are there again, the orchestration takes it "
+                f"into the cluster{self._until_then(peer_host)}"
+            )
+        if service not in ("running", "stopped") and elsewhere:
+            raise HostError(
+                f"nobody can tell whether {self.resource} is stopped on {host}: {service}; mend that first"
+            )
+        if service == "running" and elsewhere:
+            raise HostError(
+                f"{self.resource} on {host} is {service}, outside the cluster, while it runs on "
+                f"{' and '.join(elsewhere)}; stop it there first: {cmha_service.how_to_stop(self.pair)}"
+            )
+        self._refuse_older(host, peer_host)
+        planned = self.master.need([peer_host], "cmha_host.pending", planned=True)[peer_host]
+        if planned["corosync"]:
+            keys = ", ".join(planned["corosync"])
+            raise HostError(
+                f"pillar has other values than the running Corosync of {peer} for {keys}: {name} might not "
+                f"find it; run the orchestration, which starts {name} and changes both"
+            )
+        if planned.get("sbd"):
+            raise HostError(
+                f"pillar has other values than the SBD of {peer} for {', '.join(planned['sbd'])}: {name} "
+                f"might run on when it is fenced; run the orchestration, which starts {name} and changes both"
+            )
+
+    def _until_then(self, peer_host):
+        if self.pair["start_on_boot"] != "always":
+            return ""
+        return (
+            f". Until then keep {peer_host} from booting: its cluster starts by itself (start_on_boot: "
+            f"always), and with it a second {self.pair['service']}"
+        )
+
+    def _refuse_older(self, host, peer_host):
+        """Pacemaker lets nobody join who has become too old, and whose controller ends itself then."""
+        sets = self.master.need([host, peer_host], "crm.feature_set")
+        if pacemaker_versions.may_join(sets[host], sets[peer_host]):
+            return
+        versions = self.master.need([host, peer_host], "crm.version")
+        raise HostError(
+            f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), too old for its cluster: "
+            f"{peer_host} has gone on alone, with {versions[peer_host]} (feature set {sets[peer_host]}). "
+            f"Upgrade Pacemaker on {host} to at least {versions[peer_host]}, then rejoin"
+        )
+
+    def _bring_back(self, host, name, start, done):
+        if start:
+            with self.step(f"put {host} in order", [host]):
+                self.apply([host], "cmha.host", "cmha.corosync")
+            if self._lacks_passwords(host):
+                with self.step(f"keep the passwords of fence devices on {host}", [host]):
+                    self.apply([host], "cmha.fence_passwords")
+            with self.step(f"start Corosync and Pacemaker on {host}", [host]):
+                self.apply([host], "cmha.start")
+            done.append(f"Corosync and Pacemaker run on {host}, both nodes are online")
+        with self.step(f"clean up the failures on {name}", [host]):
+            self._clean_up(host, node=name)
+        done.append(f"failures on {name} are cleaned up")
+        with self.step(f"verify that {self.resource} runs once", self.hosts):
+            self.apply(self.hosts, "cmha.verify")
+        where = self.master.need([host], "crm.started", self.resource)[host]
+        done.append(f"{self.resource} runs on {' and '.join(where)}")
+
+    def _clean_up(self, host, *resource, node):
+        """Pacemaker forgets what runs there, too: until it has probed again, status would be wrong."""
+        self.master.need([host], "crm_resource.cleanup", *resource, node=node)
+        self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
+
+    def _lacks_passwords(self, host):
+        """As on a new disk. Others stay as they are: a new one is for both hosts to try."""
+        if not self.pair.get("has_fence_devices"):
+            return False
+        return bool(self.master.need([host], "fencing.missing_passwords")[host])
+
+    def _forgive(self, report, peer, done):
+        """The service failed over to the peer: what went wrong there is over, and counts against it."""
+        failures = [
+            each
+            for each in report["failures"]
+            if (each["node"], each["resource"]) == (peer, self.resource)
+        ]
+        if not failures or report["service"]["nodes"] != [peer]:
+            return
+        host = self.host_of[peer]
+        with self.step(f"clean up what {self.resource} failed in on {peer}", [host]):
+            self._clean_up(host, self.resource, node=peer)
+        done += [
+            f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"
+            for each in failures
+        ]
+
+
+def _why_it_takes_nothing_over(report):
+    """As in standby; with the command that ends it."""
+    return [line for each in report["survival"].values() for line in each["why"]]
+
+
+def _what_to_do_with(host, hangs):
+    """A daemon that was stopped goes on when it is told to. Other lines say themselves what ends it."""
+    lines = [
+        re.sub("^([a-z-]+) hangs: it is stopped$", rf"\g<0>; on {host}: pkill -CONT -x \1", line)
+        for line in hangs
+    ]
+    return f"{'; '.join(lines)}. If that doesn't help, boot {host}. Then try again"

@@ -1,0 +1,1 @@
+"""From what hosts report to findings. Nothing here asks a host or changes one."""

@@ -1,0 +1,175 @@
+"""
+What happens to a pair's service next: when its node dies, is fenced, or is cut off from the other one.
+
+Pure functions. The facts are ``cmha_host.health``'s, a report is ``cmha_status.judge``'s.
+"""
+
+import re
+
+from _cmha.pacemaker import cli as crm_commands
+
+MAINTENANCE = {
+    "cmha": "cmha's maintenance mode is on: nothing fails over; run the orchestration, and the cluster "
+    "leaves that mode",
+    "somebody": "maintenance mode is on, and not by cmha: nothing fails over; ask who works there. When that "
+    f"is done, and {crm_commands.ALL_IS_SEEN}: crm_attribute --name maintenance-mode --update false",
+}
+
+# The daemon that starts the others, and looks after them. While it hangs, they go on.
+_ONLY_WATCHES = "pacemakerd "
+
+# What says why nobody fences a node (``crm_forecast``)
+_OF_FENCING = re.compile(r"\bfenc(e|es|ing)\b")
+
+
+def __virtual__():
+    return True
+
+
+def outlook(report):
+    """
+    What happens when the active node dies, a line for each node that runs the service; and what a cut network
+    does, where nothing keeps the service from running twice then.
+
+    report
+        What ``cmha_status.judge`` returned.
+    """
+    lines = [_foreseen(report, node) for node in _alive(report)]
+    if report["twice"]:
+        lines.append(
+            f"if the network between {' and '.join(report['twice'])} is cut, "
+            f"{report['service']['resource']} runs on both: neither is fenced first, and no quorum device "
+            "decides"
+        )
+    elif report["device"] and report["fencing"]["on"] is False:
+        lines += [
+            f"if the network between {node} and {each['takes_over']} is cut, the one without the vote of the "
+            f"quorum device stops {report['service']['resource']}; until it has, both run it, as fencing "
+            "is off"
+            for node, each in _alive(report).items()
+            if each["takes_over"]
+        ]
+    return lines
+
+
+def doomed(report):
+    """
+    Of ``outlook``, what says that nobody takes the service over, or not all that belongs to it.
+
+    report
+        What ``cmha_status.judge`` returned.
+    """
+    return [
+        _foreseen(report, node)
+        for node, each in _alive(report).items()
+        if each["takes_over"] is None or each["why"]
+    ]
+
+
+def _alive(report):
+    """What is foreseen of nodes that can still die."""
+    lost = report["service"]["lost"]
+    return {node: each for node, each in report["survival"].items() if node not in lost}
+
+
+def _foreseen(report, node):
+    resource, each = report["service"]["resource"], report["survival"][node]
+    if each["takes_over"] is None:
+        return f"if {node} dies, nobody takes {resource} over: {'; '.join(each['why'])}"
+    less = f", but {'; '.join(each['why'])}" if each["why"] else ""
+    return f"if {node} dies, {resource} starts on {each['takes_over']}{less}"
+
+
+def lost(report):
+    """
+    The nodes where Pacemaker has the service started, and may be wrong: it waits until they are fenced.
+
+    report
+        What is known so far of what ``cmha_status.judge`` returns.
+    """
+    service, fencing = report["service"], report["fencing"]
+    gone = [node for node in fencing["unclean"] if node not in fencing["to_be_ended"]]
+    return [node for node in service["nodes"] if node in gone and node not in service["seen"]]
+
+
+def after_fencing(report, node):
+    """
+    What happens to the service when its node, which is lost, is fenced: it may need more than that.
+
+    report
+        See ``lost``.
+    node
+        The node's name.
+
+    Returns a part of a line.
+    """
+    foreseen = report["survival"].get(node, {"takes_over": None, "why": []})
+    others = [line for line in foreseen["why"] if not _OF_FENCING.search(line)]
+    if foreseen["takes_over"] is None and others:
+        return f"Pacemaker starts it nowhere, also when {node} is fenced: {'; '.join(others)}"
+    return f"Pacemaker starts it elsewhere when {node} is fenced"
+
+
+def survival_of(pair, view, facts):
+    """
+    What the scheduler foresees, and what it can't know: whether the host that takes over could do it.
+
+    pair, facts
+        See ``cmha_status.judge``.
+    view
+        What the host said whose view of the cluster counts, or ``None``.
+
+    Returns a mapping, the field ``survival`` of a report.
+    """
+    host_of = {node["name"]: node["id"] for node in pair["nodes"]}
+    maintenance = maintenance_of(view)
+    survival = {}
+    for node in view["survival"] if view else ():
+        foreseen = _seen_by_who_is_left(pair, node, facts) or view["survival"][node]
+        host = host_of.get(foreseen["takes_over"])
+        there = facts.get(host)
+        if there and there["unsure"]:  # it would act, and can't foresee what it does
+            continue
+        # what it can't start, and what in it doesn't answer. A daemon that pacemakerd replaces may take the
+        # controller along, which then never learns that the other node has died.
+        faults = there["unable"] + there["hangs"] + there["recovers"] if there else []
+        why = [f"{host}: {line}" for line in faults if not line.startswith(_ONLY_WATCHES)]
+        if maintenance != "off":
+            why = [MAINTENANCE[maintenance]]
+        if host and not there:
+            unasked = f"{host} can't be asked whether it could"
+            foreseen = {**foreseen, "why": [*foreseen["why"], unasked]}
+        survival[node] = {"takes_over": None, "why": why} if why else foreseen
+    return survival
+
+
+def _seen_by_who_is_left(pair, node, facts):
+    """It is the other host that would act, with the votes that it counts itself."""
+    left = [
+        facts[each["id"]] for each in pair["nodes"] if each["name"] != node and each["id"] in facts
+    ]
+    return next((each["survival"][node] for each in left if node in each["survival"]), None)
+
+
+def twice(view, survival):
+    """
+    The nodes that would both run the service when the network between them is cut.
+
+    view, survival
+        See ``survival_of``, and what it returned.
+    """
+    foreseen = any(each["takes_over"] for each in survival.values())
+    return view.get("twice", []) if view and foreseen else []
+
+
+def maintenance_of(view):
+    """
+    Whose maintenance mode is on: ``off``, ``cmha`` or ``somebody``.
+
+    view
+        See ``survival_of``.
+    """
+    maintenance = view and view["maintenance"]
+    if not maintenance or not maintenance["on"]:
+        return "off"
+    return "cmha" if maintenance["ours"] else "somebody"

@@ -1,0 +1,114 @@
+"""
+What preflight finds about a pair's fencing.
+
+Pure functions. Each gets a case of ``cmha_preflight``, a pair and the facts of its hosts, and returns lines.
+"""
+
+from _cmha.corosync import quorum_device
+from _cmha.fencing import devices as cmha_fencing
+from _cmha.pacemaker import values as cib_values
+
+
+def __virtual__():
+    return True
+
+
+def off(case):
+    """What a cut network then does."""
+    properties = case.pair["pacemaker"]["properties"]
+    if cib_values.fences(properties):
+        return []
+    stops = cib_values.quorum_policy(properties) not in ("ignore", "freeze")
+    if quorum_device.declared(case.pair) and stops:
+        return [
+            "fencing is off (stonith-enabled): if a host is cut off and can't stop its service, the service "
+            "runs on both hosts; the quorum device decides which host goes on, and switches no host off"
+        ]
+    return [
+        "fencing is off (stonith-enabled): a cut network gives two active servers, as the guide says; "
+        "see docs/fencing.md"
+    ]
+
+
+def weak(case):
+    """Fencing that works, and not in every case."""
+    pair = case.pair
+    if not cib_values.fences(pair["pacemaker"]["properties"]):
+        return []
+    lines = cmha_fencing.narrow_race(pair)
+    sbd = pair["fencing"]["sbd"]
+    watchdog = sbd and sbd["settings"]["SBD_WATCHDOG_DEV"]
+    if watchdog and "watchdog" not in watchdog:
+        lines.append(
+            f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): a host that hangs is taken for dead, "
+            "nothing resets it, and its service may go on; load a watchdog's driver, see docs/fencing.md, SBD"
+        )
+    return lines
+
+
+def open_passwords(case):
+    """Those that everybody may read, though an agent can read them from a file."""
+    left = {line for each in case.facts.values() for line in each.get("open_passwords", ())}
+    return sorted(left) + [
+        f"the password of {name} is in the CIB, which everybody in the group haclient can read; write it "
+        "into the device itself, not into its template, and without password_script or passwd_method"
+        for name in cmha_fencing.open_passwords(case.pair)
+    ]
+
+
+def missing_devices(case):
+    """Nobody may ignore it: the last step would refuse it, when the cluster runs already."""
+    there = _there(case)
+    fences = there or any(each.get("fenced") for each in case.facts.values())  # as by a watchdog
+    return [
+        line
+        for device, line in case.pair["fencing"]["needs"]
+        if not (fences if device is None else device in there)
+    ]
+
+
+def others(case):
+    """Whoever takes a device out of pillar may think that it is gone."""
+    pair = case.pair
+    declared = cmha_fencing.devices(pair, pair["nodes"][0]["name"])
+    left = sorted(_there(case) - {*declared, *pair["pacemaker"]["absent"].get("primitives", ())})
+    if not declared or not left:
+        return []
+    return [
+        f"the cluster also has the fence device{'s' * (len(left) > 1)} {' and '.join(left)}, which pillar "
+        "doesn't have, and goes on using what it has; docs/fencing.md says how to take a device away"
+    ]
+
+
+def forgotten(case):
+    """A cluster that was set up by hand: the guide's settings would take its fencing away."""
+    running = {host: each for host, each in case.facts.items() if each["running"]}
+    # what a stopped host has is as old as its last run: a peer that runs knows better
+    fenced = [host for host, each in (running or case.facts).items() if each.get("fenced")]
+    is_on = cib_values.fences(case.pair["pacemaker"]["properties"])
+    if is_on or "stonith-enabled" in case.pair["fencing"]["said"] or not fenced:
+        return []
+    return [
+        f"fencing is on in the cluster of {' and '.join(fenced)}, and pillar doesn't mention it, so cmha "
+        "would turn it off; add its devices to pillar (salt-run cmha.export shows them), or set "
+        "stonith-enabled: false in pillar"
+    ]
+
+
+def watchdogs(case):
+    """Nobody may ignore it: Pacemaker would end itself, and the service with it."""
+    return _said_by_hosts(case, "watchdog")
+
+
+def strangers(case):
+    """Nobody may ignore it: no host could fence by such a device."""
+    return _said_by_hosts(case, "no_agent")
+
+
+def _said_by_hosts(case, fact):
+    return [f"{host}: {line}" for host, each in case.facts.items() for line in each.get(fact, ())]
+
+
+def _there(case):
+    """The names of the fence devices that the cluster has."""
+    return {name for each in case.facts.values() for name in each.get("fence_devices", ())}

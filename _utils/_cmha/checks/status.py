@@ -1,0 +1,478 @@
+"""
+How a pair is, found in the facts that its hosts give.
+
+Pure functions. The facts are ``cmha_host.health``'s.
+"""
+
+import datetime
+import operator
+
+from _cmha.checks import host_state as cmha_presence
+from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import status_fencing as cmha_fenced
+from _cmha.checks import status_service as cmha_service
+from _cmha.cloudera import database as scm_database
+from _cmha.fencing import sbd as cmha_sbd
+from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import crm_mon, fence_agents
+from _cmha.pacemaker import feature_sets as pacemaker_versions
+from _cmha.pillar import site as cmha_site
+from _cmha.util import commands as cmha_advice
+
+
+def __virtual__():
+    return True
+
+
+def judge(pair, facts, silent):
+    """
+    How a pair is.
+
+    pair
+        The pair, as ``cmha.sites`` lists it, and perhaps its ``site``, for what is advised.
+    facts
+        By minion id, what ``cmha_host.health`` returned.
+    silent
+        By minion id, why nothing is known of a host: a text, or a ``cmha_master.HostError``.
+
+    Returns a mapping:
+
+    ``health``
+        ``good``; ``poor`` (the service runs, but something isn't as it should be, or it wouldn't survive its
+        host); ``bad`` (it doesn't run on exactly one host, or doesn't answer there); ``unknown``.
+    ``problems``
+        Lines, the worst first.
+    ``outlook``
+        Lines: what happens next when the active node dies, or the network between the hosts is cut. What is a
+        problem isn't among them.
+    ``cluster_name``, ``dc``, ``quorum``
+        As Corosync and Pacemaker have them; ``None`` where no cluster runs.
+    ``nodes``
+        By name: ``online``, ``standby``, ``in maintenance``, ``pending``, ``shutting down``, ``unclean``,
+        ``offline``, ``stopped`` (the host is there, its cluster isn't), ``hanging`` (its cluster doesn't
+        answer, and no other host can say how it is) or ``silent``.
+    ``service``
+        ``resource``; ``nodes`` where Pacemaker has it started, and ``since`` (ISO 8601, UTC, or ``None``);
+        ``seen``, the nodes whose own service manager or agent says that it runs there; ``answers``, by node,
+        whether its port gives a page; ``lost``, those of ``nodes`` where it may be no more: Pacemaker waits
+        until they are fenced.
+    ``others``
+        What else runs in the cluster, fence devices apart, a list of names.
+    ``survival``
+        By node that runs the service: what happens when it dies now. ``takes_over``, a node or ``None``;
+        ``why``, a list of lines.
+    ``twice``
+        The nodes that would both run the service when the network between them is cut, where nothing keeps
+        them from that.
+    ``depends``
+        Lines: why the service stops, too, when the node dies that doesn't run it.
+    ``fencing``
+        See ``cmha_fenced.seen``.
+    ``hangs``, ``unable``
+        By minion id, lists of lines: daemons that don't answer; why the service couldn't start there.
+    ``unsure``
+        By minion id, why it can't foresee what its cluster would do.
+    ``wrong``
+        By minion id, what is wrong with its pillar or platform.
+    ``silent``
+        By minion id, why nothing is known of it.
+    ``failures``, ``leftovers``
+        What ``crm.status`` and ``cib.move_constraints`` list.
+    ``maintenance``
+        ``off``, ``cmha`` or ``somebody``.
+    ``drift``, ``at_boot``
+        By minion id, lists of what isn't as pillar says, and of what starts at boot.
+    ``device``
+        By minion id, what ``qdevice.status`` says of the quorum device, where the pair has one.
+    ``pacemaker``
+        By minion id, its ``version`` and ``feature_set``, where a host says it.
+    ``hosts``
+        By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
+        UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
+    """
+    views = {host: each for host, each in facts.items() if each["cluster"]}
+    view = _best(views)
+    cluster = view["cluster"] if view else None
+    silent = _with_what_peers_see(pair, silent, cluster)
+    resource = pair["resource"]
+    found = cluster["resources"].get(resource) if cluster else None
+    where = found["started"] if found else []
+    of_node = {node["name"]: facts[node["id"]] for node in pair["nodes"] if node["id"] in facts}
+    survival = cmha_outlook.survival_of(pair, view, facts)
+    report = {
+        "cluster_name": pair["cluster_name"],
+        "dc": cluster["dc"] if cluster else None,
+        "quorum": cluster["with_quorum"] if cluster else None,
+        "nodes": {node["name"]: _node(node, facts, cluster) for node in pair["nodes"]},
+        "silent": silent,
+        "service": {
+            "resource": resource,
+            "nodes": where,
+            "since": _iso(view["since"].get(where[0])) if len(where) == 1 else None,
+            "seen": [name for name, each in of_node.items() if each["service"]["running"]],
+            "answers": {
+                name: each["answers"]
+                for name, each in of_node.items()
+                if each["answers"] is not None
+            },
+        },
+        "others": _others(cluster, resource),
+        "survival": survival,
+        "twice": cmha_outlook.twice(view, survival),
+        "depends": [line for each in of_node.values() for line in each.get("depends", [])],
+        "fencing": cmha_fenced.seen(cluster, facts),
+        "failures": cluster["failures"] if cluster else [],
+        "leftovers": view["leftovers"] if view else [],
+        "maintenance": cmha_outlook.maintenance_of(view),
+        "hangs": _by_host(facts, lambda each: each["hangs"] + each["recovers"]),
+        "unsure": _by_host(facts, operator.itemgetter("unsure")),
+        **{
+            key: _by_host(facts, operator.itemgetter(key))
+            for key in ("drift", "at_boot", "device", "unable", "wrong")
+        },
+        "pacemaker": {
+            host: each["pacemaker"] for host, each in facts.items() if each.get("pacemaker")
+        },
+        "hosts": {
+            node["id"]: _host(node, facts[node["id"]])
+            for node in pair["nodes"]
+            if node["id"] in facts
+        },
+    }
+    report["service"]["lost"] = cmha_outlook.lost(report)
+    bad = [
+        *_bad(pair, report, views, silent, found, of_node),
+        *cmha_service.bad(pair, report["service"], found, of_node, survival),
+    ]
+    unknown = [] if views else _nobody_knows(report, silent)
+    poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
+    return {
+        "outlook": [
+            line for line in cmha_outlook.outlook(report) if line not in cmha_outlook.doomed(report)
+        ],
+        "health": "bad" if bad else "unknown" if unknown else "poor" if poor else "good",
+        "problems": bad + unknown + poor,
+        **report,
+    }
+
+
+def _others(cluster, resource):
+    resources = cluster["resources"] if cluster else {}
+    return [
+        name
+        for name, each in resources.items()
+        if name != resource and each["started"] and not fence_agents.is_one(each.get("agent"))
+    ]
+
+
+def _host(node, fact):
+    seen, pacemaker = fact.get("host") or {}, fact.get("pacemaker") or {}
+    return {
+        "node": node["name"],
+        "booted": _iso(seen.get("booted")),
+        "corosync": seen.get("corosync"),
+        "pacemaker": pacemaker.get("version"),
+    }
+
+
+def _by_host(facts, said):
+    """Of the hosts that say something there, what they say."""
+    found = {host: said(each) for host, each in facts.items()}
+    return {host: each for host, each in found.items() if each}
+
+
+def warnings(report):
+    """
+    What one should know of a pair that runs: nobody takes the service over, a host can't fence the other, or
+    something still isn't as pillar says, though it was just made so.
+
+    report
+        What ``judge`` returned.
+    """
+    differs = [f"{host}: {line}" for host, lines in report["drift"].items() for line in lines]
+    return cmha_outlook.doomed(report) + cmha_fenced.unable(report["fencing"]) + differs
+
+
+def _nobody_knows(report, silent):
+    hanging = [f"{host}: {line}" for host, lines in report["hangs"].items() for line in lines]
+    return _named(silent) + hanging
+
+
+def _best(views):
+    """One host's view of the cluster: of the partition that has quorum, and a DC. Of two that are alike, the
+    one that has served for longer: what is advised is to stop the other one."""
+    ranked = sorted(
+        views.values(),
+        key=lambda each: (
+            not each["cluster"]["with_quorum"],
+            each["cluster"]["dc"] is None,
+            -sum(node["online"] for node in each["cluster"]["nodes"].values()),
+            min(filter(None, each["since"].values()), default=float("inf")),
+        ),
+    )
+    return ranked[0] if ranked else None
+
+
+def _node(node, facts, cluster):
+    if node["id"] not in facts:
+        return "silent"
+    fact = facts[node["id"]]
+    if not fact["cluster"] and not (fact["hangs"] and cluster):
+        return "hanging" if fact["hangs"] else "stopped"
+    seen = cluster["nodes"].get(node["name"])
+    return crm_mon.condition(seen) if seen else "offline"
+
+
+def _iso(seconds):
+    if not seconds:
+        return None
+    moment = datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc)
+    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
+    if not views:
+        if silent or report["hangs"]:
+            return []
+        first = pacemaker_versions.apart(report["pacemaker"])
+        return [f"the cluster {pair['cluster_name']} runs on no host; {first or _start(pair)}"]
+    resource, where = report["service"]["resource"], report["service"]["nodes"]
+    lines = []
+    # where Pacemaker has it started though it doesn't run, there is a line for each
+    alive = [
+        node
+        for node in where
+        if node not in of_node or of_node[node]["service"]["running"] is not False
+    ]
+    if len(alive) != 1 and (alive or not where) and not cmha_service.on_its_way(found):
+        both = len(set(where) & set(report["service"]["seen"])) > 1
+        stop = f"; stop it on one of them: {cmha_service.how_to_stop(pair)}" if both else ""
+        lines.append(f"{resource} runs on {' and '.join(alive) or 'no host'}, not on one{stop}")
+    known = {node["name"] for node in pair["nodes"]}
+    lines += [
+        f"{resource} runs on {node}, which is no node of this pair; nobody sees how it is there"
+        for node in where
+        if node not in known
+    ]
+    nobody = "" if report["service"]["seen"] else ", and nobody is served"
+    lines += [
+        f"{node}, where {resource} ran, is lost{nobody}: {cmha_outlook.after_fencing(report, node)}"
+        for node in report["service"]["lost"]
+    ]
+    lines += _split(resource, views)
+    if report["quorum"] is False and not _goes_on(_best(views)):
+        lines.append("the cluster has no quorum")
+    if report["dc"] is None:
+        lines.append("the cluster has no designated controller (DC)")
+    return lines
+
+
+def _goes_on(view):
+    """Whether what runs is kept without quorum, as always on Corosync 1.x, where a host alone has none."""
+    return view["cluster"].get("goes_on", False)
+
+
+def _with_what_peers_see(pair, silent, cluster):
+    """Of a host that is merely silent, its peer knows more."""
+    lines = {}
+    for node in pair["nodes"]:
+        host, why = node["id"], silent.get(node["id"])
+        if getattr(why, "state", None) == cmha_presence.SILENT:
+            (peer,) = (each["id"] for each in pair["nodes"] if each["id"] != host)
+            seen = cluster["nodes"].get(node["name"], {}) if cluster else {}
+            lines[host] = cmha_presence.seen_by_peer(host, peer, seen.get("online"))
+        elif why is not None:
+            lines[host] = str(why)
+    return lines
+
+
+def _named(silent):
+    return [why if host in why else f"{host}: {why}" for host, why in silent.items()]
+
+
+def _split(resource, views):
+    """Each host may see itself alone, and the service with it."""
+    places = {
+        tuple(each["cluster"]["resources"].get(resource, {}).get("started", []))
+        for each in views.values()
+    }
+    if len(places) < 2:
+        return []
+    seen = "; ".join(
+        f"{host} sees {resource} on "
+        f"{' and '.join(each['cluster']['resources'].get(resource, {}).get('started', [])) or 'no host'}"
+        for host, each in views.items()
+    )
+    return [f"the hosts disagree: {seen}. Is the network between them cut?"]
+
+
+def _apart(views):
+    """One cluster has one DC, and its quorum. Before each side has acted, that shows that there are two."""
+    seen = {
+        host: (each["cluster"]["dc"], each["cluster"]["with_quorum"])
+        for host, each in views.items()
+    }
+    if len(set(seen.values())) < 2 or any(dc is None for dc, _ in seen.values()):
+        return []
+    said = "; ".join(
+        f"{host} has the DC {dc} and {'quorum' if quorum else 'no quorum'}"
+        for host, (dc, quorum) in seen.items()
+    )
+    return [f"the hosts disagree: {said}. Is the network between them cut?"]
+
+
+def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
+    names = {node["id"]: node["name"] for node in pair["nodes"]}
+    host_of = {name: host for host, name in names.items()}
+    lines = []
+    if view:
+        lines += _said_by(report["hangs"])
+        # of what keeps the service from starting, one of those may say what has to be done first
+        lines += [line for line in _said_by(report["unable"]) if not _is_in_one(line, bad)]
+    if report["quorum"] is False and _goes_on(view):
+        lines.append("the cluster has no quorum, and goes on (no-quorum-policy)")
+    # both hosts say the same
+    lines += dict.fromkeys(line for each in of_node.values() for line in each.get("duel", []))
+    lines += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
+    lines += _unsure(report, view, of_node)
+    lines += cmha_service.untold(pair, of_node)
+    databases = {name: each.get("database") for name, each in of_node.items()}
+    lines += scm_database.different(databases)
+    if "database" not in pair.get("ignored", ()):  # it may be a proxy
+        lines += scm_database.mortal(pair["nodes"], databases)
+    lines += [f"{host}: {line}" for host, line in report["wrong"].items()]
+    for node, state in report["nodes"].items():
+        if state == "stopped" and any(each != "stopped" for each in report["nodes"].values()):
+            host = host_of[node]
+            booted = report["hosts"][host]["booted"]
+            since = f", which has booted at {booted}" if booted else ""
+            lines.append(
+                f"the cluster doesn't run on {node}{since}, so nothing can fail over to it; salt-run "
+                f"cmha.rejoin node={host} says why, and with confirm=True starts it"
+            )
+        elif state not in ("online", "silent", "stopped"):
+            lines.append(f"{node} is {state}")
+    lines += [
+        f"{each['resource']}: {crm_mon.failure(each)} ({each['when']}); {_when_stopped(each)}"
+        f"crm_resource --cleanup --resource {each['resource']}{_may_move(report, each)}"
+        for each in report["failures"]
+    ]
+    maintenance = report["maintenance"] != "off"
+    lines += cmha_fenced.problems(report["fencing"], report["nodes"], host_of, maintenance)
+    lines += [
+        f"a move left the constraint {each['id']} behind, which keeps {each['resource']} on, or away from, "
+        f"{each['node']}; crm_resource --clear --resource {each['resource']}, after which it may move at once"
+        for each in report["leftovers"]
+    ]
+    if maintenance:
+        lines.append(cmha_outlook.MAINTENANCE[report["maintenance"]])
+    if report["maintenance"] == "cmha" and "silent" in report["nodes"].values():
+        lines.append(
+            "an orchestration needs both hosts, and maintenance mode keeps the one that is left from "
+            f"starting {pair['resource']}. {crm_commands.by_hand_out_of_maintenance()}"
+        )
+    lines += _drift(report, names)
+    lines += [
+        f"{host}: the quorum device doesn't vote ({device['state']}); see corosync-qdevice there, and "
+        "corosync-qnetd on the device"
+        for host, device in report["device"].items()
+        if not device["votes"]
+    ]
+    lines += pacemaker_versions.mixed(
+        report["pacemaker"], [host for host, name in names.items() if _is_in(report, name)]
+    )
+    lines += _wrong_at_boot(pair, report, names, of_node)
+    first = _named(silent) + cmha_outlook.doomed(report) + report["depends"]
+    first += cmha_service.unwatched(pair, report["service"], report["maintenance"], of_node)
+    said = " ".join(first)
+    return first + [line for line in lines if line not in said]
+
+
+def _said_by(lines):
+    """By host, lists of lines: each line once, with those who say it."""
+    hosts = {}
+    for host, said in lines.items():
+        for line in said:
+            hosts.setdefault(line, []).append(host)
+    return [f"{' and '.join(each)}: {line}" for line, each in hosts.items()]
+
+
+def _is_in_one(line, lines):
+    return any(line.partition(": ")[2] in each for each in lines)
+
+
+def _drift(report, names):
+    """What to do is said once for a host. A line with an advice of its own has it after a semicolon; where
+    the cluster doesn't run, the host is to rejoin it first."""
+    lines = []
+    for host, drift in report["drift"].items():
+        plain = [line for line in drift if "; " not in line]
+        last = plain[-1:] if report["nodes"][names[host]] != "stopped" else []
+        lines += [f"{host}: {line}{_BY_PLAN if line in last else ''}" for line in drift]
+    return lines
+
+
+_BY_PLAN = "; salt-run cmha.plan says what an orchestration would change"
+
+
+def _when_stopped(failure):
+    """A cleanup makes Pacemaker start it elsewhere, too."""
+    if failure["task"] != "stop":
+        return ""
+    return f"see that it is stopped on {failure['node']}, and only then "
+
+
+def _may_move(report, failure):
+    """What failed there may be what keeps it from there."""
+    service = report["service"]
+    if failure["resource"] != service["resource"] or failure["node"] in (None, *service["nodes"]):
+        return ""
+    return (
+        f", after which it may move back to {failure['node']} at once" if service["nodes"] else ""
+    )
+
+
+def _is_in(report, node):
+    return crm_mon.is_in(report["nodes"][node])
+
+
+def _unsure(report, view, of_node):
+    """It is the others that would act: one that can't foresee what it does is never foreseen to do well."""
+    if not view:
+        return []
+    where = report["service"]["nodes"]
+    others = [each["unsure"] for node, each in of_node.items() if node not in where]
+    said = next(filter(None, [*others, view["unsure"]]), None)
+    if said is None and (len(where) != 1 or where[0] in report["survival"]):
+        return []
+    return [f"nobody can tell what would fail over: {said or 'no host says'}"]
+
+
+def _wrong_at_boot(pair, report, names, of_node):
+    shall = cmha_site.at_boot(pair["start_on_boot"], bool(pair["device"]))
+    lines = []
+    for host, name in names.items():
+        if name not in of_node or of_node[name]["at_boot"] is None:
+            continue
+        does = report["at_boot"].get(host, [])
+        wrong = [each for each in does if each not in shall]
+        if wrong:
+            verb = "starts" if len(wrong) == 1 else "start"
+            lines.append(
+                f"{host}: {' and '.join(wrong)} {verb} at boot; highstate switches that off"
+            )
+        missing = [each for each in shall if each not in does]
+        if missing:
+            verb = "doesn't" if len(missing) == 1 else "don't"
+            lines.append(
+                f"{host}: {' and '.join(missing)} {verb} start at boot (start_on_boot: "
+                f"{pair['start_on_boot']}); highstate switches that on"
+            )
+    return lines
+
+
+def _start(pair):
+    command = "salt-run state.orch cmha.orchestrate"
+    if "site" in pair:
+        command = cmha_advice.orchestrate(pair["site"], pair["pair"])
+    return f"{command} starts it, when you know why it is down"

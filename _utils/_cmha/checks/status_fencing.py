@@ -1,0 +1,154 @@
+"""
+What is seen of a cluster's fencing: its devices, and who was fenced.
+
+Pure functions. The facts are ``crm.status``'s.
+"""
+
+from _cmha.pacemaker import fence_agents
+
+
+def __virtual__():
+    return True
+
+
+def seen(cluster, facts=()):
+    """
+    What Pacemaker says of fencing.
+
+    cluster
+        See ``crm.status``; ``None`` where none runs.
+    facts
+        By minion id, what ``cmha_host.health`` returned.
+
+    Returns a mapping: ``on``, ``None`` when Pacemaker doesn't say; ``devices``, by name a list of the nodes
+    from which Pacemaker watches whether it works; ``stopped``, those that somebody has stopped; ``last``, by
+    node the last fencing that it remembers: ``action``, ``status`` (``success``, ``failed`` or ``pending``),
+    ``by`` (the node whose device did it), ``asked_by``, ``reason`` and ``when``, texts or ``None``;
+    ``unclean``, names of nodes that may be on, so that nothing of theirs starts elsewhere before they are
+    fenced; ``to_be_ended``, those of them that are in the cluster, where something didn't stop; ``unable``,
+    by minion id why the host, where the service is, couldn't fence the other, a list of lines.
+    """
+    if not cluster:
+        return {
+            "on": None,
+            "devices": {},
+            "stopped": [],
+            "last": {},
+            "unclean": [],
+            "to_be_ended": [],
+            "unable": {},
+        }
+    of_them = {
+        name: each
+        for name, each in cluster["resources"].items()
+        if fence_agents.is_one(each.get("agent"))
+    }
+    stopped = [
+        name for name, each in of_them.items() if str(each.get("target_role")).lower() == "stopped"
+    ]
+    last = {}
+    for event in cluster.get("fencings", []):  # the newest comes first
+        last.setdefault(event["node"], {key: event[key] for key in event if key != "node"})
+    lines = {host: facts[host].get("unfenced") for host in facts}
+    unable = {host: each for host, each in lines.items() if each}
+    unclean = {name: node for name, node in cluster["nodes"].items() if node["unclean"]}
+    return {
+        "on": cluster.get("fencing"),
+        "devices": {name: each["started"] for name, each in of_them.items()},
+        "stopped": stopped,
+        "last": last,
+        "unclean": list(unclean),
+        "to_be_ended": [name for name, node in unclean.items() if node["online"]],
+        "unable": unable,
+    }
+
+
+def problems(fencing, nodes, host_of, maintenance=False):
+    """
+    What is wrong with fencing, or goes on.
+
+    fencing
+        See ``seen``.
+    nodes
+        The state of each node, see ``cmha_status.judge``.
+    host_of
+        By name of a node, its minion id.
+    maintenance
+        Whether the cluster is in maintenance mode: it starts nothing then.
+
+    Returns a list of lines.
+    """
+    lines = unable(fencing)
+    lines += [
+        f"{line(node, event)}; when that is mended: stonith_admin --cleanup --history {node}"
+        for node, event in fencing["last"].items()
+        if event["status"] == "failed"
+    ]
+    lines += [
+        line(node, event) for node, event in fencing["last"].items() if event["status"] == "pending"
+    ]
+    # whatever its last fencing says: that may be of an earlier crash
+    if fencing["on"]:
+        lines += [
+            f"Pacemaker doesn't know yet that {node} is off, so the resources of {node} start nowhere else; "
+            f"{_how_it_learns(node, nodes.get(node), host_of.get(node, node))}"
+            for node in fencing["unclean"]
+            if node not in fencing["to_be_ended"]
+        ]
+        lines += [
+            f"Pacemaker waits until {node} is fenced, since something didn't stop there; its resources start "
+            "nowhere before that"
+            for node in fencing["to_be_ended"]
+        ]
+    # a device may not run on the node that it fences, so one without the other may have none
+    if fencing["on"] and not maintenance and set(nodes.values()) == {"online"}:
+        lines += [
+            f"the fence device {name} runs on no node: nobody watches whether it works; "
+            f"crm_resource --resource {name} --meta --delete-parameter target-role"
+            if name in fencing["stopped"]
+            else f"the fence device {name} runs on no node: nobody watches whether it works; "
+            f"crm_resource --cleanup --resource {name}"
+            for name, where in fencing["devices"].items()
+            if not where
+        ]
+    return lines
+
+
+def _how_it_learns(node, state, host):
+    if state == "stopped":  # it answers: it has booted again
+        return (
+            f"salt-run cmha.rejoin node={host} says why, and with confirm=True starts its cluster"
+        )
+    return f"if you see that {node} has no power: salt-run cmha.fence node={host} is_off=True"
+
+
+def unable(fencing):
+    """
+    Why a host couldn't fence the other.
+
+    fencing
+        See ``seen``.
+
+    Returns a list of lines.
+    """
+    return [f"{host}: {why}" for host, all_ in fencing["unable"].items() for why in all_]
+
+
+def line(node, event):
+    """
+    What is known of a fencing, a line.
+
+    node
+        The node's name.
+    event
+        See ``seen``, ``last``.
+    """
+    when = f" at {event['when']}" if event["when"] else ""
+    by = f" by {event['by']}" if event["by"] else ""
+    asked = f", as {event['asked_by']} asked" if event["asked_by"] else ""
+    why = f": {event['reason']}" if event["reason"] else ""
+    if event["status"] == "pending":
+        return f"{node} is being fenced ({event['action']}){asked}"
+    if event["status"] == "failed":
+        return f"{node} was to be fenced ({event['action']}){when}{by}{asked}, which failed{why}"
+    return f"{node} was fenced ({event['action']}){when}{by}{asked}"

@@ -1,0 +1,302 @@
+"""
+Whether a pair's service runs where Pacemaker says, and nowhere else: what its hosts themselves see of it.
+
+Pure functions. The facts are ``cmha_host.health``'s.
+"""
+
+import re
+
+from _cmha.util import commands as cmha_advice
+
+# What Pacemaker says of a resource while its agent works
+_ON_ITS_WAY = ("Starting", "Stopping")
+
+
+def __virtual__():
+    return True
+
+
+def bad(pair, service, found, facts, survival):
+    """
+    What keeps the service from being served by exactly one host.
+
+    pair
+        The pair, as ``cmha.sites`` lists it.
+    service
+        Where it is, see ``cmha_status.judge``.
+    found
+        What Pacemaker says of the resource, see ``crm.status``; ``None`` when nothing.
+    facts
+        By node, what its host said.
+    survival
+        See ``cmha_status.judge``.
+
+    Returns a list of lines, each with what to do.
+    """
+    moving = on_its_way(found)
+    if moving:  # what the agents say meanwhile means nothing
+        facts = {node: fact for node, fact in facts.items() if node not in moving}
+    where = [node for node in service["nodes"] if node not in moving]
+    # where Pacemaker has it started, it may be dead all the same: the one that runs isn't to be stopped then
+    served = [
+        node
+        for node in where
+        if node not in service["lost"]
+        and (node not in facts or facts[node]["service"]["running"] is not False)
+    ]
+    beside = {node: facts[node] for node in service["seen"] if node in facts and node not in where}
+    lines = [
+        f"Pacemaker is {role.lower()} {pair['resource']} on {node}" for node, role in moving.items()
+    ]
+    lines += _elsewhere(pair, served, beside, found, _to_tell(pair, service["lost"], facts))
+    lines += [
+        line
+        for node, fact in facts.items()
+        if found and node not in where and node not in service["seen"]
+        for line in _unseen(pair, node, fact)
+    ]
+    lines += [
+        f"something of {pair['resource']} is left on {node}: {fact['service']['text']}; end it there"
+        for node, fact in facts.items()
+        if node not in where and _is_half_there(fact)
+    ]
+    for node in where:
+        if node in facts:
+            instead = survival.get(node, {}).get("takes_over") is not None
+            lines += _not_served(pair, node, facts[node], service["since"], found, instead)
+    return lines + (_failed(pair, found, facts) if found and found["failed"] else [])
+
+
+def on_its_way(found):
+    """
+    Where Pacemaker starts or stops the service right now: by node ``Starting`` or ``Stopping``.
+
+    found
+        See ``bad``.
+    """
+    roles = found.get("roles", {}) if found else {}
+    return {node: role for node, role in roles.items() if role in _ON_ITS_WAY}
+
+
+def untold(pair, facts):
+    """
+    Where nobody can tell whether the service runs, though it could run there.
+
+    pair, facts
+        See ``bad``.
+
+    Returns a list of lines, each with what the host said.
+    """
+    return [
+        f"nobody can tell whether {pair['resource']} runs on {node}: {fact['service']['text']}"
+        for node, fact in facts.items()
+        if _is_untold(fact) and fact["service"]["text"] and not _is_half_there(fact)
+    ]
+
+
+def unwatched(pair, service, maintenance, facts):
+    """
+    That nobody would start the service again when it dies and its host doesn't.
+
+    pair, service, facts
+        See ``bad``.
+    maintenance
+        See ``cmha_status.judge``. In maintenance mode that is so anyway.
+
+    Returns a list of one line, or none.
+    """
+    here = [facts[node] for node in service["nodes"] if node in facts and facts[node]["cluster"]]
+    if maintenance != "off" or not here or any(each["service"]["every"] for each in here):
+        return []
+    resource = pair["resource"]
+    return [
+        f"when {resource} itself dies, Pacemaker doesn't start it again: no monitor that is on "
+        f"leads to that (on-fail); see its operations: crm_resource --resource {resource} --query-xml"
+    ]
+
+
+def how_to_stop(pair):
+    """
+    The command by which a person stops the pair's service on a host, outside the cluster. The init script of
+    Cloudera's agent leaves the roles running that it has started.
+
+    pair
+        See ``bad``.
+    """
+    if pair["role"] == "agent":
+        by_hand = f"service {pair['service']} stop"
+        return f"/usr/lib/ocf/resource.d/cm/agent stop (where that isn't yet: {by_hand})"
+    return f"service {pair['service']} stop"
+
+
+def _is_untold(fact):
+    """Whether the agent gave no answer; of one that can't be asked, others tell."""
+    others = fact["service"].get("unfit") or fact["hangs"] or fact["frozen"]
+    return fact["service"]["running"] is None and not others
+
+
+def _is_half_there(fact):
+    return _is_untold(fact) and bool(fact["service"].get("left"))
+
+
+def _elsewhere(pair, where, running, found, to_tell):
+    """Who runs it though the cluster doesn't know. Of two that run it, one has to be stopped at once."""
+    resource, too = pair["resource"], " too" if where else ""
+    lines = []
+    for node, fact in running.items():
+        stop = f"; stop it on {node}: {how_to_stop(pair)}" if where else ""
+        if fact["hangs"] or fact["recovers"]:
+            # it may be the one that runs it, as long as nobody else's Pacemaker has it elsewhere
+            if found:
+                lines.append(f"{resource} runs on {node}{too}, whose cluster doesn't answer{stop}")
+        elif fact["cluster"] is None:
+            also = f", and on {' and '.join(where)}" if where else ""
+            lines.append(f"{resource} runs on {node}, outside the cluster{also}{stop}")
+        elif node in fact["cluster"]["resources"].get(resource, {}).get("started", ()):
+            # the network is cut, and neither Pacemaker sees what the other does
+            ends = "; mend the network"
+            if where:
+                # what Pacemaker doesn't manage runs on without it
+                then = "" if _is_managed(fact, resource) else f", then {how_to_stop(pair)}"
+                ends = (
+                    f"; stop it on {node}: service pacemaker stop{then}. Then mend the network, and rejoin "
+                    f"{node}"
+                )
+            lines.append(f"{resource} runs on {node}{too}, in a cluster of its own{ends}")
+        else:
+            tells = (
+                to_tell
+                if found
+                else f": its cluster has no resource {resource}; see salt-run cmha.plan"
+            )
+            lines.append(
+                f"{resource} runs on {node}{too}, which Pacemaker doesn't know{stop or tells}"
+            )
+    return lines
+
+
+def _is_managed(fact, resource):
+    return fact["cluster"]["resources"][resource].get("managed", True)
+
+
+def _to_tell(pair, lost, facts):
+    """How Pacemaker learns of what a person has started, and neither stops it nor starts it a second time."""
+    resource = pair["resource"]
+    refresh = f"crm_resource --refresh --resource {resource}"
+    if lost:
+        host = next((node["id"] for node in pair["nodes"] if node["name"] == lost[0]), lost[0])
+        return (
+            f". If {lost[0]} has no power, say that: salt-run cmha.fence node={host} is_off=True; if it has, "
+            "stop one of them"
+        )
+    seen = [fact for fact in facts.values() if fact["cluster"]]
+    if any(fact["maintenance"] and fact["maintenance"]["on"] for fact in seen):
+        return (
+            f"; {refresh} tells it, before maintenance mode ends: else it is started a second time"
+        )
+    hindered = list(dict.fromkeys(line for fact in seen for line in fact["unable"]))
+    if not hindered and not any(fact["unsure"] for fact in seen):
+        return (
+            f"; {refresh} tells it. Pacemaker then counts it, and moves it if a constraint keeps it from "
+            "there"
+        )
+    managed = f"crm_resource --resource {resource} --meta"
+    return (
+        f". So that it runs on while that changes, in this order: {managed} --set-parameter is-managed "
+        f"--parameter-value false; {refresh}; mend what keeps it from starting"
+        f"{' (' + '; '.join(hindered) + ')' if hindered else ''}; {managed} --delete-parameter is-managed"
+    )
+
+
+def _unseen(pair, node, fact):
+    """Of a service that its own agent doesn't see, though it is there: it hangs, or gives a page."""
+    resource = pair["resource"]
+    if fact["frozen"]:
+        yield f"{resource} hangs on {node}, where it shouldn't be: {fact['frozen']}; end it there"
+    if fact["answers"]:
+        yield (
+            f"port {pair['port']} of {node} gives a page, where {resource} shouldn't run and its own script "
+            f"says that it doesn't; see what listens there (ss -ltnp), and end a second server"
+        )
+
+
+def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
+    """Why nobody is served by the host where Pacemaker has it started; ``instead``: another one could."""
+    resource, here = pair["resource"], fact["service"]
+    where = f" site={cmha_advice.argument(pair['site'])}" if "site" in pair else ""
+    is_managed = not found or found["managed"]
+    mend = f"on {node}: crm_resource --restart --resource {resource}"
+    if not is_managed:  # Pacemaker's tool would restart nothing, and say that all is well
+        mend = f"on {node}: {how_to_stop(pair)}, then service {pair['service']} start"
+    elif instead:
+        mend = f"salt-run cmha.failover {pair['pair']}{where}"
+    every = here["every"]
+    looks = (
+        f"Pacemaker looks in at most {every:g} s"
+        if every
+        else "Pacemaker looks never: no monitor that is on leads to a start"
+    )
+    if not is_managed:
+        looks = (
+            "Pacemaker doesn't manage it now, and leaves it as it is; before it does again, crm_resource "
+            f"--refresh --resource {resource} tells it"
+        )
+    if fact["cluster"] is None and not fact["hangs"]:
+        looks = f"the cluster of {node} is stopped"
+    starts_again = bool(every) and is_managed
+    if here["running"] is False:
+        why = f"; its log says: the database is owned by {here['owner']}" if here["owner"] else ""
+        return [f"{resource} doesn't run on {node}, where Pacemaker has it started; {looks}{why}"]
+    if fact["frozen"]:
+        return [
+            f"{resource} hangs on {node}: {fact['frozen']}; "
+            f"{_wake(pair, node, fact['frozen'], mend, starts_again)}"
+        ]
+    if _is_half_there(fact):
+        return [
+            f"{resource} has failed on {node}, where Pacemaker has it started: {here['text']}; {looks}"
+        ]
+    if fact["answers"] is False:
+        began = f", since {since}," if since else ""
+        return [
+            f"{resource} doesn't answer on port {pair['port']} of {node}, where it is started{began} and may "
+            f"still be starting; else: {mend}"
+        ]
+    return []
+
+
+def _wake(pair, node, frozen, mend, starts_again):
+    """A process that is stopped doesn't end when it is told to: a failover would wait for it for minutes."""
+    process = re.search("[0-9]+", frozen)
+    if not process:
+        return mend
+    then = "Pacemaker starts it again" if starts_again else f"then service {pair['service']} start"
+    return f"on {node}: kill -CONT {process[0]}; if it still hangs, kill -KILL {process[0]}, and {then}"
+
+
+def _failed(pair, found, facts):
+    resource, on = pair["resource"], " and ".join(found["nodes"]) or "no host"
+    if found[
+        "blocked"
+    ]:  # as after a stop that failed; Pacemaker then says, too, that it doesn't manage it
+        return [
+            f"{resource} has failed on {on} and is blocked, so Pacemaker leaves it as it is; see that it is "
+            f"stopped there, then crm_resource --cleanup --resource {resource}"
+        ]
+    if not found["managed"]:  # a node or a cluster in maintenance, too
+        return [
+            f"{resource} has failed on {on}, and Pacemaker doesn't manage it: it leaves it as it is"
+        ]
+    if any(_waits_for_fencing(node, facts) for node in found["nodes"]):
+        return [f"{resource} has failed on {on}, and Pacemaker waits until that is fenced"]
+    if any(node in facts and facts[node]["service"]["every"] is None for node in found["nodes"]):
+        return [
+            f"{resource} has failed on {on}, and Pacemaker doesn't start it again: its monitor doesn't lead "
+            f"to that (on-fail); when that is mended: crm_resource --cleanup --resource {resource}"
+        ]
+    return [f"{resource} has failed on {on}; Pacemaker is recovering it"]
+
+
+def _waits_for_fencing(node, facts):
+    seen = [fact["cluster"]["nodes"].get(node) for fact in facts.values() if fact["cluster"]]
+    return any(each and each["unclean"] for each in seen)

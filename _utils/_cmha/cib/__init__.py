@@ -1,0 +1,1 @@
+"""Pacemaker's configuration as data, and the difference between two of them."""

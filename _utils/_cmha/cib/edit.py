@@ -1,0 +1,128 @@
+"""
+An edit of a CIB, and the account of what it changes. What a change leaves hollow, or pointing to nothing, is
+refused or goes too.
+"""
+
+import contextlib
+
+from _cmha.cib.document import Document
+from _cmha.cib.sections import SECTIONS
+from _cmha.pacemaker import fence_agents
+from _cmha.pacemaker import values as cib_values
+from _cmha.pacemaker.values import InvalidCib, at
+
+_CONSTRAINED = ("rsc", "with-rsc", "first", "then")
+_MAY_BE_EMPTY = ("acl_permission", "role")
+_KINDS = {tag: section for section in SECTIONS for tag in getattr(section, "tags", ())}
+
+
+def __virtual__():
+    return True
+
+
+class Edit:
+    """Changes to one document, and the account of them."""
+
+    def __init__(self, xml):
+        self.document = Document(xml)
+        self.changes = {}
+        self.purged_resources = []
+        self.touched = []  # collections out of which a resource was taken
+
+    def record(self, path, name, old, new):
+        """Note a change; a value's secrecy goes by its name."""
+        self.changes[path] = {
+            "old": cib_values.masked(old, name),
+            "new": cib_values.masked(new, name),
+        }
+
+    @contextlib.contextmanager
+    def one_change(self, path, name):
+        """What happens inside is recorded as one addition; the caller says of what."""
+        account, self.changes = self.changes, {}
+        change = {}
+        yield change
+        self.changes = account
+        self.record(path, name, None, change["new"])
+
+    def need_free(self, path, identifier):
+        taken_by = self.document.with_id(identifier)
+        if taken_by is not None:
+            raise InvalidCib(path, f"the id is taken by a {taken_by.tag}")
+
+    def refuse_hollow_collections(self):
+        for each in self.touched:
+            if self.document.with_id(each.get("id")) is each and _is_hollow(each):
+                raise InvalidCib(
+                    _kind(each).path_of(each),
+                    "has nothing in it any more: declare it absent, or say what it holds",
+                )
+
+    def remove_if_hollow(self, collection):
+        """Remove what only wraps a resource when that is gone."""
+        if _is_hollow(collection):
+            parent = self.document.parent(collection)
+            _kind(collection).remove_one(self, collection)
+            self.remove_if_hollow(parent)
+
+    def forget(self, identifier):
+        """Remove what refers to an object that is gone: the schema allows no reference to nothing."""
+        for constraint in self._known("constraints"):
+            if identifier in [constraint.get(name) for name in _CONSTRAINED]:
+                _kind(constraint).remove_one(self, constraint)
+            else:
+                self._forget_in(constraint, "sets", "resource_ref", "id", identifier)
+        for level in self._known("fencing-topology"):
+            self._forget_device(level, identifier)
+        for tag in self._known("tags"):
+            self._forget_in(tag, "references", "obj_ref", "id", identifier)
+        for each in self._known("acls"):
+            if each.tag == "acl_role":
+                self._forget_in(each, "permissions", "acl_permission", "reference", identifier)
+            else:
+                self._forget_in(each, "roles", "role", "id", identifier)
+
+    def _forget_device(self, level, identifier):
+        devices = fence_agents.of_level(level)
+        if identifier not in devices:
+            return
+        kind = _kind(level)
+        if devices == [identifier]:
+            kind.remove_one(self, level)
+            return
+        # a level needs all of its devices: with one less it may leave a power supply on
+        raise InvalidCib(
+            at(kind.path_of(level), "devices"),
+            f"has {identifier}, which is to be absent, beside others; say which devices are left",
+        )
+
+    def _known(self, section):
+        return [each for each in self.document.section(section) if each.tag in _KINDS]
+
+    def _forget_in(self, element, key, tag, attribute, identifier):
+        """Take what refers to the object out of one field of another object."""
+        gone = [each for each in element.iter(tag) if each.get(attribute) == identifier]
+        if not gone:
+            return
+        kind = _kind(element)
+        before = kind.read_one(self.document, element)
+        for each in gone:
+            collection = self.document.parent(each)
+            self.document.remove(each)
+            if collection is not element and collection.find(tag) is None:
+                self.document.remove(collection)
+        after = kind.read_one(self.document, element)
+        if key in after or tag in _MAY_BE_EMPTY:
+            self.record(at(kind.path_of(element), key), key, before[key], after.get(key))
+        else:
+            kind.remove_one(self, element)
+
+
+def _kind(element):
+    return _KINDS[element.tag]
+
+
+def _is_hollow(element):
+    if element.tag not in ("group", "clone", "master"):
+        return False
+    return element.find("primitive") is None and element.find("group") is None

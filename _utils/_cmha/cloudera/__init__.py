@@ -1,0 +1,1 @@
+"""What is known of Cloudera Manager: its files, services and roles."""

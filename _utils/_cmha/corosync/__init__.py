@@ -1,0 +1,1 @@
+"""Corosync: its configuration file, key, votes and ports."""

@@ -1,0 +1,1 @@
+"""Fence devices, SBD, and the race between two nodes that fence each other."""

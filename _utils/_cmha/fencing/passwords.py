@@ -1,0 +1,328 @@
+"""
+The passwords of fence devices. What Pacemaker is told, it shows and logs; so each host has a device's
+passwords in files of its own, which the agent reads.
+
+Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/ipmi``, "passwd_method".
+"""
+
+import re
+from collections import namedtuple
+
+from _cmha.pacemaker import fence_agents, fence_device
+from _cmha.pacemaker import values as cib_values
+from _cmha.util.mappings import mapping, overlaid
+
+_PLACE = cib_values.PLACE_OF_PASSWORDS
+_MARK = "#!/bin/sh\n# cmha keeps this, and takes it away again\n"
+
+# A parameter that says the password; the one that says where it is instead; what goes with that; how the
+# file's name ends, what is in it, and its mode.
+_Way = namedtuple("_Way", "param reads others ending content mode")
+
+
+def _program(password):
+    quoted = password.replace("'", "'\\''")
+    return f"{_MARK}printf '%s\\n' '{quoted}'\n"
+
+
+def _plain(password):
+    return f"{password}\n"
+
+
+_PLAIN_ENDING = ".password"
+_DEVICES = "fence-"  # how the devices of the short form are called
+_OTHERS = ".fence"  # and how a file ends that is another one's, and can't say whose it is
+_FENCE_AGENTS = (
+    _Way("password", "password_script", {}, "", _program, 0o700),
+    _Way("passwd", "passwd_script", {}, "", _program, 0o700),  # of those before fence-agents 4.1
+    _Way("snmp_priv_passwd", "snmp_priv_passwd_script", {}, ".privacy", _program, 0o700),
+)
+_GLUE = {
+    "external/ipmi": (
+        _Way("passwd", "passwd", {"passwd_method": "file"}, _PLAIN_ENDING, _plain, 0o600),
+    )
+}
+
+_SAID = {way.param for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
+_READ = {way.reads for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
+
+
+def __virtual__():
+    return True
+
+
+def place():
+    """The directory of these files."""
+    return _PLACE
+
+
+def device_of(node):
+    """
+    The name of the device that pillar declares in short for a node.
+
+    node
+        The node's name.
+    """
+    return f"{_DEVICES}{node}"
+
+
+def said():
+    """The parameters that may say a password in plain words."""
+    return sorted(_SAID)
+
+
+def called(agent, name):
+    """
+    How an agent calls its password, where it has one word for it alone.
+
+    agent
+        As ``fencing`` names it.
+    name
+        What pillar calls it.
+    """
+    ways = _GLUE.get(agent.removeprefix("stonith:"))
+    return ways[0].param if ways else name
+
+
+def reading():
+    """The parameters that may say where a password is."""
+    return sorted(_READ)
+
+
+def named_twice(params):
+    """
+    The parameters of a device that say the same password.
+
+    params
+        The device's parameters.
+
+    Returns a list of two or more; else an empty one.
+    """
+    for ending in dict.fromkeys(way.ending for way in _FENCE_AGENTS):
+        ways = [way for way in _FENCE_AGENTS if way.ending == ending]
+        names = [name for way in ways for name in (way.param, way.reads) if name in params]
+        if len(names) > 1:
+            return names
+    return []
+
+
+def without(device, agent, params):
+    """
+    A device's parameters as Pacemaker is told them, where its agent can read a password from a file.
+
+    device
+        Its name.
+    agent
+        As in a primitive.
+    params
+        Its parameters.
+    """
+    told = dict(params)
+    for way in _ways(agent, params):
+        del told[way.param]
+        told.update({way.reads: f"{_PLACE}/{_file(device, way)}", **way.others})
+    return told
+
+
+def in_files(primitives, templates):
+    """
+    Primitives as Pacemaker is told them: those that fence read their passwords from files. A password that a
+    template has stays there.
+
+    primitives, templates
+        Mappings by name.
+    """
+    changed = {
+        name: {**primitives[name], "params": without(name, agent, params)}
+        for name, agent, params in _devices(primitives, templates)
+        if params
+    }
+    return {**primitives, **changed}
+
+
+def _devices(primitives, templates):
+    """Name, agent and own parameters of those that fence, and have a password to keep; they may not be
+    checked yet. A template may say where the password is."""
+    for name, each in primitives.items():
+        template, own = fence_device.template(each, templates), mapping(each.get("params"))
+        agent = template.get("agent", each.get("agent"))
+        if fence_agents.is_one(agent) and _ways(agent, {**mapping(template.get("params")), **own}):
+            yield name, agent, own
+
+
+def is_open(agent, params):
+    """
+    Whether Pacemaker is told a password that the agent could read from a file.
+
+    agent, params
+        A device's, with those of its template.
+    """
+    said = [way for way in _of_agent(agent) if _is_plain(params.get(way.param))]
+    return any(not way.others or not way.others.items() <= params.items() for way in said)
+
+
+def left(primitives):
+    """
+    The passwords that a cluster has in its configuration, though its agents read them from cmha's files by
+    now.
+
+    primitives
+        The cluster's, mapping by name.
+
+    Returns a list of lines, each with the command that takes one away.
+    """
+    return [
+        f"the password of {name} is in the CIB, which everybody in the group haclient can read, and isn't "
+        f"needed there any more: crm_resource --resource {name} --delete-parameter {way.param}"
+        for name, each in primitives.items()
+        for way in _FENCE_AGENTS
+        if way.param in each.get("params", {}) and is_there(each["params"].get(way.reads, ""))
+    ]
+
+
+def kept(device, agent, params):
+    """
+    What a host keeps of a device's passwords.
+
+    device, agent, params
+        See ``without``.
+
+    Returns a mapping for each that its agent can read: ``device``; ``file``, a name in ``place``; ``content``
+    and ``mode``; ``reads``, the parameter that says where it is; and ``password``.
+    """
+    return [
+        {
+            "device": device,
+            "file": _file(device, way),
+            "content": way.content(str(params[way.param])),
+            "mode": way.mode,
+            "reads": way.reads,
+            "password": str(params[way.param]),
+        }
+        for way in _ways(agent, params)
+    ]
+
+
+def passwords(pillar, minion_id):
+    """
+    The passwords that a host keeps for its fence devices. The one function that gives them: no model, no
+    mapping and no return of a job has them.
+
+    pillar
+        The value of the pillar key ``cmha``. What is wrong about it gives nothing: to say so is for whoever
+        checks it.
+    minion_id
+        The host's minion id.
+
+    Returns a list, see ``kept``.
+    """
+    return [each for pair in _pairs_of(pillar, minion_id) for each in _of_pair(pillar, pair)]
+
+
+def _pairs_of(pillar, minion_id):
+    """The pair of a host, or none."""
+    pairs = map(mapping, mapping(mapping(pillar).get("pairs")).values())
+    return [pair for pair in pairs if minion_id in mapping(pair.get("nodes"))][:1]
+
+
+def _layers(pillar, pair):
+    return pillar, mapping(mapping(pillar.get("roles")).get(pair.get("role"))), pair
+
+
+def _of_pair(pillar, pair):
+    fencing, primitives, templates = {}, {}, {}
+    for layer_of_pillar in _layers(pillar, pair):
+        said = mapping(layer_of_pillar.get("fencing"))
+        fencing = overlaid(fence_agents.of_one_agent(fencing, said), said)
+        pacemaker = mapping(layer_of_pillar.get("pacemaker"))
+        primitives = overlaid(primitives, _spelt_out(pacemaker.get("primitives")))
+        templates = overlaid(templates, _spelt_out(pacemaker.get("templates")))
+    primitives = overlaid(_in_short(fencing, pair["nodes"]), primitives)
+    return [each for device in _devices(primitives, templates) for each in kept(*device)]
+
+
+def _spelt_out(section):
+    return {
+        name: {"agent": each} if isinstance(each, str) else mapping(each)
+        for name, each in mapping(section).items()
+    }
+
+
+def _in_short(fencing, nodes):
+    agent = fence_agents.in_full(str(fencing.get("agent", "")))
+    common, own = (mapping(fencing.get(key)) for key in ("params", "nodes"))
+    return {
+        device_of(mapping(node).get("name", minion)): {
+            "agent": agent,
+            "params": {**common, **mapping(own.get(minion))},
+        }
+        for minion, node in nodes.items()
+    }
+
+
+def in_use(primitives):
+    """
+    The files that a cluster's devices read: without them nobody is fenced, whether pillar still has the
+    device or not.
+
+    primitives
+        The cluster's, mapping by name.
+
+    Returns a set of names in ``place``.
+    """
+    return {
+        value.removeprefix(f"{_PLACE}/")
+        for each in primitives.values()
+        for value in map(str, each.get("params", {}).values())
+        if is_there(value)
+    }
+
+
+def is_ours(name, content):
+    """
+    Whether a file of that directory is one of cmha's.
+
+    name
+        The file's.
+    content
+        Text.
+    """
+    # a run that was killed while it tried one leaves it under another name
+    whose = rf"({_DEVICES}.+|.+{re.escape(_OTHERS)})"
+    plain = re.fullmatch(rf"\.?{whose}{re.escape(_PLAIN_ENDING)}(-\w+)?", name)
+    return bool(plain) or content.startswith(_MARK)
+
+
+def is_there(path):
+    """Whether a path is in the directory of these files."""
+    return cib_values.is_password_file(path)
+
+
+def _file(device, way):
+    is_plain = way.ending == _PLAIN_ENDING and not device.startswith(_DEVICES)
+    return f"{device}{_OTHERS if is_plain else ''}{way.ending}"
+
+
+def _ways(agent, params):
+    """How an agent reads the passwords that its parameters say, but for those that are somewhere else."""
+    ways = _of_agent(agent)
+    said_otherwise = {each for way in ways for each in way.others}
+    if said_otherwise & set(params):
+        return []
+    return [way for way in ways if _is_plain(params.get(way.param)) and _is_free(way, params)]
+
+
+def _of_agent(agent):
+    name = agent.removeprefix("stonith:")
+    return _FENCE_AGENTS if name.startswith("fence_") else _GLUE.get(name, ())
+
+
+def _is_plain(password):
+    return password is not None and not str(password).startswith(fence_agents.KEPT_BY_PACEMAKER)
+
+
+def _is_free(way, params):
+    """Whether nobody has said himself from where the agent reads it."""
+    if way.reads == way.param or way.reads not in params:
+        return True
+    return is_there(params[way.reads])

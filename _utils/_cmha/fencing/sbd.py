@@ -1,0 +1,213 @@
+"""
+SBD, which ends its host when the others take that for dead: what pillar says of it, and what that means for
+the pair's fencing.
+
+Pure functions. The names are those of SBD's own file of settings. Sources: ``sbd(8)``; ``fence_sbd(8)``.
+"""
+
+import math
+import re
+
+from _cmha.corosync import quorum_device
+from _cmha.util.errors import SiteError, matching
+
+_DEVICE = re.compile(r"/dev/(?!.*\.\.)[\w./:@+-]*[\w:@+-]", re.ASCII)
+# Names that the kernel gives disks as it finds them
+_COUNTED = re.compile(r"/dev/([svh]d[a-z]+\d*|dasd[a-z]+\d*|nvme\d\w*|dm-\d+)")
+_NO_DISK = re.compile(r"/dev/(null|zero|watchdog\d*)")
+_MOST_DISKS = 3
+_AGENT = "fence_sbd"
+# By which parameter agents are told the disks
+_DISKS = {"stonith:fence_sbd": "devices", "stonith:external/sbd": "sbd_device"}
+# Seconds: SBD's own, for disks and watchdogs
+_USUAL = 5
+# Those that Pacemaker gives a fence device by itself
+_USUAL_LIMIT = 60
+# Seconds that a fencing by a watchdog may take beyond the watchdog's own time
+MORE = 10
+# Milliseconds for SBD to see that Corosync has the quorum device's vote
+_MARGIN = 5000
+
+
+def __virtual__():
+    return True
+
+
+device = matching(_DEVICE, "a device, as /dev/watchdog")
+_a_disk = matching(_DEVICE, "a disk, as /dev/disk/by-id/scsi-3600a0b80")
+
+
+def _disk(value, path):
+    if _NO_DISK.fullmatch(_a_disk(value, path)):
+        raise SiteError(path, f"{value} is no disk")
+    if _COUNTED.fullmatch(value):
+        raise SiteError(
+            path,
+            f"{value} may be another disk after the next boot, or on the other host, and without its disk a "
+            "host's Corosync doesn't start; take its name in /dev/disk/by-id, or by-path",
+        )
+    return value
+
+
+def disks(value, path):
+    """A rule for the disks that both hosts share: one, or a list."""
+    named = value if isinstance(value, list) else [value]
+    if len(set(map(str, named))) < len(named) or not 1 <= len(named) <= _MOST_DISKS:
+        raise SiteError(path, f"should be 1 to {_MOST_DISKS} disks, each another one")
+    return [_disk(each, path) for each in named]
+
+
+def not_shared(found):
+    """
+    The disks that aren't one for all hosts.
+
+    found
+        By host, what ``sbd.disks_found`` says.
+
+    Returns a list of their files.
+    """
+    names = dict.fromkeys(disk for each in found.values() for disk in each)
+    ids = {disk: {each.get(disk) for each in found.values()} for disk in names}
+    return [disk for disk, seen in ids.items() if None in seen or len(seen) > 1]
+
+
+def two_disks(found):
+    """
+    Lines on names by which each node finds a prepared disk, and not the same one. Each host by itself sees
+    nothing wrong then.
+
+    found
+        By node, what ``sbd.disks_found`` says.
+    """
+    return [
+        f"{disk} is another disk on each of {' and '.join(found)}: a node that is fenced by it may run on. "
+        "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE)"
+        for disk in not_shared(found)
+        if all(each.get(disk) for each in found.values())
+    ]
+
+
+def need_disks(agent, params, path):
+    """
+    Refuse a fence device of SBD whose disks aren't some, or may be others after the next boot.
+
+    agent, params
+        The device's.
+    path
+        Called with a parameter's name; where pillar says it.
+    """
+    for each in named_disks(agent, params):
+        _disk(each, path(_DISKS[agent]))
+
+
+def writes_to_disk(agent):
+    """Whether a fence agent, as a primitive names it, writes to SBD's disks."""
+    return agent in _DISKS
+
+
+def named_disks(agent, params):
+    """
+    Those that a fence device names; none where it is another agent's.
+
+    agent, params
+        The device's.
+    """
+    return listed(params.get(_DISKS.get(agent)) or "")
+
+
+def listed(said):
+    """The disks in a text, as SBD and its agents read it."""
+    return re.findall(r"[^\s,;]+", str(said))
+
+
+def as_devices(fencing, nodes):
+    """
+    What a pair's ``fencing`` says, with a fence device for each node by SBD's disks. Where pillar names
+    another agent, that fences, and SBD is only set up.
+
+    fencing
+        The setting ``fencing`` of the pair.
+    nodes
+        The pair's nodes.
+    """
+    shared = fencing.get("sbd", {}).get("SBD_DEVICE")
+    if not shared or fencing.get("agent", _AGENT).removeprefix("stonith:") != _AGENT:
+        return fencing
+    own = fencing.get("nodes", {})
+    return {
+        **fencing,
+        "agent": _AGENT,
+        "params": {"devices": ",".join(shared), **fencing.get("params", {})},
+        # by this name a host has its place on the disk
+        "nodes": {
+            **own,
+            **{each["id"]: {"plug": each["name"], **own.get(each["id"], {})} for each in nodes},
+        },
+    }
+
+
+def layer(pair):
+    """
+    What a pair has by default since pillar sets SBD up: without a disk Pacemaker counts on its watchdogs.
+
+    pair
+        The settings of a pair.
+
+    Returns a layer of settings.
+    """
+    sbd = pair["fencing"].get("sbd")
+    if sbd is None:
+        return {}
+    wait = 2 * _timeout(sbd, pair)
+    by_disk = "SBD_DEVICE" in sbd
+    times = {"stonith-watchdog-timeout": "0" if by_disk else f"{wait}s"}
+    if not by_disk or wait + MORE > _USUAL_LIMIT:
+        times["stonith-timeout"] = f"{max(wait + MORE, _USUAL_LIMIT)}s"
+    return {"pacemaker": {"properties": times}}
+
+
+def set_up(pair):
+    """
+    How SBD is set up on the hosts of a pair.
+
+    pair
+        The settings of a pair.
+
+    Returns a mapping: ``settings``, as its file has them; ``disks``, a list; ``timeout``, the seconds that
+    these shall have, or ``None`` for SBD's own. ``None`` where pillar leaves SBD alone.
+    """
+    sbd = pair["fencing"].get("sbd")
+    if sbd is None:
+        return None
+    shared = sbd.get("SBD_DEVICE", [])
+    return {
+        "settings": {
+            "SBD_DEVICE": f'"{";".join(shared)}"',
+            "SBD_PACEMAKER": "yes",
+            "SBD_WATCHDOG_DEV": sbd.get("SBD_WATCHDOG_DEV", "/dev/watchdog"),
+            "SBD_WATCHDOG_TIMEOUT": str(_timeout(sbd, pair)),
+        },
+        "disks": shared,
+        "timeout": sbd.get("SBD_WATCHDOG_TIMEOUT"),
+    }
+
+
+def least_timeout(sync_timeout):
+    """
+    Milliseconds that a watchdog has to wait at least, or it ends the host that is left, too, while Corosync
+    waits for the vote of the quorum device.
+
+    sync_timeout
+        Milliseconds, see ``quorum_device.sync_timeout``.
+    """
+    return sync_timeout + _MARGIN
+
+
+def _timeout(sbd, pair):
+    """Seconds."""
+    if "SBD_WATCHDOG_TIMEOUT" in sbd:
+        return sbd["SBD_WATCHDOG_TIMEOUT"]
+    voter = quorum_device.declared(pair)
+    if "SBD_DEVICE" in sbd or not voter:
+        return _USUAL
+    return math.ceil(least_timeout(quorum_device.sync_timeout(voter)) / 1000)

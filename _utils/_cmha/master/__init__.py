@@ -1,0 +1,1 @@
+"""Salt's master: its jobs, bus, caches and locks."""

@@ -1,0 +1,237 @@
+"""
+What a person types at a runner: names, and words that mean yes or no. Pure functions; each line says what to
+type.
+"""
+
+import difflib
+
+import salt.utils.args
+
+from _cmha.util.mappings import mapping
+from _cmha.util.node_names import names_of
+
+_ORCHESTRATE = ("state.orch", "state.orchestrate", "state.sls")
+
+# So many names are read at a glance
+_NAMED = 12
+
+# What is a name, and of whatever kind
+_NAMES = ("site", "only", "pair", "node", "to", "keep")
+
+_WORDS = {
+    "confirm": "True or False",
+    "drill": "True, False or fence",
+    "is_off": "True or False",
+    "secrets": "True or False",
+    "verbose": "True or False",
+}
+
+
+def __virtual__():
+    return True
+
+
+def names(said):
+    """
+    Names, or globs, of the sites that somebody means; ``None`` for all.
+
+    said
+        One, or a list.
+    """
+    if said in (None, ""):
+        return None
+    return [str(each) for each in (said if isinstance(said, (list, tuple)) else [said])]
+
+
+def pillar_of(opts, orchestration):
+    """
+    The pillar that somebody has typed at ``salt-run`` for an orchestration.
+
+    opts
+        The master's configuration, as that has it meanwhile.
+    orchestration
+        Its name.
+
+    Returns a mapping, empty where none was typed; ``None`` where nobody can tell: with another client, or
+    in an orchestration of one's own that includes this one.
+    """
+    if opts.get("fun") not in _ORCHESTRATE:
+        return None
+    positional, named = [], {}
+    for each in salt.utils.args.parse_input(opts.get("arg") or []):
+        if isinstance(each, dict) and "__kwarg__" in each:
+            named.update(each)
+        else:
+            positional.append(each)
+    if [*positional, *filter(None, [named.get("mods")])] != [orchestration]:
+        return None
+    return mapping(named.get("pillar"))
+
+
+def verbatim(opts, function, known, options):
+    """
+    Arguments with names as they were typed at ``salt-run``: Salt makes numbers of ``007`` and ``1.10``, and
+    nobody can tell of a number what it was.
+
+    opts
+        The master's configuration.
+    function, known
+        See ``misunderstood``.
+    options
+        The arguments as Salt gives them, by name.
+    """
+    if opts.get("__cli") != "salt-run" or opts.get("fun") != f"cmha.{function}":
+        return options
+    typed, positional = {}, iter(known)
+    for each in opts.get("arg") or ():
+        option, is_named, value = str(each).partition("=")
+        if is_named and option in known:
+            typed[option] = value
+        else:
+            typed[next(positional, None)] = str(each)
+    numbers = {
+        option for option in _NAMES if type(options.get(option)) in (int, float) and option in typed
+    }
+    return {**options, **{option: typed[option] for option in numbers}}
+
+
+def name(said):
+    """
+    A name as it was typed: Salt makes a number of one that looks like it.
+
+    said
+        What Salt has made of it, or ``None``.
+    """
+    return said if said is None else str(said)
+
+
+def nodes(said, there):
+    """
+    The nodes that somebody means: by minion id or name, or else by the host's part of it, ``cms1`` of
+    ``cms1.example.com``.
+
+    said
+        What was typed.
+    there
+        A list of nodes, mappings with ``id`` and ``name``.
+    """
+    called = [node for node in there if said in (node["id"], node["name"])]
+    return called or [node for node in there if said in names_of(node)]
+
+
+def mistyped(options):
+    """
+    A line on an option that is to be true or false: whatever else somebody has typed might mean yes. Or on
+    one that is empty, as a shell's variable may be. ``None`` where there is none.
+
+    options
+        A mapping by name.
+    """
+    site = options.get("site")
+    if isinstance(site, bool):
+        return (
+            f"site is the name of a site, not {site} (did you mean confirm=True?); nothing was done"
+        )
+    if isinstance(site, str) and site in _WORDS:
+        return (
+            f"site is the name of a site, not {site} (did you mean {site}=True?); nothing was done"
+        )
+    empty = [option for option, said in options.items() if said in ("", [])]
+    if empty:
+        return f"{empty[0]} is empty; say what it should be, or leave it out; nothing was done"
+    for option in _NAMES:
+        said = options.get(option)
+        if any(isinstance(each, float) for each in (said if isinstance(said, list) else [said])):
+            return (
+                f"Salt takes {option} for the number {said}, which may have been 1.1 or 1.10; write it in "
+                f"quotes that Salt sees: {option}='\"1.10\"'; nothing was done"
+            )
+    return next(
+        (
+            f"{option} should be {words}, is {options[option]!r}; nothing was done"
+            for option, words in _WORDS.items()
+            if not isinstance(options.get(option, False), bool)
+            and (option, options[option]) != ("drill", "fence")
+        ),
+        None,
+    )
+
+
+def misunderstood(function, known, needed, positional, named):
+    """
+    A line on arguments that a function of the runner doesn't take, or lacks; ``None`` where there are none.
+
+    function
+        Its name.
+    known, needed
+        The names of all that it takes, in their order, and of those that it can't do without.
+    positional, named
+        What was typed without a name, and by name.
+    """
+    command, typed = f"salt-run cmha.{function}", {*known[: len(positional)], *named}
+    unknown = [name for name in named if name not in known]
+    if unknown:
+        near = difflib.get_close_matches(unknown[0].replace("-", "_"), known, 1)
+        meant = f"; did you mean {near[0]}?" if near else f"; it takes {', '.join(known)}."
+        return f"{unknown[0]} is no argument of {command}{meant} Nothing was done"
+    twice = [name for name in known[: len(positional)] if name in named]
+    if twice:
+        return f"{twice[0]} is given twice to {command}; nothing was done"
+    if len(positional) > len(known):
+        return f"{command} takes {len(known)} arguments at most; nothing was done"
+    missing = [name for name in needed if name not in typed]
+    if missing:
+        example = " ".join(
+            name.upper() if name == needed[0] else f"{name}={name.upper()}" for name in needed
+        )
+        return f"{missing[0]} is missing: {command} {example}; nothing was done"
+    return None
+
+
+def ambiguous(node, found):
+    """
+    A line on a name that two pairs of a site have: it counts in its own pair's cluster only.
+
+    node
+        The name.
+    found
+        See ``cmha_known.sought``.
+    """
+    said = " and ".join(f"{host} in the pair {pair['pair']}" for _, pair, host in found)
+    hosts = [host for _, _, host in found]
+    remedy = f"say the minion id, node={hosts[0]}"
+    if node in hosts:
+        remedy = "it is the name of one and the minion id of the other; name the nodes otherwise in pillar"
+    return f"the site {found[0][0]} has two nodes {node}: {said}; {remedy}"
+
+
+def not_one(kind, said, sites, others):
+    """
+    A line on a name that no site has, or several.
+
+    kind
+        ``node`` or ``pair``.
+    said
+        The name.
+    sites
+        The names of those that have it.
+    others
+        Names of that kind that there are.
+    """
+    if not sites:
+        return f"no site has a {kind} {said}; {_what_there_is(said, others)}"
+    which = f"a {kind} {said}; say which, by site=NAME"
+    if len(sites) > 3:
+        which = f"a {kind} {said} ({', '.join(sites[:3])}, …); say which, by site=NAME"
+        return f"{len(sites)} sites have {which}"
+    return f"the sites {' and '.join(sites)} have {which}"
+
+
+def _what_there_is(said, others):
+    """Of many names only those that are like the one that was typed."""
+    there = sorted(set(others))
+    if len(there) <= _NAMED:
+        return f"there is {', '.join(there) or 'nothing'}"
+    near = difflib.get_close_matches(said, there, 3)
+    among = f", among them {', '.join(near)}" if near else ""
+    return f"there are {len(there)}{among}; salt-run cmha.sites lists them"

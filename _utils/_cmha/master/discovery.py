@@ -1,0 +1,221 @@
+"""
+The sites that this master finds: by the pillars that it has kept, as long as hosts see the same.
+
+What it has kept may be old. So nothing wrong is said of it; and before anything is done with a site, one of
+its hosts has told what it sees, or its pillars were compiled.
+"""
+
+from collections import namedtuple
+
+from _cmha.master import pillar_cache as cmha_pillars
+from _cmha.pillar import site as cmha_site
+from _cmha.pillar import site_list as cmha_sites
+from _cmha.util.mappings import mapping
+
+Found = namedtuple("Found", "models pillars errors unread minions guessed")
+Found.__doc__ = """
+What a search has found: ``models``, ``pillars`` (by site) and ``errors``, see ``cmha_sites.read``;
+``unread``, and by minion what its pillar says, ``minions``, see ``cmha_pillars.read``; and by site the ids of
+those of its minions whose pillar wasn't compiled, ``guessed``.
+"""
+
+
+def __virtual__():
+    return True
+
+
+def search(opts, defaults, wrong=None, only=None, also=(), doubted=None):  # noqa: PLR0917
+    """
+    Find the sites.
+
+    opts
+        The master's configuration.
+    defaults
+        The content of ``cmha/defaults.yaml``.
+    wrong
+        Why there are no defaults: a line.
+    only
+        Names of sites, or globs; the default is all.
+    also, doubted
+        See ``cmha_pillars.read``.
+
+    Returns a ``Found``.
+    """
+    if wrong:
+        return Found([], {}, [wrong], {}, {}, {})
+    found = _in_kept(opts, defaults, only, also, set(doubted)) if doubted is not None else None
+    if not found or _is_missing(found, only):
+        found = _search(opts, defaults, only, also)
+    if not found.minions and not found.unread:
+        found.errors.append(_none_here(opts))
+    elif _is_missing(found, only):  # it may be the site of those whose pillar has never rendered
+        found.unread.update(cmha_pillars.broken(opts))
+    return found
+
+
+def _none_here(opts):
+    if opts.get("order_masters"):
+        return (
+            "no minion of this master has cmha:pairs in its pillar; this master orders others "
+            "(order_masters): run cmha at the one whose minions the hosts are"
+        )
+    return (
+        "no minion's pillar has cmha:pairs; assign it in the pillar's top.sls, then "
+        "salt '*' saltutil.refresh_pillar"
+    )
+
+
+def _in_kept(opts, defaults, only, also, doubted):
+    """What there is as far as kept pillars say; what is wrong is said only of those that were compiled."""
+    while True:
+        found = _search(opts, defaults, only, also, doubted)
+        nodes = {node["id"] for model in found.models for node in cmha_sites.nodes(model)}
+        # a quorum device's minion is no node, and isn't asked what it sees
+        unsettled = set().union(*found.guessed.values()) - nodes
+        if not unsettled:
+            return found
+        doubted |= unsettled
+
+
+def _is_missing(found, only):
+    """Whether somebody means a site that no kept pillar names."""
+    return any(
+        not any(cmha_sites.is_meant(name, [each]) for name in found.pillars) for each in only or ()
+    )
+
+
+def _search(opts, defaults, only, also, doubted=None):
+    # with a glob nobody could tell that a site is missing
+    names = None if any(map(cmha_sites.is_glob, only or ())) else only
+    found = _read(opts, defaults, only, also, names, doubted)
+    if names and (found.unread or (doubted is None and found.errors)):
+        # whose pillar it is that doesn't render, and what another site has to do with it, tells what this
+        # master has kept of the others
+        read = {*found.minions, *found.unread} if doubted is None else doubted
+        found = _read(opts, defaults, only, also, None, read)
+    if names and doubted is None and _is_missing(found, only):
+        found = _read(opts, defaults, only, also, None, None)
+    return found
+
+
+def _read(opts, defaults, only, also, names, doubted):  # noqa: PLR0917
+    pillars, unread, guessed = cmha_pillars.read(opts, also, names, doubted)
+    models, by_site, errors = cmha_sites.read(pillars, defaults, only, unread)
+    of_site = {}
+    for minion in guessed:
+        of_site.setdefault(str(pillars[minion].get("site")), set()).add(minion)
+    meant = {site: minions for site, minions in of_site.items() if cmha_sites.is_meant(site, only)}
+    return Found(models, by_site, errors, unread, pillars, meant)
+
+
+def renamed(opts, found):
+    """
+    The minions of sites whose kept pillar is an old one; one of each site tells.
+
+    opts
+        The master's configuration.
+    found
+        A ``Found``.
+
+    Returns a set of minion ids.
+    """
+    one_of = {min(minions): site for site, minions in found.guessed.items() if minions}
+    # to compile all of them takes a tenth of a second for each; a host that says nothing has it compiled
+    seen = cmha_pillars.ask(opts, list(one_of), "cmha_host.digest")
+    one_of = {
+        one: site
+        for one, site in one_of.items()
+        if seen.get(one) != cmha_site.digest(found.minions.get(one))
+    }
+    now = cmha_pillars.compiled(opts, one_of)
+    return {
+        minion
+        for one, site in one_of.items()
+        if now[one].get("cmha") != found.minions.get(one)
+        for minion in found.guessed[site]
+    }
+
+
+def begin(opts, defaults, wrong=None, only=None, also=()):
+    """
+    Begin to find the sites in kept pillars.
+
+    opts, defaults, wrong, only, also
+        See ``search``.
+
+    Returns a ``Search``.
+    """
+    return Search(lambda doubted: search(opts, defaults, wrong, only, also, doubted))
+
+
+def _digests(found):
+    return {site: cmha_site.digest(pillar) for site, pillar in found.pillars.items()}
+
+
+def _of_other_sites(found):
+    """Nodes of a site whose own pillar names another one: it may have been kept too long."""
+    return {
+        node
+        for site, pillar in found.pillars.items()
+        for node in cmha_pillars.named([pillar])
+        if str(mapping(found.minions.get(node)).get("site")) != site
+    }
+
+
+class Search:
+    """
+    A search in kept pillars.
+
+    find
+        What is called with ids of minions whose kept pillar isn't to be believed, and gives a ``Found``.
+    """
+
+    def __init__(self, find):
+        self._find = find
+
+    def settle(self, look):
+        """
+        Look at sites, until hosts see what this master takes for their pillar, or it was compiled.
+
+        look
+            What is called with a ``Found`` and the names of those of its sites that are to be looked at, for
+            the first time or again. Returns by site a set: the digests of the pillar that its hosts see, of
+            those that say it.
+
+        Returns the ``Found`` at the end.
+        """
+        doubted, seen, looked, found = set(), {}, False, self._find(())
+        while True:
+            digests = _digests(found)
+            due = [site for site, digest in digests.items() if seen.get(site) != digest]
+            if looked and not due:  # what was compiled is what it was taken for
+                return found
+            reported, looked = look(found, due), True
+            # one that is no site as far as this master knew may be one when pillars have been compiled
+            models = {model["site"] for model in found.models}
+            seen.update({site: digests[site] for site in due if site in models})
+            stale = {
+                minion
+                for site in due
+                if reported.get(site) != {digests[site]}
+                for minion in found.guessed.get(site, ())
+            }
+            if not stale:
+                stale = _of_other_sites(found) - doubted if found.errors else set()
+                if not stale:
+                    return found
+                doubted |= stale
+                found = self._find(doubted)
+                continue
+            # whoever was asked has had its pillar compiled, and this master has kept that
+            found = self._find(doubted)
+            kept = _digests(found)
+            left = {
+                minion
+                for site, minions in found.guessed.items()
+                if reported.get(site) != {kept.get(site)}
+                for minion in minions & stale
+            }
+            if left or kept == digests:
+                doubted |= left or stale
+                found = self._find(doubted)

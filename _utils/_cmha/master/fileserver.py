@@ -1,0 +1,103 @@
+"""
+What this master's file server has of the formula. It is asked itself: Salt's runner ``salt.cmd`` makes a
+minion of the master for each question.
+"""
+
+import contextlib
+
+import salt.fileserver
+import salt.utils.files
+import salt.utils.yaml
+
+from _cmha.util import code_digest as cmha_code
+
+
+def __virtual__():
+    return True
+
+
+def defaults(opts, saltenv):
+    """
+    The formula's defaults.
+
+    opts
+        The master's configuration.
+    saltenv
+        An environment.
+
+    Returns their content, and ``cmha_code.of_tables``; each is ``None`` where the environment
+    hasn't got it.
+    """
+    with _files(opts) as files:
+        paths = [files.find_file(name, saltenv)["path"] for name in cmha_code.tables()]
+    if not paths[0]:
+        return None, None
+    with salt.utils.files.fopen(paths[0]) as file:
+        found = salt.utils.yaml.safe_load(file)
+    return found, cmha_code.of_tables(saltenv, paths) if all(paths) else None
+
+
+def environments(opts):
+    """
+    The environments that the file server has.
+
+    opts
+        The master's configuration.
+    """
+    with _files(opts) as files:
+        return sorted(files.envs())
+
+
+def modules(opts, saltenv):
+    """
+    The modules that minions and this master get of an environment.
+
+    opts, saltenv
+        See ``defaults``.
+
+    Returns by kind (see ``cmha_code``) a list of paths.
+    """
+    found = {kind: [] for kind in {*cmha_code.KINDS, *cmha_code.OF_MASTER}}
+    with _files(opts) as files:
+        for name in files.file_list({"saltenv": saltenv}):
+            directory, _, file = name.partition("/")
+            kind = directory.removeprefix("_")
+            if (
+                directory == f"_{kind}"
+                and kind in found
+                and ("/" not in file or file.startswith(f"{cmha_code.PACKAGE}/"))
+                and file.endswith(".py")
+            ):
+                # a list may be older than the files, and a link may lead nowhere
+                path = files.find_file(name, saltenv)["path"]
+                found[kind] += [path] if path else []
+    return found
+
+
+def code(opts):
+    """
+    The formula's modules that this master has, and gives its hosts.
+
+    opts
+        The master's configuration, with a ``saltenv``.
+
+    Returns the digest of what hosts get; and whether this master has itself what its file server has.
+    """
+    served, own = modules(opts, opts["saltenv"]), cmha_code.OF_MASTER
+    digest = {
+        kinds: cmha_code.digest(path for kind in kinds for path in served[kind])
+        for kinds in (cmha_code.KINDS, own)
+    }
+    here = cmha_code.synced(opts["extension_modules"], own)
+    return digest[cmha_code.KINDS], here == digest[own]
+
+
+@contextlib.contextmanager
+def _files(opts):
+    """What this master has fetched by now. Salt's own local client first has all backends fetch anew."""
+    files = salt.fileserver.Fileserver(opts)
+    try:
+        yield files
+    finally:
+        if hasattr(files, "destroy"):  # since Salt 3006.26, 3007.15 and 3008.2
+            files.destroy()

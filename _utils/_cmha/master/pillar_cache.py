@@ -1,0 +1,270 @@
+"""
+The pillars of minions: as this master compiles them, or has kept them the last time.
+
+Salt takes a tenth of a second for each that it compiles. What it has kept is as good, as long as the minion
+sees the same, which only that can say (``cmha_found``).
+"""
+
+import contextlib
+import logging
+import threading
+
+import salt.cache
+import salt.pillar
+import salt.utils.data
+import salt.utils.master
+import salt.utils.minions
+
+from _cmha.master.client import ask
+from _cmha.pillar import render_errors as pillar_faults
+from _cmha.pillar.site_list import is_meant
+from _cmha.util.mappings import mapping
+
+
+def __virtual__():
+    return True
+
+
+def read(opts, also=(), only=None, doubted=None):
+    """
+    Read the pillars of cmha's minions, and of others.
+
+    opts
+        The master's configuration.
+    also
+        Ids of those others.
+    only
+        Names of sites: minions that this master knows at others are left out. What it knows may be old, so
+        a reading that misses something has to be done again without. The default is all.
+    doubted
+        Ids of minions whose pillar may be another one than this master has kept. The default is all.
+
+    Returns two mappings by minion id: the value of the pillar key ``cmha``; and, of those that have cmha's
+    pillar or are in ``also``, why their pillar doesn't render. Then the ids of those whose pillar wasn't
+    compiled now.
+    """
+    kept = _kept_pillars(opts)
+    also = kept.keys() & also  # whose key was deleted since is nobody's host
+    candidates = {
+        minion
+        for minion, pillar in kept.items()
+        if _may_be_cmhas(pillar) and _may_be_meant(pillar, only)
+    }
+    wanted = {*candidates, *also}
+    guessed = set() if doubted is None else _held(kept, wanted - set(doubted))
+    fresh = compiled(opts, wanted - guessed)
+    strange = [] if only else _strange(opts, fresh, kept, any_found=bool(guessed))
+    if strange:
+        # it may need their grains, which come with the question for their pillar
+        ask(opts, strange, "saltutil.refresh_pillar", wait=True)
+        fresh.update(compiled(opts, strange))
+    found = {**fresh, **{minion: kept[minion] for minion in guessed}}
+    # a site's new host, whose pillar was kept before it had one of cmha's
+    sites = [pillar.get("cmha") for pillar in found.values()]
+    new = {host for host in named(sites) if host in kept and host not in found}
+    fresh.update(compiled(opts, new))
+    found.update(fresh)
+    pillars = {
+        minion: pillar["cmha"]
+        for minion, pillar in sorted(found.items())
+        if isinstance(pillar.get("cmha"), dict)
+    }
+    unread = {
+        minion: _error(pillar)
+        for minion, pillar in fresh.items()
+        if minion not in pillars and pillar.get("_errors")
+    }
+    if pillars:
+        # of a minion that is gone, and of one that was never cmha's, nobody has to hear
+        others = {*strange, *(minion for minion in fresh if _is_broken(kept.get(minion)))}
+        others.difference_update(named(pillars.values()))
+        unread = {
+            minion: why for minion, why in unread.items() if minion in also or minion not in others
+        }
+    return pillars, unread, guessed
+
+
+def compiled(opts, minions):
+    """
+    The pillars of minions, as Salt's ``pillar.show_pillar`` has them.
+
+    opts
+        The master's configuration.
+    minions
+        Their ids.
+
+    Returns a mapping by minion id.
+    """
+    # in an orchestration that would merge the master's own pillar into each of them
+    at_master = {**opts, "pillar": {}}
+    return {minion: _compile(at_master, minion) for minion in sorted(minions)}
+
+
+def broken(opts):
+    """
+    The minions whose pillar doesn't render, as far as this master has kept that, by id with the error.
+
+    opts
+        The master's configuration.
+    """
+    found = compiled(opts, [each for each, kept in _kept_pillars(opts).items() if _is_broken(kept)])
+    return {minion: _error(pillar) for minion, pillar in found.items() if pillar.get("_errors")}
+
+
+def named(sites):
+    """
+    The nodes that sites have, by what may be in a pillar.
+
+    sites
+        Values of the pillar key ``cmha``, which may not be checked yet.
+    """
+    for site in sites:
+        for pair in mapping(mapping(site).get("pairs")).values():
+            yield from mapping(mapping(pair).get("nodes"))
+
+
+def _error(pillar):
+    return " ".join(str(pillar["_errors"][0]).split())
+
+
+def _held(kept, minions):
+    """Those of the minions of which this master has kept a pillar with a site of cmha's."""
+    pillars = {minion: kept.get(minion) or {} for minion in minions}
+    return {
+        minion
+        for minion, pillar in pillars.items()
+        if not pillar.get("_errors")
+        and isinstance(pillar.get("cmha"), dict)
+        and pillar["cmha"].get("site") is not None
+    }
+
+
+def _strange(opts, fresh, kept, any_found):
+    """The minions of which this master has kept nothing, though it keeps data, and whose pillar may be
+    another one with their grains."""
+    if not opts.get("minion_data_cache"):
+        return []
+    any_found = any_found or any("cmha" in pillar for pillar in fresh.values())
+    return [
+        minion
+        for minion, pillar in fresh.items()
+        if kept.get(minion) is None and (pillar.get("_errors") or not any_found)
+    ]
+
+
+def _compile(opts, minion):
+    found, grains, _ = salt.utils.minions.get_minion_data(minion, opts)
+    grains = {"fqdn": minion} if grains is None else grains
+    saltenv, pillarenv = opts.get("saltenv") or "base", opts.get("pillarenv")
+    return rendered(opts, grains, found, saltenv, pillarenv)
+
+
+def rendered(opts, grains, minion, saltenv, pillarenv):
+    """
+    A pillar as Salt compiles it. What doesn't render is in its key ``_errors``, each fault a line, and
+    nowhere else: Salt's log would have the lines around it, and among them passwords.
+
+    opts, grains, minion, saltenv, pillarenv
+        See ``salt.pillar.Pillar``.
+    """
+    opts = {**opts, "pillar_safe_render_error": False}
+    pillar = salt.pillar.Pillar(opts, grains, minion, saltenv, pillarenv=pillarenv)
+    with _unlogged() as lines:
+        found = pillar.compile_pillar()
+    if found.get("_errors"):
+        found["_errors"] = [
+            pillar_faults.in_a_line(each, lines.get(each)) for each in map(str, found["_errors"])
+        ]
+    return found
+
+
+class _Lines(logging.Handler):
+    """By what Salt has to log, the line of a file that is wrong: of YAML's faults it says that nowhere."""
+
+    def __init__(self):
+        super().__init__()
+        self.of = {}
+
+    def emit(self, record):
+        """See ``logging.Handler``."""
+        line = getattr(record.exc_info and record.exc_info[1], "line_num", None)
+        if line:
+            self.of[record.getMessage()] = line
+
+
+@contextlib.contextmanager
+def _unlogged():
+    """What this thread has to log meanwhile, nobody gets. Gives the lines that it names, see ``_Lines``."""
+    own, root, lines = threading.get_ident(), logging.getLogger(), _Lines()
+
+    def is_anothers(record):
+        return record.thread != own
+
+    handlers = list(root.handlers)
+    for handler in handlers:
+        handler.addFilter(is_anothers)
+    root.addHandler(lines)
+    try:
+        yield lines.of
+    finally:
+        root.removeHandler(lines)
+        for handler in handlers:
+            handler.removeFilter(is_anothers)
+
+
+def _kept_pillars(opts):
+    """What the master has kept of each minion's pillar, or ``None``. Salt's own search by pillar passes over
+    minions of which it has kept nothing, and its release 3008 begins with nothing."""
+    kept = _kept(opts, "*", "glob").get_minion_pillar()
+    without = [minion for minion, pillar in kept.items() if not pillar]
+    if without:  # Salt keeps grains and pillar together
+        grains = _kept(opts, without, "list").get_minion_grains()
+        elsewhere = _kept_by_environment(opts, set(without))
+        kept.update(
+            {
+                minion: elsewhere.get(minion, {} if grains.get(minion) else None)
+                for minion in without
+            }
+        )
+    return kept
+
+
+def _kept_by_environment(opts, minions):
+    """Salt 3008 keeps the pillar of a minion with a ``pillarenv`` under both names. By each such minion, that
+    pillar; ``None`` where nobody knows which one is meant, and where it has no nodes of cmha's: it may never
+    be refreshed."""
+    cache, environments = salt.cache.factory(opts), {}
+    for name in cache.list("pillar") or ():
+        minion, _, environment = name.rpartition(":")
+        if minion in minions:
+            environments.setdefault(minion, []).append(environment)
+    kept = {}
+    for minion, there in environments.items():
+        meant = [each for each in there if opts.get("pillarenv") in (None, each)]
+        pillar = cache.fetch("pillar", f"{minion}:{meant[0]}") if len(meant) == 1 else None
+        kept[minion] = pillar if any(named([mapping(pillar).get("cmha")])) else None
+    return kept
+
+
+def _kept(opts, minions, kind):
+    """Salt's own way to all of them: one by one each would cost a loader."""
+    return salt.utils.master.MasterPillarUtil(
+        minions, kind, grains_fallback=False, pillar_fallback=False, opts=opts
+    )
+
+
+def _may_be_meant(pillar, only):
+    cmha = (pillar or {}).get("cmha")
+    site = cmha.get("site") if isinstance(cmha, dict) else None
+    return site is None or is_meant(str(site), only)
+
+
+def _may_be_cmhas(pillar):
+    """What didn't render when it was kept may have been mended."""
+    return (
+        pillar is None or _is_broken(pillar) or salt.utils.data.subdict_match(pillar, "cmha:pairs")
+    )
+
+
+def _is_broken(pillar):
+    return bool(pillar) and "_errors" in pillar

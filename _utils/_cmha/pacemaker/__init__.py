@@ -1,0 +1,1 @@
+"""Pacemaker's vocabulary, its versions, and the output of its tools."""

@@ -1,0 +1,80 @@
+"""
+What Pacemaker's command line tools say and take.
+"""
+
+import os
+import re
+
+from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK
+
+# What getopt says of an option that a tool doesn't know; the exit code may be 0 all the same
+_UNKNOWN_OPTION = ("unrecognized option", "invalid option", "Unknown option")
+
+# How a tool that answers in XML ends
+_OUTCOME = re.compile(r'<status code="[1-9]\d*" message="([^"]*)"')
+
+
+def __virtual__():
+    return True
+
+
+def said(answer):
+    """
+    What a command says about its failure, without the XML that some show: it may hold secrets.
+
+    answer
+        What ``bounded.run`` returned.
+    """
+    lines = (answer["stderr"] or answer["stdout"]).splitlines()
+    text = " ".join(line.strip() for line in lines if line.strip() and "<" not in line)
+    outcome = _OUTCOME.search(answer["stdout"])
+    return text[:500] or (outcome.group(1) if outcome else f"exit code {answer['retcode']}")
+
+
+def is_unknown(answer):
+    """
+    Whether a tool doesn't know an option. Pacemaker 1.1's then print their help, and exit with 0.
+
+    answer
+        What ``bounded.run`` returned.
+    """
+    text = answer["stderr"] + answer["stdout"]
+    return any(words in text for words in _UNKNOWN_OPTION)
+
+
+def how_to_start(host):
+    """
+    What to do where no cluster runs. By hand, nobody would look for the cause, nor at the host's firewall.
+
+    host
+        Minion id.
+    """
+    return (
+        f"at the master: salt-run cmha.rejoin node={host} says why, and with confirm=True starts it"
+    )
+
+
+# When nothing runs unseen that would be started a second time
+ALL_IS_SEEN = (
+    "crm_mon -1 shows both nodes online, or the one that is missing has no power and won't get it back "
+    "soon"
+)
+
+
+def by_hand_out_of_maintenance():
+    """
+    How a person takes a cluster out of the maintenance mode that cmha has entered.
+    """
+    return (
+        f"By hand, only when {ALL_IS_SEEN}: crm_attribute --name maintenance-mode "
+        f"--update false, then crm_attribute --name {MAINTENANCE_MARK} --delete"
+    )
+
+
+def on_a_file():
+    """
+    Whether the tools work on a CIB in a file in place of a cluster.
+
+    Source: ``cibadmin(8)``.
+    """
+    return "CIB_file" in os.environ

@@ -1,0 +1,75 @@
+"""
+What is wrong with a file of pillar that Salt can't read, in a line for whoever has written it.
+"""
+
+import re
+
+from _cmha.pacemaker import values as cib_values
+
+_NOT_RENDERED = re.compile(
+    r"Rendering SLS '(?P<file>[^']*)' failed, render error:\n(?P<why>.*?)(?:; line (?P<line>\d+))?\n"
+    r"(?P<context>.*)",
+    re.DOTALL,
+)
+
+# Where YAML says more than one thing, the last one is the fault
+_MARKED = re.compile(r'(?P<why>[^\n]+)\n\s+in "[^\n]*, line (?P<line>\d+)')
+
+# By what YAML says, what people have done
+_MEANT = {
+    r"found conflicting ID '(?P<key>[a-z_]+)'": "the key {key} is there a second time; write what is "
+    "below it to the first",
+    r"mapping values are not allowed.*": "no colon may be there: the key stands too far right, the line "
+    "above has none, or the value needs quotes",
+    r"did not find expected key": "the key doesn't stand below those beside it, or text follows a "
+    "closing quote",
+    r"could not find expected ':'": "the line above has no colon",
+    r"found character that cannot start any token": "a tab indents it, or a value that begins with "
+    "%, @ or ` needs quotes",
+    r"found undefined alias.*": "a value that begins with * needs quotes",
+    r"found a tab character.*": "a tab indents it, where YAML knows only spaces",
+    r"found unexpected end of stream": "the file ends within quotes",
+}
+
+
+def __virtual__():
+    return True
+
+
+def in_a_line(error, line=None):
+    """
+    What Salt says of a pillar that it couldn't compile: which file, where, and why.
+
+    error
+        Salt's text, of several lines.
+    line
+        The number of the file's line, where the text may lack it.
+
+    Returns a line, without what may be a password.
+    """
+    found, marked = _NOT_RENDERED.match(f"{error}\n"), list(_MARKED.finditer(error))
+    if not found:
+        return cib_values.without_secrets("", " ".join(error.split()))
+    fault = marked[-1] if marked else found
+    line = fault["line"] or line
+    where = f"pillar file {found['file']}"
+    if found["line"]:
+        where += f", line {found['line']}"
+    elif line:  # YAML's, of what Jinja has made
+        where += f", line {line} after Jinja"
+    return f"{where}: {_meant(fault['why']) or _without_secrets(fault['why'], found['context'])}"
+
+
+def _meant(why):
+    for said, meant in _MEANT.items():
+        match = re.fullmatch(said, why)
+        if match:
+            return meant.format(**match.groupdict())
+    return None
+
+
+def _without_secrets(why, context):
+    lines = context.split("\n")
+    marked = next((number for number, each in enumerate(lines) if "<=====" in each), None)
+    near = "" if marked is None else " ".join(lines[max(marked - 1, 0) : marked + 2])
+    return cib_values.without_secrets(near, " ".join(why.split()))

@@ -1,0 +1,418 @@
+"""
+What in pillar keeps a pair's service from running once, and on a host that is there: its resource, and what
+Pacemaker is told of it.
+
+Pure functions. Each raises a ``SiteError`` for the first thing that is wrong.
+Sources: "Pacemaker Explained", "Resource Options" and "Resource Operations".
+"""
+
+import ipaddress
+import re
+
+from _cmha.pacemaker import meta_attributes as cib_meta
+from _cmha.pacemaker import values as cib_values
+from _cmha.pillar.validators import SiteError
+from _cmha.util.mappings import mapping
+
+_PAGE_AGENT = "ocf:cm:server"
+_THRESHOLD = "migration-threshold"
+# Milliseconds
+_LONGEST_START_DELAY = 600_000
+_LONGEST_INTERVAL = 600_000
+_SHORTEST_TIMEOUT = 5_000
+_SHORTEST_INTERVAL = 1_000
+_LONGEST_TIMEOUT = 7_200_000
+_OF_THE_OTHER_ROLE = {"server": "cloudera-scm-agent", "agent": "cloudera-scm-server"}
+# By agent, the parameter that names an address, which only one cluster may have
+_ADDRESSES = {"IPaddr": "ip", "IPaddr2": "ip", "IPv6addr": "ipv6addr"}
+_OF_CMHAS_AGENTS = {"ocf:cm:server": "cloudera-scm-server", "ocf:cm:agent": "cloudera-scm-agent"}
+_OF_SERVICES = r"(?:lsb|systemd|service|upstart):(.+?)(?:\.service)?"
+
+
+def __virtual__():
+    return True
+
+
+def refuse(pair, at, of_setting):
+    """
+    Refuse what doesn't fit the pair's service.
+
+    pair
+        The pair, with its settings.
+    at
+        Called with keys below ``pacemaker``; gives the pillar path.
+    of_setting
+        Called with the name of another setting; gives its pillar path.
+    """
+    _page_agent(pair, of_setting)
+    _own_service(pair, of_setting)
+    for each in (
+        _threshold,
+        _requires,
+        _watched,
+        _in_time,
+        _second_server,
+    ):
+        each(pair, at)
+
+
+def second_manager(pairs, place_of):
+    """
+    Refuse a second Cloudera Manager Server: another pair of that role, or a resource for it in another pair's
+    cluster.
+
+    pairs
+        A site's pairs.
+    place_of
+        Called with a pair; gives what is called with keys below ``pacemaker``.
+    """
+    server = _OF_THE_OTHER_ROLE["agent"]
+    owner, *others = [pair["pair"] for pair in pairs if pair["service"] == server] or [None]
+    if others:
+        raise SiteError(
+            f"cmha:pairs:{others[0]}:role",
+            f"is server, as that of {owner}, and a site has one Cloudera Manager; write agent, or give the "
+            "other one a site of its own",
+        )
+    for pair in pairs:
+        for name, each in pair["pacemaker"]["primitives"].items():
+            if owner and pair["service"] != server and _run_by(each) == server:
+                raise SiteError(
+                    place_of(pair)("primitives", name),
+                    f"would run in the cluster of {pair['pair']}, too, and is {owner}'s service; write it "
+                    f"below cmha:pairs:{owner}",
+                )
+
+
+def held_twice(pairs, place_of):
+    """
+    Refuse an address that two clusters would have at the same time, or that is a host's own: to stop the
+    resource would take it from the host, and Corosync's link with it.
+
+    pairs, place_of
+        See ``second_manager``.
+    """
+    held = {}
+    hosts = {
+        _address(address): node["id"]
+        for pair in pairs
+        for node in pair["nodes"]
+        for address in node["addresses"]
+    }
+    for pair in pairs:
+        templates = mapping(pair["pacemaker"].get("templates"))
+        for name, each in pair["pacemaker"]["primitives"].items():
+            own = each if isinstance(each, dict) else {"agent": each}
+            template = mapping(templates.get(str(own.get("agent")).removeprefix("@")))
+            agent = str(template.get("agent", own.get("agent"))).rpartition(":")[2]
+            params = {**mapping(template.get("params")), **mapping(own.get("params"))}
+            if agent not in _ADDRESSES:
+                continue
+            address = _address(params.get(_ADDRESSES[agent]))
+            if address in hosts:
+                raise SiteError(
+                    place_of(pair)("primitives", name),
+                    f"would take {address} away from {hosts[address]}, whose own it is, when it is stopped; "
+                    "give it an address that no host has",
+                )
+            other = held.setdefault(address, pair["pair"])
+            if other != pair["pair"]:
+                raise SiteError(
+                    place_of(pair)("primitives", name),
+                    f"would have {address} in the cluster of {pair['pair']}, and that of {other} has it too; "
+                    f"write it below the one pair that it is for, as cmha:pairs:{other}:pacemaker",
+                )
+
+
+def _address(said):
+    """One way to write it: without its network, and without zeros in front."""
+    plain = re.sub(r"(?<![\d:a-fA-F])0+(?=\d)", "", str(said).partition("/")[0])
+    try:
+        return str(ipaddress.ip_address(plain))
+    except ValueError:
+        return str(said)
+
+
+def _page_agent(pair, of_setting):
+    """
+    Refuse the agent that asks Cloudera Manager for its page where there is none.
+
+    pair
+        The pair, with its settings.
+    """
+    if not _asks_for_page(pair):
+        return
+    if pair["role"] != "server":
+        raise SiteError(
+            of_setting("resource"),
+            f"{_PAGE_AGENT} is for a pair of role server; {pair['service']} gives no page",
+        )
+    if pair["port"] is None:
+        raise SiteError(of_setting("port"), f"{_PAGE_AGENT} needs the port of the page")
+
+
+def _asks_for_page(pair):
+    primitive = pair["pacemaker"]["primitives"].get(pair["resource"])
+    return (primitive.get("agent") if isinstance(primitive, dict) else primitive) == _PAGE_AGENT
+
+
+def _threshold(pair, at):
+    """
+    Refuse to give the server up after one failure. A server that starts while the database is still claimed
+    by the host that has crashed ends itself, and Pacemaker counts that: it would stay stopped for good. The
+    start of an agent that asks for the page waits for the claim to run out.
+
+    pair
+        The pair, with its settings.
+    """
+    if pair["role"] != "server" or _asks_for_page(pair):
+        return
+    said, keys = cib_meta.nearest(pair["pacemaker"], pair["resource"], _THRESHOLD)
+    if re.fullmatch(r"[+]?0*1", str(said).strip()):
+        raise SiteError(
+            at(*keys),
+            "1 leaves Cloudera Manager stopped after a crash: its server ends itself while the database "
+            "is claimed by the host that crashed, and that is a failure; leave it out, or say 3",
+        )
+
+
+def _requires(pair, at):
+    """
+    Refuse that the service is started before its other host is fenced, or without quorum.
+
+    pair
+        The pair, with its settings.
+    """
+    said, keys = cib_meta.nearest(pair["pacemaker"], pair["resource"], "requires")
+    fences = cib_values.is_true(
+        str(mapping(pair["pacemaker"]["properties"]).get("stonith-enabled"))
+    )
+    if said == "nothing" or (said == "quorum" and fences):
+        raise SiteError(
+            at(*keys),
+            f"{said} starts {pair['service']} before its other host is fenced: it may run on both; leave it "
+            "out",
+        )
+
+
+def _watched(pair, at):
+    """
+    Refuse operations by which nobody sees that the service has died, or that it didn't stop.
+
+    pair
+        The pair, with its settings.
+    """
+    resource = pair["resource"]
+    said = mapping(pair["pacemaker"]["primitives"].get(resource)).get("operations")
+    for name, each in mapping(said).items():
+        if each in (None, "", {}, []):
+            raise SiteError(
+                at("primitives", resource, "operations", name),
+                "is empty; leave it out, or say a timeout",
+            )
+    monitors = _operations(pair, "monitor", at)
+    if not monitors:
+        raise SiteError(
+            at("primitives", resource, "operations"),
+            f"have no monitor: nobody would see that {pair['service']} has died; say monitor: {{interval: "
+            "30s}",
+        )
+    unseen = [_why_unseen(each, pair["service"]) for each, _ in monitors]
+    if all(unseen):
+        (key, why), (_, place_of) = unseen[0], monitors[0]
+        raise SiteError(place_of(key), why)
+    for each, place_of in _operations(pair, "stop", at):
+        if str(each.get("on-fail")).lower() == "ignore":
+            raise SiteError(
+                place_of("on-fail"),
+                f"ignore starts {pair['service']} on the other host while it still runs on the first; leave "
+                "it out",
+            )
+
+
+def _in_time(pair, at):
+    """
+    Refuse timeouts in which no operation of the service ends: each would count as a failure.
+
+    pair
+        The pair, with its settings.
+    """
+    for name in ("start", "stop", "monitor"):
+        for each, place_of in _operations(pair, name, at):
+            every = cib_values.duration(str(each.get("interval", "0")))
+            if isinstance(every, int) and 0 < every < _SHORTEST_INTERVAL:
+                raise SiteError(
+                    place_of("interval"),
+                    f"is {every / 1000:g} s: {pair['service']} would be asked without a pause; say 30s",
+                )
+            said = cib_values.duration(str(each.get("timeout", "60s")))
+            if isinstance(said, int) and said < _SHORTEST_TIMEOUT:
+                raise SiteError(
+                    place_of("timeout"),
+                    f"is {said / 1000:g} s, in which no {name} of {pair['service']} ends; say at least "
+                    f"{_SHORTEST_TIMEOUT // 1000}s, or leave it out",
+                )
+            if isinstance(said, int) and said > _LONGEST_TIMEOUT:
+                raise SiteError(
+                    place_of("timeout"),
+                    f"is {said // 1000} s, for which nobody would see that {pair['service']} hangs; a number "
+                    "without a unit is seconds; say 300s",
+                )
+
+
+def _own_service(pair, of_setting):
+    """
+    Refuse a resource that runs another of Cloudera's services than the pair's.
+
+    pair, of_setting
+        See ``refuse``.
+    """
+    primitive = pair["pacemaker"]["primitives"].get(pair["resource"])
+    runs, service = primitive and _service_of(primitive), pair["service"]
+    if service == _OF_THE_OTHER_ROLE[pair["role"]]:
+        raise SiteError(
+            of_setting("service"),
+            f"is {service}, and the pair {pair['pair']} has the role {pair['role']}; write it below the pair "
+            "that it is for",
+        )
+    if runs == _OF_THE_OTHER_ROLE[pair["role"]]:
+        raise SiteError(
+            of_setting("resource"),
+            f"runs {runs}, and the pair's service is {service}; see cmha:pairs:{pair['pair']}:role "
+            "and service",
+        )
+    if runs != service and {runs, service} <= {*_OF_THE_OTHER_ROLE.values()}:
+        raise SiteError(
+            of_setting("service"), f"is {service}, and the resource {pair['resource']} runs {runs}"
+        )
+
+
+def _operations(pair, name, at):
+    """The resource's operations of that name, its own and its template's, with what all operations have by
+    default; and for each what is called with a key, and gives its pillar path."""
+    declared = pair["pacemaker"]
+    said = declared["primitives"].get(pair["resource"])
+    primitive = mapping(said)
+    template = str(primitive.get("agent", said)).removeprefix("@")
+    by_default = {
+        key: value
+        for key, value in mapping(declared.get("op_defaults")).items()
+        if key in ("on-fail", "enabled", "start-delay")
+    }
+    found = {}
+    for owner, where in (
+        (primitive, ("primitives", pair["resource"])),
+        (mapping(mapping(declared.get("templates")).get(template)), ("templates", template)),
+    ):
+        for each in map(mapping, cib_meta.listed(mapping(owner.get("operations")).get(name, ()))):
+
+            def place_of(key, own=each, where=where):
+                if key in by_default and key not in own:
+                    return at("op_defaults", key)
+                return at(*where, "operations", name, *([key] if key else []))
+
+            found.setdefault(str(each.get("interval")), ({**by_default, **each}, place_of))
+    return list(found.values())
+
+
+def _why_unseen(monitor, service):
+    """Why a monitor does nothing about a dead service: the key that says so, and a line; or ``None``."""
+    if not _recurs(monitor):
+        return "", (
+            f"never runs again after the start: nobody would see that {service} has died; say an "
+            "interval, as 30s"
+        )
+    said = str(monitor.get("on-fail")).lower()
+    if said in _NOTHING_DONE:
+        return (
+            "on-fail",
+            f"{said} does nothing that brings {service} back when it has died; leave it out",
+        )
+    every = cib_values.duration(str(monitor.get("interval", "0")))
+    if isinstance(every, int) and every > _LONGEST_INTERVAL:
+        return "interval", (
+            f"is {every // 1000} s: for as long nobody may see that {service} has died; a number without a "
+            "unit is seconds; say 30s"
+        )
+    delay = cib_values.duration(str(monitor.get("start-delay", "0")))
+    if isinstance(delay, int) and delay > _LONGEST_START_DELAY:
+        return "start-delay", (
+            f"for {delay // 1000} s nobody would see that {service} has died; the start itself waits until "
+            "it runs, so leave it out"
+        )
+    return None
+
+
+_NOTHING_DONE = ("ignore", "block", "stop")
+
+
+def _recurs(monitor):
+    """Whether it runs again and again where the service is started."""
+    every = cib_values.duration(str(monitor.get("interval", "0")))
+    return (
+        every != 0  # what is no duration is refused where its section is checked
+        and cib_values.is_true(str(monitor.get("enabled", "true")))
+        and cib_values.role(str(monitor.get("role", "Started"))) == "Started"
+    )
+
+
+def _second_server(pair, at):
+    """
+    Refuse what would run the pair's service twice: a clone of its resource, and another resource for it.
+
+    pair
+        The pair, with its settings.
+    """
+    declared, resource, service = pair["pacemaker"], pair["resource"], pair["service"]
+    holders = {resource} | {
+        name
+        for name, each in mapping(declared.get("groups")).items()
+        if resource in cib_meta.listed(each.get("members") if isinstance(each, dict) else each)
+    }
+    for section, key in (("clones", "resource"), ("bundles", "primitive")):
+        for name, each in mapping(declared.get(section)).items():
+            held = each.get(key) if isinstance(each, dict) else each
+            if isinstance(held, str) and held in holders:
+                raise SiteError(
+                    at(section, name),
+                    f"would run {resource} on both hosts at once; a pair's service runs on one",
+                )
+    for name, each in mapping(declared.get("primitives")).items():
+        agent = each.get("agent") if isinstance(each, dict) else each
+        is_for_it = _run_by(each) == service or agent == f"ocf:cm:{pair['role']}"
+        if is_for_it and name != resource and resource in declared["primitives"]:
+            raise SiteError(
+                at("primitives", name),
+                f"is for {service} too, which {resource} runs; one resource is for one service",
+            )
+
+
+def others_for(primitives, resource):
+    """
+    The resources by which a cluster runs the same service as by another one.
+
+    primitives
+        By id, the cluster's primitives, as the ``cib`` utility has them.
+    resource
+        The id of one of them.
+
+    Returns a list of ids.
+    """
+    service = _service_of(primitives[resource])
+    return [
+        name
+        for name, each in primitives.items()
+        if service and name != resource and _service_of(each) == service
+    ]
+
+
+def _service_of(primitive):
+    agent = primitive.get("agent") if isinstance(primitive, dict) else primitive
+    return _run_by(primitive) or _OF_CMHAS_AGENTS.get(agent)
+
+
+def _run_by(primitive):
+    """The service that a primitive's agent runs by its name, if it does."""
+    agent = primitive.get("agent") if isinstance(primitive, dict) else primitive
+    found = re.fullmatch(_OF_SERVICES, str(agent))
+    return found[1] if found else None

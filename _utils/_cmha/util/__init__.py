@@ -1,0 +1,1 @@
+"""What knows nothing of clusters: errors, findings, texts, files."""

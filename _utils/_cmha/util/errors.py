@@ -1,0 +1,56 @@
+"""A mistake in pillar, and the words for it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable
+
+from _cmha.util import masking, printable
+
+
+class SiteError(ValueError):
+    """The pillar is wrong: says where (the pillar path), what is wrong and what to do."""
+
+    def __init__(self, path: str, problem: str) -> None:
+        problem = masking.without_secrets(path, problem)
+        super().__init__(printable.line(f"pillar {path}: {problem}", 5000))
+        self.path = path
+
+
+def described(value: object) -> str:
+    """A value in a message, by what it is."""
+    if value is None:
+        return "empty"
+    if isinstance(value, dict):
+        return "a mapping"
+    if isinstance(value, list):
+        return "a list"
+    if isinstance(value, bool):
+        return f"the boolean {str(value).lower()}"
+    return repr(value)
+
+
+def nearest(key: object, known: Iterable[object]) -> str:
+    """
+    A question after the name that was meant, or nothing where none is near.
+
+    key
+        What somebody has written.
+    known
+        The names that there are.
+    """
+    names = [str(name) for name in known]
+    in_full = [name for name in names if name.startswith(f"{key}.")]  # of a host
+    near = in_full[0] if len(in_full) == 1 else masking.nearest(key, names)
+    return f"; did you mean {near}?" if near else ""
+
+
+def matching(pattern: re.Pattern[str], what: str, more: str = "") -> Callable[[object, str], str]:
+    """A rule for text of a pattern; what it is, and what else to say of another text."""
+
+    def rule(value: object, path: str) -> str:
+        if not isinstance(value, str) or not pattern.fullmatch(value):
+            raise SiteError(path, f"should be {what}, is {described(value)}{more}")
+        return value
+
+    return rule

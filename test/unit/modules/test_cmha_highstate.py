@@ -1,0 +1,339 @@
+"""What a highstate does, and what it leaves to the orchestration."""
+
+import cib_texts
+import pytest
+from asked_host import with_fencing
+from salt.exceptions import CommandExecutionError
+
+from _cmha.util.mappings import overlaid
+
+
+@pytest.fixture
+def highstate(host, there, load_file):
+    """The module cmha_highstate on cms1."""
+    return there.beside("cmha_highstate")
+
+
+@pytest.mark.parametrize(
+    ("runs_by", "found"),
+    [("lsb:cloudera-scm-server", None), (None, None), ("ocf:cm:server", "ocf:cm:server")],
+)
+def test_an_agent_that_is_another_than_pillars(highstate, runs_by, found):
+    highstate.__salt__["crm.agent"] = lambda resource: runs_by
+    primitive = {"agent": "lsb:cloudera-scm-server"}
+    cmha = {"resource": "cm", "pacemaker": {"primitives": {"cm": primitive}}}
+    assert highstate.other_agent(cmha) == found
+
+
+@pytest.mark.parametrize(
+    ("unproven", "there_is", "declared", "waits"),
+    [
+        (["a", "b"], False, "true", "both hosts first have to test a and b"),
+        ([], True, "true", None),
+        ([], False, "false", None),
+        ([], False, "true", None),
+        ([], True, "false", "pillar turns fencing off, which is on"),
+        ([], True, "off", "pillar turns fencing off, which is on"),
+    ],
+)
+def test_what_of_fencing_is_for_the_orchestration(  # noqa: PLR0917
+    highstate, there, unproven, there_is, declared, waits
+):
+    highstate.__salt__["fencing.unproven"] = lambda devices: unproven
+    there.says["crm.query"] = with_fencing("anything")
+    highstate.__salt__["fencing.on"] = lambda xml: there_is
+    properties = {"stonith-enabled": declared}
+    cmha = {"fence_devices": {"a": {}}, "pacemaker": {"properties": properties}}
+    assert highstate.fencing_waits(cmha) == waits
+    if not unproven:
+        highstate.__salt__["fencing.unproven"] = lambda devices: pytest.fail("there is none")
+        turned_on = (there_is, declared) == (False, "true")
+        assert highstate.fencing_waits({**cmha, "fence_devices": {}}) == (
+            "both hosts first have to test the cluster's fence devices" if turned_on else waits
+        )
+
+
+@pytest.mark.parametrize(
+    ("absent", "waits"),
+    [
+        (["fence-cms1"], "pillar takes the fence device fence-cms1 away"),
+        (["fence-cms2", "ip"], "pillar takes the fence device fence-cms2 away"),
+        (["ip", "gone-already"], None),
+    ],
+)
+def test_a_fence_device_goes_by_the_orchestration(highstate, there, absent, waits):
+    there.says["crm.query"] = with_fencing("true").replace(
+        "<resources/>",
+        '<resources><template id="bmc" class="stonith" type="x"/><primitive id="fence-cms2" template="bmc"/>'
+        '<primitive id="fence-cms1" class="stonith" type="x"/>'
+        '<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/></resources>',
+    )
+    highstate.__salt__["fencing.on"] = lambda xml: True
+    pacemaker = {"properties": {"stonith-enabled": "true"}, "absent": {"primitives": absent}}
+    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
+    assert said == waits
+
+
+@pytest.mark.parametrize(
+    ("there_is", "declared", "waits"),
+    [("0", "10", True), ("5", "10", True), ("10", "10", False)],
+)
+def test_a_watchdog_is_for_the_orchestration(highstate, there, there_is, declared, waits):
+    name = "stonith-watchdog-timeout"
+    there.says["crm.query"] = with_fencing("1").replace(
+        "/></cluster", f'/><nvpair id="y" name="{name}" value="{there_is}"/></cluster'
+    )
+    properties = {"stonith-enabled": "true", name: declared}
+    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": {"properties": properties}})
+    assert (said is not None) is waits
+    assert not waits or said.startswith("both hosts have to check their SBD")
+
+
+FENCED = {
+    "properties": {"stonith-enabled": "true", "stonith-watchdog-timeout": "70s"},
+    "templates": {"bmc": {"agent": "stonith:fence_x"}},
+    "primitives": {
+        "f1": {"agent": "@bmc"},
+        "f2": {"agent": "stonith:fence_x"},
+        "cm": {"agent": "lsb:cm"},
+    },
+    "groups": {"pdus": {"members": ["f2"]}},
+    "tags": {"all": ["pdus"]},
+    "locations": {
+        "invited": {"rsc": "f1", "rules": [{"score": "0", "expressions": ["bmc eq up"]}]}
+    },
+    "fencing_levels": {
+        "l": {"target-attribute": "rack", "target-value": "2", "index": 1, "devices": "f2"}
+    },
+}
+NEVER = {"node": "cms2", "score": "-INFINITY"}
+
+
+@pytest.mark.parametrize(
+    ("change", "named"),
+    [
+        ({"properties": {"stonith-watchdog-timeout": "0"}}, "properties:stonith-watchdog-timeout"),
+        ({"properties": {"symmetric-cluster": "false"}}, "properties:symmetric-cluster"),
+        (
+            {"absent": {"properties": ["stonith-watchdog-timeout"]}},
+            "properties:stonith-watchdog-timeout",
+        ),
+        (
+            {"fencing_levels": {"new": {"target-pattern": "cms.*", "index": 1, "devices": "f2"}}},
+            "fencing_levels:new",
+        ),
+        ({"locations": {"new": {"rsc-pattern": "^f", **NEVER}}}, "locations:new"),
+        ({"locations": {"new": {"rsc-pattern": "!cm", **NEVER}}}, "locations:new"),
+        ({"locations": {"new": {"rsc": "all", **NEVER}}}, "locations:new"),
+        ({"locations": {"new": {"rsc": "bmc", **NEVER}}}, "locations:new"),
+        ({"purge": ["locations"]}, "locations:invited"),
+        (
+            {"groups": {"pdus": {"members": ["f2"], "meta": {"target-role": "Stopped"}}}},
+            "groups:pdus",
+        ),
+        (
+            {"primitives": {"f1": {"agent": "@bmc", "meta": {"target-role": "Stopped"}}}},
+            "primitives:f1",
+        ),
+        ({"locations": {"new": {"rsc-pattern": "^(f+[0-9])+$", **NEVER}}}, "locations:new"),
+        ({"rsc_defaults": {"target-role": "Stopped"}}, "rsc_defaults:target-role"),
+        (
+            {"rsc_defaults_sets": {"s": {"score": 1, "values": {"target-role": "Stopped"}}}},
+            "rsc_defaults_sets:s",
+        ),
+        ({"node_attributes": {"cms1": {"rack": "2"}}}, "node_attributes:cms1"),
+        ({"node_attributes": {"cms1": {"bmc": "down"}}}, "node_attributes:cms1"),
+        ({"node_attributes": {"cms1": {"colour": "red"}}}, None),
+        ({"rsc_defaults": {"resource-stickiness": "5"}}, None),
+        ({"properties": {"dc-deadtime": "5s"}}, None),
+        ({"locations": {"new": {"rsc-pattern": "^cm", **NEVER}}}, None),
+        ({"locations": {"new": {"rsc": "cm", **NEVER}}}, None),
+        ({}, None),
+    ],
+)
+def test_whatever_fencing_depends_on_is_for_the_orchestration(highstate, there, cib, change, named):
+    def differences(declared):
+        sections = {key: each for key, each in declared.items() if key not in ("absent", "purge")}
+        return cib.difference(xml, sections, declared.get("absent"), declared.get("purge"))[
+            "changes"
+        ]
+
+    bare = cib_texts.xml(nodes='<node id="1" uname="cms1"/><node id="2" uname="cms2"/>')
+    there.says["crm.query"] = xml = cib.difference(bare, FENCED)["xml"]
+    highstate.__salt__["crm.differences"] = differences
+    pacemaker = overlaid({"properties": {"stonith-enabled": "true"}}, change)
+    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
+    assert said == (named and f"pillar changes {named}, on which fencing depends")
+    highstate.__opts__["file_client"] = "local"  # nobody else would make it
+    assert highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker}) is None
+
+
+def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):
+    """It would end the highstate of the whole host, when it came out of a template."""
+
+    def fails(devices):
+        raise CommandExecutionError(
+            "cms1: primitives:fence:params:usernam: stonith:x doesn't know it"
+        )
+
+    highstate.__salt__["fencing.unproven"] = fails
+    said = highstate.fencing_waits({"fence_devices": {"a": {}}})
+    assert said.startswith("nobody can tell what differs about its fencing (cms1: primitives:fence")
+
+
+FOR_BOTH = {"changes": {"totem.transport": {"old": "udpu", "new": "knet"}}, "way": "together"}
+
+
+@pytest.mark.parametrize(
+    ("is_pair", "runs", "conf"),
+    [
+        (True, "this pair", ""),
+        (False, "packaged", None),
+        (False, "another", None),
+        (True, "none", None),
+        (True, "none", "ring0_addr: 192.0.2.11"),
+        (False, "none", ""),
+        (False, "none", "bindnetaddr: 127.0.0.1"),
+        (False, "none", "ring0_addr: 203.0.113.1"),
+    ],
+)
+def test_what_only_a_restart_applies(highstate, there, is_pair, runs, conf):
+    highstate.__pillar__ = {"cmha": there.pillar}
+    there.conf = conf
+    there.says.update(
+        {
+            "corosync.cluster": {"is": runs, "runs": runs, "seen": ""},
+            "corosync.pending": lambda *_, at_rest: FOR_BOTH,
+        }
+    )
+    assert highstate.for_orchestration(there.mapping()) == (["totem.transport"] if is_pair else [])
+    asked = [each[1:] for each in there.asked if each[0] == "corosync.pending"]
+    assert asked == ([(there.declared(), None)] if is_pair else [])
+
+
+@pytest.mark.parametrize(
+    ("way", "waits", "without_master"),
+    [
+        ("together", True, True),
+        # a host that boots with another cluster_name, or other votes, may have quorum beside its peer
+        ("one by one", True, False),
+        ("reload", False, False),
+        (None, False, False),
+    ],
+)
+def test_the_state_file_for_corosyncs_files(highstate, there, way, waits, without_master):
+    highstate.__pillar__ = {"cmha": there.pillar}
+    there.says["corosync.pending"] = lambda *_, at_rest: {**FOR_BOTH, "way": way}
+    for where, left in (("remote", waits), ("local", without_master)):
+        highstate.__opts__["file_client"] = where
+        assert bool(highstate.for_orchestration(there.mapping())) is left
+        file = "cmha.waiting" if left else "cmha.corosync"
+        assert highstate.corosync_files(there.mapping()) == file
+
+
+def test_a_quorum_device_comes_by_the_orchestration(highstate, there):
+    """That certifies both hosts first, and only then writes the file."""
+    highstate.__pillar__ = {"cmha": there.pillar}
+    changes = {"quorum.device.model": {}, "quorum.two_node": {}}
+    there.says["corosync.pending"] = lambda *_, at_rest: {"changes": changes, "way": "one by one"}
+    there.says["crm.query"] = with_fencing("false")
+    highstate.__salt__["crm.agent"] = lambda resource: "lsb:cloudera-scm-server"
+    highstate.__salt__["fencing.unproven"] = lambda devices: []
+    assert highstate.for_orchestration(there.mapping()) == sorted(changes)
+    assert highstate.course(there.mapping())["corosync"] == "cmha.waiting"
+    assert highstate.corosync_files(there.mapping()) == "cmha.waiting"
+    # where no master is, a highstate is all that there is
+    highstate.__opts__["file_client"] = "local"
+    assert highstate.course(there.mapping())["corosync"] == "cmha.corosync"
+    there.says["cmha.by_ssh"] = True  # who types that may have one
+    assert highstate.course(there.mapping())["corosync"] == "cmha.waiting"
+
+
+SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}
+
+
+@pytest.mark.parametrize(
+    ("at_boot", "pending", "waits"),
+    [
+        (None, {}, "both hosts first have to show that it can run there"),
+        (False, {}, "both hosts first have to show that it can run there"),
+        (True, {"SBD_DEVICE": {}}, "pillar has another SBD_DEVICE, which both hosts have to find"),
+        (
+            True,
+            {"SBD_WATCHDOG_TIMEOUT": {}},
+            "pillar has another SBD_WATCHDOG_TIMEOUT, which has to suit the cluster's times",
+        ),
+        (True, {"SBD_PACEMAKER": {}, "SBD": {}}, None),
+        (True, {}, None),
+    ],
+)
+def test_sbd_comes_by_the_orchestration(highstate, at_boot, pending, waits):
+    highstate.__salt__["services.at_boot"] = lambda name: at_boot
+    highstate.__salt__["sbd.pending"] = lambda wanted: pending
+    assert highstate.sbd_waits(SBD) == waits
+    assert highstate.sbd_waits({"fencing": {"sbd": None}}) is None
+    highstate.__opts__["file_client"] = "local"
+    assert highstate.sbd_waits(SBD) is None
+
+
+@pytest.mark.parametrize("kind", [CommandExecutionError, ValueError])
+def test_a_cluster_that_hangs_is_a_line_and_no_traceback(highstate, there, kind):
+    def hangs(*_):
+        raise kind("cms1: Corosync hangs: corosync-cmapctl doesn't answer")
+
+    there.says["corosync.cluster"] = hangs
+    said = highstate.course(there.mapping())
+    assert said == {"hangs": "cms1: Corosync hangs: corosync-cmapctl doesn't answer"}
+    # its state says so
+    assert highstate.corosync_files(there.mapping()) == "cmha.identity"
+
+
+@pytest.mark.parametrize(
+    ("runs", "agent", "waits"),
+    [
+        ("none", "ocf:cm:server", None),
+        ("this pair", "lsb:cloudera-scm-server", None),
+        (
+            "this pair",
+            "ocf:cm:server",
+            "it runs cloudera-scm-server by ocf:cm:server, and pillar names another",
+        ),
+    ],
+)
+def test_the_course_of_a_highstate(highstate, there, runs, agent, waits):
+    highstate.__pillar__ = {"cmha": there.pillar}
+    cluster = {"is": "this pair", "runs": runs, "seen": ""}
+    there.says.update({"corosync.cluster": cluster, "crm.query": with_fencing("false")})
+    highstate.__salt__["crm.agent"] = lambda resource: agent
+    highstate.__salt__["fencing.unproven"] = lambda devices: []
+    course = highstate.course(there.mapping())
+    assert (course["runs"], course["corosync"]) == (runs == "this pair", "cmha.corosync")
+    assert (course["waits"] or "").startswith(waits or "") and bool(course["waits"]) == bool(waits)
+
+
+def fails(*_):
+    raise CommandExecutionError("cms1: crm_simulate says nothing: it hangs")
+
+
+@pytest.mark.parametrize(
+    ("ends", "waits"),
+    [
+        (["Restart cm (cms1)"], "with pillar's changes Pacemaker would Restart cm (cms1)"),
+        ([], None),
+        (
+            fails,
+            "nobody can tell what pillar's changes would do to cloudera-scm-server: cms1: crm_simulate says",
+        ),
+    ],
+)
+def test_a_highstate_neither_restarts_nor_moves_the_service(highstate, there, ends, waits):
+    highstate.__pillar__ = {"cmha": there.pillar}
+    cluster = {"is": "this pair", "runs": "this pair", "seen": ""}
+    there.says.update({"corosync.cluster": cluster, "crm.query": with_fencing("false")})
+    highstate.__salt__["crm.agent"] = lambda resource: "lsb:cloudera-scm-server"
+    highstate.__salt__["fencing.unproven"] = lambda devices: []
+    highstate.__salt__["crm.disrupted"] = ends if callable(ends) else lambda *_: ends
+    said = highstate.course(there.mapping())["waits"]
+    assert said == waits or said.startswith(waits)
+    highstate.__opts__["file_client"] = "local"
+    assert highstate.course(there.mapping())["waits"] is None
