@@ -20,6 +20,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import meta_attributes as cib_meta
@@ -279,7 +280,7 @@ def ask(  # noqa: PLR0917
     twice = fence_agents.plugs_twice(params, known, _takes())
     if twice:
         return _answer(False, _twice_line(params, twice))
-    of_sbd = __salt__["sbd.environment"]() if __utils__["cmha_sbd.writes_to_disk"](agent) else {}
+    of_sbd = __salt__["sbd.environment"]() if cmha_sbd.writes_to_disk(agent) else {}
     env = {**of_sbd, **_AS_PACEMAKER}
     with _with_passwords(params, device) as tried:
         if program:
@@ -321,7 +322,7 @@ def strangers(devices, has_plugins=True):
 def _unsupported_plugins(devices):
     if all(map(salt.utils.path.which, (_CALLS_PLUGINS, "stonith"))):
         return []  # somebody has brought them
-    plugin = __utils__["fence_agents.plugin"]
+    plugin = fence_agents.plugin
     return [
         f"{name}: {plugin(each['agent'])} is an agent of cluster-glue, which this distribution's Pacemaker "
         "doesn't support; use an agent of fence-agents, such as fence_ipmilan"
