@@ -18,6 +18,7 @@ try:
 
     from _cmha.cib import configuration as cib_configuration
     from _cmha.cib import declaration as cib_declared
+    from _cmha.cloudera import supervisor
     from _cmha.corosync import firewall_rules as cmha_firewall
     from _cmha.corosync import firewall_syntax as packet_rules
     from _cmha.corosync import quorum_device
@@ -189,7 +190,8 @@ def mapping(defaults, platforms, pillar=None):
     ``saltenv`` (whose files were read), ``site``, ``node`` (this host), ``orchestrate`` (the command that
     does it for this pair), ``rules`` (of the firewall, for the ``firewall:backend`` that this host has),
     ``packages``, and apart from them ``sbd_packages``, ``daemons`` (of the cluster), ``idle_daemons`` (that
-    it could have, and hasn't), ``at_boot``, ``alert`` (the paths of its ``agent`` and ``spool``),
+    it could have, and hasn't), ``supervisors`` (the units of Cloudera's supervisor, in a pair of agents),
+    ``at_boot``, ``alert`` (the paths of its ``agent`` and ``spool``),
     ``fence_devices`` and ``fence_delays`` (see ``cmha_fencing``), ``fence_passwords`` (the directory of their
     passwords), ``sbd_settings`` (SBD's file), ``device_port`` and ``wants_certificate`` (see ``cmha_site``)
     and the keys of both platform files. It holds no key of Corosync. A Pacemaker that has no alerts (before
@@ -239,9 +241,9 @@ def _mapping(defaults, platforms, pillar):
     try:
         _need_own_crm()
         site, pair, node = _here(defaults, _own_pillar() if pillar is None else pillar)
-        platform = cmha_platform.platform(
-            platforms, __grains__, _is_unit_only(pair["service"]), pair["platform"]
-        )
+        supervisors = _supervisors(pair)
+        is_unit = bool(supervisors) or _is_unit_only(pair["service"])
+        platform = cmha_platform.platform(platforms, __grains__, is_unit, pair["platform"])
         # what is written for it before it is there has to suit what comes, whatever the platform has had
         version = __salt__["corosync.version"]() or __salt__["daemons.to_come"](
             "corosync", pair["versions"].get("corosync")
@@ -278,6 +280,7 @@ def _mapping(defaults, platforms, pillar):
         "wants_certificate": quorum_device.wants_certificate(pair),
         "device_port": quorum_device.port(pair),
         "daemons": daemons,
+        "supervisors": supervisors,
         "idle_daemons": [
             each for each in _services(cmha_site.daemons(True)) if each not in daemons
         ],
@@ -428,6 +431,17 @@ def _agent(pair):
     if there in (script, unit):
         return there
     return unit if __grains__.get("init") == "systemd" and _is_unit_only(name) else script
+
+
+def _supervisors(pair):
+    """On a server's host, the agent and its supervisor are none of the pair's."""
+    if pair["role"] != "agent" or __grains__.get("init") != "systemd":
+        return []
+    has_unit, shared = __salt__["services.has_unit"], supervisor.SHARED_UNIT
+    units = [supervisor.OWN_UNIT] if has_unit(supervisor.OWN_UNIT) else []
+    if has_unit(shared) and supervisor.is_clouderas(__salt__["services.exec_start"](shared)):
+        units.append(shared)
+    return units
 
 
 def _services(daemons):

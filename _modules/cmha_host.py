@@ -584,7 +584,7 @@ def _at_boot(cmha):
     daemons = cmha_site.daemons(bool(quorum_device.declared(cmha)))
     return [
         daemon
-        for daemon in (*daemons, "cmha-boot", cmha["service"])
+        for daemon in (*daemons, "cmha-boot", cmha["service"], *cmha["supervisors"])
         if __salt__["services.at_boot"](cmha_platform.service(daemon, __grains__.get("init")))
     ]
 

@@ -145,6 +145,48 @@ def has_script(name):
     return os.access(os.path.join(_INIT_SCRIPTS, name), os.X_OK)
 
 
+def exec_start(name):
+    """
+    The commands that start a unit, as systemd shows them; empty where it has none, or doesn't answer.
+
+    name
+        The service.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt mgmt1 services.exec_start supervisord
+    """
+    answer = __salt__["bounded.run"](["systemctl", "show", "--property=ExecStart", _unit(name)])
+    return answer["stdout"].partition("=")[2]
+
+
+def switch_unit(name, on):
+    """
+    Switch a unit on or off at boot, and leave an init script of the same name alone. systemctl would first
+    switch the script, and gives up where that has no LSB header.
+
+    name
+        The service.
+    on
+        Whether it shall start at boot.
+
+    Returns the last line that systemctl printed.
+
+    Source: systemd's ENVIRONMENT.md, ``$SYSTEMCTL_SKIP_SYSV``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt mgmt1 services.switch_unit cloudera-scm-agent False
+    """
+    command = ["systemctl", "enable" if on else "disable", _unit(name)]
+    answer = __salt__["bounded.run"](command, env={"SYSTEMCTL_SKIP_SYSV": "1"})
+    return (answer["stderr"].strip().splitlines() or [f"exit code {answer['retcode']}"])[-1]
+
+
 def _starts_with_another(name):
     """Whether a unit has the link by which another one starts it, as in multi-user.target.wants."""
     return any(glob.glob(os.path.join(units, "*.*", _unit(name))) for units in _UNITS)

@@ -82,7 +82,8 @@ def not_at_boot(name, from_package=False, may_be_missing=False):
     Keep a service from starting at boot; leave it running or stopped as it is.
 
     ``service.disabled`` chooses chkconfig, update-rc.d or systemctl; what counts is that the service is
-    off afterwards, not what the tool's exit code says.
+    off afterwards, not what the tool's exit code says. Where an init script keeps systemctl from switching
+    a unit of the same name, the unit alone is switched.
 
     name
         The service.
@@ -246,16 +247,24 @@ def _switched(name, to, from_package, may_be_missing=False):
     if __opts__["test"]:
         comment = f"{name} would be switched {to} at boot"
         return {**ret, "result": None, "changes": change, "comment": comment}
-    attempt = __states__["service.enabled" if on else "service.disabled"](name)
-    if __salt__["services.at_boot"](name) is not on:
+    reason = __states__["service.enabled" if on else "service.disabled"](name)["comment"]
+    is_switched = __salt__["services.at_boot"](name) is on
+    if not is_switched and _has_unit(name):
+        reason = __salt__["services.switch_unit"](name, on)
+        is_switched = __salt__["services.at_boot"](name) is on
+    if not is_switched:
         still = "does not start" if on else "still starts"
-        comment = f"{name} {still} at boot on {__grains__['id']}: {attempt['comment']}"
+        comment = f"{name} {still} at boot on {__grains__['id']}: {reason}"
         return {**ret, "result": False, "comment": comment}
     return {
         **ret,
         "changes": change,
         "comment": f"{name} {'now' if on else 'no longer'} starts at boot",
     }
+
+
+def _has_unit(name):
+    return __grains__.get("init") == "systemd" and __salt__["services.has_unit"](name)
 
 
 def _may_come(from_package):

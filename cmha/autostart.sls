@@ -1,7 +1,8 @@
 #!jinja|yaml
 # Guide, "About Corosync and Pacemaker": START=yes lets the init script run at all, and nothing of the
 # cluster starts at boot (unless pillar says start_on_boot: always). After a crash a person looks first.
-# Pacemaker is on the list because an enabled Pacemaker pulls Corosync up; the Cloudera service because Pacemaker manages its lifecycle.
+# Pacemaker is on the list because an enabled Pacemaker pulls Corosync up; the Cloudera service, and the agent's supervisor,
+# because Pacemaker manages their lifecycle.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
@@ -35,9 +36,11 @@ cmha {{ daemon }} not at boot:
     - require:
       - sls: cmha.packages
 {% endfor %}
-cmha {{ cmha.service }} not at boot:
+{% for service in [cmha.service] + cmha.get('supervisors', []) %}
+cmha {{ service }} not at boot:
   daemons.not_at_boot:
-    - name: {{ data(cmha.service) }}
+    - name: {{ data(service) }}
     - require:
       - sls: cmha.packages
+{% endfor %}
 {% endif %}

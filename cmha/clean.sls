@@ -64,13 +64,15 @@ cmha no {{ daemon }} at boot:
     - require_in:
       - sls: cmha.no_boot
 {% endfor %}
-cmha {{ cmha.service }} at boot:
+{% for service in [cmha.service] + cmha.get('supervisors', []) %}
+cmha {{ service }} at boot:
 {% if salt['pillar.get']('cmha_clean:keep') == cmha.node.id %}
-  service.enabled:
+  daemons.at_boot:
 {% else %}
   daemons.not_at_boot:
 {% endif %}
-    - name: {{ data(cmha.service) }}
+    - name: {{ data(service) }}
     - require:
       - corosync: cmha cluster is stopped before
+{% endfor %}
 {% endif %}

@@ -118,7 +118,7 @@ Suse:
 #   agent_stop  how cloudera-scm-agent stops the roles' processes too. systemd-based agents don't know
 #               hard_stop_confirmed; they are told next_stop_hard before the stop. Where the agent is a
 #               unit of systemd and has no init script, nothing can be told to it; its roles end with the
-#               unit of their supervisor.
+#               unit of their supervisor. The resource agent finds that out itself, at each call.
 #   boot_files  what start_on_boot: after_clean_shutdown is made of, from cmha/files/boot. Upstart calls
 #               init scripts as SysV's init does.
 service_managers:

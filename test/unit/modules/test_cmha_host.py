@@ -373,6 +373,12 @@ def test_a_service_that_starts_at_boot_is_told_by_its_whole_name(host, there):
     assert host.health()["at_boot"] == ["cm.server"]
 
 
+def test_a_supervisor_that_starts_at_boot(host, there):
+    unit = "cloudera-scm-supervisord"
+    there.says["services.at_boot"] = lambda name: name == unit
+    assert host._at_boot({**there.mapping(), "supervisors": [unit]}) == [unit]
+
+
 def test_health_of_a_stopped_host(host, there):
     there.says["crm.running"] = False
     for name in ("crm.status", "crm.plan"):

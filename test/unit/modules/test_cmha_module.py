@@ -324,6 +324,37 @@ def test_the_host_decides_how_the_agent_stops(agent_stop, init, files, stop):
     assert agent_stop(init, *files) == stop
 
 
+OF_6, OF_7 = "usr/supervisord.service", "usr/cloudera-scm-supervisord.service"
+CLOUDERAS, ORDINARY = "/opt/cloudera/cm-agent/bin/cm supervisor", "/usr/bin/supervisord -n"
+
+
+def test_units_count_before_a_hand_written_script(agent_stop):
+    assert agent_stop("systemd", SCRIPT, UNIT, OF_7) == "stop_supervisord"
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        ("mgmt1", "systemd", [OF_6], CLOUDERAS, ["supervisord"]),
+        ("mgmt1", "systemd", [OF_6], ORDINARY, []),
+        ("mgmt1", "systemd", [OF_6, OF_7], ORDINARY, ["cloudera-scm-supervisord"]),
+        ("mgmt1", "systemd", [SCRIPT], "", []),
+        ("mgmt1", "sysvinit", [OF_7], "", []),
+        ("cms1", "systemd", [OF_6, OF_7], CLOUDERAS, []),
+    ],
+)
+def test_the_units_of_clouderas_supervisor(host, defaults, formula_yaml, case):
+    minion, init, files, command, units = case
+    module = host(minion, init, files)
+    module.__salt__["services.exec_start"] = {"supervisord": f"{{ argv[]={command} ; }}"}.get
+    assert module.mapping(defaults, formula_yaml("cmha/platforms.yaml"))["supervisors"] == units
+
+
+def test_the_resource_agent_knows_the_supervisor_by_the_same_path(pure, formula):
+    line = f"CLOUDERAS_PATH='{pure('cloudera.supervisor').CLOUDERAS_PATH}'"
+    assert line in (formula / "cmha/files/agent.jinja").read_text().splitlines()
+
+
 def test_pillar_decides_before_the_host(agent_stop):
     pillar = with_("roles:agent:agent_stop", "hard_stop_confirmed")
     assert agent_stop("systemd", UNIT, pillar=pillar) == "hard_stop_confirmed"

@@ -23,6 +23,7 @@ class Host:
         self.installs, self.complete = True, True
         self.versions = {}
         self.wanted = None
+        self.units, self.read_only = set(), False
 
     def salt(self, init):
         masks = {
@@ -43,6 +44,8 @@ class Host:
             "services.at_boot": lambda name: (
                 name in self.enabled if name in self.available else None
             ),
+            "services.has_unit": lambda name: name in self.units,
+            "services.switch_unit": self.switch_unit,
             "service.disable": self.disable,
             "pkg.version": lambda name: "1" if self.complete and self.available else "",
             "service.systemctl_reload": self.reload,
@@ -70,6 +73,12 @@ class Host:
         if not self.sticky:
             self.enabled.discard(name)
         return True
+
+    def switch_unit(self, name, on):
+        if self.read_only:
+            return "Read-only file system"
+        (self.enabled.add if on else self.enabled.discard)(name)
+        return "exit code 0"
 
     def mask(self, name, runtime):
         assert runtime
@@ -272,6 +281,23 @@ def test_what_does_not_stay_on_is_a_failure(daemons):
     ret = daemons(host).at_boot("x")
     assert (ret["result"], ret["changes"]) == (False, {})
     assert ret["comment"] == "x does not start at boot on cms1: exit code 0"
+
+
+@pytest.mark.parametrize("daemons", ["systemd"], indirect=True)
+def test_a_unit_is_switched_though_its_script_cannot_be(daemons):
+    host = Host(present=("x",), sticky=True)
+    host.units.add("x")
+    assert (daemons(host).not_at_boot("x")["result"], host.enabled) == (True, set())
+    assert (daemons(host).at_boot("x")["result"], host.enabled) == (True, {"x"})
+
+
+@pytest.mark.parametrize("daemons", ["systemd"], indirect=True)
+def test_systemctl_says_why_a_unit_stays_on(daemons):
+    host = Host(present=("x",), sticky=True)
+    host.units, host.read_only = {"x"}, True
+    ret = daemons(host).not_at_boot("x")
+    assert ret["result"] is False
+    assert ret["comment"] == "x still starts at boot on cms1: Read-only file system"
 
 
 def test_what_this_run_will_bring_is_predicted_to_start_at_boot(daemons):
