@@ -334,7 +334,7 @@ def _need_own_crm():
     if "crm.feature_set" not in __salt__:
         raise CommandExecutionError(
             f"{__grains__['id']}: the module crm on this host isn't cmha's; salt '{__grains__['id']}' "
-            "saltutil.sync_all brings it. See platforms.md, Another module crm"
+            "saltutil.sync_all brings it. See docs/platforms.md, Another module crm"
         )
 
 
@@ -356,7 +356,7 @@ def _is_rendered_by_ssh():
 def _not_by_ssh():
     return (
         f"{__grains__['id']}: by salt-ssh only the state file cmha works, as a whole: salt-ssh "
-        f"{__grains__['id']} state.apply cmha. See day-two.md, With several masters, and without one"
+        f"{__grains__['id']} state.apply cmha. See docs/install.md, Without a master"
     )
 
 

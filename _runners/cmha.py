@@ -290,8 +290,8 @@ def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
     """
     Find out whether sites can be worked on, before anything is touched. The orchestration does it first.
 
-    Every host has to answer. What else is checked, and which of it pillar may ignore, is in docs/day-two.md,
-    preflight. Gives the hosts cmha's modules where theirs are others, and touches nothing else.
+    Every host has to answer. The other checks, and which of them pillar may ignore, are in
+    docs/troubleshooting.md. Gives the hosts cmha's modules where theirs are others, and touches nothing else.
 
     site
         Name of a site, or a glob; the default is all.

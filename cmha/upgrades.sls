@@ -27,7 +27,7 @@ cmha no unattended upgrade:
   file.managed:
     - name: {{ data(cmha.unattended.upgrades) }}
     - contents: |
-        // Kept by Salt, cmha: an upgrade of these restarts them. See docs/maintenance.md
+        // Kept by Salt, cmha: an upgrade of these restarts them. See docs/operations.md
         Unattended-Upgrade::Package-Blacklist { "^corosync"; "^pacemaker"; "^sbd$"; "^cloudera-manager-";
           "^lib(cfg|cmap|corosync-common|cpg|knet|nozzle|qb|quorum|sam|votequorum)[0-9]";
           "^lib(cib|crm[a-z]*|lrmd|pacemaker|pe-rules|pe-status|stonithd)[0-9]"; };
@@ -44,7 +44,7 @@ cmha no unattended restart:
   file.managed:
     - name: {{ data(cmha.unattended.restarts) }}
     - contents: |
-        # Kept by Salt, cmha: not after an upgrade of a library. See docs/maintenance.md
+        # Kept by Salt, cmha: not after an upgrade of a library. See docs/operations.md
         $nrconf{override_rc}{qr(^(corosync|pacemaker|sbd|cloudera-scm-))} = 0;
     - user: root
     - group: root

@@ -27,8 +27,8 @@ def sbd():
 
 
 def first():
-    """The recipe that people see first, in the README."""
-    (found,) = (each["fencing"] for each in _blocks("README.md") if "fencing" in each)
+    """The recipe that people see first, in docs/install.md."""
+    (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)
     return found
 
 

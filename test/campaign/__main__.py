@@ -3,8 +3,8 @@
     make campaign ROUNDS=20 SEED=1 [PAIR=cms] [PROTECTION=fencing|device|guide] [FAULT=words] [HIGHSTATES=0]
                   [LINKS=2] [LAB=name] [KEEP=1]
 
-FAULT is a regular expression, and keeps to the faults that have it in their names, as the tables of
-docs/campaign.md have them: FAULT='disk is full, standby|both hosts'. A highstate runs on both hosts every
+FAULT is a regular expression, and keeps to the faults that have it in their names, as test/campaign/faults.py
+has them: FAULT='disk is full, standby|both hosts'. A highstate runs on both hosts every
 few seconds, but not with HIGHSTATES=0. With LINKS=2 Corosync has a second network, which can be cut, too.
 With KEEP=1 the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S:
 M short``; the exit status is 0 for M = 0 alone.

@@ -615,7 +615,7 @@ cms1:
     cmha no unattended restart:
       file.managed:
         contents: |
-          # Kept by Salt, cmha: not after an upgrade of a library. See docs/maintenance.md
+          # Kept by Salt, cmha: not after an upgrade of a library. See docs/operations.md
           $nrconf{override_rc}{qr(^(corosync|pacemaker|sbd|cloudera-scm-))} = 0;
         group: root
         makedirs: true
@@ -629,7 +629,7 @@ cms1:
     cmha no unattended upgrade:
       file.managed:
         contents: |
-          // Kept by Salt, cmha: an upgrade of these restarts them. See docs/maintenance.md
+          // Kept by Salt, cmha: an upgrade of these restarts them. See docs/operations.md
           Unattended-Upgrade::Package-Blacklist { "^corosync"; "^pacemaker"; "^sbd$"; "^cloudera-manager-";
             "^lib(cfg|cmap|corosync-common|cpg|knet|nozzle|qb|quorum|sam|votequorum)[0-9]";
             "^lib(cib|crm[a-z]*|lrmd|pacemaker|pe-rules|pe-status|stonithd)[0-9]"; };
@@ -1272,7 +1272,7 @@ mgmt1:
     cmha no unattended restart:
       file.managed:
         contents: |
-          # Kept by Salt, cmha: not after an upgrade of a library. See docs/maintenance.md
+          # Kept by Salt, cmha: not after an upgrade of a library. See docs/operations.md
           $nrconf{override_rc}{qr(^(corosync|pacemaker|sbd|cloudera-scm-))} = 0;
         group: root
         makedirs: true
@@ -1286,7 +1286,7 @@ mgmt1:
     cmha no unattended upgrade:
       file.managed:
         contents: |
-          // Kept by Salt, cmha: an upgrade of these restarts them. See docs/maintenance.md
+          // Kept by Salt, cmha: an upgrade of these restarts them. See docs/operations.md
           Unattended-Upgrade::Package-Blacklist { "^corosync"; "^pacemaker"; "^sbd$"; "^cloudera-manager-";
             "^lib(cfg|cmap|corosync-common|cpg|knet|nozzle|qb|quorum|sam|votequorum)[0-9]";
             "^lib(cib|crm[a-z]*|lrmd|pacemaker|pe-rules|pe-status|stonithd)[0-9]"; };

@@ -1,4 +1,4 @@
-"""The reactor of docs/day-two.md, rendered by Salt's own, with what nobody should be able to say."""
+"""The reactor of docs/operations.md, rendered by Salt's own, with what nobody should be able to say."""
 
 import re
 
@@ -39,7 +39,7 @@ EVIL = [
 @pytest.fixture(scope="module")
 def example(formula):
     """The SLS that the documentation shows."""
-    text = (formula / "docs/day-two.md").read_text()
+    text = (formula / "docs/operations.md").read_text()
     (found,) = re.findall(r"`/srv/reactor/node.sls`:\n\n```yaml\n(.*?)```", text, re.DOTALL)
     return found
 

@@ -61,7 +61,7 @@ def from_above(lab, hosts, *words):
 
 
 def run_below(lab, command):
-    """As docs/day-two.md has it: the exit code, and what the command has printed."""
+    """As docs/install.md has it: the exit code, and what the command has printed."""
     code, answers = from_above(lab, ["master"], "cmd.run", f"salt-run {command}")
     return code, answers["master"]
 

@@ -1,4 +1,4 @@
-"""docs/maintenance.md, typed as it stands there. The tests tell one story, in their order."""
+"""docs/operations.md, typed as it stands there. The tests tell one story, in their order."""
 
 import re
 from functools import partial
@@ -11,7 +11,7 @@ from day_two import SERVER, active_node, it_is_good, peer, served, status
 
 pytestmark = [turns.only("upgrade"), pytest.mark.lab(begins="converged cms")]
 
-PAGE = (FORMULA / "docs/maintenance.md").read_text()
+PAGE = (FORMULA / "docs/operations.md").read_text()
 
 
 def follow(lab, title, host, **by_hand):
@@ -42,7 +42,7 @@ def patched_and_booted(lab, host):
         lab.on(host, "systemctl", "enable", "corosync", "pacemaker")
 
     with lab.client() as seen:
-        follow(lab, "Patch and boot a host", host, patch=patch, boot=partial(boot, lab, host))
+        follow(lab, "Patch and reboot a host", host, patch=patch, reboot=partial(boot, lab, host))
     it_is_good(lab)
     assert seen["asked"] > 20
     return seen["missed"]
@@ -67,7 +67,7 @@ def test_cloudera_manager_is_upgraded(lab):
 
     follow(
         lab,
-        "Upgrade Cloudera Manager, or move its database",
+        "Upgrade Cloudera Manager",
         peer(here),
         back=upgrade,
         wait=partial(served, lab, here),

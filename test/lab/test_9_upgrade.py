@@ -1,4 +1,4 @@
-"""A pair goes from one Debian to the next, host by host, each with a new disk: docs/upgrade.md. The tests
+"""A pair goes from one Debian to the next, host by host, each with a new disk: docs/operations.md. The tests
 tell one story, in their order."""
 
 import re

@@ -83,7 +83,7 @@ def see(facts, **changes):
 
 
 def documented_fields(formula):
-    page = (formula / "docs/day-two.md").read_text()
+    page = (formula / "docs/commands.md").read_text()
     return page.partition("| key, in `sites:SITE:PAIR` |")[2].partition("\n\n")[0]
 
 
@@ -94,7 +94,7 @@ def test_each_field_is_documented(judge, facts, formula):
         for line in table.splitlines()[2:]
         for name in re.findall(r"`(\w+)`", line.split("|")[1])
     }
-    assert set(judge(facts, device="h3")) == documented, "say the same in docs/day-two.md"
+    assert set(judge(facts, device="h3")) == documented, "say the same in docs/commands.md"
 
 
 def test_each_field_of_a_field_is_documented(judge, formula):
@@ -109,7 +109,7 @@ def test_each_field_of_a_field_is_documented(judge, formula):
         if isinstance(one, dict):
             (row,) = re.findall(rf"^\| `{key}` \| .*$", documented_fields(formula), re.MULTILINE)
             missing = set(one) - set(re.findall(r"`(\w+)`", row))
-            assert not missing, f"say it in docs/day-two.md, at {key}"
+            assert not missing, f"say it in docs/commands.md, at {key}"
 
 
 def test_a_service_that_nobody_would_start_again(judge, facts):

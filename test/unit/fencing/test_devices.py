@@ -356,7 +356,7 @@ def test_a_recipe_of_the_documentation_is_a_good_pillar(site_model, agent):
         assert pair["fencing"]["doubts"] == []
 
 
-def test_the_readme_has_the_same_recipe():
+def test_the_first_site_has_the_same_recipe():
     assert recipes.first() == recipes.fencing()["fence_ipmilan"]
 
 
