@@ -22,10 +22,24 @@ import os
 import re
 import signal
 import stat
+import sys
 
-import salt.channel.client
 import salt.utils.beacons
 import salt.utils.process
+
+# Salt's loader of beacons doesn't put the library on Python's path. It lies beside this directory:
+# utils on a minion, _utils in a checkout.
+_HERE = os.path.dirname(os.path.abspath(__file__))
+_LIBRARY = _HERE[: -len("beacons")] + "utils"
+sys.path.append(_LIBRARY)
+try:
+    import _cmha
+
+    _cmha.refresh()
+
+    from _cmha.util import salt_internals
+finally:
+    sys.path.remove(_LIBRARY)
 
 log = logging.getLogger(__name__)
 
@@ -214,15 +228,11 @@ def _sent(event, opts):
     is away.
     """
     tag, data = event
-    load = {"cmd": "_minion_event", "id": opts["id"], "tag": tag, "data": data}
     try:
-        with salt.channel.client.ReqChannel.factory(opts) as channel:
-            # older masters (3006.9, 3007.0) want the minion's token, and their channel adds none
-            load["tok"] = channel.auth.gen_token(b"salt")
-            answer = channel.send(load, tries=1, timeout=_PATIENCE)
+        is_taken = salt_internals.send_event(opts, tag, data, _PATIENCE)
     except Exception as error:  # whatever it is, the alert stays and is tried again
         log.info("alerts wait: the master doesn't take %s: %r", tag, error)
         return False
-    if answer is not None:  # a master that refuses answers {}, "" or False
+    if not is_taken:
         log.warning("alerts wait: the master has refused %s; its log says why", tag)
-    return answer is None
+    return is_taken

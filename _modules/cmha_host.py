@@ -13,11 +13,6 @@ import time
 import salt.utils.network
 from salt.exceptions import CommandExecutionError, SaltException
 
-try:
-    from salt.utils import secret  # Salt 3008 masks pillar
-except ImportError:
-    secret = None
-
 import _cmha
 
 _cmha.refresh()
@@ -32,8 +27,7 @@ from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
-
-_UNMASKED = {"unmask": True} if secret else {}
+from _cmha.util import salt_internals
 
 # Seconds in which a tool that a look needs has to answer; and all of them
 _FOR_EACH, _FOR_ALL = 4, 10
@@ -455,12 +449,12 @@ def _pillar(saltenv, pillarenv, whole=False):
 def _of_tested_states():
     """What was compiled for states that were tested in this look, if any: that is most of a master's work."""
     found = __salt__["bounded.once"](("pillar of states",), dict)
-    return {key: secret.expose(each) if secret else each for key, each in found.items()}
+    return {key: salt_internals.unmask(each) for key, each in found.items()}
 
 
 def _compiled(**environment):
     try:
-        return __salt__["pillar.items"](**_UNMASKED, **environment)
+        return __salt__["pillar.items"](**salt_internals.UNMASK, **environment)
     except SaltException as error:
         raise CommandExecutionError(cmha_advice.no_pillar(error)) from None
 

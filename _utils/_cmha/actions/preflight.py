@@ -7,8 +7,6 @@ import threading
 import time
 from collections import namedtuple
 
-import salt.utils.extmods
-
 from _cmha.actions import postponed as cmha_postponed
 from _cmha.actions import steps as cmha_steps
 from _cmha.checks import host_state as cmha_presence
@@ -24,6 +22,7 @@ from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
 from _cmha.util import code_digest as cmha_code
+from _cmha.util import salt_internals
 
 Preflighted = namedtuple("Preflighted", "sites errors warnings refused")
 Preflighted.__doc__ = """
@@ -198,7 +197,7 @@ def _synced(opts):
     ours, current = cmha_served.code(opts)
     if not current:
         for kind in cmha_code.OF_MASTER:
-            salt.utils.extmods.sync(opts, kind, saltenv=opts["saltenv"])
+            salt_internals.sync_master(opts, kind)
     return ours
 
 

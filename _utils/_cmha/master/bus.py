@@ -1,10 +1,10 @@
 """
 How Salt's client hears of a job on the master's event bus.
-
-Source: ``LocalClient.get_iter_returns`` of Salt 3006 and 3008.
 """
 
 import time
+
+from _cmha.util import salt_internals
 
 # Seconds for which the bus is read without a rest
 _LISTEN = 0.05
@@ -37,7 +37,7 @@ class Listener:
         self._questions = []  # their job ids
         # by host: when it has spoken last, and how often all had been asked by then
         self._last_word = dict.fromkeys(hosts, (time.monotonic(), 0))
-        client.get_returns_no_block, client.gather_job_info = self._events, self._ask_who_works
+        salt_internals.replace_listening(client, self._events, self._ask_who_works)
 
     def _events(self, tag, match_type=None):
         """A job's events, and ``None`` when there has been none for a moment. Salt's own rests after each
@@ -50,10 +50,7 @@ class Listener:
             yield event
 
     def _next(self, tag, match_type):
-        # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
-        event = self._client.event.get_event(
-            tag=tag, match_type=match_type, full=True, no_block=True
-        )
+        event = salt_internals.next_event(self._client, tag, match_type)
         if event and event["data"].get("return"):
             self._last_word[event["data"].get("id")] = time.monotonic(), len(self._questions)
         return event
@@ -68,7 +65,7 @@ class Listener:
                 and time.monotonic() - when >= self._timeout
             }
         )
-        sent = type(self._client).gather_job_info(self._client, *question, **options)
+        sent = salt_internals.ask_who_works(self._client, *question, **options)
         self._questions.append(sent.get("jid", "none"))
         return sent
 

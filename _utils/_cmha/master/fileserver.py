@@ -3,13 +3,11 @@ What this master's file server has of the formula. It is asked itself: Salt's ru
 minion of the master for each question.
 """
 
-import contextlib
-
-import salt.fileserver
 import salt.utils.files
 import salt.utils.yaml
 
 from _cmha.util import code_digest as cmha_code
+from _cmha.util import salt_internals
 
 
 def __virtual__():
@@ -28,7 +26,7 @@ def defaults(opts, saltenv):
     Returns their content, and ``cmha_code.of_tables``; each is ``None`` where the environment
     hasn't got it.
     """
-    with _files(opts) as files:
+    with salt_internals.file_server(opts) as files:
         paths = [files.find_file(name, saltenv)["path"] for name in cmha_code.tables()]
     if not paths[0]:
         return None, None
@@ -44,7 +42,7 @@ def environments(opts):
     opts
         The master's configuration.
     """
-    with _files(opts) as files:
+    with salt_internals.file_server(opts) as files:
         return sorted(files.envs())
 
 
@@ -58,7 +56,7 @@ def modules(opts, saltenv):
     Returns by kind (see ``cmha_code``) a list of paths.
     """
     found = {kind: [] for kind in {*cmha_code.KINDS, *cmha_code.OF_MASTER}}
-    with _files(opts) as files:
+    with salt_internals.file_server(opts) as files:
         for name in files.file_list({"saltenv": saltenv}):
             directory, _, file = name.partition("/")
             kind = directory.removeprefix("_")
@@ -90,14 +88,3 @@ def code(opts):
     }
     here = cmha_code.synced(opts["extension_modules"], own)
     return digest[cmha_code.KINDS], here == digest[own]
-
-
-@contextlib.contextmanager
-def _files(opts):
-    """What this master has fetched by now. Salt's own local client first has all backends fetch anew."""
-    files = salt.fileserver.Fileserver(opts)
-    try:
-        yield files
-    finally:
-        if hasattr(files, "destroy"):  # since Salt 3006.26, 3007.15 and 3008.2
-            files.destroy()

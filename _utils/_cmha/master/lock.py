@@ -13,10 +13,10 @@ import threading
 import time
 import urllib.parse
 
-import salt.utils.master
 import salt.utils.user
 
 from _cmha import open_locks as _kept
+from _cmha.util import salt_internals
 
 _DIRECTORY = "cmha_locks"  # of the master's cachedir
 
@@ -144,5 +144,5 @@ def _holder(opts, file):
 
 def _job(opts, pid):
     """By which id Salt knows what a process of this master does."""
-    jobs = (job["jid"] for job in salt.utils.master.get_running_jobs(opts) if job["pid"] == pid)
-    return next((f", job {jid}" for jid in jobs), "")
+    jid = salt_internals.job_of_process(opts, pid)
+    return f", job {jid}" if jid else ""

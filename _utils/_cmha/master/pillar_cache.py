@@ -9,15 +9,12 @@ import contextlib
 import logging
 import threading
 
-import salt.cache
-import salt.pillar
 import salt.utils.data
-import salt.utils.master
-import salt.utils.minions
 
 from _cmha.master.client import ask
 from _cmha.pillar import render_errors as pillar_faults
 from _cmha.pillar.site_list import is_meant
+from _cmha.util import salt_internals
 from _cmha.util.mappings import mapping
 
 
@@ -153,10 +150,10 @@ def _strange(opts, fresh, kept, any_found):
 
 
 def _compile(opts, minion):
-    found, grains, _ = salt.utils.minions.get_minion_data(minion, opts)
+    grains = salt_internals.cached_grains(opts, minion)
     grains = {"fqdn": minion} if grains is None else grains
     saltenv, pillarenv = opts.get("saltenv") or "base", opts.get("pillarenv")
-    return rendered(opts, grains, found, saltenv, pillarenv)
+    return rendered(opts, grains, minion, saltenv, pillarenv)
 
 
 def rendered(opts, grains, minion, saltenv, pillarenv):
@@ -167,10 +164,9 @@ def rendered(opts, grains, minion, saltenv, pillarenv):
     opts, grains, minion, saltenv, pillarenv
         See ``salt.pillar.Pillar``.
     """
-    opts = {**opts, "pillar_safe_render_error": False}
-    pillar = salt.pillar.Pillar(opts, grains, minion, saltenv, pillarenv=pillarenv)
+    compile_pillar = salt_internals.pillar_compiler(opts, grains, minion, saltenv, pillarenv)
     with _unlogged() as lines:
-        found = pillar.compile_pillar()
+        found = compile_pillar()
     if found.get("_errors"):
         found["_errors"] = [
             pillar_faults.in_a_line(each, lines.get(each)) for each in map(str, found["_errors"])
@@ -215,14 +211,14 @@ def _unlogged():
 def _kept_pillars(opts):
     """What the master has kept of each minion's pillar, or ``None``. Salt's own search by pillar passes over
     minions of which it has kept nothing, and its release 3008 begins with nothing."""
-    kept = _kept(opts, "*", "glob").get_minion_pillar()
+    kept = salt_internals.cached_pillars(opts)
     without = [minion for minion, pillar in kept.items() if not pillar]
     if without:  # Salt keeps grains and pillar together
-        grains = _kept(opts, without, "list").get_minion_grains()
+        with_grains = salt_internals.minions_with_cached_grains(opts, without)
         elsewhere = _kept_by_environment(opts, set(without))
         kept.update(
             {
-                minion: elsewhere.get(minion, {} if grains.get(minion) else None)
+                minion: elsewhere.get(minion, {} if minion in with_grains else None)
                 for minion in without
             }
         )
@@ -233,24 +229,12 @@ def _kept_by_environment(opts, minions):
     """Salt 3008 keeps the pillar of a minion with a ``pillarenv`` under both names. By each such minion, that
     pillar; ``None`` where nobody knows which one is meant, and where it has no nodes of cmha's: it may never
     be refreshed."""
-    cache, environments = salt.cache.factory(opts), {}
-    for name in cache.list("pillar") or ():
-        minion, _, environment = name.rpartition(":")
-        if minion in minions:
-            environments.setdefault(minion, []).append(environment)
     kept = {}
-    for minion, there in environments.items():
+    for minion, there in salt_internals.cached_pillars_by_environment(opts, minions).items():
         meant = [each for each in there if opts.get("pillarenv") in (None, each)]
-        pillar = cache.fetch("pillar", f"{minion}:{meant[0]}") if len(meant) == 1 else None
+        pillar = there[meant[0]] if len(meant) == 1 else None
         kept[minion] = pillar if any(named([mapping(pillar).get("cmha")])) else None
     return kept
-
-
-def _kept(opts, minions, kind):
-    """Salt's own way to all of them: one by one each would cost a loader."""
-    return salt.utils.master.MasterPillarUtil(
-        minions, kind, grains_fallback=False, pillar_fallback=False, opts=opts
-    )
 
 
 def _may_be_meant(pillar, only):

@@ -104,7 +104,7 @@ def master():
 @pytest.fixture
 def module(load_file, master, monkeypatch):
     module = load_file("_beacons/cmha_alerts.py", opts={"id": "cms1"})
-    monkeypatch.setattr(module.salt.channel.client, "ReqChannel", master)
+    monkeypatch.setattr("salt.channel.client.ReqChannel", master)
     return module
 
 

@@ -684,7 +684,7 @@ def test_a_pillar_that_does_not_render_is_a_line_without_its_passwords(
         logging.getLogger("salt.pillar").critical("its lines: hunter2")
         return {"_errors": [RENDERED.format(why, params)] if pillar.opts[OPEN] is False else []}
 
-    monkeypatch.setattr(cmha_pillars.salt.pillar, "Pillar", Pillar)
+    monkeypatch.setattr("salt.pillar.Pillar", Pillar)
     Pillar.compile_pillar = compile_pillar
     found = cmha_pillars.rendered({}, {}, "cms1", "base", None)
     assert found == {"_errors": [f"pillar file sites.east, line 7: {line}"]}
@@ -702,7 +702,7 @@ def test_a_key_that_stands_there_twice_is_named_with_its_line(monkeypatch):
         "found conflicting ID 'cmha'",
         '  in "<unicode string>", line 12, column 1',
     ]
-    monkeypatch.setattr(cmha_pillars.salt.pillar, "Pillar", Pillar)
+    monkeypatch.setattr("salt.pillar.Pillar", Pillar)
     Pillar.compile_pillar = lambda pillar: {"_errors": ["\n".join(said)]}
     (line,) = cmha_pillars.rendered({}, {}, "cms1", "base", None)["_errors"]
     assert line.startswith(

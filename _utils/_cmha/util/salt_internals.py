@@ -1,0 +1,175 @@
+"""
+What cmha uses of Salt beyond its interface for modules, and what differs between Salt's releases.
+
+Each function was compared with the sources of Salt 3006.0, 3006.9, 3006.30, 3007.0, 3007.14, 3007.17,
+3008.0 and 3008.6. ``test/integration/test_salt_release.py`` runs them with the Salt that is installed.
+The state ``salt_ssh.applied`` unmasks pillar by itself: salt-ssh doesn't bring this package.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sys
+import threading
+from collections.abc import Callable, Collection, Iterator
+from typing import Any
+
+import salt.cache
+import salt.channel.client
+import salt.client
+import salt.fileserver
+import salt.key
+import salt.loader.lazy
+import salt.pillar
+import salt.utils.extmods
+import salt.utils.master
+import salt.utils.minions
+
+try:
+    from salt.utils import secret
+except ImportError:  # before 3008, which masks pillar
+    secret = None
+
+Opts = dict[str, Any]
+Pillar = dict[str, Any]
+
+# The options with which pillar.items returns the values themselves
+UNMASK = {"unmask": True} if secret else {}
+
+_ONE_NEW_CLIENT = threading.Lock()
+
+
+def unmask(value: Any) -> Any:
+    """A value of ``__pillar__`` as plain data."""
+    return secret.expose(value) if secret else value
+
+
+def send_event(opts: Opts, tag: str, data: dict[str, Any], timeout_seconds: float) -> bool:
+    """Send a minion's event, and say whether the master took it. Raises if the master doesn't answer."""
+    load = {"cmd": "_minion_event", "id": opts["id"], "tag": tag, "data": data}
+    with salt.channel.client.ReqChannel.factory(opts) as channel:
+        # Every master wants the token. The channel adds it in 3007.14, but not in 3006.9 and 3007.0.
+        load["tok"] = channel.auth.gen_token(b"salt")
+        # A master that refuses answers {}, "" or False.
+        return channel.send(load, tries=1, timeout=timeout_seconds) is None
+
+
+@contextlib.contextmanager
+def file_server(opts: Opts) -> Iterator[Any]:
+    """The files that the master has fetched by now. Salt's file client would first fetch them anew."""
+    files = salt.fileserver.Fileserver(opts)
+    try:
+        yield files
+    finally:
+        if hasattr(files, "destroy"):  # since 3006.26, 3007.15 and 3008.2
+            files.destroy()
+
+
+def sync_master(opts: Opts, kind: str) -> None:
+    """Give the master itself one kind of modules from the environment ``opts["saltenv"]``."""
+    salt.utils.extmods.sync(opts, kind, saltenv=opts["saltenv"])
+
+
+@contextlib.contextmanager
+def local_client(opts: Opts) -> Iterator[Any]:
+    """Salt's ``LocalClient``, for one of several threads."""
+    # One after the other, the first job is out sooner. And 3006 can't load in two threads what the client
+    # loads at its first answer.
+    with _ONE_NEW_CLIENT:
+        _drop_missing_archives()
+        client = salt.client.get_local_client(mopts=opts)
+        client.returners.get(f"{opts.get('master_job_cache')}.get_load")
+    with client:
+        try:
+            yield client
+        finally:
+            # Else its end unloads the modules of all loaders, also one that another thread is loading.
+            for kind, held in list(vars(client).items()):
+                if isinstance(held, salt.loader.lazy.LazyLoader):
+                    setattr(client, kind, {})
+
+
+def _drop_missing_archives() -> None:
+    """Salt's loader calls ``importlib.invalidate_caches``. In two threads at once that raises a KeyError
+    for a path that doesn't exist, as Python's own pythonXY.zip."""
+    for path in sys.path.copy():
+        if path.endswith(".zip") and not os.path.exists(path):
+            sys.path.remove(path)
+            sys.path_importer_cache.pop(path, None)
+
+
+def replace_listening(
+    client: Any, read_events: Callable[..., Iterator[Any]], ask_who_works: Callable[..., Any]
+) -> None:
+    """Replace the two methods by which ``LocalClient.get_iter_returns`` follows a job."""
+    client.get_returns_no_block, client.gather_job_info = read_events, ask_who_works
+
+
+def next_event(client: Any, tag: str, match_type: str | None) -> Any:
+    """The client's next event with that tag, or ``None``."""
+    # as Salt asks itself, so that a salt-master that stops or restarts meets nothing new
+    return client.event.get_event(tag=tag, match_type=match_type, full=True, no_block=True)
+
+
+def ask_who_works(client: Any, *question: Any, **options: Any) -> Any:
+    """Salt's own ``gather_job_info``, also after ``replace_listening``."""
+    return type(client).gather_job_info(client, *question, **options)
+
+
+def accepted_minions(opts: Opts) -> set[str]:
+    """The minions whose key the master has accepted."""
+    return set(salt.key.get_key(opts).list_status("accepted")["minions"])
+
+
+def job_of_process(opts: Opts, pid: int) -> str | None:
+    """The id of the job that a process of the master runs."""
+    jobs = salt.utils.master.get_running_jobs(opts)
+    return next((job["jid"] for job in jobs if job["pid"] == pid), None)
+
+
+def pillar_compiler(
+    opts: Opts, grains: dict[str, Any], minion: str, saltenv: str, pillarenv: str | None
+) -> Callable[[], Pillar]:
+    """A function that compiles a minion's pillar. What doesn't render is in its key ``_errors``."""
+    opts = {**opts, "pillar_safe_render_error": False}
+    pillar = salt.pillar.Pillar(opts, grains, minion, saltenv, pillarenv=pillarenv)
+    compile_pillar: Callable[[], Pillar] = pillar.compile_pillar
+    return compile_pillar
+
+
+def cached_grains(opts: Opts, minion: str) -> dict[str, Any] | None:
+    """A minion's grains in the master's cache. If it has none, 3006 says ``None`` and 3008 ``{}``."""
+    grains: dict[str, Any] | None = salt.utils.minions.get_minion_data(minion, opts)[1]
+    return grains
+
+
+def cached_pillars(opts: Opts) -> dict[str, Pillar]:
+    """For each accepted minion its pillar in the master's cache, or an empty one."""
+    return dict(_minion_cache(opts, "*", "glob").get_minion_pillar())
+
+
+def minions_with_cached_grains(opts: Opts, minions: Collection[str]) -> set[str]:
+    """Those of the minions that have asked for their pillar: the master then caches their grains."""
+    grains = _minion_cache(opts, list(minions), "list").get_minion_grains()
+    return {minion for minion in minions if grains.get(minion)}
+
+
+def cached_pillars_by_environment(
+    opts: Opts, minions: Collection[str]
+) -> dict[str, dict[str, Pillar]]:
+    """By minion and ``pillarenv``, the pillars that 3008 caches under both names."""
+    cache = salt.cache.factory(opts)
+    pillars: dict[str, dict[str, Pillar]] = {}
+    for name in cache.list("pillar") or ():
+        minion, _, environment = name.rpartition(":")
+        if minion in minions:
+            pillars.setdefault(minion, {})[environment] = cache.fetch("pillar", name)
+    return pillars
+
+
+def _minion_cache(opts: Opts, target: str | list[str], target_type: str) -> Any:
+    """Reads the cache for many minions with one loader, wherever the release has it. Asks no minion."""
+    return salt.utils.master.MasterPillarUtil(
+        target, target_type, grains_fallback=False, pillar_fallback=False, opts=opts
+    )
