@@ -2,6 +2,7 @@
 a real one and gives a real page. How the real systemd answers is the lab's to show."""
 
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -62,6 +63,10 @@ start() {{
     for what in lives page; do
         [ ! -e "$what-$tries" ] || cp "$what-$tries" "$what"
     done
+    if [ "$tries" -le "$(cat claims)" ]; then
+        mkdir -p var/log/cloudera-scm-server
+        echo "ScmActive: The database is owned by cms1" >> var/log/cloudera-scm-server/cloudera-scm-server.log
+    fi
     ./java server.py {play} {main} >/dev/null 2>&1 &
     echo $! | tee -a pids > pid
     until [ -e listens ]; do sleep 0.05; done
@@ -70,8 +75,10 @@ start() {{
 stop() {{
     [ ! -e hangs ] || sleep 600
     [ ! -e fails-stop ] || exit 1
-    ! alive || kill "$(cat pid)"
-    while alive; do sleep 0.05; done
+    if [ ! -e spares ]; then # as KillMode=none does
+        ! alive || kill "$(cat pid)"
+        while alive; do sleep 0.05; done
+    fi
     echo inactive > unit
 }}
 """
@@ -111,12 +118,22 @@ case $1 in
                 [ ! -e masked ] && echo LoadState=loaded || echo LoadState=masked
                 [ -e masked ] || [ -e native ] && echo SourcePath= || echo SourcePath=/etc/init.d/x
                 ;;
+            *ExecMainPID)
+                echo "ExecMainPID=$(cat pid 2>/dev/null)"
+                [ ! -e restart-count ] || echo "NRestarts=$(cat restart-count)"
+                ;;
             *)
                 if [ -e mute ]; then
                     rm mute
                 elif [ -e restarts ]; then
                     printf '%s\n' ActiveState=activating SubState=auto-restart
+                elif [ -e spares ] && [ "$(cat unit)" != active ]; then
+                    echo ActiveState=inactive
                 elif alive; then
+                    echo ActiveState=active
+                elif [ -e restarts-at-once ] && [ "$(cat unit)" = active ]; then
+                    echo inactive > unit
+                    start
                     echo ActiveState=active
                 else
                     echo ActiveState=failed
@@ -156,10 +173,25 @@ class ServerHost(PlayedHost):
         for name, value in (("unit", "inactive"), ("page", "ready"), ("lives", 600), ("tries", 0)):
             self.set(name, value)
         self.set("port", port)
+        self.set("claims", 0)  # so many starts find another one's claim on the database
+        self._write_program("bin/hostname", "#!/bin/sh\necho cms1.example.com")
         self.has_systemd(True)
 
     def said(self, name):
         return (self._directory / name).read_text().strip()
+
+    def assigns(self, **values):
+        """Gives the agent's own variables other values: times that a test can wait for, and ports."""
+        text = self.script.read_text()
+        for name, value in values.items():
+            text, count = re.subn(f"(?m)^{name}=.*", f"{name}={value}", text)
+            assert count == 1, name
+        self.script.write_text(text)
+
+    def kills_server(self):
+        os.kill(int(self.said("pid")), 9)
+        while self.is_alive():
+            time.sleep(0.01)
 
     def has_systemd(self, there):
         directory = self._directory / "run/systemd/system"
@@ -174,6 +206,9 @@ class ServerHost(PlayedHost):
         """Beside its own unit, what an older package has left: it looks for a pid file that nobody writes."""
         self.set("native")
         self._write_program("etc/init.d/cloudera-scm-server", "#!/bin/sh\nexit 3")
+
+    def starts_by_hand(self):
+        subprocess.run([self._directory / "bin/systemctl", "start"], check=True)
 
     def without_curl(self, instead):
         self._write_program("bin/curl", instead)
