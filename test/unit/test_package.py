@@ -1,0 +1,114 @@
+"""The library as a package: its forwarders, what uses it, and how a running process gets new code."""
+
+import ast
+import os
+import re
+import runpy
+import shutil
+import subprocess
+import sys
+import textwrap
+
+import pytest
+
+DOORS = ("_beacons", "_modules", "_output", "_runners", "_states")
+
+
+@pytest.fixture(scope="module")
+def generator(formula):
+    return runpy.run_path(str(formula / "tools/forwarders.py"))
+
+
+@pytest.fixture(scope="module")
+def doors(formula):
+    return [path for folder in DOORS for path in (formula / folder).glob("*.py")]
+
+
+def imported_by(path):
+    for node in ast.walk(ast.parse(path.read_text())):
+        if isinstance(node, ast.Import):
+            yield from (each.name for each in node.names)
+        elif isinstance(node, ast.ImportFrom):
+            yield node.module
+
+
+def test_the_forwarders_are_current(formula, generator):
+    there = {path.stem: path.read_text() for path in formula.glob("_utils/*.py")}
+    wanted = {name: generator["forwarder"](name) for name in generator["PLACES"]}
+    assert there == wanted, "run tools/forwarders.py"
+
+
+def test_nothing_of_the_formula_uses_a_forwarder(formula, generator, doors):
+    for path in [*doors, *formula.glob("_utils/_cmha/**/*.py")]:
+        assert not set(imported_by(path)) & set(generator["PLACES"]), path
+        assert "__utils__[" not in path.read_text(), path
+
+
+def test_each_door_refreshes_the_package_before_it_imports_from_it(doors):
+    importing = [path for path in doors if re.search(r"^ *from _cmha", path.read_text(), re.M)]
+    assert len(importing) > 30
+    for path in importing:
+        assert "_cmha.refresh()" in path.read_text().partition("from _cmha")[0], path
+
+
+def test_the_files_without_annotations_are_there(formula):
+    """Else one that has moved would get mypy's check, and a new one of its name would not."""
+    names = (formula / "tools/untyped.txt").read_text().splitlines()[1:]
+    assert [name for name in names if not (formula / name).exists()] == []
+
+
+def test_pillar_may_ignore_the_checks_that_preflight_lets_it(pure):
+    assert set(pure("pillar.schema").IGNORABLE_CHECKS) == set(pure("checks.preflight").ignorable())
+
+
+@pytest.fixture
+def in_one_process(formula, tmp_path):
+    """What a process prints that has imported a copy of the package, and goes on with these lines."""
+    (tmp_path / "_cmha/util").mkdir(parents=True)
+    shutil.copy(formula / "_utils/_cmha/__init__.py", tmp_path / "_cmha")
+    (tmp_path / "_cmha/util/__init__.py").touch()
+    (tmp_path / "_cmha/util/part.py").write_text("EDITION = 'old'")
+    start = """
+        import os, pathlib
+        def door():
+            import _cmha
+            _cmha.refresh()
+            from _cmha.util import part
+            return part
+        first = door()
+        def sync():
+            pathlib.Path(first.__file__).write_text("EDITION = 'newer'")
+    """
+
+    def run(*lines):
+        program = "\n".join([textwrap.dedent(start), *lines])
+        environment = {**os.environ, "PYTHONPATH": str(tmp_path)}
+        return subprocess.check_output([sys.executable, "-c", program], env=environment, text=True)
+
+    return lambda *lines: run(*lines).split()
+
+
+def test_an_unchanged_package_is_imported_once(in_one_process):
+    assert in_one_process("print(door() is first)") == ["True"]
+
+
+def test_a_changed_package_is_imported_anew_and_once(in_one_process):
+    assert in_one_process("sync()", "print(door().EDITION, door() is door())") == ["newer", "True"]
+
+
+def test_the_package_stays_while_a_site_is_locked(in_one_process):
+    assert in_one_process(
+        "import _cmha; _cmha.open_locks['east'] = 7; sync(); print(door().EDITION)",
+        "_cmha.open_locks.clear(); print(door().EDITION)",
+    ) == ["old", "newer"]
+
+
+def test_a_file_that_a_sync_removes_at_that_moment(in_one_process):
+    gone = "os.symlink('nowhere', pathlib.Path(first.__file__).with_name('gone.py'))"
+    assert in_one_process(gone, "sync()", "print(door().EDITION)") == ["newer"]
+
+
+def test_a_late_thread_does_not_drop_the_new_package(in_one_process):
+    assert in_one_process(
+        "import _cmha as old; sync(); second = door(); old.refresh(); print(door() is second)"
+    ) == ["True"]
