@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-all lab lab-down lint bench bench-sites campaign cibs fuzz survival
+.PHONY: demo test test-lab test-all lab lab-down lint bench bench-sites campaign cibs fuzz survival
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -8,8 +8,12 @@ demo:
 test:
 	@test/run
 
+test-lab:
+	@test/run test-lab
+
+# GROUP="fencing sbd": only these, see test/groups.py
 test-all:
-	@CMHA_TURN=all test/run
+	@test/run $(or $(GROUP),test-all)
 
 lab:
 	@test/lab/up

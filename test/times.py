@@ -1,7 +1,7 @@
 """How long each file of tests takes: in which order files are begun, and what is said of it at the end.
 A test that fails is named at once, and so is now and then what runs: a run may be ended before its end.
 
-    CMHA_TIMES=write make test
+    CMHA_TIMES=write make test-all
 
 notes what was measured, in test/times.json.
 """
@@ -61,7 +61,7 @@ def pytest_collection_modifyitems(items):
 
 
 def _begins_converged(item):
-    """Not one that has a lab of its own, or whose turn it isn't."""
+    """Not one that has a lab of its own, or that is skipped."""
     begins = "".join(mark.kwargs.get("begins", "") for mark in item.iter_markers("lab"))
     return "converged" in begins and not any(mark.args[0] for mark in item.iter_markers("skipif"))
 

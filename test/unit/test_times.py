@@ -174,7 +174,7 @@ def test_the_commands_of_the_lab_are_said(run):
 
 
 def test_of_a_file_that_was_skipped_nothing_is_noted(noted, run, monkeypatch):
-    """As one whose turn it isn't: it would be begun last when it is."""
+    """As where no host can boot: it would be begun last where one can."""
     monkeypatch.setenv("CMHA_TIMES", "write")
     skipped = report("new.py::a", 0.01)
     skipped.when = "setup"
