@@ -92,7 +92,7 @@ def beacon(config):
 
 def _look(settings):
     try:
-        with __salt__["bounded.hurry"](_FOR_EACH, _FOR_ALL):
+        with __salt__["cmha_bounded.hurry"](_FOR_EACH, _FOR_ALL):
             if not __salt__["crm.running"]():
                 return  # nobody says where it should run: what was so stays as it was
             seen = _seen(settings)
@@ -115,14 +115,14 @@ def _seen(settings):
     if node not in where:
         running = _runs_unknown(known.get("agent") or f"service:{settings['service']}")
     elif settings.get("port"):
-        answers = __salt__["page.answers"](settings["port"])
+        answers = __salt__["cmha_page.answers"](settings["port"])
     return {"node": node, "where": where, "running": running, "answers": answers}
 
 
 def _runs_unknown(agent):
     """Whether the service, or something of it, runs where Pacemaker doesn't have it; ``None`` when that may
     be on its way."""
-    said = __salt__["resource_agent.runs"](agent)
+    said = __salt__["cmha_resource_agent.runs"](agent)
     running = said["left"] or said["running"]
     # while the cluster moves it, it may end here and begin there
     return None if running and not __salt__["crm.settled"]() else running

@@ -65,7 +65,7 @@ def save():
         salt cms1 cib_disk.save
     """
     for command in (_WRITE_AGAIN, (*_PROPERTY, "--update", "1"), (*_PROPERTY, "--delete")):
-        answer = __salt__["bounded.run"](list(command))
+        answer = __salt__["cmha_bounded.run"](list(command))
         if answer["retcode"] != 0:
             said = answer["stderr"].strip() or f"exit {answer['retcode']}"
             raise CommandExecutionError(f"{__grains__['id']}: {command[0]} fails: {said}")

@@ -30,6 +30,7 @@ try:
     from _cmha.pillar import corosync_settings as cmha_corosync
     from _cmha.pillar import platform as cmha_platform
     from _cmha.pillar import site as cmha_site
+    from _cmha.released import doors
     from _cmha.util import code_digest as cmha_code
     from _cmha.util import commands as cmha_advice
     from _cmha.util import versions as version_order
@@ -77,9 +78,9 @@ def mapped(saltenv=None):
         return {"error": _not_by_ssh(), "by_ssh": True}
 
     def made():
-        with __salt__["bounded.rendering"]():
+        with __salt__["cmha_bounded.rendering"]():
             # a look that has states tested needn't have it compiled once more, see cmha_host
-            __salt__["bounded.once"](
+            __salt__["cmha_bounded.once"](
                 ("pillar of states",), lambda: {"cmha": __pillar__.get("cmha")}
             )
             try:
@@ -87,7 +88,7 @@ def mapped(saltenv=None):
             except CommandExecutionError as error:
                 return {"error": str(error)}
 
-    return __salt__["bounded.once_a_run"](_MADE, made)
+    return __salt__["cmha_bounded.once_a_run"](_MADE, made)
 
 
 def refused(error):
@@ -142,7 +143,7 @@ def tables(saltenv=None, digest=None):
     """
     _need_pillar()
     saltenv = saltenv or __opts__.get("saltenv") or "base"
-    return __salt__["bounded.once"](
+    return __salt__["cmha_bounded.once"](
         ("tables", saltenv), lambda: list(map(_read, _kept(saltenv, digest) or _fetched(saltenv)))
     )
 
@@ -197,6 +198,8 @@ def mapping(defaults, platforms, pillar=None):
     and the keys of both platform files. It holds no key of Corosync. A Pacemaker that has no alerts (before
     1.1.15) makes ``alerts`` false, whatever pillar says.
 
+    ``states`` has the names by which state files call cmha's state modules on this host.
+
     A wrong pillar, or a platform that cmha doesn't know, gives a mapping with one key: ``error``, a line
     that names the pillar path.
 
@@ -245,10 +248,10 @@ def _mapping(defaults, platforms, pillar):
         is_unit = bool(supervisors) or _is_unit_only(pair["service"])
         platform = cmha_platform.platform(platforms, __grains__, is_unit, pair["platform"])
         # what is written for it before it is there has to suit what comes, whatever the platform has had
-        version = __salt__["corosync.version"]() or __salt__["daemons.to_come"](
+        version = __salt__["cmha_corosync.version"]() or __salt__["cmha_daemons.to_come"](
             "corosync", pair["versions"].get("corosync")
         )
-        major = __salt__["corosync.major"](platform["corosync_major"], version)
+        major = __salt__["cmha_corosync.major"](platform["corosync_major"], version)
         pair = cmha_corosync.for_version(pair, major, version)
         rules = cmha_firewall.rules(pair)
         firewall = _firewall(pair["firewall"], platform) if rules else pair["firewall"]
@@ -286,6 +289,7 @@ def _mapping(defaults, platforms, pillar):
         ],
         "at_boot": _services(cmha_site.at_boot(pair["start_on_boot"], has_device)),
         "alert": _alert(defaults),
+        "states": doors.state_names(__opts__),
     }
 
 
@@ -400,7 +404,7 @@ def _here(defaults, pillar):
         pair = cmha_site.with_agent(pair, _agent(pair))
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
-    if stops and is_before(__salt__["corosync.version"](), _FIRST_COROSYNC_WITH_VOTES):
+    if stops and is_before(__salt__["cmha_corosync.version"](), _FIRST_COROSYNC_WITH_VOTES):
         pair = cmha_fencing.without_votes(pair)
     # what will yet be installed has them
     if pair["alerts"] and is_before(__salt__["crm.version"](), _FIRST_WITH_ALERTS):
@@ -412,7 +416,7 @@ def _firewall(settings, platform):
     """The settings of the firewall, with the backend of this host."""
     backend = packet_rules.choose(
         settings["backend"],
-        __salt__["packet_filter.active"](),
+        __salt__["cmha_packet_filter.active"](),
         platform["firewall_backend"],
         __grains__["id"],
     )
@@ -437,9 +441,9 @@ def _supervisors(pair):
     """On a server's host, the agent and its supervisor are none of the pair's."""
     if pair["role"] != "agent" or __grains__.get("init") != "systemd":
         return []
-    has_unit, shared = __salt__["services.has_unit"], supervisor.SHARED_UNIT
+    has_unit, shared = __salt__["cmha_services.has_unit"], supervisor.SHARED_UNIT
     units = [supervisor.OWN_UNIT] if has_unit(supervisor.OWN_UNIT) else []
-    if has_unit(shared) and supervisor.is_clouderas(__salt__["services.exec_start"](shared)):
+    if has_unit(shared) and supervisor.is_clouderas(__salt__["cmha_services.exec_start"](shared)):
         units.append(shared)
     return units
 
@@ -451,4 +455,6 @@ def _services(daemons):
 
 def _is_unit_only(service):
     """Whether the service is a unit of its own. One that isn't there, or not yet, is none."""
-    return not __salt__["services.has_script"](service) and __salt__["services.has_unit"](service)
+    return not __salt__["cmha_services.has_script"](service) and __salt__["cmha_services.has_unit"](
+        service
+    )

@@ -178,5 +178,5 @@ def _of_daemons(said):
 
 
 def _said(*command):
-    answer = __salt__["bounded.run"](list(command))
+    answer = __salt__["cmha_bounded.run"](list(command))
     return answer["stdout"].splitlines() if answer["stdout"] else []

@@ -43,7 +43,7 @@ def whose(nodes):
 
         salt cms1 cmha_conf.whose '[{addresses: [192.0.2.11]}, {addresses: [192.0.2.12]}]'
     """
-    text = __salt__["corosync.conf"]()
+    text = __salt__["cmha_corosync.conf"]()
     if not text.strip():
         return "none"
     if text.startswith("# Written by Salt (cmha)"):
@@ -81,8 +81,8 @@ def in_use():
 
         salt cms1 cmha_conf.in_use
     """
-    with __salt__["bounded.rendering"]():
-        return __salt__["corosync.running"]()
+    with __salt__["cmha_bounded.rendering"]():
+        return __salt__["cmha_corosync.running"]()
 
 
 def declared(cmha, pillar):
@@ -143,7 +143,7 @@ def _tried(cmha, key, directory):
     private_file.put(conf, said.encode(), 0o600)
     # before its first start Corosync 3.1.10 has no /var/lib/corosync, and its check needs such a directory
     check = f"STATE_DIRECTORY={directory} {cmha['conf_check']} {conf}"
-    return __salt__["bounded.run"](["sh", "-c", check])
+    return __salt__["cmha_bounded.run"](["sh", "-c", check])
 
 
 def drift(cmha):
@@ -161,7 +161,9 @@ def drift(cmha):
 
         salt cms1 cmha_conf.drift "$(cat mapping.json)"
     """
-    file, wanted = (corosync_conf.keys(said) for said in (__salt__["corosync.conf"](), text(cmha)))
+    file, wanted = (
+        corosync_conf.keys(said) for said in (__salt__["cmha_corosync.conf"](), text(cmha))
+    )
     lines = [
         f"corosync.conf says {key} {change['old']}, pillar says {change['new']}"
         for key, change in corosync_conf.difference(file, wanted).items()
@@ -169,7 +171,7 @@ def drift(cmha):
     key = __salt__["corosync_authkey.compared"](cmha["key_file"])
     if key["changes"]:
         lines.append(f"{cmha['key_file']} isn't what pillar says: {', '.join(key['changes'])}")
-    held = __salt__["corosync.pending"]()
+    held = __salt__["cmha_corosync.pending"]()
     then = _ALONE if held["way"] == "together" else ""
     lines += [
         f"Corosync runs with {key} {change['old']}, its file says {change['new']}{then}"
@@ -177,9 +179,9 @@ def drift(cmha):
     ]
     lines += [
         f"Corosync's link {number} reaches the other host no more; see that network, and the firewalls"
-        for number in __salt__["corosync.broken_links"]()
+        for number in __salt__["cmha_corosync.broken_links"]()
     ]
-    versions = __salt__["daemons.other_versions"](cmha["versions"])
+    versions = __salt__["cmha_daemons.other_versions"](cmha["versions"])
     lines += [
         f"package {name} is {change['old']}, pillar says {change['new']}"
         for name, change in versions.items()

@@ -42,8 +42,8 @@ def course(cmha):
         salt cms1 cmha_highstate.course "$(cat mapping.json)"
     """
     try:
-        with __salt__["bounded.rendering"]():
-            whose = __salt__["corosync.cluster"](cmha["nodes"])["runs"]
+        with __salt__["cmha_bounded.rendering"]():
+            whose = __salt__["cmha_corosync.cluster"](cmha["nodes"])["runs"]
             runs = whose == "this pair"
             return {
                 "runs": runs,
@@ -133,15 +133,15 @@ def _has_master():
 
 
 def _pending(cmha, text=None, key=None):
-    with __salt__["bounded.rendering"]():
-        runs = __salt__["corosync.cluster"](cmha["nodes"])["runs"]
+    with __salt__["cmha_bounded.rendering"]():
+        runs = __salt__["cmha_corosync.cluster"](cmha["nodes"])["runs"]
         is_pair = runs == "this pair" or (
             runs == "none" and __salt__["cmha_conf.whose"](cmha["nodes"]) in ("cmha", "this pair")
         )
         if not is_pair:
             return {"changes": {}, "way": None}
         declared = (text, key) if text else __salt__["cmha_conf.declared"](cmha, __pillar__["cmha"])
-        return __salt__["corosync.pending"](*declared, at_rest=True)
+        return __salt__["cmha_corosync.pending"](*declared, at_rest=True)
 
 
 def sbd_waits(cmha):
@@ -164,9 +164,9 @@ def sbd_waits(cmha):
     wanted = cmha["fencing"]["sbd"]
     if not wanted or not _has_master():
         return None
-    if not __salt__["services.at_boot"]("sbd"):
+    if not __salt__["cmha_services.at_boot"]("sbd"):
         return "both hosts first have to show that it can run there"
-    pending = set(__salt__["sbd.pending"](wanted))
+    pending = set(__salt__["cmha_sbd.pending"](wanted))
     other = sorted(_FOR_BOTH_SBDS & pending)
     if other:
         return f"pillar has another {' and '.join(other)}, which both hosts have to find"
@@ -224,16 +224,16 @@ def fencing_waits(cmha):
 
 def _fencing_waits(cmha):
     devices = cmha["fence_devices"]
-    unproven = __salt__["fencing.unproven"](devices) if devices else []
+    unproven = __salt__["cmha_fencing.unproven"](devices) if devices else []
     if unproven:
         return f"both hosts first have to test {' and '.join(unproven)}"
     xml, declared = __salt__["crm.query"](), cmha["pacemaker"]["properties"]
     there = cib_configuration.model(xml, ["properties"])["properties"]
-    watchdog = __salt__["sbd.timeout"](declared)
-    if watchdog and watchdog != __salt__["sbd.timeout"](there):
+    watchdog = __salt__["cmha_sbd.timeout"](declared)
+    if watchdog and watchdog != __salt__["cmha_sbd.timeout"](there):
         return "both hosts have to check their SBD before the cluster relies on a watchdog"
     is_true = cib_values.is_true
-    was_on = is_true(there.get("stonith-enabled", "false")) or __salt__["fencing.on"](xml)
+    was_on = is_true(there.get("stonith-enabled", "false")) or __salt__["cmha_fencing.on"](xml)
     if not was_on:
         by_hand = is_true(declared["stonith-enabled"]) and not devices
         return "both hosts first have to test the cluster's fence devices" if by_hand else None

@@ -25,6 +25,7 @@ from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
+from _cmha.released import doors
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
 from _cmha.util import salt_internals
@@ -81,14 +82,14 @@ def fitness(saltenv=None, pillarenv=None):
     cmha = _mapping(pillar, saltenv)
     agent = cmha["pacemaker"]["primitives"][cmha["resource"]]["agent"]
     is_server = cmha["role"] == "server"
-    running = __salt__["corosync.running"]()
-    members = __salt__["corosync.members"]().values()
+    running = __salt__["cmha_corosync.running"]()
+    members = __salt__["cmha_corosync.members"]().values()
     # before a package manager is asked, which may take its time: the peer tries at the same time
     heard = {} if running else _ports(cmha)
     cib = __salt__["crm.query"]()
     maintenance = cib_configuration.maintenance(cib)
     versions = {
-        "corosync": __salt__["corosync.version"](),
+        "corosync": __salt__["cmha_corosync.version"](),
         "pacemaker": __salt__["crm.version"](),
     }
     return {
@@ -102,17 +103,18 @@ def fitness(saltenv=None, pillarenv=None):
         "resolves": {node["name"]: _resolved(node["name"]) for node in cmha["nodes"]},
         **versions,
         "to_come": {
-            name: __salt__["daemons.to_come"](name, cmha["versions"].get(name))
+            name: __salt__["cmha_daemons.to_come"](name, cmha["versions"].get(name))
             for name, version in versions.items()
             if not version
         },
         "agent": agent,
-        "has_agent": agent.startswith("ocf:cm:") or __salt__["resource_agent.installed"](agent),
+        "has_agent": agent.startswith("ocf:cm:")
+        or __salt__["cmha_resource_agent.installed"](agent),
         "service": cmha["service"],
-        "has_service": __salt__["services.there"](cmha["service"]),
+        "has_service": __salt__["cmha_services.there"](cmha["service"]),
         "started": _started(cmha) if running else [],
         "outside": not __salt__["crm.running"]() and _said_by_agent(cmha) == "running",
-        "cluster": __salt__["corosync.cluster"](cmha["nodes"]),
+        "cluster": __salt__["cmha_corosync.cluster"](cmha["nodes"]),
         "conf": __salt__["cmha_conf.whose"](cmha["nodes"]),
         "running": running,
         "members": [each["address"] for each in members if each["status"] == "joined"],
@@ -123,14 +125,14 @@ def fitness(saltenv=None, pillarenv=None):
         "firewall": cmha["firewall"]["backend"],
         "authenticated": cmha["authenticated"],
         "own_key": _own_key(cmha),
-        "device_silent": _of_device(cmha, "qdevice.reaches"),
-        "device_is_new": bool(_of_device(cmha, "qdevice.is_new")),
+        "device_silent": _of_device(cmha, "cmha_qdevice.reaches"),
+        "device_is_new": bool(_of_device(cmha, "cmha_qdevice.is_new")),
         "own_failover": is_server and __salt__["scm_settings.own_failover"](cmha["service"]),
         "database": _database() if is_server else None,
         "watchdog": _sbd_unfit(cmha, running, cib),
         "certified": not cmha["wants_certificate"]
-        or __salt__["qdevice.certified"](cmha["cluster_name"]),
-        "fenced": __salt__["fencing.on"](cib),
+        or __salt__["cmha_qdevice.certified"](cmha["cluster_name"]),
+        "fenced": __salt__["cmha_fencing.on"](cib),
         "fence_devices": cib_fencing.devices(cib),
         "open_passwords": cmha_fence_passwords.left(
             cib_configuration.model(cib, ["primitives"])["primitives"]
@@ -138,7 +140,7 @@ def fitness(saltenv=None, pillarenv=None):
         # who names a package has it installed
         "no_agent": []
         if cmha["fencing"]["packages"]
-        else __salt__["fencing.strangers"](cmha["fence_devices"], bool(cmha["fence_plugins"])),
+        else __salt__["cmha_fencing.strangers"](cmha["fence_devices"], bool(cmha["fence_plugins"])),
         "misunderstood": __salt__["crm_agents.misunderstood"](cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
     }
@@ -247,7 +249,7 @@ def health(known=None, saltenv=None, pillarenv=None):
 
         salt cms1 cmha_host.health
     """
-    with __salt__["bounded.hurry"](_FOR_EACH, _FOR_ALL):
+    with __salt__["cmha_bounded.hurry"](_FOR_EACH, _FOR_ALL):
         seen = __salt__["cmha_seen.cluster"]()
         pillar, wanted, wrong = None, None, None
         if not seen["waits"]:
@@ -310,15 +312,15 @@ def _compared(seen, cmha):
         if cmha["fence_devices"]:
             drift += [
                 f"the password of {name} isn't as pillar says; the orchestration tries it from both hosts"
-                for name in __salt__["fencing.unkept_passwords"]()
+                for name in __salt__["cmha_fencing.unkept_passwords"]()
             ]
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with __salt__["cmha_seen.as_lines"](drift):
             drift += _unconfigured_devices(seen["cib"])
             drift += __salt__["sbd_devices.missing"](seen["cib"])
             properties = _properties(seen["cib"])
-            drift += __salt__["sbd.problems"](properties, starts=True)
-            quick = device and __salt__["sbd.too_quick"](
+            drift += __salt__["cmha_sbd.problems"](properties, starts=True)
+            quick = device and __salt__["cmha_sbd.too_quick"](
                 properties, quorum_device.sync_timeout(device)
             )
             drift += [quick] if quick else []
@@ -327,13 +329,13 @@ def _compared(seen, cmha):
             drift += [
                 f"SBD: {name} is {change['old']}, pillar says {change['new']}; the orchestration restarts "
                 "the cluster for that, and the service runs on"
-                for name, change in __salt__["sbd.pending"](cmha["fencing"]["sbd"]).items()
+                for name, change in __salt__["cmha_sbd.pending"](cmha["fencing"]["sbd"]).items()
             ]
     return {
         "drift": drift + (_cib_drift(cmha) if seen["cluster"] else []),
         "at_boot": at_boot,
-        "device": __salt__["qdevice.status"]() if device else None,
-        "disks": __salt__["sbd.disks_found"](cmha["fencing"]["sbd"]),
+        "device": __salt__["cmha_qdevice.status"]() if device else None,
+        "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
     }
 
 
@@ -363,14 +365,14 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     pillar = _pillar(saltenv, pillarenv)
     cmha = _mapping(_of_this_host(pillar), saltenv)
     # the one-node cluster that Debian's packages start is taken away, and not changed
-    running = __salt__["corosync.cluster"](cmha["nodes"])["runs"] == "this pair"
+    running = __salt__["cmha_corosync.cluster"](cmha["nodes"])["runs"] == "this pair"
     declared = __salt__["cmha_conf.declared"](cmha, pillar) if planned else ()
     found = {"changes": {}, "way": None}
     if running:
-        found = __salt__["corosync.pending"](*declared)
+        found = __salt__["cmha_corosync.pending"](*declared)
     unwritten = __salt__["cmha_highstate.for_orchestration"](cmha, *declared) if planned else []
-    packages = __salt__["daemons.other_versions"](cmha["versions"]) if running else {}
-    noted = __salt__["corosync.refused"]() if found["changes"] else {}
+    packages = __salt__["cmha_daemons.other_versions"](cmha["versions"]) if running else {}
+    noted = __salt__["cmha_corosync.refused"]() if found["changes"] else {}
     invalid = __salt__["cmha_conf.refused"](cmha, pillar) if unwritten else None
     if not invalid and (found["way"] not in (None, "reload") or packages):
         invalid = _no_restart(cmha)
@@ -385,9 +387,9 @@ def pending(planned=False, saltenv=None, pillarenv=None):
             if key in noted and noted[key] == change["new"]
         ],
         "packages": packages,
-        "downgrades": __salt__["daemons.downgrades"](packages),
-        "sbd": __salt__["sbd.pending"](cmha["fencing"]["sbd"]) if running else {},
-        "disks": __salt__["sbd.disks_found"](cmha["fencing"]["sbd"]),
+        "downgrades": __salt__["cmha_daemons.downgrades"](packages),
+        "sbd": __salt__["cmha_sbd.pending"](cmha["fencing"]["sbd"]) if running else {},
+        "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
         "unwritten": unwritten,
         "invalid": invalid,
     }
@@ -435,7 +437,7 @@ def _pillar(saltenv, pillarenv, whole=False):
     Salt would apply no states."""
     said = {"saltenv": saltenv, "pillarenv": pillarenv}
     environment = {key: value for key, value in said.items() if value}
-    found = __salt__["bounded.once"](
+    found = __salt__["cmha_bounded.once"](
         ("pillar", saltenv, pillarenv), lambda: _of_tested_states() or _compiled(**environment)
     )
     if whole and found.get("_errors"):
@@ -448,7 +450,7 @@ def _pillar(saltenv, pillarenv, whole=False):
 
 def _of_tested_states():
     """What was compiled for states that were tested in this look, if any: that is most of a master's work."""
-    found = __salt__["bounded.once"](("pillar of states",), dict)
+    found = __salt__["cmha_bounded.once"](("pillar of states",), dict)
     return {key: salt_internals.unmask(each) for key, each in found.items()}
 
 
@@ -466,7 +468,7 @@ def _of_this_host(pillar):
 def _mapping(pillar, saltenv, digest_=None):
     saltenv = saltenv or __opts__.get("saltenv") or "base"
     tables = __salt__["cmha.tables"](saltenv, digest_)
-    cmha = __salt__["bounded.once"](
+    cmha = __salt__["cmha_bounded.once"](
         ("mapping", saltenv, repr(pillar)),
         lambda: __salt__["cmha.mapping"](*tables, pillar=pillar),
     )
@@ -513,21 +515,21 @@ def _sbd_unfit(cmha, running, cib):
         return unsafe
     left = __salt__["sbd_devices.left_behind"](cib, wanted, declared)
     if wanted:
-        return __salt__["sbd.unfit"](wanted) + left
+        return __salt__["cmha_sbd.unfit"](wanted) + left
     if left:
         return left
     # a cluster that starts does so with what it has, whatever pillar says
-    lines = [] if running else __salt__["sbd.problems"](_properties(cib), starts=True)
-    lines = lines or __salt__["sbd.problems"](declared["properties"], starts=not running)
+    lines = [] if running else __salt__["cmha_sbd.problems"](_properties(cib), starts=True)
+    lines = lines or __salt__["cmha_sbd.problems"](declared["properties"], starts=not running)
     has_device = bool(quorum_device.declared(cmha))
-    return lines or __salt__["sbd.in_the_way"](declared["properties"], has_device)
+    return lines or __salt__["cmha_sbd.in_the_way"](declared["properties"], has_device)
 
 
 def _no_restart(cmha):
     """Why Pacemaker wouldn't come back from one: it starts with the properties that it has now."""
     if cmha["fencing"]["sbd"]:
         return None
-    lines = __salt__["sbd.problems"](_properties(__salt__["crm.query"]()), starts=True)
+    lines = __salt__["cmha_sbd.problems"](_properties(__salt__["crm.query"]()), starts=True)
     return (
         "; ".join([*lines, "orchestrate that first, without what needs a restart"])
         if lines
@@ -551,10 +553,10 @@ def _said_by_agent(cmha):
     primitive = cmha["pacemaker"]["primitives"][cmha["resource"]]
     agent = primitive["agent"]
     # an agent of cmha's comes with the first preparation; before that whoever starts the service tells
-    if agent.startswith("ocf:cm:") and not __salt__["resource_agent.installed"](agent):
+    if agent.startswith("ocf:cm:") and not __salt__["cmha_resource_agent.installed"](agent):
         agent = f"service:{cmha['service']}"
     try:
-        return __salt__["resource_agent.monitor"](agent, primitive.get("params"))
+        return __salt__["cmha_resource_agent.monitor"](agent, primitive.get("params"))
     except CommandExecutionError as error:
         return str(error)
 
@@ -579,7 +581,7 @@ def _at_boot(cmha):
     return [
         daemon
         for daemon in (*daemons, "cmha-boot", cmha["service"], *cmha["supervisors"])
-        if __salt__["services.at_boot"](cmha_platform.service(daemon, __grains__.get("init")))
+        if __salt__["cmha_services.at_boot"](cmha_platform.service(daemon, __grains__.get("init")))
     ]
 
 
@@ -591,7 +593,7 @@ def _of_device(cmha, question):
 
 
 def _is_there(rule, backend):
-    return all(__salt__["packet_filter.lines"](backend, rule).values())
+    return all(__salt__["cmha_packet_filter.lines"](backend, rule).values())
 
 
 def _unsaved(xml):
@@ -612,7 +614,7 @@ def _unconfigured_devices(xml):
         f"Pacemaker would fence with {name} from here, which its configuration doesn't have; on this host: "
         f"stonith_admin --deregister {name} (if this line stays: pkill -KILL -x pacemaker-fence, which "
         "Pacemaker starts again)"
-        for name in __salt__["fencing.unconfigured"](xml)
+        for name in __salt__["cmha_fencing.unconfigured"](xml)
     ]
 
 
@@ -625,3 +627,6 @@ def _cib_drift(cmha):
 
 def _plan(cmha, serves=None):
     return __salt__["crm.plan"](cmha["pacemaker"], None, None, serves)
+
+
+doors.add_old_names(globals())

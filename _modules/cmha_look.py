@@ -42,14 +42,14 @@ def everything(sls, saltenv=None, pillarenv=None):
     """
     said = {"saltenv": saltenv, "pillarenv": pillarenv}
     environment = {key: value for key, value in said.items() if value}
-    with __salt__["bounded.look"]():
+    with __salt__["cmha_bounded.look"]():
         return _seen(sls, environment)
 
 
 def _seen(sls, environment):
     began = time.time()
     # first, since all else can go by the pillar that they get
-    states = _tested(sls, environment) if __salt__["corosync.running"]() else None
+    states = _tested(sls, environment) if __salt__["cmha_corosync.running"]() else None
     fitness = {**__salt__["cmha_host.fitness"](**environment), "time": began}
     seen = dict.fromkeys(("to_do", "files", "pending", "health"))
     if fitness["running"]:

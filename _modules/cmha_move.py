@@ -101,7 +101,7 @@ def _failed(resource, node):
 
 
 def _answers(address, port):
-    return __salt__["page.answers"](port, address, _PATIENCE)
+    return __salt__["cmha_page.answers"](port, address, _PATIENCE)
 
 
 class _Client:

@@ -43,7 +43,7 @@ def cluster():
 
         salt cms1 cmha_seen.cluster
     """
-    hangs = [f"{name} hangs: it is stopped" for name in __salt__["daemons.hanging"]()]
+    hangs = [f"{name} hangs: it is stopped" for name in __salt__["cmha_daemons.hanging"]()]
     recovers = [line for line in hangs if _recovers(line)]
     seen = _of_cluster(hangs)
     return {
@@ -59,7 +59,7 @@ def cluster():
         "pacemaker": _pacemaker(),
         "host": {
             "booted": __salt__["cmha_causes.booted"](),
-            "corosync": __salt__["corosync.version"](),
+            "corosync": __salt__["cmha_corosync.version"](),
         },
     }
 
@@ -99,7 +99,7 @@ def service(seen, resource, service, port, seconds):
             every = every if _is_restarted(resource, every, here, cluster) else None
         except CommandExecutionError as error:
             unsure = str(error)
-    agent_says = __salt__["resource_agent.seen"](agent, params, service)
+    agent_says = __salt__["cmha_resource_agent.seen"](agent, params, service)
     return {
         "since": {node: cib_configuration.since(cib, resource, node) for node in here},
         "service": {
@@ -108,7 +108,9 @@ def service(seen, resource, service, port, seconds):
             "every": every,
             "owner": __salt__["scm_active.owner"](service) if port else None,
         },
-        "answers": __salt__["page.answers"](port, seconds=__salt__["bounded.stretched"](seconds))
+        "answers": __salt__["cmha_page.answers"](
+            port, seconds=__salt__["cmha_bounded.stretched"](seconds)
+        )
         if port
         else None,
         "database": __salt__["scm_settings.database"]() if port else None,
@@ -151,7 +153,7 @@ def _watched_every(cib, known):
 
 def _given_up():
     """What pacemakerd doesn't start again, as a process of its own that takes its place would."""
-    gone = __salt__["daemons.missing"]()
+    gone = __salt__["cmha_daemons.missing"]()
     if not gone:
         return []
     then = "" if salt.utils.systemd.booted() else ", then service pacemaker start"
@@ -172,7 +174,7 @@ def _of_cluster(hangs):
     seen = {"corosync": None, "cluster": None, "cib": None}
     with as_lines(hangs):
         if not _hangs("corosync", hangs):
-            seen["corosync"] = __salt__["corosync.running"]()
+            seen["corosync"] = __salt__["cmha_corosync.running"]()
             if not seen["corosync"]:
                 hangs += _deaf("corosync")
     # its tools would wait for these
@@ -196,7 +198,7 @@ def _deaf(*names):
     return [
         f"{name} hangs: it runs, and takes no connection; see whether /dev/shm is full (df /dev/shm)"
         for name in names
-        if __salt__["daemons.lasts"](name)
+        if __salt__["cmha_daemons.lasts"](name)
     ]
 
 
@@ -257,7 +259,7 @@ def _duel(cluster, cib):
     configuration = cib_configuration.model(cib)
     policy = cib_values.quorum_policy(configuration["properties"])
     with contextlib.suppress(CommandExecutionError):  # that Corosync hangs is said already
-        if policy == "ignore" or __salt__["corosync.two_node"]():
+        if policy == "ignore" or __salt__["cmha_corosync.two_node"]():
             times = cib_fencing.times(cib)
             return cmha_fencing.duel(configuration, nodes, times)
     return []

@@ -11,11 +11,9 @@ With ``CIB_file`` in the environment the tools work on that file in place of a c
 """
 
 import functools
-import logging
 import os
 import re
 
-import salt.utils.args
 import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
@@ -32,8 +30,7 @@ from _cmha.pacemaker import change_summary as crm_summary
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
-
-log = logging.getLogger(__name__)
+from _cmha.released import doors
 
 # CRM_EX_USAGE, of sysexits.h
 _USAGE = 64
@@ -488,43 +485,20 @@ def export(secrets=False):
     return cib_configuration.export(_query()[0], secrets)
 
 
-# --- what crm_resource does now ------------------------------------------------------------------
-
-
-def _renamed(function):
-    """A function that was here, for whoever still calls it by that name."""
-
-    def old(*arguments, **named):
-        log.warning("crm.%s is %s now", function.partition(".")[2], function)
-        # Salt gives whoever takes any name some of its own, as __pub_jid
-        return __salt__[function](*arguments, **salt.utils.args.clean_kwargs(**named))
-
-    old.__doc__ = f"It is ``{function}`` now.\n\nCLI Example: see there."
-    return old
-
-
-begin_move = _renamed("crm_resource.begin_move")
-check = _renamed("crm_resource.check")
-cleanup = _renamed("crm_resource.cleanup")
-clear = _renamed("crm_resource.clear")
-move = _renamed("crm_resource.move")
-wait = _renamed("crm_resource.wait")
-
-
 # --- helpers -------------------------------------------------------------------------------------
 
 
 def _node_by_number():
     """In a hurried look Corosync has said this node's number, and the CIB whose that is."""
-    if not __salt__["bounded.hurried"]():
+    if not __salt__["cmha_bounded.hurried"]():
         return None
-    number, (xml, live) = _THIS_NODE.search(__salt__["corosync.cmap"]()), _query()
+    number, (xml, live) = _THIS_NODE.search(__salt__["cmha_corosync.cmap"]()), _query()
     names = {each: name for name, each in cib_document.nodes(xml).items()}
     return names.get(number[1]) if number and live else None
 
 
 def _run(command, env=None, seconds=None):
-    return __salt__["bounded.run"](command, seconds, env=env, rstrip=False)
+    return __salt__["cmha_bounded.run"](command, seconds, env=env, rstrip=False)
 
 
 def _require_in_time(answer, who):
@@ -637,3 +611,6 @@ def _difference(xml, declared, absent, purge):
         return cib_configuration.difference(xml, declared, absent, purge)
     except ValueError as error:
         raise CommandExecutionError(f"{__grains__['id']}: {error}") from None
+
+
+doors.add_old_names(globals())

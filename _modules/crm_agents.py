@@ -177,7 +177,7 @@ def actions(agent):
 def _described(agent):
     key = f"crm_agents:{agent}"
     if key not in __context__:
-        answer = __salt__["bounded.run"](["crm_resource", "--show-metadata", agent])
+        answer = __salt__["cmha_bounded.run"](["crm_resource", "--show-metadata", agent])
         xml = answer["stdout"] if answer["retcode"] == 0 else ""
         known = agent_metadata.parameters(xml)
         if known is None:

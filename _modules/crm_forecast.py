@@ -290,12 +290,12 @@ def ended_alone():
 
         salt cms1 crm_forecast.ended_alone
     """
-    if not __salt__["sbd.goes_by_quorum"]():
+    if not __salt__["cmha_sbd.goes_by_quorum"]():
         return False
     others = _others(__salt__["crm.status"]()["nodes"], __salt__["crm.node"]())
     # with two_node the one that is left has quorum, and SBD doesn't believe it
     return bool(others) and (
-        __salt__["corosync.two_node"]() or any(not _quorate_without(each) for each in others)
+        __salt__["cmha_corosync.two_node"]() or any(not _quorate_without(each) for each in others)
     )
 
 
@@ -429,17 +429,17 @@ def _unfenced(dead, xml, others, online=True):
     if __salt__["crm.node"]() not in others:
         return []
     # whatever else fences
-    if __salt__["sbd.goes_by_quorum"]() and __salt__["corosync.two_node"]():
+    if __salt__["cmha_sbd.goes_by_quorum"]() and __salt__["cmha_corosync.two_node"]():
         return [_LEFT_ALONE]
     if cib_fencing.has_watchdog(xml):
         # a host whose cluster it has lost ends itself; nobody has a device for another one
         is_late = cib_fencing.gives_watchdog_up(xml)
         old = version_order.is_before(__salt__["crm.version"](), _WAITS_FOR_WATCHDOGS)
         return [_GIVES_UP] if is_late and old else []
-    answer = __salt__["bounded.run"](["stonith_admin", "--list", dead])
+    answer = __salt__["cmha_bounded.run"](["stonith_admin", "--list", dead])
     if answer.get("late"):  # it asks the devices themselves, and some take their time
-        with __salt__["bounded.patience"]():
-            answer = __salt__["bounded.run"](
+        with __salt__["cmha_bounded.patience"]():
+            answer = __salt__["cmha_bounded.run"](
                 ["stonith_admin", "--list", dead], seconds=_FOR_A_DEVICE
             )
     said = answer["stdout"] + answer["stderr"]
@@ -481,8 +481,8 @@ def _silent(dead, devices, xml, online):
             continue
         if device.get("params_sets"):
             continue
-        with __salt__["bounded.patience"]():
-            answer = __salt__["fencing.ask"](
+        with __salt__["cmha_bounded.patience"]():
+            answer = __salt__["cmha_fencing.ask"](
                 device["agent"],
                 device.get("params", {}),
                 dead,
@@ -568,9 +568,9 @@ def _simulated(directory, cib, *options):
         file.write(crm_simulate.unvalidated(cib, __salt__["crm.version"]()))
     command = ["crm_simulate", "--simulate", "--xml-file", before, "--save-output", after, *options]
     env = {"CIB_shadow_dir": directory}
-    answer = __salt__["bounded.run"]([*command, "--output-as=xml"], env=env)
+    answer = __salt__["cmha_bounded.run"]([*command, "--output-as=xml"], env=env)
     if crm_commands.is_unknown(answer):  # before Pacemaker 2.1
-        answer = __salt__["bounded.run"](command, env=env)
+        answer = __salt__["cmha_bounded.run"](command, env=env)
     # where another resource is in the way of itself, the rest is done all the same
     is_done = answer["retcode"] == 0 or _IN_PARTS.search(answer["stdout"] + answer["stderr"])
     if not is_done or not os.path.exists(after):
@@ -589,13 +589,15 @@ def _others(nodes, node):
 
 
 def _quorate_without(nodeid, device=True):
-    if __salt__["corosync.two_node"]():  # whoever is left has quorum alone
+    if __salt__["cmha_corosync.two_node"]():  # whoever is left has quorum alone
         return any(str(member) != str(nodeid) for member in _joined())
-    answer = __salt__["bounded.run"](["corosync-quorumtool", "-s"])
+    answer = __salt__["cmha_bounded.run"](["corosync-quorumtool", "-s"])
     if answer.get("late"):
         raise CommandExecutionError(f"{__grains__['id']}: {answer['stderr']}")
     ties = re.search(
-        r"^quorum\.auto_tie_breaker_node \(str\) = (.*)$", __salt__["corosync.cmap"](), re.MULTILINE
+        r"^quorum\.auto_tie_breaker_node \(str\) = (.*)$",
+        __salt__["cmha_corosync.cmap"](),
+        re.MULTILINE,
     )
     return corosync_votes.quorate_without(
         answer["stdout"], str(nodeid), ties.group(1).strip() if ties else "lowest", device
@@ -603,16 +605,16 @@ def _quorate_without(nodeid, device=True):
 
 
 def _joined():
-    members = __salt__["corosync.members"]()
+    members = __salt__["cmha_corosync.members"]()
     return [member for member, said in members.items() if said["status"] == "joined"]
 
 
 def _resolved():
-    return __salt__["bounded.once"](("resolved CIB",), lambda: cib_cases.resolved(_cib()))
+    return __salt__["cmha_bounded.once"](("resolved CIB",), lambda: cib_cases.resolved(_cib()))
 
 
 def _cib():
-    answer = __salt__["bounded.run"](["cibadmin", "--query"], rstrip=False)
+    answer = __salt__["cmha_bounded.run"](["cibadmin", "--query"], rstrip=False)
     if answer["retcode"] != 0:
         raise CommandExecutionError(
             f"{__grains__['id']}: no configuration: {answer['stderr'].strip()}"

@@ -57,7 +57,7 @@ def _installed():
 
 def _said_by(daemon):
     """The names of what a daemon can be told."""
-    answer = __salt__["bounded.run"]([daemon, "metadata"])
+    answer = __salt__["cmha_bounded.run"]([daemon, "metadata"])
     try:
         root = ElementTree.fromstring(answer["stdout"])
     except ElementTree.ParseError:

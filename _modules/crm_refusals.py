@@ -209,7 +209,7 @@ def _require_agents(changes):
         return  # this host isn't the cluster's
     for path, change in changes.items():
         agent = _new_agent(path, change["new"])
-        if agent and not __salt__["resource_agent.installed"](agent):
+        if agent and not __salt__["cmha_resource_agent.installed"](agent):
             raise CommandExecutionError(
                 f"{__grains__['id']}: {path}: the resource agent {agent} isn't installed on this host"
             )
@@ -219,7 +219,7 @@ def _require_watchdog(changes, declared):
     """Refuse that Pacemaker counts on a watchdog that isn't there: it would end itself."""
     if crm_commands.on_a_file() or not any("-watchdog-timeout" in path for path in changes):
         return
-    problems = __salt__["sbd.problems"]((declared or {}).get("properties") or {})
+    problems = __salt__["cmha_sbd.problems"]((declared or {}).get("properties") or {})
     if problems:
         raise CommandExecutionError(f"{__grains__['id']}: {'; '.join(problems)}")
 
@@ -353,6 +353,6 @@ def _faults(answer):
 
 
 def _crm_verify(xml):
-    return __salt__["bounded.run"](
+    return __salt__["cmha_bounded.run"](
         ["crm_verify", "--xml-pipe", "--verbose"], stdin=xml, rstrip=False
     )

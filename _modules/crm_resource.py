@@ -184,7 +184,7 @@ def wait(timeout=600):
     end = time.monotonic() + int(timeout)
     doing = f"waiting {timeout} s until the cluster has nothing left to do"
     # it has its own limit, and says what it waited for
-    answer = __salt__["bounded.run"](
+    answer = __salt__["cmha_bounded.run"](
         ["crm_resource", "--wait", f"--timeout={int(timeout)}s"], seconds=int(timeout) + _USUAL
     )
     if crm_commands.is_unknown(answer):
@@ -242,7 +242,7 @@ def check(resource):
         salt 'cms1*' crm_resource.check cloudera-scm-server
     """
     __salt__["crm_refusals.without_pacemaker"]()
-    answer = __salt__["bounded.run"](["crm_resource", "--resource", resource, "--force-check"])
+    answer = __salt__["cmha_bounded.run"](["crm_resource", "--resource", resource, "--force-check"])
     code, said = answer["retcode"], crm_commands.said(answer)
     if code == _UNIMPLEMENTED_CODE:
         code, said = _checked_otherwise(resource, code, said)
@@ -255,14 +255,14 @@ def _checked_otherwise(resource, code, said):
         # it is what the script's status says when it isn't running, and Pacemaker 2.0 passes it on as it is
         return _NOT_RUNNING, said
     if agent.startswith(("systemd:", "service:")):
-        seen = __salt__["resource_agent.monitor"](agent)
+        seen = __salt__["cmha_resource_agent.monitor"](agent)
         return (0 if seen == "running" else _NOT_RUNNING), f"systemd says {seen}"
     return code, said
 
 
 def _crm_resource(doing, *options):
     __salt__["crm_refusals.without_pacemaker"]()
-    answer = __salt__["bounded.run"](["crm_resource", *options])
+    answer = __salt__["cmha_bounded.run"](["crm_resource", *options])
     if answer["retcode"] != 0:
         _raise_failed(doing, answer)
 

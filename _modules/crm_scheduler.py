@@ -168,7 +168,7 @@ def workspace():
 def _simulate(xml):
     with workspace() as directory:
         # there it keeps a copy while it works, and not beside the cluster's own
-        return __salt__["bounded.run"](
+        return __salt__["cmha_bounded.run"](
             ["crm_simulate", "--simulate", "--xml-pipe"],
             stdin=xml,
             env={"CIB_shadow_dir": directory},

@@ -125,7 +125,7 @@ def _patch(before, after):
         for path, text in ((old, comparable), (new, after)):
             with salt.utils.files.fopen(path, "w") as file:
                 file.write(text)
-        answer = __salt__["bounded.run"](
+        answer = __salt__["cmha_bounded.run"](
             ["crm_diff", "--original", old, "--new", new], rstrip=False
         )
     # 1 means that they differ
@@ -138,7 +138,7 @@ def _patch(before, after):
 
 def _push(patch):
     """What became of the patch, and what was said."""
-    answer = __salt__["bounded.run"](
+    answer = __salt__["cmha_bounded.run"](
         ["cibadmin", "--patch", "--xml-pipe"], stdin=patch, rstrip=False
     )
     said = crm_commands.said(answer)

@@ -48,7 +48,7 @@ def useless(agent, params, time):
     """
     if not cmha_sbd.writes_to_disk(agent):
         return None
-    stopped = None if __salt__["sbd.running"]() else _DOES_NOT_RUN
+    stopped = None if __salt__["cmha_sbd.running"]() else _DOES_NOT_RUN
     return unwatched(agent, params) or too_slow(agent, params, time) or stopped
 
 
@@ -92,7 +92,7 @@ def unwatched(agent, params):
         salt cms1 sbd_devices.unwatched stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}'
     """
     named = _disks_of(agent, params)
-    watched = __salt__["sbd.watched"]()
+    watched = __salt__["cmha_sbd.watched"]()
     others = _others(named, watched)
     if not others:
         return None
@@ -126,7 +126,7 @@ def too_slow(agent, params, time):
     """
     if not cmha_sbd.writes_to_disk(agent):
         return None
-    disks = _disks_of(agent, params) or __salt__["sbd.watched"]()
+    disks = _disks_of(agent, params) or __salt__["cmha_sbd.watched"]()
     waits = max((_msgwait(disk) for disk in disks), default=0)
     if waits * 1000 < time:
         return None
@@ -157,8 +157,8 @@ def left_behind(xml, wanted, pacemaker):
 
         salt cms1 sbd_devices.left_behind "$(cat cib.xml)" '{disks: []}' '{}'
     """
-    by_watchdog = __salt__["sbd.timeout"](pacemaker.get("properties", {}))
-    if not wanted and (not by_watchdog or __salt__["sbd.watched"]()):
+    by_watchdog = __salt__["cmha_sbd.timeout"](pacemaker.get("properties", {}))
+    if not wanted and (not by_watchdog or __salt__["cmha_sbd.watched"]()):
         return []
     disks = wanted["disks"] if wanted else ()
     declared = [
@@ -191,15 +191,15 @@ def foreseen(xml, wanted, pacemaker, node):
 
         salt cms1 sbd_devices.foreseen "$(cat cib.xml)" None '{}' cms1
     """
-    if not (wanted["disks"] if wanted else __salt__["sbd.watched"]()):
+    if not (wanted["disks"] if wanted else __salt__["cmha_sbd.watched"]()):
         return []
     then = _as_declared(xml, pacemaker)
     if not then or not cib_fencing.fences(then):
         return []
-    starts = bool(wanted) or __salt__["services.at_boot"]("sbd")
+    starts = bool(wanted) or __salt__["cmha_services.at_boot"]("sbd")
     on_disks = _on_disks(then)
     properties = cib_configuration.model(then, ["properties"])["properties"]
-    if starts and __salt__["sbd.timeout"](properties) and not _is_any_for(on_disks, node):
+    if starts and __salt__["cmha_sbd.timeout"](properties) and not _is_any_for(on_disks, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
         return [
@@ -242,7 +242,7 @@ def missing(xml):
     on_disks = _on_disks(xml)
     if _is_left_to_the_watchdog(xml, on_disks):
         return [_NOT_BY_QUORUM]
-    if on_disks and not __salt__["sbd.running"]():
+    if on_disks and not __salt__["cmha_sbd.running"]():
         return [_DOES_NOT_RUN]
     found = {name: misses(agent, params) for name, agent, params in on_disks}
     return [f"{name}: {why}" for name, why in found.items() if why]
@@ -252,8 +252,8 @@ def _is_left_to_the_watchdog(xml, on_disks):
     """Whether that is counted on for this host, though SBD has a disk here."""
     if not cib_fencing.has_watchdog(xml):
         return False
-    by_settings = __salt__["sbd.watched"]() and not __salt__["sbd.goes_by_quorum"]()
-    if not by_settings and not __salt__["sbd.read_disks"]():
+    by_settings = __salt__["cmha_sbd.watched"]() and not __salt__["cmha_sbd.goes_by_quorum"]()
+    if not by_settings and not __salt__["cmha_sbd.read_disks"]():
         return False
     return not (on_disks and _is_any_for(on_disks, __salt__["crm.node"]()))
 
@@ -281,8 +281,8 @@ def _others(disks, known):
 
 def _unread(agent, params):
     """SBD's settings have got other disks since its start. It heeds what it finds on any one."""
-    named = _disks_of(agent, params) or __salt__["sbd.watched"]()
-    read = __salt__["sbd.read_disks"]()
+    named = _disks_of(agent, params) or __salt__["cmha_sbd.watched"]()
+    read = __salt__["cmha_sbd.read_disks"]()
     is_heard = len(_others(read, named)) < len(read)
     if is_heard or not read:
         return None
@@ -314,7 +314,7 @@ def _plug(params, node):
 
 
 def _for_another_name(params, node):
-    plug, slot = _plug(params, node), __salt__["sbd.slot"]()
+    plug, slot = _plug(params, node), __salt__["cmha_sbd.slot"]()
     if not plug or plug.lower() == slot.lower():
         return None
     return (
@@ -325,7 +325,7 @@ def _for_another_name(params, node):
 
 def _for_a_name_since_the_start(params, node):
     plug = _plug(params, node)
-    taken = plug and __salt__["sbd.slot_taken"]()
+    taken = plug and __salt__["cmha_sbd.slot_taken"]()
     if not taken or plug.lower() == taken.lower():
         return None
     return (

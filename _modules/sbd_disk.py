@@ -123,7 +123,7 @@ def create(disk, watchdog=None):
     """
     if not is_empty(disk):
         raise CommandExecutionError(f"{disk} holds something; nothing was written")
-    answer = __salt__["bounded.run"](_create(disk, watchdog))
+    answer = __salt__["cmha_bounded.run"](_create(disk, watchdog))
     if head(disk) is None:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["it says nothing"]
         raise CommandExecutionError(f"{disk} can't be prepared for SBD: {said[-1]}")
@@ -144,7 +144,7 @@ def _dump(disk, number):
         raise CommandExecutionError(f"{disk}: {error.strerror}") from None
     # without -v it says once what repeats itself
     whole = ["-v"] if number == _LONG else []
-    answer = __salt__["bounded.run"](["od", "-An", "-tx1", *whole, f"-N{number}", disk])
+    answer = __salt__["cmha_bounded.run"](["od", "-An", "-tx1", *whole, f"-N{number}", disk])
     if answer["retcode"] != 0:
         said = answer["stderr"].strip().splitlines() or ["it doesn't answer"]
         raise CommandExecutionError(f"{disk} can't be read: {said[-1]}")

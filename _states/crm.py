@@ -60,9 +60,9 @@ def joined(name, nodes, timeout=120):
             return _result(name, True, "Pacemaker runs already")
         if __opts__["test"]:
             return _result(name, None, "would wait for the members, and then start Pacemaker")
-        while faults := _missing_members(nodes, __salt__["corosync.members"]()):
+        while faults := _missing_members(nodes, __salt__["cmha_corosync.members"]()):
             if time.monotonic() >= end:
-                __salt__["corosync.leave"]()
+                __salt__["cmha_corosync.leave"]()
                 return _result(
                     name,
                     False,
@@ -123,7 +123,7 @@ def _faults_of_the_cluster(nodes, every):
     try:
         faults = _missing_nodes(nodes, __salt__["crm.status"]()["nodes"])
         if every or not faults:
-            faults = _missing_members(nodes, __salt__["corosync.members"]()) + faults
+            faults = _missing_members(nodes, __salt__["cmha_corosync.members"]()) + faults
     except CommandExecutionError as error:
         return [str(error)]
     if not faults and __salt__["crm.dc"]() is None:
@@ -409,7 +409,7 @@ def _converged(name, declared, absent=None, purge=None, nodes=None, serves=None)
     try:
         if __opts__["test"]:
             return _predicted(name, __salt__["crm.plan"](declared, absent, purge, serves, nodes))
-        with __salt__["bounded.unchanged"](__running__):
+        with __salt__["cmha_bounded.unchanged"](__running__):
             differs = __salt__["crm.differences"](declared, absent, purge, nodes)
         changes = (
             __salt__["crm.apply"](declared, absent, purge, nodes, serves)["changes"]
@@ -536,7 +536,7 @@ def _fault_here(name, is_here, port):
 
 
 def _answers(port):
-    return __salt__["page.answers"](port)
+    return __salt__["cmha_page.answers"](port)
 
 
 # --- results -------------------------------------------------------------------------------------

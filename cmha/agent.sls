@@ -25,5 +25,5 @@ cmha ocf agent:
     - require:
       - sls: cmha.packages
     - require_in:
-      - resource_agent: cmha resource agent answers
+      - {{ cmha.states.resource_agent }}: cmha resource agent answers
 {% endif %}

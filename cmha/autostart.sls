@@ -21,7 +21,7 @@ cmha START=yes:
 {% for daemon in cmha.daemons | reverse %}
 {% set how = 'at boot' if daemon in cmha.at_boot else 'not at boot' %}
 cmha {{ daemon }} {{ how }}:
-  daemons.{{ how | replace(' ', '_') }}:
+  {{ cmha.states.daemons }}.{{ how | replace(' ', '_') }}:
     - name: {{ data(daemon) }}
     - from_package: true
     - require:
@@ -30,7 +30,7 @@ cmha {{ daemon }} {{ how }}:
 {% for daemon in cmha.idle_daemons %}
 # It was once a part of the cluster, and would pull Corosync up.
 cmha {{ daemon }} not at boot:
-  daemons.not_at_boot:
+  {{ cmha.states.daemons }}.not_at_boot:
     - name: {{ data(daemon) }}
     - may_be_missing: true
     - require:
@@ -38,7 +38,7 @@ cmha {{ daemon }} not at boot:
 {% endfor %}
 {% for service in [cmha.service] + cmha.get('supervisors', []) %}
 cmha {{ service }} not at boot:
-  daemons.not_at_boot:
+  {{ cmha.states.daemons }}.not_at_boot:
     - name: {{ data(service) }}
     - require:
       - sls: cmha.packages

@@ -10,28 +10,28 @@ include:
   - cmha.no_boot
 
 cmha cluster is stopped before:
-  corosync.stopped:
+  {{ cmha.states.corosync }}.stopped:
     - require_in:
       - sls: cmha.no_alerts
 
 cmha cluster is forgotten:
-  corosync.forgotten:
+  {{ cmha.states.corosync }}.forgotten:
     - key_file: {{ data(cmha.key_file) }}
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
 {% for rule in cmha.rules %}
 cmha no firewall {{ rule.id }}:
-  packet_filter.absent:
+  {{ cmha.states.packet_filter }}.absent:
     - backend: {{ data(cmha.firewall.backend) }}
     - rule: {{ data(rule) }}
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
     - require_in:
-      - packet_filter: cmha no firewall at boot
+      - {{ cmha.states.packet_filter }}: cmha no firewall at boot
 {% endfor %}
 {% if cmha.rules %}
 cmha no firewall at boot:
-  packet_filter.not_kept:
+  {{ cmha.states.packet_filter }}.not_kept:
     - backend: {{ data(cmha.firewall.backend) }}
     - rules: {{ data(cmha.rules) }}
     - save: {{ data(cmha.firewall.save) }}
@@ -41,38 +41,38 @@ cmha no ocf agent:
   file.absent:
     - name: {{ cmha.ocf_root }}/resource.d/cm/{{ cmha.role }}
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
 cmha no passwords of fence devices:
   file.absent:
     - name: {{ data(cmha.fence_passwords) }}
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
 {% for path in cmha.unattended.values() %}
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
 {% endfor %}
 {% for daemon in cmha.daemons | reverse %}
 cmha no {{ daemon }} at boot:
-  daemons.not_at_boot:
+  {{ cmha.states.daemons }}.not_at_boot:
     - name: {{ data(daemon) }}
     - may_be_missing: true
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
     - require_in:
       - sls: cmha.no_boot
 {% endfor %}
 {% for service in [cmha.service] + cmha.get('supervisors', []) %}
 cmha {{ service }} at boot:
 {% if salt['pillar.get']('cmha_clean:keep') == cmha.node.id %}
-  daemons.at_boot:
+  {{ cmha.states.daemons }}.at_boot:
 {% else %}
-  daemons.not_at_boot:
+  {{ cmha.states.daemons }}.not_at_boot:
 {% endif %}
     - name: {{ data(service) }}
     - require:
-      - corosync: cmha cluster is stopped before
+      - {{ cmha.states.corosync }}: cmha cluster is stopped before
 {% endfor %}
 {% endif %}

@@ -39,7 +39,7 @@ cmha log file is a directory:
 {% if cmha.authenticated or cmha.key_size %}
 # Before corosync.conf, whose check reads it.
 cmha corosync key:
-  corosync.authkey:
+  {{ cmha.states.corosync }}.authkey:
     - name: {{ data(cmha.key_file) }}
     - needed: {{ data(cmha.authenticated) }}
     - require:
@@ -58,7 +58,7 @@ cmha corosync.conf:
 {% if cmha.conf_check %}
     - check_cmd: {{ data(cmha.conf_check) }}
 {% endif %}
-{% if salt['corosync.shows_key']() %}
+{% if salt['cmha_corosync.shows_key']() %}
 # The file that is there has a key in it, which no diff may show.
     - show_changes: false
 {% endif %}
@@ -73,7 +73,7 @@ cmha corosync.conf waits for the next start:
     - onchanges:
       - file: cmha corosync.conf
 {% if cmha.key_size %}
-      - corosync: cmha corosync key
+      - {{ cmha.states.corosync }}: cmha corosync key
 {% endif %}
 {% endif %}
 {% endif %}

@@ -15,10 +15,10 @@ cmha crmsh repository:
     - require:
       - sls: cmha.identity
     - require_in:
-      - daemons: cmha packages
+      - {{ cmha.states.daemons }}: cmha packages
 {% endif %}
 cmha packages:
-  daemons.installed:
+  {{ cmha.states.daemons }}.installed:
     - pkgs: {{ data(cmha.packages) }}
     - daemons: {{ data(cmha.daemons) }}
 {% if cmha.crmsh.install %}

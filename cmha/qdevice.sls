@@ -5,7 +5,7 @@
 
 {% if cmha.corosync.quorum.device is defined %}
 cmha quorum device answers:
-  qdevice.reached:
+  {{ cmha.states.qdevice }}.reached:
     - name: {{ data(cmha.corosync.quorum.device.net.host) }}
     - port: {{ data(cmha.device_port) }}
 {% endif %}

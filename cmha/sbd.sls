@@ -11,44 +11,44 @@ include:
 
 # First of all: where SBD can't run, its package alone would keep Corosync from starting.
 cmha SBD can run here:
-  sbd.can_run:
+  {{ cmha.states.sbd }}.can_run:
     - name: {{ data(cmha.cluster_name) }}
     - wanted: {{ data(sbd) }}
     - require:
       - sls: cmha.packages
 
 cmha SBD's packages:
-  daemons.installed:
+  {{ cmha.states.daemons }}.installed:
     - pkgs: {{ data(cmha.sbd_packages) }}
     - daemons: {{ data(cmha.daemons + ['sbd']) }}
     - require:
-      - sbd: cmha SBD can run here
+      - {{ cmha.states.sbd }}: cmha SBD can run here
 {% if sbd.disks %}
 
 cmha SBD's disks:
-  sbd.disks_prepared:
+  {{ cmha.states.sbd }}.disks_prepared:
     - name: {{ data(cmha.cluster_name) }}
     - disks: {{ data(sbd.disks) }}
     - watchdog: {{ data(sbd.timeout) }}
     - here: {{ data(cmha.node == cmha.nodes[0]) }}
     - require:
-      - daemons: cmha SBD's packages
+      - {{ cmha.states.daemons }}: cmha SBD's packages
     - require_in:
-      - sbd: cmha SBD's settings
+      - {{ cmha.states.sbd }}: cmha SBD's settings
 {% endif %}
 
 cmha SBD's settings:
-  sbd.configured:
+  {{ cmha.states.sbd }}.configured:
     - name: {{ data(cmha.sbd_settings) }}
     - settings: {{ data(sbd.settings) }}
     - require:
-      - daemons: cmha SBD's packages
+      - {{ cmha.states.daemons }}: cmha SBD's packages
 
 cmha SBD starts with Corosync:
-  daemons.at_boot:
+  {{ cmha.states.daemons }}.at_boot:
     - name: sbd
     - from_package: true
     - require:
-      - sbd: cmha SBD's settings
+      - {{ cmha.states.sbd }}: cmha SBD's settings
 {% endif %}
 {% endif %}

@@ -31,5 +31,5 @@ cmha ocf server agent:
       - sls: cmha.packages
       - pkg: cmha server agent asks by
     - require_in:
-      - resource_agent: cmha resource agent answers
+      - {{ cmha.states.resource_agent }}: cmha resource agent answers
 {% endif %}

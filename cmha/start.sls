@@ -6,18 +6,18 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha packaged cluster:
-  corosync.packaged_cluster_absent:
+  {{ cmha.states.corosync }}.packaged_cluster_absent:
     - name: {{ data(cmha.cluster_name) }}
     - nodes: {{ data(cmha.nodes) }}
 
 {% if cmha.wants_certificate %}
 
 cmha certificate for the quorum device:
-  qdevice.certified:
+  {{ cmha.states.qdevice }}.certified:
     - name: {{ data(cmha.cluster_name) }}
     - made: {{ data(cmha.qnetd is not none) }}
     - require_in:
-      - daemons: cmha corosync runs
+      - {{ cmha.states.daemons }}: cmha corosync runs
 {% endif %}
 {% for daemon in cmha.daemons %}
 {% if loop.last %}
@@ -28,19 +28,19 @@ cmha both nodes have joined:
     - nodes: {{ data(cmha.nodes) }}
     - timeout: {{ data(cmha.timeouts.online) }}
     - require:
-      - daemons: cmha {{ loop.previtem }} runs
+      - {{ cmha.states.daemons }}: cmha {{ loop.previtem }} runs
 {% endif %}
 
 cmha {{ daemon }} runs:
-  daemons.running:
+  {{ cmha.states.daemons }}.running:
     - name: {{ data(daemon) }}
     - require:
 {% if loop.first %}
-      - corosync: cmha packaged cluster
+      - {{ cmha.states.corosync }}: cmha packaged cluster
 {% elif loop.last %}
       - crm: cmha both nodes have joined
 {% else %}
-      - daemons: cmha {{ loop.previtem }} runs
+      - {{ cmha.states.daemons }}: cmha {{ loop.previtem }} runs
 {% endif %}
 {% endfor %}
 
@@ -51,15 +51,15 @@ cmha two nodes online:
     - timeout: {{ data(cmha.timeouts.online) }}
     - require:
 {% for daemon in cmha.daemons %}
-      - daemons: cmha {{ daemon }} runs
+      - {{ cmha.states.daemons }}: cmha {{ daemon }} runs
 {% endfor %}
 
 cmha corosync.conf is applied:
-  corosync.applied:
+  {{ cmha.states.corosync }}.applied:
     - name: {{ data(cmha.cluster_name) }}
     # what runs already may wait for a restart
     - onchanges:
-      - daemons: cmha corosync runs
+      - {{ cmha.states.daemons }}: cmha corosync runs
     - require:
       - crm: cmha two nodes online
 {% endif %}

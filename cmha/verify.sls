@@ -6,7 +6,7 @@
 
 {% if cmha.corosync.quorum.device is defined %}
 cmha quorum device votes:
-  qdevice.votes:
+  {{ cmha.states.qdevice }}.votes:
     - name: {{ data(cmha.corosync.quorum.device.net.host) }}
     - port: {{ data(cmha.device_port) }}
     - timeout: {{ data(cmha.timeouts.online) }}

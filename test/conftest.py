@@ -62,13 +62,13 @@ def load(path, utils=None, **dunders):
     The module keeps that mapping as ``library``.
     """
     if isinstance(dunders.get("salt"), dict):
-        dunders["salt"].setdefault("bounded.run", _unbounded(dunders["salt"]))
-        dunders["salt"].setdefault("bounded.hurried", lambda: False)
-        dunders["salt"].setdefault("bounded.look", contextlib.nullcontext)
-        dunders["salt"].setdefault("bounded.rendering", contextlib.nullcontext)
-        dunders["salt"].setdefault("bounded.unchanged", contextlib.nullcontext)
+        dunders["salt"].setdefault("cmha_bounded.run", _unbounded(dunders["salt"]))
+        dunders["salt"].setdefault("cmha_bounded.hurried", lambda: False)
+        dunders["salt"].setdefault("cmha_bounded.look", contextlib.nullcontext)
+        dunders["salt"].setdefault("cmha_bounded.rendering", contextlib.nullcontext)
+        dunders["salt"].setdefault("cmha_bounded.unchanged", contextlib.nullcontext)
         for once in ("once", "once_a_run"):
-            dunders["salt"].setdefault(f"bounded.{once}", lambda what, find: find())
+            dunders["salt"].setdefault(f"cmha_bounded.{once}", lambda what, find: find())
         for name, function in _as_salt_says(dunders["salt"]).items():
             dunders["salt"].setdefault(name, function)
     dunders.setdefault("context", {})
@@ -127,11 +127,11 @@ def _as_salt_says(salt):
         return salt["service.enabled"](name) if there(name) else None
 
     return {
-        "services.there": there,
-        "services.seen": seen,
-        "services.at_boot": at_boot,
-        "services.has_script": lambda name: False,
-        "services.has_unit": lambda name: False,
+        "cmha_services.there": there,
+        "cmha_services.seen": seen,
+        "cmha_services.at_boot": at_boot,
+        "cmha_services.has_script": lambda name: False,
+        "cmha_services.has_unit": lambda name: False,
     }
 
 

@@ -168,8 +168,8 @@ _ANSWERS = {
     "crm_forecast.after_move": ["cms2"],
     "crm_forecast.after_return": ["cms2"],
     "crm_forecast.unfenced": ["no fence device can fence cms1"],
-    "fencing.missing_passwords": ["fence-cms1"],
-    "fencing.fence": {
+    "cmha_fencing.missing_passwords": ["fence-cms1"],
+    "cmha_fencing.fence": {
         "seconds": 7.5,
         "said": "cms2 was able to reboot node cms1 on behalf of stonith_admin",
     },

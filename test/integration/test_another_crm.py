@@ -1,7 +1,5 @@
 """A minion that also has another formula's module `crm`."""
 
-import shutil
-
 import pytest
 import salt.loader
 
@@ -17,13 +15,27 @@ def cluster_status():
 """
 
 
-@pytest.mark.parametrize("first", ["crm.status", "crm.cluster_status"])
-def test_cmhas_own_functions_count(minion_opts, formula, tmp_path, first):
-    """Whichever was loaded first; and the other formula's own are there, too."""
+@pytest.fixture
+def modules_with(minion_opts, tmp_path):
+    """The modules of a minion with that pillar."""
     (tmp_path / "modules").mkdir()
     (tmp_path / "modules" / "crmshmod.py").write_text(ANOTHER)
-    shutil.copy(formula / "_modules/crm.py", tmp_path / "modules")
-    modules = salt.loader.minion_mods({**minion_opts, "extension_modules": str(tmp_path)}, utils={})
+    opts = {**minion_opts, "extension_modules": str(tmp_path)}
+    return lambda pillar: salt.loader.minion_mods({**opts, "pillar": pillar}, utils={})
+
+
+@pytest.mark.parametrize("first", ["crm.status", "crm.cluster_status"])
+def test_on_a_host_of_a_site_cmhas_own_functions_count(modules_with, first):
+    """Whichever was loaded first; and the other formula's own are there, too."""
+    modules = modules_with({"cmha": {"site": "east"}})
     assert modules[first]
     assert "crm.feature_set" in modules
+    assert "crm.cluster_status" in modules
     assert modules["crm.status"].__module__.endswith(".crm")
+
+
+@pytest.mark.parametrize("first", ["crm.status", "crm.cluster_status", "crm.feature_set"])
+def test_on_another_host_the_other_formulas_functions_count(modules_with, first):
+    modules = modules_with({"cluster": {"name": "hana"}})
+    assert modules[first]
+    assert modules["crm.status"]() == 0

@@ -405,7 +405,7 @@ def test_the_scheduler_says_what_crm_mon_says_of_its_outcome(
     """Before Pacemaker 2.1 it doesn't say it as data, and the outcome is asked for."""
     began_with(*case)
     found, refused = foreseen(), []
-    run = salt_modules["bounded.run"].func
+    run = salt_modules["cmha_bounded.run"].func
 
     def older(command, *arguments, **named):
         if command[0] == "crm_simulate" and "--output-as=xml" in command:
@@ -413,7 +413,7 @@ def test_the_scheduler_says_what_crm_mon_says_of_its_outcome(
             return {"retcode": 64, "stdout": "", "stderr": "Unknown option --output-as=xml"}
         return run(command, *arguments, **named)
 
-    replaced("bounded.run", older)
+    replaced("cmha_bounded.run", older)
     assert foreseen() == found
     assert refused
 
@@ -500,11 +500,11 @@ def unfenced(load_file):
             salt={
                 "crm.node": lambda: "cms2",
                 "crm.status": lambda: {"failures": [{"resource": name} for name in failed]},
-                "fencing.ask": ask,
-                "sbd.goes_by_quorum": lambda: False,
-                "bounded.patience": contextlib.nullcontext,
+                "cmha_fencing.ask": ask,
+                "cmha_sbd.goes_by_quorum": lambda: False,
+                "cmha_bounded.patience": contextlib.nullcontext,
                 "sbd_devices.useless": lambda agent, params, time: slow if time == 60_000 else None,
-                "bounded.run": lambda command: {
+                "cmha_bounded.run": lambda command: {
                     "retcode": 0,
                     "stdout": f"{listed}{len(answers)} fence devices found\n",
                     "stderr": "",
@@ -561,8 +561,8 @@ def test_sbd_without_a_disk_ends_the_host_that_is_left(load_file, two_node):
         salt={
             "crm.node": lambda: "cms2",
             "crm.version": lambda: "2.1.5",
-            "corosync.two_node": lambda: two_node,
-            "sbd.goes_by_quorum": lambda: True,
+            "cmha_corosync.two_node": lambda: two_node,
+            "cmha_sbd.goes_by_quorum": lambda: True,
         },
         utils={
             "fencing.in_cib.has_watchdog": lambda xml: not two_node,  # also where devices fence
@@ -593,12 +593,12 @@ def test_who_ends_itself_when_the_other_one_is_stopped(  # noqa: PLR0917
     module = load_file(
         "_modules/crm_forecast.py",
         salt={
-            "sbd.goes_by_quorum": lambda: alone,
+            "cmha_sbd.goes_by_quorum": lambda: alone,
             "crm.node": lambda: "cms2",
             "crm.status": lambda: {"nodes": seen},
-            "corosync.cmap": lambda: "",
-            "corosync.two_node": lambda: two_node,
-            "bounded.run": lambda command: {"stdout": "Quorum: 2\nFlags: Quorate Qdevice\n"},
+            "cmha_corosync.cmap": lambda: "",
+            "cmha_corosync.two_node": lambda: two_node,
+            "cmha_bounded.run": lambda command: {"stdout": "Quorum: 2\nFlags: Quorate Qdevice\n"},
         },
         utils={"corosync.votes.quorate_without": pure("corosync.votes").quorate_without},
     )
@@ -612,8 +612,8 @@ def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, v
         salt={
             "crm.node": lambda: "cms2",
             "crm.version": lambda: version,
-            "corosync.two_node": lambda: False,
-            "sbd.goes_by_quorum": lambda: True,
+            "cmha_corosync.two_node": lambda: False,
+            "cmha_sbd.goes_by_quorum": lambda: True,
         },
         utils={
             "fencing.in_cib.has_watchdog": pure("fencing.in_cib").has_watchdog,
@@ -762,8 +762,8 @@ def test_of_two_nodes_the_one_that_is_left_has_quorum(load_file, gone, joined, q
     module = load_file(
         "_modules/crm_forecast.py",
         salt={
-            "corosync.two_node": lambda: True,
-            "corosync.members": lambda: {
+            "cmha_corosync.two_node": lambda: True,
+            "cmha_corosync.members": lambda: {
                 number: {"status": status} for number, status in enumerate(joined, 1)
             },
         },
@@ -870,9 +870,9 @@ def test_a_fencer_that_takes_its_time_is_waited_for(load_file):
         "_modules/crm_forecast.py",
         salt={
             "crm.node": lambda: "cms2",
-            "bounded.run": run,
-            "bounded.patience": contextlib.nullcontext,
-            "sbd.goes_by_quorum": lambda: False,
+            "cmha_bounded.run": run,
+            "cmha_bounded.patience": contextlib.nullcontext,
+            "cmha_sbd.goes_by_quorum": lambda: False,
         },
         grains={"id": "cms2"},
     )
@@ -1242,14 +1242,14 @@ def test_what_is_to_come_anyway_is_no_changes_doing(began_with, salt_modules):
 
 def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
     began_with(cib())
-    run = salt_modules["bounded.run"].func
+    run = salt_modules["cmha_bounded.run"].func
 
     def hangs(command, *arguments, **named):
         if command[0] == "crm_simulate":
             return {"retcode": 124, "stdout": "", "stderr": "it hangs", "late": True}
         return run(command, *arguments, **named)
 
-    replaced("bounded.run", hangs)
+    replaced("cmha_bounded.run", hangs)
     with pytest.raises(CommandExecutionError, match="crm_simulate says nothing: it hangs"):
         salt_modules["crm.disrupted"]("cm", {"rsc_defaults": {"priority": 5}})
 

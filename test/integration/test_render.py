@@ -118,7 +118,7 @@ def test_only_one_file_starts_anything_of_a_cluster(formula):
     starting = {
         path.name
         for path in (formula / "cmha").rglob("*.sls")
-        if "daemons.running" in path.read_text() or "service.running" in path.read_text()
+        if "daemons }}.running" in path.read_text() or "service.running" in path.read_text()
     }
     assert starting == {"start.sls", "qnetd.sls"}  # the latter is for a host of no cluster
 

@@ -285,6 +285,6 @@ def test_the_passwords_of_devices_go_after_them_in_the_same_run(lab, site):
 )
 def test_agents_of_cluster_glue_that_are_no_scripts_are_asked_too(lab, agent, params, works):
     assert (
-        lab.salt(["cms1"], "fencing.ask", f"stonith:{agent}", params, "cms2")["cms1"]["works"]
+        lab.salt(["cms1"], "cmha_fencing.ask", f"stonith:{agent}", params, "cms2")["cms1"]["works"]
         is works
     )

@@ -111,7 +111,7 @@ def test_a_device_that_pacemaker_would_give_up_is_one_line(lab):
             "lab cms: see that cms1 and cms2 can fence each other",
         )
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])
-    assert lab.salt(CMS, "sbd.running") == dict.fromkeys(CMS, True)
+    assert lab.salt(CMS, "cmha_sbd.running") == dict.fromkeys(CMS, True)
     lab.write_pillar(site, CMS)
 
 
@@ -174,7 +174,7 @@ def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
         assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
         assert f"it writes to {DISK}, and SBD here watches {other}" in done.printed
         assert "The cluster stays in maintenance mode" in done.printed
-        assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+        assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
         lab.write_pillar(site, CMS)
         orchestrated(lab)
     assert seen["missed"] == []
@@ -201,7 +201,7 @@ def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
 
 def test_and_when_the_running_sbd_reads_another_disk_than_its_settings_name(lab):
     """They were changed by hand, and so was the device."""
-    (disk,) = lab.salt(["cms2"], "sbd.read_disks")["cms2"]
+    (disk,) = lab.salt(["cms2"], "cmha_sbd.read_disks")["cms2"]
 
     def name(old, new):
         lab.on("cms2", "sed", "-i", f"s,{old},{new},", "/etc/default/sbd")
@@ -227,7 +227,7 @@ def test_a_pair_that_was_stopped_counts_on_no_old_disk_either(lab):
     done = lab.orchestrate()
     assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
     assert "The cluster stays in maintenance mode" in done.printed
-    assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+    assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
     lab.write_pillar(site, CMS)
     orchestrated(lab)
     it_is_good(lab)
@@ -265,7 +265,7 @@ def test_the_second_hosts_sbd_keeps_the_pair_in_maintenance_mode_too(lab):
     done = lab.orchestrate()
     assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
     assert "in maintenance mode: systemctl restart corosync, on cms2" in done.printed
-    assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+    assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
     restart_on(lab, "cms2")
     orchestrated(lab)
     it_is_good(lab)

@@ -37,7 +37,7 @@ def test_a_running_pair_gets_a_device_and_watchdogs_at_once(lab):
     with lab.client() as seen:
         orchestrated(lab)
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])
-    assert lab.salt(CMS, "sbd.running") == dict.fromkeys(CMS, True)
+    assert lab.salt(CMS, "cmha_sbd.running") == dict.fromkeys(CMS, True)
     assert orchestrated(lab).changed == {}
     it_is_good(lab)
     assert status(lab)[1]["twice"] == []
@@ -94,7 +94,7 @@ def test_sbd_gets_a_disk_and_loses_it_again(lab):
         done = lab.orchestrate()
         assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
         assert "as the cluster is now: the cluster counts on a watchdog" in done.printed
-        assert lab.salt(["cms1"], "maintenance.status")["cms1"]["on"]
+        assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
         for text in (f"fencing: {{{with_disk}}}", rf"\g<0>{absent}"):
             declare(text)
             orchestrated(lab)
@@ -119,5 +119,5 @@ def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):
     for text in (with_device, without):
         lab.write_pillar(text, [*CMS, "master"])
         orchestrated(lab)
-    assert lab.salt(CMS, "sbd.running", check=False) == dict.fromkeys(CMS, False)
+    assert lab.salt(CMS, "cmha_sbd.running", check=False) == dict.fromkeys(CMS, False)
     it_is_good(lab)

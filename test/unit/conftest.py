@@ -216,8 +216,8 @@ def crm(load_file, beside, cluster, clock, monkeypatch):
         "_modules/crm.py",
         salt={
             "cmd.run_all": cluster.run_all,
-            "resource_agent.installed": cluster.has_agent,
-            "sbd.problems": cluster.sbd_unfit,
+            "cmha_resource_agent.installed": cluster.has_agent,
+            "cmha_sbd.problems": cluster.sbd_unfit,
             "crm_agents.faults": cluster.agents_faults,
             "crm_options.known": lambda: cluster.options,
         },
@@ -273,9 +273,9 @@ def state(load_file, crm, crm_resource, members, clock, left):  # noqa: PLR0917
     functions = "apply dc differences given_up node plan running settled started status".split()
     salt = {f"crm.{name}": getattr(crm, name) for name in functions}
     salt["crm_resource.check"] = crm_resource.check
-    salt["corosync.members"] = lambda: members
-    salt["corosync.leave"] = lambda: left.append("corosync.leave")
-    salt["page.answers"] = lambda port: port == 7180
+    salt["cmha_corosync.members"] = lambda: members
+    salt["cmha_corosync.leave"] = lambda: left.append("cmha_corosync.leave")
+    salt["cmha_page.answers"] = lambda port: port == 7180
     opts = {"test": False}
     module = load_file("_states/crm.py", salt=salt, opts=opts, grains={"id": "cms1"})
     module.opts = opts

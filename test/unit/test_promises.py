@@ -533,16 +533,21 @@ QUOTED = [
     (
         "fencing.md",
         "from {} on, and a value for each",
-        "_modules/fencing.py",
+        "_modules/cmha_fencing.py",
         '_TAKES_PLUG = "([^"]+)',
     ),
     (
         "fencing.md",
         "`cms1:5s;cms2:0s`) from {} on",
-        "_modules/fencing.py",
+        "_modules/cmha_fencing.py",
         '_TAKES_PLUG = "[^"]+", "([^"]+)',
     ),
-    ("fencing.md", "(`port`; from {} on `plug`)", "_modules/fencing.py", '_TAKES_PLUG = .*"(.+)"'),
+    (
+        "fencing.md",
+        "(`port`; from {} on `plug`)",
+        "_modules/cmha_fencing.py",
+        '_TAKES_PLUG = .*"(.+)"',
+    ),
     (
         "fencing.md",
         "the lower `nodeid`: by {} s,",
@@ -595,7 +600,9 @@ def test_how_far_apart_two_hosts_are_fenced(pure, docs, formula):
 def test_what_a_busy_host_and_a_root_beacon_may_do(load_file, docs, formula):
     page = docs[formula / "docs/commands.md"]
     words = {3: "three", 10: "ten"}
-    assert f"gets up to {words[load_file('_modules/bounded.py')._BUSIEST]} times as long" in page
+    assert (
+        f"gets up to {words[load_file('_modules/cmha_bounded.py')._BUSIEST]} times as long" in page
+    )
     often = round(1 / load_file("_modules/cmha_move.py")._PAUSE)
     assert f"{words[often]} times a second" in page
     largest = load_file("_beacons/cmha_alerts.py")._LARGEST // 1024

@@ -49,10 +49,10 @@ def trust_it(master, pair):
     pair
         See ``certify``.
     """
-    (authority,) = master.ask([pair["qnetd"]], "qnetd.authority").values()
+    (authority,) = master.ask([pair["qnetd"]], "cmha_qnetd.authority").values()
     if not authority or isinstance(authority, HostError):
         return False
-    trusted = master.ask([node["id"] for node in pair["nodes"]], "qdevice.trusted")
+    trusted = master.ask([node["id"] for node in pair["nodes"]], "cmha_qdevice.trusted")
     return all(each == authority for each in trusted.values())
 
 
@@ -65,7 +65,7 @@ def was_set_up(opts, pair):
     """
     hosts = [node["id"] for node in pair["nodes"]]
     try:
-        known = Master(opts).need(hosts, "qdevice.certified", pair["cluster_name"])
+        known = Master(opts).need(hosts, "cmha_qdevice.certified", pair["cluster_name"])
     except HostError:
         return False
     return all(known.values())
@@ -79,7 +79,7 @@ class _Certification:
 
     def run(self, test):
         authority = self._authority_so_far() if test else self._authority()
-        known = self.master.need(self.hosts, "qdevice.certified", self.cluster, authority)
+        known = self.master.need(self.hosts, "cmha_qdevice.certified", self.cluster, authority)
         lacking = [host for host in self.hosts if not known[host]]
         if not test:
             for host in lacking:
@@ -91,7 +91,7 @@ class _Certification:
     def _authority(self):
         if not self._can_tell():
             self.master.sync([self.qnetd])
-        return self._ask_qnetd("qnetd.authority")
+        return self._ask_qnetd("cmha_qnetd.authority")
 
     def _authority_so_far(self):
         """Nothing where the device has none yet, and nobody's certificate will do; ``None`` where it can't
@@ -99,7 +99,7 @@ class _Certification:
         if not self._can_tell():
             return None
         try:
-            return self._ask_qnetd("qnetd.authority")
+            return self._ask_qnetd("cmha_qnetd.authority")
         except Interrupted:
             raise
         except HostError:
@@ -112,9 +112,9 @@ class _Certification:
     def _certify(self, host, authority):
         what = f"certify {host} at {self.qnetd}"
         with self.master.announced(self.site, self.pair["pair"], "orchestrate", what, [host]):
-            request = self._ask(host, "qdevice.request", self.cluster, authority)
-            certificate = self._ask_qnetd("qnetd.sign", request, self.cluster)
-            self._ask(host, "qdevice.accept", certificate, self.cluster)
+            request = self._ask(host, "cmha_qdevice.request", self.cluster, authority)
+            certificate = self._ask_qnetd("cmha_qnetd.sign", request, self.cluster)
+            self._ask(host, "cmha_qdevice.accept", certificate, self.cluster)
 
     def _ask_qnetd(self, function, *arguments):
         return self._ask(self.qnetd, function, *arguments)

@@ -142,7 +142,7 @@ class _Clean(Pair):
     def _stop_cluster(self):
         self.master.need_rest(self.hosts)
         with self.step(f"stop Pacemaker and Corosync on {' and '.join(self.hosts)}", self.hosts):
-            self.master.need(self.hosts, "corosync.stop")
+            self.master.need(self.hosts, "cmha_corosync.stop")
 
     def _take_apart(self, keep, runs):
         with self.step(f"take the pair apart, {self.resource} stays on {keep}", self.hosts):

@@ -98,7 +98,7 @@ class _Fence(Pair):
                 return done
             peer_host = self.host_of[peer]
             with self.step(f"tell {peer} that {name} is off", [peer_host]):
-                self.master.need([peer_host], "fencing.confirm_off", name)
+                self.master.need([peer_host], "cmha_fencing.confirm_off", name)
             line = f"Pacemaker was told that {name} is off"
             done["done"].append(line)
             self._follow(line, peer, done["done"])
@@ -196,7 +196,7 @@ class _Fence(Pair):
         peer_host = self.host_of[peer]
         with self.step(f"fence {name} from {peer}", [peer_host]):
             try:
-                seen = self.master.need([peer_host], "fencing.fence", name)[peer_host]
+                seen = self.master.need([peer_host], "cmha_fencing.fence", name)[peer_host]
             except HostError as error:
                 if not is_silent(error):
                     raise

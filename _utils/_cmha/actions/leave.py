@@ -78,7 +78,7 @@ class _Leave(Pair):
                 f"refused: {self.resource} runs on {host}, outside the cluster; the orchestration takes it in"
             )
         if confirm:
-            self.master.need([host], "corosync.leave")
+            self.master.need([host], "cmha_corosync.leave")
 
     def _refuse(self, report, host, active):
         name = self.name_of[host]
@@ -139,7 +139,7 @@ class _Leave(Pair):
         if faults:
             raise HostError(f"{host} stays in its cluster: {'; '.join(faults)}")
         with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
-            self.master.need([host], "corosync.leave")
+            self.master.need([host], "cmha_corosync.leave")
         report = self.health()
         if report["service"]["nodes"] != [peer] or report["service"]["seen"] != [peer]:
             lines = report["problems"] or cmha_outlook.outlook(report)

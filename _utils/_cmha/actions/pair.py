@@ -122,7 +122,7 @@ def in_our_maintenance(master, hosts):
 
     Where the cluster is stopped, the CIB on the disk tells.
     """
-    answers = master.ask(hosts, "maintenance.status").values()
+    answers = master.ask(hosts, "cmha_maintenance.status").values()
     return any(isinstance(each, dict) and each["on"] and each["ours"] for each in answers)
 
 
@@ -181,7 +181,7 @@ class Pair:
 
     def enter_maintenance(self, host):
         with self.step("enter maintenance mode", [host]):
-            self.master.need([host], "maintenance.enter")
+            self.master.need([host], "cmha_maintenance.enter")
 
     def active_node(self, report):
         where = report["service"]["nodes"]

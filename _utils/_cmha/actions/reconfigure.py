@@ -152,8 +152,8 @@ class _Reconfiguration(Pair):
     def _reload(self, hosts):
         """Whether all hosts then run with their corosync.conf. One host's reload reaches all."""
         with self.step("reload corosync.conf", hosts):
-            self.master.need(hosts[:1], "corosync.reload")
-            left = self.master.need(hosts, "corosync.pending")
+            self.master.need(hosts[:1], "cmha_corosync.reload")
+            left = self.master.need(hosts, "cmha_corosync.pending")
         return not any(each["changes"] for each in left.values())
 
     def _restarted(self, how, concerned, pending):
@@ -221,7 +221,10 @@ class _Reconfiguration(Pair):
         if not self.master.need(running[:1], "crm.agent", self.resource)[running[0]]:
             return None
         where = self.master.need(running[:1], "crm.started", self.resource)[running[0]]
-        if not where and self.master.need(running[:1], "maintenance.status")[running[0]]["ours"]:
+        if (
+            not where
+            and self.master.need(running[:1], "cmha_maintenance.status")[running[0]]["ours"]
+        ):
             return None
         if len(where) != 1:
             raise HostError(
@@ -235,7 +238,7 @@ class _Reconfiguration(Pair):
         """Before anything is stopped."""
         for host, pending in self._pending(hosts).items():
             wanted = {name: change["new"] for name, change in pending["packages"].items()}
-            missing = self.master.need([host], "daemons.not_in_repositories", wanted)[host]
+            missing = self.master.need([host], "cmha_daemons.not_in_repositories", wanted)[host]
             if missing:
                 named = " and ".join(f"{name} {wanted[name]}" for name in missing)
                 raise HostError(
@@ -258,7 +261,7 @@ class _Reconfiguration(Pair):
 
     def _stop(self, hosts, unwritten):
         with self.step(f"stop Pacemaker and Corosync on {' and '.join(hosts)}", hosts):
-            self.master.need(hosts, "corosync.stop")
+            self.master.need(hosts, "cmha_corosync.stop")
             # no more than what is stopped may get another version
             self.master.apply(hosts, "cmha.packages")
         self._write(unwritten)

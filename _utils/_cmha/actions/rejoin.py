@@ -237,7 +237,7 @@ class _Rejoin(Pair):
         """As on a new disk. Others stay as they are: a new one is for both hosts to try."""
         if not self.pair.get("has_fence_devices"):
             return False
-        return bool(self.master.need([host], "fencing.missing_passwords")[host])
+        return bool(self.master.need([host], "cmha_fencing.missing_passwords")[host])
 
     def _forgive(self, report, peer, done):
         """The service failed over to the peer: what went wrong there is over, and counts against it."""

@@ -199,8 +199,8 @@ SHAPES = {
     "crm_forecast.after_move": _NAMES,
     "crm_forecast.after_return": _NAMES,
     "crm_forecast.unfenced": _LINES,
-    "fencing.missing_passwords": _NAMES,
-    "fencing.fence": {"seconds": TIME, "said": str},
+    "cmha_fencing.missing_passwords": _NAMES,
+    "cmha_fencing.fence": {"seconds": TIME, "said": str},
     "crm.running": bool,
 }
 SHAPES["cmha_host.plan"] = SHAPES["crm.plan"]

@@ -18,6 +18,7 @@ from _cmha.checks import host_state as cmha_presence
 from _cmha.master import answers as cmha_answers
 from _cmha.master import batching as cmha_together
 from _cmha.master import bus as cmha_bus
+from _cmha.master import older_hosts
 from _cmha.master import progress as cmha_progress
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import printable, state_returns
@@ -49,8 +50,8 @@ _LONGEST_LOOK = {
     "cmha_host.fitness": 300,
     "cmha_host.health": 90,
     "cmha_host.ports": 90,
-    "qnetd.authority": 90,
-    "qdevice.trusted": 90,
+    "cmha_qnetd.authority": 90,
+    "cmha_qdevice.trusted": 90,
 }
 # or that only tests states, or takes modules in
 _LONGEST_WITHOUT_CHANGE = 300
@@ -140,7 +141,8 @@ class Master:
         try:
             kwarg = {**self._environment(function), **options}
             how = {"timeout": _SLOW[function]} if function in _SLOW else {}
-            returned = self._returned(hosts, function, arguments, kwarg=kwarg, **how)
+            job = functools.partial(self._returned, arguments=arguments, kwarg=kwarg, **how)
+            returned = older_hosts.completed(function, job(hosts, function), job)
         except cmha_together.NotBegun:
             raise Interrupted(
                 f"interrupted; {function} wasn't begun on {' and '.join(hosts)}"

@@ -20,6 +20,7 @@ import salt.channel.client
 import salt.client
 import salt.fileserver
 import salt.key
+import salt.loader.context
 import salt.loader.lazy
 import salt.pillar
 import salt.utils.extmods
@@ -166,6 +167,26 @@ def cached_pillars_by_environment(
         if minion in minions:
             pillars.setdefault(minion, {})[environment] = cache.fetch("pillar", name)
     return pillars
+
+
+def running_loader() -> Any:
+    """The loader that runs this code. In 3006.0 a module's ``__init__`` knows it, and its body doesn't."""
+    return salt.loader.context.loader_ctxvar.get()
+
+
+def load_file(loader: Any, file: str) -> bool:
+    """Have a loader load a file now, if it has one of that name and hasn't tried it. False if that failed."""
+    if file not in loader.file_mapping:
+        return True
+    if file not in loader.loaded_files:
+        with contextlib.suppress(OSError):  # a sync removes it at this moment
+            loader._load_module(file)
+    return file not in loader.missing_modules
+
+
+def pillar_of_loader(loader: Any) -> Pillar:
+    """The pillar that a loader gives to its modules."""
+    return loader.pack.get("__pillar__") or {}
 
 
 def _minion_cache(opts: Opts, target: str | list[str], target_type: str) -> Any:

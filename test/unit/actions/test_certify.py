@@ -15,16 +15,18 @@ class Device:
     def __init__(self, *certified):
         self.certified = set(certified)
         self.asked_by = []
-        self.modules = ["qnetd.authority"]
+        self.modules = ["cmha_qnetd.authority"]
         self.answers = {
-            "qnetd.authority": self.authority,
+            "cmha_qnetd.authority": self.authority,
             "sys.list_functions": lambda host, module: list(self.modules),
-            "qnetd.sign": lambda host, request, cluster: (
+            "cmha_qnetd.sign": lambda host, request, cluster: (
                 f"{request} signed for {cluster} by {host}"
             ),
-            "qdevice.certified": self.is_certified,
-            "qdevice.request": lambda host, cluster, authority: f"{host} {cluster} {authority}",
-            "qdevice.accept": self.accept,
+            "cmha_qdevice.certified": self.is_certified,
+            "cmha_qdevice.request": lambda host, cluster, authority: (
+                f"{host} {cluster} {authority}"
+            ),
+            "cmha_qdevice.accept": self.accept,
         }
 
     def authority(self, _):
@@ -32,7 +34,7 @@ class Device:
 
     def sync(self, hosts):
         assert hosts == ["third"]
-        self.modules = ["qnetd.authority"]
+        self.modules = ["cmha_qnetd.authority"]
 
     def is_certified(self, host, cluster, authority):
         self.asked_by.append((cluster, authority))
@@ -80,7 +82,7 @@ def test_each_node_gets_a_certificate_of_its_own_key(on):
     ],
 )
 def test_whether_a_device_worked_once(monkeypatch, answer, known):
-    monkeypatch.setattr(cmha_qdevice, "Master", FakeMaster({"qdevice.certified": answer}))
+    monkeypatch.setattr(cmha_qdevice, "Master", FakeMaster({"cmha_qdevice.certified": answer}))
     assert cmha_qdevice.was_set_up({}, WITH_DEVICE) is known
 
 
@@ -109,7 +111,7 @@ def test_a_test_run_changes_nothing(on):
         "changes": {"h2": CHANGE},
         "comment": "h2 would get a certificate",
     }
-    asked = ["sys.list_functions", "qnetd.authority", "qdevice.certified"]
+    asked = ["sys.list_functions", "cmha_qnetd.authority", "cmha_qdevice.certified"]
     assert [name for name, *_ in master.asked] == asked
     assert device.asked_by == [("cmf", "AUTHORITY")] * 2
 
@@ -128,7 +130,7 @@ def test_a_test_run_with_a_device_that_has_no_authority_any_more(on):
         raise HostError("third: no authority of corosync-qnetd here")
 
     device = Device()
-    device.answers["qnetd.authority"] = none
+    device.answers["cmha_qnetd.authority"] = none
     certify, _ = on(device)
     assert certify(test=True)["changes"] == {"h1": CHANGE, "h2": CHANGE}
     assert device.asked_by == [("cmf", "")] * 2
@@ -146,7 +148,7 @@ def test_a_device_that_does_not_sign(on):
         raise HostError("third: corosync-qnetd-certutil doesn't sign: no")
 
     device = Device()
-    device.answers["qnetd.sign"] = refuses
+    device.answers["cmha_qnetd.sign"] = refuses
     certify, _ = on(device)
     assert certify() == {
         "result": False,

@@ -22,7 +22,7 @@ def test_clean_unconfirmed_lists_the_steps_and_touches_nothing(clean, actions):
 def test_clean_where_it_is(clean, master, actions):
     promised = clean()["steps"]
     done = clean(confirm=True)
-    assert actions == ["maintenance.enter h1", "corosync.stop h1+h2", "cmha.clean h1+h2"]
+    assert actions == ["cmha_maintenance.enter h1", "cmha_corosync.stop h1+h2", "cmha.clean h1+h2"]
     assert (done["steps"], done["error"]) == (promised, None)
     assert done["next"].startswith("take the pair cms out of the site's pillar now, and cmha out")
     assert master.asked[-1] == ("service.status", "cm-service")
@@ -32,8 +32,8 @@ def test_clean_where_it_is(clean, master, actions):
 def test_clean_moves_the_service_first(clean, master, actions, keep):
     done = clean(keep, confirm=True)
     assert actions == [
-        *("cmha_move.move h2", "maintenance.enter h2"),
-        *("corosync.stop h1+h2", "cmha.clean h1+h2"),
+        *("cmha_move.move h2", "cmha_maintenance.enter h2"),
+        *("cmha_corosync.stop h1+h2", "cmha.clean h1+h2"),
     ]
     assert (len(done["steps"]), done["error"]) == (5, None)
 
@@ -51,7 +51,7 @@ def test_a_stopped_pair_is_taken_apart_as_it_is(clean, pair, actions):
     assert steps[0] == STOP
     assert steps[-1].endswith("when you want it, on h2: service cm-service start")
     assert clean("cms2", confirm=True)["error"] is None
-    assert actions == ["corosync.stop h1+h2", "cmha.clean h1+h2"]
+    assert actions == ["cmha_corosync.stop h1+h2", "cmha.clean h1+h2"]
 
 
 def test_of_a_stopped_pair_whose_service_runs_on_it_goes_on(clean, pair, master):
@@ -77,17 +77,17 @@ def test_a_service_that_would_not_stay_is_not_moved(clean, pair, actions):
 
 
 def test_a_service_that_went_elsewhere_meanwhile_ends_it(clean, pair, actions):
-    pair.answers["maintenance.enter"] = lambda host: pair.where.clear()
+    pair.answers["cmha_maintenance.enter"] = lambda host: pair.where.clear()
     error = clean(confirm=True)["error"]
     assert error == "cm runs on no host, and not on cms1; nothing was taken apart"
-    assert actions == ["maintenance.enter h1"]
+    assert actions == ["cmha_maintenance.enter h1"]
 
 
 def test_maintenance_mode_that_is_left_on_is_told(clean, pair):
     def enter(host):
         pair.maintenance = {"on": True, "ours": True}
 
-    pair.answers.update({"maintenance.enter": enter, "corosync.stop": fails("h2: no")})
+    pair.answers.update({"cmha_maintenance.enter": enter, "cmha_corosync.stop": fails("h2: no")})
     error = clean(confirm=True)["error"]
     assert error.startswith("h2: no. The cluster stays in maintenance mode: cm is left as it is")
 
@@ -123,8 +123,8 @@ def test_clean_refuses_and_touches_nothing(clean, pair, actions, case, confirm):
     ("function", "steps"),
     [
         ("cmha_move.move", 0),
-        ("maintenance.enter", 1),
-        ("corosync.stop", 2),
+        ("cmha_maintenance.enter", 1),
+        ("cmha_corosync.stop", 2),
         ("cmha.clean", 3),
         ("service.status", 3),
     ],
@@ -146,13 +146,13 @@ def test_nothing_follows_a_step_that_failed(clean, pair, actions, function, step
     ],
 )
 def test_the_outcome_is_verified(clean, pair, services, error):
-    stop = pair.answers["corosync.stop"]
+    stop = pair.answers["cmha_corosync.stop"]
 
     def stop_and_lose(host):
         pair.services = services
         return stop(host)
 
-    pair.answers["corosync.stop"] = stop_and_lose
+    pair.answers["cmha_corosync.stop"] = stop_and_lose
     assert clean(confirm=True)["error"] == error
 
 
@@ -181,7 +181,7 @@ def test_clean_refuses_a_move_that_failover_would_refuse(clean, pair, actions, s
 def test_a_clean_that_stopped_one_host_goes_on(clean, pair, actions):
     pair.running, pair.maintenance = {"h2"}, {"on": True, "ours": True}
     assert clean(confirm=True)["error"] is None
-    assert actions[0] == "corosync.stop h1+h2"
+    assert actions[0] == "cmha_corosync.stop h1+h2"
 
 
 def test_what_else_the_cluster_ran_is_named(clean, pair):

@@ -29,7 +29,7 @@ def test_a_host_that_stays_off_is_switched_on_by_somebody(fence, monkeypatch):
 def test_the_active_host_is_fenced(fence, actions):
     done = fence(confirm=True)
     assert (done["error"], done["by"]) == (None, "cms2")
-    assert actions[0] == "fencing.fence h2"
+    assert actions[0] == "cmha_fencing.fence h2"
     assert done["done"] == [
         "cms1 was fenced in 4.2 s: was able to reboot cms1",
         "cm runs on cms2",
@@ -56,18 +56,18 @@ def test_who_fences_and_goes_off_itself_has_the_wrong_device(fence, pair):
     def goes_off(host, node):
         raise HostError(f"{host} doesn't answer this master", cmha_presence.SILENT)
 
-    pair.answers["fencing.fence"] = goes_off
+    pair.answers["cmha_fencing.fence"] = goes_off
     done = fence(confirm=True)
     assert done["error"].startswith(
         "h2 doesn't answer this master. It was to fence cms1. Perhaps the fence"
     )
-    pair.answers["fencing.fence"] = fails("no device")
+    pair.answers["cmha_fencing.fence"] = fails("no device")
     assert fence(confirm=True)["error"] == "no device"
 
 
 def test_a_drill_fences_where_the_service_is(master, actions):
     done = cmha_fence.drill({}, "east", PAIR)
-    assert (done["host"], done["error"], actions[0]) == ("h1", None, "fencing.fence h2")
+    assert (done["host"], done["error"], actions[0]) == ("h1", None, "cmha_fencing.fence h2")
 
 
 def test_a_drill_needs_to_know_where_that_is(master, pair, actions):
@@ -141,7 +141,7 @@ def test_a_person_may_say_that_a_host_has_no_power(fence, lost, actions):
     assert asked["next"].startswith("first make sure that h1 has no power")
     assert "salt-run cmha.fence node=h1 is_off=True confirm=True" in asked["next"]
     done = fence(is_off=True, confirm=True)
-    assert (done["error"], done["by"], actions[0]) == (None, "cms2", "fencing.confirm_off h2")
+    assert (done["error"], done["by"], actions[0]) == (None, "cms2", "cmha_fencing.confirm_off h2")
     assert done["done"] == ["Pacemaker was told that cms1 is off", "cm runs on cms2"]
     assert done["next"] == "when h1 works again: salt-run cmha.rejoin node=h1 confirm=True"
 
@@ -225,7 +225,7 @@ def test_a_host_alone_without_quorum(fence, pair, actions):
     pair.answers["cmha_host.health"] = alone
     pair.running, pair.silent = {"h2"}, {"h1": "h1 doesn't answer"}
     assert fence(is_off=True, confirm=True)["error"] is None
-    assert actions[0] == "fencing.confirm_off h2"
+    assert actions[0] == "cmha_fencing.confirm_off h2"
     PAIR["device"] = {"model": "net"}
     try:
         assert "the quorum device doesn't vote" in fence(is_off=True)["error"]

@@ -21,7 +21,7 @@ def test_unconfirmed_the_steps_are_listed_and_nothing_is_touched(leave, actions,
 
 def test_the_standby_leaves(leave, actions):
     done = leave("h2", confirm=True)
-    assert (actions, done["error"]) == (["corosync.leave h2"], None)
+    assert (actions, done["error"]) == (["cmha_corosync.leave h2"], None)
     assert done["next"].endswith(
         "from cms1 until it is back: salt-run cmha.rejoin node=h2 confirm=True"
     )
@@ -74,7 +74,7 @@ def test_a_host_that_could_not_come_back_is_told(leave, monkeypatch):
 def test_the_active_host_gives_its_service_away_first(leave, actions, pair):
     promised = leave("h1")["steps"]
     done = leave("h1", confirm=True)
-    assert actions == ["cmha_move.move h2", "corosync.leave h1"]
+    assert actions == ["cmha_move.move h2", "cmha_corosync.leave h1"]
     assert (done["steps"], done["error"], pair.where) == (promised, None, ["cms2"])
 
 
@@ -83,7 +83,7 @@ def test_who_is_out_is_told_the_way_back(leave, actions, pair):
     done = leave("h2", confirm=True)
     assert done["next"].startswith("nothing: cms2 is out of its cluster already")
     # an interrupted one may have left something
-    assert (done["error"], actions) == (None, ["corosync.leave h2"])
+    assert (done["error"], actions) == (None, ["cmha_corosync.leave h2"])
 
 
 def test_a_service_that_runs_outside_the_cluster_is_no_host_that_is_out(leave, actions, pair):
@@ -159,7 +159,7 @@ def test_the_outcome_is_looked_at(leave, pair):
         pair.running = {"h1"}
         pair.where, pair.services = [], {"h1": "stopped", "h2": "stopped"}
 
-    pair.answers["corosync.leave"] = stop
+    pair.answers["cmha_corosync.leave"] = stop
     done = leave("h2", confirm=True)
     assert done["error"].startswith("h2 has left its cluster, but cm runs on no host")
     assert done["next"] is None

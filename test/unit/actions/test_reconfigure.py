@@ -27,14 +27,14 @@ class Pair:
         self.answers = {
             "cmha_host.pending": lambda host, **_: self.waits[host],
             "cmha.start": self.start,
-            "corosync.pending": lambda host: {"changes": self.waits[host]["corosync"]},
-            "corosync.reload": self.reload,
+            "cmha_corosync.pending": lambda host: {"changes": self.waits[host]["corosync"]},
+            "cmha_corosync.reload": self.reload,
             "crm.agent": "ocf:cm:server",
             "crm.started": lambda host, resource: self.where,
             "crm_forecast.after_return": lambda host, resource, node: self.where,
             "crm_forecast.ended_alone": False,
-            "maintenance.status": lambda host: self.maintenance,
-            "daemons.not_in_repositories": lambda host, wanted: (
+            "cmha_maintenance.status": lambda host: self.maintenance,
+            "cmha_daemons.not_in_repositories": lambda host, wanted: (
                 [] if self.in_repositories else list(wanted)
             ),
         }
@@ -90,7 +90,7 @@ def test_one_hosts_reload_is_for_all(on):
     change = {"corosync": CHANGES, "how": "reload"}
     assert (done["result"], done["changes"]) == (True, {"h1": change, "h2": change})
     assert done["comment"] == "applied by a reload on h1 and h2"
-    assert actions == ["corosync.reload h1"]
+    assert actions == ["cmha_corosync.reload h1"]
 
 
 def test_a_reload_that_leaves_something_is_followed_by_a_restart(on):
@@ -100,15 +100,20 @@ def test_a_reload_that_leaves_something_is_followed_by_a_restart(on):
     done = run()
     assert done["changes"]["h1"]["how"] == "one by one"
     assert done["comment"].startswith("applied by a restart in maintenance mode, one host after")
-    assert actions == ["corosync.reload h1", "maintenance.enter h1", *restart("h2"), *restart("h1")]
+    assert actions == [
+        "cmha_corosync.reload h1",
+        "cmha_maintenance.enter h1",
+        *restart("h2"),
+        *restart("h1"),
+    ]
 
 
 def test_a_reload_that_is_refused(on):
     pair = both({**WAITS, "way": "reload"})
-    pair.answers["corosync.reload"] = refuses("h1: Corosync doesn't reload")
+    pair.answers["cmha_corosync.reload"] = refuses("h1: Corosync doesn't reload")
     run, actions = on(pair)
     assert run() == {"result": False, "changes": {}, "comment": "h1: Corosync doesn't reload"}
-    assert actions == ["corosync.reload h1"]
+    assert actions == ["cmha_corosync.reload h1"]
 
 
 def refuses(text):
@@ -122,7 +127,7 @@ def refuses(text):
 
 
 def restart(host):
-    return [f"corosync.stop {host}", f"cmha.packages {host}", f"cmha.start {host}"]
+    return [f"cmha_corosync.stop {host}", f"cmha.packages {host}", f"cmha.start {host}"]
 
 
 ONE_BY_ONE = {**WAITS, "way": "one by one"}
@@ -142,7 +147,7 @@ def test_one_after_the_other_the_host_without_the_service_first(on, waits, activ
     run, actions = on(pair)
     done = run()
     assert (done["result"], done["changes"]["h2"]["how"]) == (True, "one by one")
-    assert actions == ["maintenance.enter h1", *restart(order[0]), *restart(order[1])]
+    assert actions == ["cmha_maintenance.enter h1", *restart(order[0]), *restart(order[1])]
 
 
 @pytest.mark.parametrize("other", [None, "77ab"])
@@ -167,7 +172,7 @@ def test_a_host_gets_its_files_while_it_is_stopped(on):
         for host in ("h2", "h1")
         for stop, packages, start in [restart(host)]
     ]
-    assert actions == ["maintenance.enter h1", *written[0], *written[1]]
+    assert actions == ["cmha_maintenance.enter h1", *written[0], *written[1]]
 
 
 def test_a_host_that_would_end_itself_alone_is_not_left_alone(on):
@@ -184,7 +189,7 @@ def test_a_host_that_would_end_itself_alone_is_not_left_alone(on):
     pair.reload_does_it, pair.answers["crm_forecast.ended_alone"] = False, True
     run, actions = on(pair)
     assert run()["result"] is True
-    assert actions == ["corosync.reload h1", *BOTH_STOPPED]
+    assert actions == ["cmha_corosync.reload h1", *BOTH_STOPPED]
 
 
 @pytest.mark.parametrize("waits", [ONE_BY_ONE, TOGETHER])
@@ -200,10 +205,10 @@ def test_a_cluster_without_the_service_has_nothing_to_keep_running(on, waits):
 def test_only_a_host_where_something_waits_is_restarted(on):
     run, actions = on(Pair(h1=NOTHING, h2=NEWER))
     assert run()["changes"] == {"h2": {"packages": PACKAGES, "how": "one by one"}}
-    assert actions == ["maintenance.enter h1", *restart("h2")]
+    assert actions == ["cmha_maintenance.enter h1", *restart("h2")]
 
 
-BOTH_STOPPED = ["maintenance.enter h1", "corosync.stop h1+h2", "cmha.packages h1+h2"]
+BOTH_STOPPED = ["cmha_maintenance.enter h1", "cmha_corosync.stop h1+h2", "cmha.packages h1+h2"]
 
 
 @pytest.mark.parametrize(
@@ -223,7 +228,7 @@ def test_together_stops_both_and_starts_none(on, pair):
 def test_a_host_that_runs_alone_is_stopped_and_not_started(on, waits):
     run, actions = on(Pair(h1={**NOTHING, "running": False}, h2=waits))
     assert run()["result"] is True
-    assert actions == ["maintenance.enter h2", "corosync.stop h2", "cmha.packages h2"]
+    assert actions == ["cmha_maintenance.enter h2", "cmha_corosync.stop h2", "cmha.packages h2"]
 
 
 @pytest.mark.parametrize("left", [NOTHING, ONE_BY_ONE])
@@ -273,7 +278,7 @@ def test_a_stopped_host_gets_it_though_the_other_needs_a_reload_only(on):
     pair = Pair(h1={**WAITS, "way": "reload"}, h2=STOPPED)
     run, actions = on(pair)
     assert run()["result"] is True
-    assert actions == ["corosync.reload h1", "cmha.corosync h2"]
+    assert actions == ["cmha_corosync.reload h1", "cmha.corosync h2"]
 
 
 def test_what_corosync_would_refuse_stops_nothing(on):
@@ -324,7 +329,7 @@ def test_pacemaker_does_not_go_back(on, pair, test):
 def test_another_daemon_goes_back(on):
     run, actions = on(both({**NEWER, "downgrades": ["corosync"]}))
     assert run()["result"] is True
-    assert actions == ["maintenance.enter h1", *restart("h2"), *restart("h1")]
+    assert actions == ["cmha_maintenance.enter h1", *restart("h2"), *restart("h1")]
 
 
 @pytest.mark.parametrize("waits", [ONE_BY_ONE, TOGETHER])
@@ -402,7 +407,7 @@ def test_a_service_whose_host_crashed_in_the_middle_of_a_change(on, pair, stoppe
     pair.where, pair.maintenance = [], {"on": True, "ours": True}
     run, actions = on(pair)
     assert run()["result"] is True
-    assert actions[1:] == [f"corosync.stop {stopped}", f"cmha.packages {stopped}"]
+    assert actions[1:] == [f"cmha_corosync.stop {stopped}", f"cmha.packages {stopped}"]
 
 
 @pytest.mark.parametrize("waits", [{**WAITS, "way": "reload"}, ONE_BY_ONE, TOGETHER, NEWER])
@@ -424,10 +429,10 @@ def test_a_prediction_is_made_from_pillar(on, test):
 
 def test_maintenance_that_does_not_begin_stops_nothing(on):
     pair = both(ONE_BY_ONE)
-    pair.answers["maintenance.enter"] = refuses("h1: no")
+    pair.answers["cmha_maintenance.enter"] = refuses("h1: no")
     run, actions = on(pair)
     assert run()["comment"] == "h1: no; nothing was restarted"
-    assert actions == ["maintenance.enter h1"]
+    assert actions == ["cmha_maintenance.enter h1"]
 
 
 # --- half-way ------------------------------------------------------------------------------------
@@ -436,10 +441,10 @@ def test_maintenance_that_does_not_begin_stops_nothing(on):
 @pytest.mark.parametrize(
     ("waits", "function"),
     [
-        (ONE_BY_ONE, "corosync.stop"),
+        (ONE_BY_ONE, "cmha_corosync.stop"),
         (ONE_BY_ONE, "cmha.packages"),
         (ONE_BY_ONE, "cmha.start"),
-        (TOGETHER, "corosync.stop"),
+        (TOGETHER, "cmha_corosync.stop"),
         (TOGETHER, "cmha.packages"),
     ],
 )
@@ -467,7 +472,7 @@ def test_a_host_that_comes_back_with_the_old_values(on):
     assert run()["comment"].startswith(
         "h2 runs again, but without the new totem.token. The cluster stays in maintenance mode"
     )
-    assert actions == ["maintenance.enter h1", *restart("h2")]
+    assert actions == ["cmha_maintenance.enter h1", *restart("h2")]
 
 
 def test_a_service_that_is_found_elsewhere_afterwards(on):
@@ -482,7 +487,7 @@ def test_a_service_that_is_found_elsewhere_afterwards(on):
     assert run()["comment"].startswith(
         "h2: Pacemaker finds cm nowhere, it was on cms1. The cluster"
     )
-    assert actions == ["maintenance.enter h1", *restart("h2")]
+    assert actions == ["cmha_maintenance.enter h1", *restart("h2")]
 
 
 def test_a_service_that_is_found_on_another_node(on):
@@ -510,7 +515,7 @@ def test_a_service_that_is_found_on_another_node(on):
 )
 def test_the_way_back_from_a_later_step(monkeypatch, statuses, said):
     master = FakeMaster(
-        {"maintenance.status": lambda host: statuses[host] or refuses("mute")(host)}
+        {"cmha_maintenance.status": lambda host: statuses[host] or refuses("mute")(host)}
     )
     monkeypatch.setattr(cmha_reconfigure, "Master", master)
     text = cmha_reconfigure.way_back({}, PAIR)
@@ -563,7 +568,7 @@ def test_the_older_host_is_never_restarted_beside_a_newer_one(on, pending, test)
 def test_a_reload_takes_nobody_out(on):
     run, actions = on(mixed({**WAITS, "way": "reload"}))
     assert run()["result"] is True
-    assert actions == ["corosync.reload h1"]
+    assert actions == ["cmha_corosync.reload h1"]
 
 
 def test_a_reload_that_would_need_a_restart_ends_there(on):
@@ -571,17 +576,17 @@ def test_a_reload_that_would_need_a_restart_ends_there(on):
     pair.reload_does_it = False
     run, actions = on(pair)
     assert "could not come back from a restart" in run()["comment"]
-    assert actions == ["corosync.reload h1"]
+    assert actions == ["cmha_corosync.reload h1"]
 
 
 def test_the_newer_host_may_be_restarted(on):
     run, actions = on(mixed(NOTHING, h2=ONE_BY_ONE))
     assert run()["result"] is True
-    assert actions == ["maintenance.enter h1", *restart("h2")]
+    assert actions == ["cmha_maintenance.enter h1", *restart("h2")]
 
 
 def test_a_restart_that_brings_the_newer_pacemaker_is_the_way_out(on):
     packages = {"pacemaker": {"old": "2.1.5", "new": "3.0.0"}}
     run, actions = on(mixed({**NOTHING, "packages": packages}, h2=NOTHING))
     assert run()["result"] is True
-    assert actions == ["maintenance.enter h1", *restart("h1")]
+    assert actions == ["cmha_maintenance.enter h1", *restart("h1")]

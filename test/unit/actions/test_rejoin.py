@@ -82,7 +82,7 @@ def test_a_host_with_a_new_disk_gets_the_passwords_of_its_fence_devices(
     rejoin, out, actions, monkeypatch
 ):
     monkeypatch.setitem(PAIR, "has_fence_devices", True)
-    out.answers["fencing.missing_passwords"] = lambda host: ["fence-cms1"]
+    out.answers["cmha_fencing.missing_passwords"] = lambda host: ["fence-cms1"]
     rejoin(confirm=True)
     assert actions[:3] == ["cmha.host cmha.corosync h2", "cmha.fence_passwords h2", "cmha.start h2"]
 
@@ -90,7 +90,7 @@ def test_a_host_with_a_new_disk_gets_the_passwords_of_its_fence_devices(
 def test_a_host_that_has_passwords_keeps_them(rejoin, out, actions, monkeypatch):
     """A new one is for both hosts to try first."""
     monkeypatch.setitem(PAIR, "has_fence_devices", True)
-    out.answers["fencing.missing_passwords"] = lambda host: []
+    out.answers["cmha_fencing.missing_passwords"] = lambda host: []
     rejoin(confirm=True)
     assert actions[:2] == ["cmha.host cmha.corosync h2", "cmha.start h2"]
 

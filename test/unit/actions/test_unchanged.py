@@ -23,8 +23,8 @@ def idle(pure, monkeypatch):
     module.master = FakeMaster(
         {
             "state.apply": lambda host, sls, test: module.device,
-            "qnetd.authority": "QUJD",
-            "qdevice.trusted": module.trusted.get,
+            "cmha_qnetd.authority": "QUJD",
+            "cmha_qdevice.trusted": module.trusted.get,
         }
     )
     monkeypatch.setattr(module, "Master", module.master)
@@ -185,7 +185,7 @@ def test_who_interrupts_it_wants_no_orchestration(idle, monkeypatch, where):
 def test_of_certificates_all_pairs_are_asked_in_the_same_words(idle):
     """So they share their jobs."""
     assert of(idle, "cms", qnetd="qnetd", wants_certificate=True) == {"cms": SAID}
-    assert idle.master.asked[1:] == [("qnetd.authority",), ("qdevice.trusted",)]
+    assert idle.master.asked[1:] == [("cmha_qnetd.authority",), ("cmha_qdevice.trusted",)]
 
 
 @pytest.mark.parametrize(
@@ -201,7 +201,7 @@ def test_of_certificates_all_pairs_are_asked_in_the_same_words(idle):
 def test_a_certificate_that_is_not_there_is_something_to_do(idle, certified, trusted, authority):
     idle.seen["h2"]["fitness"]["certified"] = certified
     idle.trusted.update(h1=authority, h2=trusted)
-    idle.master.answers["qnetd.authority"] = authority
+    idle.master.answers["cmha_qnetd.authority"] = authority
     assert of(idle, "cms", qnetd="qnetd", wants_certificate=True) == {}
     assert of(idle, "cms", qnetd="qnetd") == {"cms": SAID}
 

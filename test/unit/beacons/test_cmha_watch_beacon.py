@@ -26,8 +26,8 @@ def there():
         "crm.status": {"resources": {"cm": {"started": ["cms1"], "agent": "lsb:cm-service"}}},
         "crm.node": "cms1",
         "crm.settled": True,
-        "resource_agent.runs": {"running": True, "text": "", "left": False},
-        "page.answers": True,
+        "cmha_resource_agent.runs": {"running": True, "text": "", "left": False},
+        "cmha_page.answers": True,
     }
 
 
@@ -43,7 +43,7 @@ def watch(load_file, there, tmp_path, monkeypatch):
         return call
 
     salt = {name: called(name) for name in there}
-    salt["bounded.hurry"] = lambda *_: contextlib.nullcontext()
+    salt["cmha_bounded.hurry"] = lambda *_: contextlib.nullcontext()
     module = load_file("_beacons/cmha_watch.py", salt=salt, opts={"id": "cms1"})
     monkeypatch.setattr(module, "_NOTES", str(tmp_path / "notes"))
     return module
@@ -145,9 +145,9 @@ def test_who_moves_it_is_not_suspected(watch, there, settings):
 
 def test_roles_without_their_agent_run_too(watch, there, settings):
     there["crm.status"] = {"resources": {"cm": {"started": ["cms2"]}}}
-    there["resource_agent.runs"] = {"running": None, "text": "exit code 1, so", "left": True}
+    there["cmha_resource_agent.runs"] = {"running": None, "text": "exit code 1, so", "left": True}
     assert watch._seen(settings)["running"] is True
-    there["resource_agent.runs"]["left"] = False
+    there["cmha_resource_agent.runs"]["left"] = False
     assert watch._seen(settings)["running"] is None
 
 
@@ -160,12 +160,12 @@ def test_no_tool_is_asked_what_nobody_needs(watch, there, settings):
                 asked.append(name) or function(*words)
             )
     watch._seen(settings)
-    assert asked == ["crm.status", "crm.node", "page.answers"]
+    assert asked == ["crm.status", "crm.node", "cmha_page.answers"]
     asked.clear()
     there["crm.status"] = {"resources": {"cm": {"started": ["cms2"], "agent": "lsb:cm-service"}}}
-    there["resource_agent.runs"] = {"running": False, "text": "", "left": False}
+    there["cmha_resource_agent.runs"] = {"running": False, "text": "", "left": False}
     watch._seen(settings)
-    assert asked == ["crm.status", "crm.node", "resource_agent.runs"]
+    assert asked == ["crm.status", "crm.node", "cmha_resource_agent.runs"]
 
 
 def test_a_stopped_cluster_ends_nothing(watch, there, settings, clock):

@@ -29,7 +29,7 @@ def disk(load_file, tmp_path, monkeypatch):
 
         module = load_file(
             "_modules/cib_disk.py",
-            salt={"bounded.run": run, "crm.query": lambda: live},
+            salt={"cmha_bounded.run": run, "crm.query": lambda: live},
             utils={"cib.configuration.file": lambda: str(file)},
             grains={"id": "cms1"},
         )

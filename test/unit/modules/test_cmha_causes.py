@@ -80,7 +80,7 @@ def in_memory(load_file, monkeypatch, tmp_path):
 
     host = load_file(
         "_modules/cmha_causes.py",
-        salt={"bounded.run": run, "cmha_host.service": lambda *environments: "stopped"},
+        salt={"cmha_bounded.run": run, "cmha_host.service": lambda *environments: "stopped"},
     )
     host._SYSLOGS = (str(tmp_path / "syslog"), str(tmp_path / "messages"))
     monkeypatch.setattr(host.salt.utils.path, "which", lambda name: "/bin/journalctl")
@@ -147,7 +147,7 @@ def test_a_syslog_that_does_not_show_the_boot(in_memory):
 )
 def test_why_the_peer_was_fenced(load_file, monkeypatch, journal, said, why):
     host = load_file(
-        "_modules/cmha_causes.py", salt={"bounded.run": lambda command: {"stdout": said}}
+        "_modules/cmha_causes.py", salt={"cmha_bounded.run": lambda command: {"stdout": said}}
     )
     monkeypatch.setattr(host.salt.utils.path, "which", lambda name: journal or None)
     assert host.why_fenced("cms1") == why

@@ -39,14 +39,14 @@ def test_an_agent_that_is_another_than_pillars(highstate, runs_by, found):
 def test_what_of_fencing_is_for_the_orchestration(  # noqa: PLR0917
     highstate, there, unproven, there_is, declared, waits
 ):
-    highstate.__salt__["fencing.unproven"] = lambda devices: unproven
+    highstate.__salt__["cmha_fencing.unproven"] = lambda devices: unproven
     there.says["crm.query"] = with_fencing("anything")
-    highstate.__salt__["fencing.on"] = lambda xml: there_is
+    highstate.__salt__["cmha_fencing.on"] = lambda xml: there_is
     properties = {"stonith-enabled": declared}
     cmha = {"fence_devices": {"a": {}}, "pacemaker": {"properties": properties}}
     assert highstate.fencing_waits(cmha) == waits
     if not unproven:
-        highstate.__salt__["fencing.unproven"] = lambda devices: pytest.fail("there is none")
+        highstate.__salt__["cmha_fencing.unproven"] = lambda devices: pytest.fail("there is none")
         turned_on = (there_is, declared) == (False, "true")
         assert highstate.fencing_waits({**cmha, "fence_devices": {}}) == (
             "both hosts first have to test the cluster's fence devices" if turned_on else waits
@@ -68,7 +68,7 @@ def test_a_fence_device_goes_by_the_orchestration(highstate, there, absent, wait
         '<primitive id="fence-cms1" class="stonith" type="x"/>'
         '<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/></resources>',
     )
-    highstate.__salt__["fencing.on"] = lambda xml: True
+    highstate.__salt__["cmha_fencing.on"] = lambda xml: True
     pacemaker = {"properties": {"stonith-enabled": "true"}, "absent": {"primitives": absent}}
     said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
     assert said == waits
@@ -176,7 +176,7 @@ def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):
             "cms1: primitives:fence:params:usernam: stonith:x doesn't know it"
         )
 
-    highstate.__salt__["fencing.unproven"] = fails
+    highstate.__salt__["cmha_fencing.unproven"] = fails
     said = highstate.fencing_waits({"fence_devices": {"a": {}}})
     assert said.startswith("nobody can tell what differs about its fencing (cms1: primitives:fence")
 
@@ -202,12 +202,12 @@ def test_what_only_a_restart_applies(highstate, there, is_pair, runs, conf):
     there.conf = conf
     there.says.update(
         {
-            "corosync.cluster": {"is": runs, "runs": runs, "seen": ""},
-            "corosync.pending": lambda *_, at_rest: FOR_BOTH,
+            "cmha_corosync.cluster": {"is": runs, "runs": runs, "seen": ""},
+            "cmha_corosync.pending": lambda *_, at_rest: FOR_BOTH,
         }
     )
     assert highstate.for_orchestration(there.mapping()) == (["totem.transport"] if is_pair else [])
-    asked = [each[1:] for each in there.asked if each[0] == "corosync.pending"]
+    asked = [each[1:] for each in there.asked if each[0] == "cmha_corosync.pending"]
     assert asked == ([(there.declared(), None)] if is_pair else [])
 
 
@@ -223,7 +223,7 @@ def test_what_only_a_restart_applies(highstate, there, is_pair, runs, conf):
 )
 def test_the_state_file_for_corosyncs_files(highstate, there, way, waits, without_master):
     highstate.__pillar__ = {"cmha": there.pillar}
-    there.says["corosync.pending"] = lambda *_, at_rest: {**FOR_BOTH, "way": way}
+    there.says["cmha_corosync.pending"] = lambda *_, at_rest: {**FOR_BOTH, "way": way}
     for where, left in (("remote", waits), ("local", without_master)):
         highstate.__opts__["file_client"] = where
         assert bool(highstate.for_orchestration(there.mapping())) is left
@@ -235,10 +235,13 @@ def test_a_quorum_device_comes_by_the_orchestration(highstate, there):
     """That certifies both hosts first, and only then writes the file."""
     highstate.__pillar__ = {"cmha": there.pillar}
     changes = {"quorum.device.model": {}, "quorum.two_node": {}}
-    there.says["corosync.pending"] = lambda *_, at_rest: {"changes": changes, "way": "one by one"}
+    there.says["cmha_corosync.pending"] = lambda *_, at_rest: {
+        "changes": changes,
+        "way": "one by one",
+    }
     there.says["crm.query"] = with_fencing("false")
     highstate.__salt__["crm.agent"] = lambda resource: "lsb:cloudera-scm-server"
-    highstate.__salt__["fencing.unproven"] = lambda devices: []
+    highstate.__salt__["cmha_fencing.unproven"] = lambda devices: []
     assert highstate.for_orchestration(there.mapping()) == sorted(changes)
     assert highstate.course(there.mapping())["corosync"] == "cmha.waiting"
     assert highstate.corosync_files(there.mapping()) == "cmha.waiting"
@@ -268,8 +271,8 @@ SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}
     ],
 )
 def test_sbd_comes_by_the_orchestration(highstate, at_boot, pending, waits):
-    highstate.__salt__["services.at_boot"] = lambda name: at_boot
-    highstate.__salt__["sbd.pending"] = lambda wanted: pending
+    highstate.__salt__["cmha_services.at_boot"] = lambda name: at_boot
+    highstate.__salt__["cmha_sbd.pending"] = lambda wanted: pending
     assert highstate.sbd_waits(SBD) == waits
     assert highstate.sbd_waits({"fencing": {"sbd": None}}) is None
     highstate.__opts__["file_client"] = "local"
@@ -281,7 +284,7 @@ def test_a_cluster_that_hangs_is_a_line_and_no_traceback(highstate, there, kind)
     def hangs(*_):
         raise kind("cms1: Corosync hangs: corosync-cmapctl doesn't answer")
 
-    there.says["corosync.cluster"] = hangs
+    there.says["cmha_corosync.cluster"] = hangs
     said = highstate.course(there.mapping())
     assert said == {"hangs": "cms1: Corosync hangs: corosync-cmapctl doesn't answer"}
     # its state says so
@@ -303,9 +306,9 @@ def test_a_cluster_that_hangs_is_a_line_and_no_traceback(highstate, there, kind)
 def test_the_course_of_a_highstate(highstate, there, runs, agent, waits):
     highstate.__pillar__ = {"cmha": there.pillar}
     cluster = {"is": "this pair", "runs": runs, "seen": ""}
-    there.says.update({"corosync.cluster": cluster, "crm.query": with_fencing("false")})
+    there.says.update({"cmha_corosync.cluster": cluster, "crm.query": with_fencing("false")})
     highstate.__salt__["crm.agent"] = lambda resource: agent
-    highstate.__salt__["fencing.unproven"] = lambda devices: []
+    highstate.__salt__["cmha_fencing.unproven"] = lambda devices: []
     course = highstate.course(there.mapping())
     assert (course["runs"], course["corosync"]) == (runs == "this pair", "cmha.corosync")
     assert (course["waits"] or "").startswith(waits or "") and bool(course["waits"]) == bool(waits)
@@ -329,9 +332,9 @@ def fails(*_):
 def test_a_highstate_neither_restarts_nor_moves_the_service(highstate, there, ends, waits):
     highstate.__pillar__ = {"cmha": there.pillar}
     cluster = {"is": "this pair", "runs": "this pair", "seen": ""}
-    there.says.update({"corosync.cluster": cluster, "crm.query": with_fencing("false")})
+    there.says.update({"cmha_corosync.cluster": cluster, "crm.query": with_fencing("false")})
     highstate.__salt__["crm.agent"] = lambda resource: "lsb:cloudera-scm-server"
-    highstate.__salt__["fencing.unproven"] = lambda devices: []
+    highstate.__salt__["cmha_fencing.unproven"] = lambda devices: []
     highstate.__salt__["crm.disrupted"] = ends if callable(ends) else lambda *_: ends
     said = highstate.course(there.mapping())["waits"]
     assert said == waits or said.startswith(waits)

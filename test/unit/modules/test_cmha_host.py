@@ -29,7 +29,7 @@ def test_pillar_is_compiled_for_each_answer_or_once_for_several(host, there):
     host.health()
     assert len(there.pillar_of) == 2
     read = sum(name == "cp.cache_files" for name, *_ in there.asked)
-    with host.__salt__["bounded.look"]():
+    with host.__salt__["cmha_bounded.look"]():
         host.fitness()
         host.pending(planned=True)
         host.health()
@@ -39,7 +39,7 @@ def test_pillar_is_compiled_for_each_answer_or_once_for_several(host, there):
         assert len(there.pillar_of) == 4
     assert sum(name == "cp.cache_files" for name, *_ in there.asked) == read + 1
     there.pillar = {**there.pillar, "site": "west"}
-    with host.__salt__["bounded.look"]():
+    with host.__salt__["cmha_bounded.look"]():
         assert host.fitness()["pillar"] == host.health()["pillar"]
     host.fitness()
     assert len(there.pillar_of) == 6
@@ -49,7 +49,7 @@ def test_a_look_goes_by_the_pillar_of_the_states_that_it_has_tested(host, there,
     of_states = {**there.pillar, "site": "west"}
     cmha = there.beside("cmha")
     cmha.__pillar__["cmha"] = of_states
-    with host.__salt__["bounded.look"]():
+    with host.__salt__["cmha_bounded.look"]():
         cmha.mapped()
         assert host.fitness()["pillar"] == host.health()["pillar"] == cmha_site.digest(of_states)
     assert there.pillar_of == []
@@ -112,7 +112,7 @@ def test_no_package_manager_is_asked_before_the_peer_is_heard(host, there):
     there.says["crm.version"] = None
     host.fitness()
     asked = [name for name, *_ in there.asked]
-    assert asked.index("corosync_ports.reaches") < asked.index("daemons.to_come")
+    assert asked.index("corosync_ports.reaches") < asked.index("cmha_daemons.to_come")
 
 
 def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
@@ -167,13 +167,13 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
 
 
 def test_the_ports_of_a_running_corosync_are_left_alone(host, there):
-    there.says["corosync.running"] = True
+    there.says["cmha_corosync.running"] = True
     assert host.fitness()["ports"] == {}
     assert not any(each[0] == "corosync_ports.reaches" for each in there.asked)
 
 
 def test_a_firewall_that_is_not_open_everywhere(host, there):
-    there.says["packet_filter.lines"] = lambda backend, rule: {
+    there.says["cmha_packet_filter.lines"] = lambda backend, rule: {
         "one": True,
         "other": rule["id"] != "OUTPUT cms2",
     }
@@ -182,7 +182,7 @@ def test_a_firewall_that_is_not_open_everywhere(host, there):
 
 def test_a_firewall_is_asked_in_its_own_words(host, there):
     host.fitness()
-    asked = [each[1:] for each in there.asked if each[0] == "packet_filter.lines"]
+    asked = [each[1:] for each in there.asked if each[0] == "cmha_packet_filter.lines"]
     assert [rule["id"] for _, rule in asked] == [
         "INPUT cms1", "INPUT cms2", "OUTPUT cms1", "OUTPUT cms2",
     ]  # fmt: skip
@@ -190,19 +190,19 @@ def test_a_firewall_is_asked_in_its_own_words(host, there):
 
 
 def test_a_firewall_that_filters_nothing(host, there):
-    there.says["packet_filter.lines"] = lambda backend, rule: {}
+    there.says["cmha_packet_filter.lines"] = lambda backend, rule: {}
     assert host.fitness()["firewall_open"] is True
 
 
 def test_a_firewall_that_is_not_cmhas(host, there):
     there.pillar["firewall"] = {"enabled": False}
-    for looks in ("packet_filter.lines", "packet_filter.active"):
+    for looks in ("cmha_packet_filter.lines", "cmha_packet_filter.active"):
         there.says[looks] = lambda *_: pytest.fail("no rules are declared")
     assert host.fitness()["firewall_open"] is True
 
 
 def test_the_agent_that_cmha_brings_itself(host, there):
-    there.says["resource_agent.installed"] = False
+    there.says["cmha_resource_agent.installed"] = False
     assert host.fitness()["has_agent"] is False
     there.pillar["pairs"]["cms"]["role"] = "agent"
     there.pillar["pairs"]["mgmt"]["role"] = "server"
@@ -251,8 +251,8 @@ CIB = (
 
 
 def test_health(host, there, pure):
-    there.says["sbd.disks_found"] = {"/dev/sbd": "6f1c"}
-    there.says.update({"crm.query": CIB, "corosync.running": True})
+    there.says["cmha_sbd.disks_found"] = {"/dev/sbd": "6f1c"}
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
     found = host.health()
     maintenance = found.pop("maintenance")
     assert (maintenance["on"], maintenance["ours"]) == (False, False)
@@ -309,8 +309,8 @@ DUELISTS = CIB.replace("</resources>", f"{''.join(map(DEVICE_FOR.format, (1, 2))
 )
 def test_hosts_that_would_fence_each_other(host, there, fences, two_node, told):
     status = {**FENCING, "fencing": fences}
-    there.says.update({"crm.query": DUELISTS, "crm.status": status, "corosync.running": True})
-    there.says["corosync.two_node"] = two_node
+    there.says.update({"crm.query": DUELISTS, "crm.status": status, "cmha_corosync.running": True})
+    there.says["cmha_corosync.two_node"] = two_node
     assert len(host.health(KNOWN)["duel"]) == told
     # a half without quorum fences nobody, though it keeps what it runs
     policy = '<nvpair id="q" name="no-quorum-policy" value="{}"/>'
@@ -327,11 +327,11 @@ DEVICE = {"model": "net", "net": {"host": "192.0.2.2", "algorithm": "ffsplit"}}
 
 @pytest.mark.parametrize(("port", "asked"), [({}, 5403), ({"port": 5400}, 5400)])
 def test_a_device_that_is_silent(host, there, port, asked):
-    there.says["qdevice.reaches"] = "Connection refused"
+    there.says["cmha_qdevice.reaches"] = "Connection refused"
     assert host.fitness()["device_silent"] is None
     there.pillar["corosync"] = {"quorum": {"device": {**DEVICE, "net": {**DEVICE["net"], **port}}}}
     assert host.fitness()["device_silent"] == "Connection refused"
-    assert ("qdevice.reaches", "192.0.2.2", asked) in there.asked
+    assert ("cmha_qdevice.reaches", "192.0.2.2", asked) in there.asked
 
 
 @pytest.mark.parametrize(("tls", "wants"), [("on", True), ("off", False)])
@@ -340,12 +340,12 @@ def test_a_node_without_the_certificate_that_it_needs(host, there, tls, wants):
         "quorum": {"device": {**DEVICE, "net": {**DEVICE["net"], "tls": tls}}}
     }
     assert host.fitness()["certified"] is not wants
-    assert (("qdevice.certified", "cmf") in there.asked) is wants
+    assert (("cmha_qdevice.certified", "cmf") in there.asked) is wants
 
 
 @pytest.mark.parametrize("packages", [None, ["fence-mine"]])
 def test_an_agent_whose_package_is_named_is_installed(host, there, packages):
-    there.says["fencing.strangers"] = ["there is no fence_mine"]
+    there.says["cmha_fencing.strangers"] = ["there is no fence_mine"]
     if packages:
         there.pillar["fencing"] = {"packages": packages}
     assert host.fitness()["no_agent"] == ([] if packages else ["there is no fence_mine"])
@@ -353,14 +353,14 @@ def test_an_agent_whose_package_is_named_is_installed(host, there, packages):
 
 @pytest.mark.parametrize(("runs", "device"), [(True, VOTES), (False, None)])
 def test_health_of_a_host_with_a_quorum_device(host, there, runs, device):
-    there.says.update({"crm.query": CIB, "corosync.running": runs})
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": runs})
     there.pillar["corosync"] = {"quorum": {"device": DEVICE}}
     assert host.health()["device"] == device
 
 
 def test_a_device_that_starts_at_boot(host, there):
     there.says.update(
-        {"crm.query": CIB, "services.at_boot": lambda name: name == "corosync-qdevice.service"}
+        {"crm.query": CIB, "cmha_services.at_boot": lambda name: name == "corosync-qdevice.service"}
     )
     assert host.health()["at_boot"] == []
     there.pillar["corosync"] = {"quorum": {"device": DEVICE}}
@@ -369,13 +369,13 @@ def test_a_device_that_starts_at_boot(host, there):
 
 def test_a_service_that_starts_at_boot_is_told_by_its_whole_name(host, there):
     there.pillar["roles"] = {"server": {"service": "cm.server"}}
-    there.says.update({"crm.query": CIB, "services.at_boot": lambda name: name == "cm.server"})
+    there.says.update({"crm.query": CIB, "cmha_services.at_boot": lambda name: name == "cm.server"})
     assert host.health()["at_boot"] == ["cm.server"]
 
 
 def test_a_supervisor_that_starts_at_boot(host, there):
     unit = "cloudera-scm-supervisord"
-    there.says["services.at_boot"] = lambda name: name == unit
+    there.says["cmha_services.at_boot"] = lambda name: name == unit
     assert host._at_boot({**there.mapping(), "supervisors": [unit]}) == [unit]
 
 
@@ -394,8 +394,8 @@ def test_drift_of_the_file_of_memory_of_packages_and_of_the_cib(host, there):
     there.says.update(
         {
             "crm.query": CIB,
-            "corosync.pending": {"changes": {"totem.token": change}, "way": "reload"},
-            "daemons.other_versions": {"corosync": change},
+            "cmha_corosync.pending": {"changes": {"totem.token": change}, "way": "reload"},
+            "cmha_daemons.other_versions": {"corosync": change},
             "crm.plan": lambda *_: {"changes": {"properties:x": change}},
         }
     )
@@ -419,7 +419,7 @@ def test_what_starts_at_boot(host, there):
     there.says.update(
         {
             "crm.query": CIB,
-            "services.at_boot": lambda name: None if name == "pacemaker" else True,
+            "cmha_services.at_boot": lambda name: None if name == "pacemaker" else True,
         }
     )
     assert host.health()["at_boot"] == ["corosync", "cmha-boot", "cloudera-scm-server"]
@@ -445,10 +445,10 @@ def test_pending(host, there, planned, runs):
     change = {"old": "1", "new": "2"}
     there.says.update(
         {
-            "corosync.running": runs != "none",
-            "corosync.cluster": {"is": runs, "runs": runs, "seen": ""},
-            "corosync.pending": {"changes": {"totem.token": change}, "way": "reload"},
-            "daemons.other_versions": {"corosync": change},
+            "cmha_corosync.running": runs != "none",
+            "cmha_corosync.cluster": {"is": runs, "runs": runs, "seen": ""},
+            "cmha_corosync.pending": {"changes": {"totem.token": change}, "way": "reload"},
+            "cmha_daemons.other_versions": {"corosync": change},
         }
     )
     ours = runs == "this pair"
@@ -465,7 +465,7 @@ def test_pending(host, there, planned, runs):
         "unwritten": [],
         "invalid": None,
     }
-    asked = [each[1:] for each in there.asked if each[0] == "corosync.pending"]
+    asked = [each[1:] for each in there.asked if each[0] == "cmha_corosync.pending"]
     assert asked == ([(there.declared(), None) if planned else ()] if ours else [])
 
 
@@ -487,7 +487,7 @@ def test_what_both_hosts_must_get_is_tried_by_corosync_before(host, there, retco
     key = bytes(range(256))
     there.pillar["corosync"] = {"authkey": base64.b64encode(key).decode()}
     there.says["cmha_highstate.for_orchestration"] = ["totem.transport"]
-    host.__salt__["bounded.run"] = corosync
+    host.__salt__["cmha_bounded.run"] = corosync
     found = host.pending(planned=True)
     assert found["unwritten"] == ["totem.transport"]
     line = "cms1: Corosync refuses what pillar has for corosync.conf: "
@@ -503,8 +503,8 @@ def test_a_watchdog_is_compared_with_the_quorum_device(host, there):
         "sync_timeout": 40000,
     }
     there.pillar["corosync"] = {"quorum": {"device": device}}
-    there.says.update({"crm.query": CIB, "crm.status": FENCING, "corosync.running": True})
-    there.says["sbd.too_quick"] = lambda properties, sync_timeout: f"it waits {sync_timeout}"
+    there.says.update({"crm.query": CIB, "crm.status": FENCING, "cmha_corosync.running": True})
+    there.says["cmha_sbd.too_quick"] = lambda properties, sync_timeout: f"it waits {sync_timeout}"
     assert "it waits 40000" in host.health(KNOWN)["drift"]
 
 
@@ -548,7 +548,7 @@ def test_a_secret_is_compared_with_pillar_as_it_is_now(host, there):
 
 def test_a_password_that_differs_is_drift(host, there):
     there.pillar["pairs"]["cms"]["pacemaker"]["primitives"]["fence"] = FENCE
-    there.says.update({"crm.query": CIB, "fencing.unkept_passwords": ["fence-cms2"]})
+    there.says.update({"crm.query": CIB, "cmha_fencing.unkept_passwords": ["fence-cms2"]})
     assert any(
         line.startswith("the password of fence-cms2 isn't as pillar says")
         for line in host.health(KNOWN)["drift"]
@@ -559,7 +559,7 @@ def test_a_password_that_differs_is_drift(host, there):
 def test_a_device_that_only_the_fencer_has_is_drift(host, there, on):
     there.says["crm.query"] = with_fencing(str(int(on)))
     there.says["crm.status"] = {**GOOD, "fencing": on}
-    there.says["fencing.unconfigured"] = ["fence-old"]
+    there.says["cmha_fencing.unconfigured"] = ["fence-old"]
     line = (
         "Pacemaker would fence with fence-old from here, which its configuration doesn't have; on this host: "
         "stonith_admin --deregister fence-old (if this line stays: pkill -KILL -x pacemaker-fence, which "
@@ -575,9 +575,9 @@ def test_what_a_start_did_not_bring(host, there):
         "totem.hold": old,
         "totem.x": old,
     }
-    there.says["corosync.pending"] = {"changes": changes, "way": "together"}
-    there.says["corosync.cluster"] = {"is": "this pair", "runs": "this pair", "seen": ""}
-    there.says["corosync.refused"] = {
+    there.says["cmha_corosync.pending"] = {"changes": changes, "way": "together"}
+    there.says["cmha_corosync.cluster"] = {"is": "this pair", "runs": "this pair", "seen": ""}
+    there.says["cmha_corosync.refused"] = {
         "totem.token": "2",
         "totem.join": None,
         "totem.hold": "3",
@@ -590,9 +590,9 @@ def test_a_plan_is_made_with_the_key_to_come_and_does_not_show_it(host, there):
     key = base64.b64encode(b"k" * 256).decode()
     there.pillar["corosync"] = {"authkey": key}
     there.says["crm.running"] = False
-    there.says["corosync.cluster"] = {"is": "this pair", "runs": "this pair", "seen": ""}
+    there.says["cmha_corosync.cluster"] = {"is": "this pair", "runs": "this pair", "seen": ""}
     found = host.pending(planned=True)
-    ((text, digest),) = (each[1:] for each in there.asked if each[0] == "corosync.pending")
+    ((text, digest),) = (each[1:] for each in there.asked if each[0] == "cmha_corosync.pending")
     assert "crypto_cipher: aes256" in text
     assert digest == hashlib.sha256(b"k" * 256).hexdigest()
     assert key[:60] not in str((found, there.asked, host.fitness(), host.health()))
@@ -623,7 +623,7 @@ def fails(*_):
     [("running", "running"), ("stopped", "stopped"), (fails, "cms1: exit code 4")],
 )
 def test_service(host, there, says, answer):
-    there.says["resource_agent.monitor"] = says
+    there.says["cmha_resource_agent.monitor"] = says
     assert host.service() == answer
 
 
@@ -631,9 +631,11 @@ def test_before_cmhas_agent_is_there_the_service_manager_tells(host, there):
     """On a new host the service may run already, and would be a second one."""
     asked = []
     there.pillar["pairs"]["cms"]["resource"] = "ocf:cm:server"
-    there.says["resource_agent.monitor"] = lambda agent, params: asked.append(agent) or "running"
+    there.says["cmha_resource_agent.monitor"] = lambda agent, params: (
+        asked.append(agent) or "running"
+    )
     for installed in (True, False):
-        there.says["resource_agent.installed"] = lambda agent, found=installed: found
+        there.says["cmha_resource_agent.installed"] = lambda agent, found=installed: found
         assert host.service() == "running"
     assert asked == ["ocf:cm:server", "service:cloudera-scm-server"]
 
@@ -650,7 +652,7 @@ def test_a_wrong_pillar_is_one_line(host, there):
 
 def test_a_master_that_gives_no_pillar_is_one_line_and_hides_nothing(host, there):
     """One of its workers failed when it started, and answers with nothing."""
-    there.says.update({"crm.query": CIB, "corosync.running": True})
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
     good = host.health(KNOWN)
 
     def fails(**_):
@@ -702,7 +704,7 @@ KNOWN = {"resource": "cloudera-scm-server", "service": "cloudera-scm-server", "p
 
 
 def test_a_wrong_pillar_hides_nothing(host, there):
-    there.says.update({"crm.query": CIB, "corosync.running": True})
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
     good = host.health(KNOWN)
     there.pillar["pairs"]["cms"]["role"] = "sever"
     found = host.health(KNOWN)
@@ -713,7 +715,7 @@ def test_a_wrong_pillar_hides_nothing(host, there):
 
 
 def test_a_pillar_that_is_wrong_about_another_pair_only_is_told_and_compared_with(host, there):
-    there.says.update({"crm.query": CIB, "corosync.running": True})
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
     there.conf = there.declared()
     good = host.health(KNOWN)
     for other in ({}, None, {"nodes": 7}, {**there.pillar["pairs"]["mgmt"], "role": "sever"}):
@@ -727,7 +729,7 @@ def test_a_pillar_that_is_wrong_about_another_pair_only_is_told_and_compared_wit
 
 
 def test_a_daemon_that_is_stopped_is_not_waited_for(host, there):
-    there.says["daemons.hanging"] = ["pacemaker-based"]
+    there.says["cmha_daemons.hanging"] = ["pacemaker-based"]
     for name in ("crm.running", "crm.query", "crm.status", "crm_forecast.survival"):
         there.says[name] = lambda *_: pytest.fail("it would wait")
     found = host.health(KNOWN)
@@ -747,7 +749,7 @@ def test_a_daemon_that_is_stopped_is_not_waited_for(host, there):
 @pytest.mark.parametrize("systemd", [True, False])
 def test_a_daemon_that_pacemaker_has_given_up_is_told(host, there, monkeypatch, systemd):
     monkeypatch.setattr(salt.utils.systemd, "booted", lambda: systemd)
-    there.says.update({"crm.query": CIB, "daemons.missing": ["pacemaker-attrd"]})
+    there.says.update({"crm.query": CIB, "cmha_daemons.missing": ["pacemaker-attrd"]})
     found = host.health(KNOWN)
     (line,) = found["recovers"]
     assert line.startswith("pacemaker-attrd doesn't run, and Pacemaker doesn't start it again")
@@ -755,12 +757,12 @@ def test_a_daemon_that_pacemaker_has_given_up_is_told(host, there, monkeypatch, 
     assert (found["hangs"], found["cluster"]) == ([], {**GOOD, "goes_on": False})
 
 
-@pytest.mark.parametrize("name", ["crm.running", "crm.status", "corosync.running"])
+@pytest.mark.parametrize("name", ["crm.running", "crm.status", "cmha_corosync.running"])
 def test_a_tool_that_does_not_come_back_is_told(host, there, name):
     def late(*_):
         raise CommandExecutionError("cms1: x hangs: crm_mon doesn't answer within 4 s")
 
-    there.says.update({"crm.query": CIB, "corosync.running": True, name: late})
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True, name: late})
     found = host.health(KNOWN)
     assert found["hangs"] == ["x hangs: crm_mon doesn't answer within 4 s"]
     assert found["answers"] is True
@@ -812,17 +814,17 @@ def test_nobody_can_simulate(host, there):
 
 def test_why_it_could_not_start_here(host, there):
     told = {**TOLD, "fault": "lsb:x isn't there"}
-    there.says.update({"crm.query": CIB, "resource_agent.seen": told})
+    there.says.update({"crm.query": CIB, "cmha_resource_agent.seen": told})
     assert host.health(KNOWN)["unable"] == ["lsb:x isn't there"]
     service = "cloudera-scm-server"
-    assert ("resource_agent.seen", f"lsb:{service}", {}, service) in there.asked
+    assert ("cmha_resource_agent.seen", f"lsb:{service}", {}, service) in there.asked
 
 
 def test_without_a_cluster_the_service_manager_is_asked(host, there):
     there.says["crm.running"] = False
     host.health(KNOWN)
     service = "cloudera-scm-server"
-    assert ("resource_agent.seen", f"service:{service}", None, service) in there.asked
+    assert ("cmha_resource_agent.seen", f"service:{service}", None, service) in there.asked
 
 
 @pytest.mark.parametrize(
@@ -838,7 +840,7 @@ def test_without_a_cluster_the_service_manager_is_asked(host, there):
     ],
 )
 def test_what_pacemakerd_replaces(host, there, version, name, recovers):
-    there.says.update({"daemons.hanging": [name], "crm.version": version, "crm.query": CIB})
+    there.says.update({"cmha_daemons.hanging": [name], "crm.version": version, "crm.query": CIB})
     found = host.health(KNOWN)
     assert (len(found["hangs"]), len(found["recovers"])) == ((0, 1) if recovers else (1, 0))
 
@@ -855,11 +857,11 @@ def test_the_agents_pair_has_no_settings_of_the_server(host, there):
 
 @pytest.mark.parametrize("function", ["fitness", "health", "pending", "plan", "service"])
 def test_all_is_read_in_the_environment_that_is_meant(host, there, function):
-    there.conf, there.says["corosync.cluster"] = (
+    there.conf, there.says["cmha_corosync.cluster"] = (
         "x",
         {"is": "this pair", "runs": "this pair", "seen": ""},
     )
-    there.says["corosync.running"] = True
+    there.says["cmha_corosync.running"] = True
     getattr(host, function)(saltenv="prod", pillarenv="dev")
     assert there.environments == {"prod"}
     assert there.pillar_of == [{"saltenv": "prod", "pillarenv": "dev"}]
@@ -911,7 +913,7 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
     def problems(properties, starts):
         return ["SBD doesn't start"] * (starts and "stonith-watchdog-timeout" in properties)
 
-    host.__salt__["sbd.problems"] = problems
+    host.__salt__["cmha_sbd.problems"] = problems
     host._properties = lambda cib: {"stonith-watchdog-timeout": "70s"}
     cmha = {"fencing": {"sbd": None}, "pacemaker": {"properties": {}}, "node": {"name": "cms1"}}
     assert host._sbd_unfit(cmha, False, "") == ["SBD doesn't start"]

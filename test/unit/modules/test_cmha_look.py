@@ -28,7 +28,7 @@ def look(load_file):
         module = load_file(
             "_modules/cmha_look.py",
             salt={
-                "corosync.running": lambda: running,
+                "cmha_corosync.running": lambda: running,
                 **{name: function(name, answer) for name, answer in answers.items()},
             },
         )

@@ -35,10 +35,10 @@ def cmha(load_file, formula):
                 "cp.cache_files": cached,
                 "crm.version": lambda: pacemaker,
                 "crm.feature_set": lambda: None,
-                "corosync.major": lambda default, known: major or default,
-                "corosync.version": lambda: corosync,
-                "daemons.to_come": lambda name, wanted: wanted,
-                "packet_filter.active": lambda: active,
+                "cmha_corosync.major": lambda default, known: major or default,
+                "cmha_corosync.version": lambda: corosync,
+                "cmha_daemons.to_come": lambda name, wanted: wanted,
+                "cmha_packet_filter.active": lambda: active,
                 "crm.query": lambda: cib,
             },
             pillar={"cmha": pillar, **({"cmha_only": only} if only else {}), **(beside or {})},
@@ -261,7 +261,7 @@ def test_a_firewall_that_cannot_be_asked_is_one_line(cmha, defaults, formula_yam
     def active():
         raise CommandExecutionError("nft list chains on cms1: no")
 
-    minion.__salt__["packet_filter.active"] = active
+    minion.__salt__["cmha_packet_filter.active"] = active
     mapping = minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))
     assert mapping == {"error": "nft list chains on cms1: no"}
 
@@ -284,7 +284,7 @@ def host(cmha, beside, tmp_path, monkeypatch):
             (tmp_path / file).touch(0o755)
         module = cmha(minion, pillar, **options)
         module.__grains__["init"] = init
-        services = beside(module, "services")["services"]
+        services = beside(module, "cmha_services")["cmha_services"]
         monkeypatch.setattr(services, "_INIT_SCRIPTS", f"{tmp_path}/init.d")
         monkeypatch.setattr(services, "_UNITS", [f"{tmp_path}/etc", f"{tmp_path}/usr"])
         return module
@@ -346,7 +346,7 @@ def test_units_count_before_a_hand_written_script(agent_stop):
 def test_the_units_of_clouderas_supervisor(host, defaults, formula_yaml, case):
     minion, init, files, command, units = case
     module = host(minion, init, files)
-    module.__salt__["services.exec_start"] = {"supervisord": f"{{ argv[]={command} ; }}"}.get
+    module.__salt__["cmha_services.exec_start"] = {"supervisord": f"{{ argv[]={command} ; }}"}.get
     assert module.mapping(defaults, formula_yaml("cmha/platforms.yaml"))["supervisors"] == units
 
 
@@ -484,19 +484,21 @@ def test_what_would_be_installed_decides_before_the_platform(cmha, mapping_of):
     """A newer repository than the distribution's, a version that pillar wants, or a host like another one."""
     pillar = {**SITE, "versions": {"corosync": "1.4.7-1"}}
     module = cmha("cms1", pillar)
-    module.__salt__["corosync.major"] = lambda default, known: int(known[0]) if known else default
-    module.__salt__["daemons.to_come"] = lambda name, wanted: wanted and wanted.split("-")[0]
+    module.__salt__["cmha_corosync.major"] = lambda default, known: (
+        int(known[0]) if known else default
+    )
+    module.__salt__["cmha_daemons.to_come"] = lambda name, wanted: wanted and wanted.split("-")[0]
     assert mapping_of(module)["major"] == 1
-    module.__salt__["corosync.version"] = lambda: "3.1.7"
+    module.__salt__["cmha_corosync.version"] = lambda: "3.1.7"
     assert mapping_of(module)["major"] != 1
 
 
 def test_a_run_of_states_makes_one_mapping(cmha, load_file):
     module = cmha("cms1", SITE)
     asked = []
-    module.__salt__["corosync.version"] = lambda: asked.append(1)
-    bounded = load_file("_modules/bounded.py", context=module.__context__)
-    module.__salt__["bounded.once_a_run"] = bounded.once_a_run
+    module.__salt__["cmha_corosync.version"] = lambda: asked.append(1)
+    bounded = load_file("_modules/cmha_bounded.py", context=module.__context__)
+    module.__salt__["cmha_bounded.once_a_run"] = bounded.once_a_run
     for runs, file_client in enumerate((None, None, "one", "one", "another", "another"), 1):
         module.__context__["fileclient"] = file_client
         assert module.mapped()["cluster_name"] == "cmf"

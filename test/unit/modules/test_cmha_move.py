@@ -85,7 +85,7 @@ def moving(host, clock, answers_from, failures=lambda now: []):
 
     host.__salt__.update(
         {
-            "page.answers": answers,
+            "cmha_page.answers": answers,
             "crm_resource.move": move,
             "crm.started": lambda _: ["x"] if clock.monotonic() > 2 else [],
             "crm.status": lambda: {"failures": failures(clock.monotonic())},
@@ -159,7 +159,7 @@ def test_where_nobody_answers_it_goes_back_to_where_somebody_did(host, clock, se
 
     host.__salt__.update(
         {
-            "page.answers": lambda *_: served and where == ["cms1"],
+            "cmha_page.answers": lambda *_: served and where == ["cms1"],
             "crm_resource.move": move,
             "crm.started": lambda _: list(where),
             "crm.status": lambda: {"failures": []},

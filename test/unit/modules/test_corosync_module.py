@@ -43,7 +43,7 @@ def corosync(load_file, monkeypatch):
 
     def with_answers(says, retcode=0, cib_nodes=(), resources=()):
         module = load_file(
-            "_modules/corosync.py",
+            "_modules/cmha_corosync.py",
             grains={"id": "cms1"},
             salt={
                 "cmd.run_all": lambda *_, **__: {
@@ -182,14 +182,14 @@ def running(load_file, monkeypatch, tmp_path, clock):
             return {"retcode": int(text is None), "stdout": text or "", "stderr": ""}
 
         module = load_file(
-            "_modules/corosync.py",
+            "_modules/cmha_corosync.py",
             grains={"id": "cms1"},
             salt={
                 "cmd.run_all": run_all,
                 "crm.running": lambda: memory is not None,
                 "crm.status": lambda: {"maintenance": maintenance},
-                "daemons.missing": lambda: list(missing),
-                "daemons.stop": lambda name: called.append(f"stop {name}"),
+                "cmha_daemons.missing": lambda: list(missing),
+                "cmha_daemons.stop": lambda name: called.append(f"stop {name}"),
             },
         )
         module.CONF = str(tmp_path / "corosync.conf")
@@ -266,7 +266,7 @@ def test_what_is_noted_of_a_start(running, memory, refused):
 def test_what_a_start_did_not_bring_is_noted_in_its_memory(running, memory, left, noted):
     module = running(memory)
     run, writes = module.__salt__["cmd.run_all"], []
-    module.__salt__["bounded.run"] = lambda command: (
+    module.__salt__["cmha_bounded.run"] = lambda command: (
         writes.append(command) or {"retcode": 0, "stdout": "", "stderr": ""}
         if "-s" in command
         else run(command)
@@ -678,5 +678,5 @@ def test_a_link_that_does_not_work(load_file, monkeypatch, map_, said, broken):
         text = map_ if command[0] != "corosync-cfgtool" else said
         return {"retcode": 0, "stdout": text, "stderr": ""}
 
-    module = load_file("_modules/corosync.py", salt={"cmd.run_all": run_all})
+    module = load_file("_modules/cmha_corosync.py", salt={"cmd.run_all": run_all})
     assert module.broken_links() == broken

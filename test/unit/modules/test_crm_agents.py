@@ -112,7 +112,7 @@ def module(load_file):
 
     module = load_file(
         "_modules/crm_agents.py",
-        salt={"bounded.run": run},
+        salt={"cmha_bounded.run": run},
     )
     module.asked = asked
     return module

@@ -222,7 +222,7 @@ def test_a_refused_change_is_an_error(crm, cluster, monkeypatch):
 @pytest.mark.parametrize("takes_it", [True, False])
 def test_a_patch_that_nobody_answers_for(crm, cluster, takes_it):
     """The configuration tells whether it was taken."""
-    run = crm.__salt__["bounded.run"]
+    run = crm.__salt__["cmha_bounded.run"]
 
     def hang(command, *words, **options):
         if "--patch" not in command:
@@ -232,7 +232,7 @@ def test_a_patch_that_nobody_answers_for(crm, cluster, takes_it):
         said = "cibadmin doesn't answer within 60 s"
         return {"retcode": 124, "stdout": "", "stderr": said, "late": True}
 
-    crm.__salt__["bounded.run"] = hang
+    crm.__salt__["cmha_bounded.run"] = hang
     if takes_it:
         assert list(crm.apply(DECLARED)["changes"]) == [
             "properties:no-quorum-policy",
@@ -559,13 +559,13 @@ def same(one, other):
 
 def test_what_only_tells_is_asked_once_in_a_look(crm, cluster, load_file):
     """``bounded`` knows these commands word by word."""
-    bounded = load_file("_modules/bounded.py")
+    bounded = load_file("_modules/cmha_bounded.py")
     for ask in (crm.status, crm.query, crm.running, crm.node, crm.dc, crm.version, crm.feature_set):
         cluster.commands.clear()
         ask()
         assert cluster.commands
         unknown = [each for each in cluster.commands if not bounded._only_tells(each)]
-        assert not unknown, "write into _TELL of _modules/bounded.py"
+        assert not unknown, "write into _TELL of _modules/cmha_bounded.py"
 
 
 def test_query_of_a_live_cluster(crm, cluster):
@@ -769,6 +769,6 @@ def test_in_a_look_its_own_name_is_known_by_its_number(crm, cluster, number, nam
     nodes = '<node id="1" uname="cms1"/><node id="2" uname="cms2"/>'
     cluster.cib = cluster.cib.replace("<nodes/>", f"<nodes>{nodes}</nodes>")
     said = f"runtime.votequorum.this_node_id (u32) = {number}\n" if number else ""
-    crm.__salt__.update({"bounded.hurried": lambda: True, "corosync.cmap": lambda: said})
+    crm.__salt__.update({"cmha_bounded.hurried": lambda: True, "cmha_corosync.cmap": lambda: said})
     assert crm.node() == name
     assert ("crm_node" in first_words(cluster)) is asked

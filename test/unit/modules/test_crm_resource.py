@@ -49,7 +49,7 @@ def test_what_a_check_means_that_pacemaker_did_not_do(crm_resource, cluster, age
     cluster.cib = cluster.cib.replace("<resources/>", f"<resources>{primitive}</resources>")
     cluster.check = (3, "Manual execution of the systemd standard is unsupported")
     asked = []
-    crm_resource.__salt__["resource_agent.monitor"] = lambda agent: asked.append(agent) or seen
+    crm_resource.__salt__["cmha_resource_agent.monitor"] = lambda agent: asked.append(agent) or seen
     answer = crm_resource.check("cm")
     assert (answer["running"], answer["rc"]) == found
     assert asked == ([agent] if seen else [])

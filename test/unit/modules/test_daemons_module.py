@@ -15,11 +15,11 @@ def daemons(load_file):
     def on(installed=None, repositories=None):
         installed, repositories, calls = installed or {}, repositories or {}, []
         module = load_file(
-            "_modules/daemons.py",
+            "_modules/cmha_daemons.py",
             salt={
                 "pkg.version": lambda name: installed.get(name, ""),
                 "pkg.refresh_db": lambda: calls.append("refresh"),
-                "bounded.hurried": lambda: False,
+                "cmha_bounded.hurried": lambda: False,
                 "pkg.list_repo_pkgs": lambda *names: calls.append("list") or repositories,
             },
         )
@@ -80,7 +80,7 @@ def test_nobody_who_is_in_a_hurry_waits_for_a_package_manager(daemons):
     """As status, which answers in time whatever hangs: a mirror that is away may take minutes."""
     module = daemons()
     module.__salt__["pkg.latest_version"] = asked = Mock(return_value="3.1.7-1")
-    module.__salt__["bounded.hurried"] = lambda: True
+    module.__salt__["cmha_bounded.hurried"] = lambda: True
     assert module.to_come("corosync") is None
     assert module.to_come("corosync", "2.4.5-1") == "2.4.5"
     assert not asked.called
@@ -180,7 +180,7 @@ def test_a_release_without_more_touches_nothing(policy):
 
 
 def test_daemons_that_are_stopped(load_file, tmp_path, monkeypatch):
-    module = load_file("_modules/daemons.py")
+    module = load_file("_modules/cmha_daemons.py")
     monkeypatch.setattr(module, "_PROC", str(tmp_path))
     processes = {
         "1": "1 (systemd) T 0",
@@ -215,7 +215,7 @@ def running(load_file, tmp_path, monkeypatch, clock):
     """The module on a host with processes of these names, as the kernel cuts them; ``later`` start in 2 s."""
 
     def runs(*names, later=()):
-        module = load_file("_modules/daemons.py")
+        module = load_file("_modules/cmha_daemons.py")
 
         def start(name):
             number = str(len(list(tmp_path.iterdir())) + 1)
@@ -278,7 +278,7 @@ def stopping(load_file, monkeypatch, clock):
     def through(*states, systemd=True, runs=True, stops=True):
         asked, left = [], list(states)
         module = load_file(
-            "_modules/daemons.py",
+            "_modules/cmha_daemons.py",
             grains={"id": "cms1"},
             salt={
                 "service.show": lambda name: {"ActiveState": left.pop(0) if left[1:] else left[0]},
@@ -338,8 +338,8 @@ def command(load_file, tmp_path, monkeypatch):
         return {"retcode": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
     module = load_file(
-        "_modules/daemons.py",
-        salt={"bounded.run": run, "pkg.list_pkgs": lambda: packages},
+        "_modules/cmha_daemons.py",
+        salt={"cmha_bounded.run": run, "pkg.list_pkgs": lambda: packages},
         opts={"cachedir": str(tmp_path)},
         grains={"id": "cms1"},
     )
@@ -386,7 +386,7 @@ def test_a_command_that_is_not_there(command, monkeypatch):
 def test_a_daemon_that_is_there_for_good(  # noqa: PLR0917
     load_file, tmp_path, monkeypatch, name, age, state, lasts
 ):
-    module = load_file("_modules/daemons.py")
+    module = load_file("_modules/cmha_daemons.py")
     monkeypatch.setattr(module, "_PROC", str(tmp_path))
     monkeypatch.setattr(module, "_ENDS", 0.1)
     began = (1000 - age) * os.sysconf("SC_CLK_TCK")

@@ -47,16 +47,16 @@ def module(load_file, pure, tmp_path, monkeypatch):
 
         place = str(tmp_path / "fencing")
         module = load_file(
-            "_modules/fencing.py",
+            "_modules/cmha_fencing.py",
             salt={
-                "bounded.run": run,
+                "cmha_bounded.run": run,
                 "crm.plan": lambda declared: {"changes": dict.fromkeys(changes)},
                 "crm.query": lambda: pure("cib.configuration").masked_xml(cib or EMPTY_CIB),
                 "crm.version": lambda: "2.1.5",
-                "sbd.timeout": lambda properties: int(
+                "cmha_sbd.timeout": lambda properties: int(
                     properties.get("stonith-watchdog-timeout", 0)
                 ),
-                "bounded.stretched": lambda seconds: seconds,
+                "cmha_bounded.stretched": lambda seconds: seconds,
                 "crm_agents.parameters": lambda agent: {"plug": {}},
                 "crm_agents.actions": lambda agent: actions,
             },
@@ -234,8 +234,8 @@ def test_the_agent_of_sbd_gets_its_settings_as_from_pacemaker(module, tmp_path, 
 
     (tmp_path / "fence_sbd").symlink_to("fence_x")
     host = module(0)
-    host.__salt__["bounded.run"] = run
-    host.__salt__["sbd.environment"] = lambda: {"SBD_DEVICE": "/dev/a;/dev/b"}
+    host.__salt__["cmha_bounded.run"] = run
+    host.__salt__["cmha_sbd.environment"] = lambda: {"SBD_DEVICE": "/dev/a;/dev/b"}
     assert host.ask(f"stonith:{agent}", {}, "cms2")["works"] is (agent == "fence_sbd")
 
 
@@ -299,14 +299,14 @@ def test_a_drill_gives_a_device_as_long_as_a_crash(module, name, said, seconds):
         asked.append(command)
         return {"retcode": 0, "stdout": "first cms1\nsecond cms1\n", "stderr": ""}
 
-    host.__salt__["bounded.run"] = run
+    host.__salt__["cmha_bounded.run"] = run
     assert host.fence("cms1")["said"] == "first cms1"
     assert asked[0] == ["stonith_admin", "--reboot", "cms1", "--timeout", str(seconds)]
 
 
 def test_a_node_that_was_not_fenced_is_one_line(module):
     host = module(0)
-    host.__salt__["bounded.run"] = lambda command, seconds: {
+    host.__salt__["cmha_bounded.run"] = lambda command, seconds: {
         "retcode": 237,
         "stdout": "",
         "stderr": "Command failed: No such device\n",
@@ -319,7 +319,7 @@ def test_a_node_that_was_not_fenced_is_one_line(module):
 
 def test_nobody_knows_of_a_fencing_that_goes_on(module):
     host = module(0)
-    host.__salt__["bounded.run"] = lambda command, seconds: {
+    host.__salt__["cmha_bounded.run"] = lambda command, seconds: {
         "retcode": 124, "stdout": "", "stderr": "x", "late": True
     }  # fmt: skip
     with pytest.raises(
@@ -422,8 +422,10 @@ def test_pacemaker_is_told_that_a_node_is_off(module, code):
         asked.append(command)
         return {"retcode": code, "stdout": "", "stderr": "no such node"}
 
-    host.__salt__["bounded.run"] = run
-    host.__salt__["corosync.cmap"] = lambda: "runtime.votequorum.wait_for_all_status (u8) = 0\n"
+    host.__salt__["cmha_bounded.run"] = run
+    host.__salt__["cmha_corosync.cmap"] = lambda: (
+        "runtime.votequorum.wait_for_all_status (u8) = 0\n"
+    )
     if code:
         with pytest.raises(
             host.CommandExecutionError,
@@ -443,8 +445,10 @@ def test_corosync_waits_no_longer_for_a_node_that_is_off(module):
         asked.append(command)
         return {"retcode": int("-s" in command), "stdout": "", "stderr": "no access"}
 
-    host.__salt__["bounded.run"] = run
-    host.__salt__["corosync.cmap"] = lambda: "a\nruntime.votequorum.wait_for_all_status (u8) = 1\nb"
+    host.__salt__["cmha_bounded.run"] = run
+    host.__salt__["cmha_corosync.cmap"] = lambda: (
+        "a\nruntime.votequorum.wait_for_all_status (u8) = 1\nb"
+    )
     with pytest.raises(
         host.CommandExecutionError, match="^cms1: it has no quorum still: no access"
     ):
@@ -472,14 +476,14 @@ CIB_WITH_A_DEVICE = (
 def test_devices_that_only_the_fencer_has(module, code, stdout, names):
     host = module(0, cib=CIB_WITH_A_DEVICE)
     answer = {"retcode": code, "stdout": stdout, "stderr": ""}
-    host.__salt__["bounded.run"] = lambda command: answer
+    host.__salt__["cmha_bounded.run"] = lambda command: answer
     assert host.unconfigured() == names
 
 
 def test_a_fencer_that_does_not_say_what_it_holds(module):
     host = module(0, cib=CIB_WITH_A_DEVICE)
     answer = {"retcode": 102, "stdout": "", "stderr": "Could not connect\nto fencer\n"}
-    host.__salt__["bounded.run"] = lambda command: answer
+    host.__salt__["cmha_bounded.run"] = lambda command: answer
     with pytest.raises(
         host.CommandExecutionError,
         match="^cms1: stonith_admin --list-registered fails: Could not connect to fencer$",
@@ -555,7 +559,7 @@ def unknown(load_file):
 
     def found(version, devices):
         salt = {"crm.version": lambda: version}
-        return load_file("_modules/fencing.py", salt=salt).unknown(devices)
+        return load_file("_modules/cmha_fencing.py", salt=salt).unknown(devices)
 
     return found
 

@@ -129,7 +129,7 @@ def maintenance(load_file, crm, crm_resource, cib, cluster):
     functions = "apply query status".split()
     salt = {f"crm.{name}": getattr(crm, name) for name in functions}
     return load_file(
-        "_modules/maintenance.py",
+        "_modules/cmha_maintenance.py",
         salt={**salt, "crm_resource.wait": crm_resource.wait},
         grains={"id": "cms1"},
     )
@@ -218,16 +218,16 @@ def there():
 def ended(load_file, clock, there):
     def run(test=False, timeout=120, state="left", **how):
         module = load_file(
-            "_states/maintenance.py",
+            "_states/cmha_maintenance.py",
             opts={"test": test},
             salt={
-                "maintenance.status": lambda: there.mode,
-                "maintenance.leave": there.end,
-                "maintenance.ends": lambda resource: there.wants,
+                "cmha_maintenance.status": lambda: there.mode,
+                "cmha_maintenance.leave": there.end,
+                "cmha_maintenance.ends": lambda resource: there.wants,
                 "sbd_devices.missing": lambda xml: there.unsafe,
-                "maintenance.enter": lambda: there.mode.update(on=True, ours=True),
+                "cmha_maintenance.enter": lambda: there.mode.update(on=True, ours=True),
                 "crm.running": lambda: there.runs,
-                "fencing.on": lambda xml: there.fences,
+                "cmha_fencing.on": lambda xml: there.fences,
                 "crm.query": str,
                 "crm.status": there.status,
                 "crm.settled": lambda: there.settled,
@@ -271,7 +271,7 @@ def test_what_pacemaker_would_do_then(load_file, pure):
         for action, what in (("Recover", "cm"), ("Move", "cm"), ("Stop", "other"), ("Start", "cm"))
     ]
     module = load_file(
-        "_modules/maintenance.py",
+        "_modules/cmha_maintenance.py",
         salt={"crm.query": lambda: xml(**OURS), "crm.plan": lambda *_: {"effects": effects}},
         utils={
             "cib.configuration.maintenance": pure("cib.configuration").maintenance,

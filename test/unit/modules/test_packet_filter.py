@@ -151,7 +151,7 @@ def module(load_file, pure, there, monkeypatch):
     rooms = pure("corosync.firewall_syntax")
     utils = {f"corosync.firewall_syntax.{name}": getattr(rooms, name) for name in vars(rooms)}
     module = load_file(
-        "_modules/packet_filter.py", salt=there.salt(), utils=utils, grains={"id": "cms1"}
+        "_modules/cmha_packet_filter.py", salt=there.salt(), utils=utils, grains={"id": "cms1"}
     )
     monkeypatch.setattr(module, "_UFW_CONF", str(there.conf))
     monkeypatch.setattr(module.salt.utils.path, "which", lambda name: name in there.programs)
@@ -420,12 +420,12 @@ def states(load_file, module, there, files):
             "iptables.save": save,
             "service.systemctl_reload": files.reload,
             **{
-                f"packet_filter.{name}": getattr(module, name)
+                f"cmha_packet_filter.{name}": getattr(module, name)
                 for name in ("lines", "allow", "withdraw", "nft_script", "saved")
             },
         }
         return load_file(
-            "_states/packet_filter.py",
+            "_states/cmha_packet_filter.py",
             salt=salt,
             states={
                 "file.managed": lambda path, **how: files.managed(path, test=test, **how),

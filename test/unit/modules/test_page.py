@@ -11,7 +11,7 @@ from pages import encrypted, is_old, serving, wants_certificate
 
 @pytest.fixture
 def page(load_file):
-    return load_file("_modules/page.py")
+    return load_file("_modules/cmha_page.py")
 
 
 @contextlib.contextmanager

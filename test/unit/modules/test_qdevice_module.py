@@ -60,10 +60,10 @@ def node(load_file, tmp_path, monkeypatch):
         return service["restarts"]
 
     module = load_file(
-        "_modules/qdevice.py",
+        "_modules/cmha_qdevice.py",
         salt={
             "cmd.run_all": run,
-            "services.seen": lambda daemon: {"active": service["runs"]},
+            "cmha_services.seen": lambda daemon: {"active": service["runs"]},
             "service.restart": restart,
         },
         utils={"pillar.platform.service": lambda daemon, init: f"{daemon}.service"},
@@ -204,7 +204,7 @@ def test_an_attempt_that_was_not_finished_replaces_no_certificate(node):
     ],
 )
 def test_a_device_that_the_cluster_has_is_the_one_on_that_host(node, pure, cmap, is_new):
-    node.module.__salt__["corosync.cmap"] = lambda: cmap
+    node.module.__salt__["cmha_corosync.cmap"] = lambda: cmap
     node.module.library["corosync.conf.memory"] = pure("corosync.conf").memory
     node.module.library["corosync.quorum_device.is_held"] = pure("corosync.quorum_device").is_held
     assert node.module.is_new("192.0.2.2", 5403) is is_new

@@ -20,7 +20,7 @@ def run_all(command, env=None, **_):
 @pytest.fixture
 def module(load_file, beside, tmp_path, monkeypatch):
     module = load_file(
-        "_modules/resource_agent.py",
+        "_modules/cmha_resource_agent.py",
         grains={"id": "mgmt1"},
         salt={
             "cmd.run_all": run_all,
@@ -29,7 +29,7 @@ def module(load_file, beside, tmp_path, monkeypatch):
         },
     )
     module.library = {}
-    beside(module, "services")
+    beside(module, "cmha_services")
     monkeypatch.setattr(module, "_OCF_ROOT", str(tmp_path))
     return module
 
@@ -90,9 +90,9 @@ def test_a_standard_that_cannot_be_asked(module):
 )
 def test_the_state_passes_the_error_on(load_file, module, name, test, result):
     state = load_file(
-        "_states/resource_agent.py",
+        "_states/cmha_resource_agent.py",
         opts={"test": test},
-        salt={"resource_agent.monitor": module.monitor},
+        salt={"cmha_resource_agent.monitor": module.monitor},
     )
     ret = state.answers(name)
     assert (ret["result"], ret["changes"]) == (result, {})
@@ -102,9 +102,9 @@ def test_the_state_passes_the_error_on(load_file, module, name, test, result):
 def test_the_state_says_what_the_agent_answered(load_file, module, agent):
     agent("exit 7")
     state = load_file(
-        "_states/resource_agent.py",
+        "_states/cmha_resource_agent.py",
         opts={"test": False},
-        salt={"resource_agent.monitor": module.monitor},
+        salt={"cmha_resource_agent.monitor": module.monitor},
     )
     ret = state.answers("ocf:cm:agent")
     assert (ret["result"], ret["comment"]) == (True, "ocf:cm:agent answers: stopped")
@@ -217,7 +217,7 @@ def test_an_init_script_that_is_a_directory(module, script, tmp_path):
 def systemd(module):
     """Starts the services here, and tells of those that it is given."""
     units, calls = {}, []
-    run = module.__salt__["bounded.run"]
+    run = module.__salt__["cmha_bounded.run"]
 
     def answer(command, **options):
         calls.append(command)
@@ -229,7 +229,7 @@ def systemd(module):
         return {"retcode": 0, "stdout": told, "stderr": ""}
 
     module.__grains__["init"] = "systemd"
-    module.__salt__["bounded.run"] = answer
+    module.__salt__["cmha_bounded.run"] = answer
     module.__salt__["service.status"] = module.__salt__["service.available"] = None
     units["masked"] = "LoadState=masked\nActiveState=inactive\nMainPID=0"
     units["runs"] = "LoadState=loaded\nActiveState=active\nMainPID=0"

@@ -38,7 +38,7 @@ def sbd_disk(load_file, monkeypatch):
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         return {"retcode": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
-    module = load_file("_modules/sbd_disk.py", salt={"bounded.run": run})
+    module = load_file("_modules/sbd_disk.py", salt={"cmha_bounded.run": run})
     module.creates, module.ran = head(), []
     monkeypatch.setattr(module, "stat", SimpleNamespace(S_ISBLK=lambda mode: mode & DISK))
     return module
@@ -104,5 +104,5 @@ def test_what_is_no_disk(sbd_disk, tmp_path):
 
 def test_a_disk_that_is_lost_does_not_answer(sbd_disk, disk):
     late = {"retcode": 124, "stdout": "", "stderr": "od took longer than 60 s"}
-    sbd_disk.__salt__["bounded.run"] = lambda command: late
+    sbd_disk.__salt__["cmha_bounded.run"] = lambda command: late
     assert sbd_disk.unfit(disk) == f"{disk} can't be read: od took longer than 60 s"

@@ -22,10 +22,10 @@ class Disks(dict):
 def sbd(load_file, tmp_path):
     """The module on a host where SBD runs."""
     module = load_file(
-        "_modules/sbd.py",
+        "_modules/cmha_sbd.py",
         salt={
-            "services.at_boot": lambda name: name == "sbd" and module.enabled,
-            "bounded.run": lambda command: {"stdout": module.units[" ".join(command)]},
+            "cmha_services.at_boot": lambda name: name == "sbd" and module.enabled,
+            "cmha_bounded.run": lambda command: {"stdout": module.units[" ".join(command)]},
             "sbd_disk.head": lambda disk: module.disks[disk],
             "sbd_disk.unfit": lambda disk, watchdog: module.unfit_disks.get((disk, watchdog)),
             "started_with.note": lambda what, daemon, now: module.noted.append(now),
@@ -48,7 +48,7 @@ def devices(load_file, sbd):
     """The module for fence devices on that host."""
     sbd.__salt__.update(
         {
-            f"sbd.{name}": getattr(sbd, name)
+            f"cmha_sbd.{name}": getattr(sbd, name)
             for name in "running watched read_disks slot slot_taken goes_by_quorum timeout".split()
         }
     )

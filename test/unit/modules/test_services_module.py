@@ -16,10 +16,10 @@ def services(load_file, tmp_path, monkeypatch):
         return {"retcode": 0, "stdout": "", "stderr": "", **module.says.get(command[1], {})}
 
     module = load_file(
-        "_modules/services.py",
+        "_modules/cmha_services.py",
         grains={"init": "systemd"},
         salt={
-            "bounded.run": run,
+            "cmha_bounded.run": run,
             "service.available": lambda name: name != "missing",
             "service.status": lambda name: True,
             "service.enabled": lambda name: True,
@@ -67,7 +67,7 @@ def test_a_systemd_that_tells_nothing(services):
 
 
 def test_in_a_hurry_nobody_is_asked_without_a_limit(services):
-    services.__salt__["bounded.hurried"] = lambda: True
+    services.__salt__["cmha_bounded.hurried"] = lambda: True
     services.__salt__["service.available"] = services.__salt__["service.enabled"] = None
     for asked in (services.seen, services.at_boot):
         with pytest.raises(CommandExecutionError, match="^systemd doesn't tell of x: nothing"):

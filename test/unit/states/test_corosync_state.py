@@ -19,10 +19,13 @@ def states(load_file):
             return {"is": whose, "runs": whose, "seen": "nodes in the CIB: alpha; members: none"}
 
         return load_file(
-            "_states/corosync.py",
+            "_states/cmha_corosync.py",
             opts={"test": test},
             grains={"id": "cms1"},
-            salt={"corosync.cluster": cluster, "corosync.remove_packaged_cluster": removes},
+            salt={
+                "cmha_corosync.cluster": cluster,
+                "cmha_corosync.remove_packaged_cluster": removes,
+            },
         )
 
     return on_a_host_of
@@ -82,13 +85,13 @@ def left(load_file):
 
     def on_a_host_with(remains=(), running=False, test=False, sets_aside=never):
         return load_file(
-            "_states/corosync.py",
+            "_states/cmha_corosync.py",
             opts={"test": test},
             grains={"id": "cms1"},
             salt={
-                "corosync.running": lambda: running,
-                "corosync.remains": lambda key_file: list(remains) if key_file == KEY else [],
-                "corosync.set_aside": sets_aside,
+                "cmha_corosync.running": lambda: running,
+                "cmha_corosync.remains": lambda key_file: list(remains) if key_file == KEY else [],
+                "cmha_corosync.set_aside": sets_aside,
             },
         )
 
@@ -135,7 +138,7 @@ def keyed(load_file):
             return {"in_pillar": in_pillar, "there": there, "changes": changes or {}}
 
         return load_file(
-            "_states/corosync.py",
+            "_states/cmha_corosync.py",
             opts={"test": test},
             grains={"id": "cms1"},
             salt={"corosync_authkey.compared": look, "corosync_authkey.place": places},
@@ -210,10 +213,10 @@ def test_what_it_was_started_with_is_taken_in(load_file, left, test, result, com
         return left
 
     module = load_file(
-        "_states/corosync.py",
+        "_states/cmha_corosync.py",
         opts={"test": test},
         grains={"id": "cms1"},
-        salt={"corosync.note_refused": note_refused},
+        salt={"cmha_corosync.note_refused": note_refused},
     )
     ret = module.applied("cmf")
     assert (ret["result"], ret["changes"]) == (result, {})

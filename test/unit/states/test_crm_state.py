@@ -138,7 +138,7 @@ def test_a_host_that_hears_nobody_starts_nothing(state, cluster, members, left):
     assert (state.joined("cms", NODES)["result"], left) == (None, [])
     state.opts["test"] = False
     result = state.joined("cms", NODES, timeout=5)
-    assert (result["result"], result["changes"], left) == (False, {}, ["corosync.leave"])
+    assert (result["result"], result["changes"], left) == (False, {}, ["cmha_corosync.leave"])
     assert (
         "wasn't started, since within 5 s cms2 (10.1.0.12, nodeid 2) hasn't joined"
         in result["comment"]
@@ -183,7 +183,7 @@ def test_while_pacemaker_misses_a_node_corosync_is_asked_only_to_say_why(state, 
     cluster.mon = cluster.mon.replace('name="cms2" id="2" online="true"', 'name="cms2" id="2"')
     del members[2]
     asked = []
-    state.__salt__["corosync.members"] = lambda: asked.append("members") or members
+    state.__salt__["cmha_corosync.members"] = lambda: asked.append("members") or members
     said = state.online("cms", NODES, timeout=5)["comment"]
     assert "cms2 (10.1.0.12, nodeid 2) hasn't joined" in said
     assert "cms2 is offline in Pacemaker" in said

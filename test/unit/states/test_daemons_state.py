@@ -33,24 +33,24 @@ class Host:
                 "service.masked": lambda name, runtime: runtime and name in self.masked,
             },
             "sysvinit": {
-                "daemons.hold_back": self.masked.update,
-                "daemons.release": self.masked.clear,
+                "cmha_daemons.hold_back": self.masked.update,
+                "cmha_daemons.release": self.masked.clear,
             },
         }
         return {
             **masks[init],
-            "services.there": lambda name: name in self.available,
-            "services.seen": lambda name: self.seen(name, init),
-            "services.at_boot": lambda name: (
+            "cmha_services.there": lambda name: name in self.available,
+            "cmha_services.seen": lambda name: self.seen(name, init),
+            "cmha_services.at_boot": lambda name: (
                 name in self.enabled if name in self.available else None
             ),
-            "services.has_unit": lambda name: name in self.units,
-            "services.switch_unit": self.switch_unit,
+            "cmha_services.has_unit": lambda name: name in self.units,
+            "cmha_services.switch_unit": self.switch_unit,
             "service.disable": self.disable,
             "pkg.version": lambda name: "1" if self.complete and self.available else "",
             "service.systemctl_reload": self.reload,
-            "daemons.other_versions": self.other_versions,
-            "daemons.doesnt_run": lambda command: f"{command} fails" if self.crm else None,
+            "cmha_daemons.other_versions": self.other_versions,
+            "cmha_daemons.doesnt_run": lambda command: f"{command} fails" if self.crm else None,
         }
 
     def states(self):
@@ -127,7 +127,7 @@ class Host:
 def daemons(load_file, request):
     def on(host, test=False):
         return load_file(
-            "_states/daemons.py",
+            "_states/cmha_daemons.py",
             opts={"test": test},
             grains={"id": "cms1", "init": request.param, "os_family": "Debian"},
             salt=host.salt(request.param),
@@ -161,7 +161,7 @@ def test_what_its_package_started_all_the_same_is_told(daemons):
     host = Host(present=("corosync", "pacemaker"))
     host.complete, host.mask = False, lambda name, runtime: None
     module = daemons(host)
-    module.__salt__["daemons.hold_back"] = lambda daemons: None
+    module.__salt__["cmha_daemons.hold_back"] = lambda daemons: None
     ret = install(module)
     assert ret["result"] is False
     assert "corosync was started by its package on cms1; stop it" in ret["comment"]
@@ -444,7 +444,9 @@ def left_to_people(load_file, tmp_path):
         "ini.get_option": ini.get_option,
         "ini.set_option": ini.set_option,
     }
-    module = load_file("_states/daemons.py", salt=salt, opts={"test": False}, grains={"id": "cms1"})
+    module = load_file(
+        "_states/cmha_daemons.py", salt=salt, opts={"test": False}, grains={"id": "cms1"}
+    )
     file = tmp_path / "automatic.conf"
     return module, file, lambda *names: module.upgraded_by_people(str(file), "excludepkgs", names)
 

@@ -38,20 +38,22 @@ def state(load_file):
     ):
         asked = []
         return load_file(
-            "_states/fencing.py",
+            "_states/cmha_fencing.py",
             salt={
                 "crm.running": lambda: running,
-                "fencing.there": lambda nodes: DEVICES if nodes == ["cms1", "cms2"] else {},
-                "fencing.undeclared": lambda devices: left,
-                "fencing.unknown": lambda devices: list(unknown),
-                "fencing.unproven": lambda devices: list(new),
-                "fencing.ask": lambda agent, params, target, device: asked.append(device) or answer,
+                "cmha_fencing.there": lambda nodes: DEVICES if nodes == ["cms1", "cms2"] else {},
+                "cmha_fencing.undeclared": lambda devices: left,
+                "cmha_fencing.unknown": lambda devices: list(unknown),
+                "cmha_fencing.unproven": lambda devices: list(new),
+                "cmha_fencing.ask": lambda agent, params, target, device: (
+                    asked.append(device) or answer
+                ),
                 "sbd_devices.useless": lambda agent, params, time: unwatched or slow,
                 "sbd_devices.misses": lambda agent, params: misses,
                 "sbd_devices.missing": lambda xml: list(unsafe),
                 "crm.query": str,
-                "fencing.keep_passwords": lambda: list(unkept),
-                "fencing.unkept_passwords": lambda: list(unkept),
+                "cmha_fencing.keep_passwords": lambda: list(unkept),
+                "cmha_fencing.unkept_passwords": lambda: list(unkept),
             },
             opts={"test": test},
             grains={"id": "cms1"},
@@ -199,7 +201,7 @@ def delayed(load_file, pure):
             "cib.configuration.model": cib.model,
             "fencing.devices.duel": pure("fencing.devices").duel,
         }
-        host = load_file("_states/fencing.py", salt=salt, utils=utils, opts={"test": test})
+        host = load_file("_states/cmha_fencing.py", salt=salt, utils=utils, opts={"test": test})
         return host.delayed(
             "cmf", {"primitives": dict.fromkeys(("fence-cms1", "new"), WAITS)}, NODES
         )
@@ -246,7 +248,7 @@ def test_a_cluster_that_takes_no_delay_stays_as_it_is(delayed):
     ],
 )
 def test_an_old_agent_gets_no_delay_that_only_the_new_one_knows(load_file, agent, delays, given):
-    had = load_file("_states/fencing.py")._had({"a": {"agent": agent}}, {"a": delays})
+    had = load_file("_states/cmha_fencing.py")._had({"a": {"agent": agent}}, {"a": delays})
     assert had == ({"a": {"agent": agent, "params": given}} if given else {})
 
 

@@ -84,10 +84,10 @@ def minion():
 @pytest.fixture
 def state(load_file, minion):
     opts = {"config_dir": "/etc/salt", "default_include": "minion.d/*.conf", "test": False}
-    bounded = load_file("_modules/bounded.py", context=minion.context)
+    bounded = load_file("_modules/cmha_bounded.py", context=minion.context)
     module = load_file(
-        "_states/minion_beacon.py",
-        salt={**minion.salt(), "bounded.once_a_run": bounded.once_a_run},
+        "_states/cmha_minion_beacon.py",
+        salt={**minion.salt(), "cmha_bounded.once_a_run": bounded.once_a_run},
         states=minion.states(),
         opts=opts,
         context=minion.context,

@@ -8,14 +8,14 @@ def state(load_file, clock):
     def on(statuses=(), certified=True, test=False, is_new=True, dead=None):
         left = list(statuses)
         module = load_file(
-            "_states/qdevice.py",
+            "_states/cmha_qdevice.py",
             salt={
-                "qdevice.certified": lambda name: certified and name == "cmf",
-                "qdevice.reaches": lambda host, port: (
+                "cmha_qdevice.certified": lambda name: certified and name == "cmf",
+                "cmha_qdevice.reaches": lambda host, port: (
                     dead if isinstance(left[0], dict) else left.pop(0) if len(left) > 1 else left[0]
                 ),
-                "qdevice.is_new": lambda host, port: is_new,
-                "qdevice.status": lambda: left.pop(0) if len(left) > 1 else left[0],
+                "cmha_qdevice.is_new": lambda host, port: is_new,
+                "cmha_qdevice.status": lambda: left.pop(0) if len(left) > 1 else left[0],
             },
             opts={"test": test},
             grains={"id": "cms1"},

@@ -23,11 +23,11 @@ def sbd(load_file):
         return {"result": True}
 
     module = load_file(
-        "_states/sbd.py",
+        "_states/cmha_sbd.py",
         salt={
-            "sbd.unfit": lambda wanted: wanted["wrong"],
-            "sbd.remember": lambda: module.calls.append("remembered"),
-            "sbd.gives_time": lambda settings, test: module.waits,
+            "cmha_sbd.unfit": lambda wanted: wanted["wrong"],
+            "cmha_sbd.remember": lambda: module.calls.append("remembered"),
+            "cmha_sbd.gives_time": lambda settings, test: module.waits,
             "file.file_exists": lambda path: False,
             "sbd_disk.unfit": lambda disk, watchdog: module.wrong.get(disk),
             "sbd_disk.head": lambda disk: module.disks[disk],

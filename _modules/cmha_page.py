@@ -8,6 +8,12 @@ import http.client
 import ssl
 import threading
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 
 def __virtual__():
     return True
@@ -31,7 +37,7 @@ def answers(port, address="127.0.0.1", seconds=5):
 
     .. code-block:: bash
 
-        salt cms1 page.answers 7180
+        salt cms1 cmha_page.answers 7180
     """
     said = []
     asker = threading.Thread(
@@ -77,3 +83,6 @@ def _status(connection):
     with contextlib.closing(connection):
         connection.request("GET", "/")
         return connection.getresponse().status
+
+
+doors.add_old_names(globals())

@@ -11,6 +11,12 @@ import os
 import salt.utils.files
 import salt.utils.yaml
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 # In __context__: the running minion's beacons, and the file client of the run of states in which it was asked
 _RUNNING = "cmha.beacons"
 
@@ -113,7 +119,7 @@ def _applied_to_minion(ret, name, wanted, tell):
 
 def _running():
     """The running minion's beacons. It takes its time to answer."""
-    return __salt__["bounded.once_a_run"](
+    return __salt__["cmha_bounded.once_a_run"](
         _RUNNING, lambda: __salt__["beacons.list"](return_yaml=False)
     )
 
@@ -123,3 +129,6 @@ def _add(name, wanted):
     __salt__["saltutil.refresh_beacons"]()
     is_there = name in __salt__["beacons.list"](return_yaml=False)
     return __salt__["beacons.modify" if is_there else "beacons.add"](name, wanted)
+
+
+doors.add_old_names(globals())

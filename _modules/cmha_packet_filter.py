@@ -18,6 +18,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.corosync import firewall_syntax as packet_rules
+from _cmha.released import doors
 
 _UFW_CONF = "/etc/ufw/ufw.conf"
 
@@ -50,7 +51,7 @@ def active():
 
     .. code-block:: bash
 
-        salt cms1 packet_filter.active
+        salt cms1 cmha_packet_filter.active
     """
     ways = {
         "firewalld": ("firewall-cmd", lambda: _runs("firewalld")),
@@ -82,9 +83,10 @@ def lines(backend, rule):
 
     .. code-block:: bash
 
-        salt cms1 packet_filter.lines ufw '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
+        salt cms1 cmha_packet_filter.lines ufw \\
+            '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
     """
-    with __salt__["bounded.look"]():
+    with __salt__["cmha_bounded.look"]():
         return {place.line: place.there for place in _places(backend, rule)}
 
 
@@ -100,7 +102,8 @@ def allow(backend, rule):
 
     .. code-block:: bash
 
-        salt cms1 packet_filter.allow ufw '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
+        salt cms1 cmha_packet_filter.allow ufw \\
+            '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
     """
     for place in list(_places(backend, rule)):
         if place.is_late:
@@ -120,7 +123,7 @@ def withdraw(backend, rule):
 
     .. code-block:: bash
 
-        salt cms1 packet_filter.withdraw ufw \\
+        salt cms1 cmha_packet_filter.withdraw ufw \\
             '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
     """
     for place in list(_places(backend, rule)):
@@ -141,7 +144,7 @@ def nft_script(rules, before=""):
 
     .. code-block:: bash
 
-        salt cms1 packet_filter.nft_script \\
+        salt cms1 cmha_packet_filter.nft_script \\
             '[{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}]'
     """
     return packet_rules.nft_script(_said("nft", "list", "chains"), rules, _has_iptables(), before)
@@ -162,7 +165,7 @@ def saved(path, rules):
 
     .. code-block:: bash
 
-        salt cms1 packet_filter.saved /etc/iptables/rules.v4 \\
+        salt cms1 cmha_packet_filter.saved /etc/iptables/rules.v4 \\
             '[{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}]'
     """
     text = _read(path)
@@ -218,9 +221,9 @@ def _of_iptables(command, rule):
 
 def _iptables_does(command, *words):
     """Salt's own module would wait without an end for somebody who has the lock."""
-    answer = __salt__["bounded.run"]([command, "-w", *words])
+    answer = __salt__["cmha_bounded.run"]([command, "-w", *words])
     if answer["retcode"] == _USAGE:  # before 1.4.20 nobody waits
-        answer = __salt__["bounded.run"]([command, *words])
+        answer = __salt__["cmha_bounded.run"]([command, *words])
     return (answer["stderr"] or answer["stdout"]).strip()
 
 
@@ -299,11 +302,11 @@ _BACKENDS = {"iptables": _iptables, "nftables": _nftables, "firewalld": _firewal
 
 
 def _runs(service):
-    return __salt__["services.seen"](service)["active"]
+    return __salt__["cmha_services.seen"](service)["active"]
 
 
 def _is_on(service):
-    return _runs(service) or bool(__salt__["services.at_boot"](service))
+    return _runs(service) or bool(__salt__["cmha_services.at_boot"](service))
 
 
 def _nft_chains(rule=None):
@@ -336,8 +339,11 @@ def _said(*command):
 
 
 def _answered(*command):
-    answer = __salt__["bounded.run"](list(command))
+    answer = __salt__["cmha_bounded.run"](list(command))
     if answer["retcode"]:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["failed"]
         raise CommandExecutionError(f"{' '.join(command)} on {__grains__['id']}: {said[0]}")
     return answer
+
+
+doors.add_old_names(globals())

@@ -4,6 +4,12 @@ SBD as pillar sets it up: its settings, and the disks by which hosts fence each 
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 
 def __virtual__():
     return True
@@ -24,7 +30,7 @@ def can_run(name, wanted):
           sbd.can_run:
             - wanted: {settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}
     """
-    wrong = __salt__["sbd.unfit"](wanted)
+    wrong = __salt__["cmha_sbd.unfit"](wanted)
     return {
         "name": name,
         "result": not wrong,
@@ -52,7 +58,7 @@ def configured(name, settings):
     """
     how = {"key_values": settings, "separator": "=", "uncomment": "#", "append_if_not_found": True}
     try:
-        if not __salt__["sbd.gives_time"](settings, test=__opts__["test"]):
+        if not __salt__["cmha_sbd.gives_time"](settings, test=__opts__["test"]):
             said = "the cluster doesn't run, and has to wait longer before its watchdogs do: later"
             return {"name": name, "result": True, "changes": {}, "comment": said}
     except CommandExecutionError as error:
@@ -60,7 +66,7 @@ def configured(name, settings):
     if __opts__["test"]:
         # its package may be yet to come
         return __states__["file.keyvalue"](name, ignore_if_missing=True, **how)
-    __salt__["sbd.remember"]()
+    __salt__["cmha_sbd.remember"]()
     if __salt__["file.file_exists"](name):
         # nothing but an end of its last line, which what is new would join
         __salt__["file.append"](name)
@@ -112,3 +118,6 @@ def disks_prepared(name, disks, watchdog=None, here=True):
         "result": None if __opts__["test"] else True,
         "changes": {disk: {"old": "empty", "new": "prepared for SBD"} for disk in new},
     }
+
+
+doors.add_old_names(globals())

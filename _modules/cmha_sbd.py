@@ -18,6 +18,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import values as cib_values
+from _cmha.released import doors
 
 # Where a distribution keeps its settings, and where its process says that it runs
 _SETTINGS = ("/etc/sysconfig/sbd", "/etc/default/sbd")
@@ -60,13 +61,13 @@ def problems(properties, starts=False):
 
     .. code-block:: bash
 
-        salt cms1 sbd.problems '{stonith-watchdog-timeout: 10s}'
+        salt cms1 cmha_sbd.problems '{stonith-watchdog-timeout: 10s}'
     """
     wanted = timeout(properties)
     if not wanted:
         return []
     name, value = _said(properties)
-    there = __salt__["services.at_boot"](_SERVICE) if starts else running()
+    there = __salt__["cmha_services.at_boot"](_SERVICE) if starts else running()
     if not there:
         doing = "start with Corosync" if starts else "run"
         return [
@@ -97,7 +98,7 @@ def unfit(wanted):
 
     .. code-block:: bash
 
-        salt cms1 sbd.unfit '{settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}'
+        salt cms1 cmha_sbd.unfit '{settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}'
     """
     watchdog = wanted["settings"]["SBD_WATCHDOG_DEV"]
     found = [__salt__["sbd_disk.unfit"](disk, wanted["timeout"]) for disk in wanted["disks"]]
@@ -125,7 +126,7 @@ def pending(wanted):
 
     .. code-block:: bash
 
-        salt cms1 sbd.pending '{settings: {SBD_WATCHDOG_TIMEOUT: "15"}, disks: [], timeout: 15}'
+        salt cms1 cmha_sbd.pending '{settings: {SBD_WATCHDOG_TIMEOUT: "15"}, disks: [], timeout: 15}'
     """
     if not wanted:
         return {}
@@ -156,7 +157,8 @@ def disks_found(wanted):
 
     .. code-block:: bash
 
-        salt cms1 sbd.disks_found '{settings: {}, disks: [/dev/disk/by-id/scsi-3600a0b80], timeout: null}'
+        salt cms1 cmha_sbd.disks_found \\
+            '{settings: {}, disks: [/dev/disk/by-id/scsi-3600a0b80], timeout: null}'
     """
     return {disk: _head(disk).get("id") for disk in (wanted or {}).get("disks", ())}
 
@@ -177,7 +179,7 @@ def gives_time(settings, test=False):
 
     .. code-block:: bash
 
-        salt cms1 sbd.gives_time '{SBD_WATCHDOG_TIMEOUT: "35"}' test=True
+        salt cms1 cmha_sbd.gives_time '{SBD_WATCHDOG_TIMEOUT: "35"}' test=True
     """
     there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
     waits, needs = timeout(there), int(settings["SBD_WATCHDOG_TIMEOUT"])
@@ -202,7 +204,7 @@ def remember():
 
     .. code-block:: bash
 
-        salt cms1 sbd.remember
+        salt cms1 cmha_sbd.remember
     """
     __salt__["started_with.note"](*_READS, _ours())
 
@@ -234,7 +236,7 @@ def too_quick(properties, sync_timeout):
 
     .. code-block:: bash
 
-        salt cms1 sbd.too_quick '{stonith-watchdog-timeout: 70s}' 30000
+        salt cms1 cmha_sbd.too_quick '{stonith-watchdog-timeout: 70s}' 30000
     """
     needs = _watchdogs_time()
     if (
@@ -261,7 +263,7 @@ def watched():
 
     .. code-block:: bash
 
-        salt cms1 sbd.watched
+        salt cms1 cmha_sbd.watched
     """
     named = cmha_sbd.listed(_setting("SBD_DEVICE", ""))
     return named + _DISK_OPTION.findall(_setting("SBD_OPTS", ""))
@@ -278,7 +280,7 @@ def environment():
 
     .. code-block:: bash
 
-        salt cms1 sbd.environment
+        salt cms1 cmha_sbd.environment
     """
     settings = {name: _setting(name, "") for name in ("SBD_DEVICE", "SBD_OPTS")}
     return {name: value for name, value in settings.items() if value}
@@ -295,7 +297,7 @@ def read_disks():
 
     .. code-block:: bash
 
-        salt cms1 sbd.read_disks
+        salt cms1 cmha_sbd.read_disks
     """
     return sorted({watcher["disk"] for watcher in _watchers()})
 
@@ -315,7 +317,7 @@ def slot():
 
     .. code-block:: bash
 
-        salt cms1 sbd.slot
+        salt cms1 cmha_sbd.slot
     """
     return next(iter(_NAME_OPTION.findall(_setting("SBD_OPTS", ""))), os.uname().nodename)
 
@@ -331,12 +333,12 @@ def slot_taken():
 
     .. code-block:: bash
 
-        salt cms1 sbd.slot_taken
+        salt cms1 cmha_sbd.slot_taken
     """
     watcher = next(_watchers(), None)
     if not watcher:
         return None
-    listed = __salt__["bounded.run"](["sbd", "-d", watcher["disk"], "list"])["stdout"]
+    listed = __salt__["cmha_bounded.run"](["sbd", "-d", watcher["disk"], "list"])["stdout"]
     names = dict(re.findall(r"^(\d+)\t([^\t]+)\t", listed, re.MULTILINE))
     return names.get(watcher["number"])
 
@@ -359,9 +361,9 @@ def in_the_way(properties, has_device):
 
     .. code-block:: bash
 
-        salt cms1 sbd.in_the_way '{}' False
+        salt cms1 cmha_sbd.in_the_way '{}' False
     """
-    if not _read(_SETTINGS) or not __salt__["services.at_boot"](_SERVICE):
+    if not _read(_SETTINGS) or not __salt__["cmha_services.at_boot"](_SERVICE):
         return []
     disks = watched()
     if not disks and not has_device and not timeout(properties):
@@ -403,7 +405,7 @@ def timeout(properties):
 
     .. code-block:: bash
 
-        salt cms1 sbd.timeout '{stonith-watchdog-timeout: 10s}'
+        salt cms1 cmha_sbd.timeout '{stonith-watchdog-timeout: 10s}'
     """
     return cib_values.duration(str(_said(properties)[1]))
 
@@ -422,7 +424,7 @@ def running():
 
     .. code-block:: bash
 
-        salt cms1 sbd.running
+        salt cms1 cmha_sbd.running
     """
     pid = _first_line(_PID)
     if not pid.isdigit():
@@ -439,7 +441,7 @@ def goes_by_quorum():
 
     .. code-block:: bash
 
-        salt cms1 sbd.goes_by_quorum
+        salt cms1 cmha_sbd.goes_by_quorum
     """
     if not running():
         return False
@@ -470,7 +472,8 @@ def _is_watchdog(path):
 def _loads_driver():
     """Whether SBD's unit does it when it starts; until then there may be no watchdog, as after a boot."""
     return (
-        "modprobe" in __salt__["bounded.run"](["systemctl", "cat", f"{_SERVICE}.service"])["stdout"]
+        "modprobe"
+        in __salt__["cmha_bounded.run"](["systemctl", "cat", f"{_SERVICE}.service"])["stdout"]
     )
 
 
@@ -486,3 +489,6 @@ def _read(paths):
         except OSError:
             continue
     return ""
+
+
+doors.add_old_names(globals())

@@ -15,6 +15,12 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 # Seconds that a tool may take where nobody is in a hurry. Pacemaker's tools give their daemons 30 by
 # themselves, where they give up at all.
 _USUAL = 60
@@ -92,7 +98,7 @@ def run(command, seconds=None, stdin=None, env=None, rstrip=True):
 
     .. code-block:: bash
 
-        salt cms1 bounded.run '[crm_mon, "-1"]' seconds=5
+        salt cms1 cmha_bounded.run '[crm_mon, "-1"]' seconds=5
     """
     if stdin is not None or not _only_tells(command):
         return _answer(command, seconds, stdin=stdin, env=env, rstrip=rstrip)
@@ -320,7 +326,7 @@ def stretched(seconds):
 
     .. code-block:: bash
 
-        salt cms1 bounded.stretched 4
+        salt cms1 cmha_bounded.stretched 4
     """
     return round(seconds * _crowd(), 1)
 
@@ -333,7 +339,7 @@ def hurried():
 
     .. code-block:: bash
 
-        salt cms1 bounded.hurried
+        salt cms1 cmha_bounded.hurried
     """
     return _hurry() is not _NONE
 
@@ -359,3 +365,6 @@ def _crowd():
     except OSError:
         return 1
     return min(max(load / (os.cpu_count() or 1), 1), _BUSIEST)
+
+
+doors.add_old_names(globals())

@@ -4,6 +4,12 @@ The quorum device of this node's cluster: it may start, and it votes.
 
 import time
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 
 def __virtual__():
     return True
@@ -26,7 +32,7 @@ def certified(name, made=False):
             - made: true
     """
     ret = {"name": name, "result": True, "changes": {}}
-    if __salt__["qdevice.certified"](name):
+    if __salt__["cmha_qdevice.certified"](name):
         return {**ret, "comment": f"there is a certificate for {name}"}
     if __opts__["test"] and made:
         # in the orchestration it would be there by now
@@ -50,7 +56,7 @@ def reached(name, port, timeout=10):
     name
         The host of corosync-qnetd.
     port
-        Its TCP port.
+        Its TCP port. Without it, a dead device is waited for, too.
     timeout
         Seconds to wait.
 
@@ -62,19 +68,19 @@ def reached(name, port, timeout=10):
     """
     ret = {"name": name, "result": True, "changes": {}}
     timeout = 0 if __opts__["test"] else timeout
-    why = _asked_until(lambda answer: answer is None, timeout, "qdevice.reaches", name, port)
+    why = _asked_until(lambda answer: answer is None, timeout, "cmha_qdevice.reaches", name, port)
     if why is None:
         return {**ret, "comment": f"the quorum device {name} answers"}
     if __opts__["test"]:
         return {**ret, "result": None, "comment": f"it would have to answer ({why})"}
     line = f"{__grains__['id']} doesn't reach the quorum device {name} on TCP port {port} ({why}). "
     then = "see the firewall there, and the network between them"
-    if not __salt__["qdevice.is_new"](name, port):
+    if not __salt__["cmha_qdevice.is_new"](name, port):
         return {**ret, "comment": f"{line}Its cluster does without that vote; {then}"}
     return {**ret, "result": False, "comment": f"{line}Its cluster goes on as it was; {then}"}
 
 
-def votes(name, port, timeout):
+def votes(name, port=None, timeout=120):
     """
     Wait until the quorum device is connected and votes. Changes nothing. For one that is dead nobody waits:
     the pair does without, and status tells it.
@@ -94,12 +100,12 @@ def votes(name, port, timeout):
             - timeout: 120
     """
     ret = {"name": name, "result": True, "changes": {}}
-    why = __salt__["qdevice.reaches"](name, port)
+    why = port and __salt__["cmha_qdevice.reaches"](name, port)
     if why and not __opts__["test"]:
         line = f"the quorum device {name} doesn't answer ({why}), and the cluster does without its vote"
         return {**ret, "comment": line, "warnings": [line]}
     timeout = 0 if __opts__["test"] else timeout
-    status = _asked_until(lambda answer: answer["votes"], timeout, "qdevice.status")
+    status = _asked_until(lambda answer: answer["votes"], timeout, "cmha_qdevice.status")
     if status["votes"]:
         return {**ret, "comment": f"the quorum device {name} votes"}
     if __opts__["test"]:
@@ -120,3 +126,6 @@ def _asked_until(is_good, timeout, function, *arguments):
     while not is_good(answer := __salt__[function](*arguments)) and time.monotonic() < end:
         time.sleep(1)
     return answer
+
+
+doors.add_old_names(globals())

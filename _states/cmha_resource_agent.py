@@ -4,6 +4,12 @@ Check that a resource agent answers on this host, before Pacemaker depends on it
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 
 def __virtual__():
     return True
@@ -27,10 +33,13 @@ def answers(name, params=None):
     """
     ret = {"name": name, "result": True, "changes": {}, "comment": ""}
     try:
-        seen = __salt__["resource_agent.monitor"](name, params)
+        seen = __salt__["cmha_resource_agent.monitor"](name, params)
     except CommandExecutionError as error:
         if __opts__["test"] and name.startswith("ocf:"):
             # Its file may come with this run.
             return {**ret, "result": None, "comment": f"{name} would be asked; now: {error}"}
         return {**ret, "result": False, "comment": str(error)}
     return {**ret, "comment": f"{name} answers: {seen}"}
+
+
+doors.add_old_names(globals())

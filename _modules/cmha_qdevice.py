@@ -25,6 +25,7 @@ _cmha.refresh()
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import quorum_device
 from _cmha.pillar import platform as cmha_platform
+from _cmha.released import doors
 from _cmha.util import certificates
 
 _DIRECTORY = "/etc/corosync/qdevice/net/nssdb"
@@ -50,7 +51,7 @@ def certified(cluster_name, authority=None):
 
     .. code-block:: bash
 
-        salt cms1 qdevice.certified cmf
+        salt cms1 cmha_qdevice.certified cmf
     """
     own = _certificate(_OWN)
     if own is None or not re.search(rf'Subject: "CN={re.escape(cluster_name)}"', own):
@@ -66,7 +67,7 @@ def trusted():
 
     .. code-block:: bash
 
-        salt cms1 qdevice.trusted
+        salt cms1 cmha_qdevice.trusted
     """
     return _encoded(_AUTHORITY)
 
@@ -87,7 +88,7 @@ def request(cluster_name, authority):
 
     .. code-block:: bash
 
-        salt cms1 qdevice.request cmf MIID…
+        salt cms1 cmha_qdevice.request cmf MIID…
     """
     if os.path.isdir(_DIRECTORY):
         # one without is what an earlier attempt has left
@@ -126,7 +127,7 @@ def accept(certificate, cluster_name):
 
     .. code-block:: bash
 
-        salt cms1 qdevice.accept MIID… cmf
+        salt cms1 cmha_qdevice.accept MIID… cmf
     """
     with certificates.in_file(certificate) as path:
         _need(_CERTUTIL, "-M", "-c", path)
@@ -135,7 +136,7 @@ def accept(certificate, cluster_name):
             f"{__grains__['id']}: {_CERTUTIL} -M took no certificate of {cluster_name}; see NSS's certutil"
         )
     daemon = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
-    silent = __salt__["services.seen"](daemon)["active"] and not status()["votes"]
+    silent = __salt__["cmha_services.seen"](daemon)["active"] and not status()["votes"]
     if silent and not __salt__["service.restart"](daemon):
         raise CommandExecutionError(
             f"{daemon} doesn't start again on {__grains__['id']}; see its log"
@@ -155,9 +156,9 @@ def is_new(host, port):
 
     .. code-block:: bash
 
-        salt cms1 qdevice.is_new 192.0.2.2 5403
+        salt cms1 cmha_qdevice.is_new 192.0.2.2 5403
     """
-    held = corosync_conf.memory(__salt__["corosync.cmap"]())
+    held = corosync_conf.memory(__salt__["cmha_corosync.cmap"]())
     return bool(held) and not quorum_device.is_held(held, host, port)
 
 
@@ -173,7 +174,7 @@ def status():
 
     .. code-block:: bash
 
-        salt cms1 qdevice.status
+        salt cms1 cmha_qdevice.status
     """
     said = _tool("corosync-qdevice-tool", "-sv")
     if said["retcode"] != 0:
@@ -201,7 +202,7 @@ def reaches(host, port, timeout=2):
 
     .. code-block:: bash
 
-        salt cms1 qdevice.reaches 192.0.2.2 5403
+        salt cms1 cmha_qdevice.reaches 192.0.2.2 5403
     """
     try:
         socket.create_connection((host, int(port)), timeout=float(timeout)).close()
@@ -242,4 +243,7 @@ def _need(*command):
 def _tool(*command):
     if not salt.utils.path.which(command[0]):
         return {"retcode": 127, "stdout": "", "stderr": f"{command[0]} isn't installed"}
-    return __salt__["bounded.run"](list(command))
+    return __salt__["cmha_bounded.run"](list(command))
+
+
+doors.add_old_names(globals())

@@ -12,6 +12,12 @@ import re
 
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 _PROPERTIES = ("LoadState", "ActiveState", "MainPID", "NeedDaemonReload")
 _BROKEN = ("error", "bad-setting")
 # As systemctl is-active counts
@@ -50,7 +56,7 @@ def there(name):
 
     .. code-block:: bash
 
-        salt cms1 services.there corosync
+        salt cms1 cmha_services.there corosync
     """
     if _is_systemds():
         return has_unit(name) or has_script(name)
@@ -70,7 +76,7 @@ def seen(name):
 
     .. code-block:: bash
 
-        salt cms1 services.seen corosync
+        salt cms1 cmha_services.seen corosync
     """
     unit_ = _unit_if_known(name)
     if unit_:
@@ -94,14 +100,14 @@ def at_boot(name):
 
     .. code-block:: bash
 
-        salt cms1 services.at_boot corosync
+        salt cms1 cmha_services.at_boot corosync
     """
     if _is_systemds():
         if not has_unit(name):  # systemd would start other programs to tell
             return _script_at_boot(name) if has_script(name) else None
         if not _starts_with_another(name):
             return False
-        answer = __salt__["bounded.run"](["systemctl", "is-enabled", _unit(name)])
+        answer = __salt__["cmha_bounded.run"](["systemctl", "is-enabled", _unit(name)])
         said = answer["stdout"].strip()
         if said in _AT_BOOT:
             return _AT_BOOT[said]
@@ -121,7 +127,7 @@ def has_unit(name):
 
     .. code-block:: bash
 
-        salt cms1 services.has_unit corosync
+        salt cms1 cmha_services.has_unit corosync
     """
     of_template = re.sub("@[^@]*$", "@", name) if "@" in name else name
     names = {_unit(name), _unit(of_template)}
@@ -140,7 +146,7 @@ def has_script(name):
 
     .. code-block:: bash
 
-        salt cms1 services.has_script cloudera-scm-server
+        salt cms1 cmha_services.has_script cloudera-scm-server
     """
     return os.access(os.path.join(_INIT_SCRIPTS, name), os.X_OK)
 
@@ -156,9 +162,11 @@ def exec_start(name):
 
     .. code-block:: bash
 
-        salt mgmt1 services.exec_start supervisord
+        salt mgmt1 cmha_services.exec_start supervisord
     """
-    answer = __salt__["bounded.run"](["systemctl", "show", "--property=ExecStart", _unit(name)])
+    answer = __salt__["cmha_bounded.run"](
+        ["systemctl", "show", "--property=ExecStart", _unit(name)]
+    )
     return answer["stdout"].partition("=")[2]
 
 
@@ -180,10 +188,10 @@ def switch_unit(name, on):
 
     .. code-block:: bash
 
-        salt mgmt1 services.switch_unit cloudera-scm-agent False
+        salt mgmt1 cmha_services.switch_unit cloudera-scm-agent False
     """
     command = ["systemctl", "enable" if on else "disable", _unit(name)]
-    answer = __salt__["bounded.run"](command, env={"SYSTEMCTL_SKIP_SYSV": "1"})
+    answer = __salt__["cmha_bounded.run"](command, env={"SYSTEMCTL_SKIP_SYSV": "1"})
     return (answer["stderr"].strip().splitlines() or [f"exit code {answer['retcode']}"])[-1]
 
 
@@ -206,7 +214,7 @@ def _unit_if_known(name):
     try:
         return unit(name)
     except CommandExecutionError:
-        if __salt__["bounded.hurried"]():
+        if __salt__["cmha_bounded.hurried"]():
             raise
         return None
 
@@ -227,10 +235,10 @@ def unit(name):
 
     .. code-block:: bash
 
-        salt cms1 services.unit corosync
+        salt cms1 cmha_services.unit corosync
     """
     asked = (f"--property={each}" for each in _PROPERTIES)
-    answer = __salt__["bounded.run"](["systemctl", "show", *asked, _unit(name)])
+    answer = __salt__["cmha_bounded.run"](["systemctl", "show", *asked, _unit(name)])
     properties = dict(line.split("=", 1) for line in answer["stdout"].splitlines() if "=" in line)
     if not {"LoadState", "ActiveState"} <= set(properties):
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"]
@@ -252,3 +260,6 @@ def _is_systemds():
 
 def _unit(name):
     return name if "." in name else f"{name}.service"
+
+
+doors.add_old_names(globals())

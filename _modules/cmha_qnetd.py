@@ -18,6 +18,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.released import doors
 from _cmha.util import certificates
 
 _DIRECTORY = "/etc/corosync/qnetd/nssdb"
@@ -38,7 +39,7 @@ def authority():
 
     .. code-block:: bash
 
-        salt qnetd.example.com qnetd.authority
+        salt qnetd.example.com cmha_qnetd.authority
     """
     return certificates.encoded(_read(f"{_DIRECTORY}/qnetd-cacert.crt").decode())
 
@@ -58,7 +59,7 @@ def sign(request, cluster_name):
 
     .. code-block:: bash
 
-        salt qnetd.example.com qnetd.sign MIIC… cmf
+        salt qnetd.example.com cmha_qnetd.sign MIIC… cmf
     """
     if not _NAME.fullmatch(cluster_name):
         raise CommandExecutionError(f"{__grains__['id']}: {cluster_name!r} is no cluster_name")
@@ -67,7 +68,7 @@ def sign(request, cluster_name):
         # an earlier node's: the tool's exit code is 0 whatever becomes of it, so the outcome has to tell
         os.unlink(signed)
     with _alone(), certificates.in_file(request) as path:
-        said = __salt__["bounded.run"](
+        said = __salt__["cmha_bounded.run"](
             ["corosync-qnetd-certutil", "-s", "-c", path, "-n", cluster_name]
         )
     if said["retcode"] != 0 or not os.path.exists(signed) or not os.path.getsize(signed):
@@ -102,3 +103,6 @@ def _read(path):
             f"{__grains__['id']}: no authority of corosync-qnetd here ({path}: {error.strerror}); run "
             "corosync-qnetd-certutil -i"
         ) from None
+
+
+doors.add_old_names(globals())

@@ -10,6 +10,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.checks import host_state as cmha_presence
+from _cmha.released import doors
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
 __running__ = {}
@@ -38,8 +39,8 @@ def no_other_cluster(name, nodes):
     """
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        with __salt__["bounded.unchanged"](__running__):
-            found = __salt__["corosync.cluster"](nodes)
+        with __salt__["cmha_bounded.unchanged"](__running__):
+            found = __salt__["cmha_corosync.cluster"](nodes)
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if found["is"] != "another":
@@ -68,7 +69,7 @@ def packaged_cluster_absent(name, nodes):
     """
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        found = __salt__["corosync.cluster"](nodes)
+        found = __salt__["cmha_corosync.cluster"](nodes)
         if found["is"] == "another":
             return no_other_cluster(name, nodes)
         if found["is"] != "packaged":
@@ -77,7 +78,7 @@ def packaged_cluster_absent(name, nodes):
         if __opts__["test"]:
             comment = "the packages' own cluster would be stopped, its CIB set aside"
             return {**ret, "result": None, "changes": change, "comment": comment}
-        aside = __salt__["corosync.remove_packaged_cluster"]()
+        aside = __salt__["cmha_corosync.remove_packaged_cluster"]()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     comment = f"the packages' own cluster was stopped; its CIB is in {aside}"
@@ -144,7 +145,7 @@ def stopped(name):
           corosync.stopped
     """
     ret = {"name": name, "changes": {}}
-    if not __salt__["corosync.running"]():
+    if not __salt__["cmha_corosync.running"]():
         return {**ret, "result": True, "comment": "Corosync doesn't run here"}
     return {
         **ret,
@@ -170,13 +171,13 @@ def forgotten(name, key_file):
             - key_file: /etc/corosync/authkey
     """
     ret = {"name": name, "result": True, "changes": {}}
-    present = __salt__["corosync.remains"](key_file)
+    present = __salt__["cmha_corosync.remains"](key_file)
     if not present:
         return {**ret, "comment": "nothing of a cluster is here"}
     if __opts__["test"]:
         change = {path: {"old": "there", "new": "set aside"} for path in present}
         return {**ret, "result": None, "changes": change, "comment": "would be set aside"}
-    change = __salt__["corosync.set_aside"](key_file)
+    change = __salt__["cmha_corosync.set_aside"](key_file)
     return {**ret, "changes": change, "comment": f"set aside: {', '.join(change)}"}
 
 
@@ -197,7 +198,7 @@ def applied(name):
     try:
         if __opts__["test"]:
             return {**ret, "comment": "is looked at when it has started"}
-        left = __salt__["corosync.note_refused"]()
+        left = __salt__["cmha_corosync.note_refused"]()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if not left:
@@ -215,3 +216,6 @@ def applied(name):
 
 def _described(nodes):
     return " and ".join(f"{node['name']} ({node['address']})" for node in nodes)
+
+
+doors.add_old_names(globals())

@@ -11,6 +11,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.pacemaker import cli as crm_commands
+from _cmha.released import doors
 
 _PAUSE = 1
 # Looks in a row by which a cluster that rests has found out where the resource runs
@@ -83,10 +84,10 @@ def entered_for_sbd(name):
         return {**ret, "comment": "that is seen when the cluster has started"}
     try:
         unsafe = _unsafe()
-        if not unsafe or __salt__["maintenance.status"]()["on"]:
+        if not unsafe or __salt__["cmha_maintenance.status"]()["on"]:
             return ret
         if not __opts__["test"]:
-            __salt__["maintenance.enter"]()
+            __salt__["cmha_maintenance.enter"]()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     return {
@@ -99,13 +100,13 @@ def entered_for_sbd(name):
 
 def _unsafe():
     xml = __salt__["crm.query"]()
-    return __salt__["sbd_devices.missing"](xml) if __salt__["fencing.on"](xml) else []
+    return __salt__["sbd_devices.missing"](xml) if __salt__["cmha_fencing.on"](xml) else []
 
 
 def _left(name, why_not, with_sbd):
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        seen = __salt__["maintenance.status"]()
+        seen = __salt__["cmha_maintenance.status"]()
         if not seen["ours"]:
             whose = (
                 "somebody else's maintenance mode stays" if seen["on"] else "no maintenance mode"
@@ -125,7 +126,7 @@ def _left(name, why_not, with_sbd):
         unsafe = seen["on"] and with_sbd and _unsafe()
         if unsafe:
             return {**ret, "comment": f"it stays until fencing suits SBD: {'; '.join(unsafe)}"}
-        changes = __salt__["maintenance.leave"]()
+        changes = __salt__["cmha_maintenance.leave"]()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     return {**ret, "changes": changes, "comment": f"the cluster manages {name} again"}
@@ -163,7 +164,7 @@ def _fault(resource, nodes):
 
 def _why_it_would_end(resource):
     try:
-        ends = __salt__["maintenance.ends"](resource)
+        ends = __salt__["cmha_maintenance.ends"](resource)
     except CommandExecutionError as error:
         return str(error)
     return f"out of maintenance mode Pacemaker would {ends[0]}" if ends else None
@@ -175,3 +176,6 @@ def _way_back(resource):
         "the host, then run the orchestration again: when it goes well, the cluster leaves maintenance mode. "
         + crm_commands.by_hand_out_of_maintenance()
     )
+
+
+doors.add_old_names(globals())

@@ -11,6 +11,7 @@ _cmha.refresh()
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import fence_device
+from _cmha.released import doors
 
 
 def __virtual__():
@@ -51,15 +52,15 @@ def proven(name, devices, nodes=(), absent=()):
     if __opts__["test"] and not __salt__["crm.running"]():
         return {**ret, "comment": f"they would be asked whether they work: {', '.join(devices)}"}
     try:
-        devices = devices or __salt__["fencing.there"](nodes)
+        devices = devices or __salt__["cmha_fencing.there"](nodes)
         devices = {each: device for each, device in devices.items() if each not in absent}
-        left = _left_lines(__salt__["fencing.undeclared"](devices))
-        left += __salt__["fencing.unknown"](devices)
-        new = __salt__["fencing.unproven"](devices)
+        left = _left_lines(__salt__["cmha_fencing.undeclared"](devices))
+        left += __salt__["cmha_fencing.unknown"](devices)
+        new = __salt__["cmha_fencing.unproven"](devices)
         if __opts__["test"]:
             return {**ret, **_would(devices, left, new)}
         answers = {
-            each: __salt__["fencing.ask"](
+            each: __salt__["cmha_fencing.ask"](
                 devices[each]["agent"], devices[each]["params"], devices[each]["target"], each
             )
             for each in new
@@ -143,9 +144,9 @@ def passwords_kept(name):
     ret = {"name": name, "result": True, "changes": {}, "comment": "they are kept here"}
     try:
         if __opts__["test"]:
-            changed = __salt__["fencing.unkept_passwords"]()
+            changed = __salt__["cmha_fencing.unkept_passwords"]()
         else:
-            changed = __salt__["fencing.keep_passwords"]()
+            changed = __salt__["cmha_fencing.keep_passwords"]()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if changed:
@@ -201,3 +202,6 @@ def _left_lines(left):
         f"crm_resource --resource {device} --delete-parameter {param}, or say it in pillar"
         for device, param, is_password in left
     ]
+
+
+doors.add_old_names(globals())

@@ -25,6 +25,7 @@ from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
+from _cmha.released import doors
 from _cmha.util import private_file
 from _cmha.util import versions as version_order
 
@@ -66,7 +67,7 @@ def on(xml=None):
 
     .. code-block:: bash
 
-        salt cms1 fencing.on
+        salt cms1 cmha_fencing.on
     """
     there = cib_configuration.model(
         xml or __salt__["crm.query"](), ["properties", "primitives", "templates"]
@@ -76,7 +77,7 @@ def on(xml=None):
         for section in ("primitives", "templates")
         for each in there[section].values()
     )
-    fences = has_devices or bool(__salt__["sbd.timeout"](there["properties"]))
+    fences = has_devices or bool(__salt__["cmha_sbd.timeout"](there["properties"]))
     return fences and cib_values.fences(there["properties"])
 
 
@@ -182,9 +183,9 @@ def unconfigured(xml=None):
 
     .. code-block:: bash
 
-        salt cms1 fencing.unconfigured
+        salt cms1 cmha_fencing.unconfigured
     """
-    answer = __salt__["bounded.run"](["stonith_admin", "--list-registered"])
+    answer = __salt__["cmha_bounded.run"](["stonith_admin", "--list-registered"])
     said = answer["stdout"] + answer["stderr"]
     if answer["retcode"] != 0 and not _COUNTED.search(said):
         lines = " ".join(said.split())[:300]
@@ -280,7 +281,7 @@ def ask(  # noqa: PLR0917
     twice = fence_agents.plugs_twice(params, known, _takes())
     if twice:
         return _answer(False, _twice_line(params, twice))
-    of_sbd = __salt__["sbd.environment"]() if cmha_sbd.writes_to_disk(agent) else {}
+    of_sbd = __salt__["cmha_sbd.environment"]() if cmha_sbd.writes_to_disk(agent) else {}
     env = {**of_sbd, **_AS_PACEMAKER}
     with _with_passwords(params, device) as tried:
         if program:
@@ -288,8 +289,8 @@ def ask(  # noqa: PLR0917
             question = fence_agents.question(tried, target, known, actions, _takes())
         else:
             question = fence_agents.question_to_plugin(agent, tried)
-        limit = __salt__["bounded.stretched"](seconds)
-        said = __salt__["bounded.run"]([path], stdin=question, seconds=limit, env=env)
+        limit = __salt__["cmha_bounded.stretched"](seconds)
+        said = __salt__["cmha_bounded.run"]([path], stdin=question, seconds=limit, env=env)
     return _judged(said, params, target, online)
 
 
@@ -387,11 +388,11 @@ def fence(node, seconds=1200):
 
     .. code-block:: bash
 
-        salt cms2 fencing.fence cms1
+        salt cms2 cmha_fencing.fence cms1
     """
     command = ["stonith_admin", "--reboot", node, "--timeout", str(_for_a_device())]
     began = time.monotonic()
-    done = __salt__["bounded.run"](command, seconds=seconds)
+    done = __salt__["cmha_bounded.run"](command, seconds=seconds)
     took = time.monotonic() - began
     if done.get("late"):
         raise CommandExecutionError(
@@ -401,7 +402,7 @@ def fence(node, seconds=1200):
     if done["retcode"] != 0:
         said = fence_agents.answer(done["stderr"] or done["stdout"], {})
         raise CommandExecutionError(f"{__grains__['id']}: {node} wasn't fenced: {said}")
-    history = __salt__["bounded.run"](["stonith_admin", "--history", node])
+    history = __salt__["cmha_bounded.run"](["stonith_admin", "--history", node])
     lines = [line.strip() for line in history["stdout"].splitlines() if node in line]
     return {"seconds": took, "said": lines[0] if lines else "Pacemaker remembers nothing of it"}
 
@@ -428,17 +429,17 @@ def confirm_off(node):
 
     .. code-block:: bash
 
-        salt cms2 fencing.confirm_off cms1
+        salt cms2 cmha_fencing.confirm_off cms1
     """
-    answer = __salt__["bounded.run"](["stonith_admin", "--confirm", node])
+    answer = __salt__["cmha_bounded.run"](["stonith_admin", "--confirm", node])
     if answer["retcode"] != 0:
         said = fence_agents.answer(answer["stderr"] or answer["stdout"], {})
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker didn't accept that {node} is off: {said}"
         )
-    if _WAITS_FOR_ALL.search(__salt__["corosync.cmap"]()):
+    if _WAITS_FOR_ALL.search(__salt__["cmha_corosync.cmap"]()):
         # a host that has booted alone has no quorum before it has seen the other
-        answer = __salt__["bounded.run"](["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
+        answer = __salt__["cmha_bounded.run"](["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
         if answer["retcode"] != 0:
             said = crm_commands.said(answer)
             raise CommandExecutionError(f"{__grains__['id']}: it has no quorum still: {said}")
@@ -455,7 +456,7 @@ def keep_passwords():
 
     .. code-block:: bash
 
-        salt cms1 fencing.keep_passwords
+        salt cms1 cmha_fencing.keep_passwords
     """
     wanted = {kept["file"]: kept for kept in _passwords()}
     changed = unkept_passwords()
@@ -480,7 +481,7 @@ def unkept_passwords():
 
     .. code-block:: bash
 
-        salt cms1 fencing.unkept_passwords
+        salt cms1 cmha_fencing.unkept_passwords
     """
     wanted = _passwords()
     strangers = _strangers({kept["file"] for kept in wanted})
@@ -498,7 +499,7 @@ def missing_passwords():
 
     .. code-block:: bash
 
-        salt cms1 fencing.missing_passwords
+        salt cms1 cmha_fencing.missing_passwords
     """
     missing = [kept["device"] for kept in _passwords() if _read(_path(kept["file"])) is None]
     return list(dict.fromkeys(missing))
@@ -570,3 +571,6 @@ def _read(path):
 def _to_write(kept):
     """What ``private_file`` gets of a password's file."""
     return kept["content"].encode(), kept["mode"], _MODE
+
+
+doors.add_old_names(globals())

@@ -19,6 +19,7 @@ _cmha.refresh()
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.pacemaker import crm_simulate
+from _cmha.released import doors
 
 
 def __virtual__():
@@ -35,7 +36,7 @@ def status():
 
     .. code-block:: bash
 
-        salt cms1 maintenance.status
+        salt cms1 cmha_maintenance.status
     """
     return cib_configuration.maintenance(__salt__["crm.query"]())
 
@@ -53,7 +54,7 @@ def enter():
 
     .. code-block:: bash
 
-        salt cms1 maintenance.enter
+        salt cms1 cmha_maintenance.enter
     """
     xml = __salt__["crm.query"]()  # once: the other host may enter it at the same time
     seen = cib_configuration.maintenance(xml)
@@ -82,7 +83,7 @@ def leave():
 
     .. code-block:: bash
 
-        salt cms1 maintenance.leave
+        salt cms1 cmha_maintenance.leave
     """
     seen = status()
     if not seen["ours"]:
@@ -104,7 +105,7 @@ def ends(resource):
 
     .. code-block:: bash
 
-        salt cms1 maintenance.ends cloudera-scm-server
+        salt cms1 cmha_maintenance.ends cloudera-scm-server
     """
     then = __salt__["crm.plan"](*cib_configuration.out_of_maintenance(status()))["effects"]
     return [
@@ -112,3 +113,6 @@ def ends(resource):
         for each in crm_simulate.disruptive(then)
         if each["what"] == resource and each["action"] != "Recover"
     ]
+
+
+doors.add_old_names(globals())

@@ -15,6 +15,12 @@ import salt.utils.path
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 # Whom invoke-rc.d(8) asks whether a package may start its daemon, and where somebody else's is meanwhile.
 _POLICY = "/usr/sbin/policy-rc.d"
 _THEIRS = f"{_POLICY}.not-cmha"
@@ -68,7 +74,7 @@ def other_versions(versions):
 
     .. code-block:: bash
 
-        salt cms1 daemons.other_versions '{corosync: "3.1.7-1+deb12u1"}'
+        salt cms1 cmha_daemons.other_versions '{corosync: "3.1.7-1+deb12u1"}'
     """
     installed = {name: __salt__["pkg.version"](name) for name in versions}
     return {
@@ -92,7 +98,7 @@ def downgrades(changes):
 
     .. code-block:: bash
 
-        salt cms1 daemons.downgrades '{pacemaker: {old: "2.1.6-1", new: "2.1.5-1"}}'
+        salt cms1 cmha_daemons.downgrades '{pacemaker: {old: "2.1.6-1", new: "2.1.5-1"}}'
     """
     return [
         name
@@ -121,7 +127,7 @@ def not_in_repositories(versions):
 
     .. code-block:: bash
 
-        salt cms1 daemons.not_in_repositories '{corosync: "3.1.7-1+deb12u1"}'
+        salt cms1 cmha_daemons.not_in_repositories '{corosync: "3.1.7-1+deb12u1"}'
     """
     if not versions:
         return []
@@ -145,14 +151,14 @@ def to_come(name, wanted=None):
 
     .. code-block:: bash
 
-        salt cms1 daemons.to_come corosync
+        salt cms1 cmha_daemons.to_come corosync
     """
     release = _release(wanted or _newest_package(name))
     return release if release[:1].isdigit() else None
 
 
 def _newest_package(name):
-    if __salt__["bounded.hurried"]():
+    if __salt__["cmha_bounded.hurried"]():
         return ""  # a mirror that is away may take minutes
     # no package manager that Salt knows, or none that answers: installing will say so
     with contextlib.suppress(KeyError, OSError, CommandExecutionError):
@@ -175,12 +181,12 @@ def doesnt_run(command):
 
     .. code-block:: bash
 
-        salt cms1 daemons.doesnt_run crm
+        salt cms1 cmha_daemons.doesnt_run crm
     """
     note, now = os.path.join(__opts__["cachedir"], f"cmha-ran-{command}"), _made_of(command)
     if now and _read(note) == now:
         return None
-    answer = __salt__["bounded.run"]([command, "--version"])
+    answer = __salt__["cmha_bounded.run"]([command, "--version"])
     if answer["retcode"] != 0:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"]
         return f"{command} --version fails on {__grains__['id']}: {said[-1]}"
@@ -223,7 +229,7 @@ def missing():
 
     .. code-block:: bash
 
-        salt cms1 daemons.missing
+        salt cms1 cmha_daemons.missing
     """
     end = time.monotonic() + _RESPAWN
     while True:
@@ -250,7 +256,7 @@ def lasts(name):
 
     .. code-block:: bash
 
-        salt cms1 daemons.lasts corosync
+        salt cms1 cmha_daemons.lasts corosync
     """
     end = time.monotonic() + _ENDS
     while any(each == name[:_COMM] and age > _STARTS for each, age in _ages()):
@@ -282,7 +288,7 @@ def hanging():
 
     .. code-block:: bash
 
-        salt cms1 daemons.hanging
+        salt cms1 cmha_daemons.hanging
     """
     return sorted(
         {name for name, state in _processes() if _CLUSTERS_OWN.fullmatch(name) and state in "Tt"}
@@ -325,7 +331,7 @@ def stop(name, seconds=180):
 
     .. code-block:: bash
 
-        salt cms1 daemons.stop pacemaker
+        salt cms1 cmha_daemons.stop pacemaker
     """
     if not salt.utils.systemd.booted():
         if __salt__["service.status"](name) and not __salt__["service.stop"](name):
@@ -363,7 +369,7 @@ def hold_back(daemons):
 
     .. code-block:: bash
 
-        salt cms1 daemons.hold_back '[corosync, pacemaker]'
+        salt cms1 cmha_daemons.hold_back '[corosync, pacemaker]'
     """
     release()
     if os.path.lexists(_POLICY):
@@ -384,7 +390,7 @@ def release():
 
     .. code-block:: bash
 
-        salt cms1 daemons.release
+        salt cms1 cmha_daemons.release
     """
     if os.path.lexists(_THEIRS):
         os.replace(_THEIRS, _POLICY)
@@ -398,3 +404,6 @@ def _is_ours():
             return "Salt (cmha)" in policy.read()
     except FileNotFoundError:
         return False
+
+
+doors.add_old_names(globals())

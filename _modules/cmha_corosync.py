@@ -26,6 +26,7 @@ from _cmha.cib import document as cib_document
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import totem as corosync_totem
 from _cmha.pillar import platform as cmha_platform
+from _cmha.released import doors
 
 # corosync-cmapctl(8) since 2.0; corosync-objctl(8) in 1.x.
 _MAP_READERS = ("corosync-cmapctl", "corosync-objctl")
@@ -67,11 +68,11 @@ def version():
 
     .. code-block:: bash
 
-        salt cms1 corosync.version
+        salt cms1 cmha_corosync.version
     """
     if not salt.utils.path.which("corosync"):
         return None
-    seen = __salt__["bounded.run"](["corosync", "-v"])["stdout"]
+    seen = __salt__["cmha_bounded.run"](["corosync", "-v"])["stdout"]
     found = re.search(r"version '?(\d[^'\s]*)", seen)
     if not found:
         raise CommandExecutionError(f"corosync -v on {__grains__['id']} names no version: {seen!r}")
@@ -91,7 +92,7 @@ def major(default, known=None):
 
     .. code-block:: bash
 
-        salt cms1 corosync.major 3
+        salt cms1 cmha_corosync.major 3
     """
     known = known or version()
     if known is None:
@@ -107,7 +108,7 @@ def running():
 
     .. code-block:: bash
 
-        salt cms1 corosync.running
+        salt cms1 cmha_corosync.running
     """
     return _map() is not None
 
@@ -124,7 +125,7 @@ def cmap():
 
     .. code-block:: bash
 
-        salt cms1 corosync.cmap
+        salt cms1 cmha_corosync.cmap
     """
     return _map() or ""
 
@@ -140,7 +141,7 @@ def members():
 
     .. code-block:: bash
 
-        salt cms1 corosync.members
+        salt cms1 cmha_corosync.members
     """
     found = {}
     for line in (_map() or "").splitlines():
@@ -165,7 +166,7 @@ def two_node():
 
     .. code-block:: bash
 
-        salt cms1 corosync.two_node
+        salt cms1 cmha_corosync.two_node
     """
     return _TWO_NODE.search(cmap()) is not None
 
@@ -190,7 +191,7 @@ def pending(text=None, key=None, at_rest=False):
 
     .. code-block:: bash
 
-        salt cms1 corosync.pending
+        salt cms1 cmha_corosync.pending
     """
     running = _map()
     wanted = corosync_conf.keys(conf() if text is None else text)
@@ -218,7 +219,7 @@ def refused():
 
     .. code-block:: bash
 
-        salt cms1 corosync.refused
+        salt cms1 cmha_corosync.refused
     """
     return _refused(_map())
 
@@ -245,12 +246,12 @@ def note_refused():
 
     .. code-block:: bash
 
-        salt cms1 corosync.note_refused
+        salt cms1 cmha_corosync.note_refused
     """
     changes = pending()["changes"]
     values = {key: change["new"] for key, change in changes.items() if change["new"] != _SECRET}
     if values != refused() and salt.utils.path.which(_MAP_WRITER):
-        __salt__["bounded.run"]([_MAP_WRITER, "-s", _REFUSED, "str", json.dumps(values)])
+        __salt__["cmha_bounded.run"]([_MAP_WRITER, "-s", _REFUSED, "str", json.dumps(values)])
     return changes
 
 
@@ -273,7 +274,7 @@ def conf():
 
     .. code-block:: bash
 
-        salt cms1 corosync.conf
+        salt cms1 cmha_corosync.conf
     """
     if not os.path.exists(CONF):
         return ""
@@ -296,11 +297,11 @@ def broken_links():
 
     .. code-block:: bash
 
-        salt cms1 corosync.broken_links
+        salt cms1 cmha_corosync.broken_links
     """
     if not _SEVERAL_LINKS.search(cmap()):
         return []
-    said = __salt__["bounded.run"](["corosync-cfgtool", "-s"])["stdout"]
+    said = __salt__["cmha_bounded.run"](["corosync-cfgtool", "-s"])["stdout"]
     parts = _LINK.split(said)[1:]
     links = dict(zip(parts[::2], parts[1::2]))
     broken = [number for number, status in links.items() if _IS_BROKEN.search(status)]
@@ -315,7 +316,7 @@ def shows_key():
 
     .. code-block:: bash
 
-        salt cms1 corosync.shows_key
+        salt cms1 cmha_corosync.shows_key
     """
     return corosync_conf.shows_key(conf())
 
@@ -333,9 +334,9 @@ def reload():
 
     .. code-block:: bash
 
-        salt cms1 corosync.reload
+        salt cms1 cmha_corosync.reload
     """
-    answer = __salt__["bounded.run"](["corosync-cfgtool", "-R"])
+    answer = __salt__["cmha_bounded.run"](["corosync-cfgtool", "-R"])
     # 1.x doesn't know the option, says so, and exits with 0
     if answer["retcode"] != 0 or "invalid option" in answer["stderr"]:
         said = " ".join((answer["stderr"] or answer["stdout"]).split())
@@ -361,7 +362,7 @@ def stop():
 
     .. code-block:: bash
 
-        salt cms1 corosync.stop
+        salt cms1 cmha_corosync.stop
     """
     if __salt__["crm.running"]() and not __salt__["crm.status"]()["maintenance"]:
         raise CommandExecutionError(
@@ -383,7 +384,7 @@ def leave():
 
     .. code-block:: bash
 
-        salt cms1 corosync.leave
+        salt cms1 cmha_corosync.leave
     """
     if __salt__["crm.running"]() and __salt__["crm.status"]()["maintenance"]:
         raise CommandExecutionError(
@@ -414,9 +415,10 @@ def cluster(nodes):
 
     .. code-block:: bash
 
-        salt cms1 corosync.cluster '[{name: cms1, address: 192.0.2.11}, {name: cms2, address: 192.0.2.12}]'
+        salt cms1 cmha_corosync.cluster \\
+            '[{name: cms1, address: 192.0.2.11}, {name: cms2, address: 192.0.2.12}]'
     """
-    with __salt__["bounded.look"]():
+    with __salt__["cmha_bounded.look"]():
         up = running()
         addresses = {member["address"] for member in members().values()}
         cib = __salt__["crm.query"]()
@@ -456,7 +458,7 @@ def remove_packaged_cluster():
 
     .. code-block:: bash
 
-        salt cms1 corosync.remove_packaged_cluster
+        salt cms1 cmha_corosync.remove_packaged_cluster
     """
     _stop_daemons()
     return _set_cib_aside("cib-packaged-") if os.path.isdir(_cib()) else None
@@ -474,7 +476,7 @@ def remains(key_file=None):
 
     .. code-block:: bash
 
-        salt cms1 corosync.remains
+        salt cms1 cmha_corosync.remains
     """
     files, cib = (CONF, corosync_totem.key_file(key_file)), _cib()
     found = [path for path in files if os.path.exists(path)]
@@ -494,7 +496,7 @@ def set_aside(key_file=None):
 
     .. code-block:: bash
 
-        salt cms1 corosync.set_aside
+        salt cms1 cmha_corosync.set_aside
     """
     moved = {}
     for path in remains(key_file):
@@ -525,7 +527,7 @@ def _set_cib_aside(prefix):
 
 
 def _stop_in_order():
-    gone = __salt__["daemons.missing"]()
+    gone = __salt__["cmha_daemons.missing"]()
     if gone:
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker can't be stopped while its {' and '.join(gone)} doesn't run: see "
@@ -537,7 +539,7 @@ def _stop_in_order():
 def _stop_daemons():
     device = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
     for daemon in ("pacemaker", device, "corosync"):
-        __salt__["daemons.stop"](daemon)
+        __salt__["cmha_daemons.stop"](daemon)
 
 
 def _is_loopback(address):
@@ -557,10 +559,13 @@ def _address(value):
 def _map():
     for reader in _MAP_READERS:
         if salt.utils.path.which(reader):
-            answer = __salt__["bounded.run"]([reader])
+            answer = __salt__["cmha_bounded.run"]([reader])
             if answer.get("late"):
                 raise CommandExecutionError(
                     f"{__grains__['id']}: Corosync hangs: {answer['stderr']}"
                 )
             return answer["stdout"] if answer["retcode"] == 0 else None
     return None
+
+
+doors.add_old_names(globals())

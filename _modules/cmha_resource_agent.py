@@ -10,6 +10,12 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.released import doors
+
 # Pacemaker's OCF_ROOT; the path is the guide's.
 _OCF_ROOT = "/usr/lib/ocf"
 _INIT_SCRIPTS = "/etc/init.d"
@@ -53,7 +59,7 @@ def monitor(agent, params=None):
 
     .. code-block:: bash
 
-        salt mgmt1 resource_agent.monitor ocf:cm:agent
+        salt mgmt1 cmha_resource_agent.monitor ocf:cm:agent
     """
     standard, _, rest = agent.partition(":")
     asking = {"ocf": _ocf, "lsb": _lsb, "systemd": _service, "service": _service}
@@ -77,7 +83,7 @@ def installed(agent):
 
     .. code-block:: bash
 
-        salt mgmt1 resource_agent.installed ocf:heartbeat:IPaddr2
+        salt mgmt1 cmha_resource_agent.installed ocf:heartbeat:IPaddr2
     """
     standard, _, rest = agent.partition(":")
     if standard == "ocf":
@@ -107,7 +113,7 @@ def runs(agent, params=None):
 
     .. code-block:: bash
 
-        salt cms1 resource_agent.runs lsb:cloudera-scm-server
+        salt cms1 cmha_resource_agent.runs lsb:cloudera-scm-server
     """
     unit = _unit(_service_of(agent), agent)
     return _state_of(agent, params or {}, unit, _script_status(agent, unit))
@@ -137,7 +143,7 @@ def seen(agent, params=None, service=None):
 
     .. code-block:: bash
 
-        salt cms2 resource_agent.seen ocf:cm:agent service=cloudera-scm-agent
+        salt cms2 cmha_resource_agent.seen ocf:cm:agent service=cloudera-scm-agent
     """
     params, service = params or {}, service or _service_of(agent)
     unit = _unit(service, agent)
@@ -169,9 +175,9 @@ def _unit(service, agent):
     if __grains__.get("init") != "systemd":
         if agent.partition(":")[0] in ("lsb", "ocf"):
             return unknown
-        return {**unknown, **__salt__["services.seen"](service)}
+        return {**unknown, **__salt__["cmha_services.seen"](service)}
     try:
-        seen = __salt__["services.unit"](service)
+        seen = __salt__["cmha_services.unit"](service)
     except CommandExecutionError as error:
         return {**unknown, "late": str(error)}
     return {**seen, "name": service, "there": seen["there"] and not seen["broken"]}
@@ -209,7 +215,7 @@ def _script_status(agent, unit):
     path = os.path.join(_INIT_SCRIPTS, name)
     if standard != "lsb" or unit["masked"] or _why_no_script(path):
         return None
-    return __salt__["bounded.run"]([path, "status"])
+    return __salt__["cmha_bounded.run"]([path, "status"])
 
 
 def _state_of(agent, params, unit, said):
@@ -284,7 +290,7 @@ def _why_no_script(path):
 
 
 def _invalid(path, name, params):
-    said = __salt__["bounded.run"]([path, "validate-all"], env=_ocf_environment(name, params))
+    said = __salt__["cmha_bounded.run"]([path, "validate-all"], env=_ocf_environment(name, params))
     # who says nothing, says nothing of its fitness
     if said["retcode"] in _VALID or said.get("late"):
         return None
@@ -349,7 +355,7 @@ def _need(path, agent, hint=""):
 
 
 def _answer(command, answers, environment=None):
-    done = __salt__["bounded.run"](command, env=environment)
+    done = __salt__["cmha_bounded.run"](command, env=environment)
     if done["retcode"] not in answers or (answers is _LSB_ANSWERS and _is_broken(command[0], done)):
         raise _Neither(
             f"{' '.join(command)} on {__grains__['id']} answers neither running nor stopped: "
@@ -362,3 +368,6 @@ def _answer(command, answers, environment=None):
 def _last_line(answer):
     """What a command said last."""
     return ((answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"])[-1]
+
+
+doors.add_old_names(globals())
