@@ -161,9 +161,8 @@ def _plan_of_cluster(plan):
     if not cluster or not cluster["changes"]:
         return []
     stops, *rest = cluster["summary"]
-    disruptive = stops.startswith("would stop or move")
     return [
-        (f"  {stops}", "bad" if disruptive else None),
+        (f"  {stops}", "bad" if cluster.get("disruptive") else None),
         *((f"  {line}", None) for line in rest),
         *((f"  warning: {line}", "poor") for line in cluster["warnings"]),
     ]

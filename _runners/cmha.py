@@ -3,11 +3,11 @@ What one asks at the master: which sites there are, whether they can be worked o
 change; and what one has done there: a failover, a host's return, the end of a pair. And a new key.
 
 All of it goes by Salt jobs. What is printed for people is data in every other format (``--out=json``); its
-``retcode`` is the exit code of ``salt-run``.
+``retcode`` is the exit code of ``salt-run``. Its ``findings`` are all that is wrong, each with a code: see
+docs/commands.md.
 """
 
 import atexit
-import contextlib
 import gc
 import inspect
 import logging
@@ -17,35 +17,34 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions import clean as cmha_clean
-from _cmha.actions import drills as cmha_drills
+from _cmha.actions import dispatch, orchestration_plan, reports
 from _cmha.actions import failover as cmha_failover
 from _cmha.actions import fence as cmha_fence
 from _cmha.actions import leave as cmha_leave
-from _cmha.actions import orchestrate as cmha_orchestration
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import plan as cmha_plan
 from _cmha.actions import preflight as cmha_fit
 from _cmha.actions import rejoin as cmha_rejoin
 from _cmha.actions import status as cmha_status
-from _cmha.actions import steps as cmha_steps
-from _cmha.actions import unchanged as cmha_idle
 from _cmha.corosync import authkey as cmha_key
 from _cmha.master import arguments as cmha_typed
-from _cmha.master import fileserver as cmha_served
-from _cmha.master import lock as cmha_lock
 from _cmha.master import lookup as cmha_known
 from _cmha.master import site_cache as cmha_memory
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.util import code_digest as cmha_code
+from _cmha.util.findings import ERROR, Finding, from_line, lines, summarize
 
 log = logging.getLogger(__name__)
 
-_EXIT = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
-
 # What only looks. It may be interrupted, and it returns a list of errors where the others return one error.
 # The number is its exit code when it can't say anything.
-_LOOKS = {"sites": 1, "preflight": 1, "export": 1, "status": _EXIT["unknown"], "plan": 1}
+_LOOKS = {
+    "sites": 1,
+    "preflight": 1,
+    "export": 1,
+    "status": cmha_status.EXIT_CODES["unknown"],
+    "plan": 1,
+}
 
 # What salt-api and reactors give every runner beside its arguments
 _OF_OTHER_CLIENTS = ("full_return", "print_event", "timeout")
@@ -78,13 +77,15 @@ def _typed(function):
         )
         line = line or cmha_typed.mistyped(typed)
         if line:
-            return _refused(function.__name__, line)
+            return _bad_argument(function.__name__, line)
         try:
             return function(**typed)
         except BaseException as error:
             if function.__name__ not in _LOOKS or not cmha_fit.is_interrupted(error):
                 raise
-        return _refused(function.__name__, "interrupted; nothing was changed")
+        return _refused(
+            function.__name__, Finding("interrupted", ERROR, "interrupted; nothing was changed")
+        )
 
     # As Salt sees it, all of them can be left out, and there may be others
     every = [
@@ -136,7 +137,7 @@ def _sites(opts, only):
     lost = cmha_fit.lost(opts, found.models, answers)
     outline = cmha_sites.outline
     there = [outline(site) for site in found.models if site["site"] not in lost]
-    errors = [*cmha_known.errors(found), *lost.values()]
+    errors = lines([*cmha_known.errors(found), *lost.values()])
     return {"sites": there, "errors": errors, **({"retcode": 1} if errors else {})}
 
 
@@ -161,7 +162,7 @@ def fit_sites(only=None, pair=None, saltenv=None, pillarenv=None):
         salt-run cmha.fit_sites
         salt-run cmha.fit_sites '[east]' pair=cms
     """
-    found = _fit(_opts(saltenv, pillarenv), only, pair, {})
+    found = orchestration_plan.for_sites(_opts(saltenv, pillarenv), only, pair, {})
     return {**found, **({"retcode": 1} if found["errors"] else {})}
 
 
@@ -189,32 +190,8 @@ def orchestration(  # noqa: PLR0917
     if __opts__.get("fun") == "cmha.orchestration":  # typed by a person, who meant to do something
         return orchestrate()
     _end_promptly()
-    opts = _opts(saltenv, pillarenv)
-    ours, current = cmha_served.code(opts)
-    if not current and not synced:
-        cmha_code.forget(opts["extension_modules"])
-        return None
-    found = _meant(opts, (said, keys, of_site), alone=alone, ours=ours)
-    return {**found, "high": cmha_steps.high(found)}
-
-
-def _meant(opts, typed, **how):
-    """See ``fit_sites``: of those that the orchestration's pillar means."""
-    nothing = {"sites": [], "summary": [], "states": [], "warnings": []}
-    # Salt would make a text of it, and the orchestration go on
-    interrupted = {
-        **nothing,
-        "errors": ["interrupted while preflight looked at the hosts; nothing was done"],
-    }
-    try:
-        only, pair, pace = cmha_known.meant(opts, *typed)
-        return _fit(opts, only, pair, pace, **how)
-    except ValueError as error:
-        return {**nothing, "errors": [str(error)]}
-    except BaseException as error:
-        if cmha_fit.is_interrupted(error):
-            return interrupted
-        raise
+    typed = (said, keys, of_site)
+    return orchestration_plan.for_template(_opts(saltenv, pillarenv), typed, alone, synced)
 
 
 def orchestrate(*_, **__):
@@ -227,62 +204,9 @@ def orchestrate(*_, **__):
 
         salt-run state.orch cmha.orchestrate
     """
-    return _refused(
+    return _bad_argument(
         "preflight", "nothing was done; did you mean salt-run state.orch cmha.orchestrate?"
     )
-
-
-def _fit(opts, only, pair, pace, **how):
-    """See ``fit_sites``. ``pace``: how fast an orchestration goes on, see ``cmha_only.meant``."""
-    seen = cmha_fit.preflighted(
-        opts, cmha_typed.names(only), pair, all_answer=True, deep=True, **how
-    )
-    outline, errors = cmha_sites.outline, seen.errors
-    fit = [
-        outline({**each["site"], "pairs": each["pairs"]})
-        for each in seen.sites
-        if not each["wrong"]
-    ]
-    begun_at = [site["site"] for site in fit if site["pairs"]]
-    there = [*(site["site"] for site in fit), *seen.refused]
-    canary, refused = cmha_sites.called(pace.get("canary"), there), seen.refused
-    if canary and canary not in begun_at:
-        errors = [*errors, cmha_only.no_canary(canary, there, refused)]
-        fit, refused = [], []  # a summary would count the refused ones alone
-    warnings = seen.warnings + [
-        f"site {site['site']} has no pair {pair}, and is left out"
-        for site in fit
-        if begun_at and not site["pairs"]
-    ]
-    left = len(begun_at) - bool(canary)
-    begun = cmha_orchestration.at_once(pace.get("batch"), left)
-    if pace.get("fail_fast") and 1 < left <= begun:
-        warnings = [
-            *warnings,
-            f"cmha_only:fail_fast has no effect: all {left} sites are begun at once; a smaller "
-            "batch would leave some to be spared",
-        ]
-    by_host = {each["site"]["site"]: each["seen"] for each in seen.sites}
-    idle = cmha_idle.of_sites(opts, fit, by_host)
-    steps = cmha_steps.of_site
-    when = {
-        each["site"]["site"]: {"asked": each["asked"], **({"late": True} if each["late"] else {})}
-        for each in seen.sites
-    }
-    sites_ = [
-        {**site, "steps": steps(site, idle[site["site"]]), **when[site["site"]]} for site in fit
-    ]
-    worked_at = [site for site in sites_ if site["steps"]]
-    pace = {**pace, **({"canary": canary} if canary else {})}
-    locked = cmha_lock.lasts()
-    summary, states = cmha_steps.states(worked_at, pace, refused, locked)
-    return {
-        "sites": sites_,
-        "summary": summary,
-        "states": states,
-        "errors": errors,
-        "warnings": warnings,
-    }
 
 
 @_typed
@@ -313,8 +237,7 @@ def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
     opts = _opts(saltenv, pillarenv)
     seen = cmha_fit.preflighted(opts, cmha_typed.names(site), pair)
     pairs = {each["site"]["site"]: [pair["pair"] for pair in each["pairs"]] for each in seen.sites}
-    said = {"errors": seen.errors, "warnings": seen.warnings}
-    return _report("preflight", bool(seen.errors), sites=pairs, **said)
+    return reports.of_checks("preflight", seen.errors + seen.warnings, sites=pairs)
 
 
 @_typed
@@ -344,7 +267,7 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None):
     found = _now(opts, cmha_typed.names(site))
     outlines = map(cmha_sites.outline, found.models)
     pairs = [(each["site"], pair) for each in outlines for pair in each["pairs"]]
-    exported, errors = {}, cmha_known.errors(found)
+    exported, errors = {}, lines(cmha_known.errors(found))
     answers = cmha_pair.exports(opts, pairs, secrets)
     for (where, pair), answer in zip(pairs, answers):
         if isinstance(answer, dict):
@@ -385,17 +308,8 @@ def status(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
         salt-run cmha.status site=east --out=json
         salt-run cmha.status site='eu-*' verbose=True
     """
-    opts, pair = _opts(saltenv, pillarenv), cmha_typed.name(pair)
-    only = cmha_typed.names(site)
-    known, seen = cmha_status.health(opts, only, pair)
-    hidden = known["hidden"] + cmha_known.nowhere(pair, known["sites"].values(), only)
-    worst = max(
-        (_EXIT[each["health"]] for pairs in seen.values() for each in pairs.values()), default=0
-    )
-    least = _EXIT["unknown"] if hidden else _EXIT["poor"] if known["seen_anyway"] else _EXIT["good"]
-    errors = hidden + list(known["seen_anyway"].values())
-    more = {"verbose": True} if verbose else {}
-    return _report("status", max(worst, least), sites=seen, errors=errors, **more)
+    opts = _opts(saltenv, pillarenv)
+    return cmha_status.report(opts, cmha_typed.names(site), cmha_typed.name(pair), verbose)
 
 
 @_typed
@@ -421,25 +335,7 @@ def plan(site=None, pair=None, saltenv=None, pillarenv=None):
         salt-run cmha.plan
         salt-run cmha.plan site=east pair=cms --out=json
     """
-    opts = _opts(saltenv, pillarenv)
-    looked_at, errors, warnings, _ = cmha_fit.preflighted(opts, cmha_typed.names(site), pair)
-    outline = cmha_sites.outline
-    of_all = [
-        (each["site"]["site"], pair)
-        for each in looked_at
-        for pair in outline({**each["site"], "pairs": each["pairs"]})["pairs"]
-    ]
-    seen = {each["site"]["site"]: {} for each in looked_at}
-    for (where, each), planned in zip(of_all, cmha_plan.plans(opts, of_all)):
-        seen[where][each["pair"]] = planned
-    errors += [
-        f"site {name}, pair {each}: {planned['error']}"
-        for name, pairs in seen.items()
-        for each, planned in pairs.items()
-        if planned["error"]
-    ]
-    errors = list(dict.fromkeys(errors))  # preflight has said the same of a host that is lost
-    return _report("plan", bool(errors), sites=seen, errors=errors, warnings=warnings)
+    return cmha_plan.report(_opts(saltenv, pillarenv), cmha_typed.names(site), pair)
 
 
 # --- doing ---------------------------------------------------------------------------------------
@@ -489,7 +385,7 @@ def failover(  # noqa: PLR0917
     pace = {"batch": batch, "fail_fast": fail_fast}
     wrong = cmha_only.wrong_pace(pace)
     if wrong:
-        return _refused("failover", " ".join(wrong))
+        return _bad_argument("failover", " ".join(wrong))
     opts, pair, to = (
         _opts(saltenv, pillarenv),
         cmha_typed.name(pair),
@@ -497,14 +393,14 @@ def failover(  # noqa: PLR0917
     )
     at_several = isinstance(site, list) or cmha_sites.is_glob(site)
     if drill in (True, "fence") and not to and at_several:
-        return _drills(opts, site, pair, drill == "fence", pace)
+        return dispatch.run_drills(opts, site, pair, drill == "fence", pace)
     if drill == "fence":
         if to:
             error = "drill=fence takes no to: the node is fenced where the service runs"
-            return _report("failover", True, error=error)
-        return _with_pair(opts, "fence", cmha_fence.drill, site, pair)
+            return _bad_argument("failover", error)
+        return dispatch.run_on_pair(opts, "fence", cmha_fence.drill, site, pair)
     work = cmha_failover.failover
-    return _with_pair(opts, "failover", work, site, pair, to=to, drill=drill)
+    return dispatch.run_on_pair(opts, "failover", work, site, pair, to=to, drill=drill)
 
 
 @_typed
@@ -535,7 +431,9 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         salt-run cmha.leave cms1 confirm=True
     """
     work = cmha_leave.leave
-    return _with_node(_opts(saltenv, pillarenv), "leave", work, node, site, confirm)
+    return dispatch.run_on_node(
+        _opts(saltenv, pillarenv), "leave", work, site, node, confirm=confirm
+    )
 
 
 @_typed
@@ -564,7 +462,9 @@ def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         salt-run cmha.rejoin cms2 confirm=True
     """
     work = cmha_rejoin.rejoin
-    return _with_node(_opts(saltenv, pillarenv), "rejoin", work, node, site, confirm)
+    return dispatch.run_on_node(
+        _opts(saltenv, pillarenv), "rejoin", work, site, node, confirm=confirm
+    )
 
 
 @_typed
@@ -604,7 +504,7 @@ def fence(  # noqa: PLR0917
     """
     work = cmha_fence.fence
     opts = _opts(saltenv, pillarenv)
-    return _with_node(opts, "fence", work, node, site, confirm, is_off=is_off)
+    return dispatch.run_on_node(opts, "fence", work, site, node, confirm=confirm, is_off=is_off)
 
 
 @_typed
@@ -638,7 +538,9 @@ def clean(  # noqa: PLR0917
     """
     opts = _opts(saltenv, pillarenv)
     work = cmha_clean.clean
-    return _with_pair(opts, "clean", work, site, pair, keep=cmha_typed.name(keep), confirm=confirm)
+    return dispatch.run_on_pair(
+        opts, "clean", work, site, pair, keep=cmha_typed.name(keep), confirm=confirm
+    )
 
 
 @_typed
@@ -662,19 +564,24 @@ def forget(site, saltenv=None, pillarenv=None):
     """
     names = cmha_typed.names(site) or []
     if len(names) != 1 or cmha_sites.is_glob(names[0]):
-        return _report("forget", True, error=f"say the name of one site; {site!r} is none")
+        return _bad_argument("forget", f"say the name of one site; {site!r} is none")
     (site,) = names
     found = cmha_known.now(_opts(saltenv, pillarenv), None)
     if site in {str(each.get("site")) for each in found.minions.values()}:
-        named = f"pillar still names the site {site}; remove it there, then run this again"
-        return _report("forget", True, error=named)
+        named = f"pillar still names the site {site}"
+        return _refused(
+            "forget",
+            Finding("site-still-in-pillar", ERROR, named, "remove it there, then run this again"),
+        )
     if (saltenv or pillarenv) and not found.minions:
-        why = f"nothing was forgotten, since no site at all is found there: {found.errors[0]}"
-        return _report("forget", True, error=why)
+        lead = "nothing was forgotten, since no site at all is found there: "
+        return _refused("forget", summarize(lead, found.errors[:1]))
     if site not in cmha_memory.recall(__opts__):
-        return _report("forget", True, error=f"no site {site} is known")
+        return _refused(
+            "forget", Finding("site-unknown", ERROR, f"no site {site} is known", subject=site)
+        )
     cmha_memory.forget(__opts__, site)
-    return _report("forget", False, error=None, site=site)
+    return reports.make("forget", 0, error=None, site=site)
 
 
 @_typed
@@ -707,10 +614,8 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
         salt-run cmha.keygen gpg=salt-master@example.com
     """
     if __opts__.get("__cli") != "salt-run":
-        return _report(
-            "keygen",
-            True,
-            error="keygen prints a secret, which no other client may have; run it by salt-run",
+        return _bad_argument(
+            "keygen", "keygen prints a secret, which no other client may have; run it by salt-run"
         )
     if generation is not None:
         log.warning("generation=%s: this is called major=%s now", generation, generation)
@@ -718,8 +623,8 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
     try:
         print(cmha_key.made(major, gpg, gnupghome), end="", flush=True)
     except ValueError as error:
-        return _report("keygen", True, error=str(error))
-    return _report("keygen", False)
+        return _refused("keygen", from_line("keygen-failed", ERROR, str(error)))
+    return reports.make("keygen", 0)
 
 
 # --- helpers -------------------------------------------------------------------------------------
@@ -737,96 +642,15 @@ def _now(opts, only, answers=None):
     return cmha_known.now(opts, only, known, answers)
 
 
-def _drills(opts, site, pair, by_fencing, pace):
-    only = cmha_typed.names(site)
-    known, found = cmha_known.sought(opts, only, "pair", pair, several=True)
-    if not found:
-        line = _not_one("drills", "pair", pair, known, found)["error"]
-        return _report("drills", True, pair=pair, sites={}, not_begun=[], errors=[line])
-    pairs = dict(found)
-    wrong = [cmha_sites.wrong_with(known, name, pair) for name in pairs]
-    nowhere = cmha_known.nowhere(pair, known["sites"].values(), only)
-    errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
-    if errors:
-        return _report("drills", True, pair=pair, sites={}, not_begun=sorted(pairs), errors=errors)
-    done = cmha_drills.at_sites(opts, pairs, by_fencing, **pace)
-    left = sorted(pairs.keys() - done.keys())
-    failed = bool(left) or any(each["error"] for each in done.values())
-    return _report("drills", failed, pair=pair, sites=done, not_begun=left, errors=[])
-
-
-def _with_node(opts, action, work, node, site, confirm, **more):  # noqa: PLR0917
-    """The report on what is done with a node, by its name or minion id."""
-    node = cmha_typed.name(node)
-    only = cmha_typed.names(site)
-    known, found = cmha_known.sought(opts, only, "node", node)
-    if len(found) != 1 or known.get("unsure"):
-        if len({name for name, *_ in found}) == 1 < len(found):
-            return _report(action, True, error=cmha_typed.ambiguous(node, found))
-        return _not_one(action, "node", node, known, found)
-    ((name, pair, host),) = found
-    wrong = cmha_sites.wrong_with(known, name, pair["pair"])
-    if wrong:
-        return _report(action, True, error=wrong)
-    where = (name, pair["pair"])
-    return _done(
-        opts, action, where, confirm, lambda: work(opts, name, pair, host, confirm, **more)
-    )
-
-
-def _with_pair(opts, action, work, site, pair, **options):
-    pair = cmha_typed.name(pair)
-    only = cmha_typed.names(site)
-    known, found = cmha_known.sought(opts, only, "pair", pair)
-    if len(found) != 1 or known.get("unsure"):
-        return _not_one(action, "pair", pair, known, found)
-    ((name, outline),) = found
-    wrong = cmha_sites.wrong_with(known, name, pair)
-    if wrong:
-        return _report(action, True, error=wrong)
-    acts = options.get("confirm", True)
-    return _done(opts, action, (name, pair), acts, lambda: work(opts, name, outline, **options))
-
-
-def _not_one(action, kind, name, known, found):
-    """The report on a name that no site has, or several."""
-    sites_, others = [site for site, *_ in found], cmha_known.names(known, kind)
-    error = cmha_typed.not_one(kind, name, sites_, others)
-    lines = [*known["hidden"], *known["seen_anyway"].values()]
-    if len(sites_) == 1:
-        error = f"it may have a {kind} {name}, as {sites_[0]} has; say which, by site=NAME"
-    # of sites that nobody has found, there is nothing more to say
-    lines += [error] if others or not lines else []
-    return _report(action, True, error="; ".join(lines))
-
-
-def _done(opts, action, where, acts, work):
-    """The report on what is done with a pair; where something is touched, with its site for oneself."""
-    site, pair = where
-    alone = cmha_lock.held(opts, site, action) if acts else contextlib.nullcontext()
-    with alone as busy:
-        if busy:
-            return _report(action, True, error=busy)
-        try:
-            done = work()
-        except BaseException as error:
-            if not cmha_fit.is_interrupted(error):
-                raise
-            said = "interrupted; salt-run cmha.status shows how the pair is"
-            done = {"error": str(error) if isinstance(error, Exception) else said}
-    return _report(action, bool(done["error"]), site=site, pair=pair, **done)
-
-
-def _refused(function, line):
+def _refused(function, finding):
     """The report on what a person has typed, where nothing comes of it."""
     if function in _LOOKS:
-        return _report(function, _LOOKS[function], sites={}, errors=[line])
-    return _report(function, True, error=line)
+        return reports.make(function, _LOOKS[function], [finding], sites={}, errors=[finding.line])
+    return reports.failure(function, finding)
 
 
-def _report(kind, retcode, **data):
-    """What a runner returns: printed by the outputter of that name, data for any other."""
-    return {"outputter": "cmha", "report": kind, "retcode": int(retcode), **data}
+def _bad_argument(function, line):
+    return _refused(function, from_line("bad-argument", ERROR, line))
 
 
 def _opts(saltenv, pillarenv):

@@ -66,7 +66,7 @@ def reported(name):
     return __context__.get(_DONE, {}).get(name, wasnt)
 
 
-def step(name, site, pair, hosts, sls):
+def step(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     """
     Apply state files on hosts, and say so while it goes on: events under ``cmha/``, lines on the terminal.
 
@@ -80,6 +80,8 @@ def step(name, site, pair, hosts, sls):
         List of minion ids.
     sls
         State file, or a list of them.
+    what
+        The ``step`` of its events; the default is the name, without site and pair.
 
     .. code-block:: yaml
 
@@ -90,15 +92,15 @@ def step(name, site, pair, hosts, sls):
             - hosts: [cms1, cms2]
             - sls: cmha.host
     """
-    return _do("step", name, {"site": site, "pair": pair, "hosts": hosts, "sls": sls})
+    return _do("step", name, {"site": site, "pair": pair, "hosts": hosts, "sls": sls, "what": what})
 
 
-def verified(name, site, pair, hosts, sls):
+def verified(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     """
     As ``step``; and where that went well, warn when the pair would not survive its active node, or a host
     couldn't fence the other.
 
-    name, site, pair, hosts, sls
+    name, site, pair, hosts, sls, what
         See ``step``.
 
     .. code-block:: yaml
@@ -110,7 +112,9 @@ def verified(name, site, pair, hosts, sls):
             - hosts: [cms1, cms2]
             - sls: cmha.verify
     """
-    return _do("verified", name, {"site": site, "pair": pair, "hosts": hosts, "sls": sls})
+    return _do(
+        "verified", name, {"site": site, "pair": pair, "hosts": hosts, "sls": sls, "what": what}
+    )
 
 
 def certified(name, site, pair):
@@ -168,7 +172,7 @@ def idle(name, comment, warnings=(), verified=None):
         A list of lines.
     verified
         Of the step that would verify a pair, which is seen to be good: a mapping with ``site``, ``pair``
-        (its name) and ``hosts``. Its events are sent as ever.
+        (its name), ``hosts`` and ``what``, see ``step``. Its events are sent as ever.
 
     .. code-block:: yaml
 

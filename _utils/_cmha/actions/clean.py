@@ -5,6 +5,7 @@ The end of a pair: its service goes on without a cluster.
 from _cmha.actions.pair import Pair, in_our_maintenance
 from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
+from _cmha.util.findings import ERROR, Finding
 
 
 def __virtual__():
@@ -23,7 +24,7 @@ def clean(opts, site, pair, keep, confirm=False):
         Do it. Without it only the steps are listed.
 
     Returns a mapping: ``steps``, lines on what is, or would be, done; ``next``, a line on what to do now;
-    ``error``, a line, or ``None``.
+    ``error``, a line, or ``None``, and with it ``findings``.
     """
     return _Clean(opts, site, pair).run(keep, confirm)
 
@@ -43,15 +44,27 @@ class _Clean(Pair):
             is_begun = report["maintenance"] == "cmha" and states <= {"stopped", *_IN_MAINTENANCE}
             if states not in ({"online"}, {"stopped"}) and not is_begun:
                 seen = ", ".join(f"{node} is {state}" for node, state in report["nodes"].items())
-                raise HostError(
-                    f"refused: {seen}; both hosts have to be online in their cluster, or both stopped"
+                raise HostError.of(
+                    Finding(
+                        "node-not-online",
+                        ERROR,
+                        seen,
+                        "both hosts have to be online in their cluster, or both stopped",
+                    ),
+                    lead="refused: ",
                 )
             active = self.active_node(report) if states == {"online"} else None
             seen = report["service"]["seen"]
             if active and seen != [active]:
-                raise HostError(
-                    f"refused: Pacemaker has {self.resource} on {active}, and it runs on "
-                    f"{' and '.join(seen) or 'no host'}; see salt-run cmha.status"
+                raise HostError.of(
+                    Finding(
+                        "service-misplaced",
+                        ERROR,
+                        f"Pacemaker has {self.resource} on {active}, and it runs on "
+                        f"{' and '.join(seen) or 'no host'}",
+                        "see salt-run cmha.status",
+                    ),
+                    lead="refused: ",
                 )
             if active is None:
                 self._refuse_second(name, seen)
@@ -71,17 +84,24 @@ class _Clean(Pair):
                     "boot off again. The packages are still there"
                 )
         except HostError as error:
-            done["error"] = f"{error}{self._way_back() if confirm else ''}"
+            done.update(error.retold(f"{error}{self._way_back() if confirm else ''}").to_report())
         return done
 
     def _refuse_second(self, keep, seen):
         """Without a cluster nobody sees two of them."""
         others = [node for node in seen if node != keep]
         if others:
-            raise HostError(
-                f"refused: {self.pair['service']} runs on {' and '.join(others)}, outside the cluster. Keep "
-                f"it there, with keep={others[0]}, or stop it there first: "
-                f"{cmha_service.how_to_stop(self.pair)}"
+            raise HostError.of(
+                Finding(
+                    "service-outside-cluster",
+                    ERROR,
+                    f"{self.pair['service']} runs on {' and '.join(others)}, outside the cluster",
+                    f"Keep it there, with keep={others[0]}, or stop it there first: "
+                    f"{cmha_service.how_to_stop(self.pair)}",
+                    self.host_of[others[0]],
+                    separator=". ",
+                ),
+                lead="refused: ",
             )
 
     def _way_back(self):
@@ -134,9 +154,13 @@ class _Clean(Pair):
         self.enter_maintenance(host)
         where = self.master.need([host], "crm.started", self.resource)[host]
         if where != [keep]:
-            raise HostError(
-                f"{self.resource} runs on {' and '.join(where) or 'no host'}, and not on {keep}; nothing was "
-                "taken apart"
+            raise HostError.of(
+                Finding(
+                    "service-misplaced",
+                    ERROR,
+                    f"{self.resource} runs on {' and '.join(where) or 'no host'}, and not on {keep}; nothing "
+                    "was taken apart",
+                )
             )
 
     def _stop_cluster(self):
@@ -154,7 +178,12 @@ class _Clean(Pair):
         answers = self.master.need(self.hosts, "service.status", self.pair["service"])
         for host, runs in answers.items():
             if runs is not (self.name_of[host] == keep):
-                raise HostError(
-                    f"{self.pair['service']} {'runs' if runs else 'is stopped'} on {host}, where it should "
-                    f"{'be stopped' if runs else 'run'}"
+                raise HostError.of(
+                    Finding(
+                        "service-misplaced",
+                        ERROR,
+                        f"{self.pair['service']} {'runs' if runs else 'is stopped'} on {host}, where it "
+                        f"should {'be stopped' if runs else 'run'}",
+                        host=host,
+                    )
                 )

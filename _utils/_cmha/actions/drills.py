@@ -9,7 +9,8 @@ from _cmha.actions import fence as cmha_fence
 from _cmha.actions.orchestrate import at_once
 from _cmha.master import lock as cmha_lock
 from _cmha.master.batching import each
-from _cmha.master.client import line_on
+from _cmha.master.client import HostError
+from _cmha.util.findings import ERROR, Finding
 
 
 def __virtual__():
@@ -31,7 +32,8 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
     fail_fast
         After so many have gone wrong no other is begun; ``False`` for no such end.
 
-    Returns by site, of those that were begun, what either of these returns, or only ``error``, a line.
+    Returns by site, of those that were begun, what either of these returns, or only ``error`` and
+    ``findings``.
     """
     begun, done = [], {}
 
@@ -40,7 +42,7 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
         try:
             done[site] = _drill(opts, site, pair, by_fencing)
         except (Exception, KeyboardInterrupt) as error:
-            done[site] = {"error": line_on(error)}
+            done[site] = _as_host_error(error).to_report()
         return {"failed": done[site]["error"]}
 
     def goes_on():
@@ -51,14 +53,29 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
     with contextlib.suppress(KeyboardInterrupt, SystemExit):
         each(opts, "sites done", pairs, at, at_once(batch, len(pairs)), goes_on)
     # who interrupts it twice doesn't wait for them
-    still = {"error": "interrupted, and still under way; salt-run cmha.status says where it ends"}
-    return {**dict.fromkeys(begun, still), **done}
+    still = Finding(
+        "interrupted",
+        ERROR,
+        "interrupted, and still under way",
+        "salt-run cmha.status says where it ends",
+    )
+    return {**dict.fromkeys(begun, HostError.of(still).to_report()), **done}
+
+
+def _as_host_error(error):
+    if isinstance(error, HostError):
+        return error
+    return HostError.of(
+        Finding(
+            "internal-error" if isinstance(error, Exception) else "interrupted", ERROR, repr(error)
+        )
+    )
 
 
 def _drill(opts, site, pair, by_fencing):
     with cmha_lock.held(opts, site, "failover") as busy:
         if busy:
-            return {"error": busy}
+            return HostError.of(busy).to_report()
         if by_fencing:
             return cmha_fence.drill(opts, site, pair)
         return cmha_failover.failover(opts, site, pair, drill=True)

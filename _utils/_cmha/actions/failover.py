@@ -5,6 +5,7 @@ The guide's test of the failover: the service moves to the other node, watched a
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
+from _cmha.util.findings import ERROR, Finding
 
 
 def __virtual__():
@@ -25,7 +26,7 @@ def failover(opts, site, pair, to=None, drill=False):
     Returns a mapping: ``resource``; ``moves``, a list of mappings with ``from``, ``to``, ``away`` (seconds
     for which a client had no answer), ``seen_by`` and ``overcome`` (see ``cmha_move.move``); ``cleared``, the
     constraints that an earlier move had left behind; ``outlook``, what happens when the active node
-    dies now (see ``cmha_outlook.outlook``); ``error``, a line, or ``None``.
+    dies now (see ``cmha_outlook.outlook``); ``error``, a line, or ``None``, and with it ``findings``.
     """
     return _Failover(opts, site, pair).run(to, drill)
 
@@ -40,9 +41,14 @@ class _Failover(Pair):
             active = self.active_node(report)
             target = self.node(to) if to else self.peer_of(active)
             if active == target and drill:
-                raise HostError(
-                    f"refused: {self.resource} is on {target} already, and a drill moves it elsewhere first; "
-                    "leave out to"
+                raise HostError.of(
+                    Finding(
+                        "bad-argument",
+                        ERROR,
+                        f"{self.resource} is on {target} already, and a drill moves it elsewhere first",
+                        "leave out to",
+                    ),
+                    lead="refused: ",
                 )
             if active != target:
                 # a drill comes back, and has to be able to
@@ -56,7 +62,7 @@ class _Failover(Pair):
                 done["cleared"] = self.clear_moves(report)
             done["outlook"] = cmha_outlook.outlook(self.health())
         except HostError as error:
-            done["error"] = str(error)
+            done.update(error.to_report())
         return done
 
     def _move(self, active, target, moves):

@@ -4,11 +4,14 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 
 import time
 
-from _cmha.actions.pair import Pair
+from _cmha.actions.pair import Pair, not_online
+from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks.host_state import SILENT
 from _cmha.master.client import HostError, is_silent
+from _cmha.util.findings import ERROR, Finding, from_line
 
 _ONLINE = "online"
+_NOT_FENCED = "refused, nothing was fenced: "
 
 
 def __virtual__():
@@ -30,7 +33,7 @@ def fence(opts, site, pair, host, confirm=False, is_off=False):  # noqa: PLR0917
 
     Returns a mapping: ``host``; ``by``, the node that has it fenced, or is told; ``service`` (see
     ``cmha_status.judge``); ``done``, lines on what was done; ``next``, a line on what to do now, or
-    ``None``; ``error``, a line, or ``None``.
+    ``None``; ``error``, a line, or ``None``, and with it ``findings``.
     """
     return _Fence(opts, site, pair).run(host, confirm, is_off)
 
@@ -59,7 +62,7 @@ class _Fence(Pair):
             active = self.active_node(report)
         except HostError as error:
             nothing = {"host": None, "by": None, "done": [], "next": None}
-            return {**nothing, "service": report["service"], "error": str(error)}
+            return {**nothing, "service": report["service"], **error.to_report()}
         return self._run(report, self.host_of[active], confirm=True)
 
     def _begun(self, report, host):
@@ -75,18 +78,37 @@ class _Fence(Pair):
             self._refuse_without(report, peer)
             self._refuse_unless_silent(host)
             if name in report["fencing"]["to_be_ended"]:
-                raise HostError(
-                    f"refused: {peer} still hears {name} in the cluster, so it is on; take its power away "
-                    "first"
+                raise HostError.of(
+                    Finding(
+                        "host-is-on",
+                        ERROR,
+                        f"{peer} still hears {name} in the cluster, so it is on",
+                        "take its power away first",
+                        host,
+                    ),
+                    lead="refused: ",
                 )
             if report["quorum"] is False and self.pair["device"]:
-                raise HostError(
-                    f"refused: {peer} has no quorum, as the quorum device doesn't vote; mend that first"
+                raise HostError.of(
+                    Finding(
+                        "qdevice-no-vote",
+                        ERROR,
+                        f"{peer} has no quorum, as the quorum device doesn't vote",
+                        "mend that first",
+                    ),
+                    lead="refused: ",
                 )
             # without quorum it may wait for the node, and not say so
             if name not in report["fencing"]["unclean"] and report["quorum"] is not False:
-                raise HostError(
-                    f"refused: Pacemaker isn't waiting for {name} to be fenced; see salt-run cmha.status"
+                raise HostError.of(
+                    Finding(
+                        "nothing-to-confirm",
+                        ERROR,
+                        f"Pacemaker isn't waiting for {name} to be fenced",
+                        "see salt-run cmha.status",
+                        host,
+                    ),
+                    lead="refused: ",
                 )
             if not confirm:
                 done["next"] = (
@@ -104,7 +126,7 @@ class _Fence(Pair):
             self._follow(line, peer, done["done"])
             done["next"] = f"when {host} works again: salt-run cmha.rejoin node={host} confirm=True"
         except HostError as error:
-            done["error"] = str(error)
+            done.update(error.to_report())
         return done
 
     def _refuse_unless_silent(self, host):
@@ -112,9 +134,14 @@ class _Fence(Pair):
         for silent that couldn't be asked."""
         answer = self.master.ask([host], "test.ping")[host]
         if not is_silent(answer):
-            raise HostError(f"refused: {host} answers this master, so it is on")
+            raise HostError.of(
+                Finding("host-is-on", ERROR, f"{host} answers this master, so it is on", host=host),
+                lead="refused: ",
+            )
         if answer.state != SILENT:
-            raise HostError(f"refused, since nobody can tell whether {host} is on: {answer}")
+            raise HostError.of(
+                *answer.findings, lead=f"refused, since nobody can tell whether {host} is on: "
+            )
 
     def _run(self, report, host, confirm):
         name, peer, done = self._begun(report, host)
@@ -141,7 +168,7 @@ class _Fence(Pair):
                 done["done"].append(self._where_it_is(peer))
             done["next"] = self._way_back(host, name)
         except HostError as error:
-            done["error"] = str(error)
+            done.update(error.to_report())
         return done
 
     def _way_back(self, host, name):
@@ -162,19 +189,27 @@ class _Fence(Pair):
         long the host has been up, and not by its clock, which may be wrong after a boot."""
         up = self.master.ask([host], "cmha_causes.up")[host]
         if isinstance(up, (int, float)) and up > time.monotonic() - began:
-            raise HostError(
-                f"{host} was never off, though Pacemaker takes it for fenced: its fence device switches "
-                f"another host, or nothing. {self.resource} may run on both hosts now, see salt-run "
-                "cmha.status; correct the device in pillar, and run the orchestration"
+            raise HostError.of(
+                Finding(
+                    "fence-wrong-target",
+                    ERROR,
+                    f"{host} was never off, though Pacemaker takes it for fenced: its fence device switches "
+                    f"another host, or nothing. {self.resource} may run on both hosts now, see salt-run "
+                    "cmha.status",
+                    "correct the device in pillar, and run the orchestration",
+                    host,
+                )
             )
 
     def _refuse_without(self, report, peer):
         peer_host = self.host_of[peer]
         if peer_host in report["silent"]:
-            raise HostError(f"refused, nothing was fenced: {report['silent'][peer_host]}")
+            raise HostError.of(report["silent"][peer_host], lead=_NOT_FENCED)
         if report["nodes"][peer] != _ONLINE:
-            raise HostError(
-                f"refused, nothing was fenced: {peer} has to be online, and is {report['nodes'][peer]}"
+            state = report["nodes"][peer]
+            raise HostError.of(
+                not_online(f"{peer} has to be online, and is {state}", state, peer_host),
+                lead=_NOT_FENCED,
             )
 
     def _refuse(self, report, name, peer, runs_here):
@@ -183,14 +218,16 @@ class _Fence(Pair):
         if runs_here:
             survival = report["survival"].get(name, {})
             if survival.get("takes_over") != peer:
-                why = "; ".join(survival.get("why") or report["problems"])
-                raise HostError(
-                    f"refused, nothing was fenced: nobody would take {self.resource} over: {why}"
+                why = map(cmha_outlook.as_standby, survival.get("why") or report["findings"])
+                raise HostError.of(
+                    *why, lead=f"{_NOT_FENCED}nobody would take {self.resource} over: "
                 )
         why = [] if runs_here else report["depends"]
-        why = why or self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
+        if not why:
+            lines = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
+            why = [from_line("cannot-fence", ERROR, line, peer_host) for line in lines]
         if why:
-            raise HostError(f"refused, nothing was fenced: {'; '.join(why)}")
+            raise HostError.of(*why, lead=_NOT_FENCED)
 
     def _fence(self, name, peer, done):
         peer_host = self.host_of[peer]
@@ -200,7 +237,7 @@ class _Fence(Pair):
             except HostError as error:
                 if not is_silent(error):
                     raise
-                raise HostError(
+                raise error.retold(
                     f"{error}. It was to fence {name}. Perhaps the fence device for {name} has switched "
                     f"{peer} off: first of all compare the addresses of both devices in pillar with "
                     "the hosts' own. Then both may be off, and stay off: switch them on by hand, correct "
@@ -222,8 +259,14 @@ class _Fence(Pair):
             where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
             answer = self.master.need([peer_host], "crm_resource.check", self.resource)[peer_host]
         if where != [peer] or not answer["running"]:
-            raise HostError(
-                f"{action}, but {self.resource} runs on {' and '.join(where) or 'no node'}: "
-                f"{answer['text']}; see salt-run cmha.status"
+            raise HostError.of(
+                Finding(
+                    "takeover-failed",
+                    ERROR,
+                    f"{action}, but {self.resource} runs on {' and '.join(where) or 'no node'}: "
+                    f"{answer['text']}",
+                    "see salt-run cmha.status",
+                    peer_host,
+                )
             )
         done.append(f"{self.resource} runs on {peer}")

@@ -2,10 +2,11 @@
 A host leaves its cluster in order, for patches, a repair or a boot; ``cmha_rejoin`` takes it back.
 """
 
-from _cmha.actions.pair import Pair
+from _cmha.actions.pair import Pair, in_maintenance, not_online
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets as pacemaker_versions
+from _cmha.util.findings import ERROR, Finding, join
 
 
 def __virtual__():
@@ -24,7 +25,7 @@ def leave(opts, site, pair, host, confirm=False):
         Do it. Without it only the steps are listed.
 
     Returns a mapping: ``host``; ``steps``, lines on what is, or would be, done; ``next``, a line on what to
-    do now; ``error``, a line, or ``None``.
+    do now; ``error``, a line, or ``None``, and with it ``findings``.
     """
     return _Leave(opts, site, pair).run(host, confirm)
 
@@ -53,11 +54,9 @@ class _Leave(Pair):
             then = "nothing was touched; confirm=True does it"
             if confirm:
                 then = self._what_now(host, peer, way_back)
-            done["next"] = "; ".join(
-                [*pacemaker_versions.mixed(report["pacemaker"], staying), then]
-            )
+            done["next"] = join([*pacemaker_versions.mixed(report["pacemaker"], staying), then])
         except HostError as error:
-            done["error"] = str(error)
+            done.update(error.to_report())
         return done
 
     def _what_now(self, host, peer, way_back):
@@ -74,8 +73,15 @@ class _Leave(Pair):
     def _see_that_it_is_out(self, report, host, confirm):
         """Something may be left, as Corosync after a leave that was interrupted."""
         if self.name_of[host] in report["service"]["seen"]:
-            raise HostError(
-                f"refused: {self.resource} runs on {host}, outside the cluster; the orchestration takes it in"
+            raise HostError.of(
+                Finding(
+                    "service-outside-cluster",
+                    ERROR,
+                    f"{self.resource} runs on {host}, outside the cluster",
+                    "the orchestration takes it in",
+                    host,
+                ),
+                lead="refused: ",
             )
         if confirm:
             self.master.need([host], "cmha_corosync.leave")
@@ -84,18 +90,19 @@ class _Leave(Pair):
         name = self.name_of[host]
         peer = self.peer_of(name)
         faults = [report["silent"][host]] if host in report["silent"] else []
-        faults += [f"{host}: {line}" for line in report["hangs"].get(host, [])]
+        faults += [finding.on(host) for finding in report["hangs"].get(host, [])]
         if report["maintenance"] != "off":
-            faults.append(
+            text = (
                 f"the cluster is in maintenance mode: {self.resource} would run on where it is, and nobody "
                 "would see it"
             )
+            faults.append(in_maintenance(text, report))
         if active == peer:
             faults += self._why_not_served(report, peer)
         if self.host_of[peer] not in report["silent"]:
             faults += self._why_ended(peer)
         if faults:
-            raise HostError(f"refused: {'; '.join(faults)}")
+            raise HostError.of(*faults, lead="refused: ")
         if active == name:
             self.refuse_unless_it_moves(report, active, peer)
 
@@ -105,23 +112,42 @@ class _Leave(Pair):
         if host in report["silent"]:
             yield report["silent"][host]
         elif report["nodes"][peer] != "online":
-            yield f"{peer}, where {self.resource} is, is {report['nodes'][peer]}"
+            state = report["nodes"][peer]
+            yield not_online(f"{peer}, where {self.resource} is, is {state}", state, host)
         elif peer not in report["service"]["seen"]:
-            yield f"{self.resource} doesn't run on {peer}, where Pacemaker has it started"
+            yield Finding(
+                "service-dead",
+                ERROR,
+                f"{self.resource} doesn't run on {peer}, where Pacemaker has it started",
+                host=host,
+            )
         elif report["service"]["answers"].get(peer) is False:
-            yield f"{self.resource} gives no page on {peer}, and may need {self.peer_of(peer)} soon"
-        yield from (f"{host}: {line}" for line in report["hangs"].get(host, []))
+            yield Finding(
+                "service-not-answering",
+                ERROR,
+                f"{self.resource} gives no page on {peer}, and may need {self.peer_of(peer)} soon",
+                host=host,
+            )
+        yield from (finding.on(host) for finding in report["hangs"].get(host, []))
         yield from report["depends"]
         if host in report["unsure"]:
-            yield f"nobody can tell whether {self.resource} goes on alone: {report['unsure'][host]}"
+            yield Finding(
+                "forecast-failed",
+                ERROR,
+                f"nobody can tell whether {self.resource} goes on alone: {report['unsure'][host]}",
+                host=host,
+            )
 
     def _why_ended(self, peer):
         """SBD without a disk counts the hosts itself."""
         host = self.host_of[peer]
         if self.master.need([host], "crm_forecast.ended_alone")[host]:
-            yield (
-                f"the watchdog of {host} ends it as soon as it is alone (SBD without a disk); a quorum "
-                "device that votes lets it go on"
+            yield Finding(
+                "sbd-needs-qdevice",
+                ERROR,
+                f"the watchdog of {host} ends it as soon as it is alone (SBD without a disk)",
+                "a quorum device that votes lets it go on",
+                host,
             )
 
     def _steps(self, report, host, active, peer):
@@ -137,10 +163,12 @@ class _Leave(Pair):
         # after a move it is another question than before
         faults = list(self._why_not_served(self.health(), peer))
         if faults:
-            raise HostError(f"{host} stays in its cluster: {'; '.join(faults)}")
+            raise HostError.of(*faults, lead=f"{host} stays in its cluster: ")
         with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
             self.master.need([host], "cmha_corosync.leave")
         report = self.health()
         if report["service"]["nodes"] != [peer] or report["service"]["seen"] != [peer]:
             lines = report["problems"] or cmha_outlook.outlook(report)
-            raise HostError(f"{host} has left its cluster, but {'; '.join(lines)}")
+            raise HostError(
+                f"{host} has left its cluster, but {'; '.join(lines)}", findings=report["findings"]
+            )

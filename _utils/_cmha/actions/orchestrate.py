@@ -126,24 +126,24 @@ class _AtSites:
                 steps = self._steps_of(site)
             except _BROKEN as error:
                 done = _failed(site["steps"][0], line_on(error))
-                return self._ended_by(name, done, not isinstance(error, _Refused))
+                return self._ended_by(name, site["steps"][0], done, not isinstance(error, _Refused))
             for step in steps:
                 # who interrupts it twice doesn't wait for it
                 self._steps[step["name"]] = _failed(step, "interrupted, and still under way")
-                done = _failed(step, busy) if busy else self._do(step)
+                done = _failed(step, str(busy)) if busy else self._do(step)
                 if warnings and step is steps[0]:
                     done = {**done, "warnings": [*warnings, *done.get("warnings", ())]}
                 self._steps[step["name"]] = done
                 if done["result"] is False:
-                    return self._ended_by(name, done, not busy)
+                    return self._ended_by(name, step, done, not busy)
         self._well.append(name)
         return {}
 
-    def _ended_by(self, name, done, was_begun):
+    def _ended_by(self, name, step, done, was_begun):
         self._steps[done["name"]] = done
         self._failed.append(name)
         self._broken += was_begun
-        return {"failed": f"{done['name'].removeprefix(f'{name} ')}: {done['comment']}"}
+        return {"failed": f"{step.get('label', step['name'])}: {done['comment']}"}
 
     def _alone(self, name):
         if self._opts["test"]:
@@ -214,13 +214,13 @@ def do(opts, step):
     return _FUNCTIONS[step["function"]](opts, step["name"], **step["arguments"])
 
 
-def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
+def apply(opts, name, site, pair, hosts, sls, then=None, what=None):  # noqa: PLR0917
     """
     Apply state files on hosts, and say so while it goes on: events under ``cmha/``, lines on the terminal.
 
     opts
         The master's configuration.
-    name, site, pair, hosts, sls
+    name, site, pair, hosts, sls, what
         See the state ``cmha.step``.
     then
         What is called with the return where that went well, and gives the return of the step.
@@ -228,7 +228,7 @@ def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
     Returns the return of a state; in its ``changes`` what the hosts returned that changed something, or
     failed, as Salt's ``salt.state`` has it.
     """
-    what = name.removeprefix(f"{site} {pair['pair']}: ")
+    what = what or _default_what(name, site, pair["pair"])
     sls = [sls] if isinstance(sls, str) else sls
     with announced(opts, site, pair["pair"], "orchestrate", what=what, hosts=hosts) as outcome:
         ret = _applied(opts, name, hosts, sls)
@@ -245,15 +245,22 @@ def apply(opts, name, site, pair, hosts, sls, then=None):  # noqa: PLR0917
     return ret
 
 
-def verify(opts, name, site, pair, hosts, sls):  # noqa: PLR0917
+def _default_what(name, site, pair):
+    """For a step in a state file of one's own; the orchestration's steps say ``what``."""
+    return name.removeprefix(f"{site} {pair}: ")
+
+
+def verify(opts, name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     """
     As ``apply``; and where that went well, warn of what ``cmha_status.warnings`` finds: what is seen counts,
     and not that every step went well. A cluster that is still in cmha's maintenance mode is a failure.
 
-    opts, name, site, pair, hosts, sls
+    opts, name, site, pair, hosts, sls, what
         See ``apply``.
     """
-    return apply(opts, name, site, pair, hosts, sls, functools.partial(_as_seen, opts, site, pair))
+    return apply(
+        opts, name, site, pair, hosts, sls, functools.partial(_as_seen, opts, site, pair), what
+    )
 
 
 def _as_seen(opts, site, pair, ret):
@@ -335,7 +342,7 @@ def idle(opts, name, comment, warnings=(), verified=None):
     """
     if verified:
         site, pair, hosts = (verified[key] for key in ("site", "pair", "hosts"))
-        what = name.removeprefix(f"{site} {pair}: ")
+        what = verified.get("what") or _default_what(name, site, pair)
         with announced(opts, site, pair, "orchestrate", what=what, hosts=hosts):
             pass
     ret = {"name": name, "result": True, "changes": {}, "comment": comment}
@@ -376,7 +383,7 @@ def _applied(opts, name, hosts, sls):
 
 def _ret(opts, name, answers, wrong, comments=()):
     """The return of a state that had these answers, by host; ``wrong``: a line on what else ended it."""
-    failed = {host: _why(each) for host, each in answers.items() if not _went_well(each)}
+    failed = {host: _why(host, each) for host, each in answers.items() if not _went_well(each)}
     changed = [host for host, each in answers.items() if host not in failed and _changes(each)]
     kept = {
         host: False if isinstance(each, HostError) else each
@@ -386,11 +393,7 @@ def _ret(opts, name, answers, wrong, comments=()):
     if wrong:
         said, result = [wrong], False
     elif failed:
-        why = [
-            f"{host}: {each}" if not each.startswith(host) else each
-            for host, each in failed.items()
-        ]
-        said, result = [f"Run failed on minions: {', '.join(failed)}", *why], False
+        said, result = [f"Run failed on minions: {', '.join(failed)}", *failed.values()], False
     else:
         said, result = [_went(answers, changed)], None if opts["test"] and changed else True
     return {
@@ -416,8 +419,8 @@ def _changes(answer):
     return any(each.get("changes") for each in answer.values() if isinstance(each, dict))
 
 
-def _why(answer):
-    """In one line why states didn't go well on a host."""
+def _why(host, answer):
+    """In one line, which names the host, why states didn't go well there."""
     if isinstance(answer, HostError):
         return str(answer)
-    return state_returns.why_failed(answer) or "it answered without a state"
+    return f"{host}: {state_returns.why_failed(answer) or 'it answered without a state'}"

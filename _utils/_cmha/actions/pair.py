@@ -2,11 +2,13 @@
 What every action with a pair starts from: who asks its hosts, and how the pair is.
 """
 
+from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
 from _cmha.master.client import HostError, Master
 from _cmha.pacemaker import crm_mon
+from _cmha.util.findings import ERROR, Finding, summarize
 
 # What a host has to know of its pair, whatever pillar says
 _KNOWN = ("resource", "service", "port")
@@ -165,7 +167,14 @@ class Pair:
         meant = cmha_typed.nodes(said, self.pair["nodes"])
         if len(meant) != 1:
             known = " and ".join(self.host_of)
-            raise HostError(f"the pair {self.pair['pair']} has no node {said}; it has {known}")
+            raise HostError.of(
+                Finding(
+                    "name-unknown",
+                    ERROR,
+                    f"the pair {self.pair['pair']} has no node {said}",
+                    f"it has {known}",
+                )
+            )
         return meant[0]["name"]
 
     def peer_of(self, name):
@@ -186,10 +195,15 @@ class Pair:
     def active_node(self, report):
         where = report["service"]["nodes"]
         if len(where) != 1:
-            raise HostError(f"refused: {report['problems'][0]}")
+            raise HostError.of(report["findings"][0], lead="refused: ")
         if where[0] not in self.host_of:
-            raise HostError(
-                f"refused: {self.resource} runs on {where[0]}, which is no node of this pair"
+            raise HostError.of(
+                Finding(
+                    "service-on-foreign-node",
+                    ERROR,
+                    f"{self.resource} runs on {where[0]}, which is no node of this pair",
+                ),
+                lead="refused: ",
             )
         return where[0]
 
@@ -199,6 +213,9 @@ class Pair:
         self._refuse_unless_foreseen(report, active, target)
         self.refuse_unless_it_stays(active, target)
 
+    def _stays_on(self, active):
+        return f"refused, {self.resource} stays on {active}: "
+
     def _refuse_unless_ready(self, report, active, *targets):
         faults = {
             fault: None
@@ -206,7 +223,7 @@ class Pair:
             for fault in _why_not_ready(report, self.resource, target, self.host_of[target])
         }
         if faults:
-            raise HostError(f"refused, {self.resource} stays on {active}: {'; '.join(faults)}")
+            raise HostError.of(*faults, lead=self._stays_on(active))
 
     def _refuse_unless_foreseen(self, report, active, target):
         """What Pacemaker says that it would do, before it is asked to, without what earlier moves have left
@@ -218,11 +235,11 @@ class Pair:
         moves = [each for each in plan["effects"] if each["what"] == self.resource]
         if not any(each["where"].endswith(f"-> {target}") for each in moves):
             said = "; ".join(f"{each['action']} ({each['where']})" for each in moves) or "nothing"
-            why = report["survival"].get(active, {}).get("why") or ["see its constraints"]
-            raise HostError(
-                f"refused, {self.resource} stays on {active}: Pacemaker would not move it to {target}. It "
-                f"would do this instead: {said}; {'; '.join(why)}"
-            )
+            why = report["survival"].get(active, {}).get("why") or [
+                Finding("failover-blocked", ERROR, "see its constraints")
+            ]
+            instead = f"Pacemaker would not move it to {target}. It would do this instead: {said}; "
+            raise HostError.of(summarize(instead, why), lead=self._stays_on(active))
 
     def refuse_unless_it_stays(self, active, target):
         """When the move is done, nothing holds it there; what draws it elsewhere would move it once more."""
@@ -233,9 +250,16 @@ class Pair:
             why = f"a move to {target} wouldn't last. Pacemaker would then start it on {there}"
             if active == target:
                 why = f"only what an earlier move left holds it there, and not on {there}"
-            raise HostError(
-                f"refused, {self.resource} stays on {active}: {why}. See crm_simulate -L -s for the cause: a "
-                "preference for a node, with a higher score than resource-stickiness"
+            raise HostError.of(
+                Finding(
+                    "move-would-not-last",
+                    ERROR,
+                    why,
+                    "See crm_simulate -L -s for the cause: a preference for a node, with a higher score "
+                    "than resource-stickiness",
+                    separator=". ",
+                ),
+                lead=self._stays_on(active),
             )
 
     def move_constraints(self, report):
@@ -256,8 +280,13 @@ class Pair:
             self.host_of[name] for each in _IN_THE_CLUSTER for name in seen if seen[name] == each
         ]
         if not live:
-            raise HostError(
-                "refused: no host is in its cluster, and can clear what a move has left"
+            raise HostError.of(
+                Finding(
+                    "cluster-stopped",
+                    ERROR,
+                    "no host is in its cluster, and can clear what a move has left",
+                ),
+                lead="refused: ",
             )
         return live[0]
 
@@ -286,15 +315,20 @@ class Pair:
         try:
             answers = self.master.need(self.hosts, "crm_resource.check", self.resource)
         except HostError as error:
-            raise HostError(
+            raise error.retold(
                 f"{self.resource} was started on {active}; that it runs there alone isn't verified: {error}"
             ) from None
         for host, answer in answers.items():
             expected = self.name_of[host] == active
             if answer["running"] is not expected:
-                raise HostError(
-                    f"{self.resource} should {'run' if expected else 'be stopped'} on {host}, but its "
-                    f"resource agent there says rc {answer['rc']}: {answer['text']}"
+                raise HostError.of(
+                    Finding(
+                        "move-not-verified",
+                        ERROR,
+                        f"{self.resource} should {'run' if expected else 'be stopped'} on {host}, but its "
+                        f"resource agent there says rc {answer['rc']}: {answer['text']}",
+                        host=host,
+                    )
                 )
 
 
@@ -302,14 +336,32 @@ def _why_not_ready(report, resource, target, host):
     if host in report["silent"]:
         yield report["silent"][host]
     elif report["nodes"][target] != "online":
-        yield f"{target} is {report['nodes'][target]}"
-    for line in report["unable"].get(host, []) + report["hangs"].get(host, []):
-        yield f"{host}: {line}"
+        yield not_online(f"{target} is {report['nodes'][target]}", report["nodes"][target], host)
+    for finding in report["unable"].get(host, []) + report["hangs"].get(host, []):
+        yield cmha_outlook.as_standby(finding).on(host)
     if report["maintenance"] != "off":
-        yield "the cluster is in maintenance mode"
+        yield in_maintenance("the cluster is in maintenance mode", report)
     for each in report["failures"]:
         if (each["resource"], each["node"]) == (resource, target):
-            yield (
-                f"{crm_mon.failure(each)} ({each['when']}); when that is mended: "
-                f"crm_resource --cleanup --resource {resource}"
+            yield Finding(
+                "resource-failed",
+                ERROR,
+                f"{crm_mon.failure(each)} ({each['when']})",
+                f"when that is mended: crm_resource --cleanup --resource {resource}",
+                host,
+                subject=resource,
             )
+
+
+def not_online(text, state, host):
+    """The finding of a node in a state other than online, with the code that status has for it."""
+    return Finding(
+        "node-stopped" if state == "stopped" else "node-not-online", ERROR, text, host=host
+    )
+
+
+def in_maintenance(text, report):
+    """The finding of a cluster in maintenance mode, with the code that status has for it."""
+    return Finding(
+        "cmha-maintenance" if report["maintenance"] == "cmha" else "maintenance-mode", ERROR, text
+    )

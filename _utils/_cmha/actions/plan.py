@@ -3,13 +3,45 @@ What the orchestration would change at a pair. Touches nothing.
 """
 
 from _cmha.actions import pair as cmha_pair
+from _cmha.actions import preflight, reports
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
 from _cmha.master.client import HostError
+from _cmha.pacemaker import crm_simulate
+from _cmha.pillar import site_list
+from _cmha.util.findings import ERROR, Finding, lines
 
 
 def __virtual__():
     return True
+
+
+def report(opts, only, pair):
+    """What the runner's ``plan`` returns: preflight, and ``plans`` of the pairs that it has looked at."""
+    checked = preflight.preflighted(opts, only, pair)
+    pairs = [
+        (each["site"]["site"], site_list.outlined(model))
+        for each in checked.sites
+        for model in each["pairs"]
+    ]
+    sites = {each["site"]["site"]: {} for each in checked.sites}
+    findings, errors = checked.errors + checked.warnings, lines(checked.errors)
+    of_pair = {}
+    for finding in findings:
+        of_pair.setdefault((finding.site, finding.pair), []).append(finding)
+    for (site, outline), planned in zip(pairs, plans(opts, pairs)):
+        name = outline["pair"]
+        known = of_pair.get((site, name), [])
+        own = [finding.at(site, name) for finding in planned.get("findings", ())]
+        new = [finding for finding in own if finding not in known]  # a lost host is lost to both
+        sites[site][name] = {**planned, "findings": known + new}
+        findings += new
+        if planned["error"]:
+            errors.append(f"site {site}, pair {name}: {planned['error']}")
+    errors = list(dict.fromkeys(errors))
+    return reports.make(
+        "plan", bool(errors), findings, sites=sites, errors=errors, warnings=checked.warnings
+    )
 
 
 def plans(opts, pairs):
@@ -21,7 +53,8 @@ def plans(opts, pairs):
 
     Returns a list of mappings: ``hosts``, by minion id a list of mappings with ``state``, ``changes`` and
     ``comment``; ``restart``, what a reload or a restart would apply to the running cluster, and how (see
-    ``cmha_reconfigure``); ``cluster``, see ``crm.plan``; ``error``, a line, or ``None``.
+    ``cmha_reconfigure``); ``cluster``, see ``crm.plan``, with ``disruptive``, whether something that runs
+    would stop or move; ``error``, a line, or ``None``, and with it ``findings``.
     """
     return cmha_pair.side_by_side(opts, pairs, lambda site, pair: _Plan(opts, site, pair).run())
 
@@ -33,7 +66,12 @@ class _Plan(cmha_pair.Pair):
             with self.master.printed(f"{self.site} {self.pair['pair']}: plan"):
                 sls = ",".join(cmha_steps.planned_state_files(self.pair))
                 answers = self.master.ask(self.hosts, "state.apply", sls, test=True)
-            lost = [str(each) for each in answers.values() if isinstance(each, HostError)]
+            lost = [
+                finding
+                for each in answers.values()
+                if isinstance(each, HostError)
+                for finding in each.findings
+            ]
             there = {
                 host: each for host, each in answers.items() if not isinstance(each, HostError)
             }
@@ -44,14 +82,15 @@ class _Plan(cmha_pair.Pair):
                 )
             if there:
                 planned["cluster"] = self._of_the_cluster(list(there))
-            planned["error"] = "; ".join(lost) or None
+            if lost:
+                raise HostError.of(*lost)
         except HostError as error:
-            planned["error"] = str(error)
+            planned.update(error.to_report())
         return planned
 
     def _changes(self, host, states):
         if not isinstance(states, dict):
-            raise HostError(f"{host}: {' '.join(map(str, states))}")
+            raise HostError.of(Finding("state-failed", ERROR, " ".join(map(str, states))).on(host))
         ran = sorted(states.items(), key=lambda each: each[1].get("__run_num__", 0))
         return [
             {"state": each["__id__"], "changes": each["changes"], "comment": each["comment"]}
@@ -62,4 +101,5 @@ class _Plan(cmha_pair.Pair):
     def _of_the_cluster(self, hosts):
         running = self.master.need(hosts, "crm.running")
         host = next((each for each in hosts if running[each]), hosts[0])
-        return self.master.need([host], "cmha_host.plan")[host]
+        plan = self.master.need([host], "cmha_host.plan")[host]
+        return {**plan, "disruptive": bool(crm_simulate.disruptive(plan["effects"]))}

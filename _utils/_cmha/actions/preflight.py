@@ -23,11 +23,13 @@ from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import salt_internals
+from _cmha.util.errors import in_pillar
+from _cmha.util.findings import ERROR, WARNING, Finding, from_line, lines, summarize
 
 Preflighted = namedtuple("Preflighted", "sites errors warnings refused")
 Preflighted.__doc__ = """
 What was seen of sites: a list of mappings, each what ``look`` says of one, and ``site``, its model; all that
-is wrong, and all warnings, two lists of lines; and the names of those that can't be worked on.
+is wrong, and all warnings, two lists of findings; and the names of those that can't be worked on.
 """
 
 
@@ -64,7 +66,7 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
     Returns a ``Preflighted``.
     """
     pair = cmha_typed.name(pair)
-    left_out, looked_at = {}, {}  # by site: a line that says why; what was seen there
+    left_out, looked_at = {}, {}  # by site: a finding that says why; what was seen there
     taken = set()  # the sites that this process has for itself
 
     def see(found, due):
@@ -99,9 +101,9 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
             if each_one["late"]:
                 each_one.update(wrong=[], warnings=[], silent={}, seen={})
         if all_answer:
-            lines = {name: _lost_line(name, each["silent"]) for name, each in seen.items()}
+            unheard = {name: each["silent"] for name, each in seen.items() if each["silent"]}
             models = _without(
-                left_out, models, {name: line for name, line in lines.items() if line}
+                left_out, models, {name: _lost(name, each) for name, each in unheard.items()}
             )
         looked_at.update({site["site"]: {"site": site, **seen[site["site"]]} for site in models})
         return {name: each["digests"] for name, each in seen.items()}
@@ -124,9 +126,9 @@ def preflighted(opts, only, pair=None, *, all_answer=False, alone=False, deep=Fa
         *cmha_known.errors(found),
         *(left_out[name] for name in names if name in left_out),
         *cmha_known.nowhere(pair, found.models, only),
-        *(line for each in seen for line in each["wrong"]),
+        *(finding for each in seen for finding in each["wrong"]),
     ]
-    warnings = [line for each in seen for line in each["warnings"]] + lost
+    warnings = [finding for each in seen for finding in each["warnings"]] + lost
     return Preflighted(seen, errors, warnings, sorted({*found.pillars, *unread} - fit))
 
 
@@ -143,24 +145,24 @@ def is_interrupted(error):
 def _said_of(name, look_again):
     """What is wrong with a site, and warnings, by a look at it alone."""
     seen = look_again()[name]
-    lost_ = _lost_line(name, seen["silent"])
-    return [lost_] if lost_ else seen["wrong"], seen["warnings"]
+    wrong = [_lost(name, seen["silent"])] if seen["silent"] else seen["wrong"]
+    return lines(wrong), lines(seen["warnings"])
 
 
 def _is_judged_by_others(seen):
     return seen["taken"] or any(pair["fencing"].get("shared") for pair in seen["pairs"])
 
 
-def _without(left_out, models, lines):
-    """The sites but those that there is a line for, which are left out by it."""
-    left_out.update(lines)
-    return [site for site in models if site["site"] not in lines]
+def _without(left_out, models, findings):
+    """The sites but those that there is a finding for, which are left out by it."""
+    left_out.update(findings)
+    return [site for site in models if site["site"] not in findings]
 
 
 def _busy(opts, models):
-    """By site that this process can't have for itself, a line that says why."""
-    lines = {site["site"]: cmha_lock.take(opts, site["site"], "orchestrate") for site in models}
-    return {name: line for name, line in lines.items() if line}
+    """By site that this process can't have for itself, a finding that says why."""
+    found = {site["site"]: cmha_lock.take(opts, site["site"], "orchestrate") for site in models}
+    return {name: finding for name, finding in found.items() if finding}
 
 
 def _give_back(opts, names):
@@ -212,24 +214,23 @@ def lost(opts, models, answers):
     answers
         By host, what it has just answered to another question: it isn't asked again.
 
-    Returns by site a line that says which.
+    Returns by site a finding that says which.
     """
     hosts = {node["id"] for site in models for node in cmha_sites.nodes(site)}
-    unheard = {host: str(each) for host, each in answers.items() if is_silent(each)}
+    unheard = {host: each.findings[0] for host, each in answers.items() if is_silent(each)}
     unheard.update(silent(opts, hosts - answers.keys()))
-    lines = {}
+    found = {}
     for site in models:
-        ids = [node["id"] for node in cmha_sites.nodes(site)]
-        lines[site["site"]] = _lost_line(
-            site["site"], {host: unheard[host] for host in ids if host in unheard}
-        )
-    return {name: line for name, line in lines.items() if line}
+        ids = {node["id"] for node in cmha_sites.nodes(site)} & unheard.keys()
+        if ids:
+            found[site["site"]] = _lost(site["site"], {host: unheard[host] for host in ids})
+    return found
 
 
-def _lost_line(site, unheard):
-    """``None`` where each host answers."""
-    said = "; ".join(unheard[host] for host in sorted(unheard))
-    return f"site {site}: nothing was done there: {said}" if said else None
+def _lost(site, unheard):
+    return summarize("nothing was done there: ", [unheard[host] for host in sorted(unheard)]).at(
+        site
+    )
 
 
 def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noqa: PLR0917
@@ -251,9 +252,9 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
     several
         Whether there is more than one site to work at, be it looked at now or not.
 
-    Returns by site a mapping: ``pairs`` as they can be worked on; ``wrong`` and ``warnings``, lists of lines;
+    Returns by site a mapping: ``pairs`` as they can be worked on; ``wrong`` and ``warnings``, findings;
     ``seen``, by host what ``cmha_look.everything`` says, where that was asked; ``silent``, by host that
-    doesn't answer a line; ``late``, whether hosts are only slow, and other sites shouldn't wait for them;
+    doesn't answer a finding; ``late``, whether hosts are only slow, and other sites shouldn't wait for them;
     ``digests``, a set: of the pillar that the hosts see; ``asked``, when they were, in
     seconds of the epoch; ``taken``, whether its quorum device would take a pair for another one.
     """
@@ -267,9 +268,8 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
         except HostError:  # it was interrupted
             raise
         except Exception as error:  # a defect is no other site's concern
-            wrong = [
-                f"site {name}: preflight ended with {error!r}, a defect of cmha; nothing was done"
-            ]
+            text = f"preflight ended with {error!r}, a defect of cmha; nothing was done"
+            wrong = [Finding("internal-error", ERROR, text).at(name)]
             return {
                 **_nothing_seen(),
                 "pairs": pairs,
@@ -307,42 +307,63 @@ def silent(opts, minions):
     minions
         A set of minion ids.
 
-    Returns by minion that doesn't answer what is said instead.
+    Returns by minion that doesn't answer a finding.
     """
     answers = ask(opts, sorted(minions), "test.ping") if minions else {}
-    return {minion: str(answer) for minion, answer in answers.items() if answer is not True}
+    return {
+        minion: answer.findings[0]
+        if isinstance(answer, HostError)
+        else Finding("host-error", ERROR, str(answer), host=minion)
+        for minion, answer in answers.items()
+        if answer is not True
+    }
 
 
 def _with_devices_that_answer(opts, site, pairs):
-    """Pairs, and a line for each whose quorum device's minion doesn't answer. To such a pair the device is
+    """Pairs, and a warning for each whose quorum device's minion doesn't answer. To such a pair the device is
     somebody else's: it is left as it is, and what it has to be for that is for preflight to see."""
     asked = {pair["qnetd"] for pair in pairs if pair["qnetd"]}
     unheard = silent(opts, asked)
-    lines = [
-        f"site {site}, pair {pair['pair']}: {pair['qnetd']}, the minion of its quorum device, "
-        "doesn't answer this master; the device is left as it is"
+    warnings = [
+        Finding(
+            "host-silent",
+            WARNING,
+            f"{pair['qnetd']}, the minion of its quorum device, doesn't answer this master; the device is "
+            "left as it is",
+            host=pair["qnetd"],
+        ).at(site, pair["pair"])
         for pair in pairs
         if pair["qnetd"] in unheard
     ]
-    return [{**pair, "qnetd": None} if pair["qnetd"] in unheard else pair for pair in pairs], lines
+    return [
+        {**pair, "qnetd": None} if pair["qnetd"] in unheard else pair for pair in pairs
+    ], warnings
 
 
 def _beside_others(site, pair, processors):
     """A pair, with what its fence devices have in common with those of other sites."""
     shared = [
-        f"{device} is at {address}, as the device of {node} of site {other}: fencing would switch that host "
-        "off instead; set the right address, or, where each site has its own management network, preflight: "
-        "{ignore: [other sites]}"
+        Finding(
+            "fence-device-shared",
+            ERROR,
+            f"{device} is at {address}, as the device of {node} of site {other}: fencing would switch that "
+            "host off instead",
+            "set the right address, or, where each site has its own management network, preflight: "
+            "{ignore: [other sites]}",
+            subject=device,
+        )
         for device, address, other, node in cmha_fencing.of_other_sites(site, pair, processors)
     ]
     return {**pair, "fencing": {**pair["fencing"], "shared": shared}}
 
 
 def _taken_at_device(site, pairs, models):
-    """A line for each pair that its quorum device would take for another one, of whatever site."""
+    """A finding for each pair that its quorum device would take for another one, of whatever site."""
     problems = {pair["pair"]: quorum_device.taken_for_another(site, pair, models) for pair in pairs}
     return [
-        f"site {site}, pair {name}: pillar cmha:pairs:{name}:cluster_name: {problem}"
+        in_pillar(
+            f"cmha:pairs:{name}:cluster_name", from_line("cluster-name-taken", ERROR, problem)
+        ).at(site, name)
         for name, problem in problems.items()
         if problem
     ]
@@ -380,7 +401,7 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
                 answers.update(_tried_among_few(opts, pair, answers, longest))
                 _judge(site, pair, answers, (digest, asked, answered), found)
         found["silent"].update(
-            {host: str(each) for host, each in answers.items() if is_silent(each)}
+            {host: each.findings[0] for host, each in answers.items() if is_silent(each)}
         )
         found["late"].update(host for host, each in answers.items() if is_late(each))
     return found
@@ -394,7 +415,13 @@ def _tried_among_few(opts, pair, answers, longest):
         return {}
     if not _FEW_PAIRS.acquire(timeout=longest):
         said = "has had no turn yet to try once more whether it hears its peer"
-        return {host: HostError(f"{host} {said}", cmha_presence.LATE) for host in here}
+        return {
+            host: HostError.of(
+                Finding("host-timeout", ERROR, f"{host} {said}", host=host),
+                state=cmha_presence.LATE,
+            )
+            for host in here
+        }
     try:
         again = Master(opts, _AT_ONCE, longest).ask(list(here), "cmha_host.ports")
     finally:
@@ -415,16 +442,20 @@ def _questions(pairs, deep):
 
 
 def _of_pair(pair, answers):
-    """By host of a pair, its facts; and a line for each that has given none."""
+    """By host of a pair, its facts; and the findings of those that have given none."""
     here = {node["id"]: answers[node["id"]] for node in pair["nodes"]}
-    errors = [str(each) for each in here.values() if isinstance(each, Exception)]
+    errors = [
+        finding
+        for each in here.values()
+        if isinstance(each, Exception)
+        for finding in each.findings
+    ]
     return {host: each for host, each in here.items() if not isinstance(each, Exception)}, errors
 
 
 def _judge(site, pair, answers, of_question, found):
-    at = f"site {site}, pair {pair['pair']}: "
     here, errors = _of_pair(pair, answers)
     found["digests"].update(each["pillar"] for each in here.values())
     wrong, less = cmha_preflight.judge(pair, here, *of_question) if here else ([], [])
-    found["wrong"] += [at + line for line in errors + wrong]
-    found["warnings"] += [at + line for line in less]
+    found["wrong"] += [finding.at(site, pair["pair"]) for finding in errors + wrong]
+    found["warnings"] += [finding.at(site, pair["pair"]) for finding in less]

@@ -44,7 +44,7 @@ def reconfigure(opts, site, pair, test=False):
         return change.run(test)
     except HostError as error:
         back = "" if test else change.way_back() or way_back(opts, pair)
-        raise HostError(". ".join(filter(None, (str(error), back)))) from None
+        raise error.retold(". ".join(filter(None, (str(error), back)))) from None
 
 
 def attempt(opts, site, pair, test=False):
@@ -251,13 +251,13 @@ class _Reconfiguration(Pair):
             if hosts:
                 self.master.apply(hosts, "cmha.corosync", test=True)
         except HostError as error:
-            raise HostError(f"{error}; nothing was restarted") from None
+            raise error.retold(f"{error}; nothing was restarted") from None
 
     def _enter_maintenance(self, host):
         try:
             self.enter_maintenance(host)
         except HostError as error:
-            raise HostError(f"{error}; nothing was restarted") from None
+            raise error.retold(f"{error}; nothing was restarted") from None
 
     def _stop(self, hosts, unwritten):
         with self.step(f"stop Pacemaker and Corosync on {' and '.join(hosts)}", hosts):

@@ -2,7 +2,7 @@
 A host that was down comes back into its cluster, when a person has seen why.
 """
 
-import re
+from dataclasses import replace
 
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
@@ -12,6 +12,7 @@ from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_mon
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.util import commands as cmha_advice
+from _cmha.util.findings import ERROR, Finding, join
 
 
 def __virtual__():
@@ -31,18 +32,19 @@ def rejoin(opts, site, pair, host, confirm=False):
 
     Returns a mapping: ``host``; ``service`` (see ``cmha_status.judge``); ``failures``; ``fenced``, a line on
     the last time that Pacemaker fenced it, or ``None``; ``causes`` (see ``cmha_causes.causes``); ``done``,
-    lines on what was done; ``next``, a line on what to do now, or ``None``; ``error``, a line, or ``None``.
+    lines on what was done; ``next``, a line on what to do now, or ``None``; ``error``, a line, or ``None``,
+    and with it ``findings``.
     """
     return _Rejoin(opts, site, pair).run(host, confirm)
 
 
-# Of a node that is neither in its cluster nor out of it
+# Of a node that is neither in its cluster nor out of it: what it does, and the advice
 _ON_ITS_WAY = {
     "pending": (
-        "is joining its cluster; try again in a minute. If it goes on joining, see there: journalctl "
-        "--unit=pacemaker"
+        "is joining its cluster",
+        "try again in a minute. If it goes on joining, see there: journalctl --unit=pacemaker",
     ),
-    "shutting down": "is leaving its cluster; try again when that has ended",
+    "shutting down": ("is leaving its cluster", "try again when that has ended"),
 }
 
 
@@ -59,17 +61,25 @@ class _Rejoin(Pair):
         done.update(service=report["service"], failures=failures)
         try:
             if host in report["silent"]:
-                raise HostError(report["silent"][host])
+                raise HostError.of(report["silent"][host])
             if host in report["hangs"]:
-                raise HostError(f"{host}: {_what_to_do_with(host, report['hangs'][host])}")
+                raise _hanging(host, report["hangs"][host])
             state = report["nodes"][name]
             if state in ("offline", "unclean"):
-                raise HostError(
-                    f"{host}: its cluster runs, and is {state} for {peer}: they don't hear each other; see "
-                    "the network and the firewalls between them"
+                raise HostError.of(
+                    Finding(
+                        "split-brain",
+                        ERROR,
+                        f"{host}: its cluster runs, and is {state} for {peer}: they don't hear each other",
+                        "see the network and the firewalls between them",
+                        host,
+                    )
                 )
             if state in _ON_ITS_WAY:
-                raise HostError(f"{host} {_ON_ITS_WAY[state]}")
+                does, advice = _ON_ITS_WAY[state]
+                raise HostError.of(
+                    Finding("node-not-online", ERROR, f"{host} {does}", advice, host)
+                )
             out = state == "stopped"
             if not out and not failures:
                 done["next"] = self._nothing(report, name)
@@ -89,7 +99,7 @@ class _Rejoin(Pair):
                 self._forgive(report, peer, done["done"])
                 done["done"] += cmha_outlook.outlook(self.health())
         except HostError as error:
-            done["error"] = str(error)
+            done.update(error.to_report())
         return done
 
     def _nothing(self, report, name):
@@ -97,7 +107,7 @@ class _Rejoin(Pair):
         why = _why_it_takes_nothing_over(report) if state != "online" else []
         if state == "online" and not report["service"]["nodes"]:
             why = [f"but {self.resource} runs on no host, see salt-run cmha.status"]
-        return "; ".join([f"nothing: {name} is in the cluster ({state})", *why])
+        return join([f"nothing: {name} is in the cluster ({state})", *why])
 
     def _what_it_does(self, host, peer, what, left, moves):
         line = f"when you know why: salt-run cmha.rejoin node={host} confirm=True, which {what}"
@@ -156,38 +166,74 @@ class _Rejoin(Pair):
         if report["nodes"][peer] == "stopped":
             then = pacemaker_versions.apart(report["pacemaker"])
             start = f"{cmha_advice.orchestrate(self.site, self.pair['pair'])} starts both"
-            raise HostError(
-                f"the cluster doesn't run on {peer} either, so nothing has failed over. When you know why: "
-                f"{then or start}"
+            raise HostError.of(
+                Finding(
+                    "cluster-stopped",
+                    ERROR,
+                    f"the cluster doesn't run on {peer} either, so nothing has failed over",
+                    f"When you know why: {then or start}",
+                    separator=". ",
+                )
             )
         if report["nodes"][peer] == "silent":
-            raise HostError(
-                f"nobody knows whether {self.resource} runs on {peer_host}: {report['silent'][peer_host]}. "
-                f"If {peer_host} has no power, and won't get it back soon: on {host}, service "
-                f"{self.pair['service']} start. When both hosts are there again, the orchestration takes it "
-                f"into the cluster{self._until_then(peer_host)}"
+            raise HostError.of(
+                Finding(
+                    "peer-state-unknown",
+                    ERROR,
+                    f"nobody knows whether {self.resource} runs on {peer_host}: "
+                    f"{report['silent'][peer_host]}",
+                    f"If {peer_host} has no power, and won't get it back soon: on {host}, service "
+                    f"{self.pair['service']} start. When both hosts are there again, the orchestration takes "
+                    f"it into the cluster{self._until_then(peer_host)}",
+                    peer_host,
+                    separator=". ",
+                )
             )
         if service not in ("running", "stopped") and elsewhere:
-            raise HostError(
-                f"nobody can tell whether {self.resource} is stopped on {host}: {service}; mend that first"
+            raise HostError.of(
+                Finding(
+                    "service-state-unknown",
+                    ERROR,
+                    f"nobody can tell whether {self.resource} is stopped on {host}: {service}",
+                    "mend that first",
+                    host,
+                )
             )
         if service == "running" and elsewhere:
-            raise HostError(
-                f"{self.resource} on {host} is {service}, outside the cluster, while it runs on "
-                f"{' and '.join(elsewhere)}; stop it there first: {cmha_service.how_to_stop(self.pair)}"
+            raise HostError.of(
+                Finding(
+                    "service-runs-twice",
+                    ERROR,
+                    f"{self.resource} on {host} is {service}, outside the cluster, while it runs on "
+                    f"{' and '.join(elsewhere)}",
+                    f"stop it there first: {cmha_service.how_to_stop(self.pair)}",
+                    host,
+                )
             )
         self._refuse_older(host, peer_host)
         planned = self.master.need([peer_host], "cmha_host.pending", planned=True)[peer_host]
         if planned["corosync"]:
             keys = ", ".join(planned["corosync"])
-            raise HostError(
-                f"pillar has other values than the running Corosync of {peer} for {keys}: {name} might not "
-                f"find it; run the orchestration, which starts {name} and changes both"
+            raise HostError.of(
+                Finding(
+                    "pillar-drift",
+                    ERROR,
+                    f"pillar has other values than the running Corosync of {peer} for {keys}: {name} might "
+                    "not find it",
+                    f"run the orchestration, which starts {name} and changes both",
+                    peer_host,
+                )
             )
         if planned.get("sbd"):
-            raise HostError(
-                f"pillar has other values than the SBD of {peer} for {', '.join(planned['sbd'])}: {name} "
-                f"might run on when it is fenced; run the orchestration, which starts {name} and changes both"
+            raise HostError.of(
+                Finding(
+                    "pillar-drift",
+                    ERROR,
+                    f"pillar has other values than the SBD of {peer} for {', '.join(planned['sbd'])}: "
+                    f"{name} might run on when it is fenced",
+                    f"run the orchestration, which starts {name} and changes both",
+                    peer_host,
+                )
             )
 
     def _until_then(self, peer_host):
@@ -204,10 +250,16 @@ class _Rejoin(Pair):
         if pacemaker_versions.may_join(sets[host], sets[peer_host]):
             return
         versions = self.master.need([host, peer_host], "crm.version")
-        raise HostError(
-            f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), too old for its cluster: "
-            f"{peer_host} has gone on alone, with {versions[peer_host]} (feature set {sets[peer_host]}). "
-            f"Upgrade Pacemaker on {host} to at least {versions[peer_host]}, then rejoin"
+        raise HostError.of(
+            Finding(
+                "pacemaker-too-old-to-join",
+                ERROR,
+                f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), too old for its cluster: "
+                f"{peer_host} has gone on alone, with {versions[peer_host]} (feature set {sets[peer_host]})",
+                f"Upgrade Pacemaker on {host} to at least {versions[peer_host]}, then rejoin",
+                host,
+                separator=". ",
+            )
         )
 
     def _bring_back(self, host, name, start, done):
@@ -259,13 +311,16 @@ class _Rejoin(Pair):
 
 def _why_it_takes_nothing_over(report):
     """As in standby; with the command that ends it."""
-    return [line for each in report["survival"].values() for line in each["why"]]
+    return [cause for each in report["survival"].values() for cause in each["why"]]
 
 
-def _what_to_do_with(host, hangs):
-    """A daemon that was stopped goes on when it is told to. Other lines say themselves what ends it."""
-    lines = [
-        re.sub("^([a-z-]+) hangs: it is stopped$", rf"\g<0>; on {host}: pkill -CONT -x \1", line)
-        for line in hangs
+def _hanging(host, hangs):
+    """A daemon that was stopped goes on when it is told to. Other findings say themselves what ends it."""
+    findings = [
+        replace(each, advice=f"on {host}: pkill -CONT -x {each.subject}")
+        if each.code == "daemon-stopped"
+        else each
+        for each in hangs
     ]
-    return f"{'; '.join(lines)}. If that doesn't help, boot {host}. Then try again"
+    line = f"{host}: {join(findings)}. If that doesn't help, boot {host}. Then try again"
+    return HostError(line, findings=[each.on(host) for each in findings])

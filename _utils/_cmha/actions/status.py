@@ -5,9 +5,33 @@ from __future__ import annotations
 from typing import Any
 
 from _cmha.actions import pair as pairs
+from _cmha.actions import reports
 from _cmha.master import lookup
+from _cmha.util.findings import UNKNOWN, WARNING
+
+EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
 
 
 def health(opts: dict[str, Any], only: list[str] | None, pair: str | None = None) -> Any:
     """What is known of the sites, and the report on each pair: see ``lookup.with_reports``."""
     return lookup.with_reports(opts, only, pair, pairs.seen)
+
+
+def report(
+    opts: dict[str, Any], only: list[str] | None, pair: str | None, verbose: bool
+) -> reports.Report:
+    """What the runner's ``status`` returns."""
+    known, sites = health(opts, only, pair)
+    hidden = known["hidden"] + lookup.nowhere(pair, known["sites"].values(), only)
+    errors = [finding.with_severity(UNKNOWN) for finding in hidden]
+    errors += [finding.with_severity(WARNING) for finding in known["seen_anyway"].values()]
+    findings, healths = list(errors), ["unknown" if hidden else "poor" if errors else "good"]
+    for site, of_site in sites.items():
+        for name, of_pair in of_site.items():
+            if of_pair.get("findings"):
+                of_pair["findings"] = [finding.at(site, name) for finding in of_pair["findings"]]
+                findings += of_pair["findings"]
+            healths.append(of_pair["health"])
+    retcode = max(EXIT_CODES[each] for each in healths)
+    more = {"verbose": True} if verbose else {}
+    return reports.make("status", retcode, findings, sites=sites, errors=errors, **more)

@@ -18,8 +18,9 @@ def of_site(site, idle=None):
         The pairs that have nothing to do, or nothing before a step, see ``cmha_idle.of_sites``: their steps
         only say so.
 
-    Returns a list of mappings: ``name``; ``function``, of the state module ``cmha``; ``arguments``, a
-    mapping; and ``after``, the name of the step that it requires, or ``None``.
+    Returns a list of mappings: ``name``; ``label``, the same without the site; ``function``, of the state
+    module ``cmha``; ``arguments``, a mapping; and ``after``, the name of the step that it requires, or
+    ``None``.
     """
     steps, after = [], None
     for pair in site["pairs"]:
@@ -28,10 +29,13 @@ def of_site(site, idle=None):
             if seen and seen.get("begins") in more.get("sls", ()):
                 seen = None
             name = f"{site['site']} {pair['pair']}: {what}"
-            step = {"function": function, "arguments": {"site": site["site"], "pair": pair, **more}}
+            arguments = {"site": site["site"], "pair": pair, **more}
+            if "sls" in more:
+                arguments["what"] = what
+            step = {"function": function, "arguments": arguments}
             if seen:
                 step = _idle(function, step["arguments"], seen)
-            steps.append({"name": name, **step, "after": after})
+            steps.append({"name": name, "label": f"{pair['pair']}: {what}", **step, "after": after})
             after = name
     return steps
 

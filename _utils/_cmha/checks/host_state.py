@@ -1,33 +1,78 @@
 """
-The states in which the master finds a host, each with the one line that says what it means and what to do.
+The states in which the master finds a host, each with the finding that says what it means and what to do.
 
 Pure functions. What is seen of a host by its peer makes of silence something that one can act on.
 """
+
+from dataclasses import replace
+
+from _cmha.util import findings
+from _cmha.util.findings import Finding
 
 SILENT, SEEN, OFF, ALONE = "silent", "seen by its peer", "off", "silent as its peer"
 NO_KEY, NO_MASTER, LATE = "no key", "no master", "late"
 ERROR, WITHOUT_MODULES, ANOTHER_VERSION = "error", "without modules", "another version"
 
-_LINES = {
-    SILENT: "{host} doesn't answer this master; see that it and its salt-minion run",
-    SEEN: "{host} doesn't answer this master, but {peer} sees it online: its cluster runs; "
-    "restart salt-minion there, and if that doesn't help, salt-master here; a full disk does that, too: see "
-    "df there",
-    OFF: "{host} doesn't answer this master, and {peer} sees it offline: it is down, or cut off; see to it, "
-    "then salt-run cmha.rejoin node={host}",
-    ALONE: "{host} doesn't answer this master, and no cluster on {peer} says how {host} is; see that {host} "
-    "and its salt-minion run",
-    NO_KEY: "{host} has no accepted key at this master; if it is that host, run salt-key -a {host}; for a "
-    "rejected key add --include-rejected, and start salt-minion there again",
-    NO_MASTER: "{host} can't be asked: this master takes no job ({said}); see that salt-master runs, then "
-    "run salt-run cmha.status; what has begun on {host} goes on",
-    LATE: "{host} still works at {function} after {minutes} minutes; salt {host} saltutil.running shows it: "
-    "something hangs there, as a package manager whose mirror is away",
-    ERROR: "{said}",
-    WITHOUT_MODULES: "{host} doesn't know {function} yet; run salt-run cmha.preflight, which gives it cmha's "
-    "modules",
-    ANOTHER_VERSION: "{host} answers {function} as another version of cmha does: {said}; run salt "
-    "{host} saltutil.sync_all, then try again",
+# Text and advice are templates
+_FINDINGS = {
+    SILENT: Finding(
+        "host-silent",
+        findings.ERROR,
+        "{host} doesn't answer this master",
+        "see that it and its salt-minion run",
+    ),
+    SEEN: Finding(
+        "minion-silent",
+        findings.ERROR,
+        "{host} doesn't answer this master, but {peer} sees it online: its cluster runs",
+        "restart salt-minion there, and if that doesn't help, salt-master here; a full disk does that, too: "
+        "see df there",
+    ),
+    OFF: Finding(
+        "host-down",
+        findings.ERROR,
+        "{host} doesn't answer this master, and {peer} sees it offline: it is down, or cut off",
+        "see to it, then salt-run cmha.rejoin node={host}",
+    ),
+    ALONE: Finding(
+        "host-silent",
+        findings.ERROR,
+        "{host} doesn't answer this master, and no cluster on {peer} says how {host} is",
+        "see that {host} and its salt-minion run",
+    ),
+    NO_KEY: Finding(
+        "key-not-accepted",
+        findings.ERROR,
+        "{host} has no accepted key at this master",
+        "if it is that host, run salt-key -a {host}; for a rejected key add --include-rejected, and start "
+        "salt-minion there again",
+    ),
+    NO_MASTER: Finding(
+        "master-down",
+        findings.ERROR,
+        "{host} can't be asked: this master takes no job ({said})",
+        "see that salt-master runs, then run salt-run cmha.status; what has begun on {host} goes on",
+    ),
+    LATE: Finding(
+        "host-timeout",
+        findings.ERROR,
+        "{host} still works at {function} after {minutes} minutes",
+        "salt {host} saltutil.running shows it: something hangs there, as a package manager whose mirror is "
+        "away",
+    ),
+    ERROR: Finding("host-error", findings.ERROR, "{said}"),
+    WITHOUT_MODULES: Finding(
+        "modules-missing",
+        findings.ERROR,
+        "{host} doesn't know {function} yet",
+        "run salt-run cmha.preflight, which gives it cmha's modules",
+    ),
+    ANOTHER_VERSION: Finding(
+        "modules-outdated",
+        findings.ERROR,
+        "{host} answers {function} as another version of cmha does: {said}",
+        "run salt {host} saltutil.sync_all, then try again",
+    ),
 }
 
 
@@ -46,7 +91,16 @@ def line(state, host, **words):
     words
         ``function``, ``said``, ``peer``, where the state has them.
     """
-    return _LINES[state].format(host=host, **words)
+    return finding(state, host, **words).line
+
+
+def finding(state, host, **words):
+    """As ``line``, a finding."""
+    template = _FINDINGS[state]
+    text, advice = (
+        each and each.format(host=host, **words) for each in (template.text, template.advice)
+    )
+    return replace(template, text=text, advice=advice, host=host)
 
 
 def of_another_cluster(host, seen):
@@ -58,17 +112,26 @@ def of_another_cluster(host, seen):
     seen
         What shows that, see ``corosync.cluster``.
     """
-    return (
-        f"{host} belongs to another cluster ({seen}); nothing replaces it. If it is the same cluster, give "
-        "its nodes those names in pillar (cmha:pairs:…:nodes:…:name); or, if only their addresses are new in "
-        "pillar, stop it on both hosts, the standby first, then orchestrate. If it is an old one, remove it "
-        "first"
+    return foreign_cluster(host, seen).line
+
+
+def foreign_cluster(host, seen):
+    """As ``of_another_cluster``, a finding."""
+    return Finding(
+        "foreign-cluster",
+        findings.ERROR,
+        f"{host} belongs to another cluster ({seen}); nothing replaces it",
+        "If it is the same cluster, give its nodes those names in pillar (cmha:pairs:…:nodes:…:name); or, if "
+        "only their addresses are new in pillar, stop it on both hosts, the standby first, then orchestrate. "
+        "If it is an old one, remove it first",
+        host,
+        separator=". ",
     )
 
 
 def seen_by_peer(host, peer, online):
     """
-    The line on a silent host, with what its peer says.
+    The finding of a silent host, with what its peer says.
 
     host, peer
         Minion ids.
@@ -76,4 +139,4 @@ def seen_by_peer(host, peer, online):
         Whether the peer's cluster has the host online; ``None`` when the peer doesn't say either.
     """
     state = ALONE if online is None else SEEN if online else OFF
-    return line(state, host, peer=peer)
+    return finding(state, host, peer=peer)

@@ -4,22 +4,30 @@ What happens to a pair's service next: when its node dies, is fenced, or is cut 
 Pure functions. The facts are ``cmha_host.health``'s, a report is ``cmha_status.judge``'s.
 """
 
-import re
+from dataclasses import replace
 
+from _cmha.checks import host_findings
 from _cmha.pacemaker import cli as crm_commands
+from _cmha.util.findings import WARNING, Finding, from_line, join, summarize
 
 MAINTENANCE = {
-    "cmha": "cmha's maintenance mode is on: nothing fails over; run the orchestration, and the cluster "
-    "leaves that mode",
-    "somebody": "maintenance mode is on, and not by cmha: nothing fails over; ask who works there. When that "
-    f"is done, and {crm_commands.ALL_IS_SEEN}: crm_attribute --name maintenance-mode --update false",
+    "cmha": Finding(
+        "cmha-maintenance",
+        WARNING,
+        "cmha's maintenance mode is on: nothing fails over",
+        "run the orchestration, and the cluster leaves that mode",
+    ),
+    "somebody": Finding(
+        "maintenance-mode",
+        WARNING,
+        "maintenance mode is on, and not by cmha: nothing fails over",
+        f"ask who works there. When that is done, and {crm_commands.ALL_IS_SEEN}: crm_attribute --name "
+        "maintenance-mode --update false",
+    ),
 }
 
 # The daemon that starts the others, and looks after them. While it hangs, they go on.
-_ONLY_WATCHES = "pacemakerd "
-
-# What says why nobody fences a node (``crm_forecast``)
-_OF_FENCING = re.compile(r"\bfenc(e|es|ing)\b")
+_ONLY_WATCHES = "pacemakerd"
 
 
 def __virtual__():
@@ -34,7 +42,17 @@ def outlook(report):
     report
         What ``cmha_status.judge`` returned.
     """
-    lines = [_foreseen(report, node) for node in _alive(report)]
+    return [_foreseen(report, node) for node in _alive(report)] + _of_a_cut(report)
+
+
+def harmless(report):
+    """Of ``outlook``, what isn't ``doomed``."""
+    well = [node for node, each in _alive(report).items() if not _is_doomed(each)]
+    return [_foreseen(report, node) for node in well] + _of_a_cut(report)
+
+
+def _of_a_cut(report):
+    lines = []
     if report["twice"]:
         lines.append(
             f"if the network between {' and '.join(report['twice'])} is cut, "
@@ -59,11 +77,38 @@ def doomed(report):
     report
         What ``cmha_status.judge`` returned.
     """
+    return [_foreseen(report, node) for node, each in _alive(report).items() if _is_doomed(each)]
+
+
+def doom_findings(report):
+    """The finding of each line of ``doomed``. It has the code of its first cause."""
     return [
-        _foreseen(report, node)
+        _doom(_lead(report, node), each["why"])
         for node, each in _alive(report).items()
-        if each["takes_over"] is None or each["why"]
+        if _is_doomed(each)
     ]
+
+
+def _doom(lead, causes):
+    if not causes:
+        return Finding("failover-blocked", WARNING, lead)
+    return as_standby(summarize(lead, causes))
+
+
+def as_standby(finding):
+    """A finding about the host that would take over. That it can't start the service is the worse there."""
+    if finding.code != "service-cannot-start":
+        return finding
+    return replace(finding, code="standby-cannot-start")
+
+
+def causes_of_doom(report):
+    """The findings that ``doom_findings`` tell as their causes."""
+    return [cause for each in _alive(report).values() for cause in each["why"]]
+
+
+def _is_doomed(foreseen):
+    return foreseen["takes_over"] is None or bool(foreseen["why"])
 
 
 def _alive(report):
@@ -73,11 +118,15 @@ def _alive(report):
 
 
 def _foreseen(report, node):
+    return _lead(report, node) + join(report["survival"][node]["why"])
+
+
+def _lead(report, node):
+    """What stands before the causes."""
     resource, each = report["service"]["resource"], report["survival"][node]
     if each["takes_over"] is None:
-        return f"if {node} dies, nobody takes {resource} over: {'; '.join(each['why'])}"
-    less = f", but {'; '.join(each['why'])}" if each["why"] else ""
-    return f"if {node} dies, {resource} starts on {each['takes_over']}{less}"
+        return f"if {node} dies, nobody takes {resource} over: "
+    return f"if {node} dies, {resource} starts on {each['takes_over']}{', but ' if each['why'] else ''}"
 
 
 def lost(report):
@@ -103,11 +152,28 @@ def after_fencing(report, node):
 
     Returns a part of a line.
     """
-    foreseen = report["survival"].get(node, {"takes_over": None, "why": []})
-    others = [line for line in foreseen["why"] if not _OF_FENCING.search(line)]
-    if foreseen["takes_over"] is None and others:
-        return f"Pacemaker starts it nowhere, also when {node} is fenced: {'; '.join(others)}"
+    others = causes_beside_fencing(report, node)
+    if others:
+        return f"Pacemaker starts it nowhere, also when {node} is fenced: {join(others)}"
     return f"Pacemaker starts it elsewhere when {node} is fenced"
+
+
+def causes_beside_fencing(report, node):
+    """Why nobody takes over from a lost node even when it is fenced: a list of findings."""
+    foreseen = report["survival"].get(node)
+    if not foreseen or foreseen["takes_over"]:
+        return []
+    return [cause for cause in foreseen["why"] if cause.code != "cannot-fence"]
+
+
+def cannot_start(fact):
+    """Why a host couldn't start the service: a list of findings, which don't name it yet."""
+    return [from_line("service-cannot-start", WARNING, line) for line in fact["unable"]]
+
+
+def daemon_faults(fact):
+    """The daemons of a host that don't answer: a list of findings, which don't name it yet."""
+    return host_findings.read(fact, "hangs") + host_findings.read(fact, "recovers")
 
 
 def survival_of(pair, view, facts):
@@ -125,30 +191,40 @@ def survival_of(pair, view, facts):
     maintenance = maintenance_of(view)
     survival = {}
     for node in view["survival"] if view else ():
-        foreseen = _seen_by_who_is_left(pair, node, facts) or view["survival"][node]
+        foreseen = _with_findings(pair, node, _who_is_left(pair, node, facts) or view)
         host = host_of.get(foreseen["takes_over"])
         there = facts.get(host)
         if there and there["unsure"]:  # it would act, and can't foresee what it does
             continue
         # what it can't start, and what in it doesn't answer. A daemon that pacemakerd replaces may take the
         # controller along, which then never learns that the other node has died.
-        faults = there["unable"] + there["hangs"] + there["recovers"] if there else []
-        why = [f"{host}: {line}" for line in faults if not line.startswith(_ONLY_WATCHES)]
+        faults = cannot_start(there) + daemon_faults(there) if there else []
+        why = [fault.on(host) for fault in faults if fault.subject != _ONLY_WATCHES]
         if maintenance != "off":
             why = [MAINTENANCE[maintenance]]
         if host and not there:
-            unasked = f"{host} can't be asked whether it could"
+            unasked = Finding(
+                "standby-not-asked", WARNING, f"{host} can't be asked whether it could", host=host
+            )
             foreseen = {**foreseen, "why": [*foreseen["why"], unasked]}
         survival[node] = {"takes_over": None, "why": why} if why else foreseen
     return survival
 
 
-def _seen_by_who_is_left(pair, node, facts):
+def _who_is_left(pair, node, facts):
     """It is the other host that would act, with the votes that it counts itself."""
     left = [
         facts[each["id"]] for each in pair["nodes"] if each["name"] != node and each["id"] in facts
     ]
-    return next((each["survival"][node] for each in left if node in each["survival"]), None)
+    return next((each for each in left if node in each["survival"]), None)
+
+
+def _with_findings(pair, node, fact):
+    """What a host foresees when a node dies. The causes are about the other one."""
+    foreseen = fact["survival"][node]
+    standby = next(each["id"] for each in pair["nodes"] if each["name"] != node)
+    causes = host_findings.read(fact, "survival", foreseen["why"])
+    return {**foreseen, "why": [replace(cause, host=standby) for cause in causes]}
 
 
 def twice(view, survival):

@@ -15,6 +15,7 @@ from _cmha.corosync import quorum_device
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import versions as version_order
+from _cmha.util.findings import ERROR, WARNING, Finding, from_line, only_host
 
 # The guide's. Before it, crm_resource can't take back what a move leaves in the CIB.
 _OLDEST_PACEMAKER = "1.1.10"
@@ -39,7 +40,7 @@ def judge(pair, facts, pillar, asked, answered):
     asked, answered
         When the hosts were asked and had answered, by the master's clock, in seconds of the epoch.
 
-    Returns ``(errors, warnings)``, two lists of lines that each say what is wrong, where and what to do.
+    Returns ``(errors, warnings)``, two lists of findings.
     What the pillar's ``preflight:ignore`` names is a warning.
     """
     case = _Case(pair, facts, pillar, asked, answered)
@@ -52,10 +53,14 @@ def judge(pair, facts, pillar, asked, answered):
     for check in _CHECKS:
         if check.needs_all and not all_answered:
             continue
-        is_error = check.weight == _ALWAYS or (
+        may_stop = check.weight == _ALWAYS or (
             check.weight == _UNLESS_IGNORED and check.name not in pair["preflight"]["ignore"]
         )
-        (errors if is_error else warnings).extend(check.lines(case))
+        for finding in check.find(case):
+            if may_stop and finding.severity == ERROR:
+                errors.append(finding)
+            else:
+                warnings.append(finding.with_severity(WARNING))
     return errors, warnings
 
 
@@ -67,8 +72,13 @@ def ignorable():
 
 def _pillars(case):
     return [
-        f"{host} sees another pillar than this master; see its pillarenv, saltenv and grains, and run "
-        f"salt {host} saltutil.refresh_pillar"
+        Finding(
+            "pillar-differs",
+            ERROR,
+            f"{host} sees another pillar than this master",
+            f"see its pillarenv, saltenv and grains, and run salt {host} saltutil.refresh_pillar",
+            host,
+        )
         for host, each in case.facts.items()
         if each["pillar"] != case.pillar
     ]
@@ -82,19 +92,24 @@ def _peer(pair, host):
     return next(node for node in pair["nodes"] if node["id"] != host)
 
 
-# --- each check: lines for one pair --------------------------------------------------------------
+# --- each check: findings of one pair ------------------------------------------------------------
 
 
 def _foreign(case):
     facts = case.facts
-    lines = [
-        cmha_presence.of_another_cluster(host, each["cluster"]["seen"])
+    found = [
+        cmha_presence.foreign_cluster(host, each["cluster"]["seen"])
         for host, each in facts.items()
         if each["cluster"]["is"] == "another"
     ]
-    return lines + [
-        f"{host} has a corosync.conf of another cluster, which would be replaced; if it is old, remove "
-        "/etc/corosync/corosync.conf"
+    return found + [
+        Finding(
+            "foreign-corosync-conf",
+            ERROR,
+            f"{host} has a corosync.conf of another cluster, which would be replaced",
+            "if it is old, remove /etc/corosync/corosync.conf",
+            host,
+        )
         for host, each in facts.items()
         if each["conf"] == "another" and each["cluster"]["is"] != "another"
     ]
@@ -104,13 +119,23 @@ def _nodenames(case):
     pair, facts = case.pair, case.facts
     nodes = _nodes(pair)
     return [
-        f"{host} calls itself {each['nodename']} (uname -n), pillar calls it {nodes[host]['name']}; set "
-        f"cmha:pairs:{pair['pair']}:nodes:{host}:name, or the host's name"
+        Finding(
+            "node-name-mismatch",
+            ERROR,
+            f"{host} calls itself {each['nodename']} (uname -n), pillar calls it {nodes[host]['name']}",
+            f"set {_of_node(pair, host, 'name')}, or the host's name",
+            host,
+            _of_node(pair, host, "name"),
+        )
         for host, each in facts.items()
         if not _same_host(each["nodename"], nodes[host]["name"])
         # a cluster that was made with these names goes on with them
         and each["cluster"]["is"] != "this pair"
     ]
+
+
+def _of_node(pair, host, key):
+    return f"cmha:pairs:{pair['pair']}:nodes:{host}:{key}"
 
 
 def _same_host(one, other):
@@ -119,58 +144,75 @@ def _same_host(one, other):
 
 
 def _addresses(case):
-    pair, facts = case.pair, case.facts
-    nodes = _nodes(pair)
-    return [
-        f"{host} has no address {address} (it has {', '.join(each['addresses'])}); set "
-        f"cmha:pairs:{pair['pair']}:nodes:{host}:"
-        f"{'addresses' if len(nodes[host]['addresses']) > 1 else 'address'}"
-        for host, each in facts.items()
-        for address in nodes[host]["addresses"]
-        if address not in each["addresses"]
-    ]
+    found = []
+    for host, each in case.facts.items():
+        wanted = _nodes(case.pair)[host]["addresses"]
+        path = _of_node(case.pair, host, "addresses" if len(wanted) > 1 else "address")
+        found += [
+            Finding(
+                "address-missing",
+                ERROR,
+                f"{host} has no address {address} (it has {', '.join(each['addresses'])})",
+                f"set {path}",
+                host,
+                path,
+            )
+            for address in wanted
+            if address not in each["addresses"]
+        ]
+    return found
 
 
 def _names(case):
     pair, facts = case.pair, case.facts
-    lines = []
     for host, each in facts.items():
         name = _peer(pair, host)["name"]
         found = each["resolves"].get(name)
         if not found:
-            lines.append(
-                f"{host} can't resolve the name of its peer, {name}; see DNS or /etc/hosts"
+            yield Finding(
+                "peer-unresolved",
+                ERROR,
+                f"{host} can't resolve the name of its peer, {name}",
+                "see DNS or /etc/hosts",
+                host,
             )
         elif any(address == "::1" or address.startswith("127.") for address in found):
-            lines.append(
-                f"{host} resolves {name}, its peer's name, to itself ({', '.join(found)}); see its "
-                "/etc/hosts"
+            yield Finding(
+                "peer-resolves-to-loopback",
+                ERROR,
+                f"{host} resolves {name}, its peer's name, to itself ({', '.join(found)})",
+                "see its /etc/hosts",
+                host,
             )
-    return lines
 
 
 def _ports(case):
     pair, facts = case.pair, case.facts
-    lines = []
     for host, each in facts.items():
         peer = _peer(pair, host)
         if each["running"]:
             both_ours = all(_runs_this_pair(fact) for fact in facts.values())
             if both_ours and peer["address"] not in each["members"]:
-                lines.append(
+                yield Finding(
+                    "split-brain",
+                    ERROR,
                     f"Corosync runs on {host} and {peer['id']}, and they are no cluster: {host} has "
-                    f"{', '.join(each['members']) or 'no member'} only; see the network between them, and "
-                    f"{pair['corosync']['logging']['logfile']}. If that is so since a change of pillar, give "
-                    "pillar the old values, and preflight: {ignore: [reach]} for this run"
+                    f"{', '.join(each['members']) or 'no member'} only",
+                    f"see the network between them, and {pair['corosync']['logging']['logfile']}. If that is "
+                    "so since a change of pillar, give pillar the old values, and preflight: "
+                    "{ignore: [reach]} for this run",
+                    host,
                 )
             continue
-        lines += [
-            f"{host} doesn't hear {peer['id']} on UDP port {port} ({outcome}); see the network and the "
-            "firewalls between them"
-            for port, outcome in each["ports"].items()
-            if outcome != "heard" and _was_tried(facts)
-        ]
-    return lines
+        for port, outcome in each["ports"].items():
+            if outcome != "heard" and _was_tried(facts):
+                yield Finding(
+                    "port-blocked",
+                    ERROR,
+                    f"{host} doesn't hear {peer['id']} on UDP port {port} ({outcome})",
+                    "see the network and the firewalls between them",
+                    host,
+                )
 
 
 def _device(case):
@@ -190,8 +232,13 @@ def _of_silent_device(case, is_meant):
         return []
     net = quorum_device.declared(pair)["net"]
     return [
-        f"{host} doesn't reach the quorum device {net['host']} ({each['device_silent']}); see that "
-        "corosync-qnetd runs there, and the network and the firewalls between them"
+        Finding(
+            "qdevice-unreachable",
+            ERROR,
+            f"{host} doesn't reach the quorum device {net['host']} ({each['device_silent']})",
+            "see that corosync-qnetd runs there, and the network and the firewalls between them",
+            host,
+        )
         for host, each in facts.items()
         if each["device_silent"] and is_meant(each)
     ]
@@ -201,25 +248,32 @@ def _second_servers(case):
     """Nobody may ignore it: when its cluster starts, Pacemaker finds the service twice, and restarts it."""
     served = {node for each in case.facts.values() for node in each.get("started", ())}
     stop = cmha_service.how_to_stop(case.pair)
-    lines = []
     for node in case.pair["nodes"]:
         # of a host that has left in order, Pacemaker still says what ran there
         others = served - {node["name"]}
         if others and case.facts.get(node["id"], {}).get("outside"):
-            lines.append(
+            yield Finding(
+                "service-runs-twice",
+                ERROR,
                 f"{case.pair['resource']} runs on {node['id']}, outside the cluster, while it runs on "
-                f"{' and '.join(others)}; stop it on {node['id']} first: {stop}"
+                f"{' and '.join(others)}",
+                f"stop it on {node['id']} first: {stop}",
+                node["id"],
             )
-    return lines
 
 
 def _own_failovers(case):
     """Nobody may ignore it: Pacemaker keeps one server stopped, that mode wants both."""
     facts = case.facts
     return [
-        f"{host} has Cloudera Manager's own failover switched on (-Dcom.cloudera.cmf.haMode=true in "
-        "CMF_JAVA_OPTS), in which both servers run, and Pacemaker would keep one stopped; choose one of the "
-        "two: set it to false, or take this pair out of pillar"
+        Finding(
+            "builtin-failover-on",
+            ERROR,
+            f"{host} has Cloudera Manager's own failover switched on (-Dcom.cloudera.cmf.haMode=true in "
+            "CMF_JAVA_OPTS), in which both servers run, and Pacemaker would keep one stopped",
+            "choose one of the two: set it to false, or take this pair out of pillar",
+            host,
+        )
         for host, each in facts.items()
         if each["own_failover"]
     ]
@@ -231,9 +285,14 @@ def _uncertified(case):
     if pair["qnetd"]:
         return []
     return [
-        f"{host} has no certificate of {pair['cluster_name']} for the quorum device; make one with "
-        f"corosync-qdevice-net-certutil (salt {host} state.apply cmha.packages installs it), or set tls: "
-        "'off' in corosync:quorum:device:net"
+        Finding(
+            "qdevice-no-certificate",
+            ERROR,
+            f"{host} has no certificate of {pair['cluster_name']} for the quorum device",
+            f"make one with corosync-qdevice-net-certutil (salt {host} state.apply cmha.packages installs "
+            "it), or set tls: 'off' in corosync:quorum:device:net",
+            host,
+        )
         for host, each in facts.items()
         if not each["certified"]
     ]
@@ -274,8 +333,12 @@ def _untried_ports(case):
     if not silent:
         return []
     return [
-        f"its hosts don't hear each other on UDP {' and '.join(sorted(silent))} yet; cmha hasn't opened "
-        "their firewalls so far"
+        Finding(
+            "ports-untested",
+            WARNING,
+            f"its hosts don't hear each other on UDP {' and '.join(sorted(silent))} yet; cmha hasn't opened "
+            "their firewalls so far",
+        )
     ]
 
 
@@ -287,7 +350,6 @@ _MEANS = {
 
 def _versions(case):
     pair, facts = case.pair, case.facts
-    lines = []
     for name in ("corosync", "pacemaker"):
         found = {host: _version(each, name) for host, each in facts.items()}
         found = {host: version for host, version in found.items() if version}
@@ -296,18 +358,25 @@ def _versions(case):
                 f"{version} on {host}{'' if facts[host][name] else ' (to be installed)'}"
                 for host, version in found.items()
             )
-            lines.append(
-                f"{name} is {there}; upgrade the older one, or say in cmha:versions which is wanted"
-                f"{_MEANS.get(name, '')}"
+            yield Finding(
+                "version-mismatch",
+                ERROR,
+                f"{name} is {there}",
+                f"upgrade the older one, or say in cmha:versions which is wanted{_MEANS.get(name, '')}",
+                path="cmha:versions",
+                subject=name,
             )
     for host, each in facts.items():
         version = _version(each, "pacemaker")
         if version and version_order.is_before(version, _OLDEST_PACEMAKER):
             has = "has" if each["pacemaker"] else "would get"
-            lines.append(
-                f"{host} {has} pacemaker {version}; {_OLDEST_PACEMAKER} is the oldest for cmha; upgrade it"
+            yield Finding(
+                "pacemaker-unsupported",
+                ERROR,
+                f"{host} {has} pacemaker {version}; {_OLDEST_PACEMAKER} is the oldest for cmha",
+                "upgrade it",
+                host,
             )
-    return lines
 
 
 def _version(facts, name):
@@ -324,21 +393,34 @@ def _differ(found, facts, name):
 
 def _services(case):
     pair, facts = case.pair, case.facts
-    lines = []
+    found = []
     for host, each in facts.items():
+        service, agent = each["service"], each["agent"]
         if not each["has_service"]:
-            lines.append(f"{host} has no service {each['service']}; install it first")
+            found.append(
+                Finding(
+                    "service-not-installed",
+                    ERROR,
+                    f"{host} has no service {service}",
+                    "install it first",
+                    host,
+                )
+            )
         elif not each["has_agent"]:
-            service = each["service"]
             hint = (
-                f"; if it is a unit of systemd, say agent: systemd:{service} "
-                f"(cmha:pairs:{pair['pair']}:pacemaker:primitives:{pair['resource']}:agent), which restarts "
-                "it where it runs"
+                f"if it is a unit of systemd, say agent: systemd:{service} ({_of_agent(pair)}), which "
+                "restarts it where it runs"
             )
-            lines.append(
-                f"{host} has no {each['agent']}{hint if each['agent'].startswith('lsb:') else ''}"
+            found.append(
+                Finding(
+                    "resource-agent-missing",
+                    ERROR,
+                    f"{host} has no {agent}",
+                    hint if agent.startswith("lsb:") else None,
+                    host,
+                )
             )
-    return lines or _agents(pair, facts)
+    return found or _agents(pair, facts)
 
 
 def _agents(pair, facts):
@@ -348,9 +430,18 @@ def _agents(pair, facts):
         return []
     there = ", ".join(f"{agent} on {host}" for host, agent in found.items())
     return [
-        f"{pair['resource']} would be {there}; install the same package on both, or say which it is: "
-        f"cmha:pairs:{pair['pair']}:pacemaker:primitives:{pair['resource']}:agent"
+        Finding(
+            "resource-agent-mismatch",
+            ERROR,
+            f"{pair['resource']} would be {there}",
+            f"install the same package on both, or say which it is: {_of_agent(pair)}",
+            path=_of_agent(pair),
+        )
     ]
+
+
+def _of_agent(pair):
+    return f"cmha:pairs:{pair['pair']}:pacemaker:primitives:{pair['resource']}:agent"
 
 
 def _databases(case):
@@ -363,23 +454,25 @@ def _clocks(case):
     counts."""
     pair, facts, asked, answered = case.pair, case.facts, case.asked, case.answered
     bound = pair["preflight"]["clock_difference"]
-    lines = []
     for host, each in facts.items():
         behind, ahead = asked - each["time"], each["time"] - answered
         off, way = max((behind, "behind"), (ahead, "ahead of"))
         if off > bound:
-            lines.append(
+            yield Finding(
+                "clock-skew",
+                ERROR,
                 f"{host}'s clock is {off:.0f} s {way} this master's; a pair's clocks may differ by {bound} s "
-                "(cmha:preflight:clock_difference); see NTP there"
+                "(cmha:preflight:clock_difference)",
+                "see NTP there",
+                host,
             )
-    return lines
 
 
 # --- what is no error ----------------------------------------------------------------------------
 
 
 def _heard_by_others(case):
-    return case.pair["heard_by"]
+    return [from_line("multicast-shared", WARNING, line) for line in case.pair["heard_by"]]
 
 
 def _unknown_platforms(case):
@@ -388,8 +481,14 @@ def _unknown_platforms(case):
         if each.get("treated_as"):
             taken.setdefault((each["platform"], each["treated_as"]), []).append(host)
     return [
-        f"{' and '.join(hosts)}: cmha doesn't know {platform} yet, and treats it as {known}; if it is like "
-        "another one, name that in pillar, cmha:platform"
+        Finding(
+            "platform-unknown",
+            WARNING,
+            f"{' and '.join(hosts)}: cmha doesn't know {platform} yet, and treats it as {known}",
+            "if it is like another one, name that in pillar, cmha:platform",
+            only_host(hosts),
+            "cmha:platform",
+        )
         for (platform, known), hosts in taken.items()
     ]
 
@@ -398,15 +497,20 @@ def _open_traffic(case):
     if all(each["authenticated"] for each in case.facts.values()):
         return []
     return [
-        "cluster traffic isn't authenticated: whoever reaches its UDP ports can disturb the cluster; "
-        "salt-run cmha.keygen makes a key"
+        Finding(
+            "no-authentication",
+            WARNING,
+            "cluster traffic isn't authenticated: whoever reaches its UDP ports can disturb the cluster",
+            "salt-run cmha.keygen makes a key",
+        )
     ]
 
 
 def _doubtful_fencing(case):
     versions = [_version(each, "pacemaker") or "" for each in case.facts.values()]
     is_old = any(version_order.is_before(version, _FIRST_WITH_UNITS) for version in versions)
-    return case.pair["fencing"]["doubts"] + (case.pair["fencing"]["misread"] if is_old else [])
+    found = case.pair["fencing"]["findings"]
+    return [Finding(**each) for each in found["doubts"] + (found["misread"] if is_old else [])]
 
 
 def _shared_devices(case):
@@ -420,7 +524,12 @@ def _misunderstood(case):
         for line in each.get("misunderstood", ()):
             hosts.setdefault(line, []).append(host)
     return [
-        f"{line} (on {' and '.join(of)}; allow_unknown: [NAME] in pillar lets a parameter pass)"
+        Finding(
+            "unknown-parameter",
+            ERROR,
+            f"{line} (on {' and '.join(of)}; allow_unknown: [NAME] in pillar lets a parameter pass)",
+            host=only_host(of),
+        )
         for line, of in hosts.items()
     ]
 
@@ -430,8 +539,14 @@ def _left_in_maintenance(case):
     if not any(each.get("in_our_maintenance") for each in case.facts.values()):
         return []
     return [
-        "cmha's maintenance mode is on, from an orchestration that didn't end: nothing fails over until one "
-        f"does. {crm_commands.by_hand_out_of_maintenance()}"
+        Finding(
+            "cmha-maintenance",
+            WARNING,
+            "cmha's maintenance mode is on, from an orchestration that didn't end: nothing fails over until "
+            "one does",
+            crm_commands.by_hand_out_of_maintenance(),
+            separator=". ",
+        )
     ]
 
 
@@ -443,8 +558,12 @@ def _a_vote_for_nothing(case):
     if not quorum_device.declared(case.pair) or _policy(case) != "ignore":
         return []
     return [
-        "the vote of the quorum device has no effect, since no-quorum-policy is ignore; set "
-        "no-quorum-policy: stop"
+        Finding(
+            "qdevice-no-effect",
+            WARNING,
+            "the vote of the quorum device has no effect, since no-quorum-policy is ignore",
+            "set no-quorum-policy: stop",
+        )
     ]
 
 
@@ -454,8 +573,14 @@ def _rules_that_a_boot_forgets(case):
     if boot == "never" or not firewall["enabled"] or not forgets or firewall["save"]:
         return []
     return [
-        f"start_on_boot is {boot}, and the firewall's rules don't survive a boot of {' and '.join(forgets)}: "
-        "a host that then doesn't hear its peer may start a second server; set firewall:save"
+        Finding(
+            "firewall-not-saved",
+            WARNING,
+            f"start_on_boot is {boot}, and the firewall's rules don't survive a boot of "
+            f"{' and '.join(forgets)}: a host that then doesn't hear its peer may start a second server",
+            "set firewall:save",
+            only_host(forgets),
+        )
     ]
 
 
@@ -465,8 +590,12 @@ def _other_keys(case):
     if len(set(keys.values())) < 2:
         return []
     return [
-        f"{' and '.join(keys)} have different keys of Corosync, so neither would hear the other; copy the "
-        "key file of one to the other, or set corosync:authkey in pillar (salt-run cmha.keygen)"
+        Finding(
+            "authkey-mismatch",
+            ERROR,
+            f"{' and '.join(keys)} have different keys of Corosync, so neither would hear the other",
+            "copy the key file of one to the other, or set corosync:authkey in pillar (salt-run cmha.keygen)",
+        )
     ]
 
 
@@ -476,9 +605,9 @@ def _other_keys(case):
 _Case = namedtuple("_Case", "pair facts pillar asked answered")
 
 # A check's name is the word by which pillar ignores it (preflight:ignore);
-# weight, whether what it finds is an error; lines, what it finds; needs_all, whether it needs the answers of
-# all hosts
-_Check = namedtuple("_Check", "name weight lines needs_all", defaults=(False,))
+# weight, whether an error that it finds stays one; find, what gives its findings; needs_all, whether it needs
+# the answers of all hosts
+_Check = namedtuple("_Check", "name weight find needs_all", defaults=(False,))
 _ALWAYS, _UNLESS_IGNORED, _NEVER = "always", "unless ignored", "never"
 
 _CHECKS = (

@@ -1,12 +1,13 @@
 """
 What preflight finds about a pair's fencing.
 
-Pure functions. Each gets a case of ``cmha_preflight``, a pair and the facts of its hosts, and returns lines.
+Pure functions. Each gets a case of ``cmha_preflight``, a pair and its hosts' facts, and returns findings.
 """
 
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import values as cib_values
+from _cmha.util.findings import ERROR, WARNING, Finding, from_line, only_host
 
 
 def __virtual__():
@@ -21,12 +22,21 @@ def off(case):
     stops = cib_values.quorum_policy(properties) not in ("ignore", "freeze")
     if quorum_device.declared(case.pair) and stops:
         return [
-            "fencing is off (stonith-enabled): if a host is cut off and can't stop its service, the service "
-            "runs on both hosts; the quorum device decides which host goes on, and switches no host off"
+            Finding(
+                "no-fencing",
+                WARNING,
+                "fencing is off (stonith-enabled): if a host is cut off and can't stop its service, the "
+                "service runs on both hosts; the quorum device decides which host goes on, and switches no "
+                "host off",
+            )
         ]
     return [
-        "fencing is off (stonith-enabled): a cut network gives two active servers, as the guide says; "
-        "see docs/fencing.md"
+        Finding(
+            "no-fencing",
+            WARNING,
+            "fencing is off (stonith-enabled): a cut network gives two active servers, as the guide says",
+            "see docs/fencing.md",
+        )
     ]
 
 
@@ -35,23 +45,34 @@ def weak(case):
     pair = case.pair
     if not cib_values.fences(pair["pacemaker"]["properties"]):
         return []
-    lines = cmha_fencing.narrow_race(pair)
+    found = cmha_fencing.narrow_race(pair)
     sbd = pair["fencing"]["sbd"]
     watchdog = sbd and sbd["settings"]["SBD_WATCHDOG_DEV"]
     if watchdog and "watchdog" not in watchdog:
-        lines.append(
-            f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): a host that hangs is taken for dead, "
-            "nothing resets it, and its service may go on; load a watchdog's driver, see docs/fencing.md, SBD"
+        found.append(
+            Finding(
+                "no-watchdog",
+                WARNING,
+                f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): a host that hangs is taken for "
+                "dead, nothing resets it, and its service may go on",
+                "load a watchdog's driver, see docs/fencing.md, SBD",
+            )
         )
-    return lines
+    return found
 
 
 def open_passwords(case):
     """Those that everybody may read, though an agent can read them from a file."""
     left = {line for each in case.facts.values() for line in each.get("open_passwords", ())}
-    return sorted(left) + [
-        f"the password of {name} is in the CIB, which everybody in the group haclient can read; write it "
-        "into the device itself, not into its template, and without password_script or passwd_method"
+    return [from_line("fence-password-in-cib", WARNING, line) for line in sorted(left)] + [
+        Finding(
+            "fence-password-in-cib",
+            WARNING,
+            f"the password of {name} is in the CIB, which everybody in the group haclient can read",
+            "write it into the device itself, not into its template, and without password_script or "
+            "passwd_method",
+            subject=name,
+        )
         for name in cmha_fencing.open_passwords(case.pair)
     ]
 
@@ -61,8 +82,8 @@ def missing_devices(case):
     there = _there(case)
     fences = there or any(each.get("fenced") for each in case.facts.values())  # as by a watchdog
     return [
-        line
-        for device, line in case.pair["fencing"]["needs"]
+        Finding(**finding)
+        for device, finding in case.pair["fencing"]["findings"]["needs"]
         if not (fences if device is None else device in there)
     ]
 
@@ -75,8 +96,13 @@ def others(case):
     if not declared or not left:
         return []
     return [
-        f"the cluster also has the fence device{'s' * (len(left) > 1)} {' and '.join(left)}, which pillar "
-        "doesn't have, and goes on using what it has; docs/fencing.md says how to take a device away"
+        Finding(
+            "fence-device-not-in-pillar",
+            WARNING,
+            f"the cluster also has the fence device{'s' * (len(left) > 1)} {' and '.join(left)}, which "
+            "pillar doesn't have, and goes on using what it has",
+            "docs/fencing.md says how to take a device away",
+        )
     ]
 
 
@@ -89,24 +115,34 @@ def forgotten(case):
     if is_on or "stonith-enabled" in case.pair["fencing"]["said"] or not fenced:
         return []
     return [
-        f"fencing is on in the cluster of {' and '.join(fenced)}, and pillar doesn't mention it, so cmha "
-        "would turn it off; add its devices to pillar (salt-run cmha.export shows them), or set "
-        "stonith-enabled: false in pillar"
+        Finding(
+            "fencing-not-in-pillar",
+            ERROR,
+            f"fencing is on in the cluster of {' and '.join(fenced)}, and pillar doesn't mention it, so cmha "
+            "would turn it off",
+            "add its devices to pillar (salt-run cmha.export shows them), or set stonith-enabled: false in "
+            "pillar",
+            only_host(fenced),
+        )
     ]
 
 
 def watchdogs(case):
     """Nobody may ignore it: Pacemaker would end itself, and the service with it."""
-    return _said_by_hosts(case, "watchdog")
+    return _said_by_hosts(case, "watchdog", code="sbd-unfit")
 
 
 def strangers(case):
     """Nobody may ignore it: no host could fence by such a device."""
-    return _said_by_hosts(case, "no_agent")
+    return _said_by_hosts(case, "no_agent", code="fence-agent-missing")
 
 
-def _said_by_hosts(case, fact):
-    return [f"{host}: {line}" for host, each in case.facts.items() for line in each.get(fact, ())]
+def _said_by_hosts(case, fact, code):
+    return [
+        from_line(code, ERROR, line).on(host)
+        for host, each in case.facts.items()
+        for line in each.get(fact, ())
+    ]
 
 
 def _there(case):

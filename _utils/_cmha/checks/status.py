@@ -6,7 +6,9 @@ Pure functions. The facts are ``cmha_host.health``'s.
 
 import datetime
 import operator
+from dataclasses import replace
 
+from _cmha.checks import host_findings
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import status_fencing as cmha_fenced
@@ -18,6 +20,10 @@ from _cmha.pacemaker import crm_mon, fence_agents
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.pillar import site as cmha_site
 from _cmha.util import commands as cmha_advice
+from _cmha.util.findings import ERROR, UNKNOWN, WARNING, Finding, from_line, lines, only_host
+
+# By the severity of the worst finding, the worst first
+_HEALTH = {ERROR: "bad", UNKNOWN: "unknown", WARNING: "poor"}
 
 
 def __virtual__():
@@ -33,15 +39,17 @@ def judge(pair, facts, silent):
     facts
         By minion id, what ``cmha_host.health`` returned.
     silent
-        By minion id, why nothing is known of a host: a text, or a ``cmha_master.HostError``.
+        By minion id, why nothing is known of a host: a ``cmha_master.HostError``, or a text without
+        the host's name.
 
-    Returns a mapping:
+    Returns a mapping. What is called a line in ``silent``, ``survival``, ``depends``, ``hangs``, ``unable``
+    and ``drift`` is a finding until ``findings.to_plain`` has made the report.
 
     ``health``
         ``good``; ``poor`` (the service runs, but something isn't as it should be, or it wouldn't survive its
         host); ``bad`` (it doesn't run on exactly one host, or doesn't answer there); ``unknown``.
-    ``problems``
-        Lines, the worst first.
+    ``findings``, ``problems``
+        The findings, the worst first; and the line of each.
     ``outlook``
         Lines: what happens next when the active node dies, or the network between the hosts is cut. What is a
         problem isn't among them.
@@ -119,16 +127,21 @@ def judge(pair, facts, silent):
         "others": _others(cluster, resource),
         "survival": survival,
         "twice": cmha_outlook.twice(view, survival),
-        "depends": [line for each in of_node.values() for line in each.get("depends", [])],
+        "depends": [
+            Finding("depends-on-standby", WARNING, line, host=host)
+            for host, each in facts.items()
+            for line in each.get("depends", [])
+        ],
         "fencing": cmha_fenced.seen(cluster, facts),
         "failures": cluster["failures"] if cluster else [],
         "leftovers": view["leftovers"] if view else [],
         "maintenance": cmha_outlook.maintenance_of(view),
-        "hangs": _by_host(facts, lambda each: each["hangs"] + each["recovers"]),
+        "hangs": _by_host(facts, cmha_outlook.daemon_faults),
         "unsure": _by_host(facts, operator.itemgetter("unsure")),
+        "drift": _by_host(facts, lambda each: host_findings.read(each, "drift")),
+        "unable": _by_host(facts, cmha_outlook.cannot_start),
         **{
-            key: _by_host(facts, operator.itemgetter(key))
-            for key in ("drift", "at_boot", "device", "unable", "wrong")
+            key: _by_host(facts, operator.itemgetter(key)) for key in ("at_boot", "device", "wrong")
         },
         "pacemaker": {
             host: each["pacemaker"] for host, each in facts.items() if each.get("pacemaker")
@@ -146,12 +159,12 @@ def judge(pair, facts, silent):
     ]
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
+    findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {
-        "outlook": [
-            line for line in cmha_outlook.outlook(report) if line not in cmha_outlook.doomed(report)
-        ],
-        "health": "bad" if bad else "unknown" if unknown else "poor" if poor else "good",
-        "problems": bad + unknown + poor,
+        "outlook": cmha_outlook.harmless(report),
+        "health": _HEALTH[findings[0].severity] if findings else "good",
+        "findings": findings,
+        "problems": lines(findings),
         **report,
     }
 
@@ -189,13 +202,16 @@ def warnings(report):
     report
         What ``judge`` returned.
     """
-    differs = [f"{host}: {line}" for host, lines in report["drift"].items() for line in lines]
-    return cmha_outlook.doomed(report) + cmha_fenced.unable(report["fencing"]) + differs
+    differs = [f"{host}: {each}" for host, drift in report["drift"].items() for each in drift]
+    return cmha_outlook.doomed(report) + lines(cmha_fenced.unable(report["fencing"])) + differs
 
 
 def _nobody_knows(report, silent):
-    hanging = [f"{host}: {line}" for host, lines in report["hangs"].items() for line in lines]
-    return _named(silent) + hanging
+    return [each.with_severity(UNKNOWN) for each in [*silent.values(), *_on_hosts(report["hangs"])]]
+
+
+def _on_hosts(by_host):
+    return [finding.on(host) for host, findings in by_host.items() for finding in findings]
 
 
 def _best(views):
@@ -234,10 +250,17 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
     if not views:
         if silent or report["hangs"]:
             return []
-        first = pacemaker_versions.apart(report["pacemaker"])
-        return [f"the cluster {pair['cluster_name']} runs on no host; {first or _start(pair)}"]
+        advice = pacemaker_versions.apart(report["pacemaker"]) or _start(pair)
+        return [
+            Finding(
+                "cluster-stopped",
+                ERROR,
+                f"the cluster {pair['cluster_name']} runs on no host",
+                advice,
+            )
+        ]
     resource, where = report["service"]["resource"], report["service"]["nodes"]
-    lines = []
+    findings = []
     # where Pacemaker has it started though it doesn't run, there is a line for each
     alive = [
         node
@@ -246,25 +269,38 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
     ]
     if len(alive) != 1 and (alive or not where) and not cmha_service.on_its_way(found):
         both = len(set(where) & set(report["service"]["seen"])) > 1
-        stop = f"; stop it on one of them: {cmha_service.how_to_stop(pair)}" if both else ""
-        lines.append(f"{resource} runs on {' and '.join(alive) or 'no host'}, not on one{stop}")
+        stop = f"stop it on one of them: {cmha_service.how_to_stop(pair)}" if both else None
+        text = f"{resource} runs on {' and '.join(alive) or 'no host'}, not on one"
+        findings.append(
+            Finding("service-runs-twice" if alive else "service-stopped", ERROR, text, stop)
+        )
     known = {node["name"] for node in pair["nodes"]}
-    lines += [
-        f"{resource} runs on {node}, which is no node of this pair; nobody sees how it is there"
+    findings += [
+        Finding(
+            "service-on-foreign-node",
+            ERROR,
+            f"{resource} runs on {node}, which is no node of this pair; nobody sees how it is there",
+            subject=node,
+        )
         for node in where
         if node not in known
     ]
     nobody = "" if report["service"]["seen"] else ", and nobody is served"
-    lines += [
-        f"{node}, where {resource} ran, is lost{nobody}: {cmha_outlook.after_fencing(report, node)}"
+    findings += [
+        Finding(
+            "active-node-lost",
+            ERROR,
+            f"{node}, where {resource} ran, is lost{nobody}: {cmha_outlook.after_fencing(report, node)}",
+            host=cmha_service.host_of(pair, node),
+        )
         for node in report["service"]["lost"]
     ]
-    lines += _split(resource, views)
+    findings += _split(resource, views)
     if report["quorum"] is False and not _goes_on(_best(views)):
-        lines.append("the cluster has no quorum")
+        findings.append(Finding("no-quorum", ERROR, "the cluster has no quorum"))
     if report["dc"] is None:
-        lines.append("the cluster has no designated controller (DC)")
-    return lines
+        findings.append(Finding("no-dc", ERROR, "the cluster has no designated controller (DC)"))
+    return findings
 
 
 def _goes_on(view):
@@ -274,20 +310,18 @@ def _goes_on(view):
 
 def _with_what_peers_see(pair, silent, cluster):
     """Of a host that is merely silent, its peer knows more."""
-    lines = {}
+    findings = {}
     for node in pair["nodes"]:
         host, why = node["id"], silent.get(node["id"])
         if getattr(why, "state", None) == cmha_presence.SILENT:
             (peer,) = (each["id"] for each in pair["nodes"] if each["id"] != host)
             seen = cluster["nodes"].get(node["name"], {}) if cluster else {}
-            lines[host] = cmha_presence.seen_by_peer(host, peer, seen.get("online"))
+            findings[host] = cmha_presence.seen_by_peer(host, peer, seen.get("online"))
+        elif isinstance(why, str):
+            findings[host] = Finding("host-error", ERROR, why).on(host)
         elif why is not None:
-            lines[host] = str(why)
-    return lines
-
-
-def _named(silent):
-    return [why if host in why else f"{host}: {why}" for host, why in silent.items()]
+            findings[host] = replace(why.findings[0], host=host)
+    return findings
 
 
 def _split(resource, views):
@@ -303,7 +337,17 @@ def _split(resource, views):
         f"{' and '.join(each['cluster']['resources'].get(resource, {}).get('started', [])) or 'no host'}"
         for host, each in views.items()
     )
-    return [f"the hosts disagree: {seen}. Is the network between them cut?"]
+    return [_disagree(ERROR, seen)]
+
+
+def _disagree(severity, how):
+    return Finding(
+        "split-brain",
+        severity,
+        f"the hosts disagree: {how}",
+        "Is the network between them cut?",
+        separator=". ",
+    )
 
 
 def _apart(views):
@@ -318,101 +362,153 @@ def _apart(views):
         f"{host} has the DC {dc} and {'quorum' if quorum else 'no quorum'}"
         for host, (dc, quorum) in seen.items()
     )
-    return [f"the hosts disagree: {said}. Is the network between them cut?"]
+    return [_disagree(WARNING, said)]
 
 
 def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
     names = {node["id"]: node["name"] for node in pair["nodes"]}
     host_of = {name: host for host, name in names.items()}
-    lines = []
+    found = []
     if view:
-        lines += _said_by(report["hangs"])
-        # of what keeps the service from starting, one of those may say what has to be done first
-        lines += [line for line in _said_by(report["unable"]) if not _is_in_one(line, bad)]
+        found += _said_by(report["hangs"]) + _said_by(_unable_and_untold(report, bad))
     if report["quorum"] is False and _goes_on(view):
-        lines.append("the cluster has no quorum, and goes on (no-quorum-policy)")
-    # both hosts say the same
-    lines += dict.fromkeys(line for each in of_node.values() for line in each.get("duel", []))
-    lines += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
-    lines += _unsure(report, view, of_node)
-    lines += cmha_service.untold(pair, of_node)
-    databases = {name: each.get("database") for name, each in of_node.items()}
-    lines += scm_database.different(databases)
-    if "database" not in pair.get("ignored", ()):  # it may be a proxy
-        lines += scm_database.mortal(pair["nodes"], databases)
-    lines += [f"{host}: {line}" for host, line in report["wrong"].items()]
-    for node, state in report["nodes"].items():
-        if state == "stopped" and any(each != "stopped" for each in report["nodes"].values()):
-            host = host_of[node]
-            booted = report["hosts"][host]["booted"]
-            since = f", which has booted at {booted}" if booted else ""
-            lines.append(
-                f"the cluster doesn't run on {node}{since}, so nothing can fail over to it; salt-run "
-                f"cmha.rejoin node={host} says why, and with confirm=True starts it"
+        found.append(
+            Finding(
+                "no-quorum", WARNING, "the cluster has no quorum, and goes on (no-quorum-policy)"
             )
-        elif state not in ("online", "silent", "stopped"):
-            lines.append(f"{node} is {state}")
-    lines += [
-        f"{each['resource']}: {crm_mon.failure(each)} ({each['when']}); {_when_stopped(each)}"
-        f"crm_resource --cleanup --resource {each['resource']}{_may_move(report, each)}"
+        )
+    # both hosts say the same
+    duels = dict.fromkeys(line for each in of_node.values() for line in each.get("duel", []))
+    found += [from_line("fence-race", WARNING, line) for line in duels]
+    found += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
+    found += _unsure(report, view, of_node)
+    found += cmha_service.untold(pair, of_node)
+    found += _databases(pair, of_node)
+    found += [
+        from_line("pillar-invalid", WARNING, line).on(host)
+        for host, line in report["wrong"].items()
+    ]
+    found += _nodes_that_are_out(report, host_of)
+    found += [
+        Finding(
+            "resource-failed",
+            WARNING,
+            f"{each['resource']}: {crm_mon.failure(each)} ({each['when']})",
+            f"{_when_stopped(each)}crm_resource --cleanup --resource {each['resource']}"
+            f"{_may_move(report, each)}",
+            host_of.get(each["node"]),
+            subject=each["resource"],
+        )
         for each in report["failures"]
     ]
     maintenance = report["maintenance"] != "off"
-    lines += cmha_fenced.problems(report["fencing"], report["nodes"], host_of, maintenance)
-    lines += [
-        f"a move left the constraint {each['id']} behind, which keeps {each['resource']} on, or away from, "
-        f"{each['node']}; crm_resource --clear --resource {each['resource']}, after which it may move at once"
+    found += cmha_fenced.problems(report["fencing"], report["nodes"], host_of, maintenance)
+    found += [
+        Finding(
+            "move-constraint-left",
+            WARNING,
+            f"a move left the constraint {each['id']} behind, which keeps {each['resource']} on, or away "
+            f"from, {each['node']}",
+            f"crm_resource --clear --resource {each['resource']}, after which it may move at once",
+            subject=each["id"],
+        )
         for each in report["leftovers"]
     ]
     if maintenance:
-        lines.append(cmha_outlook.MAINTENANCE[report["maintenance"]])
+        found.append(cmha_outlook.MAINTENANCE[report["maintenance"]])
     if report["maintenance"] == "cmha" and "silent" in report["nodes"].values():
-        lines.append(
-            "an orchestration needs both hosts, and maintenance mode keeps the one that is left from "
-            f"starting {pair['resource']}. {crm_commands.by_hand_out_of_maintenance()}"
+        found.append(
+            Finding(
+                "cmha-maintenance-alone",
+                WARNING,
+                "an orchestration needs both hosts, and maintenance mode keeps the one that is left from "
+                f"starting {pair['resource']}",
+                crm_commands.by_hand_out_of_maintenance(),
+                separator=". ",
+            )
         )
-    lines += _drift(report, names)
-    lines += [
-        f"{host}: the quorum device doesn't vote ({device['state']}); see corosync-qdevice there, and "
-        "corosync-qnetd on the device"
+    found += _drift(report, names)
+    found += [
+        Finding(
+            "qdevice-no-vote",
+            WARNING,
+            f"the quorum device doesn't vote ({device['state']})",
+            "see corosync-qdevice there, and corosync-qnetd on the device",
+        ).on(host)
         for host, device in report["device"].items()
         if not device["votes"]
     ]
-    lines += pacemaker_versions.mixed(
+    found += pacemaker_versions.mixed(
         report["pacemaker"], [host for host, name in names.items() if _is_in(report, name)]
     )
-    lines += _wrong_at_boot(pair, report, names, of_node)
-    first = _named(silent) + cmha_outlook.doomed(report) + report["depends"]
+    found += _wrong_at_boot(pair, report, names, of_node)
+    first = [each.with_severity(WARNING) for each in silent.values()]
+    first += cmha_outlook.doom_findings(report) + report["depends"]
     first += cmha_service.unwatched(pair, report["service"], report["maintenance"], of_node)
-    said = " ".join(first)
-    return first + [line for line in lines if line not in said]
+    told = cmha_outlook.causes_of_doom(report)
+    return first + [finding for finding in found if finding not in told]
 
 
-def _said_by(lines):
-    """By host, lists of lines: each line once, with those who say it."""
+def _databases(pair, of_node):
+    databases = {name: each.get("database") for name, each in of_node.items()}
+    found = scm_database.different(databases)
+    if "database" not in pair.get("ignored", ()):  # it may be a proxy
+        found += scm_database.mortal(pair["nodes"], databases)
+    return [finding.with_severity(WARNING) for finding in found]
+
+
+def _nodes_that_are_out(report, host_of):
+    for node, state in report["nodes"].items():
+        host = host_of[node]
+        if state == "stopped" and any(each != "stopped" for each in report["nodes"].values()):
+            booted = report["hosts"][host]["booted"]
+            since = f", which has booted at {booted}" if booted else ""
+            yield Finding(
+                "node-stopped",
+                WARNING,
+                f"the cluster doesn't run on {node}{since}, so nothing can fail over to it",
+                f"salt-run cmha.rejoin node={host} says why, and with confirm=True starts it",
+                host,
+            )
+        elif state not in ("online", "silent", "stopped"):
+            yield Finding("node-not-online", WARNING, f"{node} is {state}", host=host, subject=node)
+
+
+def _said_by(by_host):
+    """By host, lists of findings: each once, with the hosts that have it."""
     hosts = {}
-    for host, said in lines.items():
-        for line in said:
-            hosts.setdefault(line, []).append(host)
-    return [f"{' and '.join(each)}: {line}" for line, each in hosts.items()]
+    for host, findings in by_host.items():
+        for finding in findings:
+            hosts.setdefault(finding, []).append(host)
+    return [
+        replace(finding.on(" and ".join(each)), host=only_host(each))
+        for finding, each in hosts.items()
+    ]
 
 
-def _is_in_one(line, lines):
-    return any(line.partition(": ")[2] in each for each in lines)
+def _unable_and_untold(report, bad):
+    """Of what keeps the service from starting, a worse finding may say what has to be done first."""
+    if any(finding.code == "started-by-hand-blocked" for finding in bad):
+        return {}
+    lost = report["service"]["lost"]
+    told = [cause for node in lost for cause in cmha_outlook.causes_beside_fencing(report, node)]
+    return {
+        host: [finding for finding in findings if finding.on(host) not in told]
+        for host, findings in report["unable"].items()
+    }
 
 
 def _drift(report, names):
-    """What to do is said once for a host. A line with an advice of its own has it after a semicolon; where
-    the cluster doesn't run, the host is to rejoin it first."""
-    lines = []
+    """What to do is said once for a host, by the last difference without an advice of its own. Where the
+    cluster doesn't run, the host is to rejoin it first."""
     for host, drift in report["drift"].items():
-        plain = [line for line in drift if "; " not in line]
+        plain = [each for each in drift if each.code == "pillar-drift" and each.advice is None]
         last = plain[-1:] if report["nodes"][names[host]] != "stopped" else []
-        lines += [f"{host}: {line}{_BY_PLAN if line in last else ''}" for line in drift]
-    return lines
+        for each in drift:
+            yield (replace(each, advice=_BY_PLAN) if each in last else each).on(host)
 
 
-_BY_PLAN = "; salt-run cmha.plan says what an orchestration would change"
+_BY_PLAN = "salt-run cmha.plan says what an orchestration would change"
 
 
 def _when_stopped(failure):
@@ -445,12 +541,17 @@ def _unsure(report, view, of_node):
     said = next(filter(None, [*others, view["unsure"]]), None)
     if said is None and (len(where) != 1 or where[0] in report["survival"]):
         return []
-    return [f"nobody can tell what would fail over: {said or 'no host says'}"]
+    return [
+        Finding(
+            "forecast-failed",
+            WARNING,
+            f"nobody can tell what would fail over: {said or 'no host says'}",
+        )
+    ]
 
 
 def _wrong_at_boot(pair, report, names, of_node):
     shall = cmha_site.at_boot(pair["start_on_boot"], bool(pair["device"]))
-    lines = []
     for host, name in names.items():
         if name not in of_node or of_node[name]["at_boot"] is None:
             continue
@@ -458,17 +559,17 @@ def _wrong_at_boot(pair, report, names, of_node):
         wrong = [each for each in does if each not in shall]
         if wrong:
             verb = "starts" if len(wrong) == 1 else "start"
-            lines.append(
-                f"{host}: {' and '.join(wrong)} {verb} at boot; highstate switches that off"
-            )
+            yield Finding(
+                "enabled-at-boot",
+                WARNING,
+                f"{' and '.join(wrong)} {verb} at boot",
+                "highstate switches that off",
+            ).on(host)
         missing = [each for each in shall if each not in does]
         if missing:
             verb = "doesn't" if len(missing) == 1 else "don't"
-            lines.append(
-                f"{host}: {' and '.join(missing)} {verb} start at boot (start_on_boot: "
-                f"{pair['start_on_boot']}); highstate switches that on"
-            )
-    return lines
+            text = f"{' and '.join(missing)} {verb} start at boot (start_on_boot: {pair['start_on_boot']})"
+            yield Finding("disabled-at-boot", WARNING, text, "highstate switches that on").on(host)
 
 
 def _start(pair):

@@ -5,6 +5,7 @@ Pure functions. The facts are ``crm.status``'s.
 """
 
 from _cmha.pacemaker import fence_agents
+from _cmha.util.findings import WARNING, Finding, from_line
 
 
 def __virtual__():
@@ -76,42 +77,66 @@ def problems(fencing, nodes, host_of, maintenance=False):
     maintenance
         Whether the cluster is in maintenance mode: it starts nothing then.
 
-    Returns a list of lines.
+    Returns a list of findings.
     """
-    lines = unable(fencing)
-    lines += [
-        f"{line(node, event)}; when that is mended: stonith_admin --cleanup --history {node}"
+    found = unable(fencing)
+    found += [
+        Finding(
+            "fencing-failed",
+            WARNING,
+            line(node, event),
+            f"when that is mended: stonith_admin --cleanup --history {node}",
+            host_of.get(node),
+        )
         for node, event in fencing["last"].items()
         if event["status"] == "failed"
     ]
-    lines += [
-        line(node, event) for node, event in fencing["last"].items() if event["status"] == "pending"
+    found += [
+        Finding("fencing-pending", WARNING, line(node, event), host=host_of.get(node))
+        for node, event in fencing["last"].items()
+        if event["status"] == "pending"
     ]
     # whatever its last fencing says: that may be of an earlier crash
     if fencing["on"]:
-        lines += [
-            f"Pacemaker doesn't know yet that {node} is off, so the resources of {node} start nowhere else; "
-            f"{_how_it_learns(node, nodes.get(node), host_of.get(node, node))}"
+        found += [
+            Finding(
+                "node-unclean",
+                WARNING,
+                f"Pacemaker doesn't know yet that {node} is off, so the resources of {node} start nowhere "
+                "else",
+                _how_it_learns(node, nodes.get(node), host_of.get(node, node)),
+                host_of.get(node),
+            )
             for node in fencing["unclean"]
             if node not in fencing["to_be_ended"]
         ]
-        lines += [
-            f"Pacemaker waits until {node} is fenced, since something didn't stop there; its resources start "
-            "nowhere before that"
+        found += [
+            Finding(
+                "fencing-pending",
+                WARNING,
+                f"Pacemaker waits until {node} is fenced, since something didn't stop there; its resources "
+                "start nowhere before that",
+                host=host_of.get(node),
+            )
             for node in fencing["to_be_ended"]
         ]
     # a device may not run on the node that it fences, so one without the other may have none
     if fencing["on"] and not maintenance and set(nodes.values()) == {"online"}:
-        lines += [
-            f"the fence device {name} runs on no node: nobody watches whether it works; "
-            f"crm_resource --resource {name} --meta --delete-parameter target-role"
-            if name in fencing["stopped"]
-            else f"the fence device {name} runs on no node: nobody watches whether it works; "
-            f"crm_resource --cleanup --resource {name}"
+        found += [
+            _not_running(name, name in fencing["stopped"])
             for name, where in fencing["devices"].items()
             if not where
         ]
-    return lines
+    return found
+
+
+def _not_running(device, is_stopped):
+    text = f"the fence device {device} runs on no node: nobody watches whether it works"
+    if is_stopped:
+        start = f"crm_resource --resource {device} --meta --delete-parameter target-role"
+        return Finding("fence-device-stopped", WARNING, text, start, subject=device)
+    clean_up = f"crm_resource --cleanup --resource {device}"
+    return Finding("fence-device-failed", WARNING, text, clean_up, subject=device)
 
 
 def _how_it_learns(node, state, host):
@@ -129,9 +154,13 @@ def unable(fencing):
     fencing
         See ``seen``.
 
-    Returns a list of lines.
+    Returns a list of findings.
     """
-    return [f"{host}: {why}" for host, all_ in fencing["unable"].items() for why in all_]
+    return [
+        from_line("cannot-fence", WARNING, why).on(host)
+        for host, all_ in fencing["unable"].items()
+        for why in all_
+    ]
 
 
 def line(node, event):

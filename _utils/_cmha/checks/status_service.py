@@ -4,9 +4,11 @@ Whether a pair's service runs where Pacemaker says, and nowhere else: what its h
 Pure functions. The facts are ``cmha_host.health``'s.
 """
 
-import re
+from functools import partial
 
+from _cmha.checks import lines_without_code
 from _cmha.util import commands as cmha_advice
+from _cmha.util.findings import ERROR, WARNING, Finding
 
 # What Pacemaker says of a resource while its agent works
 _ON_ITS_WAY = ("Starting", "Stopping")
@@ -31,7 +33,7 @@ def bad(pair, service, found, facts, survival):
     survival
         See ``cmha_status.judge``.
 
-    Returns a list of lines, each with what to do.
+    Returns a list of findings.
     """
     moving = on_its_way(found)
     if moving:  # what the agents say meanwhile means nothing
@@ -45,26 +47,43 @@ def bad(pair, service, found, facts, survival):
         and (node not in facts or facts[node]["service"]["running"] is not False)
     ]
     beside = {node: facts[node] for node in service["seen"] if node in facts and node not in where}
-    lines = [
-        f"Pacemaker is {role.lower()} {pair['resource']} on {node}" for node, role in moving.items()
+    findings = [
+        Finding(
+            "service-in-transition",
+            ERROR,
+            f"Pacemaker is {role.lower()} {pair['resource']} on {node}",
+            host=host_of(pair, node),
+        )
+        for node, role in moving.items()
     ]
-    lines += _elsewhere(pair, served, beside, found, _to_tell(pair, service["lost"], facts))
-    lines += [
-        line
+    findings += _elsewhere(pair, served, beside, found, _to_tell(pair, service["lost"], facts))
+    findings += [
+        finding
         for node, fact in facts.items()
         if found and node not in where and node not in service["seen"]
-        for line in _unseen(pair, node, fact)
+        for finding in _unseen(pair, node, fact)
     ]
-    lines += [
-        f"something of {pair['resource']} is left on {node}: {fact['service']['text']}; end it there"
+    findings += [
+        Finding(
+            "stray-process",
+            ERROR,
+            f"something of {pair['resource']} is left on {node}: {fact['service']['text']}",
+            "end it there",
+            host_of(pair, node),
+        )
         for node, fact in facts.items()
         if node not in where and _is_half_there(fact)
     ]
     for node in where:
         if node in facts:
             instead = survival.get(node, {}).get("takes_over") is not None
-            lines += _not_served(pair, node, facts[node], service["since"], found, instead)
-    return lines + (_failed(pair, found, facts) if found and found["failed"] else [])
+            findings += _not_served(pair, node, facts[node], service["since"], found, instead)
+    return findings + ([_failed(pair, found, facts)] if found and found["failed"] else [])
+
+
+def host_of(pair, node):
+    """The minion id of a node; ``None`` of one that isn't the pair's."""
+    return next((each["id"] for each in pair["nodes"] if each["name"] == node), None)
 
 
 def on_its_way(found):
@@ -85,10 +104,15 @@ def untold(pair, facts):
     pair, facts
         See ``bad``.
 
-    Returns a list of lines, each with what the host said.
+    Returns a list of findings, each with what the host said.
     """
     return [
-        f"nobody can tell whether {pair['resource']} runs on {node}: {fact['service']['text']}"
+        Finding(
+            "service-state-unknown",
+            WARNING,
+            f"nobody can tell whether {pair['resource']} runs on {node}: {fact['service']['text']}",
+            host=host_of(pair, node),
+        )
         for node, fact in facts.items()
         if _is_untold(fact) and fact["service"]["text"] and not _is_half_there(fact)
     ]
@@ -103,15 +127,20 @@ def unwatched(pair, service, maintenance, facts):
     maintenance
         See ``cmha_status.judge``. In maintenance mode that is so anyway.
 
-    Returns a list of one line, or none.
+    Returns a list of one finding, or none.
     """
     here = [facts[node] for node in service["nodes"] if node in facts and facts[node]["cluster"]]
     if maintenance != "off" or not here or any(each["service"]["every"] for each in here):
         return []
     resource = pair["resource"]
     return [
-        f"when {resource} itself dies, Pacemaker doesn't start it again: no monitor that is on "
-        f"leads to that (on-fail); see its operations: crm_resource --resource {resource} --query-xml"
+        Finding(
+            "no-monitor",
+            WARNING,
+            f"when {resource} itself dies, Pacemaker doesn't start it again: no monitor that is on "
+            "leads to that (on-fail)",
+            f"see its operations: crm_resource --resource {resource} --query-xml",
+        )
     ]
 
 
@@ -142,37 +171,51 @@ def _is_half_there(fact):
 def _elsewhere(pair, where, running, found, to_tell):
     """Who runs it though the cluster doesn't know. Of two that run it, one has to be stopped at once."""
     resource, too = pair["resource"], " too" if where else ""
-    lines = []
     for node, fact in running.items():
-        stop = f"; stop it on {node}: {how_to_stop(pair)}" if where else ""
+        host = host_of(pair, node)
+        stop = f"stop it on {node}: {how_to_stop(pair)}" if where else None
         if fact["hangs"] or fact["recovers"]:
             # it may be the one that runs it, as long as nobody else's Pacemaker has it elsewhere
             if found:
-                lines.append(f"{resource} runs on {node}{too}, whose cluster doesn't answer{stop}")
+                text = f"{resource} runs on {node}{too}, whose cluster doesn't answer"
+                yield Finding(
+                    "service-runs-twice" if where else "service-outside-cluster",
+                    ERROR,
+                    text,
+                    stop,
+                    host,
+                )
         elif fact["cluster"] is None:
             also = f", and on {' and '.join(where)}" if where else ""
-            lines.append(f"{resource} runs on {node}, outside the cluster{also}{stop}")
+            text = f"{resource} runs on {node}, outside the cluster{also}"
+            yield Finding(
+                "service-runs-twice" if where else "service-outside-cluster",
+                ERROR,
+                text,
+                stop,
+                host,
+            )
         elif node in fact["cluster"]["resources"].get(resource, {}).get("started", ()):
             # the network is cut, and neither Pacemaker sees what the other does
-            ends = "; mend the network"
+            ends = "mend the network"
             if where:
                 # what Pacemaker doesn't manage runs on without it
                 then = "" if _is_managed(fact, resource) else f", then {how_to_stop(pair)}"
                 ends = (
-                    f"; stop it on {node}: service pacemaker stop{then}. Then mend the network, and rejoin "
+                    f"stop it on {node}: service pacemaker stop{then}. Then mend the network, and rejoin "
                     f"{node}"
                 )
-            lines.append(f"{resource} runs on {node}{too}, in a cluster of its own{ends}")
+            text = f"{resource} runs on {node}{too}, in a cluster of its own"
+            yield Finding("split-brain", ERROR, text, ends, host)
         else:
-            tells = (
-                to_tell
-                if found
-                else f": its cluster has no resource {resource}; see salt-run cmha.plan"
-            )
-            lines.append(
-                f"{resource} runs on {node}{too}, which Pacemaker doesn't know{stop or tells}"
-            )
-    return lines
+            text = f"{resource} runs on {node}{too}, which Pacemaker doesn't know"
+            if where:
+                yield Finding("service-runs-twice", ERROR, text, stop, host)
+            elif found:
+                yield to_tell(text, host=host)
+            else:
+                text += f": its cluster has no resource {resource}"
+                yield Finding("resource-missing", ERROR, text, "see salt-run cmha.plan", host)
 
 
 def _is_managed(fact, resource):
@@ -180,43 +223,58 @@ def _is_managed(fact, resource):
 
 
 def _to_tell(pair, lost, facts):
-    """How Pacemaker learns of what a person has started, and neither stops it nor starts it a second time."""
+    """How Pacemaker learns of what a person has started, and neither stops it nor starts it a second time:
+    what makes the finding of its text."""
     resource = pair["resource"]
     refresh = f"crm_resource --refresh --resource {resource}"
     if lost:
-        host = next((node["id"] for node in pair["nodes"] if node["name"] == lost[0]), lost[0])
-        return (
-            f". If {lost[0]} has no power, say that: salt-run cmha.fence node={host} is_off=True; if it has, "
+        host = host_of(pair, lost[0]) or lost[0]
+        advice = (
+            f"If {lost[0]} has no power, say that: salt-run cmha.fence node={host} is_off=True; if it has, "
             "stop one of them"
         )
+        return partial(Finding, "node-unclean", ERROR, advice=advice, separator=". ")
     seen = [fact for fact in facts.values() if fact["cluster"]]
     if any(fact["maintenance"] and fact["maintenance"]["on"] for fact in seen):
-        return (
-            f"; {refresh} tells it, before maintenance mode ends: else it is started a second time"
+        advice = (
+            f"{refresh} tells it, before maintenance mode ends: else it is started a second time"
         )
+        return partial(Finding, "started-by-hand", ERROR, advice=advice)
     hindered = list(dict.fromkeys(line for fact in seen for line in fact["unable"]))
     if not hindered and not any(fact["unsure"] for fact in seen):
-        return (
-            f"; {refresh} tells it. Pacemaker then counts it, and moves it if a constraint keeps it from "
+        advice = (
+            f"{refresh} tells it. Pacemaker then counts it, and moves it if a constraint keeps it from "
             "there"
         )
+        return partial(Finding, "started-by-hand", ERROR, advice=advice)
     managed = f"crm_resource --resource {resource} --meta"
-    return (
-        f". So that it runs on while that changes, in this order: {managed} --set-parameter is-managed "
+    advice = (
+        f"So that it runs on while that changes, in this order: {managed} --set-parameter is-managed "
         f"--parameter-value false; {refresh}; mend what keeps it from starting"
         f"{' (' + '; '.join(hindered) + ')' if hindered else ''}; {managed} --delete-parameter is-managed"
     )
+    return partial(Finding, "started-by-hand-blocked", ERROR, advice=advice, separator=". ")
 
 
 def _unseen(pair, node, fact):
     """Of a service that its own agent doesn't see, though it is there: it hangs, or gives a page."""
-    resource = pair["resource"]
+    resource, host = pair["resource"], host_of(pair, node)
     if fact["frozen"]:
-        yield f"{resource} hangs on {node}, where it shouldn't be: {fact['frozen']}; end it there"
+        yield Finding(
+            "stray-process",
+            ERROR,
+            f"{resource} hangs on {node}, where it shouldn't be: {fact['frozen']}",
+            "end it there",
+            host,
+        )
     if fact["answers"]:
-        yield (
+        yield Finding(
+            "stray-process",
+            ERROR,
             f"port {pair['port']} of {node} gives a page, where {resource} shouldn't run and its own script "
-            f"says that it doesn't; see what listens there (ss -ltnp), and end a second server"
+            "says that it doesn't",
+            "see what listens there (ss -ltnp), and end a second server",
+            host,
         )
 
 
@@ -244,57 +302,80 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
     if fact["cluster"] is None and not fact["hangs"]:
         looks = f"the cluster of {node} is stopped"
     starts_again = bool(every) and is_managed
+    host = host_of(pair, node)
     if here["running"] is False:
-        why = f"; its log says: the database is owned by {here['owner']}" if here["owner"] else ""
-        return [f"{resource} doesn't run on {node}, where Pacemaker has it started; {looks}{why}"]
+        text = f"{resource} doesn't run on {node}, where Pacemaker has it started"
+        if here["owner"]:
+            why = f"{looks}; its log says: the database is owned by {here['owner']}"
+            return [Finding("database-owned", ERROR, text, why, host)]
+        return [Finding("service-dead", ERROR, text, looks, host)]
     if fact["frozen"]:
         return [
-            f"{resource} hangs on {node}: {fact['frozen']}; "
-            f"{_wake(pair, node, fact['frozen'], mend, starts_again)}"
+            Finding(
+                "service-frozen",
+                ERROR,
+                f"{resource} hangs on {node}: {fact['frozen']}",
+                _wake(pair, node, fact, mend, starts_again),
+                host,
+            )
         ]
     if _is_half_there(fact):
         return [
-            f"{resource} has failed on {node}, where Pacemaker has it started: {here['text']}; {looks}"
+            Finding(
+                "service-dead",
+                ERROR,
+                f"{resource} has failed on {node}, where Pacemaker has it started: {here['text']}",
+                looks,
+                host,
+            )
         ]
     if fact["answers"] is False:
         began = f", since {since}," if since else ""
         return [
-            f"{resource} doesn't answer on port {pair['port']} of {node}, where it is started{began} and may "
-            f"still be starting; else: {mend}"
+            Finding(
+                "service-not-answering",
+                ERROR,
+                f"{resource} doesn't answer on port {pair['port']} of {node}, where it is started{began} and "
+                "may still be starting",
+                f"else: {mend}",
+                host,
+            )
         ]
     return []
 
 
-def _wake(pair, node, frozen, mend, starts_again):
+def _wake(pair, node, fact, mend, starts_again):
     """A process that is stopped doesn't end when it is told to: a failover would wait for it for minutes."""
-    process = re.search("[0-9]+", frozen)
+    process = fact.get("frozen_pid") or lines_without_code.stopped_process(fact["frozen"])
     if not process:
         return mend
     then = "Pacemaker starts it again" if starts_again else f"then service {pair['service']} start"
-    return f"on {node}: kill -CONT {process[0]}; if it still hangs, kill -KILL {process[0]}, and {then}"
+    return f"on {node}: kill -CONT {process}; if it still hangs, kill -KILL {process}, and {then}"
 
 
 def _failed(pair, found, facts):
-    resource, on = pair["resource"], " and ".join(found["nodes"]) or "no host"
-    if found[
-        "blocked"
-    ]:  # as after a stop that failed; Pacemaker then says, too, that it doesn't manage it
-        return [
-            f"{resource} has failed on {on} and is blocked, so Pacemaker leaves it as it is; see that it is "
-            f"stopped there, then crm_resource --cleanup --resource {resource}"
-        ]
+    resource, nodes = pair["resource"], found["nodes"]
+    failed = f"{resource} has failed on {' and '.join(nodes) or 'no host'}"
+    host = host_of(pair, nodes[0]) if len(nodes) == 1 else None
+    clean_up = f"crm_resource --cleanup --resource {resource}"
+    # as after a stop that failed; Pacemaker then says, too, that it doesn't manage it
+    if found["blocked"]:
+        text = f"{failed} and is blocked, so Pacemaker leaves it as it is"
+        return Finding(
+            "service-blocked", ERROR, text, f"see that it is stopped there, then {clean_up}", host
+        )
     if not found["managed"]:  # a node or a cluster in maintenance, too
-        return [
-            f"{resource} has failed on {on}, and Pacemaker doesn't manage it: it leaves it as it is"
-        ]
-    if any(_waits_for_fencing(node, facts) for node in found["nodes"]):
-        return [f"{resource} has failed on {on}, and Pacemaker waits until that is fenced"]
-    if any(node in facts and facts[node]["service"]["every"] is None for node in found["nodes"]):
-        return [
-            f"{resource} has failed on {on}, and Pacemaker doesn't start it again: its monitor doesn't lead "
-            f"to that (on-fail); when that is mended: crm_resource --cleanup --resource {resource}"
-        ]
-    return [f"{resource} has failed on {on}; Pacemaker is recovering it"]
+        text = f"{failed}, and Pacemaker doesn't manage it: it leaves it as it is"
+        return Finding("service-unmanaged", ERROR, text, host=host)
+    if any(_waits_for_fencing(node, facts) for node in nodes):
+        text = f"{failed}, and Pacemaker waits until that is fenced"
+        return Finding("fencing-pending", ERROR, text, host=host)
+    if any(node in facts and facts[node]["service"]["every"] is None for node in nodes):
+        text = f"{failed}, and Pacemaker doesn't start it again: its monitor doesn't lead to that (on-fail)"
+        return Finding("no-monitor", ERROR, text, f"when that is mended: {clean_up}", host)
+    return Finding(
+        "service-in-transition", ERROR, f"{failed}; Pacemaker is recovering it", host=host
+    )
 
 
 def _waits_for_fencing(node, facts):

@@ -9,6 +9,7 @@ import ipaddress
 import re
 
 from _cmha.util import ip_addresses
+from _cmha.util.findings import ERROR, Finding
 
 _KEY = r"^[ \t]*com\.cloudera\.cmf\.{}[ \t]*[=: \t][ \t]*(\S+)[ \t]*$"
 _FILE = "/etc/cloudera-scm-server/db.properties"
@@ -58,7 +59,7 @@ def place(database):
 
 def different(found):
     """
-    That two hosts of a pair have different databases, for certain: a list of one line, or none.
+    That two hosts of a pair have different databases, for certain: a list of one finding, or none.
 
     found
         By minion id, what ``named`` returned; perhaps with ``addresses``, those of its host.
@@ -67,21 +68,26 @@ def different(found):
     if not first or not second or _may_be_same(_at_home(one, first), _at_home(other, second)):
         return []
     return [
-        f"Cloudera Manager's database is {_said(first)} on {one}, and {_said(second)} on {other}: after a "
-        f"failover it would show another state; see {_FILE}"
+        Finding(
+            "database-mismatch",
+            ERROR,
+            f"Cloudera Manager's database is {_said(first)} on {one}, and {_said(second)} on {other}: after "
+            "a failover it would show another state",
+            f"see {_FILE}",
+        )
     ]
 
 
 def mortal(nodes, found):
     """
-    That a database is on a host of the pair: a list of lines.
+    That a database is on a host of the pair: a list of findings.
 
     nodes
         The nodes of the pair, with ``id``, ``name`` and ``addresses``.
     found
         See ``different``.
     """
-    lines = {}
+    findings = {}
     for host, database in found.items():
         if not database or not place(database):
             continue
@@ -90,11 +96,15 @@ def mortal(nodes, found):
             addresses = node.get("addresses", ())
             names = (node["id"], node["name"], *addresses)
             if place(where) in names or set(where.get("addresses", ())) & set(addresses):
-                lines[node["id"]] = (
+                findings[node["id"]] = Finding(
+                    "database-on-node",
+                    ERROR,
                     f"Cloudera Manager's database is on {node['id']} itself ({_said(database)}, {_FILE}), "
-                    "and dies with it; move it to a host of its own"
+                    "and dies with it",
+                    "move it to a host of its own",
+                    node["id"],
                 )
-    return list(lines.values())
+    return list(findings.values())
 
 
 def _said(database):

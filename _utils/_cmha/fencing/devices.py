@@ -4,6 +4,8 @@ Fencing: what one device for each node means in Pacemaker's words, and what a ho
 Pure functions. Sources: ``pacemaker-fenced(7)``, Pacemaker Explained, "Fencing"; the library of fence-agents.
 """
 
+from dataclasses import asdict
+
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
@@ -12,7 +14,8 @@ from _cmha.fencing import risks as cmha_fence_doubts
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import node_names
-from _cmha.util.errors import SiteError
+from _cmha.util.errors import SiteError, in_pillar
+from _cmha.util.findings import ERROR, Finding, lines
 from _cmha.util.mappings import mapping
 
 # What a pair with devices needs, too. Pacemaker gives up a host that it failed to fence ten times: for
@@ -174,32 +177,50 @@ def judged(pair, at):
 
     Returns a mapping: ``doubts`` and ``misread``, lists of lines, see ``cmha_fence_doubts``; ``needs``, a
     list of pairs: a fence device that the pair counts on and pillar doesn't declare, ``None`` for any, and a
-    line to say where there is none. Somebody may have put it into the cluster.
+    line to say where there is none. Somebody may have put it into the cluster. ``findings`` has the same
+    three with the fields of a finding in place of each line: a model goes into templates, and is plain data.
     """
-    if not cib_values.fences(pair["pacemaker"]["properties"]):
-        return {"doubts": [], "misread": [], "needs": []}
-    declared = _for_whom(pair)
+    doubts, misread, needs = [], [], []
+    if cib_values.fences(pair["pacemaker"]["properties"]):
+        declared = _for_whom(pair)
+        doubts = cmha_fence_doubts.lines(pair, declared, at)
+        misread = cmha_fence_doubts.misread_times(pair, declared, at)
+        needs = _needs(pair, declared, at)
     return {
-        "doubts": cmha_fence_doubts.lines(pair, declared, at),
-        "misread": cmha_fence_doubts.misread_times(pair, declared, at),
-        "needs": _needs(pair, declared, at),
+        "doubts": lines(doubts),
+        "misread": lines(misread),
+        "needs": [[device, finding.line] for device, finding in needs],
+        "findings": {
+            "doubts": list(map(asdict, doubts)),
+            "misread": list(map(asdict, misread)),
+            "needs": [[device, asdict(finding)] for device, finding in needs],
+        },
     }
 
 
 def _needs(pair, declared, at):
     found = [
-        [device, str(SiteError(at("fencing_levels", name), f"there is no fence device {device}"))]
+        (
+            device,
+            in_pillar(
+                at("fencing_levels", name),
+                Finding(
+                    "no-fence-device", ERROR, f"there is no fence device {device}", subject=device
+                ),
+            ),
+        )
         for name, level in pair["pacemaker"]["fencing_levels"].items()
         for device in fence_agents.of_level(level)
         if device not in declared
     ]
     if not declared and not cmha_fence_doubts.has_watchdog(pair):
-        line = SiteError(
-            at("properties", "stonith-enabled"),
-            "turns fencing on, and there is no fence device, so Pacemaker would start nothing; declare one, "
-            "see docs/fencing.md",
+        none = Finding(
+            "no-fence-device",
+            ERROR,
+            "turns fencing on, and there is no fence device, so Pacemaker would start nothing",
+            "declare one, see docs/fencing.md",
         )
-        found.append([None, str(line)])
+        found.append((None, in_pillar(at("properties", "stonith-enabled"), none)))
     return found
 
 
@@ -236,7 +257,7 @@ def duel(configuration, nodes, times=None):
         "nodes": [{"name": name} for name in nodes],
         "fencing": {"devices": []},
     }
-    return [said for _, said in cmha_fence_race.at_once(pair, _for_whom(pair), times)]
+    return [finding.line for _, finding in cmha_fence_race.at_once(pair, _for_whom(pair), times)]
 
 
 def narrow_race(pair):
@@ -308,7 +329,7 @@ def of_other_sites(site, pair, owners):
     Returns a list of tuples: the device, the address or the plug, the other site, and its node.
     """
     return [
-        (device, processor[0], other, owner)
+        (device, processor.name, other, owner)
         for _, device, processor in _processors(pair)
         for other, owner in owners.get(processor, ())
         if other != site

@@ -15,6 +15,7 @@ from _cmha.fencing import in_cib as cib_fencing
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
+from _cmha.util.findings import ERROR, WARNING, Finding
 
 # Milliseconds by which two hosts have to be fenced apart, so that the first can't fence the second any more;
 # and a delay by chance that is long enough for that, most of the time
@@ -40,7 +41,7 @@ def at_once(pair, devices, times=None):
     times
         How long devices took to answer, see ``cib_fencing.times``; those of a cluster that runs.
 
-    Returns pairs of keys below ``pacemaker`` and a text: one, or none.
+    Returns pairs of keys below ``pacemaker`` and a finding: one, or none.
     """
     runners = _runners(pair, devices)
     if not runners or _is_by_chance(runners):
@@ -50,16 +51,26 @@ def at_once(pair, devices, times=None):
     if apart < _APART:
         yield (
             ("primitives", runners[0].device),
-            "both hosts are fenced at nearly the same time when the network between them is cut, and nobody "
-            f"is left; set {_advice(devices, runners)}",
+            Finding(
+                "fence-race",
+                ERROR,
+                "both hosts are fenced at nearly the same time when the network between them is cut, and "
+                "nobody is left",
+                f"set {_advice(devices, runners)}",
+            ),
         )
     elif apart < _SESSIONS * takes:
         yield (
             ("primitives", survivor.device),
-            f"{loser.device} took {takes / 1000:.1f} s to say whether {loser.node} is on. When the network "
-            f"is cut, {survivor.node} is fenced {apart / 1000:g} s after {loser.node}, maybe before that is "
-            f"off. Nobody would be left; set {fence_device.DELAY}: {_enough(takes)}s on {survivor.device}. "
-            f"To measure anew: crm_resource --refresh --resource {loser.device}",
+            Finding(
+                "fence-race",
+                ERROR,
+                f"{loser.device} took {takes / 1000:.1f} s to say whether {loser.node} is on. When the "
+                f"network is cut, {survivor.node} is fenced {apart / 1000:g} s after {loser.node}, maybe "
+                "before that is off. Nobody would be left",
+                f"set {fence_device.DELAY}: {_enough(takes)}s on {survivor.device}. To measure anew: "
+                f"crm_resource --refresh --resource {loser.device}",
+            ),
         )
 
 
@@ -71,7 +82,7 @@ def narrow(pair, devices):
     pair, devices
         See ``at_once``.
 
-    Returns lines: one, or none.
+    Returns findings: one, or none.
     """
     runners = _runners(pair, devices)
     if not runners or any(at_once(pair, devices)):
@@ -80,16 +91,20 @@ def narrow(pair, devices):
     agent = devices[loser.device]["agent"]
     share = _share_at_once(loser, survivor)
     if share:
-        yield (
+        yield Finding(
+            "fence-race",
+            WARNING,
             f"when the network is cut, chance decides when each host is fenced. In {math.ceil(100 * share)} "
-            "of 100 cuts that is at nearly the same time, and nobody may be left; in place of "
-            f"{fence_device.LONGEST_DELAY}, set {_advice(devices, runners)}"
+            "of 100 cuts that is at nearly the same time, and nobody may be left",
+            f"in place of {fence_device.LONGEST_DELAY}, set {_advice(devices, runners)}",
         )
     elif 2 * apart < cib_values.milliseconds(fence_agents.delay(agent)):
-        yield (
+        yield Finding(
+            "fence-race",
+            WARNING,
             f"when the network is cut, {survivor.node} may be fenced {apart / 1000:g} s after {loser.node}. "
-            f"{agent} may need longer to end a host, and nobody would be left; set {fence_device.DELAY}: "
-            f"{fence_agents.delay(agent)} for {survivor.node}"
+            f"{agent} may need longer to end a host, and nobody would be left",
+            f"set {fence_device.DELAY}: {fence_agents.delay(agent)} for {survivor.node}",
         )
 
 
@@ -190,14 +205,23 @@ def priority(pair, devices):
     if wait < enough:
         yield (
             keys,
-            f"is {wait / 1000:g} s, and a device waits {longest / 1000:g} s: when the network is cut, both "
-            f"hosts may be fenced; set at least {enough / 1000:g}s",
+            Finding(
+                "fence-race",
+                ERROR,
+                f"is {wait / 1000:g} s, and a device waits {longest / 1000:g} s: when the network is cut, "
+                "both hosts may be fenced",
+                f"set at least {enough / 1000:g}s",
+            ),
         )
     if not _has_priorities(pair["pacemaker"]):
         yield (
             keys,
-            "has no effect, because no resource has a priority; set "
-            f"primitives:{pair['resource']}:meta:priority: 10",
+            Finding(
+                "fence-priority-no-effect",
+                ERROR,
+                "has no effect, because no resource has a priority",
+                f"set primitives:{pair['resource']}:meta:priority: 10",
+            ),
         )
 
 

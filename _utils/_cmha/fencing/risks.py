@@ -16,7 +16,8 @@ from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
-from _cmha.util.errors import SiteError
+from _cmha.util.errors import in_pillar
+from _cmha.util.findings import ERROR, Finding
 
 # What an account of IPMI may do that can't switch: it sees whether a host is on
 _LOOKS_ONLY = ("callback", "user")
@@ -62,7 +63,7 @@ def __virtual__():
 
 def lines(pair, devices, at):
     """
-    What is doubtful, each with its pillar path.
+    What is doubtful: findings, each with its pillar path.
 
     pair
         A pair of a site's model.
@@ -84,12 +85,12 @@ def lines(pair, devices, at):
     ]
     # one that is for both may have a second beside it, each kept away from one host
     useless = [
-        str(fault)
+        Finding("fence-device-unusable", ERROR, str(fault), path=fault.path, subject=name)
         for node, faults in cmha_fence_refusals.unable(pair, devices, at).items()
         for name, fault in faults.items()
         if fault and devices[name]["nodes"] == [node]
     ]
-    return [str(SiteError(at(*keys), said)) for keys, said in found] + useless
+    return [in_pillar(at(*keys), finding) for keys, finding in found] + useless
 
 
 def misread_times(pair, devices, at):
@@ -100,18 +101,21 @@ def misread_times(pair, devices, at):
         See ``lines``.
     """
     found = [
-        str(SiteError(at(*keys), said))
+        in_pillar(at(*keys), finding)
         for name, device in devices.items()
-        for keys, said in _times_without_unit(("primitives", name), device["params"])
+        for keys, finding in _times_without_unit(("primitives", name), device["params"])
     ]
     properties = pair["pacemaker"]["properties"]
     if cib_fencing.gives_watchdog_up(properties):
         needs = cib_values.milliseconds(properties[_WATCHDOG]) // 1000 + cmha_sbd.MORE
-        said = (
+        too_short = Finding(
+            "fence-timeout-too-short",
+            ERROR,
             "needs a longer stonith-timeout: this Pacemaker gives the fencing up before the watchdog has had "
-            f"its time, and the service starts nowhere; set stonith-timeout: {needs}s"
+            "its time, and the service starts nowhere",
+            f"set stonith-timeout: {needs}s",
         )
-        found.append(str(SiteError(at("properties", _WATCHDOG), said)))
+        found.append(in_pillar(at("properties", _WATCHDOG), too_short))
     return list(dict.fromkeys(found))  # devices may have them from one place
 
 
@@ -127,37 +131,58 @@ def _devices(pair, devices):
         if fence_agents.switches_nobody_off(agent):
             yield (
                 (*keys, "agent"),
-                f"{agent} switches no host off, so a cut network gives two active servers; docs/fencing.md "
-                "has agents that do",
+                Finding(
+                    "fence-agent-no-power",
+                    ERROR,
+                    f"{agent} switches no host off, so a cut network gives two active servers",
+                    "docs/fencing.md has agents that do",
+                ),
             )
         right = next((each for each in ("privlvl", "priv") if each in params), None)
         if str(params.get("method")).lower() == "cycle" and agent not in _CYCLES:
             yield (
                 (*keys, "params", "method"),
-                f"cycle doesn't see whether the host was off: {agent} may call it fenced while it runs; "
-                "leave it out",
+                Finding(
+                    "fence-method-cycle",
+                    ERROR,
+                    f"cycle doesn't see whether the host was off: {agent} may call it fenced while it runs",
+                    "leave it out",
+                ),
             )
         level = str(params.get(right)).lower()
         if level in _LOOKS_ONLY:
             yield (
                 (*keys, "params", right),
-                f"{level} may see whether a host is on, and not switch it off; set operator, and give the "
-                "BMC's account that right",
+                Finding(
+                    "fence-privilege-too-low",
+                    ERROR,
+                    f"{level} may see whether a host is on, and not switch it off",
+                    "set operator, and give the BMC's account that right",
+                ),
             )
         wait = cib_values.milliseconds(params.get(fence_device.OWN_DELAY))
         limit = device["time"]
         if wait * _PART > limit:
             yield (
                 (*keys, "params", fence_device.OWN_DELAY),
-                f"is {wait / 1000:g} s, which counts: Pacemaker ends the fence agent after "
-                f"{limit / 1000:g} s; use {fence_device.DELAY}",
+                Finding(
+                    "fence-timeout-too-short",
+                    ERROR,
+                    f"is {wait / 1000:g} s, which counts: Pacemaker ends the fence agent after "
+                    f"{limit / 1000:g} s",
+                    f"use {fence_device.DELAY}",
+                ),
             )
         pause = cib_values.milliseconds(params.get("power_wait"))
         if pause * _PAUSES >= limit:
             yield (
                 (*keys, "params", "power_wait"),
-                f"is {pause / 1000:g} s, for which the agent waits after it has switched a host off, and "
-                f"again after it has switched it on; Pacemaker ends it after {limit / 1000:g} s",
+                Finding(
+                    "fence-timeout-too-short",
+                    ERROR,
+                    f"is {pause / 1000:g} s, for which the agent waits after it has switched a host off, and "
+                    f"again after it has switched it on; Pacemaker ends it after {limit / 1000:g} s",
+                ),
             )
         for_off = 0  # as of a BMC's host
         if agent in _WAITS_FOR_OFF:
@@ -165,11 +190,19 @@ def _devices(pair, devices):
         if for_off >= limit:
             yield (
                 (*keys, "params"),
-                f"a machine that needs {for_off / 1000:g} s to be off is never fenced: Pacemaker ends "
-                f"{agent} after {limit / 1000:g} s; set {counts}: {2 * for_off // 1000 + 60}s",
+                Finding(
+                    "fence-timeout-too-short",
+                    ERROR,
+                    f"a machine that needs {for_off / 1000:g} s to be off is never fenced: Pacemaker ends "
+                    f"{agent} after {limit / 1000:g} s",
+                    f"set {counts}: {2 * for_off // 1000 + 60}s",
+                ),
             )
         if _CLUSTERS_TIME in params:
-            yield (*keys, "params", _CLUSTERS_TIME), f"has no effect; say {counts}"
+            yield (
+                (*keys, "params", _CLUSTERS_TIME),
+                Finding("fence-timeout-misread", ERROR, "has no effect", f"say {counts}"),
+            )
 
 
 def _times_without_unit(keys, params):
@@ -179,7 +212,12 @@ def _times_without_unit(keys, params):
         seconds = cib_values.milliseconds(said) // 1000
         yield (
             (*keys, "params", name),
-            f"is {said}, of which Pacemaker before 2.1.8 reads the number alone, as seconds; set {seconds}s",
+            Finding(
+                "fence-timeout-misread",
+                ERROR,
+                f"is {said}, of which Pacemaker before 2.1.8 reads the number alone, as seconds",
+                f"set {seconds}s",
+            ),
         )
 
 
@@ -190,8 +228,13 @@ def _for_whom(keys, device):
     if len(nodes) > 1 and not is_told and fence_device.processor(agent, params):
         yield (
             (*keys, "params"),
-            f"{agent} speaks to the management processor of one host, and is for {' and '.join(nodes)}: who "
-            "fences the one may switch the other one off; set pcmk_host_list to the name of its host",
+            Finding(
+                "fence-wrong-target",
+                ERROR,
+                f"{agent} speaks to the management processor of one host, and is for {' and '.join(nodes)}: "
+                "who fences the one may switch the other one off",
+                "set pcmk_host_list to the name of its host",
+            ),
         )
     plugs = [params[name] for name in fence_agents.plugs_said(params) if params[name]]
     hint = cmha_fence_refusals.network_port(params)
@@ -199,15 +242,24 @@ def _for_whom(keys, device):
     if len(nodes) > 1 and plugs and fence_agents.program(agent):
         yield (
             (*keys, "params"),
-            f"has the plug {plugs[-1]}, and is for {' and '.join(nodes)}: who fences the one may switch the "
-            f"other one off; set pcmk_host_map in place of the plug{hint}",
+            Finding(
+                "fence-wrong-target",
+                ERROR,
+                f"has the plug {plugs[-1]}, and is for {' and '.join(nodes)}: who fences the one may switch "
+                "the other one off",
+                f"set pcmk_host_map in place of the plug{hint}",
+            ),
         )
     for node in nodes:
         listed = fence_device.unlisted(agent, params, node)
         if listed:
             yield (
                 (*keys, "params", "hostlist"),
-                f"is {listed}, and {agent} is told to fence {node}, which isn't there",
+                Finding(
+                    "fence-node-not-listed",
+                    ERROR,
+                    f"is {listed}, and {agent} is told to fence {node}, which isn't there",
+                ),
             )
     yield from _left_out(keys, device, bool(plugs) or fence_agents.goes_by_name(agent))
 
@@ -221,10 +273,16 @@ def _left_out(keys, device, needs_no_plug):
     for node in nodes:
         near = _meant(node, delayed - names)
         if near and node.lower() not in delayed:
-            yield (*keys, "params", fence_device.DELAY), f"has no delay for {node}{near}"
+            yield (
+                (*keys, "params", fence_device.DELAY),
+                Finding("fence-node-not-listed", ERROR, f"has no delay for {node}", near),
+            )
         if mapped and node.lower() not in mapped and not needs_no_plug:
             near = _meant(node, mapped - names)
-            yield (*keys, "params", "pcmk_host_map"), f"has no plug for {node}{near}"
+            yield (
+                (*keys, "params", "pcmk_host_map"),
+                Finding("fence-node-not-listed", ERROR, f"has no plug for {node}", near),
+            )
 
 
 def _own_addresses(pair, devices):
@@ -235,15 +293,19 @@ def _own_addresses(pair, devices):
             if found and found[0] in node["addresses"] and "fence_amt" not in device["agent"]:
                 yield (
                     ("primitives", name, "params"),
-                    f"{found[0]} is an address of {node['name']} itself, and not of its BMC, which has to "
-                    "answer when the host is off",
+                    Finding(
+                        "fence-wrong-target",
+                        ERROR,
+                        f"{found[0]} is an address of {node['name']} itself, and not of its BMC, which has "
+                        "to answer when the host is off",
+                    ),
                 )
 
 
 def _meant(node, others):
     """A question after a name of no node, which may be this one's."""
     near = cib_values.nearest(node.lower(), others)
-    return f"; did you mean {node} by {near}?" if near else ""
+    return f"did you mean {node} by {near}?" if near else None
 
 
 def _levels(pair, devices):
@@ -262,7 +324,10 @@ def _levels(pair, devices):
             said = "; ".join(
                 f"level {index}: {' and '.join(faults)}" for index, faults in why.items()
             )
-            yield (("fencing_levels",), f"no level fences {node}: {said}")
+            yield (
+                ("fencing_levels",),
+                Finding("fence-level-unusable", ERROR, f"no level fences {node}: {said}"),
+            )
 
 
 def _only_asked(pair, devices):
@@ -276,8 +341,12 @@ def _only_asked(pair, devices):
         if found:
             yield (
                 ("primitives", found[0]),
-                f"only asks the network, and Pacemaker would take {node} for fenced while it runs; write it "
-                "into one level with a device that switches the host off, before that one",
+                Finding(
+                    "fence-agent-no-power",
+                    ERROR,
+                    f"only asks the network, and Pacemaker would take {node} for fenced while it runs",
+                    "write it into one level with a device that switches the host off, before that one",
+                ),
             )
 
 
@@ -291,15 +360,19 @@ def _power_supplies(pair, devices):
             is_outlet = which and fence_agents.switches_an_outlet(device["agent"])
             # a PDU without a list says itself which hosts it has
             if is_outlet and (device["nodes"] == [node] or params is not device["params"]):
-                outlets.setdefault((which[0], *which[2:]), name)  # by whichever agent
+                outlets.setdefault(which._replace(kind=None), name)  # by whichever agent
         named = set(outlets.values())
         levels = cmha_fence_race.levels_for(pair, node).values()
         if len(named) > 1 and not any(named.issubset(level) for level in levels):
             yield (
                 ("fencing_levels",),
-                f"{' and '.join(sorted(named))} switch one outlet of {node} each, and Pacemaker takes it "
-                "for fenced when one of them is off: with two power supplies it runs on; write them into one "
-                "level",
+                Finding(
+                    "fence-outlets-apart",
+                    ERROR,
+                    f"{' and '.join(sorted(named))} switch one outlet of {node} each, and Pacemaker takes it "
+                    "for fenced when one of them is off: with two power supplies it runs on",
+                    "write them into one level",
+                ),
             )
 
 
@@ -313,8 +386,12 @@ def _called_as_others(pair, devices):
             if called and node not in called:
                 yield (
                     ("primitives", name, "params"),
-                    f"{name} fences {node}, and switches off {machine}, which is called as {called[0]}; are "
-                    "the two swapped?",
+                    Finding(
+                        "fence-wrong-target",
+                        ERROR,
+                        f"{name} fences {node}, and switches off {machine}, which is called as {called[0]}",
+                        "are the two swapped?",
+                    ),
                 )
 
 
@@ -323,7 +400,7 @@ def _machine(device, node):
     params = fence_agents.for_node(device["params"], node)
     is_for_it = device["nodes"] == [node] or params is not device["params"]
     which = is_for_it and fence_device.switched(device["agent"], params)
-    return which[0].removeprefix("plug ") if which else ""
+    return which.machine if which else ""
 
 
 def _has_name_of(machine, node):
@@ -352,8 +429,13 @@ def _nodes_without(pair, devices):
         if devices and not any(node["name"] in device["nodes"] for device in fencing):
             yield (
                 ("primitives", next(iter(devices))),
-                f"by itself fences {node['name']} never, and there is no other device for it: if it crashes, "
-                f"{pair['service']} starts nowhere else{_meant(node['name'], strangers)}",
+                Finding(
+                    "no-fence-device",
+                    ERROR,
+                    f"by itself fences {node['name']} never, and there is no other device for it: if it "
+                    f"crashes, {pair['service']} starts nowhere else",
+                    _meant(node["name"], strangers),
+                ),
             )
 
 
@@ -364,8 +446,14 @@ def _watchdog(pair):
         if sbd and not sbd["disks"] and not device:
             yield (
                 ("properties", _WATCHDOG),
-                "is 0, and fencing:sbd runs SBD without a disk all the same: without a quorum device that "
-                "ends the host that is left. Add a quorum device or a disk, or take sbd out of pillar",
+                Finding(
+                    "sbd-needs-qdevice",
+                    ERROR,
+                    "is 0, and fencing:sbd runs SBD without a disk all the same: without a quorum device "
+                    "that ends the host that is left",
+                    "Add a quorum device or a disk, or take sbd out of pillar",
+                    separator=". ",
+                ),
             )
         return
     if device:
@@ -375,20 +463,35 @@ def _watchdog(pair):
         if 0 < cib_values.milliseconds(_property(pair, _WATCHDOG)) < least:
             yield (
                 ("properties", _WATCHDOG),
-                f"{_ENDS_BOTH}; set {least // 1000}s, and SBD_WATCHDOG_TIMEOUT={least // 2000} on both hosts",
+                Finding(
+                    "watchdog-timeout-too-short",
+                    ERROR,
+                    _ENDS_BOTH,
+                    f"set {least // 1000}s, and SBD_WATCHDOG_TIMEOUT={least // 2000} on both hosts",
+                ),
             )
         elif own and own * 2000 < least:
             yield (
                 ("properties", _WATCHDOG),
-                f"counts on SBD_WATCHDOG_TIMEOUT: {own}, which {_ENDS_BOTH}; set {least // 2000} below "
-                "fencing:sbd, or leave it out there",
+                Finding(
+                    "watchdog-timeout-too-short",
+                    ERROR,
+                    f"counts on SBD_WATCHDOG_TIMEOUT: {own}, which {_ENDS_BOTH}",
+                    f"set {least // 2000} below fencing:sbd, or leave it out there",
+                ),
             )
     else:
         yield (
             ("properties", _WATCHDOG),
-            "makes Pacemaker count on watchdogs, which reset a host that has lost its quorum; but each of "
-            "two hosts keeps it when the network is cut. Add a quorum device (docs/quorum-device.md), or "
-            "leave this out: SBD with a disk doesn't need it",
+            Finding(
+                "sbd-needs-qdevice",
+                ERROR,
+                "makes Pacemaker count on watchdogs, which reset a host that has lost its quorum; but each "
+                "of two hosts keeps it when the network is cut",
+                "Add a quorum device (docs/fencing.md), or leave this out: SBD with a disk doesn't "
+                "need it",
+                separator=". ",
+            ),
         )
 
 

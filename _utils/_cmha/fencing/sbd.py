@@ -10,6 +10,7 @@ import re
 
 from _cmha.corosync import quorum_device
 from _cmha.util.errors import SiteError, matching
+from _cmha.util.findings import WARNING, Finding
 
 _DEVICE = re.compile(r"/dev/(?!.*\.\.)[\w./:@+-]*[\w:@+-]", re.ASCII)
 # Names that the kernel gives disks as it finds them
@@ -73,15 +74,22 @@ def not_shared(found):
 
 def two_disks(found):
     """
-    Lines on names by which each node finds a prepared disk, and not the same one. Each host by itself sees
+    Findings of names by which each node finds a prepared disk, and not the same one. Each host by itself sees
     nothing wrong then.
 
     found
         By node, what ``sbd.disks_found`` says.
     """
     return [
-        f"{disk} is another disk on each of {' and '.join(found)}: a node that is fenced by it may run on. "
-        "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE)"
+        Finding(
+            "sbd-disk-not-shared",
+            WARNING,
+            f"{disk} is another disk on each of {' and '.join(found)}: a node that is fenced by it may run "
+            "on",
+            "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE)",
+            subject=disk,
+            separator=". ",
+        )
         for disk in not_shared(found)
         if all(each.get(disk) for each in found.values())
     ]

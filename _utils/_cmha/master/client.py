@@ -22,6 +22,7 @@ from _cmha.master import older_hosts
 from _cmha.master import progress as cmha_progress
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import printable, state_returns
+from _cmha.util.findings import ERROR, Finding, from_line, join, only_host
 
 # How Salt says that a function has been called with arguments that it doesn't have
 _OTHER_ARGUMENTS = ("Passed invalid arguments", "keyword arguments are not valid")
@@ -67,11 +68,30 @@ def __virtual__():
 
 
 class HostError(Exception):
-    """What went wrong on a host, in one line that names the host; and in which state it was found."""
+    """What went wrong on a host, in one line that names the host; in which state it was found; and the
+    findings that the line tells."""
 
-    def __init__(self, line, state=cmha_presence.ERROR):
+    code = "host-error"  # of one that is made of a line alone
+
+    def __init__(self, line, state=cmha_presence.ERROR, findings=()):
         super().__init__(printable.data(line))
         self.state = state
+        self.findings = [finding.with_severity(ERROR) for finding in findings] or [
+            Finding(self.code, ERROR, str(self))
+        ]
+
+    @classmethod
+    def of(cls, *findings, lead="", state=cmha_presence.ERROR):
+        """The error of some findings. Its line is ``lead``, and theirs."""
+        return cls(lead + join(findings), state, findings)
+
+    def retold(self, line):
+        """The same findings, in a line that says more."""
+        return HostError(line, findings=self.findings)
+
+    def to_report(self):
+        """What an action that it ends returns of it."""
+        return {"error": str(self), "findings": self.findings}
 
 
 def line_on(error):
@@ -86,6 +106,8 @@ def line_on(error):
 
 class Interrupted(HostError):
     """A person, or Salt, doesn't want to wait any longer."""
+
+    code = "interrupted"
 
 
 class Master:
@@ -103,7 +125,7 @@ class Master:
         answers = self.ask_once(hosts, function, *arguments, **options)
         while occupied := busy(answers):
             still = self.wait_for_rest(occupied, end)
-            lines = {host: HostError(_still_busy({host: said})) for host, said in still.items()}
+            lines = {host: _still_busy({host: said}) for host, said in still.items()}
             answers.update(lines)
             free = [host for host in occupied if host not in still]
             if free:
@@ -131,7 +153,7 @@ class Master:
         occupied = busy(self.ask_once(hosts, "state.running"))
         still = occupied and self.wait_for_rest(occupied, time.monotonic() + _LONGEST)
         if still:
-            raise HostError(_still_busy(still))
+            raise _still_busy(still)
 
     def ask_once(self, hosts, function, *arguments, **options):
         """As ``ask``; what a host that is busy with other states says is its answer."""
@@ -257,7 +279,7 @@ class Master:
         for host, states in self.need(hosts, "state.apply", ",".join(sls), **options).items():
             why = state_returns.why_failed(states)
             if why:
-                raise HostError(f"{host}: {why}")
+                raise HostError.of(Finding("state-failed", ERROR, why).on(host))
 
     def announced(self, site, pair, action, what, hosts):
         return cmha_progress.announced(self.opts, site, pair, action, what=what, hosts=hosts)
@@ -338,9 +360,14 @@ def busy(answers):
 
 
 def _still_busy(occupied):
-    return (
-        f"other states still run after {_LONGEST // 60} minutes ({_each(occupied)}); wait until they have "
-        "ended, or end them (salt HOST saltutil.kill_job JID)"
+    return HostError.of(
+        Finding(
+            "host-busy",
+            ERROR,
+            f"other states still run after {_LONGEST // 60} minutes ({_each(occupied)})",
+            "wait until they have ended, or end them (salt HOST saltutil.kill_job JID)",
+            only_host(list(occupied)),
+        )
     )
 
 
@@ -453,13 +480,17 @@ def _complaint(host, function, said):
         return _error(cmha_presence.ANOTHER_VERSION, host, function=function, said=first)
     if _TRACEBACK in said:
         last = said.strip().splitlines()[-1]
-        return HostError(f"{host}: {function} ended with {last}; salt-minion's log there has more")
-    return HostError(_named(host, said.removeprefix("ERROR: ").strip()))
+        crash = Finding(
+            "internal-error",
+            ERROR,
+            f"{function} ended with {last}",
+            "salt-minion's log there has more",
+        )
+        return HostError.of(crash.on(host))
+    # for who calls them directly, cmha's modules begin an error with the minion id
+    text = said.removeprefix("ERROR: ").strip().removeprefix(f"{host}: ")
+    return HostError.of(from_line("host-error", ERROR, text).on(host))
 
 
 def _error(state, host, **words):
-    return HostError(cmha_presence.line(state, host, **words), state)
-
-
-def _named(host, said):
-    return said if host in said else f"{host}: {said}"
+    return HostError.of(cmha_presence.finding(state, host, **words), state=state)

@@ -10,6 +10,7 @@ from collections import namedtuple
 from _cmha.master import pillar_cache as cmha_pillars
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
+from _cmha.util.findings import ERROR, Finding
 from _cmha.util.mappings import mapping
 
 Found = namedtuple("Found", "models pillars errors unread minions guessed")
@@ -33,7 +34,7 @@ def search(opts, defaults, wrong=None, only=None, also=(), doubted=None):  # noq
     defaults
         The content of ``cmha/defaults.yaml``.
     wrong
-        Why there are no defaults: a line.
+        Why there are no defaults: a finding.
     only
         Names of sites, or globs; the default is all.
     also, doubted
@@ -55,13 +56,17 @@ def search(opts, defaults, wrong=None, only=None, also=(), doubted=None):  # noq
 
 def _none_here(opts):
     if opts.get("order_masters"):
-        return (
+        return Finding(
+            "no-sites",
+            ERROR,
             "no minion of this master has cmha:pairs in its pillar; this master orders others "
-            "(order_masters): run cmha at the one whose minions the hosts are"
+            "(order_masters): run cmha at the one whose minions the hosts are",
         )
-    return (
-        "no minion's pillar has cmha:pairs; assign it in the pillar's top.sls, then "
-        "salt '*' saltutil.refresh_pillar"
+    return Finding(
+        "no-sites",
+        ERROR,
+        "no minion's pillar has cmha:pairs",
+        "assign it in the pillar's top.sls, then salt '*' saltutil.refresh_pillar",
     )
 
 

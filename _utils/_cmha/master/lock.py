@@ -17,6 +17,7 @@ import salt.utils.user
 
 from _cmha import open_locks as _kept
 from _cmha.util import salt_internals
+from _cmha.util.findings import ERROR, Finding
 
 _DIRECTORY = "cmha_locks"  # of the master's cachedir
 
@@ -37,7 +38,7 @@ def take(opts, site, action):
     action
         What is done there: ``orchestrate``.
 
-    Returns ``None``, or a line: somebody else works there.
+    Returns ``None``, or a finding: somebody else works there.
     """
     path = _path(opts, site)
     if path in _kept:
@@ -78,7 +79,7 @@ def held(opts, site, action):
     opts, site, action
         See ``take``.
 
-    Gives what ``take`` returns: with a line the body has nothing for itself.
+    Gives what ``take`` returns: with a finding the body has nothing for itself.
     """
     is_mine = _path(opts, site) in _kept
     file, busy = (None, None) if is_mine else _lock(opts, site, action)
@@ -106,7 +107,9 @@ def _lock(opts, site, action):
     except BlockingIOError:
         holder = _holder(opts, file)
         os.close(file)
-        return None, f"site {site}: {holder}; nothing was done: wait until that has ended"
+        return None, Finding(
+            "site-locked", ERROR, holder, "nothing was done: wait until that has ended"
+        ).at(site)
     except OSError as error:
         os.close(file)
         return None, _cant(site, path, error)
@@ -117,10 +120,12 @@ def _lock(opts, site, action):
 
 
 def _cant(site, path, error):
-    return (
-        f"site {site}: nobody can tell whether somebody else is at work there: {path} can't be locked "
-        f"({error.strerror}); nothing was done"
-    )
+    return Finding(
+        "lock-failed",
+        ERROR,
+        f"nobody can tell whether somebody else is at work there: {path} can't be locked "
+        f"({error.strerror}); nothing was done",
+    ).at(site)
 
 
 def _myself(action):

@@ -14,6 +14,7 @@ from _cmha.master import site_cache as cmha_memory
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
 from _cmha.util import code_digest as cmha_code
+from _cmha.util.findings import ERROR, WARNING, Finding
 from _cmha.util.mappings import mapping
 
 # The pillars of so many sites are compiled sooner than their hosts answer
@@ -164,8 +165,8 @@ def missing(opts, only, of_search):
     of_search
         A ``cmha_found.Found``.
 
-    Returns two lists: the names of those whose pillar doesn't render; and lines on those that no pillar
-    names. Of those that somebody has named, the search tells itself.
+    Returns two lists: the names of those whose pillar doesn't render; and warnings of those that no
+    pillar names. Of those that somebody has named, the search tells itself.
     """
     if not of_search.minions and not of_search.unread:  # as in an environment without the formula
         return [], []
@@ -178,7 +179,7 @@ def missing(opts, only, of_search):
         if any(node["id"] in of_search.unread for node in cmha_sites.nodes(recalled[name]["site"]))
     ]
     lost = left - {*unread, *(only or ())}
-    return unread, [cmha_sites.lost(name) for name in sorted(lost)]
+    return unread, [cmha_sites.lost(name).with_severity(WARNING) for name in sorted(lost)]
 
 
 def remember(opts, models):
@@ -195,7 +196,7 @@ def remember(opts, models):
 
 def errors(of_search):
     """
-    What is wrong with sites, and with pillars that nobody could read: a list of lines.
+    What is wrong with sites, and with pillars that nobody could read: a list of findings.
 
     of_search
         A ``cmha_found.Found``.
@@ -205,7 +206,7 @@ def errors(of_search):
 
 def nowhere(pair, models, only=None):
     """
-    A list with a line, where no site has such a pair, or one that somebody has named hasn't.
+    A list with a finding, where no site has such a pair, or one that somebody has named hasn't.
 
     pair
         Name of a pair, or ``None``.
@@ -218,10 +219,14 @@ def nowhere(pair, models, only=None):
     if not pair or not known:
         return []
     if pair not in known:
-        return [f"no site has a pair {pair}; there is {', '.join(known)}"]
+        return [
+            Finding(
+                "name-unknown", ERROR, f"no site has a pair {pair}", f"there is {', '.join(known)}"
+            )
+        ]
     named = [each for each in only or () if not cmha_sites.is_glob(each)]
     return [
-        f"the site {site['site']} has no pair {pair}"
+        Finding("name-unknown", ERROR, f"the site {site['site']} has no pair {pair}")
         for site in models
         if named
         and cmha_sites.is_meant(site["site"], named)
@@ -417,4 +422,4 @@ def _defaults(opts):
     where = (
         f"this master has no salt://{cmha_code.tables()[0]} in the environment {opts['saltenv']}"
     )
-    return None, f"{where}; {there}"
+    return None, Finding("formula-not-found", ERROR, where, there)

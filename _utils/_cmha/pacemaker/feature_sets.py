@@ -8,6 +8,8 @@ back when only newer ones are left.
 
 import itertools
 
+from _cmha.util.findings import WARNING, Finding
+
 
 def __virtual__():
     return True
@@ -32,8 +34,8 @@ def may_join(joining, there):
 
 def mixed(found, running):
     """
-    What it means that hosts of a pair have different versions of Pacemaker: a line for each that can't come
-    back to the other, and nothing where both can.
+    What it means that hosts of a pair have different versions of Pacemaker: a finding for each that can't
+    come back to the other, and nothing where both can.
 
     found
         By minion id a mapping with ``version`` and ``feature_set``, ``None`` where nobody knows.
@@ -68,11 +70,18 @@ def apart(found):
 def _comes_not_back(host, other, found, is_in):
     own, needed = found[host]["version"], found[other]["version"]
     if is_in:
-        return (
+        return Finding(
+            "pacemaker-too-old-to-join",
+            WARNING,
             f"{host} has Pacemaker {own}, {other} has {needed}: when {host} leaves the cluster (a crash, a "
-            f"stop, a reboot), it can't come back before its Pacemaker is upgraded; upgrade {host} next"
+            "stop, a reboot), it can't come back before its Pacemaker is upgraded",
+            f"upgrade {host} next",
+            host,
         )
-    return (
-        f"{host} has Pacemaker {own}, and can't come back to {other}, which has {needed}; upgrade "
-        f"Pacemaker on {host}, then salt-run cmha.rejoin node={host}"
+    return Finding(
+        "pacemaker-too-old-to-join",
+        WARNING,
+        f"{host} has Pacemaker {own}, and can't come back to {other}, which has {needed}",
+        f"upgrade Pacemaker on {host}, then salt-run cmha.rejoin node={host}",
+        host,
     )

@@ -7,6 +7,7 @@ library of fence-agents.
 
 import ipaddress
 import re
+from collections import namedtuple
 
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
@@ -39,6 +40,10 @@ _PLUGS_OF_THE_WORLD = {
     "stonith:fence_gce": ("zone", "project"),
 }
 _BY_ITSELF = "AUTO"  # the device says its plugs itself
+
+# What a device switches off. ``machine`` is a plug, or the address of a management processor; ``kind`` and
+# ``where`` tell it from others that are called so; ``name`` is for messages.
+Target = namedtuple("Target", "name machine kind where")
 
 
 def __virtual__():
@@ -96,17 +101,18 @@ def _address(said):
 
 def switched(agent, said):
     """
-    What a device switches off, its address or its plug first; ``None`` where nobody knows.
+    What a device switches off, a ``Target``; ``None`` where nobody knows.
 
     agent, said
         See ``processor``.
     """
     outlet = plug(said)
     if _PROCESSORS.fullmatch(agent) or not outlet:
-        return processor(agent, said)
+        found = processor(agent, said)
+        return found and Target(found[0], found[0], None, found[1:])
     kind = "an outlet" if fence_agents.switches_an_outlet(agent) else agent
     where = (str(said.get(name)) for name in _WHERE)
-    return (f"plug {outlet}", kind, str(_address(said)), *where)
+    return Target(f"plug {outlet}", outlet, kind, (str(_address(said)), *where))
 
 
 def each_switched(agent, said):
@@ -123,8 +129,8 @@ def each_switched(agent, said):
         return []
     if not fence_agents.switches_an_outlet(agent):
         return [which]
-    outlets = re.findall(r"[^\s,]+", which[0].removeprefix("plug "))
-    return [(f"plug {outlet}", *which[1:]) for outlet in outlets]
+    outlets = re.findall(r"[^\s,]+", which.machine)
+    return [which._replace(name=f"plug {outlet}", machine=outlet) for outlet in outlets]
 
 
 def switched_anywhere(agent, said):

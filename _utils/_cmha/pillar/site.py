@@ -494,7 +494,7 @@ def _in_pillar(check, section, path):
     try:
         return check(section, path)
     except ValueError as error:
-        raise ValueError(f"pillar {error}") from None
+        raise SiteError(error.path, error.message) from None
 
 
 def _of_corosync(pair):

@@ -1,13 +1,14 @@
 """
 Which sites there are, found in the pillars of minions, and what is wrong with the others.
 
-Pure functions: pillars in, sites and lines out.
+Pure functions: pillars in, sites and findings out.
 """
 
 import fnmatch
 import logging
 import re
 import time
+from dataclasses import replace
 
 from _cmha.cib import declaration as cib_declared
 from _cmha.corosync import quorum_device
@@ -15,6 +16,8 @@ from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import site as cmha_site
 from _cmha.util import commands as cmha_advice
+from _cmha.util.errors import SiteError
+from _cmha.util.findings import ERROR, Finding, from_line, only_host
 from _cmha.util.mappings import mapping
 
 log = logging.getLogger(__name__)
@@ -53,15 +56,18 @@ def read(pillars, defaults, only=None, unread=None):
     unread
         By minion id, why a pillar doesn't render.
 
-    Returns the sites' models (see ``cmha_site.site``), their pillars by site, and lines on what is wrong with
-    the others. They are in the order of ``only``, else in that of their names.
+    Returns the sites' models (see ``cmha_site.site``), their pillars by site, and findings of what is wrong
+    with the others. They are in the order of ``only``, else in that of their names.
     """
     by_site = _by_site(pillars)
     names = sorted(by_site)
     chosen = [name for each in only for name in _matching(names, each)] if only else names
     wanted = {name: by_site[name] for name in chosen}
     errors = [
-        f"{_unnamed(each)}{did_you_mean(each, by_site)}"
+        replace(
+            from_line("site-unknown", ERROR, f"{_unnamed(each)}{did_you_mean(each, by_site)}"),
+            subject=each,
+        )
         for each in only or []
         if not _matching(wanted, each)
     ]
@@ -69,13 +75,17 @@ def read(pillars, defaults, only=None, unread=None):
     for name, minions in wanted.items():
         try:
             models.append(_site(minions, pillars, defaults, unread or {}))
+        except SiteError as error:
+            invalid = from_line("pillar-invalid", ERROR, str(error))
+            errors.append(replace(invalid, path=error.path).at(name))
         except ValueError as error:
-            errors.append(f"site {name}: {error}")
+            errors.append(from_line("pillar-inconsistent", ERROR, str(error)).at(name))
         except Exception as error:
             # the other sites go on, and whoever reads the log can tell why
             log.exception("the pillar of the site %s", name)
+            text = "its pillar can't be read, and cmha can't say why"
             errors.append(
-                f"site {name}: its pillar can't be read, and cmha can't say why; please report it: {error!r}"
+                Finding("internal-error", ERROR, text, f"please report it: {error!r}").at(name)
             )
     return models, {name: pillars[minions[0]] for name, minions in wanted.items()}, errors
 
@@ -128,7 +138,7 @@ def _matching(names, pattern):
 
 def unread_lines(unread):
     """
-    What is said of pillars that don't render: a line for each error of Salt.
+    What is said of pillars that don't render: a finding for each error of Salt.
 
     unread
         By minion id, the error.
@@ -137,7 +147,12 @@ def unread_lines(unread):
     for minion, error in sorted(unread.items()):
         minions.setdefault(error, []).append(minion)
     return [
-        f"the pillar of {', '.join(each)} doesn't render: {error}"
+        Finding(
+            "pillar-render-failed",
+            ERROR,
+            f"the pillar of {', '.join(each)} doesn't render: {error}",
+            host=only_host(each),
+        )
         for error, each in minions.items()
     ]
 
@@ -160,11 +175,11 @@ def known(models, errors, unread, recalled, pillars):
     ``sites``
         By name, see ``outline``; where pillar is wrong, as they were known the last time.
     ``seen_anyway``
-        By name of such a site, the line that says what is wrong.
+        By name of such a site, the finding that says what is wrong.
     ``changed``
         By name and pair, those of such a site that have other nodes in pillar now.
     ``hidden``
-        Lines on what is wrong with sites of which nothing can be seen.
+        Findings of what is wrong with sites of which nothing can be seen.
     ``gone``
         Names of sites that were known, and whose hosts are all other sites' now.
     """
@@ -179,17 +194,19 @@ def known(models, errors, unread, recalled, pillars):
             continue
         # its hosts' pillars may call it otherwise now, or not at all
         names = (name, *_by_site({host: pillars[host] for host in hosts if host in pillars}))
-        own = [
-            line for line in errors if line.startswith(tuple(f"site {each}: " for each in names))
-        ]
+        own = [finding for finding in errors if finding.site in names]
         of_hosts = {host: unread[host] for host in hosts if host in unread}
-        wrong = own or [f"site {name}: {line}" for line in unread_lines(of_hosts)] or [lost(name)]
+        wrong = own or [finding.at(name) for finding in unread_lines(of_hosts)] or [lost(name)]
         when = time.strftime("%Y-%m-%d %H:%M", time.localtime(recalled[name]["at"]))
         sites[name] = kept
         changed.update((name, pair) for pair in _with_other_nodes(kept, pillars))
-        seen_anyway[name] = f"{wrong[0]} (its pairs are shown as they were known at {when})"
+        seen_anyway[name] = wrong[0].followed_by(
+            f" (its pairs are shown as they were known at {when})"
+        )
         hidden = [
-            line for line in hidden if line not in own and line.partition(";")[0] != _unnamed(name)
+            finding
+            for finding in hidden
+            if finding not in own and (finding.code, finding.subject) != ("site-unknown", name)
         ]
     shown = {node["id"] for each in sites.values() for node in nodes(each)}
     hidden += unread_lines({host: error for host, error in unread.items() if host not in shown})
@@ -223,13 +240,15 @@ def wrong_with(known_sites, name, pair):
     name, pair
         The site's name and the pair's.
 
-    Returns a line, or ``None``.
+    Returns a finding, or ``None``.
     """
-    line = known_sites["seen_anyway"].get(name)
-    elsewhere = (name, pair) not in known_sites["changed"] and re.match(
-        rf"site .*?: pillar cmha:pairs:(?!{re.escape(pair)}:)[^\s:]+:", line or ""
+    finding = known_sites["seen_anyway"].get(name)
+    if not finding or not finding.path or (name, pair) in known_sites["changed"]:
+        return finding
+    is_elsewhere = finding.path.startswith("cmha:pairs:") and not f"{finding.path}:".startswith(
+        f"cmha:pairs:{pair}:"
     )
-    return None if elsewhere else line
+    return None if is_elsewhere else finding
 
 
 def lost(site):
@@ -239,10 +258,13 @@ def lost(site):
     site
         Its name.
     """
-    return (
-        f"site {site}: {_unnamed(site)} any more; see cmha:site there and the pillar's top.sls, or, when the "
-        f"site is no more, salt-run cmha.forget {cmha_advice.argument(site)}"
-    )
+    return Finding(
+        "site-not-in-pillar",
+        ERROR,
+        f"{_unnamed(site)} any more",
+        "see cmha:site there and the pillar's top.sls, or, when the site is no more, salt-run cmha.forget "
+        f"{cmha_advice.argument(site)}",
+    ).at(site)
 
 
 def outline(site):

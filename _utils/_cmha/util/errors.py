@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 
 from _cmha.util import masking, printable
+from _cmha.util.findings import Finding
 
 
 class SiteError(ValueError):
@@ -15,6 +17,16 @@ class SiteError(ValueError):
         problem = masking.without_secrets(path, problem)
         super().__init__(printable.line(f"pillar {path}: {problem}", 5000))
         self.path = path
+
+
+def in_pillar(path: str, finding: Finding) -> Finding:
+    """A finding about the value at a pillar path, in the words of a ``SiteError``, and without secrets."""
+
+    def shown(words: str) -> str:
+        return printable.line(masking.without_secrets(path, words), 5000)
+
+    text = f"pillar {printable.line(path)}: {shown(finding.text)}"
+    return replace(finding, text=text, advice=finding.advice and shown(finding.advice), path=path)
 
 
 def described(value: object) -> str:

@@ -5,6 +5,8 @@ import threading
 
 import pytest
 
+from _cmha.util.findings import ERROR, Finding
+
 PAIRS = {name: {"pair": "cms"} for name in ("a", "b", "c")}
 
 
@@ -17,7 +19,7 @@ def drills(pure, monkeypatch):
 
     @contextlib.contextmanager
     def held(opts, site, action):
-        yield module.busy.get(site)
+        yield Finding("site-locked", ERROR, module.busy[site]) if site in module.busy else None
 
     def work(what):
         def do(opts, site, pair, **more):
@@ -75,7 +77,9 @@ def test_a_defect_at_one_is_told_and_ends_it(drills, monkeypatch, error):
         return {"error": None}
 
     monkeypatch.setattr(drills.cmha_failover, "failover", defect)
-    assert drills.at_sites({}, PAIRS) == {"a": {"error": None}, "b": {"error": repr(error)}}
+    code = "internal-error" if isinstance(error, Exception) else "interrupted"
+    ended = {"error": repr(error), "findings": [Finding(code, ERROR, repr(error))]}
+    assert drills.at_sites({}, PAIRS) == {"a": {"error": None}, "b": ended}
 
 
 def test_an_interruption_keeps_what_was_done(drills, monkeypatch):

@@ -33,7 +33,7 @@ def plan(master, pair, monkeypatch):
                 "pkg_|-e": state(False, {}, 5, "fails"),
             },
             "crm.running": lambda host: host == "h2",
-            "cmha_host.plan": lambda host: {"changes": {}, "of": host},
+            "cmha_host.plan": lambda host: {"changes": {}, "effects": [], "of": host},
         }
     )
     return lambda: cmha_plan.plans({}, [("east", copy.deepcopy(PAIR))])[0]
@@ -43,7 +43,7 @@ def test_plan_tells_what_would_change_and_touches_nothing(plan, actions):
     planned = plan()
     assert [each["state"] for each in planned["hosts"]["h1"]] == ["first", "second", "fails"]
     assert planned["restart"] == {"changes": {}, "comment": "nothing"}
-    assert planned["cluster"] == {"changes": {}, "of": "h2"}
+    assert planned["cluster"] == {"changes": {}, "effects": [], "of": "h2", "disruptive": False}
     assert (planned["error"], actions) == (None, [])
 
 
@@ -70,4 +70,4 @@ def test_a_plan_says_what_it_can_of_the_host_that_answers(plan, pair):
         "h1 is mute",
         None,
     )
-    assert planned["cluster"] == {"changes": {}, "of": "h2"}
+    assert planned["cluster"] == {"changes": {}, "effects": [], "of": "h2", "disruptive": False}

@@ -6,6 +6,8 @@ import pytest
 from facts import answer
 from pillars import IPMI, OF_CMS, SITE, with_
 
+from _cmha.util.findings import lines
+
 DIGEST = "0f"
 NOW = 1_000_000.0
 FIT = answer("cmha_host.fitness", pillar=DIGEST, time=NOW, pacemaker="2.1.5")
@@ -33,10 +35,15 @@ def facts():
     }
 
 
+def lines_of(pure, *case):
+    """The lines of the errors, and of the warnings."""
+    return tuple(map(lines, pure("checks.preflight").judge(*case)))
+
+
 @pytest.fixture
 def judge_all(pure, site_model):
-    return lambda facts, pillar=SITE: pure("checks.preflight").judge(
-        site_model(pillar)["pairs"][0], facts, DIGEST, NOW, NOW
+    return lambda facts, pillar=SITE: lines_of(
+        pure, site_model(pillar)["pairs"][0], facts, DIGEST, NOW, NOW
     )
 
 
@@ -46,7 +53,7 @@ def judge(pure, site_model):
 
     def judged(facts, pillar=SITE, asked=NOW, answered=NOW + 1):
         pair = site_model(pillar)["pairs"][0]
-        errors, warnings = pure("checks.preflight").judge(pair, facts, DIGEST, asked, answered)
+        errors, warnings = lines_of(pure, pair, facts, DIGEST, asked, answered)
         return errors, [each for each in warnings if not each.startswith(GUIDES_OWN)]
 
     return judged
@@ -409,7 +416,7 @@ UNFENCED = "fencing is off (stonith-enabled)"
 )
 def test_warnings(pure, site_model, facts, pillar, warnings):
     pair = site_model(pillar)["pairs"][0]
-    errors, found = pure("checks.preflight").judge(pair, facts, DIGEST, NOW, NOW)
+    errors, found = lines_of(pure, pair, facts, DIGEST, NOW, NOW)
     assert errors == []
     assert len(found) == len(warnings)
     assert all(line.startswith(begin) for line, begin in zip(found, warnings))
@@ -439,7 +446,7 @@ def test_what_it_means_to_have_a_quorum_device_and_no_fencing(
 ):
     properties = {"no-quorum-policy": policy}
     pair = site_model({**WITH_DEVICE, "pacemaker": {"properties": properties}})["pairs"][0]
-    _, warnings = pure("checks.preflight").judge(pair, facts, DIGEST, NOW, NOW)
+    _, warnings = lines_of(pure, pair, facts, DIGEST, NOW, NOW)
     (line,) = (each for each in warnings if each.startswith(UNFENCED))
     assert line.partition(": ")[2].startswith(said)
 
@@ -619,7 +626,7 @@ def test_a_host_that_crashed_does_not_know_that_fencing_was_turned_off_since(jud
 def test_pacemakers_own_default_is_fencing(pure, site_model, facts):
     pair = site_model(SITE)["pairs"][0]
     del pair["pacemaker"]["properties"]["stonith-enabled"]
-    _, (warning,) = pure("checks.preflight").judge(pair, facts, DIGEST, NOW, NOW)
+    _, (warning,) = lines_of(pure, pair, facts, DIGEST, NOW, NOW)
     assert warning.startswith(OPEN)
 
 
@@ -768,7 +775,7 @@ def test_two_pairs_that_hear_each_other(pure, site_model, facts, interface, hear
     cms, mgmt = site_model(pillar)["pairs"]
     assert cms["heard_by"] == []
     cms["heard_by"] = mgmt["heard_by"]
-    _, warnings = pure("checks.preflight").judge(cms, facts, DIGEST, NOW, NOW)
+    _, warnings = lines_of(pure, cms, facts, DIGEST, NOW, NOW)
     said = [line for line in warnings if line.startswith("Corosync of pair cms goes to")]
     assert [f"goes to {heard} too: on one network" in line for line in said] == [True] * bool(heard)
     mgmt = site_model({**pillar, "pairs": {**pillar["pairs"], "mgmt": {**pillar["pairs"]["mgmt"],

@@ -8,6 +8,8 @@ from facts import FAILURE as MONITOR_FAILED
 from facts import FLAGS as NODE
 from facts import answer, health
 
+from _cmha.util.findings import to_plain
+
 PAIR = {
     "start_on_boot": "never",
     "device": None,
@@ -66,7 +68,7 @@ STOPPED = view(corosync=False, cluster=None, maintenance=None, since={}, surviva
 @pytest.fixture
 def judge(pure):
     def judged(facts, silent=(), **settings):
-        return pure("checks.status").judge({**PAIR, **settings}, facts, dict(silent))
+        return to_plain(pure("checks.status").judge({**PAIR, **settings}, facts, dict(silent)))
 
     return judged
 
@@ -164,6 +166,7 @@ def test_two_disks_of_one_name(judge, facts, other, lines):
 def test_a_good_pair(judge, facts):
     assert judge(facts) == {
         "health": "good",
+        "findings": [],
         "problems": [],
         "cluster_name": "cmf",
         "dc": "cms1",

@@ -86,7 +86,7 @@ def test_a_url_counts_before_host_and_name(rules):
 
 def test_another_name_is_another_database(rules):
     both = {"cms1": rules.named(text("db1")), "cms2": rules.named(text("db1", "test"))}
-    (line,) = rules.different(both)
+    (line,) = map(str, rules.different(both))
     assert line.startswith(
         "Cloudera Manager's database is scm at db1 on cms1, and test at db1 on cms2:"
     )
@@ -112,5 +112,5 @@ def test_who_says_nothing_has_no_other(rules, answers):
     ],
 )
 def test_a_database_on_a_host_of_the_pair_dies_with_it(rules, first, second, dying):
-    lines = rules.mortal(NODES, found(rules, first, second))
+    lines = [each.line for each in rules.mortal(NODES, found(rules, first, second))]
     assert [line.split()[5] for line in lines] == [f"{name}.example.com" for name in dying]

@@ -148,6 +148,7 @@ def test_the_model_keeps_no_secret(cms, fencing):
         "doubts": [],
         "misread": [],
         "needs": [],
+        "findings": {"doubts": [], "misread": [], "needs": []},
     }
     assert PASSWORD not in str(pair)
 

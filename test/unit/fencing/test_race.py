@@ -87,7 +87,7 @@ def test_what_to_type_depends_on_whom_a_device_is_for(pure, params, advice):
     nodes = [{"name": name} for name in ("cms1", "cms2")]
     pair = {"nodes": nodes, "pacemaker": pacemaker, "corosync": {}}
     ((_, said),) = pure("fencing.race").at_once(pair, devices)
-    assert said.endswith(advice)
+    assert said.line.endswith(advice)
 
 
 BY_CHANCE = {"pcmk_delay_max": "5s"}
@@ -113,7 +113,7 @@ def test_delays_that_do_not_always_leave_one(pure, agent, first, second, told):
     pacemaker = {"properties": {}, "fencing_levels": {}, "primitives": devices}
     pair = {"nodes": [{"name": name} for name in devices], "pacemaker": pacemaker}
     said = list(pure("fencing.race").narrow(pair, devices))
-    assert [told in line for line in said] == ([True] if told else [])
+    assert [told in each.line for each in said] == ([True] if told else [])
 
 
 @pytest.mark.parametrize(("wait", "told"), [("1s", ["set at least 2s"]), ("2s", [])])
@@ -128,4 +128,4 @@ def test_a_priority_needs_its_time_also_where_no_device_waits(pure, wait, told):
         )
     }
     said = pure("fencing.race").priority(pair, devices)
-    assert [line.rpartition("; ")[2] for _, line in said] == told
+    assert [each.advice for _, each in said] == told

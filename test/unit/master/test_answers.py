@@ -134,7 +134,7 @@ def test_preflight_gets_no_other_shape(answers, pure, site_model, spoilt_answer)
         pair = site_model(SITE)["pairs"][0]
         here = {"cms1": spoilt_answer, "cms2": facts.answer("cmha_host.fitness")}
         errors, warnings = pure("checks.preflight").judge(pair, here, "0f", 1e6, 1e6)
-        assert all(isinstance(line, str) for line in errors + warnings)
+        assert all(isinstance(each.line, str) for each in errors + warnings)
 
 
 @FEW

@@ -160,7 +160,8 @@ SILENT = "h1 doesn't answer this master; see that it and its salt-minion run"
         ),
         (returned("ERROR: no memory", 1), "h1: no memory"),
         (returned("ERROR: h1: no memory", 1), "h1: no memory"),
-        (returned("ERROR: crm on h1 says no", 1), "crm on h1 says no"),
+        (returned("ERROR: crm on h1 says no", 1), "h1: crm on h1 says no"),
+        (returned("ERROR: h10 has no memory", 1), "h1: h10 has no memory"),
         (
             returned("The minion function caused an exception", 1),
             "h1: The minion function caused an",

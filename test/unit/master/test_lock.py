@@ -56,7 +56,7 @@ def another(formula, tmp_path):
 
 def tried(lock, opts, site="east", action="failover"):
     with lock.held(opts, site, action) as busy:
-        return busy
+        return busy and busy.line
 
 
 def test_a_site_that_nobody_works_on(lock, opts):
@@ -71,7 +71,7 @@ def test_who_works_there_is_said(lock, opts, another):
     assert line.startswith("site east: orchestrate is at work there, started by ")
     assert f"(process {holder.pid} on this master)" in line
     assert line.endswith("nothing was done: wait until that has ended")
-    assert lock.take(opts, "east", "orchestrate") == line
+    assert lock.take(opts, "east", "orchestrate").line == line
     assert tried(lock, opts, "west") is None
 
 
@@ -154,7 +154,7 @@ def test_a_process_that_goes_on_for_ever_keeps_nothing(lock, opts, another):
     thread = threading.Thread(target=orchestrate)
     thread.start()
     thread.join()
-    assert "orchestrate is at work there" in said[-1]
+    assert "orchestrate is at work there" in said[-1].line
 
 
 def test_a_file_system_without_locks(lock, opts, monkeypatch):
@@ -162,15 +162,16 @@ def test_a_file_system_without_locks(lock, opts, monkeypatch):
         raise OSError(errno.ENOLCK, os.strerror(errno.ENOLCK))
 
     monkeypatch.setattr(lock.fcntl, "flock", flock)
-    line = lock.take(opts, "east", "orchestrate")
+    line = lock.take(opts, "east", "orchestrate").line
     assert line.startswith("site east: nobody can tell whether somebody else is at work there: ")
     assert "can't be locked (No locks available)" in line
 
 
 def test_a_directory_that_can_not_be_made(lock, tmp_path):
     (tmp_path / "file").touch()
-    assert "can't be locked (Not a directory)" in lock.take(
-        {"cachedir": f"{tmp_path}/file"}, "e", "x"
+    assert (
+        "can't be locked (Not a directory)"
+        in lock.take({"cachedir": f"{tmp_path}/file"}, "e", "x").line
     )
 
 

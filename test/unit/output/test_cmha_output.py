@@ -168,6 +168,7 @@ def test_a_plan(cmha):
         cluster={
             "changes": {"x": change},
             "summary": ["would stop or move what runs: Stop old", "would add properties:x: 1"],
+            "disruptive": True,
             "warnings": [],
         },
     )

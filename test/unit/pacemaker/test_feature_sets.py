@@ -51,4 +51,4 @@ NEW = {"version": "3.0.0", "feature_set": "3.20.0"}
     ],
 )
 def test_what_people_are_told(pure, found, running, lines):
-    assert pure("pacemaker.feature_sets").mixed(found, running) == lines
+    assert [each.line for each in pure("pacemaker.feature_sets").mixed(found, running)] == lines

@@ -698,7 +698,7 @@ def test_a_key_is_printed_and_not_returned(master_of, capsys):
     runner.__opts__["__cli"] = "salt-run"
     report = runner.keygen(2, gpg="somebody", gnupghome="/keys")
     assert capsys.readouterr().out == "the secret\n"
-    assert report == {"outputter": "cmha", "report": "keygen", "retcode": 0}
+    assert report == {"outputter": "cmha", "report": "keygen", "retcode": 0, "findings": []}
     assert asked == [(2, "somebody", "/keys")]
 
 
@@ -767,7 +767,7 @@ def test_an_orchestration_keeps_its_sites_until_it_ends(master_of, fitness, pure
     of_another_process = pure("master.lock")
     of_another_process._kept = {}
     with of_another_process.held({"cachedir": str(tmp_path)}, "east", "failover") as busy:
-        assert "orchestrate is at work there" in busy
+        assert "orchestrate is at work there" in busy.line
 
 
 @pytest.mark.parametrize(

@@ -3,8 +3,20 @@
 import pytest
 
 ARGUMENTS = {
-    "step": {"site": "east", "pair": {"pair": "cms"}, "hosts": ["h1"], "sls": "cmha.host"},
-    "verified": {"site": "east", "pair": {"pair": "cms"}, "hosts": ["h1"], "sls": "cmha.verify"},
+    "step": {
+        "site": "east",
+        "pair": {"pair": "cms"},
+        "hosts": ["h1"],
+        "sls": "cmha.host",
+        "what": "prepare",
+    },
+    "verified": {
+        "site": "east",
+        "pair": {"pair": "cms"},
+        "hosts": ["h1"],
+        "sls": "cmha.verify",
+        "what": "verify",
+    },
     "certified": {"site": "east", "pair": {"pair": "cms"}},
     "reconfigured": {"site": "east", "pair": {"pair": "cms"}},
     "idle": {"comment": "nothing to do", "warnings": [], "verified": {"site": "east"}},

@@ -1,0 +1,124 @@
+"""An action gets to its pair: the name that a person has typed is looked up, and the site is locked."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from _cmha.actions import drills, preflight, reports
+from _cmha.actions.reports import Report
+from _cmha.master import arguments, lock, lookup
+from _cmha.master.client import HostError
+from _cmha.pillar import site_list
+from _cmha.util.findings import ERROR, Finding, from_line, join
+
+Opts = dict[str, Any]
+Action = Callable[..., dict[str, Any]]
+
+
+def run_on_node(
+    opts: Opts,
+    kind: str,
+    action: Action,
+    site: object,
+    node: object,
+    *,
+    confirm: bool,
+    **options: Any,
+) -> Report:
+    """Run an action on a node, by its name or minion id. ``kind`` names it in the report and in the lock."""
+    node = arguments.name(node)
+    known, found = lookup.sought(opts, arguments.names(site), "node", node)
+    if len({name for name, *_ in found}) == 1 < len(found):
+        return reports.failure(
+            kind, from_line("name-ambiguous", ERROR, arguments.ambiguous(node, found))
+        )
+    if len(found) != 1 or known.get("unsure"):
+        return reports.failure(kind, *_why_not_one("node", node, known, found))
+    ((name, pair, host),) = found
+    wrong = site_list.wrong_with(known, name, pair["pair"])
+    if wrong:
+        return reports.failure(kind, wrong)
+    work = partial(action, opts, name, pair, host, confirm, **options)
+    return _run_locked(opts, kind, (name, pair["pair"]), confirm, work)
+
+
+def run_on_pair(
+    opts: Opts, kind: str, action: Action, site: object, pair: object, **options: Any
+) -> Report:
+    """As ``run_on_node``, on a pair by its name."""
+    pair = arguments.name(pair)
+    known, found = lookup.sought(opts, arguments.names(site), "pair", pair)
+    if len(found) != 1 or known.get("unsure"):
+        return reports.failure(kind, *_why_not_one("pair", pair, known, found))
+    ((name, outline),) = found
+    wrong = site_list.wrong_with(known, name, pair)
+    if wrong:
+        return reports.failure(kind, wrong)
+    work = partial(action, opts, name, outline, **options)
+    return _run_locked(opts, kind, (name, outline["pair"]), options.get("confirm", True), work)
+
+
+def run_drills(
+    opts: Opts, sites: object, pair: str, by_fencing: bool, pace: dict[str, Any]
+) -> Report:
+    """Drill the pair of that name at several sites, see ``drills.at_sites``."""
+    only = arguments.names(sites)
+    known, found = lookup.sought(opts, only, "pair", pair, several=True)
+    if not found:
+        why = _why_not_one("pair", pair, known, found)
+        return reports.make("drills", 1, why, pair=pair, sites={}, not_begun=[], errors=[join(why)])
+    pairs = dict(found)
+    wrong = [site_list.wrong_with(known, name, pair) for name in pairs]
+    nowhere = lookup.nowhere(pair, known["sites"].values(), only)
+    errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
+    if errors:
+        return reports.make(
+            "drills", 1, errors, pair=pair, sites={}, not_begun=sorted(pairs), errors=errors
+        )
+    done = drills.at_sites(opts, pairs, by_fencing, **pace)
+    done = {name: _with_place(outcome, name, pair) for name, outcome in done.items()}
+    findings = [finding for outcome in done.values() for finding in outcome["findings"]]
+    left = sorted(pairs.keys() - done.keys())
+    failed = bool(left) or any(outcome["error"] for outcome in done.values())
+    return reports.make(
+        "drills", failed, findings, pair=pair, sites=done, not_begun=left, errors=[]
+    )
+
+
+def _why_not_one(what: str, name: object, known: dict[str, Any], found: list[Any]) -> list[Finding]:
+    """Of a name that no site has, or several."""
+    sites, others = [site for site, *_ in found], lookup.names(known, what)
+    line = arguments.not_one(what, name, sites, others)
+    if len(sites) == 1:
+        line = f"it may have a {what} {name}, as {sites[0]} has; say which, by site=NAME"
+    unreadable = [*known["hidden"], *known["seen_anyway"].values()]
+    if unreadable and not others:  # of sites that nobody has found, there is nothing more to say
+        return unreadable
+    return [*unreadable, from_line("name-ambiguous" if sites else "name-unknown", ERROR, line)]
+
+
+def _run_locked(
+    opts: Opts, kind: str, place: tuple[str, str], acts: bool, work: Callable[[], dict[str, Any]]
+) -> Report:
+    """``place``: the names of site and pair. What only looks, as it waits for ``confirm``, takes no lock."""
+    site, pair = place
+    with lock.held(opts, site, kind) if acts else contextlib.nullcontext() as busy:
+        if busy:
+            return reports.failure(kind, busy)
+        try:
+            outcome = work()
+        except BaseException as error:
+            if not preflight.is_interrupted(error):
+                raise
+            advice = "salt-run cmha.status shows how the pair is"
+            by_signal = HostError.of(Finding("interrupted", ERROR, "interrupted", advice))
+            outcome = (error if isinstance(error, HostError) else by_signal).to_report()
+    outcome = _with_place(outcome, site, pair)
+    return reports.make(kind, bool(outcome["error"]), site=site, pair=pair, **outcome)
+
+
+def _with_place(outcome: dict[str, Any], site: str, pair: str) -> dict[str, Any]:
+    return {**outcome, "findings": [each.at(site, pair) for each in outcome.get("findings", ())]}

@@ -1,0 +1,104 @@
+"""What an orchestration is to do: at which sites, and which steps there. ``orchestrate`` does it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from _cmha.actions import orchestrate, preflight, steps, unchanged
+from _cmha.master import arguments, fileserver, lock, lookup
+from _cmha.pillar import selection, site_list
+from _cmha.util import code_digest
+from _cmha.util.findings import lines
+
+Opts = dict[str, Any]
+Plan = dict[str, Any]
+
+
+def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: bool) -> Plan | None:
+    """What the runner's ``orchestration`` returns. ``typed``: the arguments of ``selection.meant``."""
+    ours, is_current = fileserver.code(opts)
+    if not is_current and not synced:
+        code_digest.forget(opts["extension_modules"])
+        return None
+    try:
+        only, pair, pace = lookup.meant(opts, *typed)
+        plan = for_sites(opts, only, pair, pace, alone=alone, ours=ours)
+    except ValueError as error:
+        plan = _refusal(str(error))
+    except BaseException as error:  # Salt would make a text of it, and the orchestration go on
+        if not preflight.is_interrupted(error):
+            raise
+        plan = _refusal("interrupted while preflight looked at the hosts; nothing was done")
+    return {**plan, "high": steps.high(plan)}
+
+
+def for_sites(opts: Opts, only: object, pair: object, pace: dict[str, Any], **how: Any) -> Plan:
+    """What the runner's ``fit_sites`` returns. ``pace``: how fast it goes on, see ``selection.meant``."""
+    checked = preflight.preflighted(
+        opts, arguments.names(only), pair, all_answer=True, deep=True, **how
+    )
+    errors, refused = lines(checked.errors), checked.refused
+    fit = [
+        site_list.outline({**each["site"], "pairs": each["pairs"]})
+        for each in checked.sites
+        if not each["wrong"]
+    ]
+    with_pairs = [site["site"] for site in fit if site["pairs"]]
+    names = [*(site["site"] for site in fit), *refused]
+    canary = site_list.called(pace.get("canary"), names)
+    if canary and canary not in with_pairs:
+        errors.append(selection.no_canary(canary, names, refused))
+        fit, refused = [], []  # a summary would count the refused ones alone
+    warnings = lines(checked.warnings) + [
+        f"site {site['site']} has no pair {pair}, and is left out"
+        for site in fit
+        if with_pairs and not site["pairs"]
+    ]
+    warnings += _useless_fail_fast(pace, len(with_pairs) - bool(canary))
+    sites = _with_steps(opts, fit, {each["site"]["site"]: each for each in checked.sites})
+    summary, states = steps.states(
+        [site for site in sites if site["steps"]],
+        {**pace, **({"canary": canary} if canary else {})},
+        refused,
+        lock.lasts(),
+    )
+    return {
+        "sites": sites,
+        "summary": summary,
+        "states": states,
+        "errors": errors,
+        "warnings": warnings,
+    }
+
+
+def _with_steps(
+    opts: Opts, sites: list[dict[str, Any]], looks: dict[str, Any]
+) -> list[dict[str, Any]]:
+    """``looks``: by site, what ``preflight.look`` says."""
+    idle = unchanged.of_sites(opts, sites, {name: look["seen"] for name, look in looks.items()})
+    return [
+        {
+            **site,
+            "steps": steps.of_site(site, idle[site["site"]]),
+            "asked": looks[site["site"]]["asked"],
+            **({"late": True} if looks[site["site"]]["late"] else {}),
+        }
+        for site in sites
+    ]
+
+
+def _useless_fail_fast(pace: dict[str, Any], number: int) -> list[str]:
+    """``number``: of the sites after the canary."""
+    if not pace.get("fail_fast") or number < 2:
+        return []
+    at_once = orchestrate.at_once(pace.get("batch"), number)
+    if at_once is not None and at_once < number:
+        return []
+    return [
+        f"cmha_only:fail_fast has no effect: all {number} sites are begun at once; a smaller "
+        "batch would leave some to be spared"
+    ]
+
+
+def _refusal(line: str) -> Plan:
+    return {"sites": [], "summary": [], "states": [], "warnings": [], "errors": [line]}

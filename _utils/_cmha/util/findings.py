@@ -1,0 +1,130 @@
+"""
+What is wrong, as data. A finding is made where the fault is found, and its line for people is made last.
+
+Each code has a row in docs/troubleshooting.md. Scripts and alerts go by codes, so a code never changes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Final, Literal
+
+Severity = Literal["error", "unknown", "warning"]
+
+# Preflight stops at an error. Status calls a pair bad, unknown or poor by its worst finding.
+ERROR: Final = "error"
+UNKNOWN: Final = "unknown"
+WARNING: Final = "warning"
+
+_JSON_KEYS = ("code", "severity", "site", "pair", "host", "path", "subject", "text", "advice")
+
+
+@dataclass(frozen=True)
+class Finding:
+    """
+    One fault.
+
+    code
+        Names the cause, as ``no-fencing``. Causes with the same cure share a code.
+    text, advice
+        What is wrong, and what to do. The text names its host or its pillar path itself.
+    host, path, subject
+        The minion id; the pillar path; the daemon, resource, device or node that it is about.
+    site, pair
+        Set by who collects the findings of several pairs, see ``at``.
+    separator
+        What stands between text and advice in the line.
+    """
+
+    code: str
+    severity: Severity
+    text: str
+    advice: str | None = None
+    host: str | None = None
+    path: str | None = None
+    subject: str | None = None
+    site: str | None = None
+    pair: str | None = None
+    separator: str = "; "
+
+    @property
+    def line(self) -> str:
+        """What people read."""
+        place = f"site {self.site}, pair {self.pair}" if self.pair else f"site {self.site}"
+        text = self.text if self.site is None else f"{place}: {self.text}"
+        return text if self.advice is None else f"{text}{self.separator}{self.advice}"
+
+    def __str__(self) -> str:
+        return self.line
+
+    def at(self, site: str, pair: str | None = None) -> Finding:
+        """The finding in a report on several sites: its line begins with site and pair."""
+        return replace(self, site=site, pair=pair)
+
+    def on(self, host: str) -> Finding:
+        """What a host says of itself, as the master tells it."""
+        return replace(self, text=f"{host}: {self.text}", host=host)
+
+    def followed_by(self, words: str) -> Finding:
+        """The finding with more words at the end of its line."""
+        if self.advice is None:
+            return replace(self, text=self.text + words)
+        return replace(self, advice=self.advice + words)
+
+    def with_severity(self, severity: Severity) -> Finding:
+        return replace(self, severity=severity)
+
+    def to_json(self) -> dict[str, str | None]:
+        """The finding in a report, or in a host's answer."""
+        return {key: getattr(self, key) for key in _JSON_KEYS}
+
+
+def from_line(code: str, severity: Severity, line: str, host: str | None = None) -> Finding:
+    """
+    A finding of a fault that comes as a finished line, as execution functions return them. The caller knows
+    the code from what it has asked. The finding's line is the given one, wherever its advice begins.
+    """
+    text, separator, advice = line.partition("; ")
+    return Finding(code, severity, text, advice if separator else None, host)
+
+
+def only_host(hosts: Sequence[str]) -> str | None:
+    """The ``host`` of a finding that holds for these hosts: none, where it holds for both."""
+    return hosts[0] if len(hosts) == 1 else None
+
+
+def lines(findings: Iterable[Finding]) -> list[str]:
+    return [finding.line for finding in findings]
+
+
+def join(findings: Iterable[object]) -> str:
+    """The lines of several findings in one."""
+    return "; ".join(map(str, findings))
+
+
+def summarize(lead: str, causes: Sequence[Finding]) -> Finding:
+    """One finding that tells a consequence, ``lead``, and then its causes. It has the first one's code."""
+    *others, last = causes
+    text = lead + join([*others, last.text])
+    return replace(causes[0], text=text, advice=last.advice, separator=last.separator)
+
+
+def to_plain(value: Any) -> Any:
+    """
+    A report as Salt can send and print it. The findings below a key ``findings`` become mappings; a finding
+    anywhere else becomes its line.
+    """
+    if isinstance(value, Finding):
+        return value.line
+    if isinstance(value, Mapping):
+        return {key: _plain_field(key, each) for key, each in value.items()}
+    if isinstance(value, list):
+        return [to_plain(each) for each in value]
+    return value
+
+
+def _plain_field(key: object, value: Any) -> Any:
+    if key == "findings" and isinstance(value, list):
+        return [each.to_json() if isinstance(each, Finding) else each for each in value]
+    return to_plain(value)
