@@ -20,7 +20,7 @@ from pathlib import Path
 
 FORMULA = Path(__file__).resolve().parents[2]
 LAB = FORMULA / "test/lab"
-ENVIRONMENT = {**os.environ, "LAB": "bench"}
+ENVIRONMENT = {"LAB_CM": "5 status=pidfile", **os.environ, "LAB": "bench"}
 RUNS = 3
 SERVER = "cloudera-scm-server"
 HOSTS = ("cms1", "cms2")

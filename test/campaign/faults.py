@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import clock
 import full_disk
 
-_SERVICE = "[c]loudera-stand-in/(server|agent).py"
+_SERVICE = "[c]loudera-stand-in/(server|role).py|/[c]mf-agent$|/[c]m.agent$"
 _MINION = "[s]alt-minion"
 _SETTINGS = "/etc/default/cloudera-scm-*"
 # What an orchestration begins when it restarts a pair with fencing, one host after the other

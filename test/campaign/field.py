@@ -83,7 +83,7 @@ class Field:
         self.lab.wait_for_minions()
 
     def _write_pillar(self):
-        text = self._with_this_pair_alone(self.lab.on("master", "cat", _SITE))
+        text = self.lab.on("master", "cat", _SITE)
         if self.protection == "fencing":
             text = fencing.declared(self.settings, text)
         if self.protection == "device":
@@ -101,11 +101,6 @@ class Field:
                 both = f"addresses: [{address}, {self.settings.side_addresses()[host]}]"
                 text = text.replace(f"address: {address}", both)
         return text.replace("site: lab", "corosync: {totem: {transport: knet}}\n  site: lab", 1)
-
-    def _with_this_pair_alone(self, site):
-        head, pairs = site.split("    cms:\n", 1)
-        cms, mgmt = pairs.split("    mgmt:\n", 1)
-        return f"{head}    {self.pair}:\n{cms if self.pair == 'cms' else mgmt}"
 
     def orchestrate(self):
         return self.lab.orchestrate()

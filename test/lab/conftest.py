@@ -35,7 +35,12 @@ class Lab:
     of_this_process = []  # noqa: RUF012  # a test that fails leaves what they all have to say
 
     def __init__(self, name, **environment):
-        self.environment = {**os.environ, "LAB": name, **environment}
+        self.environment = {
+            "LAB_CM": settings.GUIDES_CLOUDERA,
+            **os.environ,
+            "LAB": name,
+            **environment,
+        }
         self.lifeline = ()  # words for `up`: the process with which it ends
         self.begins = ()  # the state to which it was put back last
         self.spent = {}  # by command: how often, and for how many seconds in all
@@ -113,6 +118,12 @@ class Lab:
         """Whether the MGMT pair is away: see test/lab/restore."""
         return self.begins[1:] == ("cms",)
 
+    @property
+    def hosts_of_pairs(self):
+        """Those of the four that are there."""
+        lab = settings.from_environment(self.environment).only("".join(self.begins[1:]))
+        return [host for host in HOSTS if host in lab.hosts]
+
     def wait_for_minions(self, *hosts):
         """Until these hosts' minions answer the master; without any named, all that it can reach. Also after
         its own restart: one pair's minions may be back before the other's."""
@@ -188,14 +199,15 @@ class Lab:
         """Another pillar for the lab's site; every host has it afterwards."""
         self.on("master", "sh", "-c", 'printf %s "$1" > /srv/pillar/cmha.sls', "sh", text)
         self.salt(
-            hosts or (CMS if self.is_cms_alone else HOSTS),
+            hosts or self.hosts_of_pairs,
             "saltutil.refresh_pillar",
             "wait=True",
         )
 
     def keep_to_cms(self):
         """A site of one pair, where there are hosts for no more."""
-        self.write_pillar(states.cms_alone(self.on("master", "cat", "/srv/pillar/cmha.sls")), CMS)
+        site = self.on("master", "cat", "/srv/pillar/cmha.sls")
+        self.write_pillar(states.pair_alone(site, "cms"), CMS)
 
     def cib(self, host):
         return self.on(host, "cibadmin", "--query")
@@ -300,7 +312,6 @@ def booted(name, **environment):
 def booted_pair(name, **environment):
     """A lab of one pair, of this process alone."""
     with booted(own_name(name), LAB_HOSTS=" ".join(CMS), **environment) as lab:
-        lab.keep_to_cms()
         yield lab
 
 

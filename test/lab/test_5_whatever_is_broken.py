@@ -81,10 +81,12 @@ def test_a_second_one_that_somebody_started(lab, pair, service):
     assert status(lab, pair)[1]["service"]["seen"] == [active]
 
 
-@pytest.mark.parametrize(("pair", "program"), [("cms", "server.py"), ("mgmt", "agent.py$")])
+@pytest.mark.parametrize(
+    ("pair", "program"), [("cms", "[c]loudera-stand-in/server.py"), ("mgmt", "[c]mf-agent$")]
+)
 def test_one_that_hangs(lab, pair, program):
     active = active_node(lab, pair)
-    with held(lab, active, f"[c]loudera-stand-in/{program}"):
+    with held(lab, active, program):
         code, report = asked(lab, pair)
         (command,) = re.findall(rf"; on {active}: (kill -CONT \d+); ", report["problems"][0])
         lab.on(active, *command.split())
@@ -331,7 +333,7 @@ def test_a_host_that_could_not_start_it_gets_nothing(lab, pair, path, says):
 
 @pytest.mark.parametrize(("pair", "service"), [("cms", SERVER), ("mgmt", AGENT)])
 def test_a_second_one_that_a_second_monitor_finds(lab, pair, service):
-    """docs/server.md's recipe, with a shorter time."""
+    """docs/cloudera-manager.md's recipe, with a shorter time."""
     active = active_node(lab, pair)
     monitors = [
         {"interval": "30s", "timeout": "60s"},

@@ -16,7 +16,7 @@ Description=Cloudera Manager Server (stand-in)
 
 [Service]
 Type=forking
-PIDFile=/run/{SERVER}/{SERVER}.pid
+PIDFile=/run/{SERVER}.pid
 ExecStart={ELSEWHERE} start
 ExecStop={ELSEWHERE} stop
 TimeoutSec=5min
@@ -46,7 +46,7 @@ def make_init_script(lab, host):
 def running(lab):
     """On which host the server runs, and as which process."""
     (active,) = lab.started("cms1", SERVER)
-    return active, lab.on(active, "cat", f"/run/{SERVER}/{SERVER}.pid")
+    return active, lab.on(active, "cat", f"/run/{SERVER}.pid")
 
 
 @pytest.fixture(scope="module")

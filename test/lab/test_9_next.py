@@ -1,4 +1,4 @@
-"""A running pair gets a newer Salt, and a newer cmha: docs/upgrade.md. What is on the hosts stays valid, and
+"""A running pair gets a newer Salt, and a newer cmha: docs/operations.md. What is on the hosts stays valid, and
 nothing of the service is touched. The tests of each lab tell one story, in their order."""
 
 import subprocess
@@ -29,7 +29,7 @@ def untouched(lab):
 
 
 def server(lab):
-    return lab.on(active_node(lab), "cat", "/run/cloudera-scm-server/cloudera-scm-server.pid")
+    return lab.on(active_node(lab), "cat", "/run/cloudera-scm-server.pid")
 
 
 def highstates(lab):

@@ -85,6 +85,34 @@ def test_minions_have_the_masters_salt_unless_told_otherwise():
     assert (lab.salt, lab.minion_salt) == ("3008", "3006")
 
 
+def test_cloudera_manager_is_7_where_there_is_systemd():
+    assert settings.from_environment({}).cloudera == "7"
+    assert settings.from_environment({"LAB_INIT": "sysvinit"}).cloudera == "5"
+
+
+def test_a_switch_that_is_not_named_has_its_default():
+    version, switches = settings.parse_cloudera("6 pulls=Wants")
+    assert (version, switches["pulls"], switches["restart"]) == ("6", "Wants", "on-failure")
+
+
+@pytest.mark.parametrize(
+    ("wrong", "line"),
+    [
+        ({"LAB_CM": "4"}, "LAB_CM='4': the lab knows 5, 6, 7"),
+        ({"LAB_CM": "5 pulls=Wants"}, "LAB_CM 5 has no switch 'pulls'; it has status"),
+        ({"LAB_CM": "7 pulls"}, "pulls='': the lab knows Requires, Wants"),
+        (
+            {"LAB_CM": "6", "LAB_INIT": "sysvinit"},
+            "LAB_INIT=sysvinit: Cloudera Manager 6 needs systemd; take 5",
+        ),
+    ],
+)
+def test_a_cloudera_manager_that_there_is_not(wrong, line):
+    with pytest.raises(settings.LabError) as refused:
+        settings.from_environment(wrong)
+    assert str(refused.value) == line
+
+
 def test_addresses():
     lab = settings.from_environment({"LAB_HOSTS": "mgmt2 other cms1 another"})
     assert lab.addresses() == {

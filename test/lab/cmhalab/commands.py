@@ -5,7 +5,8 @@ import fcntl
 import os
 import shutil
 
-from . import hosts, inside, minions, needs, orders, settings, states, waiting
+from . import cloudera, hosts, inside, minions, needs, orders, settings, states, waiting
+from .disk import service_of
 from .settings import LABS, LabError, UsageError
 
 
@@ -17,7 +18,7 @@ def ready(words):
 
 
 def up(words):
-    """up [--die-with PID] [STATE [cms]]: boots the lab, or what is off of it, until Salt answers
+    """up [--die-with PID] [STATE [PAIR]]: boots the lab, or what is off of it, until Salt answers
     everywhere; with a state, puts it back to that, see restore."""
     lab = settings.from_environment()
     with _lifeline(words) as (lifeline, state), _only_one():
@@ -105,27 +106,43 @@ def reset(words):
     """reset [HOST[=SUITE]…]: gives hosts (all of the cluster) a bare disk and boots them from it."""
     lab = settings.from_environment()
     states.touch(lab)
-    releases = dict(
-        word.partition("=")[::2] for word in words or orders.ask(lab, "settings")["hosts"]
-    )
+    running = orders.ask(lab, "settings")
+    releases = dict(word.partition("=")[::2] for word in words or running["hosts"])
     wanted = list(releases)
     for host, suite in releases.items():
         orders.ask(lab, "reset", host, base=states.base_of(lab, suite) if suite else None)
     hosts.boot(lab, wanted)
-    hosts.install_cloudera(lab, wanted)
+    cloudera.install(lab, wanted, running["cloudera"])
     reachable = hosts.reachable(lab, wanted)
     minions.wait_for(lab, reachable)
     minions.sync(lab, reachable)
 
 
 def restore(words):
-    """restore STATE [cms]: puts the lab back to bare, prepared or converged (made once), all of it or
-    without the MGMT pair."""
+    """restore STATE [PAIR]: puts the lab back to bare, prepared or converged (made once), all of it or
+    one pair alone."""
     if not 1 <= len(words) <= 2:
         raise UsageError(states.USAGE)
     lab = settings.from_environment()
     _refuse_other_settings(lab)
     states.put_back(lab, *words)
+
+
+def install_cm(words):
+    """install-cm VERSION [SWITCH=VALUE…] [HOST…]: upgrades Cloudera Manager's packages on hosts (all of the
+    cluster), or changes their switches. Stops and starts nothing."""
+    if not words:
+        raise UsageError("install-cm VERSION [SWITCH=VALUE…] [HOST…]")
+    lab = settings.from_environment()
+    running = orders.ask(lab, "settings")
+    choice = " ".join([words[0], *(word for word in words[1:] if "=" in word)])
+    settings.check_cloudera(choice, running["init"])
+    named = [word for word in words[1:] if "=" not in word]
+    for host in named:
+        if not service_of(host):
+            raise LabError(f"{host} has no Cloudera Manager: only cms… and mgmt… have one")
+    states.touch(lab)
+    cloudera.install(lab, named or running["hosts"], choice)
 
 
 def _order(order, words):
@@ -147,7 +164,7 @@ def _lifeline(words):
         yield None, words
         return
     if not "".join(words[1:2]).isdecimal():
-        raise UsageError("up [--die-with PID] [STATE [cms]]")
+        raise UsageError("up [--die-with PID] [STATE [PAIR]]")
     try:
         fd = os.pidfd_open(int(words[1]))
     except OSError as error:

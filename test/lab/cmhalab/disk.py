@@ -10,6 +10,7 @@ from .settings import LAB, MASTER, LabError
 from .shell import run
 
 IDENTITY = "etc/salt/pki"  # whom the master knows: outlives the disk, as an enrolled host's would
+STAND_INS_ON_HOST = "/usr/lib/cloudera-stand-in"
 
 # What hosts have in common: a root file system, the virtual environment with Salt for its Python, and one
 # with the Salt to which a host may be upgraded.
@@ -36,6 +37,8 @@ class Disk:
         init = settings.init_of(host)
         for tree in _trees(host, init, settings.salt):
             shutil.copytree(tree, self.root, dirs_exist_ok=True, symlinks=True)
+        if service_of(host):
+            shutil.copytree(LAB / "cloudera", self.root / STAND_INS_ON_HOST.lstrip("/"))
         self._name(host, settings.addresses())
         self._link_salt()
         self._make_room_for_settings()
@@ -112,7 +115,6 @@ def service_of(host):
 
 def _trees(host, init, salt):
     """The directories of the checkout that are copied onto a host's disk."""
-    service = service_of(host)
     if host == MASTER:
         yield LAB / "disk" / "master"
         if salt.endswith("-plain"):
@@ -120,6 +122,3 @@ def _trees(host, init, salt):
     yield LAB / "disk" / "minion"  # the master's is off; a test may switch it on
     if init != "systemd":
         yield LAB / "disk" / init
-    if service:
-        yield LAB / "cloudera" / "common"
-        yield LAB / "cloudera" / service

@@ -3,7 +3,6 @@
 from concurrent.futures import ThreadPoolExecutor
 
 from . import inside, orders, waiting
-from .disk import service_of
 from .settings import MASTER
 
 BOOT_TIME = 600
@@ -43,14 +42,6 @@ def reachable(lab, among):
         if is_["state"] == "up" and not is_["cut"]
     ]
     return [host for host in among if host in fine and host != MASTER] if MASTER in fine else []
-
-
-def install_cloudera(lab, hosts):
-    """The end of a package's installation, a minute ago: enabled at boot, never started."""
-    for host in hosts:
-        service = service_of(host)
-        if service:
-            inside.run(lab, host, "update-rc.d", f"cloudera-scm-{service}", "defaults")
 
 
 def on_each(lab, hosts, *command, stdin=None):

@@ -26,6 +26,19 @@ LOOK_ALIKES = tuple(sorted(path.stem for path in LAB.glob("look-alikes/*.toml"))
 SUITES = ("bullseye", "bookworm", "trixie", *LOOK_ALIKES)
 INITS = ("systemd", "sysvinit")
 SWITCH = ("no", "yes")
+PAIRS = ("cms", "mgmt")
+
+# What isn't known of Cloudera Manager, or differs between hosts. The first value is the default.
+_UNITS = {
+    "pulls": ("Requires", "Wants"),
+    "killmode": ("control-group", "process", "mixed"),
+    "restart": ("on-failure", "always", "no"),
+    "agent_restart": ("no", "on-failure", "always"),
+    "script": SWITCH,
+}
+CLOUDERA = {"5": {"status": ("host", "ubuntu", "redhat", "pidfile")}, "6": _UNITS, "7": _UNITS}
+# What the guide describes: init scripts whose status is true
+GUIDES_CLOUDERA = "5 status=pidfile"
 
 NAME = re.compile(r"[a-z][a-z0-9-]{0,14}")  # a network interface's name has 15 characters
 
@@ -64,6 +77,7 @@ class Settings:
     next_salt: str  # to which any host may be upgraded, or none
     disk: str  # yes: the cluster's hosts share a disk
     bmc: str  # yes: each host of the cluster has a BMC, and a second cable by which others reach it
+    cloudera: str  # the version, and its switches: "6 pulls=Wants"
     checkout: str = str(FORMULA)  # whose files the master serves, and whose digest a snapshot has
 
     @property
@@ -78,6 +92,11 @@ class Settings:
     @property
     def everyone(self):
         return (MASTER, *self.hosts)
+
+    @property
+    def pairs(self):
+        """The pairs that it has a host of."""
+        return [pair for pair in PAIRS if self.only(pair).hosts]
 
     def only(self, pair):
         """The part of it that is a pair's; all of it, if none is named."""
@@ -120,20 +139,23 @@ class Settings:
 def from_environment(environment=os.environ):
     hosts = tuple(environment.get("LAB_HOSTS", CLUSTER_HOSTS).split())
     salt = environment.get("LAB_SALT", "3008")
+    init = environment.get("LAB_INIT", "systemd")
     settings = Settings(
         name=environment.get("LAB", "lab"),
         hosts=hosts,
         suite=environment.get("LAB_SUITE", "bookworm"),
-        init=environment.get("LAB_INIT", "systemd"),
+        init=init,
         salt=salt,
         minion_salt=environment.get("LAB_MINION_SALT", salt),
         next_salt=environment.get("LAB_NEXT_SALT", ""),
         disk=environment.get("LAB_DISK", "no"),
         bmc=environment.get("LAB_BMC", "no"),
+        cloudera=environment.get("LAB_CM") or ("7" if init == "systemd" else "5"),
     )
     _check_suites(settings)
     _one_of("LAB_INIT", settings.init, INITS)
     _check_look_alikes(settings)
+    check_cloudera(settings.cloudera, settings.init, "LAB_CM")
     _one_of("LAB_DISK", settings.disk, SWITCH)
     _one_of("LAB_BMC", settings.bmc, SWITCH)
     if settings.bmc == "yes" and any(len(host) > 13 for host in hosts):
@@ -164,6 +186,27 @@ def _check_look_alikes(settings):
     for suite in map(settings.suite_of, settings.hosts):
         if suite in LOOK_ALIKES and settings.init != "systemd":
             raise LabError(f"LAB_INIT={settings.init}: {suite} boots with systemd")
+
+
+def parse_cloudera(choice, where="version"):
+    """The version and the value of each of its switches, from words such as "6 pulls=Wants"."""
+    version, *words = choice.split() or [""]
+    _one_of(where, version, CLOUDERA)
+    known = CLOUDERA[version]
+    switches = {name: values[0] for name, values in known.items()}
+    for word in words:
+        name, _, value = word.partition("=")
+        if name not in known:
+            raise LabError(f"{where} {version} has no switch {name!r}; it has {', '.join(known)}")
+        _one_of(name, value, known[name])
+        switches[name] = value
+    return version, switches
+
+
+def check_cloudera(choice, init, where="version"):
+    version, _ = parse_cloudera(choice, where)
+    if version != "5" and init != "systemd":
+        raise LabError(f"LAB_INIT={init}: Cloudera Manager {version} needs systemd; take 5")
 
 
 def check_suite(suite):

@@ -10,16 +10,25 @@ anybody works with it: it has to show what the saved one showed.
 
 import functools
 import json
+import re
 import shutil
 import subprocess
 
-from . import hosts, inside, minions, orders, snapshots, waiting
+from . import cloudera, hosts, inside, minions, orders, snapshots, waiting
 from .disk import Base, service_of
-from .settings import LAB, LOOK_ALIKES, MASTER, MASTER_SUITE, LabError, UsageError, check_suite
+from .settings import (
+    LAB,
+    LOOK_ALIKES,
+    MASTER,
+    MASTER_SUITE,
+    PAIRS,
+    LabError,
+    UsageError,
+    check_suite,
+)
 
 STATES = ("bare", "prepared", "converged")
-ALONE = "cms"  # the pair that can do without the other one
-USAGE = f"restore {'|'.join(STATES)} [{ALONE}]"
+USAGE = f"restore {'|'.join(STATES)} [{'|'.join(PAIRS)}]"
 
 START_TIME = 600
 
@@ -47,8 +56,10 @@ LOOKS = {
 def put_back(lab, state="bare", pair=""):
     """Puts a lab back to a state, which is made first where nobody has made it. With ``pair`` that one is all
     that there is: the other's hosts are off, and neither pillar nor master knows of them."""
-    if state not in STATES or pair not in ("", ALONE):
+    if state not in STATES or pair not in ("", *PAIRS):
         raise UsageError(USAGE)
+    if pair and pair not in lab.pairs:
+        raise LabError(f"the lab {lab.name!r} has no host of the pair {pair}")
     snapshot, part = _snapshot(lab, state), lab.only(pair)
     name = f"{snapshot.path} {pair}"
     if _is_untouched(lab, name) and not _differences(_saved(snapshot, part), _look(part)):
@@ -61,11 +72,10 @@ def put_back(lab, state="bare", pair=""):
                 _save(lab, directory)
     _lay(lab, snapshot)
     gone = [host for host in lab.hosts if host not in part.hosts]
-    if gone:
-        _keep_to_cms(lab)
+    _keep_pillar_to(part)
     hosts.boot(part, part.everyone)
     if state != "converged":  # now, since a service that was just installed starts at the next boot
-        hosts.install_cloudera(part, part.hosts)
+        cloudera.install(part, part.hosts)
     _wake(part, snapshot)
     if gone:
         inside.run(lab, MASTER, minions.WARM, "salt-key", "--yes", f"--delete={','.join(gone)}")
@@ -140,6 +150,7 @@ def _make_bare(lab):
     for host in lab.everyone:
         orders.ask(lab, "reset", host)
     _serve(lab, LAB)
+    _keep_pillar_to(lab)
     hosts.boot(lab, lab.everyone)
     minions.wait_for(lab, lab.hosts)
     minions.sync(lab, lab.hosts)
@@ -152,14 +163,8 @@ def _make_prepared(lab):
 
 def _make_converged(lab):
     _make_bare(lab)
-    hosts.install_cloudera(lab, lab.hosts)
-    _salt(lab, "salt-run", "state.orch", "cmha.orchestrate", f"pillar={json.dumps(_only(lab))}")
-
-
-def _only(lab):
-    """The orchestration keeps to the pairs that the lab has hosts for."""
-    pairs = [pair for pair in ("cms", "mgmt") if f"{pair}1" in lab.hosts]
-    return {"cmha_only": {"pair": pairs[0]}} if len(pairs) == 1 else {}
+    cloudera.install(lab, lab.hosts)
+    _salt(lab, "salt-run", "state.orch", "cmha.orchestrate")
 
 
 def _salt(lab, *command):
@@ -194,14 +199,17 @@ def _lay(lab, snapshot):
     _serve(lab, snapshot.path)
 
 
-def cms_alone(site):
-    """The lab's pillar without the MGMT pair."""
-    return site[: site.index("    mgmt:")]
+def pair_alone(site, pair):
+    """The lab's pillar without the other pair."""
+    (other,) = set(PAIRS) - {pair}
+    return re.sub(rf"^    {other}:\n(?:      .*\n?)*", "", site, flags=re.MULTILINE)
 
 
-def _keep_to_cms(lab):
-    pillar = lab.directory / "pillar" / "cmha.sls"
-    pillar.write_text(cms_alone(pillar.read_text()))
+def _keep_pillar_to(lab):
+    """Where the lab has the hosts of one pair only, its pillar has no other."""
+    if len(lab.pairs) == 1:
+        pillar = lab.directory / "pillar" / "cmha.sls"
+        pillar.write_text(pair_alone(pillar.read_text(), *lab.pairs))
 
 
 def _serve(lab, origin):
@@ -211,6 +219,7 @@ def _serve(lab, origin):
         shutil.copytree(origin / tree, lab.directory / tree)
     shutil.rmtree(lab.shared, ignore_errors=True)
     lab.shared.mkdir()
+    lab.shared.chmod(0o777)  # the server and the roles don't run as root
 
 
 def _saved(snapshot, lab):

@@ -1,0 +1,57 @@
+"""Stands for Cloudera Manager Agent: its supervisord starts the roles, which go on when the agent stops.
+
+The real one learns from the server which roles to start. This one knows them, and needs no server.
+"""
+
+import contextlib
+import http.client
+import os
+import subprocess
+import sys
+import threading
+import time
+import xmlrpc.client
+
+import heart
+
+CONFIGURATION = "/usr/lib/cloudera-stand-in/supervisord.conf"
+SUPERVISOR = "http://127.0.0.1:19001/RPC2"
+HEARTBEAT_SECONDS = 5
+RETRY_SECONDS = 0.2
+
+
+def main(supervisord=None):
+    """``supervisord``: the program to start where none runs; without it, a unit has to."""
+    if os.environ.get("FAIL_START") == "yes":
+        sys.exit("cloudera-scm-agent: told to fail (/etc/default/cloudera-scm-agent)")
+
+    def begin():
+        if supervisord and not _start_roles():
+            subprocess.run(prepare_supervisor(supervisord), check=True)
+            while not _start_roles():  # so that a stop finds its pid file
+                time.sleep(RETRY_SECONDS)
+        threading.Thread(target=_keep_roles_started, daemon=True).start()
+
+    heart.live(
+        "cloudera-scm-agent", begin, heart.seconds("START_DELAY"), heart.seconds("STOP_DELAY")
+    )
+
+
+def prepare_supervisor(program, *options):
+    """Makes room for the supervisor's pid file; returns the command that starts it."""
+    os.makedirs("/run/cloudera-scm-agent/supervisor", exist_ok=True)
+    return [program, *options, "-c", CONFIGURATION]
+
+
+def _keep_roles_started():
+    while True:
+        time.sleep(HEARTBEAT_SECONDS if _start_roles() else RETRY_SECONDS)
+
+
+def _start_roles():
+    """Starts those that don't run; returns whether a supervisor took the order."""
+    with contextlib.suppress(OSError, http.client.HTTPException, xmlrpc.client.Error):
+        with xmlrpc.client.ServerProxy(SUPERVISOR) as proxy:
+            proxy.supervisor.startProcessGroup("cm", False)
+        return True
+    return False

@@ -1,0 +1,62 @@
+"""What the server answers on its ports for people."""
+
+import base64
+import re
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+
+PORT, TLS_PORT = 7180, 7183
+SETTINGS = Path("/etc/default/cloudera-scm-server")
+LOGIN = f"Basic {base64.b64encode(b'admin:admin').decode()}"
+FRONT = '<head><meta http-equiv="refresh" content="0;url=/cmf/"></head>\n'
+
+
+class Pages(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.wfile.write(self._send_head())
+
+    def do_HEAD(self):
+        self._send_head()
+
+    def log_message(self, *_):
+        pass
+
+    def _send_head(self):
+        status, text, headers = self._answer(_settings())
+        body = text.encode()
+        self.send_response(status)
+        for name, value in {"Content-Length": len(body), **headers}.items():
+            self.send_header(name, value)
+        self.end_headers()
+        return body
+
+    def _answer(self, settings):
+        is_tls = self.server.server_port == TLS_PORT
+        host = self.headers.get("Host", "localhost")
+        if settings["TLS"] != "no" and not is_tls:
+            name = settings["TLS_NAME"] or re.sub(r":\d+$", "", host)
+            return 302, "", {"Location": f"https://{name}:{TLS_PORT}{self.path}"}
+        path = self.path.partition("?")[0]
+        if settings["PAGES"] == "forbidden":
+            return 403, "Forbidden\n", {}
+        if path == "/":
+            return 200, FRONT, {"Content-Type": "text/html"}
+        if settings["PAGES"] == "broken":
+            return 500, "Server Error\n", {}
+        return self._page(path, f"{'https' if is_tls else 'http'}://{host}")
+
+    def _page(self, path, origin):
+        if path == "/cmf/login":
+            return 200, "<title>Login - Cloudera Manager</title>\n", {"Content-Type": "text/html"}
+        if path.startswith("/cmf"):
+            return 302, "", {"Location": f"{origin}/cmf/login"}
+        if path != "/api/version":
+            return 404, "Not Found\n", {}
+        if self.headers.get("Authorization") != LOGIN:
+            return 401, "", {"WWW-Authenticate": 'Basic realm="Cloudera Manager"'}
+        return 200, "v19", {"Content-Type": "text/plain"}
+
+
+def _settings():
+    """As they are now; of two lines the last one counts."""
+    return dict(re.findall(r"^(\w+)=(\S*)", SETTINGS.read_text(), re.MULTILINE))
