@@ -182,7 +182,7 @@ def switch_unit(name, on):
 
     Returns the last line that systemctl printed.
 
-    Source: systemd's ENVIRONMENT.md, ``$SYSTEMCTL_SKIP_SYSV``.
+    Source: systemd's "Known Environment Variables", ``$SYSTEMCTL_SKIP_SYSV``.
 
     CLI Example:
 

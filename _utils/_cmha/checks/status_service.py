@@ -68,7 +68,7 @@ def bad(pair, service, found, facts, survival):
             "stray-process",
             ERROR,
             f"something of {pair['resource']} is left on {node}: {fact['service']['text']}",
-            "end it there",
+            f"end it there: {how_to_stop(pair)}" if pair["role"] == "agent" else "end it there",
             host_of(pair, node),
         )
         for node, fact in facts.items()
@@ -146,15 +146,15 @@ def unwatched(pair, service, maintenance, facts):
 
 def how_to_stop(pair):
     """
-    The command by which a person stops the pair's service on a host, outside the cluster. The init script of
-    Cloudera's agent leaves the roles running that it has started.
+    The command by which a person stops the pair's service on a host, outside the cluster. The init script or
+    unit of Cloudera's agent leaves the roles running.
 
     pair
         See ``bad``.
     """
     if pair["role"] == "agent":
-        by_hand = f"service {pair['service']} stop"
-        return f"/usr/lib/ocf/resource.d/cm/agent stop (where that isn't yet: {by_hand})"
+        install = "if that file is missing, salt-call state.apply cmha installs it"
+        return f"/usr/lib/ocf/resource.d/cm/agent stop ({install})"
     return f"service {pair['service']} stop"
 
 

@@ -702,10 +702,14 @@ def test_of_two_that_run_the_later_one_is_to_be_stopped(judge, facts):
 def test_cloudera_agents_script_would_leave_the_roles_running(judge, facts):
     facts[CMS2].update(service=service(True))
     line = judge(facts, role="agent")["problems"][0]
-    assert (
-        "; stop it on cms2: /usr/lib/ocf/resource.d/cm/agent stop (where that isn't yet: serv"
-        in line
-    )
+    assert "; stop it on cms2: /usr/lib/ocf/resource.d/cm/agent stop (if that file is" in line
+    assert "service " not in line
+
+
+def test_roles_that_are_left_end_by_the_resource_agent(judge, facts):
+    facts[CMS2].update(service=service(None, LEFT, left=True))
+    (line,) = judge(facts, role="agent")["problems"]
+    assert "; end it there: /usr/lib/ocf/resource.d/cm/agent stop" in line
 
 
 HANGING = {**STOPPED, "hangs": ["pacemakerd hangs: it is stopped"], "service": service(True)}
