@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cib.configuration import *
+from _cmha.released.cib import *

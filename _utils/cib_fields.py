@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cib.fields import *
+from _cmha.released.cib_fields import *

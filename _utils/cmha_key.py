@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.corosync.authkey import *
+from _cmha.released.cmha_key import *

@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.master.client import *
+from _cmha.released.cmha_master import *

@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions.pair import *
+from _cmha.released.cmha_pair import *

@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.pillar.schema import *
+from _cmha.released.cmha_pillar import *

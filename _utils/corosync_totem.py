@@ -4,3 +4,4 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.corosync.totem import *
+from _cmha.released.corosync_totem import *

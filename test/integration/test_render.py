@@ -138,3 +138,22 @@ def test_alerts_are_deployed_or_taken_away(show, alerts, beacon, file):
     shown = show(with_("alerts", alerts))
     for (name, function), module in ((beacon, "minion_beacon"), (file, "file")):
         assert function in shown[name][module]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "{% from 'cmha/map.jinja' import cmha with context %}\nSTATE",
+        "{% extends 'cmha/step.jinja' %}{% block states %}\nSTATE{% endblock %}",
+    ],
+)
+def test_a_state_file_of_ones_own_gets_the_map(show, file_root, request, text):
+    state = (
+        "{{ cmha.pair }} on {{ cmha.node.name }} with Corosync {{ cmha.generation }}: test.nop\n"
+    )
+    own = file_root / f"own{len(text)}.sls"
+    own.write_text(text.replace("STATE", state))
+    request.addfinalizer(own.unlink)
+    assert list(show(SITE, own.stem)) == ["cms on cms1 with Corosync 3"]
+    if "step" in text:
+        assert "cmha:site" in only_error(show(with_("site", 7), own.stem))
