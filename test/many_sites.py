@@ -100,7 +100,7 @@ class Master:
         (self.directory / "master").write_text(json.dumps(config))
         files = self.directory / "pillar"
         files.mkdir()
-        (files / "top.sls").write_text("base:\n  '*':\n    - cmha\n")
+        (files / "top.sls").write_text("base:\n  's*':\n    - cmha\n")
         (files / "cmha.sls").write_text(json.dumps(pillar("{{ grains.id.split('-')[0] }}")))
 
     def _accept(self):
@@ -116,6 +116,18 @@ class Master:
             for minion in site.minions:
                 shutil.copy(keys / "minion.pub", accepted / minion)
                 self.keep(cache, minion, site.pillar)
+
+    @contextlib.contextmanager
+    def dead_keys(self, number):
+        """Meanwhile the master has accepted keys of hosts that are gone, and has cached nothing of them."""
+        keys = [Path(self.opts["pki_dir"], "minions", f"gone-{each}") for each in range(number)]
+        for key in keys:
+            shutil.copy(self.directory / "minions-keys/minion.pub", key)
+        try:
+            yield
+        finally:
+            for key in keys:
+                key.unlink()
 
     @staticmethod
     def keep(cache, minion, pillar):

@@ -13,11 +13,14 @@ The minions have the same processors as the master. "ratio" is by the seconds of
 
 First all pairs are bare; then there is nothing to do; then come status and cmha.sites ("find"). A last line
 gives the growth: the power of the number of sites by which a figure grows (0 not at all, 1 as the number
-itself). To bench.json (or $CMHA_BENCH) goes ``sites``.
+itself). Then, at the first number of sites, status beside 100 accepted keys of hosts that are gone, against
+status without them: of one site by its name, and of all (medians). To bench.json (or $CMHA_BENCH) go
+``sites`` and ``dead_keys``.
 """
 
 import math
 import os
+import statistics
 import sys
 import tempfile
 
@@ -25,6 +28,8 @@ import figures
 from many_sites import Master, Site
 
 ORCHESTRATE = ("state.orch", "cmha.orchestrate")
+DEAD_KEYS = 100
+RUNS = 5
 
 
 def measured(number, quick):
@@ -41,6 +46,31 @@ def measured(number, quick):
         looks = {"status": master.cost("cmha.status"), "find": master.cost("cmha.sites")}
         looks["status"]["hosts"] /= looks["status"]["jobs"]  # one for each role, side by side
         return {"first": first, "nothing": again, **looks}
+
+
+def with_dead_keys(number, quick):
+    """For each way to ask for status, a row: its seconds with dead keys, and without. The runs alternate."""
+    sites = [Site(each) for each in range(number)]
+    commands = {"one site": ("cmha.status", "site=s0000"), "all sites": ("cmha.status",)}
+    rows = {}
+    with (
+        tempfile.TemporaryDirectory(prefix="cmha-bench-sites-") as directory,
+        Master(directory, sites, quick) as master,
+    ):
+        master.cost(*ORCHESTRATE)
+        for what, command in commands.items():
+            print(f"{DEAD_KEYS} dead keys: status of {what}", file=sys.stderr)
+            without, beside = [], []
+            for _ in range(RUNS):
+                without.append(master.cost(*command)["seconds"])
+                with master.dead_keys(DEAD_KEYS):
+                    beside.append(master.cost(*command)["seconds"])
+            usual = statistics.median(without)
+            rows[what] = {
+                **figures.row(statistics.median(beside), "no dead keys", usual),
+                "first_ratio": round(beside[0] / usual, 2),
+            }
+    return rows
 
 
 def growth(rows, what, key):
@@ -84,7 +114,14 @@ def main():
         for number, row in rows.items():
             print(f"{number:10}" + "".join(f"{row[what][each]:14}" for each in COLUMNS))
         print(f"{'growth':10}" + "".join(f"{growth(rows, what, each):14.2f}" for each in COLUMNS))
-    figures.keep(sites={number: _kept(row, quick) for number, row in rows.items()})
+    dead_keys = with_dead_keys(numbers[0], quick)
+    print(f"\n{f'{DEAD_KEYS} dead keys':24}{'seconds':>14}{'ratio':>14}{'first_ratio':>14}")
+    for what, row in dead_keys.items():
+        cells = (row[each] for each in ("seconds", "ratio", "first_ratio"))
+        print(f"{f'status of {what}':24}" + "".join(f"{each:14}" for each in cells))
+    figures.keep(
+        sites={number: _kept(row, quick) for number, row in rows.items()}, dead_keys=dead_keys
+    )
 
 
 def _kept(row, quick):

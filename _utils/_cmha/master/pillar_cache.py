@@ -11,7 +11,9 @@ import threading
 
 import salt.utils.data
 
-from _cmha.master.client import ask
+from _cmha.checks import host_state
+from _cmha.master import unrelated_minions
+from _cmha.master.client import HostError, ask
 from _cmha.pillar import render_errors as pillar_faults
 from _cmha.pillar.site_list import is_meant
 from _cmha.util import salt_internals
@@ -31,8 +33,9 @@ def read(opts, also=(), only=None, doubted=None):
     also
         Ids of those others.
     only
-        Names of sites: minions that this master knows at others are left out. What it knows may be old, so
-        a reading that misses something has to be done again without. The default is all.
+        Names of sites: only the minions that this master knows there are read, and the nodes that these
+        name. What it knows may be old, so a reading that misses something has to be done again without. The
+        default is all.
     doubted
         Ids of minions whose pillar may be another one than this master has kept. The default is all.
 
@@ -47,14 +50,19 @@ def read(opts, also=(), only=None, doubted=None):
         for minion, pillar in kept.items()
         if _may_be_cmhas(pillar) and _may_be_meant(pillar, only)
     }
+    uncached = {minion for minion in candidates if kept[minion] is None}
+    if doubted is not None:
+        candidates -= unrelated_minions.among(opts, uncached)
     wanted = {*candidates, *also}
     guessed = set() if doubted is None else _held(kept, wanted - set(doubted))
     fresh = compiled(opts, wanted - guessed)
     strange = [] if only else _strange(opts, fresh, kept, any_found=bool(guessed))
+    absent = set()
     if strange:
         # it may need their grains, which come with the question for their pillar
-        ask(opts, strange, "saltutil.refresh_pillar", wait=True)
-        fresh.update(compiled(opts, strange))
+        answers = ask(opts, strange, "saltutil.refresh_pillar", wait=True)
+        absent = {minion for minion, answer in answers.items() if _is_absent(answer)}
+        fresh.update(compiled(opts, set(strange) - absent))
     found = {**fresh, **{minion: kept[minion] for minion in guessed}}
     # a site's new host, whose pillar was kept before it had one of cmha's
     sites = [pillar.get("cmha") for pillar in found.values()]
@@ -72,6 +80,11 @@ def read(opts, also=(), only=None, doubted=None):
         if minion not in pillars and pillar.get("_errors")
     }
     if pillars:
+        unrelated_minions.update(
+            opts,
+            unrelated=(uncached & fresh.keys()) - pillars.keys() - (unread.keys() - absent),
+            related={minion for minion in pillars if kept[minion] is None},
+        )
         # of a minion that is gone, and of one that was never cmha's, nobody has to hear
         others = {*strange, *(minion for minion in fresh if _is_broken(kept.get(minion)))}
         others.difference_update(named(pillars.values()))
@@ -118,6 +131,10 @@ def named(sites):
     for site in sites:
         for pair in mapping(mapping(site).get("pairs")).values():
             yield from mapping(mapping(pair).get("nodes"))
+
+
+def _is_absent(answer):
+    return isinstance(answer, HostError) and answer.state in (host_state.SILENT, host_state.NO_KEY)
 
 
 def _error(pillar):
@@ -240,7 +257,9 @@ def _kept_by_environment(opts, minions):
 def _may_be_meant(pillar, only):
     cmha = (pillar or {}).get("cmha")
     site = cmha.get("site") if isinstance(cmha, dict) else None
-    return site is None or is_meant(str(site), only)
+    if site is None:
+        return not only or cmha is not None
+    return is_meant(str(site), only)
 
 
 def _may_be_cmhas(pillar):

@@ -7,6 +7,7 @@ import threading
 
 import pytest
 import salt.cache
+import salt.config
 from pillars import REMOVED, SITE, site_like, with_
 from sites_at_master import DEVICE, GOOD, HOSTS, facts, of, west
 
@@ -721,7 +722,7 @@ class Pillar:
 
 
 @pytest.fixture
-def pillars_at(monkeypatch):
+def pillars_at(monkeypatch, tmp_path):
     """Reads pillars where a master has kept some; and the minions whose pillar it compiles, or asks for."""
 
     def read(kept, now, **how):
@@ -731,9 +732,10 @@ def pillars_at(monkeypatch):
             cmha_pillars, "_compile", lambda opts, minion: compiled.append(minion) or now[minion]
         )
         monkeypatch.setattr(
-            cmha_pillars, "ask", lambda opts, minions, *_, **__: refreshed.extend(minions)
+            cmha_pillars, "ask", lambda opts, minions, *_, **__: refreshed.extend(minions) or {}
         )
-        found, _, _ = cmha_pillars.read({"minion_data_cache": True}, **how)
+        opts = {**salt.config.master_config(None), "cachedir": str(tmp_path)}
+        found, _, _ = cmha_pillars.read(opts, **how)
         return found, compiled, refreshed
 
     return read
