@@ -28,11 +28,12 @@ cmha corosync state directory:
       - file: cmha corosync.conf
 {% endif %}
 {% if salt['file.directory_exists'](cmha.corosync.logging.logfile | default('')) %}
+{% set reason = 'pillar cmha:…:corosync:logging:logfile: ' ~ cmha.corosync.logging.logfile ~ ' is a directory on '
+    ~ cmha.node.id ~ '; name a file' %}
 cmha log file is a directory:
   test.fail_without_changes:
-    - name: {{ data(cmha.corosync.logging.logfile) }}
-    - comment: {{ data(('pillar cmha:…:corosync:logging:logfile: ' ~ cmha.corosync.logging.logfile ~ ' is a directory on '
-        ~ cmha.node.id ~ '; name a file')) }}
+    - name: {{ data(reason if opts.test else cmha.corosync.logging.logfile) }}
+    - comment: {{ data(reason) }}
     - require_in:
       - file: cmha corosync.conf
 {% endif %}

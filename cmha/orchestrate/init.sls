@@ -24,9 +24,14 @@
 {% set found = salt['saltutil.runner']('cmha.orchestration', kwarg=asked_for, saltenv=saltenv) %}
 {% endif %}
 {% if found is not mapping %}
+{% set reason = 'nothing was done; salt-run cmha.preflight may say more: ' ~ found %}
 cmha.orchestration failed at this master:
   test.fail_without_changes:
-    - comment: {{ data('nothing was done; salt-run cmha.preflight may say more: ' ~ found) }}
+    - comment: {{ data(reason) }}
+{#  In a test run Salt replaces the comment. #}
+{% if opts['test'] %}
+    - name: {{ data(reason) }}
+{% endif %}
 {% else %}
 {{ data(found.high) }}
 {% endif %}

@@ -18,7 +18,7 @@ SYNCED_HERE = ("saltutil.sync_utils", "saltutil.sync_states", "saltutil.sync_out
 def render(formula):
     """The states that the master gets when the runner answers so."""
 
-    def render(found, pillar=None, **setting):
+    def render(found, pillar=None, test=False, **setting):
         environment = jinja2.Environment(
             loader=jinja2.FileSystemLoader(formula), extensions=["jinja2.ext.do"], **setting
         )
@@ -44,7 +44,7 @@ def render(formula):
         given = {
             "salt": functions,
             "saltenv": "prod",
-            "opts": {"pillarenv": "dev", "extension_modules": "/extmods"},
+            "opts": {"pillarenv": "dev", "extension_modules": "/extmods", "test": test},
             "pillar": pillar or {"x": 1},
         }
         return salt.utils.yaml.safe_load(template.render(given)) or {}
@@ -97,6 +97,13 @@ def test_a_runner_that_fails_is_one_failing_state(render, said):
     ((function, (comment,)),) = states["cmha.orchestration failed at this master"].items()
     assert function == "test.fail_without_changes"
     assert comment == {"comment": f"nothing was done; salt-run cmha.preflight may say more: {said}"}
+
+
+def test_a_test_run_has_the_reason_in_the_states_name(render):
+    """Salt replaces the comment there."""
+    (state,) = render("KeyError: 1", test=True).values()
+    reason = "nothing was done; salt-run cmha.preflight may say more: KeyError: 1"
+    assert {"name": reason} in state["test.fail_without_changes"]
 
 
 def pair(
