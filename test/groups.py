@@ -25,7 +25,7 @@ GROUPS = {
     "day-two": _lab("5_failover", "5_rejoin", "5_look", "5_masterless"),
     "cloudera": _lab("cloudera_*"),
     "delivery": _lab("delivery"),
-    "lab": _lab("0_lab"),
+    "lab": _lab("0_*"),
     "orchestration": _lab("[123]_*"),
     "cib": _lab("4_cib"),
     "changes": _lab("5_*"),

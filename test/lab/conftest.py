@@ -14,7 +14,6 @@ import activity
 import evidence
 import pytest
 import times
-import turns
 from cmhalab import hosts as hosts_of
 from cmhalab import inside, minions, orders, settings, states
 from cmhalab.minions import WARM
@@ -23,7 +22,6 @@ from cmhalab.minions import WARM
 pytest.register_assert_rewrite("day_two", "guide")
 
 HERE = Path(__file__).parent
-begun = set()  # the files of this process
 CMS = ["cms1", "cms2"]
 MGMT = ["mgmt1", "mgmt2"]
 HOSTS = CMS + MGMT
@@ -327,15 +325,6 @@ def lab(standing, request):
     yield standing
     if "CMHA_LAB" not in os.environ:
         standing.switch_off()
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_runtest_setup(item):
-    """A file that was begun is ended; another one isn't begun when it is too late."""
-    file = times.file_of(item.nodeid)
-    if file not in begun and turns.is_too_late():
-        pytest.skip("no time was left (CMHA_UNTIL) for this file")
-    begun.add(file)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -1,9 +1,6 @@
 """`make demo FENCING=1`, as somebody runs it who has just cloned this."""
 
-import turns
 from conftest import booted, own_name
-
-pytestmark = turns.only("demo")
 
 
 def test_the_demo_shows_a_host_that_is_fenced():

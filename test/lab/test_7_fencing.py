@@ -6,7 +6,6 @@ import re
 import clock
 import pytest
 import recipes
-import turns
 import yaml
 from cmhalab import fencing, hosts, settings, waiting
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
@@ -28,8 +27,6 @@ from day_two import (
     status,
 )
 from guide import wait_for
-
-pytestmark = turns.only("fencing")
 
 SECRET = re.compile(r"passw|passphrase|secret|key|token|cookie|community|credential", re.IGNORECASE)
 

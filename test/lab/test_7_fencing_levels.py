@@ -4,7 +4,6 @@ tests tell one story, in their order."""
 import re
 
 import pytest
-import turns
 from cmhalab import orders, settings, waiting
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
 from cmhalab.settings import BMC_USER
@@ -22,8 +21,6 @@ from day_two import (
     served,
     status,
 )
-
-pytestmark = turns.only("fencing levels")
 
 SITE = "/srv/pillar/cmha.sls"
 WRONG = "not that word"

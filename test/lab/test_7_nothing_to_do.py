@@ -2,7 +2,6 @@
 seen, and mended by the next orchestration. Each state of the formula in turn, as the hosts list them."""
 
 import pytest
-import turns
 from cmhalab import fencing, settings
 from conftest import CMS, MGMT, booted_pair
 from day_two import (
@@ -19,7 +18,7 @@ from guide import wait_for
 from _cmha.actions import steps as cmha_steps
 from _cmha.pacemaker.values import PLACE_OF_PASSWORDS
 
-pytestmark = [pytest.mark.lab(begins="converged"), turns.only("sites")]
+pytestmark = pytest.mark.lab(begins="converged")
 
 PAIRS = {
     "cms": {"cluster_name": "cmf", "resource": "cloudera-scm-server", "hosts": CMS},

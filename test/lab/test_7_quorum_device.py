@@ -1,12 +1,11 @@
 """A third host decides which half of a cut pair goes on. The tests tell one story, in their order."""
 
 import pytest
-import turns
 from conftest import CMS
 from day_two import WITH_DEVICE, WITHOUT_DEVICE, at_rest, configuration
 from guide import wait_for
 
-pytestmark = [pytest.mark.lab(begins="converged"), turns.only("quorum device")]
+pytestmark = pytest.mark.lab(begins="converged")
 
 SERVER = "cloudera-scm-server"
 OFTEN = "properties: {dc-deadtime: 2s}"

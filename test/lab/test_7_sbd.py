@@ -5,7 +5,6 @@ import os
 import re
 
 import pytest
-import turns
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from cmhalab.shared_disk import SharedDisk
 from conftest import CMS, booted_pair
@@ -24,8 +23,6 @@ from day_two import (
     status,
 )
 from guide import wait_for
-
-pytestmark = turns.only("sbd")
 
 SITE = "/srv/pillar/cmha.sls"
 

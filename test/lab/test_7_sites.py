@@ -1,11 +1,8 @@
 """Three sites at once, one of which loses a host in the middle. The tests tell one story, in their order."""
 
 import pytest
-import turns
 from conftest import booted, own_name
 from day_two import lost_in_its_installation
-
-pytestmark = turns.only("sites")
 
 SITES = {"east": ("cms1", "cms2"), "north": ("cms3", "cms4"), "west": ("cms5", "cms6")}
 HOSTS = [host for hosts in SITES.values() for host in hosts]

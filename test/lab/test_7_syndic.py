@@ -4,12 +4,9 @@ of Salt 3008.4 hangs at its own first event. The tests tell one story, in their 
 import json
 
 import pytest
-import turns
 from conftest import CMS, booted_pair, changed_ids
 from day_two import active_node, it_is_good, peer, served
 from guide import wait_for
-
-pytestmark = turns.only("elsewhere")
 
 ABOVE = "--config-dir=/etc/salt/above"
 

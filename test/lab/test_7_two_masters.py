@@ -1,10 +1,9 @@
 """Two masters of the same minions, as Salt has it: with one key. The tests tell one story, in their order."""
 
 import pytest
-import turns
 from conftest import CMS, HOSTS
 
-pytestmark = [pytest.mark.lab(begins="converged"), turns.only("sites")]
+pytestmark = pytest.mark.lab(begins="converged")
 
 SERVER = "cloudera-scm-server"
 PLACE = "/etc/salt/second"

@@ -4,13 +4,10 @@ that. There is no watchdog here; SBD does it itself, as it does beside one. The 
 import re
 
 import pytest
-import turns
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from conftest import CMS, booted_pair
 from day_two import PAGE, active_node, back, it_is_good, orchestrated, peer, status
 from guide import wait_for
-
-pytestmark = turns.only("watchdogs")
 
 DEVICE = """cluster_name: cmf
       qnetd: master

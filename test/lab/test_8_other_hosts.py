@@ -2,10 +2,9 @@
 have neither crmsh nor pcs. The tests tell one story, in their order."""
 
 import pytest
-import turns
 from conftest import CMS
 
-pytestmark = [pytest.mark.lab(begins="converged"), turns.only("other hosts")]
+pytestmark = pytest.mark.lab(begins="converged")
 
 SERVER = "cloudera-scm-server"
 LSB, SYSTEMD = f"lsb:{SERVER}", f"systemd:{SERVER}"

@@ -2,11 +2,10 @@
 order; the host that goes down is cms2, and the service stays on cms1."""
 
 import pytest
-import turns
 from conftest import CMS
 from guide import wait_for
 
-pytestmark = [pytest.mark.lab(begins="converged cms"), turns.only("boot")]
+pytestmark = pytest.mark.lab(begins="converged cms")
 
 DAEMONS = ("corosync", "pacemaker")
 

@@ -4,10 +4,7 @@ import os
 import subprocess
 
 import pytest
-import turns
 from conftest import HERE, own_name
-
-pytestmark = turns.only("elsewhere")
 
 # what a person types there; the lab ends with the machine's first process
 STORY = """

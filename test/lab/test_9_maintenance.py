@@ -4,12 +4,11 @@ import re
 from functools import partial
 
 import pytest
-import turns
 from cmhalab.settings import FORMULA
 from conftest import CMS
 from day_two import SERVER, active_node, it_is_good, peer, served, status
 
-pytestmark = [turns.only("upgrade"), pytest.mark.lab(begins="converged cms")]
+pytestmark = pytest.mark.lab(begins="converged cms")
 
 PAGE = (FORMULA / "docs/operations.md").read_text()
 

@@ -2,11 +2,8 @@
 tell one story, in their order."""
 
 import pytest
-import turns
 from conftest import CMS, booted_pair
 from day_two import SERVER, active_node, served, status
-
-pytestmark = turns.only("mixed")
 
 OLD, NEW = CMS
 STAYS = (

@@ -1,17 +1,14 @@
-"""A running pair gets a newer Salt, and a newer cmha: docs/operations.md. What is on the hosts stays valid, and
-nothing of the service is touched. The tests of each lab tell one story, in their order."""
+"""A running pair gets a newer Salt, and a newer cmha: docs/operations.md. What is on the hosts stays valid,
+and nothing of the service is touched. The tests of each lab tell one story, in their order."""
 
 import subprocess
 from contextlib import contextmanager
 
 import pytest
-import turns
 from cmhalab import settings
 from cmhalab.settings import FORMULA, FORMULA_ON_MASTER, FORMULAS_CODE
 from conftest import CMS, booted_pair
 from day_two import active_node, it_is_good, orchestrated, peer
-
-pytestmark = turns.only("next")
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
 OLDER_CMHA = "1466c64"  # landed on 2026-12-20; a release as soon as there is one

@@ -1,13 +1,12 @@
 """The whole orchestration on the platforms that boot here and that no other test boots, each in a lab of its
 own: other releases of Debian with their Corosync, Pacemaker and Python, an init that isn't systemd, and hosts
-that look like RHEL, SLES and Ubuntu (look-alikes/). They take turns.
+that look like RHEL, SLES and Ubuntu (look-alikes/).
 """
 
 import json
 from dataclasses import dataclass
 
 import pytest
-import turns
 import yaml
 from cmhalab.settings import LOOK_ALIKES
 from conftest import CMS, HERE, HOSTS, booted
@@ -77,7 +76,7 @@ PLATFORMS = {
 }
 
 
-@pytest.fixture(scope="module", params=turns.chosen(PLATFORMS))
+@pytest.fixture(scope="module", params=PLATFORMS)
 def name(request):
     return request.param
 

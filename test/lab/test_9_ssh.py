@@ -4,12 +4,11 @@ tests tell one story, in their order."""
 import json
 
 import pytest
-import turns
 from conftest import CMS, by_id, changed_ids
 from day_two import ALERT, SERVER, active_node, configuration, served
 from guide import wait_for
 
-pytestmark = [pytest.mark.lab(begins="bare cms"), turns.only("elsewhere")]
+pytestmark = pytest.mark.lab(begins="bare cms")
 
 SITE = "/srv/pillar/cmha.sls"
 KEY = "/root/.ssh/id_ed25519"

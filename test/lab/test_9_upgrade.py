@@ -4,11 +4,8 @@ tell one story, in their order."""
 import re
 
 import pytest
-import turns
 from conftest import CMS, booted_pair
 from day_two import active_node, peer, status
-
-pytestmark = turns.only("upgrade")
 
 SITE = "site: lab"
 MEANWHILE = f"{SITE}\n  preflight: {{ignore: [versions]}}"
