@@ -15,6 +15,17 @@ import sys
 import threading
 from collections.abc import Iterator
 
+# Salt shows this as the reason why a module or the runner isn't available. So this file and the runner keep
+# to the syntax of Python 3.6, under which SLES 15 runs its own Salt.
+OLDEST_PYTHON = (3, 9)
+if sys.version_info < OLDEST_PYTHON:
+    raise ImportError(
+        "this Salt runs under Python {}.{}, and cmha needs {}.{} or later; install Salt 3006 or later from "
+        "the Salt Project's packages, which bring their own Python".format(
+            *sys.version_info[:2], *OLDEST_PYTHON
+        )
+    )
+
 # The open files of the sites that this process has locked, by path. A package imported anew would not
 # know them, and would wait for its own process.
 open_locks: dict[str, int] = {}

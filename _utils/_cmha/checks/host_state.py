@@ -12,6 +12,7 @@ from _cmha.util.findings import Finding
 SILENT, SEEN, OFF, ALONE = "silent", "seen by its peer", "off", "silent as its peer"
 NO_KEY, NO_MASTER, LATE = "no key", "no master", "late"
 ERROR, WITHOUT_MODULES, ANOTHER_VERSION = "error", "without modules", "another version"
+OLD_PYTHON = "old Python"
 
 # Text and advice are templates
 _FINDINGS = {
@@ -72,6 +73,12 @@ _FINDINGS = {
         findings.ERROR,
         "{host} answers {function} as another version of cmha does: {said}",
         "run salt {host} saltutil.sync_all, then try again",
+    ),
+    OLD_PYTHON: Finding(
+        "python-too-old",
+        findings.ERROR,
+        "{host} runs Salt under Python {python}, and cmha needs {needed} or later",
+        "install Salt 3006 or later there from the Salt Project's packages, which bring their own Python",
     ),
 }
 

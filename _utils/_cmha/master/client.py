@@ -2,18 +2,14 @@
 What the master asks of hosts, by Salt jobs.
 """
 
-import contextlib
 import functools
 import re
 import socket
-import threading
 import time
 
-import salt.client
-import salt.key
-import salt.loader.lazy
 from salt.exceptions import SaltException
 
+from _cmha import OLDEST_PYTHON
 from _cmha.checks import host_state as cmha_presence
 from _cmha.master import answers as cmha_answers
 from _cmha.master import batching as cmha_together
@@ -21,7 +17,7 @@ from _cmha.master import bus as cmha_bus
 from _cmha.master import older_hosts
 from _cmha.master import progress as cmha_progress
 from _cmha.util import code_digest as cmha_code
-from _cmha.util import printable, state_returns
+from _cmha.util import printable, salt_internals, state_returns
 from _cmha.util.findings import ERROR, Finding, from_line, join, only_host
 
 # How Salt says that a function has been called with arguments that it doesn't have
@@ -56,8 +52,6 @@ _LONGEST_LOOK = {
 }
 # or that only tests states, or takes modules in
 _LONGEST_WITHOUT_CHANGE = 300
-
-_ONE_AT_A_TIME = threading.Lock()
 
 # Seconds for which a salt-master may listen nowhere that is about to start
 _RESTARTS = 30
@@ -177,7 +171,7 @@ class Master:
         except SaltException as error:
             return {host: _not_asked(host, error) for host in hosts}
         answers = {host: _answer(host, function, returned.get(host)) for host in hosts}
-        return {**answers, **self._without_key(answers)}
+        return {**answers, **self._without_key(answers), **self._with_old_python(answers)}
 
     def _returned(self, hosts, function, arguments, **how):
         """The full returns by host; by a job for all who ask the same side by side."""
@@ -199,7 +193,7 @@ class Master:
         # to name who is silent, Salt would read all its keys after each job
         how = self._patient(max(len(hosts), 2 * sites), expect_minions=False, **how)
         left = set(hosts)
-        with _client(self.opts) as client:
+        with salt_internals.local_client(self.opts) as client:
             cmha_bus.Listener(client, hosts, self._timeout(how), cmha_together.given_up)
             for returned in client.cmd_cli(hosts, function, arguments, tgt_type="list", **how):
                 for host, each in (returned or {}).items():
@@ -244,8 +238,20 @@ class Master:
         silent = [host for host, each in answers.items() if is_silent(each)]
         if not silent:
             return {}
-        accepted = salt.key.get_key(self.opts).list_status("accepted")["minions"]
-        return {host: _error(cmha_presence.NO_KEY, host) for host in set(silent) - set(accepted)}
+        accepted = salt_internals.accepted_minions(self.opts)
+        return {host: _error(cmha_presence.NO_KEY, host) for host in set(silent) - accepted}
+
+    def _with_old_python(self, answers):
+        """Hosts that have no answer since their Python can't load cmha's modules."""
+        needed = ".".join(map(str, OLDEST_PYTHON))
+        errors = {}
+        for host, answer in answers.items():
+            if isinstance(answer, HostError) and not is_silent(answer):
+                python = salt_internals.cached_python_version(self.opts, host)
+                if python and python < OLDEST_PYTHON:
+                    words = {"python": ".".join(map(str, python)), "needed": needed}
+                    errors[host] = _error(cmha_presence.OLD_PYTHON, host, **words)
+        return errors
 
     def need(self, hosts, function, *arguments, **options):
         """The answers by host; raises the first HostError. A host that doesn't know the function, since the
@@ -286,24 +292,6 @@ class Master:
 
     def printed(self, line):
         return cmha_progress.printed(self.opts, line, at_once=False)
-
-
-@contextlib.contextmanager
-def _client(opts):
-    """Salt's client. At its end it would take away what all loaders of this process have loaded, and a thread
-    that loads a module at that moment would fail."""
-    # One after the other, the first job is out sooner. And what the client loads at its first answer, Salt
-    # 3006 can't load by two threads.
-    with _ONE_AT_A_TIME:
-        client = salt.client.get_local_client(mopts=opts)
-        client.returners.get(f"{opts.get('master_job_cache')}.get_load")
-    with client:
-        try:
-            yield client
-        finally:
-            for kind, held in list(vars(client).items()):
-                if isinstance(held, salt.loader.lazy.LazyLoader):
-                    setattr(client, kind, {})
 
 
 def _refuses(host, port):
@@ -398,7 +386,7 @@ def fitness(opts, hosts, ours, sls=None, longest=None):
     with master.printed("preflight"):
         # in one job: a pair's hosts try at the same time whether they hear each other
         answers = master.ask(hosts, *question)
-        there = [host for host, each in answers.items() if not is_silent(each)]
+        there = [host for host, each in answers.items() if _can_take_modules(each)]
         if any(_code(answers[host]) != ours for host in there):
             late = master.sync(there)
             answers.update({host: _answer(host, question[0], cmha_together.LATE) for host in late})
@@ -434,6 +422,11 @@ def is_late(answer):
         See ``is_silent``.
     """
     return isinstance(answer, HostError) and answer.state == cmha_presence.LATE
+
+
+def _can_take_modules(answer):
+    has_old_python = isinstance(answer, HostError) and answer.state == cmha_presence.OLD_PYTHON
+    return not is_silent(answer) and not has_old_python
 
 
 def _lacks_modules(answer):

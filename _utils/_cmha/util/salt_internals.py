@@ -145,6 +145,15 @@ def cached_grains(opts: Opts, minion: str) -> dict[str, Any] | None:
     return grains
 
 
+def cached_python_version(opts: Opts, minion: str) -> tuple[int, int] | None:
+    """Major and minor version of the Python that runs a minion's Salt, if the master has its grains."""
+    try:
+        major, minor = (cached_grains(opts, minion) or {})["pythonversion"][:2]
+        return int(major), int(minor)
+    except (KeyError, TypeError, ValueError):
+        return None
+
+
 def cached_pillars(opts: Opts) -> dict[str, Pillar]:
     """For each accepted minion its pillar in the master's cache, or an empty one."""
     return dict(_minion_cache(opts, "*", "glob").get_minion_pillar())

@@ -544,7 +544,9 @@ def test_a_look_that_does_not_end_is_not_waited_for(master, monkeypatch):
 
     client = SimpleNamespace(cmd_cli=cmd_cli, returners={})
     monkeypatch.setitem(master._LONGEST_LOOK, "cmha_host.digest", 0.05)
-    monkeypatch.setattr(master, "_client", lambda opts: contextlib.nullcontext(client))
+    monkeypatch.setattr(
+        master.salt_internals, "local_client", lambda opts: contextlib.nullcontext(client)
+    )
     monkeypatch.setattr(master.Master, "_without_key", lambda *_: {})
     answers = master.ask({}, ["h1", "h2"], "cmha_host.digest")
     over.set()
