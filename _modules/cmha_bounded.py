@@ -131,8 +131,8 @@ def _of_itself(command, find):
 def _kept():
     try:
         with salt.utils.files.fopen(os.path.join(__opts__["cachedir"], _KEPT)) as file:
-            return json.load(file)
-    except (OSError, ValueError):
+            return {name: [str(out), str(error)] for name, (out, error) in json.load(file).items()}
+    except (OSError, ValueError, TypeError, AttributeError):
         return {}
 
 

@@ -9,6 +9,7 @@ time has what was there before, until it ends. It is known by its process id and
 
 import contextlib
 import json
+import logging
 import os
 
 import salt.utils.files
@@ -22,6 +23,10 @@ from _cmha.util import private_file
 _PLACE = "/var/run"
 _PROC = "/proc"
 _MODE = 0o400
+# Of a note's form; ca57d25 and 067bcce wrote the same keys without it
+_VERSION = 1
+
+log = logging.getLogger(__name__)
 
 
 def __virtual__():
@@ -49,7 +54,7 @@ def note(what, daemon, now):
     running = _processes(daemon)
     # with the same process as at the last change, what it has is noted already
     if running and not running & _noted(what)["processes"]:
-        noted = {"processes": sorted(running), "digest": now}
+        noted = {"version": _VERSION, "processes": sorted(running), "digest": now}
         private_file.put(_file(what), json.dumps(noted).encode(), _MODE)
 
 
@@ -78,9 +83,16 @@ def _noted(what):
     try:
         with salt.utils.files.fopen(_file(what)) as file:
             noted = json.load(file)
-    except (FileNotFoundError, ValueError):
-        return {"processes": set(), "digest": None}
-    return {**noted, "processes": set(noted["processes"])}
+        return {"processes": set(noted["processes"]), "digest": noted.get("digest")}
+    except FileNotFoundError:
+        pass
+    except (ValueError, KeyError, TypeError):
+        log.warning(
+            "%s is no note that cmha can read, so the daemon that runs counts as started with today's %s; "
+            "restart the daemon if that has changed, and remove the note",
+            *(_file(what), what),
+        )
+    return {"processes": set(), "digest": None}
 
 
 def _processes(daemon):

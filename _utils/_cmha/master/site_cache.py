@@ -16,6 +16,12 @@ from salt.exceptions import SaltException
 from _cmha.pillar import site_list as cmha_sites
 
 _BANK = "cmha/sites"
+# Of an entry's form; 067bcce wrote none. A new key of a pair needs no new version: it has a default.
+_VERSION = 1
+# Without these nobody can look at a pair
+_NEEDED = {"pair", "role", "cluster_name", "nodes", "resource", "service", "port", "timeouts"}
+# For an entry that was written before a key was known; every other key is None there
+_DEFAULTS = {"start_on_boot": "never", "leaves_off": (), "ignored": ()}
 
 log = logging.getLogger(__name__)
 
@@ -37,7 +43,8 @@ def remember(opts, sites):
     for site in sites:
         # who may not write there, or has no room, can look all the same
         with _logged():
-            cache.store(_BANK, _key(site["site"]), {"at": int(time.time()), "site": site})
+            entry = {"version": _VERSION, "at": int(time.time()), "site": site}
+            cache.store(_BANK, _key(site["site"]), entry)
 
 
 def recall(opts):
@@ -52,9 +59,17 @@ def recall(opts):
     cache, found = salt.cache.factory(opts), {}
     with _logged():
         for key in cache.list(_BANK):
-            kept = cache.fetch(_BANK, key)
+            kept = None
+            with _logged():
+                kept = cache.fetch(_BANK, key)
             if _is_whole(kept):
-                found[kept["site"]["site"]] = kept
+                found[kept["site"]["site"]] = _completed(kept)
+            else:
+                log.warning(
+                    "the master's cache of the site %s can't be read, so cmha knows that site only while "
+                    "its pillar is right; salt-run cache.flush %s key=%s removes the entry",
+                    *(urllib.parse.unquote(key), _BANK, key),
+                )
     return found
 
 
@@ -84,6 +99,12 @@ def _logged():
         log.info("the cache %s can't be used: %s", _BANK, error)
 
 
+def _completed(kept):
+    lacking = {**dict.fromkeys(cmha_sites.OUTLINED), **_DEFAULTS}
+    pairs = [{**lacking, **pair} for pair in kept["site"]["pairs"]]
+    return {"at": kept["at"], "site": {**kept["site"], "pairs": pairs}}
+
+
 def _is_whole(kept):
     """Another version of cmha may have written it, or half of it be there."""
     try:
@@ -91,10 +112,7 @@ def _is_whole(kept):
         return (
             isinstance(kept["at"], int)
             and isinstance(site["site"], str)
-            and all(
-                len(pair["nodes"]) == 2 and pair.keys() >= cmha_sites.OUTLINED
-                for pair in site["pairs"]
-            )
+            and all(len(pair["nodes"]) == 2 and pair.keys() >= _NEEDED for pair in site["pairs"])
         )
     except (KeyError, TypeError):
         return False

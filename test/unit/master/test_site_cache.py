@@ -62,10 +62,22 @@ def test_what_another_version_wrote(memory, opts, kept):
 
 
 @pytest.mark.parametrize("key", sorted(cmha_sites.OUTLINED))
-def test_what_a_version_wrote_that_knew_less(memory, opts, key):
+def test_what_a_version_wrote_that_knew_less(memory, opts, key, caplog):
     known = {name: value for name, value in PAIR.items() if name != key}
     memory.remember(opts, [{"site": "east", "pairs": [known]}])
-    assert memory.recall(opts) == {}
+    if key in memory._NEEDED:
+        assert memory.recall(opts) == {}
+        assert "the site east can't be read" in caplog.text
+    else:
+        assert memory.recall(opts)["east"]["site"]["pairs"][0].keys() == cmha_sites.OUTLINED
+
+
+def test_one_broken_entry_costs_no_other_site(memory, opts, tmp_path):
+    names = [f"site{number}" for number in range(6)]
+    memory.remember(opts, map(site, names))
+    for name in names[::2]:
+        next(tmp_path.rglob(f"{name}.p")).write_bytes(b"\xff\x00")
+    assert sorted(memory.recall(opts)) == names[1::2]
 
 
 def test_a_cache_that_is_broken_hinders_nobody(memory, opts, tmp_path):

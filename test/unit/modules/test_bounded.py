@@ -385,7 +385,7 @@ def test_a_program_that_fails_is_asked_again(bounded, program):
     assert program.calls() == 2
 
 
-@pytest.mark.parametrize("note", ["", "{", None])
+@pytest.mark.parametrize("note", ["", "{", "[]", "7", '{"version": 2}', None])
 def test_where_nothing_can_be_kept_it_is_asked_each_time(bounded, program, tmp_path, note):
     path = tmp_path / bounded._KEPT
     path.mkdir() if note is None else path.write_text(note)

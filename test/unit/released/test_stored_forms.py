@@ -1,0 +1,127 @@
+"""What the releases stored, letter by letter as they wrote it, is read by today's code."""
+
+import fcntl
+import json
+
+import pytest
+import salt.cache
+import salt.config
+from processes import Processes
+
+from _cmha.cib import configuration
+from _cmha.master import lock, site_cache
+from _cmha.pillar import site_list
+from _cmha.util import salt_internals
+
+
+@pytest.fixture
+def opts(tmp_path):
+    return {**salt.config.master_config(None), "cachedir": str(tmp_path)}
+
+
+@pytest.fixture
+def cached(formula, opts):
+    entry = json.loads((formula / "test/released/stored/site-067bcce.json").read_text())
+    salt.cache.factory(opts).store("cmha/sites", "east", entry)
+    return entry
+
+
+def test_a_cached_site_is_recalled_whole(opts, cached):
+    recalled = site_cache.recall(opts)["east"]
+    assert recalled["at"] == cached["at"]
+    for then, now in zip(cached["site"]["pairs"], recalled["site"]["pairs"]):
+        assert now.keys() >= site_list.OUTLINED
+        assert {key: now[key] for key in then} == then
+
+
+def test_a_new_key_of_a_pair_makes_the_master_forget_nothing(opts, cached, monkeypatch):
+    monkeypatch.setattr(site_list, "OUTLINED", site_list.OUTLINED | {"new"})
+    assert [pair["new"] for pair in site_cache.recall(opts)["east"]["site"]["pairs"]] == [
+        None,
+        None,
+    ]
+
+
+def test_a_site_is_cached_with_a_version_and_with_the_old_keys(opts, cached):
+    site_cache.remember(opts, [cached["site"]])
+    entry = salt.cache.factory(opts).fetch("cmha/sites", "east")
+    assert (entry["version"], entry["site"], type(entry["at"])) == (1, cached["site"], int)
+
+
+@pytest.mark.parametrize(
+    ("text", "holder"),
+    [
+        (
+            '{"action": "orchestrate", "user": "sudo_ann", "pid": 7, "since": "2026-12-01T03:00:00Z"}',
+            "orchestrate is at work there, started by sudo_ann at 2026-12-01T03:00:00Z (process 7",
+        ),
+        ('{"version": 99}', "somebody else is at work there"),
+    ],
+)
+def test_a_lock_keeps_todays_actions_out(opts, tmp_path, monkeypatch, text, holder):
+    monkeypatch.setattr(salt_internals, "job_of_process", lambda opts, pid: None)
+    (tmp_path / "cmha_locks").mkdir()
+    with (tmp_path / "cmha_locks/east").open("w") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        print(text, file=file, flush=True)
+        with lock.held(opts, "east", "failover") as busy:
+            assert holder in str(busy)
+
+
+@pytest.fixture
+def key_of_corosync(load_file, tmp_path):
+    """Given the text of the note: the digest that the running Corosync is said to have."""
+    module = load_file("_modules/started_with.py")
+    module._PLACE, module._PROC = str(tmp_path), str(tmp_path / "proc")
+    Processes(tmp_path / "proc")
+
+    def digest(note):
+        (tmp_path / "cmha-authkey").write_text(note)
+        return module.digest("authkey", "corosync", "placed")
+
+    return digest
+
+
+@pytest.mark.parametrize("more", ["", ', "version": 2, "since": 5'])
+def test_the_note_on_a_running_corosyncs_key(key_of_corosync, more):
+    assert key_of_corosync(f'{{"processes": ["b1 100 5000"], "digest": "held"{more}}}') == "held"
+
+
+@pytest.mark.parametrize(
+    "note", ["", "{}", "[]", "7", "null", '{"processes": 7}', '{"processes": [[]]}']
+)
+def test_a_note_of_another_form_is_a_warning(key_of_corosync, caplog, note):
+    assert key_of_corosync(note) == "placed"
+    assert "cmha-authkey is no note that cmha can read" in caplog.text
+
+
+@pytest.mark.parametrize(("mark", "before"), [("was-unset", None), ("was-false", "false")])
+def test_the_mark_of_maintenance_in_the_cib(mark, before):
+    xml = f"""<cib><configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
+        <nvpair id="a" name="maintenance-mode" value="true"/>
+        <nvpair id="b" name="cmha-maintenance" value="{mark}"/></cluster_property_set></crm_config>
+        <nodes/><resources/><constraints/></configuration></cib>"""
+    assert (
+        configuration.maintenance(xml).items()
+        >= {"on": True, "ours": True, "before": before}.items()
+    )
+
+
+def test_an_alert_that_waits_in_the_spool(load_file, tmp_path):
+    path = tmp_path / "1795521264.0000000089-0000000003-4711"
+    path.write_text("kind node\nnode cms2\nnodeid 2\ndesc lost\ntimestamp_epoch 1795521264\n")
+    beacon = load_file("_beacons/cmha_alerts.py")
+    tag, data = beacon._event(str(path), {"site": "east", "pair": "cms"}, "cms1")
+    assert (tag, data["node"], data["text"]) == ("cmha/east/cms/alert/node", "cms2", "lost")
+
+
+def test_the_notes_of_the_watching_beacon(load_file, tmp_path):
+    beacon = load_file("_beacons/cmha_watch.py")
+    beacon._NOTES = tmp_path / "cmha-watch"
+    beacon._NOTES.write_text('{"second": {"since": 12.5, "told": true}}')
+    assert beacon._notes() == {"second": {"since": 12.5, "told": True}}
+
+
+def test_the_mark_of_a_clean_shutdown_has_its_path(formula):
+    for name in ("cmha-boot.service", "cmha-boot.init", "pacemaker-stopped"):
+        assert "/var/lib/cmha/clean-shutdown" in (formula / "cmha/files/boot" / name).read_text()
