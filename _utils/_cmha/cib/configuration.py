@@ -392,7 +392,7 @@ def difference(xml, declared, absent=None, purge=None):
     if with_copies:
         edit = _edited(with_copies, declared, absent, purged)
     if edit.changes:
-        changed = {tuple(path.split(":")[:2]) for path in edit.changes}
+        changed = edit.changed_objects
         allowed = declared.get(pacemaker_words.ALLOW, ())
         cib_references.refuse_nowhere(edit.document, declared, changed, allowed)
         cib_references.refuse_taken(edit.document, declared, changed, allowed)

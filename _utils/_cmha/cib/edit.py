@@ -10,6 +10,7 @@ from _cmha.cib.sections import SECTIONS
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
+from _cmha.util.key_path import parts_of
 
 _CONSTRAINED = ("rsc", "with-rsc", "first", "then")
 _MAY_BE_EMPTY = ("acl_permission", "role")
@@ -26,12 +27,14 @@ class Edit:
     def __init__(self, xml):
         self.document = Document(xml)
         self.changes = {}
+        self.changed_objects = set()  # section and id
         self.purged_resources = []
         self.touched = []  # collections out of which a resource was taken
 
     def record(self, path, name, old, new):
         """Note a change; a value's secrecy goes by its name."""
-        self.changes[path] = {
+        self.changed_objects.add(parts_of(path)[:2])
+        self.changes[str(path)] = {
             "old": cib_values.masked(old, name),
             "new": cib_values.masked(new, name),
         }

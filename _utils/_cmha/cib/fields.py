@@ -138,10 +138,10 @@ class References(_Whole):
 
     def check(self, value, path):
         ids = [value] if isinstance(value, str) else cib_values.listed(value, path)
-        found = [self._check(each, f"{path}:{n}") for n, each in enumerate(ids)]
+        found = [self._check(each, at(path, n)) for n, each in enumerate(ids)]
         for number, each in enumerate(found):
             if each in found[:number]:
-                raise InvalidCib(f"{path}:{number}", f"{each} is listed twice")
+                raise InvalidCib(at(path, number), f"{each} is listed twice")
         return found
 
     def read(self, _document, element):
@@ -186,7 +186,7 @@ class Items(_Whole):
 
     def check(self, value, path):
         return [
-            self._check_one(each, f"{path}:{number}")
+            self._check_one(each, at(path, number))
             for number, each in enumerate(cib_values.listed(value, path))
         ]
 
@@ -228,7 +228,7 @@ class Rules(_Whole):
     @staticmethod
     def check(value, path):
         rules = value if isinstance(value, (list, tuple)) else [value]
-        return [cib_rules.check(each, f"{path}:{number}") for number, each in enumerate(rules)]
+        return [cib_rules.check(each, at(path, number)) for number, each in enumerate(rules)]
 
     def read(self, document, element):
         holder = self._holder(element)
@@ -276,16 +276,14 @@ class Select(_Whole):
 
     def check(self, value, path):
         if isinstance(value, (list, tuple)):
-            value = {cib_values.text(each, f"{path}:{n}"): True for n, each in enumerate(value)}
+            value = {cib_values.text(each, at(path, n)): True for n, each in enumerate(value)}
         chosen = cib_values.mapping(value, path)
         cib_values.known_keys(chosen, self._KINDS, path, "kind of event")
         found = {}
         for kind, each in chosen.items():
             if kind == "attributes" and not isinstance(each, bool):
                 names = enumerate(cib_values.listed(each, at(path, kind)))
-                found[kind] = sorted(
-                    cib_values.text(name, f"{path}:{kind}:{n}") for n, name in names
-                )
+                found[kind] = sorted(cib_values.text(name, at(path, kind, n)) for n, name in names)
             elif cib_values.boolean(each, at(path, kind)) == "true":
                 found[kind] = [] if kind == "attributes" else "true"
         return found

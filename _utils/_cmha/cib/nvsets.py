@@ -274,7 +274,7 @@ def refuse_contradiction(values, sets, path):
         for name, value in each.get("values", {}).items():
             if name in values and not cib_values.same(name, values[name], value):
                 raise InvalidCib(
-                    at(at(path, identifier), f"values:{name}"),
+                    at(path, identifier, "values", name),
                     f"is {value} here, and {values[name]} without a set: this score overrides it",
                 )
 

@@ -417,7 +417,7 @@ class CloneKind(CollectionKind):
         if element.tag == "master" and "promotable" in wanted["meta"]:
             if not self._is_promotable(wanted):
                 raise InvalidCib(
-                    at(path, "meta:promotable"), "a master can't be made a plain clone"
+                    at(path, "meta", "promotable"), "a master can't be made a plain clone"
                 )
             rest = {key: value for key, value in wanted["meta"].items() if key != "promotable"}
             wanted = {**wanted, "meta": rest}

@@ -84,7 +84,7 @@ class Operations:
     def _check_one_name(self, name, value, path):
         several = isinstance(value, (list, tuple))
         operations = [
-            self._check_one(name, each, f"{path}:{number}" if several else path)
+            self._check_one(name, each, at(path, number) if several else path)
             for number, each in enumerate(value if several else [value])
         ]
         if not operations:

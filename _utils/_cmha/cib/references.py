@@ -59,7 +59,7 @@ def ids(value):
             yield from ((key, one) for one in ([each] if isinstance(each, str) else each))
         elif key in ("sets", "permissions"):
             for number, part in enumerate(each):
-                yield from ((f"{key}:{number}:{below}", one) for below, one in ids(part))
+                yield from ((at(key, number, below), one) for below, one in ids(part))
 
 
 def nodes(section, value):

@@ -83,7 +83,7 @@ def _promoted(section, constraint):
     for number, each in enumerate(constraint.get("sets", ())):
         if cib_values.role(each.get("role", "")) == "Promoted" or each.get("action") in _PROMOTING:
             for resource in each["resources"]:
-                yield f"sets:{number}", resource, ""
+                yield at("sets", number), resource, ""
 
 
 def _is_promotable(element, parents):

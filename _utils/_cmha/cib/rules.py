@@ -101,7 +101,7 @@ def _rule(value, path):
     return {
         **_attributes(value, _RULE, path),
         "expressions": [
-            _expression(each, f"{path}:expressions:{number}")
+            _expression(each, at(path, "expressions", number))
             for number, each in enumerate(expressions)
         ],
     }

@@ -206,7 +206,7 @@ def _members(constraint, both, what, default):
             yield key, constraint[key], each
     for number, each in enumerate(constraint.get("sets", ())):
         for resource in each["resources"]:
-            yield f"sets:{number}", resource, each.get(what, default)
+            yield at("sets", number), resource, each.get(what, default)
 
 
 def _refuse_twice(members, path, why):

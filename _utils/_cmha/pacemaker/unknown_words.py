@@ -187,7 +187,7 @@ def _all_faults(declared, judge=None):
                 at(place, "utilization_sets"), each.get("utilization_sets"), *_NUMBERS
             )
             for name, recipient in (each.get("recipients") or {}).items():
-                there = at(place, f"recipients:{name}")
+                there = at(place, "recipients", name)
                 yield from _in_values(at(there, "meta"), recipient.get("meta"), *checked_by)
                 yield from _in_sets(at(there, "meta_sets"), recipient.get("meta_sets"), *checked_by)
 
@@ -242,7 +242,7 @@ def _in_sets(path, sets, words, what, judge):
     for identifier, each in (sets or {}).items():
         if isinstance(each, dict):
             values = each.get("values")
-            yield from _in_values(at(path, f"{identifier}:values"), values, words, what, judge)
+            yield from _in_values(at(path, identifier, "values"), values, words, what, judge)
 
 
 def _in_values(path, values, words, what, judge):

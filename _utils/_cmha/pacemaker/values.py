@@ -10,7 +10,7 @@ import math
 import re
 
 from _cmha.pacemaker import vocabulary as pacemaker_table
-from _cmha.util import printable
+from _cmha.util import key_path, printable
 from _cmha.util.masking import (  # noqa: F401
     MASK,
     has_secrets,
@@ -105,9 +105,9 @@ def fences(properties):
 # --- what may be declared ------------------------------------------------------------------------
 
 
-def at(path, key):
-    """The path of a key below a path."""
-    return f"{path}:{key}" if path else str(key)
+def at(path, key, *keys):
+    """The path of a key below a path, or of several, one below the other."""
+    return key_path.below(path, key, *keys)
 
 
 def kind(value):

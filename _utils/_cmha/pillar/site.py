@@ -22,6 +22,7 @@ from _cmha.pillar import resource_conflicts as cmha_resource_refusals
 from _cmha.pillar import schema as cmha_pillar
 from _cmha.pillar import validators as pillar_values
 from _cmha.pillar.validators import SiteError
+from _cmha.util.key_path import parts_of
 from _cmha.util.mappings import mapping, overlaid
 
 # The alert of cmha/defaults.yaml that feeds the events.
@@ -450,7 +451,7 @@ def _pacemaker(pair, checked, check_cib, at):
     try:
         pacemaker = check_cib(declared, _WHOLE)
     except ValueError as error:  # InvalidCib, of whoever has imported that
-        keys = error.path.removeprefix(f"{_WHOLE}:").split(":")
+        _, *keys = parts_of(error.path)
         raise SiteError(at(*keys), error.message) from None
     # Pacemaker takes it from Corosync once, and keeps it when Corosync's changes
     pacemaker["properties"].setdefault("cluster-name", pair["cluster_name"])

@@ -16,14 +16,14 @@ class SiteError(ValueError):
     def __init__(self, path: str, problem: str) -> None:
         problem = masking.without_secrets(path, problem)
         super().__init__(printable.line(f"pillar {path}: {problem}", 5000))
-        self.path = path
+        self.path = str(path)
 
 
 def in_pillar(path: str, finding: Finding) -> Finding:
     """A finding about the value at a pillar path, in the words of a ``SiteError``, and without secrets."""
 
     def shown(words: str) -> str:
-        return printable.line(masking.without_secrets(path, words), 5000)
+        return str(printable.line(masking.without_secrets(path, words), 5000))
 
     text = f"pillar {printable.line(path)}: {shown(finding.text)}"
     return replace(finding, text=text, advice=finding.advice and shown(finding.advice), path=path)

@@ -700,3 +700,9 @@ def test_what_is_for_one_cluster_alone_or_for_both(site_model):
     pillar = {**SITE, "port": 7183, "pacemaker": {"primitives": {"ping": ping, "files": files}}}
     cms, mgmt = site_model(pillar)["pairs"]
     assert (cms["port"], mgmt["port"]) == (7183, None)
+
+
+def test_a_key_with_a_colon_is_named_where_it_stands(site_model):
+    """It was said for the whole site, and not at the pair that it is checked for."""
+    with pytest.raises(ValueError, match="^pillar cmha:pacemaker:primitives:a:b: "):
+        site_model(with_("pacemaker", {"primitives": {"a:b": "ocf:heartbeat:Dummy"}}))
