@@ -5,3 +5,6 @@ _cmha.refresh()
 
 from _cmha.actions.drills import *
 from _cmha.released.cmha_drills import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("cmha_drills", globals())

@@ -4,3 +4,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions.failover import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("cmha_failover", globals())

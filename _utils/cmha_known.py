@@ -5,3 +5,6 @@ _cmha.refresh()
 
 from _cmha.master.lookup import *
 from _cmha.released.cmha_known import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("cmha_known", globals())

@@ -4,3 +4,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.checks.outlook import *
+from _cmha.released.cmha_outlook import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("cmha_outlook", globals())

@@ -4,3 +4,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions.rejoin import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("cmha_rejoin", globals())

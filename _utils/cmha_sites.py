@@ -4,3 +4,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.pillar.site_list import *
+from _cmha.released.cmha_sites import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("cmha_sites", globals())

@@ -4,3 +4,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.pacemaker.feature_sets import *
+from _cmha.released import lines as _lines
+
+_lines.wrap("pacemaker_versions", globals())

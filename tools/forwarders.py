@@ -1,12 +1,17 @@
 #!/usr/bin/env python3
 """Writes ``_utils/NAME.py`` for each utility module of a release, so that its name goes on working.
 
-Run it after a change of the table, or when ``_utils/_cmha/released/NAME.py`` comes or goes.
+Run it after a change of the table or of ``_utils/_cmha/released/lines.py``, or when
+``_utils/_cmha/released/NAME.py`` comes or goes.
 """
 
+import sys
 from pathlib import Path
 
 UTILS = Path(__file__).resolve().parent.parent / "_utils"
+sys.path.insert(0, str(UTILS))
+
+from _cmha.released.lines import FUNCTIONS as GAVE_LINES  # noqa: E402
 
 # The name in a release, and the place in the package
 PLACES = {
@@ -134,6 +139,12 @@ def forwarder(name: str) -> str:
         "",
         *(f"from _cmha.{source} import *" for source in sources),
     ]
+    if name in GAVE_LINES:
+        lines += [
+            "from _cmha.released import lines as _lines",
+            "",
+            f'_lines.wrap("{name}", globals())',
+        ]
     return "\n".join(lines) + "\n"
 
 
