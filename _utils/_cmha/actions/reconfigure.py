@@ -11,6 +11,7 @@ from _cmha.fencing import sbd as cmha_sbd
 from _cmha.master.client import HostError, Master
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import feature_sets as pacemaker_versions
+from _cmha.util.findings import ERROR, Finding
 
 
 def __virtual__():
@@ -140,10 +141,16 @@ class _Reconfiguration(Pair):
             return
         then = self.master.need(there, "crm_forecast.after_return", self.resource, back)[there[0]]
         if then != [active]:
-            raise HostError(
-                f"{self.resource} would move from {active} to {' and '.join(then) or 'no host'} as soon as "
-                f"{back} is started: a constraint draws it there; nothing was started. Take that away first; "
-                f"what a move has left: crm_resource --clear --resource {self.resource}"
+            raise HostError.of(
+                Finding(
+                    "restart-would-move-service",
+                    ERROR,
+                    f"{self.resource} would move from {active} to {' and '.join(then) or 'no host'} as soon "
+                    f"as {back} is started: a constraint draws it there; nothing was started",
+                    f"Take that away first; what a move has left: crm_resource --clear --resource "
+                    f"{self.resource}",
+                    separator=". ",
+                )
             )
 
     def _pending(self, hosts, **options):
@@ -191,11 +198,17 @@ class _Reconfiguration(Pair):
         host, peer = self.host_of[active], self.peer_of(active)
         then = self.master.need([host], "crm_forecast.after_return", self.resource, peer)[host]
         if then != [active]:
-            raise HostError(
-                f"{self.resource} has failed on {peer}, and a constraint draws it there: after a restart "
-                f"Pacemaker would move it from {active} to {' and '.join(then) or 'no host'}; nothing was "
-                f"restarted. Mend what failed on {peer}, then salt-run cmha.failover moves it there; or take "
-                "the constraint away"
+            raise HostError.of(
+                Finding(
+                    "restart-would-move-service",
+                    ERROR,
+                    f"{self.resource} has failed on {peer}, and a constraint draws it there: after a restart "
+                    f"Pacemaker would move it from {active} to {' and '.join(then) or 'no host'}; nothing "
+                    "was restarted",
+                    f"Mend what failed on {peer}, then salt-run cmha.failover moves it there; or take the "
+                    "constraint away",
+                    separator=". ",
+                )
             )
 
     def _refuse_older(self, hosts, pending):
@@ -208,10 +221,16 @@ class _Reconfiguration(Pair):
                 if not pacemaker_versions.may_join(sets[host], sets[other])
             ]
             if newer and "pacemaker" not in pending[host]["packages"]:
-                raise HostError(
-                    f"{host} has an older Pacemaker (feature set {sets[host]}) than {newer[0]} "
-                    f"({sets[newer[0]]}), and could not come back from a restart; nothing was restarted. "
-                    f"Upgrade {host} first, or take the change out of pillar"
+                raise HostError.of(
+                    Finding(
+                        "pacemaker-too-old-to-join",
+                        ERROR,
+                        f"{host} has an older Pacemaker (feature set {sets[host]}) than {newer[0]} "
+                        f"({sets[newer[0]]}), and could not come back from a restart; nothing was restarted",
+                        f"Upgrade {host} first, or take the change out of pillar",
+                        host,
+                        separator=". ",
+                    )
                 )
 
     def _active_node(self, running):
@@ -227,10 +246,16 @@ class _Reconfiguration(Pair):
         ):
             return None
         if len(where) != 1:
-            raise HostError(
-                f"{self.resource} runs on {' and '.join(where) or 'no host'}, not on one; nothing was "
-                "restarted. Mend that first, then run the orchestration again; or stop the cluster on both "
-                "hosts, to start it with what is new"
+            raise HostError.of(
+                Finding(
+                    "service-misplaced",
+                    ERROR,
+                    f"{self.resource} runs on {' and '.join(where) or 'no host'}, not on one; nothing was "
+                    "restarted",
+                    "Mend that first, then run the orchestration again; or stop the cluster on both hosts, "
+                    "to start it with what is new",
+                    separator=". ",
+                )
             )
         return where[0]
 
@@ -241,8 +266,14 @@ class _Reconfiguration(Pair):
             missing = self.master.need([host], "cmha_daemons.not_in_repositories", wanted)[host]
             if missing:
                 named = " and ".join(f"{name} {wanted[name]}" for name in missing)
-                raise HostError(
-                    f"no repository of {host} has {named} (cmha:versions); nothing was restarted"
+                raise HostError.of(
+                    Finding(
+                        "version-unavailable",
+                        ERROR,
+                        f"no repository of {host} has {named} (cmha:versions); nothing was restarted",
+                        host=host,
+                        path="cmha:versions",
+                    )
                 )
 
     def _need_writable(self, hosts):
@@ -282,15 +313,27 @@ class _Reconfiguration(Pair):
         left = self._pending([host])[host]
         if _something(left):
             keys = ", ".join(name for kind in _KINDS for name in left.get(kind, ()))
-            raise HostError(f"{host} runs again, but without the new {keys}")
+            raise HostError.of(
+                Finding(
+                    "corosync-ignores-setting",
+                    ERROR,
+                    f"{host} runs again, but without the new {keys}",
+                    host=host,
+                )
+            )
 
     def _need_it_active_on(self, host, active):
         self.master.need([host], "crm_resource.wait", 60)
         where = self.master.need([host], "crm.started", self.resource)[host]
         if where != [active]:
             seen = f"on {' and '.join(where)}" if where else "nowhere"
-            raise HostError(
-                f"{host}: Pacemaker finds {self.pair['resource']} {seen}, it was on {active}"
+            raise HostError.of(
+                Finding(
+                    "service-misplaced",
+                    ERROR,
+                    f"{host}: Pacemaker finds {self.pair['resource']} {seen}, it was on {active}",
+                    host=host,
+                )
             )
 
 
@@ -308,9 +351,15 @@ def _refuse_again(pending):
     for host, each in pending.items():
         if each["refused"] and not each["packages"]:  # a newer Corosync may apply it
             said = ", ".join(f"{key} {each['corosync'][key]['new']}" for key in each["refused"])
-            raise HostError(
-                f"{host}: Corosync was started with {said} and doesn't apply it; nothing was restarted. "
-                "Take it out of pillar"
+            raise HostError.of(
+                Finding(
+                    "corosync-ignores-setting",
+                    ERROR,
+                    f"{host}: Corosync was started with {said} and doesn't apply it; nothing was restarted",
+                    "Take it out of pillar",
+                    host,
+                    separator=". ",
+                )
             )
 
 
@@ -321,10 +370,16 @@ def _other_disks(pending):
 def _refuse_other_disks(pending):
     """SBD doesn't start by a disk that isn't prepared, nor Corosync without SBD."""
     for disk in _other_disks(pending):
-        raise HostError(
-            f"{disk} isn't one disk that {' and '.join(pending)} share; nothing was restarted. Give both "
-            "hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE). Until then "
-            "Corosync may not start after a boot, since SBD has these settings already"
+        raise HostError.of(
+            Finding(
+                "sbd-disk-not-shared",
+                ERROR,
+                f"{disk} isn't one disk that {' and '.join(pending)} share; nothing was restarted",
+                "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE). Until "
+                "then Corosync may not start after a boot, since SBD has these settings already",
+                subject=disk,
+                separator=". ",
+            )
         )
 
 
@@ -332,7 +387,9 @@ def _refuse_invalid(pending):
     """Before anything is stopped: the files are written afterwards."""
     said = [each["invalid"] for each in pending.values() if each.get("invalid")]
     if said:
-        raise HostError(f"{'; '.join(said)}; nothing was restarted")
+        raise HostError.of(
+            Finding("restart-would-fail", ERROR, f"{'; '.join(said)}; nothing was restarted")
+        )
 
 
 def _refuse_downgrade(pending):
@@ -342,10 +399,17 @@ def _refuse_downgrade(pending):
         for name in each.get("downgrades", ()):
             if name.startswith("pacemaker"):
                 change = each["packages"][name]
-                raise HostError(
-                    f"{host} has {name} {change['old']}, and pillar has the earlier {change['new']} "
-                    "(cmha:versions): Pacemaker can't go back; nothing was restarted. Name the installed "
-                    "version in pillar, or a later one"
+                raise HostError.of(
+                    Finding(
+                        "pacemaker-downgrade",
+                        ERROR,
+                        f"{host} has {name} {change['old']}, and pillar has the earlier {change['new']} "
+                        "(cmha:versions): Pacemaker can't go back; nothing was restarted",
+                        "Name the installed version in pillar, or a later one",
+                        host,
+                        "cmha:versions",
+                        separator=". ",
+                    )
                 )
 
 

@@ -139,6 +139,7 @@ def _idle(function, arguments, seen):
         "site": arguments["site"],
         "pair": arguments["pair"]["pair"],
         "hosts": arguments["hosts"],
+        "what": arguments["what"],
     }
     return {"function": "idle", "arguments": {**seen, "verified": where}}
 

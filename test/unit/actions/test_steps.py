@@ -314,7 +314,12 @@ def test_a_pair_that_has_nothing_to_do_says_so(render, pure):
         seen["cms"]["comment"],
     )
     assert verifies["warnings"] == ["w"]
-    assert verifies["verified"] == {"site": "east", "pair": "cms", "hosts": ["cms1", "cms2"]}
+    assert verifies["verified"] == {
+        "site": "east",
+        "pair": "cms",
+        "hosts": ["cms1", "cms2"],
+        "what": "verify that cm runs once",
+    }
     assert functions["east mgmt: prepare mgmt1 and mgmt2"][0] == "cmha.step"
 
 
