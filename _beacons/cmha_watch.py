@@ -2,7 +2,7 @@
 Looks whether the pair's service runs where Pacemaker says, and answers there. What isn't so goes into the
 spool of the alerts, from which the beacon ``cmha_alerts`` sends it: kind ``second``, when this host runs the
 service though Pacemaker has it elsewhere; kind ``silent``, when it should answer here and hasn't for
-a minute.
+a minute, or for ``started`` seconds while it starts.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -28,6 +28,8 @@ _SETTINGS = ("resource", "service", "spool")
 
 # Seconds for which something has to be so before it is told. Between two looks everything may be on its way.
 _REPORTED_AFTER = {"second": 15, "silent": 60}
+# For a configuration that doesn't say ``started``
+_START_SECONDS = 600
 _TEXTS = {
     "second": "{resource} runs on {node} too, which Pacemaker doesn't know",
     "silent": "{resource} doesn't answer on port {port} of {node}",
@@ -50,7 +52,8 @@ def validate(config):
     Check the beacon's configuration.
 
     config
-        A list of mappings, each with one setting: ``resource``, ``service``, ``port`` (or none), ``spool``.
+        A list of mappings, each with one setting: ``resource``, ``service``, ``port`` (or none), ``spool``,
+        and ``started``, the seconds that a start may take.
 
     .. code-block:: yaml
 
@@ -59,6 +62,7 @@ def validate(config):
             - resource: cloudera-scm-server
             - service: cloudera-scm-server
             - port: 7180
+            - started: 600
             - spool: /var/spool/cmha/alerts
             - interval: 20
     """
@@ -70,6 +74,9 @@ def validate(config):
             return False, f"cmha_watch: {key} should be text, is {settings.get(key)!r}"
     if not os.path.isabs(settings["spool"]):
         return False, f"cmha_watch: spool should be an absolute path, is {settings['spool']!r}"
+    started = settings.get("started", _START_SECONDS)
+    if not isinstance(started, (int, float)):
+        return False, f"cmha_watch: started should be a number of seconds, is {started!r}"
     return True, "cmha_watch: valid"
 
 
@@ -99,11 +106,13 @@ def _look(settings):
     except CommandExecutionError as error:
         log.info("nobody can tell where %s runs: %s", settings["resource"], error)
         return
-    reports, notes = news(seen, _notes(), time.monotonic())
+    reports, notes = news(seen, _notes(), time.monotonic(), settings.get("started", _START_SECONDS))
     if not _note(notes):
         return  # else it would be told at each look
     for kind, is_over in reports:
         text = _TEXTS[kind].format(node=seen["node"], **settings)
+        if kind == "silent" and seen.get("detail"):
+            text = f"{text}: {seen['detail']}"
         _leave(kind, seen["node"], f"over: {text}" if is_over else text, settings)
 
 
@@ -111,12 +120,22 @@ def _seen(settings):
     """What is so on this host. Each host asks that three times a minute: so no more than what counts here."""
     known = __salt__["crm.status"]()["resources"].get(settings["resource"], {})
     where, node = known.get("started", []), __salt__["crm.node"]()
+    agent = known.get("agent") or f"service:{settings['service']}"
     running, answers = None, None
     if node not in where:
-        running = _runs_unknown(known.get("agent") or f"service:{settings['service']}")
+        running = _runs_unknown(agent)
     elif settings.get("port"):
         answers = __salt__["cmha_page.answers"](settings["port"])
-    return {"node": node, "where": where, "running": running, "answers": answers}
+    seen = {"node": node, "where": where, "running": running, "answers": answers}
+    return {**seen, **_why_silent(agent, settings["port"])} if answers is False else seen
+
+
+def _why_silent(agent, port):
+    """A server that starts runs, and takes no connections yet. That shows at once."""
+    fault = __salt__["cmha_page.fault"](port, "127.0.0.1", 1) or {}
+    may_be = fault.get("may_be_starting", False)
+    starting = may_be and __salt__["cmha_resource_agent.runs"](agent)["running"] is not False
+    return {"starting": starting, "detail": fault.get("detail")}
 
 
 def _runs_unknown(agent):
@@ -128,18 +147,20 @@ def _runs_unknown(agent):
     return None if running and not __salt__["crm.settled"]() else running
 
 
-def news(seen, notes, now):
+def news(seen, notes, now, start_seconds=_START_SECONDS):
     """
     What is to be told of what was seen.
 
     seen
         A mapping: ``node`` (this host's), ``where`` the resource is started; whether it is ``running`` here
         though it is started elsewhere (``None`` where nobody can tell: what was so stays as it was), and
-        whether it ``answers`` here (or ``None``).
+        whether it ``answers`` here (or ``None``); perhaps whether it is ``starting``.
     notes
         What this returned the last time.
     now
         Seconds by a clock that nobody sets.
+    start_seconds
+        For how long a server may be silent that was seen starting.
 
     Returns a list of pairs, a kind and whether it is over; and the notes for the next time.
     """
@@ -159,10 +180,13 @@ def news(seen, notes, now):
                 reports.append((kind, True))
             continue
         since = before["since"] if before else now
-        is_due = now - since >= _REPORTED_AFTER[kind]
+        was = before or {}
+        starts = kind == "silent" and (seen.get("starting") or was.get("starting"))
+        after = max(start_seconds if starts else 0, _REPORTED_AFTER[kind])
+        is_due = was.get("told") or now - since >= after
         if is_due and not (before and before["told"]):
             reports.append((kind, False))
-        kept[kind] = {"since": since, "told": is_due}
+        kept[kind] = {"since": since, "told": is_due, "starting": bool(starts)}
     return reports, kept
 
 
@@ -171,7 +195,11 @@ def _notes():
         with open(_NOTES) as file:
             notes = json.load(file)
         return {
-            kind: {"since": float(each["since"]), "told": bool(each["told"])}
+            kind: {
+                "since": float(each["since"]),
+                "told": bool(each["told"]),
+                "starting": bool(each.get("starting")),
+            }
             for kind, each in notes.items()
         }
     except (OSError, ValueError, TypeError, KeyError, AttributeError):

@@ -18,7 +18,7 @@ try:
 
     from _cmha.cib import configuration as cib_configuration
     from _cmha.cib import declaration as cib_declared
-    from _cmha.cloudera import supervisor
+    from _cmha.cloudera import server_agent, supervisor
     from _cmha.corosync import firewall_rules as cmha_firewall
     from _cmha.corosync import firewall_syntax as packet_rules
     from _cmha.corosync import quorum_device
@@ -194,9 +194,10 @@ def mapping(defaults, platforms, pillar=None):
     it could have, and hasn't), ``supervisors`` (the units of Cloudera's supervisor, in a pair of agents),
     ``at_boot``, ``alert`` (the paths of its ``agent`` and ``spool``),
     ``fence_devices`` and ``fence_delays`` (see ``cmha_fencing``), ``fence_passwords`` (the directory of their
-    passwords), ``sbd_settings`` (SBD's file), ``device_port`` and ``wants_certificate`` (see ``cmha_site``)
-    and the keys of both platform files. It holds no key of Corosync. A Pacemaker that has no alerts (before
-    1.1.15) makes ``alerts`` false, whatever pillar says.
+    passwords), ``agent_is_new`` (whether this host has chosen the resource agent, since neither pillar nor
+    its CIB has one), ``sbd_settings`` (SBD's file), ``device_port`` and ``wants_certificate`` (see
+    ``cmha_site``) and the keys of both platform files. It holds no key of Corosync. A Pacemaker that has no
+    alerts (before 1.1.15) makes ``alerts`` false, whatever pillar says.
 
     ``states`` has the names by which state files call cmha's state modules on this host.
 
@@ -388,6 +389,31 @@ def declared(secrets=False):
     return pair["pacemaker"] if secrets else cib_configuration.masked(pair["pacemaker"])
 
 
+def blind_spot(agent, service):
+    """
+    What a resource agent of the server misses on this host: ``death``, ``crash loop`` or ``None``.
+
+    agent
+        As in a primitive.
+    service
+        Name of the service.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha.blind_spot lsb:cloudera-scm-server cloudera-scm-server
+    """
+    if __grains__.get("init") != "systemd":
+        return None
+    has_script = __salt__["cmha_services.has_script"](service)
+    return server_agent.blind_spot(
+        agent,
+        has_unit=__salt__["cmha_services.has_unit"](service),
+        script_hides_death=has_script and __salt__["cmha_services.hides_death"](service),
+    )
+
+
 def _own_pillar():
     cmha_refusals.beside(__pillar__)
     pillar = __pillar__.get("cmha")
@@ -400,8 +426,15 @@ def _here(defaults, pillar):
     """The site, the pair and the node of this host, by its pillar."""
     site = cmha_site.site(pillar, defaults, cib_declared.check_whole)
     pair, node = cmha_site.pair_of(site, __grains__["id"])
+    is_new = False
     if pair["agent_by_host"]:
-        pair = cmha_site.with_agent(pair, _agent(pair))
+        agent, is_new = _agent(pair)
+        if agent == server_agent.OCF:
+            longer = server_agent.with_ocf_operations(defaults)
+            site = cmha_site.site(pillar, longer, cib_declared.check_whole)
+            pair, _ = cmha_site.pair_of(site, __grains__["id"])
+        pair = cmha_site.with_agent(pair, agent)
+    pair = {**pair, "agent_is_new": is_new}
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
     if stops and is_before(__salt__["cmha_corosync.version"](), _FIRST_COROSYNC_WITH_VOTES):
@@ -425,16 +458,16 @@ def _firewall(settings, platform):
 
 
 def _agent(pair):
-    """By which agent the service is run. What its cluster has stays, also when a package brings a unit in
-    place of an init script: another agent restarts the service, and that is for pillar to ask for."""
+    """By which agent the service is run, and whether that is a new choice. What its cluster has stays, also
+    when a package brings a unit in place of an init script: another agent restarts the service, and that is
+    for pillar to ask for."""
     resource = pair["resource"]
     script = pair["pacemaker"]["primitives"][resource]["agent"]
     name = script.partition(":")[2]
-    unit = f"systemd:{name}"
     there = cib_configuration.agent(__salt__["crm.query"](), resource)
-    if there in (script, unit):
-        return there
-    return unit if __grains__.get("init") == "systemd" and _is_unit_only(name) else script
+    if server_agent.is_kept(there, name):
+        return there, False
+    return (server_agent.OCF if blind_spot(script, name) else script), True
 
 
 def _supervisors(pair):

@@ -57,6 +57,10 @@ def course(cmha):
 
 
 def _why_it_waits(cmha):
+    if _may_replace_agent(cmha):
+        return (
+            f"it has no designated controller yet, so nobody knows how it runs {cmha['resource']}"
+        )
     agent = other_agent(cmha)
     if not agent:
         return fencing_waits(cmha) or (_why_it_would_stop(cmha) if _has_master() else None)
@@ -64,6 +68,14 @@ def _why_it_waits(cmha):
         f"it runs {cmha['resource']} by {agent}, and pillar names another resource agent; that change "
         f"restarts {cmha['resource']}"
     )
+
+
+def _may_replace_agent(cmha):
+    """A new host's CIB is empty until it has joined, and the pair may have another agent than its own."""
+    if not cmha["agent_is_new"] or not _has_master():
+        return False
+    agent = cmha["pacemaker"]["primitives"][cmha["resource"]]["agent"]
+    return agent.startswith("ocf:") and not __salt__["crm.dc"]()
 
 
 def _why_it_would_stop(cmha):

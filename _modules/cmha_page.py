@@ -3,15 +3,13 @@ Ask a service for its page, as a client does. That its port takes connections sa
 that for a process that hangs, too.
 """
 
-import contextlib
-import http.client
-import ssl
-import threading
+import dataclasses
 
 import _cmha
 
 _cmha.refresh()
 
+from _cmha.cloudera import http_check
 from _cmha.released import doors
 
 
@@ -21,10 +19,10 @@ def __virtual__():
 
 def answers(port, address="127.0.0.1", seconds=5):
     """
-    Whether a service answers a request by HTTP, or by HTTPS where it wants that.
+    Whether the server gives its login page, by HTTP or by HTTPS, and takes the agents' connections.
 
-    An answer that says that the server has failed or isn't ready (5xx) is none; what it says otherwise, to be
-    elsewhere or who one is, doesn't matter.
+    A redirect to another port is followed, on the same address. An answer that says that the server has
+    failed or isn't ready (5xx) is none; what it says otherwise, as who one is, doesn't matter.
 
     port
         A TCP port.
@@ -39,50 +37,43 @@ def answers(port, address="127.0.0.1", seconds=5):
 
         salt cms1 cmha_page.answers 7180
     """
-    said = []
-    asker = threading.Thread(
-        target=lambda: said.append(_answers(address, int(port), seconds)), daemon=True
-    )
-    asker.start()
-    asker.join(seconds)
-    return said == [True]
+    return fault(port, address, seconds) is None
 
 
-def _answers(address, port, seconds):
-    plain = http.client.HTTPConnection(address, port, timeout=seconds)
-    try:
-        return _status(plain) < 500
-    except TimeoutError:
-        return False  # what doesn't answer at all speaks no other language either
-    except (OSError, http.client.HTTPException):
-        return _answers_encrypted(address, port, seconds)
+def fault(port, address="127.0.0.1", seconds=5):
+    """
+    Why a server doesn't answer, or ``None``.
+
+    port, address, seconds
+        See ``answers``.
+
+    Returns a mapping: ``detail``, a text where more is known than that nothing comes, or ``None``; and
+    ``may_be_starting``, whether a server that starts looks the same.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_page.fault 7180
+    """
+    found = http_check.fault(address, int(port), agent_port(port), seconds)
+    return found and dataclasses.asdict(found)
 
 
-def _answers_encrypted(address, port, seconds):
-    # it is asked whether it answers, not who it is
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    encrypted = http.client.HTTPSConnection(address, port, timeout=seconds, context=context)
-    try:
-        encrypted.connect()
-    except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
-        return False
-    except ssl.SSLError as error:
-        return error.reason != "WRONG_VERSION_NUMBER"  # as OpenSSL says that it is no TLS
-    except OSError:
-        return False
-    try:
-        return _status(encrypted) < 500
-    except (ssl.SSLError, ConnectionError):
-        return True  # it refuses this client, as one without a certificate
-    except (OSError, http.client.HTTPException):
-        return False
+def agent_port(port):
+    """
+    The port on which the server has to take the agents' connections, or ``None``: pillar's ``agent_port``.
 
+    port
+        That of the page.
 
-def _status(connection):
-    with contextlib.closing(connection):
-        connection.request("GET", "/")
-        return connection.getresponse().status
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_page.agent_port 7180
+    """
+    return port and http_check.agent_port(__pillar__.get("cmha"), __opts__["id"], int(port))
 
 
 doors.add_old_names(globals())

@@ -28,6 +28,10 @@ _WITH_ROLES = "ocf:cm:agent"
 _LSB_ANSWERS = {0: "running", 1: "stopped", 2: "stopped", 3: "stopped"}
 # OCF's success, and not implemented
 _VALID = (0, 3)
+# With these the libraries of Red Hat's, Debian's and SUSE's init scripts don't pass on to systemd
+_PAST_SYSTEMD = dict.fromkeys(
+    ("SYSTEMCTL_SKIP_REDIRECT", "_SYSTEMCTL_SKIP_REDIRECT", "SYSTEMD_NO_WRAP"), "1"
+)
 
 
 class _Neither(CommandExecutionError):
@@ -215,6 +219,8 @@ def _script_status(agent, unit):
     path = os.path.join(_INIT_SCRIPTS, name)
     if standard != "lsb" or unit["masked"] or _why_no_script(path):
         return None
+    if __grains__.get("init") == "systemd" and __salt__["cmha_services.hides_death"](name):
+        return __salt__["cmha_bounded.run"]([path, "status"], env=_PAST_SYSTEMD)
     return __salt__["cmha_bounded.run"]([path, "status"])
 
 

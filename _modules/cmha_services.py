@@ -6,10 +6,12 @@ else that is done about a service that is as it shall be. Here systemd is asked 
 What it doesn't say clearly is asked of Salt's module, and all where there is no systemd.
 """
 
+import contextlib
 import glob
 import os
 import re
 
+import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
 import _cmha
@@ -39,6 +41,16 @@ _UNITS = (
 _INIT_SCRIPTS = "/etc/init.d"
 # The links by which an init script is started at boot, by distribution
 _START_LINKS = ("/etc/rc[S2-5].d", "/etc/rc.d/rc[S2-5].d", "/etc/init.d/rc[S2-5].d")
+
+_LSB_HEADER = re.compile(r"^### BEGIN INIT INFO.*?^### END INIT INFO", re.MULTILINE | re.DOTALL)
+_PID_FILE_HEADER = re.compile(r"^\s*#\s*pidfile:\s*/", re.MULTILINE | re.IGNORECASE)
+# The distributions' libraries pass on to systemd, and any file but one of settings may read one of them
+_MAY_ASK_SYSTEMD = re.compile(
+    r"""^#!.*init-d-script|^[^#\n]*\bsystemctl\b"""
+    r"""|^([^#\n]*([;&|{]|\bthen|\belse))?[ \t]*(\.|source)[ \t]+(?![ \t]|["']?/etc/(default|sysconfig)/)""",
+    re.MULTILINE,
+)
+_ENDS_WITH_ITS_PROCESS = re.compile(r"^\s*RemainAfterExit\s*=\s*(no|false|off|0)\s*$", re.MULTILINE)
 
 
 def __virtual__():
@@ -193,6 +205,38 @@ def switch_unit(name, on):
     command = ["systemctl", "enable" if on else "disable", _unit(name)]
     answer = __salt__["cmha_bounded.run"](command, env={"SYSTEMCTL_SKIP_SYSV": "1"})
     return (answer["stderr"].strip().splitlines() or [f"exit code {answer['retcode']}"])[-1]
+
+
+def hides_death(name):
+    """
+    Whether the ``status`` of an init script can't tell a dead service from one that runs: it asks systemd,
+    whose unit is ``active (exited)`` for both, since the script names no pid file.
+
+    name
+        The service.
+
+    Source: systemd's sysv-generator.c, which reads ``# pidfile:`` outside the LSB header.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_services.hides_death cloudera-scm-server
+    """
+    if not _is_systemds() or has_unit(name):
+        return False
+    script = _text(os.path.join(_INIT_SCRIPTS, name))
+    if _PID_FILE_HEADER.search(_LSB_HEADER.sub("", script)) or not _MAY_ASK_SYSTEMD.search(script):
+        return False
+    drop_ins = (os.path.join(units, f"{glob.escape(_unit(name))}.d", "*.conf") for units in _UNITS)
+    paths = (path for pattern in drop_ins for path in glob.glob(pattern))
+    return not any(_ENDS_WITH_ITS_PROCESS.search(_text(path)) for path in paths)
+
+
+def _text(path):
+    with contextlib.suppress(OSError), salt.utils.files.fopen(path, errors="replace") as file:
+        return file.read()
+    return ""
 
 
 def _starts_with_another(name):

@@ -72,6 +72,7 @@ cmha watch beacon:
         resource: {{ data(cmha.resource) }}
         service: {{ data(cmha.service) }}
         port: {{ data(cmha.port) }}
+        started: {{ data(cmha.timeouts.started) }}
         spool: {{ data(cmha.alert.spool) }}
         interval: 20
     - require:

@@ -1,6 +1,6 @@
 #!jinja|yaml
-# Where pillar asks for it (resource: ocf:cm:server): the agent by which Pacemaker notices a server that hangs.
-# The guide's, its init script, is content with a process.
+# The agent ocf:cm:server, by which Pacemaker notices a server that hangs or dies again and again. The guide's,
+# its init script, is content with a process, or with systemd's word.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
@@ -21,6 +21,7 @@ cmha ocf server agent:
     - context:
         service: {{ data(cmha.service) }}
         port: {{ data(cmha.port) }}
+        agent_port: {{ data(salt['cmha_page.agent_port'](cmha.port)) }}
     - user: root
     - group: root
     - mode: '0755'

@@ -66,7 +66,7 @@ cms1:
         require:
         - {file: cmha alert spool}
         settings: {interval: 20, port: 7180, resource: cloudera-scm-server, service: cloudera-scm-server,
-          spool: /var/spool/cmha/alerts}
+          spool: /var/spool/cmha/alerts, started: 600}
   cmha.autostart:
     cmha START=yes:
       file.replace:
@@ -522,7 +522,7 @@ cms1:
     cmha ocf server agent:
       file.managed:
         check_cmd: sh -n
-        context: {port: 7180, service: cloudera-scm-server}
+        context: {agent_port: 7182, port: 7180, service: cloudera-scm-server}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -723,7 +723,7 @@ mgmt1:
         require:
         - {file: cmha alert spool}
         settings: {interval: 20, port: null, resource: cloudera-scm-agent, service: cloudera-scm-agent,
-          spool: /var/spool/cmha/alerts}
+          spool: /var/spool/cmha/alerts, started: 600}
   cmha.autostart:
     cmha START=yes:
       file.replace:
@@ -1179,7 +1179,7 @@ mgmt1:
     cmha ocf server agent:
       file.managed:
         check_cmd: sh -n
-        context: {port: null, service: cloudera-scm-agent}
+        context: {agent_port: null, port: null, service: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true

@@ -69,14 +69,17 @@ def test_hosts_of_two_kinds_are_no_pair(lab, pillar):
     done = lab.orchestrate(ONLY_CMS)
     (line,) = done.failed
     assert line.startswith(
-        f"site lab, pair cms: {SERVER} would be {LSB} on cms1, {SYSTEMD} on cms2; install the same"
+        f"site lab, pair cms: {SERVER} would be {LSB} on cms1, ocf:cm:server on cms2; install the same"
     )
     assert list(done.steps) == [line]
 
 
 def test_a_pair_whose_server_is_a_unit(lab, pillar):
     make_unit(lab, "cms1")
+    named = f"cluster_name: cmf\n      resource: {SYSTEMD}"
+    lab.write_pillar(pillar.replace("cluster_name: cmf", named))
     done = lab.orchestrate(ONLY_CMS)
+    lab.write_pillar(pillar)  # from now on only the cluster knows its agent
     assert (done.code, done.failed) == (0, [])
     active, _ = running(lab)
     for host in CMS:

@@ -273,6 +273,10 @@ _YES_NO = pillar_values.switch("yes", "no")
 _ONE_ZERO = pillar_values.switch(1, 0)
 
 
+def _agent_port(value, path):
+    return value if value is False else _PORT(value, path)
+
+
 def _link(value, path):
     # JSON has no other keys than text
     plain = int(value) if isinstance(value, str) and re.fullmatch(r"[0-9]", value) else value
@@ -409,6 +413,7 @@ _PAIR = {
 _SITE = {
     **_SETTINGS,
     "site": pillar_values.name,
+    "agent_port": _agent_port,
     "pairs": _pairs,
     "roles": {"server": _SETTINGS, "agent": _SETTINGS},
 }

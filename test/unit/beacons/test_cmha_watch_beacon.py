@@ -28,6 +28,7 @@ def there():
         "crm.settled": True,
         "cmha_resource_agent.runs": {"running": True, "text": "", "left": False},
         "cmha_page.answers": True,
+        "cmha_page.fault": None,
     }
 
 
@@ -113,6 +114,60 @@ def left(settings):
         open(os.path.join(settings["spool"], name)).read().splitlines()
         for name in sorted(os.listdir(settings["spool"]))
     ]
+
+
+CLOSED = {"detail": None, "may_be_starting": True}
+HUNG = {"detail": None, "may_be_starting": False}
+
+
+@pytest.fixture
+def alerted_after(watch, there, settings, clock):
+    """After how many seconds a silent server is told of; it has these faults in turn, the last for good."""
+
+    def seconds(*faults, runs=True, **more):
+        watch.time = clock
+        clock.time = lambda: 1_795_521_263.5
+        there["cmha_page.answers"] = False
+        there["cmha_resource_agent.runs"] = {"running": runs, "text": "", "left": False}
+        for look in range(100):
+            there["cmha_page.fault"] = faults[min(look, len(faults) - 1)]
+            watch._look({**settings, **more})
+            if left(settings):
+                return look * 20
+            clock.sleep(20)
+        return None
+
+    return seconds
+
+
+@pytest.mark.parametrize(
+    ("faults", "more", "seconds"),
+    [
+        ([CLOSED], {"started": 1200}, 1200),
+        ([CLOSED], {}, 600),
+        ([CLOSED], {"started": 20}, 60),
+        ([CLOSED] * 4 + [HUNG], {"started": 300}, 300),  # it listens before it answers
+        ([HUNG], {"started": 1200}, 60),
+        ([CLOSED], {"started": 1200, "runs": False}, 60),
+    ],
+)
+def test_only_a_server_that_starts_has_the_time_of_a_start(alerted_after, faults, more, seconds):
+    assert alerted_after(*faults, **more) == seconds
+
+
+def test_the_alert_says_what_is_broken(alerted_after, settings):
+    assert alerted_after({**HUNG, "detail": "port 7182, for the agents, is closed"}) == 60
+    assert left(settings)[0][3].endswith("of cms1: port 7182, for the agents, is closed")
+
+
+def test_the_restart_of_a_hung_server_is_no_second_alert(watch):
+    looks = [(0, SILENT), (60, SILENT), (80, {**SILENT, "starting": True}), (700, SILENT)]
+    assert followed(watch, *looks, (720, HERE)) == [(60, "silent", "so"), (720, "silent", "over")]
+
+
+def test_a_note_of_the_last_release_counts(watch, tmp_path):
+    (tmp_path / "notes").write_text('{"silent": {"since": 0, "told": true}}')
+    assert watch.news(HERE, watch._notes(), 80) == ([("silent", True)], {})
 
 
 def test_what_is_told_lies_in_the_spool_as_an_alert(watch, there, settings, clock, load_file):

@@ -314,6 +314,19 @@ def test_the_course_of_a_highstate(highstate, there, runs, agent, waits):
     assert (course["waits"] or "").startswith(waits or "") and bool(course["waits"]) == bool(waits)
 
 
+@pytest.mark.parametrize(("dc", "waits"), [(None, True), ("cms2", False)])
+def test_a_new_hosts_choice_of_an_agent_waits_until_it_has_joined(highstate, there, dc, waits):
+    highstate.__pillar__ = {"cmha": there.pillar}
+    cluster = {"is": "this pair", "runs": "this pair", "seen": ""}
+    there.says.update({"cmha_corosync.cluster": cluster, "crm.query": with_fencing("false")})
+    there.says["cmha_services.has_unit"] = True
+    highstate.__salt__["crm.dc"] = lambda: dc
+    highstate.__salt__["crm.agent"] = lambda resource: None
+    highstate.__salt__["cmha_fencing.unproven"] = lambda devices: []
+    said = highstate.course(there.mapping())["waits"] or ""
+    assert said.startswith("it has no designated controller yet") is waits
+
+
 def fails(*_):
     raise CommandExecutionError("cms1: crm_simulate says nothing: it hangs")
 

@@ -376,6 +376,7 @@ def agent(host):
 
 SERVER_SCRIPT, SERVER_UNIT = "init.d/cloudera-scm-server", "usr/cloudera-scm-server.service"
 LSB, SYSTEMD = "lsb:cloudera-scm-server", "systemd:cloudera-scm-server"
+OCF = "ocf:cm:server"
 
 
 def cib_with(agent):
@@ -390,8 +391,8 @@ def cib_with(agent):
     ("init", "files", "chosen"),
     [
         ("systemd", [SERVER_SCRIPT], LSB),
-        ("systemd", [SERVER_SCRIPT, SERVER_UNIT], LSB),
-        ("systemd", [SERVER_UNIT], SYSTEMD),
+        ("systemd", [SERVER_SCRIPT, SERVER_UNIT], OCF),
+        ("systemd", [SERVER_UNIT], OCF),
         ("systemd", [], LSB),
         ("systemd", [UNIT], LSB),
         ("sysvinit", [SERVER_UNIT], LSB),
@@ -401,14 +402,14 @@ def test_the_host_decides_by_which_agent_the_server_runs(agent, init, files, cho
     assert agent(init, *files) == chosen
 
 
-@pytest.mark.parametrize("there", [LSB, SYSTEMD])
+@pytest.mark.parametrize("there", [LSB, SYSTEMD, OCF, "service:cloudera-scm-server"])
 @pytest.mark.parametrize("files", [[SERVER_SCRIPT], [SERVER_UNIT], []])
 def test_a_cluster_keeps_the_agent_that_it_has(agent, files, there):
     assert agent("systemd", *files, cib=cib_with(there)) == there
 
 
 def test_another_agent_in_the_cluster_is_no_choice(agent):
-    assert agent("systemd", SERVER_UNIT, cib=cib_with("ocf:pacemaker:Dummy")) == SYSTEMD
+    assert agent("systemd", SERVER_UNIT, cib=cib_with("ocf:pacemaker:Dummy")) == OCF
 
 
 @pytest.mark.parametrize("place", ["roles:server:", "pairs:cms:"])
@@ -422,7 +423,23 @@ def test_what_else_pillar_says_of_the_server_leaves_the_agent_to_the_host(agent)
     pillar = with_(
         "roles:server:pacemaker:primitives:cloudera-scm-server", {"meta": {"priority": 5}}
     )
-    assert agent("systemd", SERVER_UNIT, pillar=pillar) == SYSTEMD
+    assert agent("systemd", SERVER_UNIT, pillar=pillar) == OCF
+
+
+@pytest.mark.parametrize(("there", "chosen"), [(None, OCF), (LSB, LSB)])
+def test_a_script_that_hides_a_death_is_not_for_a_new_pair(host, tmp_path, there, chosen):
+    module = host("cms1", "systemd", [SERVER_SCRIPT], cib=cib_with(there) if there else EMPTY)
+    (tmp_path / SERVER_SCRIPT).write_text(". /lib/lsb/init-functions\n")
+    assert module.declared()["primitives"]["cloudera-scm-server"]["agent"] == chosen
+
+
+@pytest.mark.parametrize("cib", [EMPTY, cib_with(OCF)])
+def test_the_chosen_agent_is_declared_as_if_pillar_named_it(host, cib):
+    own = {"cloudera-scm-server": {"operations": {"stop": {"timeout": "77s"}}}}
+    pillar = with_("pairs:cms:pacemaker", {"primitives": own})
+    chosen = host("cms1", "systemd", [SERVER_UNIT], pillar, cib=cib).declared()
+    pillar["pairs"]["cms"]["resource"] = OCF
+    assert chosen == host("cms1", "systemd", [], pillar).declared()
 
 
 def test_another_resource_has_the_agent_that_pillar_gives_it(host):

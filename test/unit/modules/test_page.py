@@ -1,17 +1,21 @@
 """Whether a service gives a page: asked of real sockets."""
 
 import contextlib
+import re
 import socket
 import threading
 import time
 
+import login_pages
 import pytest
 from pages import encrypted, is_old, serving, wants_certificate
+from pillars import SITE
 
 
 @pytest.fixture
-def page(load_file):
-    return load_file("_modules/cmha_page.py")
+def page(load_file, monkeypatch):
+    monkeypatch.setattr(socket, "getfqdn", lambda name: login_pages.NAME)
+    return load_file("_modules/cmha_page.py", pillar={}, opts={"id": "cms1"})
 
 
 @contextlib.contextmanager
@@ -80,3 +84,54 @@ def _drip(server):
                 connection.sendall(bytes([byte]))
                 time.sleep(0.1)
             connection.sendall(b"\r\n")
+
+
+@pytest.mark.parametrize("name", login_pages.SERVERS)
+def test_it_asks_for_the_login_page(page, tmp_path, name):
+    server, detail = login_pages.SERVERS[name]
+    with server(tmp_path) as port:
+        assert page.answers(port, seconds=30) is (detail is None)
+        fault = page.fault(port, seconds=30)
+    if detail:
+        assert re.fullmatch(detail, fault["detail"])
+        assert fault["may_be_starting"] is False
+
+
+def test_what_may_be_starting(page):
+    with login_pages.closed() as closed, serving(503) as unready, listening() as hung:
+        found = [page.fault(port, seconds=1) for port in (closed, unready, hung)]
+    assert [each["may_be_starting"] for each in found] == [True, True, False]
+
+
+def test_a_name_that_is_slow_to_find_is_not_held_against_the_server(page, monkeypatch):
+    over = threading.Event()
+    with serving(403) as port:
+        monkeypatch.setattr(socket, "getfqdn", lambda name: over.wait(30))
+        assert page.answers(port, seconds=4) is True
+    over.set()
+
+
+def test_the_agents_port_has_to_take_connections(page):
+    with serving() as port, listening() as agents, login_pages.closed() as closed:
+        page.__pillar__["cmha"] = {**SITE, "agent_port": agents}
+        assert page.fault(port) is None
+        page.__pillar__["cmha"] = {**SITE, "agent_port": closed}
+        assert page.fault(port)["detail"] == f"port {closed}, for the agents, is closed"
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        ("cms1", None, 7180, 7182),
+        ("cms1", SITE, 7183, 7182),
+        ("cms1", SITE, 8180, None),
+        ("cms1", {**SITE, "agent_port": 8182}, 8180, 8182),
+        ("cms1", {**SITE, "agent_port": False}, 7180, None),
+        ("cms1", {**SITE, "agent_port": "x"}, 7180, 7182),
+        ("mgmt1", {**SITE, "agent_port": 8182}, 9000, None),
+        ("mgmt1", SITE, None, None),
+    ],
+)
+def test_which_port_is_the_agents(page, case):
+    page.__opts__["id"], page.__pillar__["cmha"], port, expected = case
+    assert page.agent_port(port) == expected

@@ -275,6 +275,15 @@ def test_what_systemd_says_of_a_unit(module, systemd, state, running):
     assert module.runs("systemd:cm") == {"running": running, "text": "", "left": False}
 
 
+@pytest.mark.parametrize(("by_systemd", "itself", "running"), [(0, 1, False), (3, 0, True)])
+def test_a_script_that_hides_a_death_is_asked_past_systemd(  # noqa: PLR0917
+    module, script, systemd, by_systemd, itself, running
+):
+    script(f'[ -n "$SYSTEMCTL_SKIP_REDIRECT" ] || exit {by_systemd}; exit {itself}', name="runs")
+    module.__salt__["cmha_services.hides_death"] = lambda name: True
+    assert module.seen("lsb:runs")["running"] is running
+
+
 def test_each_is_asked_once(module, script, systemd):
     script("exit 0", name="runs")
     found = module.seen("lsb:runs", service="runs")

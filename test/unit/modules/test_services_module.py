@@ -162,3 +162,34 @@ def test_a_unit_of_a_template(services, tmp_path):
     assert services.has_unit("getty@tty1")
     assert not services.has_unit("getty")
     assert not services.has_unit("other@tty1")
+
+
+LSB_HEADER = "#!/bin/sh\n### BEGIN INIT INFO\n# Provides: y\n{}### END INIT INFO\n"
+LIBRARY, PID_FILE = ". /lib/lsb/init-functions\n", "# pidfile: /run/y.pid\n"
+
+
+@pytest.mark.parametrize(
+    ("script", "hides"),
+    [
+        (LSB_HEADER.format("") + LIBRARY, True),
+        (LSB_HEADER.format("") + PID_FILE + LIBRARY, False),
+        (LSB_HEADER.format(PID_FILE) + LIBRARY, True),  # where systemd doesn't read it
+        ("# pidfile: $PIDFILE\n" + LIBRARY, True),
+        ("[ -f /etc/init.d/functions ] && . /etc/init.d/functions", True),
+        ('if [ -f "$lib" ]; then source "$lib"; fi', True),
+        ("#!/usr/bin/env /lib/init/init-d-script", True),
+        ("#!/bin/sh\n# . /etc/rc.status\n. /etc/default/y\necho Done. Bye", False),
+    ],
+)
+def test_a_script_whose_status_hides_a_death(services, tmp_path, script, hides):
+    (tmp_path / "init.d/y").write_text(script)
+    assert services.hides_death("y") is hides
+    services.__grains__["init"] = "sysvinit"
+    assert services.hides_death("y") is False
+
+
+def test_a_drop_in_makes_the_status_true(services, tmp_path):
+    (tmp_path / "init.d/y").write_text(LIBRARY)
+    (tmp_path / "etc/y.service.d").mkdir()
+    (tmp_path / "etc/y.service.d/a.conf").write_text("PIDFile=/run/y.pid\nRemainAfterExit=no\n")
+    assert services.hides_death("y") is False
