@@ -173,6 +173,7 @@ class AgentHost(PlayedHost):
             "/run/systemd/system": self._directory / "systemd",
             "opt/cloudera|cmf/agent|cloudera-scm-agent": self._mark,
             "$PYTHON(": f"$PYTHON/{self._mark}$WORD(",
+            "=cmflistener": f"={self._mark}",
             "/system\\.slice/": f"/{self._mark}/",
             "#!/bin/sh\n": "#!/bin/sh\n" + KILL.format(play=self._directory),
         }.items():
