@@ -12,10 +12,13 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cloudera import database as scm_database
+from _cmha.cloudera import protection as scm_protection
+from _cmha.util.deadline import call_within
 
 _DIRECTORIES = ("/etc/default", "/etc/sysconfig")
 _OWN_FAILOVER = re.compile(r"^[^#\n]*-Dcom\.cloudera\.cmf\.haMode=true\b", re.MULTILINE)
 _DATABASE = "/etc/cloudera-scm-server/db.properties"
+_LOOKUP_SECONDS = 2
 
 
 def __virtual__():
@@ -36,6 +39,30 @@ def own_failover(service):
         salt cms1 scm_settings.own_failover cloudera-scm-server
     """
     return any(_OWN_FAILOVER.search(_text(f"{each}/{service}")) for each in _DIRECTORIES)
+
+
+def protection(service):
+    """
+    What switches off the server's own protection against a second one on this host.
+
+    service
+        Name of the service.
+
+    Returns a mapping: ``loopback``, the address of that kind to which this host's name resolves, and
+    ``disabled_in``, the file that sets ``scmActive.killOnError`` to false; each ``None`` where it isn't so.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 scm_settings.protection cloudera-scm-server
+    """
+    paths = (f"{each}/{service}" for each in _DIRECTORIES)
+    disabling = (path for path in paths if scm_protection.is_disabled_by(_text(path)))
+    return {
+        "loopback": call_within(_LOOKUP_SECONDS, scm_protection.own_loopback_address, None),
+        "disabled_in": next(disabling, None),
+    }
 
 
 def database():

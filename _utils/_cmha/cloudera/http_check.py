@@ -11,19 +11,16 @@ import http.client
 import re
 import socket
 import ssl
-import threading
-from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
+
+from _cmha.util.deadline import call_within
 
 _LOGIN = "/cmf/login"
 _USUAL_PORTS = (7180, 7183)
 _USUAL_AGENT_PORT = 7182
 # The server's own page: a login service has other paths, and a load balancer's usual ports aren't written
 _REDIRECT = re.compile(r"(?P<scheme>https?)://[^/?]+:(?P<port>[0-9]+)(/|/cmf([/?;].*)?)?")
-
-_Value = TypeVar("_Value")
-_Late = TypeVar("_Late")
 
 
 @dataclass(frozen=True)
@@ -59,16 +56,7 @@ def agent_port(pillar: Any, minion_id: str, port: int) -> int | None:
 
 def fault(address: str, port: int, agents: int | None, seconds: float) -> Fault | None:
     """What is wrong with the server at this address, or ``None``. Takes no more than these seconds."""
-    return _within(seconds, lambda: _fault(address, port, agents, seconds), Fault())
-
-
-def _within(seconds: float, find: Callable[[], _Value], late: _Late) -> _Value | _Late:
-    """A socket's timeout holds for each byte, and for no name's lookup."""
-    found: list[_Value] = []
-    thread = threading.Thread(target=lambda: found.append(find()), daemon=True)
-    thread.start()
-    thread.join(seconds)
-    return found[0] if found else late
+    return call_within(seconds, lambda: _fault(address, port, agents, seconds), Fault())
 
 
 def _fault(address: str, port: int, agents: int | None, seconds: float) -> Fault | None:
@@ -120,8 +108,8 @@ def _ask(address: str, port: int, schemes: list[str], path: str, seconds: float)
 def _name_of(address: str, seconds: float) -> str:
     own = socket.gethostname()
     if address == "127.0.0.1":
-        return _within(seconds, lambda: socket.getfqdn(own), own)
-    return _within(seconds, lambda: socket.getfqdn(address), own)
+        return call_within(seconds, lambda: socket.getfqdn(own), own)
+    return call_within(seconds, lambda: socket.getfqdn(address), own)
 
 
 def _get_encrypted(

@@ -1,5 +1,7 @@
 """What Cloudera Manager Server's settings say on a host."""
 
+import socket
+
 import pytest
 
 
@@ -37,3 +39,54 @@ def test_the_database(module, tmp_path):
         "com.cloudera.cmf.db.host=db1\r\ncom.cloudera.cmf.db.name=scm\ncom.cloudera.cmf.db.password=x\n"
     )
     assert module.database() == {"host": "db1", "name": "scm"}
+
+
+KILL = "-Dcom.cloudera.server.cmf.components.scmActive.killOnError"
+
+
+@pytest.fixture
+def resolves(monkeypatch):
+    """The addresses of this host's name."""
+    addresses = []
+
+    def look_up(*_, **__):
+        if not addresses:
+            raise socket.gaierror
+        return [
+            (socket.AF_INET6 if ":" in each else socket.AF_INET, 0, 0, "", (each, 0))
+            for each in addresses
+        ]
+
+    monkeypatch.setattr(socket, "getaddrinfo", look_up)
+    return addresses
+
+
+@pytest.mark.parametrize(
+    ("text", "off"),
+    [
+        (f'export CMF_JAVA_OPTS="-Xmx2G {KILL}=false"', True),
+        (f'CMF_JAVA_OPTS="-Xmx2G \\\n  {KILL}=FALSE -Dx=y"', True),
+        (f'CMF_JAVA_OPTS="{KILL}=true"', False),
+        (f'CMF_JAVA_OPTS="{KILL}=false"\nCMF_JAVA_OPTS="$CMF_JAVA_OPTS {KILL}=True"', False),
+        (f'# CMF_JAVA_OPTS="{KILL}=false"\nX=1 # not {KILL}=false', False),
+    ],
+)
+def test_a_setting_that_switches_the_protection_off(module, resolves, tmp_path, text, off):
+    path = tmp_path / "cloudera-scm-server"
+    path.write_text(text)
+    assert module.protection(path.name)["disabled_in"] == (str(path) if off else None)
+
+
+@pytest.mark.parametrize(
+    ("addresses", "loopback"),
+    [
+        (["127.0.1.1"], "127.0.1.1"),
+        (["2001:db8::1", "127.0.0.1", "192.0.2.11"], "127.0.0.1"),
+        (["::1"], "::1"),
+        (["::1", "192.0.2.11"], None),
+        ([], None),
+    ],
+)
+def test_an_own_name_that_is_loopback(module, resolves, addresses, loopback):
+    resolves += addresses
+    assert module.protection("cloudera-scm-server")["loopback"] == loopback
