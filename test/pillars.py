@@ -478,7 +478,7 @@ WRONG = [
     (
         "corosync:totem",
         {"knet_compression_model": "zlibb"},
-        "knet_compression_model: should be zlib, lz4, lz4hc, lzo2, lzma, bzip2 or zstd, is 'zlibb'",
+        "knet_compression_model: should be none, zlib, lz4, lz4hc, lzo2, lzma, bzip2 or zstd, is 'zlibb'",
     ),
     ("corosync:authkey", 7, "pillar cmha:corosync:authkey: should be base64; salt-run cmha.keygen"),
     (
@@ -581,7 +581,7 @@ WRONG = [
     ),
     ("platform", 9, "pillar cmha:platform: should be a platform as RedHat 9 or Debian 12, is 9"),
     ("platform", "Red Hat 9", "pillar cmha:platform: should be a platform as RedHat 9"),
-    ("timeouts:online", -1, "pillar cmha:timeouts:online: should be a number from 5"),
+    ("timeouts:online", -1, "pillar cmha:timeouts:online: should be a number from 1"),
     (
         "pairs:cms:resource",
         "sysmted:cm",
@@ -601,12 +601,6 @@ WRONG = [
     ),
     ("pacemaker:propertys", {}, "did you mean properties?"),
     # what doesn't go together
-    ("pairs:mgmt:cluster_name", "cmf", "cmha:pairs:mgmt:cluster_name: cmf is pair cms's too"),
-    (
-        "pairs:mgmt:cluster_name",
-        "CMF",
-        "mgmt:cluster_name: CMF and pair cms's cmf differ in capitals",
-    ),
     ("pairs:CMS", {**SITE["pairs"]["mgmt"], "cluster_name": "x"}, "mgmt1 is in pair mgmt already"),
     (
         "pairs:cms:nodes:cms2:name",
@@ -621,7 +615,6 @@ WRONG = [
         },
         "pairs:mgmt:nodes:CMS1: CMS1 and pair cms, cms1's cms1 differ in capitals only",
     ),
-    ("versions", {"openssl": "3.0.1"}, "cmha:versions:openssl: is no package of the cluster; cmha"),
     ("versions", {"corosink": "3.0.1"}, "is no package of the cluster; did you mean corosync?"),
     ("corosync:interface", {0: {}, "0": {}}, "cmha:corosync:interface: has a number twice"),
     (
@@ -631,11 +624,6 @@ WRONG = [
     ),
     ("corosync:totem:token", 29, "cmha:corosync:totem:token: should be at least 30 ms, is 29"),
     ("corosync:totem:hold", 10, "cmha:corosync:totem:hold: should be at least 14 ms, is 10"),
-    (
-        "corosync:totem:consensus",
-        1000,
-        "totem:consensus: should be at least 1.2 times token (3600 ms)",
-    ),
     ("corosync:totem:join", 5000, "totem:join: should be at most consensus (3600 ms), is 5000"),
     (
         "corosync:totem:netmtu",
@@ -649,19 +637,9 @@ WRONG = [
     ),
     ("corosync:quorum:expected_votes", 3, "quorum:expected_votes: is 3, and the nodes have 2"),
     (
-        "pairs:cms:nodes:cms1:quorum_votes",
-        2,
-        "pairs:cms:nodes:cms1:quorum_votes: doesn't go with two_node, by which each",
-    ),
-    (
         "corosync:quorum:auto_tie_breaker_node",
         3,
         "no node of this pair has the nodeid 3; they have 1",
-    ),
-    (
-        "corosync:quorum:device",
-        {"model": "net", "net": {"host": "192.0.2.9"}},
-        "cmha:corosync:quorum:device:net:algorithm: is missing",
     ),
     *(
         (
@@ -722,18 +700,6 @@ WRONG = [
                 {},
                 {"heuristics": {"timeout": 1}},
                 "should be a number from 1000 to 120000, is 1",
-            ),
-            (
-                "q",
-                {},
-                {"heuristics": {"exec_ping": "/bin/ping"}},
-                "quorum:device:heuristics:mode: is missing, which means off: exec_ping isn't run",
-            ),
-            (
-                "q",
-                {},
-                {"heuristics": {"mode": "sync", "interval": 1000}},
-                "quorum:device:heuristics:mode: is sync, and no exec_NAME says what to run",
             ),
             ("q", {"tie_breaker": 0}, {}, "net:tie_breaker: no node of this pair has the nodeid 0"),
             ("q", {"tie_breaker": 7}, {}, "net:tie_breaker: no node of this pair has the nodeid 7"),
@@ -1005,16 +971,10 @@ WRONG = [
         "pacemaker:primitives:a\\x1b[2J: ",
     ),
     # --- for who works on the cluster
-    *(
-        (
-            "pacemaker",
-            said,
-            f"cmha:pacemaker:{where}:maintenance-mode: is for who works on the cluster",
-        )
-        for where, said in (
-            ("properties", {"properties": {"maintenance-mode": False}}),
-            ("absent:properties", {"absent": {"properties": ["maintenance-mode"]}}),
-        )
+    (
+        "pacemaker:properties:maintenance-mode",
+        True,
+        "cmha:pacemaker:properties:maintenance-mode: is for who works on the cluster",
     ),
     # --- indented one level wrong
     *(
@@ -1091,42 +1051,6 @@ WRONG = [
                 "corosync:totem:token: should be a number from 0 to 2147483647, is '10s'",
             ),
             (
-                {"corosync": {"totem": {"token": 300_001}}},
-                "corosync:totem:token: is in milliseconds: a dead host would be noticed after 300 s",
-            ),
-            (
-                {"corosync": {"totem": {"token": 10_000, "consensus": 3_600_000}}},
-                "corosync:totem:consensus: is in milliseconds: the others would go on without a dead host",
-            ),
-            *(
-                (
-                    {
-                        "qnetd": "qnetd1",
-                        "corosync": {
-                            "quorum": {
-                                "device": {
-                                    "model": "net",
-                                    key: 300_001,
-                                    "net": {"host": "192.0.2.50", "algorithm": "ffsplit"},
-                                }
-                            }
-                        },
-                    },
-                    f"corosync:quorum:device:{key}: is in milliseconds: a {what}",
-                )
-                for key, what in (
-                    ("timeout", "quorum device that died would be noticed after 300 s"),
-                    (
-                        "sync_timeout",
-                        "host's death would be decided without the quorum device after",
-                    ),
-                )
-            ),
-            (
-                {"service": "cloudera-scm-server.service"},
-                "service: say the service's name alone: cloudera-scm-server",
-            ),
-            (
                 {"nodes": {"cms1.a": CMS1, "cms2.a": CMS2}, "qnetd": "cms2"},
                 "qnetd: cms2 is a node of this pair: the device has to be a third host",
             ),
@@ -1154,7 +1078,6 @@ WRONG = [
         )
         for monitor, said in (
             ({"interval": "30s", "on-fail": "ignore"}, "on-fail: ignore does nothing that brings"),
-            ({"interval": "30s", "start-delay": "1h"}, "start-delay: for 3600 s nobody would see"),
         )
     ),
     (
@@ -1178,8 +1101,6 @@ WRONG = [
         for operations, said in (
             (None, ": have no monitor: nobody would see that cloudera-scm-server has died"),
             ({"start": None}, ":start: is empty; leave it out, or say a timeout"),
-            ({"monitor": {"interval": "8h"}}, ":monitor:interval: is 28800 s: for as long nobody"),
-            ({"monitor": {"interval": 30000}}, ":monitor:interval: is 30000 s: for as long nobody"),
             ({"monitor": {"interval": 30, "timeout": "60ms"}}, ":monitor:timeout: is 0.06 s, in"),
             ({"stop": {"timeout": 1}}, ":stop:timeout: is 1 s, in which no stop of cloudera-scm"),
         )
@@ -1460,23 +1381,6 @@ WRONG = [
         "pillar cmha:pairs:cms:pacemaker:op_defaults:on-fail: ignore does nothing that brings",
     ),
     (
-        "pairs:cms",
-        {
-            **CMS,
-            "resource": "srv",
-            "pacemaker": {
-                "templates": {
-                    "t": {
-                        "agent": "lsb:cloudera-scm-server",
-                        "operations": {"monitor": {"interval": "30s", "on-fail": "block"}},
-                    }
-                },
-                "primitives": {"srv": "@t"},
-            },
-        },
-        "templates:t:operations:monitor:on-fail: block does nothing that brings",
-    ),
-    (
         "fencing",
         {
             "agent": "fence_ipmilan",
@@ -1544,26 +1448,12 @@ WRONG = [
         {**IPMI, "nodes": {host: {"ip": f"10.2.0.{number}"} for number, host in enumerate(ALL, 1)}},
         "pairs:mgmt:fencing:nodes:cms1: is a node of another pair; write its device below that pair",
     ),
-    # milliseconds and minutes where seconds are meant
-    *(
-        (
-            "pairs:cms:pacemaker",
-            {
-                "primitives": {
-                    "cloudera-scm-server": {"operations": {name: {**said, "timeout": 300000}}}
-                }
-            },
-            f"operations:{name}:timeout: is 300000 s, for which nobody would see that",
-        )
-        for name, said in (("start", {}), ("stop", {}), ("monitor", {"interval": "30s"}))
-    ),
+    # milliseconds where seconds are meant
     (
         OF_CMS,
         {**IPMI, "params": {**IPMI["params"], "pcmk_reboot_timeout": 60000}},
         "pcmk_reboot_timeout: is 60000 s, for which a cluster would wait for a dead device",
     ),
-    ("timeouts:started", 10, "pillar cmha:timeouts:started: should be a number from 20"),
-    ("preflight:clock_difference", 5000, "clock_difference: should be a number from 1 to 3600"),
     # of these digits YAML makes others
     *(
         (OF_CMS, {**IPMI, "params": {**IPMI["params"], name: 4660}}, f"{name}: isn't text to YAML")

@@ -261,9 +261,13 @@ def test_every_check_of_preflight_has_an_example(formula):
     """Three words of what it says stand in a test, also of one that nobody may ignore."""
     tree = ast.parse((formula / "_utils/_cmha/checks/preflight.py").read_text())
     of_fencing = ast.parse((formula / "_utils/_cmha/checks/preflight_fencing.py").read_text())
+    others = [
+        (f"{path.stem}.", ast.parse(path.read_text()).body)
+        for path in formula.glob("_utils/_cmha/checks/*.py")
+    ]
     functions = {
         f"{room}{each.name}": each
-        for room, body in (("", tree.body), ("cmha_fence_checks.", of_fencing.body))
+        for room, body in (("", tree.body), ("cmha_fence_checks.", of_fencing.body), *others)
         for each in body
         if isinstance(each, ast.FunctionDef)
     }

@@ -9,6 +9,7 @@ from collections import namedtuple
 
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import preflight_fencing as cmha_fence_checks
+from _cmha.checks import preflight_pillar
 from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
@@ -612,6 +613,8 @@ _ALWAYS, _UNLESS_IGNORED, _NEVER = "always", "unless ignored", "never"
 
 _CHECKS = (
     _Check("maintenance", _NEVER, _left_in_maintenance),
+    _Check("doubtful pillar", _NEVER, preflight_pillar.doubts),
+    _Check("keys without effect", _NEVER, preflight_pillar.keys_without_effect),
     _Check("heard by others", _NEVER, _heard_by_others),
     _Check("platform", _NEVER, _unknown_platforms),
     _Check("authentication", _NEVER, _open_traffic),

@@ -76,7 +76,7 @@ SECTIONS = {
         # what there may be of libknet; which of them is, its packages say
         "knet_compression_model": (
             ONLY_3,
-            _words(ONLY_3, "zlib lz4 lz4hc lzo2 lzma bzip2 zstd"),
+            _words(ONLY_3, "none zlib lz4 lz4hc lzo2 lzma bzip2 zstd"),
         ),
         "clear_node_high_bit": (ALL, YES_NO),
         **_keys(SINCE_2, YES_NO, "block_unlisted_ips cancel_token_hold_on_retransmit"),
@@ -190,6 +190,18 @@ SINCE = {
     ("logging", "blackbox"): {2: "2.4.4"},
     ("logging", "debug", "trace"): {1: "1.4.5", 2: "2.1.0"},
     ("logging:logger_subsys", "debug", "trace"): {1: "1.4.5", 2: "2.1.0"},
+}
+
+# Where a Corosync of these major versions doesn't know the key, it passes it over and works all the same
+PASSED_OVER = {
+    ("totem", "block_unlisted_ips"): SINCE_2,
+    ("totem", "cancel_token_hold_on_retransmit"): SINCE_2,
+    ("totem", "config_version"): SINCE_2,
+    ("totem", "knet_mtu"): ONLY_3,
+    ("totem", "rrp_problem_count_mcast_threshold"): UNTIL_2,
+    ("totem", "token_coefficient"): SINCE_2,
+    ("totem", "vsftype"): UNTIL_2,
+    ("logging", "blackbox"): SINCE_2,
 }
 
 # What says the same in another major version

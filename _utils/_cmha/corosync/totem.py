@@ -154,13 +154,6 @@ def _wrong_times(said, major):
             "token longer",
         )
     consensus = said.get("consensus", token * 1.2)
-    if consensus < token * 1.2:
-        least = int(token * 1.2)
-        yield (
-            "consensus",
-            f"should be at least 1.2 times token ({least} ms), is {consensus}; leave it out, and Corosync "
-            "calculates it",
-        )
     if consensus < said.get("join", _JOIN):
         yield "join", f"should be at most consensus ({int(consensus)} ms), is {said['join']}"
     if said.get("netmtu", _LEAST_MTU) < _LEAST_MTU:

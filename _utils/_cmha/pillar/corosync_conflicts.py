@@ -13,17 +13,6 @@ from _cmha.pillar.validators import SiteError
 from _cmha.util.mappings import mapping
 
 _MOST_COMMANDS = 32
-# Milliseconds before a failover begins; sites far apart say 30 s
-_LONGEST = 300_000
-_DELAYS = (
-    (("totem", "token"), "a dead host would be noticed"),
-    (("totem", "consensus"), "the others would go on without a dead host"),
-    (("quorum", "device", "timeout"), "a quorum device that died would be noticed"),
-    (
-        ("quorum", "device", "sync_timeout"),
-        "a host's death would be decided without the quorum device",
-    ),
-)
 
 
 def __virtual__():
@@ -79,7 +68,7 @@ def alike(names):
 
 def shared_names(checked):
     """
-    Refuse names that a site has twice: of pairs, of clusters, and of hosts by their minion id.
+    Refuse names that a site has twice: of pairs, and of hosts by their minion id.
 
     checked
         The pillar, as ``cmha_pillar.checked`` returns it.
@@ -88,18 +77,34 @@ def shared_names(checked):
     alike([(name, f"cmha:pairs:{name}", f"pair {name}") for name in pairs])
     alike(
         [
-            (pair["cluster_name"], f"cmha:pairs:{name}:cluster_name", f"pair {name}")
-            for name, pair in pairs.items()
-            if "cluster_name" in pair
-        ]
-    )
-    alike(
-        [
             (node, f"cmha:pairs:{name}:nodes:{node}", f"pair {name}, {node}")
             for name, pair in pairs.items()
             for node in pair.get("nodes", {})
         ]
     )
+
+
+def shared_cluster_names(pairs):
+    """
+    Refuse one name for two clusters where it tells them apart: at a quorum device, and in the multicast
+    address that Corosync makes of it.
+
+    pairs
+        All of the site.
+    """
+    with_device = [pair for pair in pairs if pair["corosync"]["quorum"].get("device")]
+    multicast = [pair for pair in pairs if pair["corosync"]["totem"]["transport"] == "udp"]
+    for those in (with_device, multicast):
+        alike(
+            [
+                (
+                    pair["cluster_name"],
+                    f"cmha:pairs:{pair['pair']}:cluster_name",
+                    f"pair {pair['pair']}",
+                )
+                for pair in those
+            ]
+        )
 
 
 def votes(pair, at):
@@ -134,7 +139,7 @@ def votes(pair, at):
         )
     alone = quorum.get("two_node") and not device and not quorum.get("auto_tie_breaker")
     for node, count in zip(pair["nodes"], of_nodes):
-        if count != 1 and (alone or device):
+        if (count < 1 and alone) or (count != 1 and device):
             why = "two_node" if alone else "a quorum device"
             raise SiteError(
                 f"cmha:pairs:{pair['pair']}:nodes:{node['id']}:quorum_votes",
@@ -251,25 +256,14 @@ def _policy(pacemaker):
 
 def times(pair, at):
     """
-    Refuse times that no Corosync takes, and those with which a failover begins too late to be one.
+    Refuse times that no Corosync takes.
 
     pair, at
         See ``votes``.
     """
-    for keys, what in _DELAYS:
-        said = _said(pair["corosync"], keys)
-        if said > _LONGEST:
-            problem = f"is in milliseconds: {what} after {said // 1000} s; say at most {_LONGEST}"
-            raise SiteError(at(*keys), problem)
     wrong = corosync_totem.wrong_time(pair["corosync"]["totem"], None)
     if wrong:
         raise SiteError(at("totem", wrong[0]), wrong[1])
-
-
-def _said(section, keys):
-    for key in keys[:-1]:
-        section = section.get(key, {})
-    return section.get(keys[-1], 0)
 
 
 def tie_breakers(pair, at):
@@ -321,7 +315,6 @@ def device(pair, at):
     for keys, value in (
         (("model",), declared.get("model")),
         (("net", "host"), net.get("host")),
-        (("net", "algorithm"), net.get("algorithm")),
     ):
         if not value:
             raise SiteError(at("quorum", "device", *keys), "is missing")
@@ -334,7 +327,7 @@ def device(pair, at):
     if declared.get("votes", 1) != 1:
         raise SiteError(
             at("quorum", "device", "votes"),
-            f"a pair's device has one vote, with {net['algorithm']} as with any; leave it out",
+            f"a pair's device has one vote, with {net.get('algorithm', 'ffsplit')} as with any; leave it out",
         )
     if pair["qnetd"] and net.get("port", corosync_totem.QNETD_PORT) != corosync_totem.QNETD_PORT:
         raise SiteError(
@@ -346,7 +339,7 @@ def device(pair, at):
 
 def heuristics(pair, at):
     """
-    Refuse commands of the quorum device's heuristics that aren't run, and a mode that runs none.
+    Refuse more commands than the quorum device's heuristics run.
 
     pair, at
         See ``votes``.
@@ -354,19 +347,12 @@ def heuristics(pair, at):
     declared = pair["corosync"]["quorum"].get("device", {}).get("heuristics")
     if not declared:
         return
-    keys = ("quorum", "device", "heuristics", "mode")
     commands = [key for key in declared if key.startswith("exec_")]
     if len(commands) > _MOST_COMMANDS:
         raise SiteError(
-            at(*keys[:-1]),
+            at("quorum", "device", "heuristics"),
             f"has {len(commands)} commands; corosync-qdevice runs {_MOST_COMMANDS} at most",
         )
-    if commands and "mode" not in declared:
-        raise SiteError(
-            at(*keys), f"is missing, which means off: {commands[0]} isn't run; write on or sync"
-        )
-    if not commands and declared.get("mode", "off") != "off":
-        raise SiteError(at(*keys), f"is {declared['mode']}, and no exec_NAME says what to run")
 
 
 def rings(pair, at):

@@ -172,7 +172,7 @@ def _refuse_unknown(corosync, major, version, said):
             if isinstance(value, dict) or not said.says(*keys):
                 continue
             problem = corosync_keys.unknown(major, section, key, value, version)
-            if problem:
+            if problem and major not in corosync_keys.PASSED_OVER.get((section, key), ()):
                 raise said.wrong(keys, problem)
 
 

@@ -17,11 +17,7 @@ from _cmha.util.mappings import mapping
 _PAGE_AGENT = "ocf:cm:server"
 _THRESHOLD = "migration-threshold"
 # Milliseconds
-_LONGEST_START_DELAY = 600_000
-_LONGEST_INTERVAL = 600_000
-_SHORTEST_TIMEOUT = 5_000
-_SHORTEST_INTERVAL = 1_000
-_LONGEST_TIMEOUT = 7_200_000
+_SHORTEST_TIMEOUT = 2_000
 _OF_THE_OTHER_ROLE = {"server": "cloudera-scm-agent", "agent": "cloudera-scm-server"}
 # By agent, the parameter that names an address, which only one cluster may have
 _ADDRESSES = {"IPaddr": "ip", "IPaddr2": "ip", "IPv6addr": "ipv6addr"}
@@ -210,7 +206,7 @@ def _watched(pair, at):
                 at("primitives", resource, "operations", name),
                 "is empty; leave it out, or say a timeout",
             )
-    monitors = _operations(pair, "monitor", at)
+    monitors = operations(pair, "monitor", at)
     if not monitors:
         raise SiteError(
             at("primitives", resource, "operations"),
@@ -221,7 +217,7 @@ def _watched(pair, at):
     if all(unseen):
         (key, why), (_, place_of) = unseen[0], monitors[0]
         raise SiteError(place_of(key), why)
-    for each, place_of in _operations(pair, "stop", at):
+    for each, place_of in operations(pair, "stop", at):
         if str(each.get("on-fail")).lower() == "ignore":
             raise SiteError(
                 place_of("on-fail"),
@@ -238,25 +234,13 @@ def _in_time(pair, at):
         The pair, with its settings.
     """
     for name in ("start", "stop", "monitor"):
-        for each, place_of in _operations(pair, name, at):
-            every = cib_values.duration(str(each.get("interval", "0")))
-            if isinstance(every, int) and 0 < every < _SHORTEST_INTERVAL:
-                raise SiteError(
-                    place_of("interval"),
-                    f"is {every / 1000:g} s: {pair['service']} would be asked without a pause; say 30s",
-                )
+        for each, place_of in operations(pair, name, at):
             said = cib_values.duration(str(each.get("timeout", "60s")))
             if isinstance(said, int) and said < _SHORTEST_TIMEOUT:
                 raise SiteError(
                     place_of("timeout"),
                     f"is {said / 1000:g} s, in which no {name} of {pair['service']} ends; say at least "
-                    f"{_SHORTEST_TIMEOUT // 1000}s, or leave it out",
-                )
-            if isinstance(said, int) and said > _LONGEST_TIMEOUT:
-                raise SiteError(
-                    place_of("timeout"),
-                    f"is {said // 1000} s, for which nobody would see that {pair['service']} hangs; a number "
-                    "without a unit is seconds; say 300s",
+                    "5s, or leave it out",
                 )
 
 
@@ -287,7 +271,7 @@ def _own_service(pair, of_setting):
         )
 
 
-def _operations(pair, name, at):
+def operations(pair, name, at):
     """The resource's operations of that name, its own and its template's, with what all operations have by
     default; and for each what is called with a key, and gives its pillar path."""
     declared = pair["pacemaker"]
@@ -323,27 +307,12 @@ def _why_unseen(monitor, service):
             "interval, as 30s"
         )
     said = str(monitor.get("on-fail")).lower()
-    if said in _NOTHING_DONE:
+    if said == "ignore":
         return (
             "on-fail",
             f"{said} does nothing that brings {service} back when it has died; leave it out",
         )
-    every = cib_values.duration(str(monitor.get("interval", "0")))
-    if isinstance(every, int) and every > _LONGEST_INTERVAL:
-        return "interval", (
-            f"is {every // 1000} s: for as long nobody may see that {service} has died; a number without a "
-            "unit is seconds; say 30s"
-        )
-    delay = cib_values.duration(str(monitor.get("start-delay", "0")))
-    if isinstance(delay, int) and delay > _LONGEST_START_DELAY:
-        return "start-delay", (
-            f"for {delay // 1000} s nobody would see that {service} has died; the start itself waits until "
-            "it runs, so leave it out"
-        )
     return None
-
-
-_NOTHING_DONE = ("ignore", "block", "stop")
 
 
 def _recurs(monitor):

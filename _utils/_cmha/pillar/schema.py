@@ -266,8 +266,7 @@ def _checks(value, path):
 
 _PORT = pillar_values.number(1, 65535)
 _COUNT = pillar_values.number(0, 2**31 - 1)
-_SECONDS = pillar_values.number(1, 60 * 60)
-_DAY = 24 * 60 * 60
+_SECONDS = pillar_values.number(1, 24 * 60 * 60)
 _ON_OFF = pillar_values.switch("on", "off")
 _YES_NO = pillar_values.switch("yes", "no")
 _ONE_ZERO = pillar_values.switch(1, 0)
@@ -365,11 +364,7 @@ _SETTINGS = {
     "alerts": pillar_values.flag,
     "platform": pillar_values.platform,
     "start_on_boot": pillar_values.one_of("never", "after_clean_shutdown", "always"),
-    # less than that are minutes
-    "timeouts": {
-        "online": pillar_values.number(5, _DAY),
-        "started": pillar_values.number(20, _DAY),
-    },
+    "timeouts": {"online": _SECONDS, "started": _SECONDS},
     "versions": _versions,
     "qnetd": pillar_values.name,
     "crmsh": {"install": pillar_values.flag, "repository": _repository},

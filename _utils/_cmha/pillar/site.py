@@ -16,6 +16,7 @@ from _cmha.fencing import short_form as cmha_fence_short
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import corosync_conflicts as cmha_refusals
+from _cmha.pillar import doubts, tolerated
 from _cmha.pillar import nodes as cmha_nodes
 from _cmha.pillar import paths as cmha_places
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
@@ -54,12 +55,13 @@ def site(pillar, defaults, check_cib):
     ``with_agent``), since the default is an init script and pillar names none. Of Corosync's key it only has
     the size: ``key_size`` in bytes, ``None`` without a key (see ``authkey``). ``places`` has the pillar path
     of all that pillar says of Corosync, for ``cmha_corosync.for_version``; ``heard_by`` a list of lines on
-    other pairs that would hear it.
+    other pairs that would hear it; ``doubts`` the warnings on its pillar, each a finding as a mapping.
 
     Raises SiteError, a ValueError, for the first thing that is wrong.
     """
     if pillar in (None, "", {}):
         raise SiteError("cmha", "is missing; describe the site there, see pillar.example")
+    pillar, tolerated_by_layer = tolerated.put_right(pillar)
     checked = cmha_pillar.checked(pillar)
     for key, example in (
         ("site", "site: east"),
@@ -71,12 +73,14 @@ def site(pillar, defaults, check_cib):
     pairs = [_pair(name, checked, defaults) for name in checked["pairs"]]
     cmha_nodes.refuse_shared(pairs)
     cmha_refusals.shared_names(checked)
+    cmha_refusals.shared_cluster_names(pairs)
     cmha_resource_refusals.second_manager(
         pairs, lambda pair: cmha_places.of_pacemaker(checked, pair)
     )
     cmha_resource_refusals.held_twice(pairs, lambda pair: cmha_places.of_pacemaker(checked, pair))
     for pair in pairs:
         at = cmha_places.of_pacemaker(checked, pair)
+        pair["doubts"] = _doubts(pair, checked, tolerated_by_layer)
         pair["pacemaker"] = _pacemaker(pair, checked, check_cib, at)
         cmha_refusals.alone_at_start(pair, _of_corosync(pair))
         cmha_fencing.refuse_turned_off(
@@ -98,6 +102,12 @@ def site(pillar, defaults, check_cib):
     ]
     pairs = [pair if pair["alerts"] else without_alerts(pair) for pair in pairs]
     return {"site": checked["site"], "pairs": pairs}
+
+
+def _doubts(pair, checked, tolerated_by_layer):
+    layers = ("cmha", f"cmha:roles:{pair['role']}", f"cmha:pairs:{pair['pair']}")
+    found = [each for layer in layers for each in tolerated_by_layer.get(layer, ())]
+    return [each.to_json() for each in (*found, *doubts.of_pair(pair, checked))]
 
 
 def _served(pair):

@@ -14,7 +14,7 @@ import re
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import posix_regex
+from _cmha.util import masking, posix_regex
 from _cmha.util.errors import SiteError, described, matching, nearest
 
 _NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
@@ -157,10 +157,9 @@ platform = matching(_PLATFORM, "a platform as RedHat 9 or Debian 12", "; docs/pl
 
 def service(value, path):
     """The name of the service that a pair keeps running, and that starts at boot no more."""
-    if name(value, path) in _NOT_TO_SWITCH_OFF:
+    value = name(value, path).removesuffix(".service")
+    if value in _NOT_TO_SWITCH_OFF:
         raise SiteError(path, f"{value} is no service for a pair: cmha would switch it off at boot")
-    if value.endswith(".service"):
-        raise SiteError(path, f"say the service's name alone: {value[: -len('.service')]}")
     return value
 
 
@@ -201,7 +200,7 @@ def file(value, path):
             path, f"should be the path of a file, without //, . and .. in it, is {described(value)}"
         )
     own = parts[1:3] in (["etc", "corosync"], ["var", "log"]) and len(parts) > 3
-    own = own or parts[1:4] == ["var", "lib", "corosync"]
+    own = own or (parts[1] in ("etc", "run", "var") and _NAMED_FOR_IT.search(value))
     if (parts[1] in _OF_THE_SYSTEM and not own) or any(each.startswith(".") for each in parts):
         raise SiteError(
             path,
@@ -218,6 +217,8 @@ _OF_THE_SYSTEM = (
     "bin", "boot", "dev", "etc", "home", "lib", "lib32", "lib64", "libx32", "proc", "root", "run", "sbin",
     "sys", "usr", "var",
 )  # fmt: skip
+# A directory that is called like Corosync, or a key or a log that is
+_NAMED_FOR_IT = re.compile(r"/corosync/|/corosync[^/]*\.(key|log)$")
 _NOT_A_KEY = ("corosync.conf", "uidgid.d", "service.d", "qdevice", "qnetd")
 
 
@@ -480,10 +481,15 @@ any_package = matching(_PACKAGE, "the name of a package, as corosync")
 fence_agent = matching(_FENCE_AGENT, "a fence agent as fence_ipmilan or external/ipmi")
 
 
+def is_of_the_cluster(package):
+    """Whether a package is Corosync's or Pacemaker's, or built with them."""
+    return bool(re.search(_OF_THE_CLUSTER, package))
+
+
 def package(value, path):
-    """The name of a package of the cluster's."""
+    """The name of a package, and not that of one of the cluster's misspelt."""
     any_package(value, path)
-    if not re.search(_OF_THE_CLUSTER, value):
+    if not is_of_the_cluster(value) and masking.nearest(value, _PACKAGES, 0.7):
         raise SiteError(
             below(path, value),
             f"is no package of the cluster{nearest(value, _PACKAGES)}; cmha keeps the versions of "

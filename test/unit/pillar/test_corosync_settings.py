@@ -271,14 +271,8 @@ AT = "pillar cmha:corosync:"
 @pytest.mark.parametrize(
     ("version", "section", "since"),
     [
-        ("2.4.3", {"logging": {"blackbox": "off"}}, "2.4.4"),
         ("1.4.4", {"logging": {"debug": "trace"}}, "1.4.5"),
-        ("2.4.4", {"totem": {"block_unlisted_ips": "no"}}, "2.4.5"),
-        ("2.4.5", {"totem": {"cancel_token_hold_on_retransmit": "no"}}, "2.4.6"),
-        ("3.1.5", {"totem": {"cancel_token_hold_on_retransmit": "no"}}, "3.1.6"),
-        ("2.3.3", {"totem": {"token_coefficient": 0}}, "2.3.4"),
         ("2.3.3", {"quorum": {"auto_tie_breaker_node": 1}}, "2.3.4"),
-        ("1.4.1", {"totem": {"rrp_problem_count_mcast_threshold": 9}}, "1.4.2"),
         (
             "2.3.6",
             {"quorum": {"device": {"model": "net", "net": {"host": "q", "algorithm": "lms"}}}},

@@ -306,11 +306,6 @@ def test_the_daemons_of_a_pair(cmha_site, pure, site_model):
         ("corosync", {"model": "net"}, "cmha:corosync:quorum:device:net:host"),
         ("corosync", {"net": {"host": "192.0.2.2"}}, "cmha:corosync:quorum:device:model"),
         (
-            "corosync",
-            {"model": "net", "net": {"host": "192.0.2.2"}},
-            "cmha:corosync:quorum:device:net:algorithm",
-        ),
-        (
             "pairs:cms:corosync",
             {"model": "net", "net": {"tls": "off"}},
             "cmha:pairs:cms:corosync:quorum:device:net:host",

@@ -1,0 +1,149 @@
+"""What in a pair's pillar can work, and may not be what was meant. Preflight warns of it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from _cmha.pacemaker import values
+from _cmha.pillar import paths, resource_conflicts, validators
+from _cmha.util.errors import in_pillar
+from _cmha.util.findings import WARNING, Finding
+
+Pair = dict[str, Any]
+Place = Callable[..., str]
+# The pillar path, what is doubtful, and what to do
+Doubt = tuple[str, str, str]
+
+# Sites far apart say 30 s
+_LONGEST_COROSYNC_SECONDS = 300
+_COROSYNC_DELAYS = {
+    "totem:token": "a dead host would be noticed",
+    "totem:consensus": "the others would go on without a dead host",
+    "quorum:device:timeout": "a quorum device that died would be noticed",
+    "quorum:device:sync_timeout": "a host's death would be decided without the quorum device",
+}
+_LEAST_TIMEOUT_SECONDS = {"online": 5, "started": 20}
+_MOST_CLOCK_SECONDS = 3600
+_MONITOR_SECONDS = (1, 600)
+_OPERATION_TIMEOUT_SECONDS = (5, 7200)
+_NO_UNIT = "a number without a unit is seconds"
+
+
+def of_pair(pair: Pair, checked: dict[str, Any]) -> list[Finding]:
+    """The warnings on a pair whose layers of settings have become one. ``checked`` is the site's pillar."""
+
+    def of_corosync(path: str) -> str:
+        return str(paths.place_of(pair["places"], pair["pair"], path))
+
+    def of_setting(key: str) -> str:
+        return str(paths.of_setting(checked, pair, key))
+
+    doubts = (
+        *_of_settings(pair, of_setting),
+        *_of_cluster_name(pair, checked),
+        *_of_corosync_times(pair["corosync"], of_corosync),
+        *_of_votes(pair, of_corosync),
+        *_of_operations(pair, paths.of_pacemaker(checked, pair)),
+    )
+    return [
+        in_pillar(path, Finding("pillar-doubtful", WARNING, text, advice))
+        for path, text, advice in doubts
+    ]
+
+
+def _of_settings(pair: Pair, at: Place) -> Iterator[Doubt]:
+    for key, least in _LEAST_TIMEOUT_SECONDS.items():
+        seconds = pair["timeouts"][key]
+        if seconds < least:
+            text = f"is {seconds} s, so cmha may give up on a cluster that is well"
+            yield f"{at('timeouts')}:{key}", text, f"set at least {least}"
+    seconds = pair["preflight"]["clock_difference"]
+    if seconds > _MOST_CLOCK_SECONDS:
+        text = f"is {seconds} s, so preflight accepts clocks that are over an hour apart"
+        yield f"{at('preflight')}:clock_difference", text, "synchronize the clocks, and remove it"
+    for name in pair["versions"]:
+        if not validators.is_of_the_cluster(name):
+            text = (
+                "is no package of the cluster, and cmha restarts the cluster to change its version"
+            )
+            yield f"{at('versions')}:{name}", text, "manage it with a state of your own"
+
+
+def _of_cluster_name(pair: Pair, checked: dict[str, Any]) -> Iterator[Doubt]:
+    name = pair["cluster_name"]
+    first = next(key for key, each in checked["pairs"].items() if each.get("cluster_name") == name)
+    if first != pair["pair"]:
+        text = f"{name} is pair {first}'s too, so their logs and tools show the same name"
+        yield f"cmha:pairs:{pair['pair']}:cluster_name", text, "give each pair its own"
+
+
+def _of_corosync_times(corosync: dict[str, Any], at: Place) -> Iterator[Doubt]:
+    for path, what in _COROSYNC_DELAYS.items():
+        *sections, key = path.split(":")
+        section = corosync
+        for name in sections:
+            section = section.get(name, {})
+        if section.get(key, 0) > _LONGEST_COROSYNC_SECONDS * 1000:
+            text = f"is in milliseconds: {what} after {section[key] // 1000} s"
+            yield at(path), text, f"set at most {_LONGEST_COROSYNC_SECONDS * 1000}"
+    # corosync.conf(5) asks for 1.2 times token, and calls less than that safe for two nodes
+    consensus, token = corosync["totem"].get("consensus"), corosync["totem"].get("token") or 3000
+    if consensus and consensus < token * 1.2:
+        text = f"is {consensus} ms, less than 1.2 times token ({int(token * 1.2)} ms)"
+        yield at("totem:consensus"), text, "remove it, and Corosync calculates it"
+
+
+def _of_votes(pair: Pair, at: Place) -> Iterator[Doubt]:
+    quorum = pair["corosync"]["quorum"]
+    heuristics = quorum.get("device", {}).get("heuristics", {})
+    commands = [key for key in heuristics if key.startswith("exec_")]
+    mode = "quorum:device:heuristics:mode"
+    if commands and "mode" not in heuristics:
+        yield at(mode), f"is missing, which means off: {commands[0]} isn't run", "set on or sync"
+    if not commands and heuristics.get("mode", "off") != "off":
+        text = f"is {heuristics['mode']}, and no exec_NAME says what to run"
+        yield at(mode), text, "add a command, or remove it"
+    for node in pair["nodes"]:
+        if (
+            node.get("quorum_votes", 1) > 1
+            and quorum.get("two_node")
+            and not quorum.get("auto_tie_breaker")
+        ):
+            path = f"cmha:pairs:{pair['pair']}:nodes:{node['id']}:quorum_votes"
+            yield path, "has no effect: with two_node, each node has quorum alone", "remove it"
+
+
+def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
+    service = pair["service"]
+    for name in ("start", "stop", "monitor"):
+        for operation, place in resource_conflicts.operations(pair, name, at):
+            seconds, (least, most) = _seconds(operation, "timeout"), _OPERATION_TIMEOUT_SECONDS
+            if 0 < seconds < least:
+                text = f"is {seconds:g} s, and a {name} of {service} that takes longer is a failure"
+                yield place("timeout"), text, f"set at least {least}s"
+            if seconds > most:
+                text = f"is {seconds:.0f} s, for which nobody would see that {service} hangs"
+                yield place("timeout"), text, f"{_NO_UNIT}; set 300s"
+    monitors = resource_conflicts.operations(pair, "monitor", at)
+    of_monitors = [list(_of_monitor(each, place, service)) for each, place in monitors]
+    if of_monitors and all(of_monitors):  # one that watches well is enough
+        yield from of_monitors[0]
+
+
+def _of_monitor(monitor: dict[str, Any], at: Place, service: str) -> Iterator[Doubt]:
+    least, most = _MONITOR_SECONDS
+    if 0 < (seconds := _seconds(monitor, "interval")) < least:
+        yield at("interval"), f"is {seconds:g} s: {service} is checked without a pause", "set 30s"
+    for key, advice in (("interval", f"{_NO_UNIT}; set 30s"), ("start-delay", "remove it")):
+        if (seconds := _seconds(monitor, key)) > most:
+            text = f"is {seconds:.0f} s: for as long nobody may see that {service} has died"
+            yield at(key), text, advice
+    if (on_fail := str(monitor.get("on-fail")).lower()) in ("block", "stop"):
+        yield at("on-fail"), f"{on_fail} leaves {service} down when it has died", "remove it"
+
+
+def _seconds(operation: dict[str, Any], key: str) -> float:
+    """0 where it is missing, or no duration: that is refused where its section is checked."""
+    milliseconds = values.duration(str(operation.get(key, "0")))
+    return milliseconds / 1000 if isinstance(milliseconds, int) else 0
