@@ -10,18 +10,17 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.checks import host_findings
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import render as corosync_text
 from _cmha.pillar import site as cmha_site
 from _cmha.util import private_file
+from _cmha.util.findings import WARNING, Finding
 
 _IN_MEMORY = "/run"
 
 # What both hosts have to start with, and an orchestration that was cut short has left in the file
-_ALONE = (
-    "; a host that boots alone wouldn't find the other one: run the orchestration before one of them "
-    "boots"
-)
+_ALONE = "a host that boots alone wouldn't find the other one: run the orchestration before one of them boots"
 
 
 def __virtual__():
@@ -146,12 +145,14 @@ def _tried(cmha, key, directory):
     return __salt__["cmha_bounded.run"](["sh", "-c", check])
 
 
-def drift(cmha):
+def drift(cmha, as_findings=False):
     """
     What of Corosync's files, memory and packages isn't as pillar says.
 
     cmha
         What the map gives this host, see ``cmha.mapping``.
+    as_findings
+        Return findings, as ``cmha_host.health`` has them.
 
     Returns a list of lines.
 
@@ -164,26 +165,50 @@ def drift(cmha):
     file, wanted = (
         corosync_conf.keys(said) for said in (__salt__["cmha_corosync.conf"](), text(cmha))
     )
-    lines = [
-        f"corosync.conf says {key} {change['old']}, pillar says {change['new']}"
+    found = [
+        Finding(
+            "pillar-drift",
+            WARNING,
+            f"corosync.conf says {key} {change['old']}, pillar says {change['new']}",
+        )
         for key, change in corosync_conf.difference(file, wanted).items()
     ]
     key = __salt__["corosync_authkey.compared"](cmha["key_file"])
     if key["changes"]:
-        lines.append(f"{cmha['key_file']} isn't what pillar says: {', '.join(key['changes'])}")
+        found.append(
+            Finding(
+                "pillar-drift",
+                WARNING,
+                f"{cmha['key_file']} isn't what pillar says: {', '.join(key['changes'])}",
+            )
+        )
     held = __salt__["cmha_corosync.pending"]()
-    then = _ALONE if held["way"] == "together" else ""
-    lines += [
-        f"Corosync runs with {key} {change['old']}, its file says {change['new']}{then}"
+    then = _ALONE if held["way"] == "together" else None
+    found += [
+        Finding(
+            "pillar-drift",
+            WARNING,
+            f"Corosync runs with {key} {change['old']}, its file says {change['new']}",
+            then,
+        )
         for key, change in held["changes"].items()
     ]
-    lines += [
-        f"Corosync's link {number} reaches the other host no more; see that network, and the firewalls"
+    found += [
+        Finding(
+            "corosync-link-down",
+            WARNING,
+            f"Corosync's link {number} reaches the other host no more",
+            "see that network, and the firewalls",
+        )
         for number in __salt__["cmha_corosync.broken_links"]()
     ]
     versions = __salt__["cmha_daemons.other_versions"](cmha["versions"])
-    lines += [
-        f"package {name} is {change['old']}, pillar says {change['new']}"
+    found += [
+        Finding(
+            "pillar-drift",
+            WARNING,
+            f"package {name} is {change['old']}, pillar says {change['new']}",
+        )
         for name, change in versions.items()
     ]
-    return lines
+    return host_findings.to_json(found) if as_findings else [finding.line for finding in found]

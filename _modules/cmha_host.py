@@ -17,6 +17,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.checks import host_findings
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
@@ -29,6 +30,7 @@ from _cmha.released import doors
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
 from _cmha.util import salt_internals
+from _cmha.util.findings import WARNING, Finding, from_line
 
 # Seconds in which a tool that a look needs has to answer; and all of them
 _FOR_EACH, _FOR_ALL = 4, 10
@@ -212,8 +214,8 @@ def health(known=None, saltenv=None, pillarenv=None):
         Whether the service's port gives a page here; ``None`` without a port.
     ``database``
         See ``scm_settings.database``; ``None`` of a service without a port.
-    ``frozen``
-        How the service's own process hangs, or ``None``, see ``resource_agent.seen``.
+    ``frozen``, ``frozen_pid``
+        How the service's own process hangs, and its id; or ``None``, see ``resource_agent.seen``.
     ``unable``
         A list of lines: why this host couldn't start the service.
     ``survival``, ``unsure``
@@ -239,6 +241,9 @@ def health(known=None, saltenv=None, pillarenv=None):
         See ``qdevice.status``; ``None`` where there is none, or Corosync doesn't run.
     ``disks``
         See ``sbd.disks_found``.
+    ``findings``
+        The finding of each line in ``hangs``, ``recovers``, ``survival`` and ``drift``: a list of mappings
+        with ``code``, ``text``, ``advice`` and ``subject``.
     ``pacemaker``, ``host``
         The version of Pacemaker, and its feature set; when the host has booted (seconds of the epoch), and
         the version of Corosync.
@@ -257,12 +262,17 @@ def health(known=None, saltenv=None, pillarenv=None):
         given = known or wanted or {}
         of_service = map(given.get, ("resource", "service", "port"))
         with _in_memory(pillar):
+            here = __salt__["cmha_seen.service"](seen, *of_service, _FOR_EACH)
+            compared = _compared(seen, wanted)
+            drift = compared["drift"]
             return {
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
-                **__salt__["cmha_seen.service"](seen, *of_service, _FOR_EACH),
+                **here,
                 "wrong": wrong,
                 "pillar": pillar and cmha_site.digest(pillar),
-                **_compared(seen, wanted),
+                **compared,
+                "drift": [finding.line for finding in drift],
+                "findings": seen["findings"] + here["findings"] + host_findings.to_json(drift),
             }
 
 
@@ -300,35 +310,45 @@ def _wanted(pillar, saltenv, digest_):
 
 
 def _compared(seen, cmha):
-    """What isn't as pillar says."""
+    """What isn't as pillar says; ``drift`` has findings."""
     drift, at_boot = _unsaved(seen["cib"]) if seen["cluster"] else [], None
     if cmha is None:
         return {"drift": drift, "at_boot": at_boot, "device": None, "disks": {}}
     device = seen["corosync"] and quorum_device.declared(cmha)
-    with __salt__["cmha_seen.as_lines"](drift):
+    with host_findings.catch(drift, __grains__["id"]):
         at_boot = _at_boot(cmha)
-    with __salt__["cmha_seen.as_lines"](drift):
-        drift += __salt__["cmha_conf.drift"](cmha)
+    with host_findings.catch(drift, __grains__["id"]):
+        drift += host_findings.from_json(__salt__["cmha_conf.drift"](cmha, True))
         if cmha["fence_devices"]:
             drift += [
-                f"the password of {name} isn't as pillar says; the orchestration tries it from both hosts"
+                Finding(
+                    "pillar-drift",
+                    WARNING,
+                    f"the password of {name} isn't as pillar says",
+                    "the orchestration tries it from both hosts",
+                    subject=name,
+                )
                 for name in __salt__["cmha_fencing.unkept_passwords"]()
             ]
     if seen["cluster"] and seen["cluster"]["fencing"]:
-        with __salt__["cmha_seen.as_lines"](drift):
+        with host_findings.catch(drift, __grains__["id"]):
             drift += _unconfigured_devices(seen["cib"])
-            drift += __salt__["sbd_devices.missing"](seen["cib"])
+            drift += map(_of_sbd, __salt__["sbd_devices.missing"](seen["cib"]))
             properties = _properties(seen["cib"])
-            drift += __salt__["cmha_sbd.problems"](properties, starts=True)
+            drift += map(_of_sbd, __salt__["cmha_sbd.problems"](properties, starts=True))
             quick = device and __salt__["cmha_sbd.too_quick"](
                 properties, quorum_device.sync_timeout(device)
             )
-            drift += [quick] if quick else []
+            drift += [from_line("watchdog-timeout-too-short", WARNING, quick)] if quick else []
     if seen["corosync"]:
-        with __salt__["cmha_seen.as_lines"](drift):
+        with host_findings.catch(drift, __grains__["id"]):
             drift += [
-                f"SBD: {name} is {change['old']}, pillar says {change['new']}; the orchestration restarts "
-                "the cluster for that, and the service runs on"
+                Finding(
+                    "pillar-drift",
+                    WARNING,
+                    f"SBD: {name} is {change['old']}, pillar says {change['new']}",
+                    "the orchestration restarts the cluster for that, and the service runs on",
+                )
                 for name, change in __salt__["cmha_sbd.pending"](cmha["fencing"]["sbd"]).items()
             ]
     return {
@@ -337,6 +357,10 @@ def _compared(seen, cmha):
         "device": __salt__["cmha_qdevice.status"]() if device else None,
         "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
     }
+
+
+def _of_sbd(line):
+    return from_line("sbd-unfit", WARNING, line)
 
 
 def pending(planned=False, saltenv=None, pillarenv=None):
@@ -602,27 +626,40 @@ def _unsaved(xml):
     if not versions:
         return []
     return [
-        f"Pacemaker has stopped saving its configuration on this host, as after the disk was full (version "
-        f"{versions[0]} is saved, the cluster has {versions[1]}), and would lose the changes when both hosts "
-        f"go down; make space in {os.path.dirname(cib_configuration.file())}, then salt {__grains__['id']} "
-        "cib_disk.save"
+        Finding(
+            "cib-not-saved",
+            WARNING,
+            "Pacemaker has stopped saving its configuration on this host, as after the disk was full "
+            f"(version {versions[0]} is saved, the cluster has {versions[1]}), and would lose the changes "
+            "when both hosts go down",
+            f"make space in {os.path.dirname(cib_configuration.file())}, then salt {__grains__['id']} "
+            "cib_disk.save",
+        )
     ]
 
 
 def _unconfigured_devices(xml):
     return [
-        f"Pacemaker would fence with {name} from here, which its configuration doesn't have; on this host: "
-        f"stonith_admin --deregister {name} (if this line stays: pkill -KILL -x pacemaker-fence, which "
-        "Pacemaker starts again)"
+        Finding(
+            "fence-device-stale",
+            WARNING,
+            f"Pacemaker would fence with {name} from here, which its configuration doesn't have",
+            f"on this host: stonith_admin --deregister {name} (if this line stays: pkill -KILL -x "
+            "pacemaker-fence, which Pacemaker starts again)",
+            subject=name,
+        )
         for name in __salt__["cmha_fencing.unconfigured"](xml)
     ]
 
 
 def _cib_drift(cmha):
     try:
-        return [f"Pacemaker: {path}" for path in _plan(cmha)["changes"]]
+        return [
+            Finding("pillar-drift", WARNING, f"Pacemaker: {path}")
+            for path in _plan(cmha)["changes"]
+        ]
     except CommandExecutionError as error:
-        return [str(error)]
+        return [from_line("check-failed", WARNING, str(error))]
 
 
 def _plan(cmha, serves=None):

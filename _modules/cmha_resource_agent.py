@@ -139,7 +139,7 @@ def seen(agent, params=None, service=None):
       it isn't there or may not be executed, its unit is masked, or it finds its own parameters wrong; or
       ``None``
     - ``frozen``: how the service's main process is there and does nothing, stopped by a signal or a debugger;
-      or ``None``
+      or ``None``. ``frozen_pid``: the id of that process
 
     Source: ``systemctl(1)``, show; ``proc(5)``, state; the files in /run where init scripts note a process.
 
@@ -152,10 +152,12 @@ def seen(agent, params=None, service=None):
     params, service = params or {}, service or _service_of(agent)
     unit = _unit(service, agent)
     said = _script_status(agent, unit)
+    frozen = _frozen(service, unit) if service else None
     return {
         **_state_of(agent, params, unit, said),
         "fault": _fault(agent, params, unit, said),
-        "frozen": _frozen(service, unit) if service else None,
+        "frozen": frozen and f"its process {frozen} is stopped",
+        "frozen_pid": frozen,
     }
 
 
@@ -195,7 +197,7 @@ def _frozen(service, unit):
         ):
             # its name, in brackets, may hold anything
             if stat.read().rpartition(")")[2].split()[0] in "Tt":
-                return f"its process {pid} is stopped"
+                return int(pid)
     return None
 
 

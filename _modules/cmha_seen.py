@@ -13,11 +13,13 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.checks import host_findings
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import versions as version_order
+from _cmha.util.findings import WARNING, Finding
 
 # Daemons without which the cluster goes on when they are replaced
 _REPLACED = ("pacemaker-execd", "pacemaker-sched", "pacemaker-attrd", "pacemaker-fence")
@@ -34,8 +36,8 @@ def cluster():
     What Corosync and Pacemaker say here, and which of their daemons hang.
 
     Returns a mapping: ``hangs``, ``recovers``, ``corosync``, ``cluster``, ``leftovers``, ``maintenance``,
-    ``pacemaker`` and ``host`` (see ``cmha_host.health``); ``cib``, its text with secrets masked, or ``None``;
-    ``waits``, whether a tool would have to wait for something that hangs.
+    ``pacemaker``, ``host`` and ``findings`` (see ``cmha_host.health``); ``cib``, its text with secrets
+    masked, or ``None``; ``waits``, whether a tool would have to wait for something that hangs.
 
     CLI Example:
 
@@ -43,16 +45,31 @@ def cluster():
 
         salt cms1 cmha_seen.cluster
     """
-    hangs = [f"{name} hangs: it is stopped" for name in __salt__["cmha_daemons.hanging"]()]
-    recovers = [line for line in hangs if _recovers(line)]
+    stopped = __salt__["cmha_daemons.hanging"]()
+    replaced = [name for name in stopped if _is_replaced(name)]
+    hangs = [
+        Finding("daemon-stopped", WARNING, f"{name} hangs: it is stopped", subject=name)
+        for name in stopped
+        if name not in replaced
+    ]
+    recovers = [
+        Finding(
+            "daemon-restarting",
+            WARNING,
+            f"{name} hangs: it is stopped",
+            "pacemakerd replaces it within a minute",
+            subject=name,
+        )
+        for name in replaced
+    ]
     seen = _of_cluster(hangs)
+    waits = bool(hangs or recovers)
+    recovers += [] if waits else _given_up()
     return {
-        "hangs": [line for line in hangs if line not in recovers],
-        "recovers": [
-            *(f"{line}; pacemakerd replaces it within a minute" for line in recovers),
-            *([] if hangs else _given_up()),
-        ],
-        "waits": bool(hangs),
+        "hangs": [finding.line for finding in hangs],
+        "recovers": [finding.line for finding in recovers],
+        "findings": host_findings.to_json(hangs + recovers),
+        "waits": waits,
         **seen,
         "leftovers": cib_configuration.move_constraints(seen["cib"]) if seen["cib"] else [],
         "maintenance": cib_configuration.maintenance(seen["cib"]) if seen["cib"] else None,
@@ -76,8 +93,9 @@ def service(seen, resource, service, port, seconds):
     seconds
         Those in which the page has to come; more on a busy host.
 
-    Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``unable``,
-    ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel`` and ``unsure``, see ``cmha_host.health``.
+    Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``frozen_pid``,
+    ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure`` and ``findings``, see
+    ``cmha_host.health``.
 
     CLI Example: none; it takes what another function returned.
     """
@@ -90,7 +108,7 @@ def service(seen, resource, service, port, seconds):
     survival, twice, hindered, depends, unsure = {}, [], [], [], None
     if cluster:
         try:
-            survival = __salt__["crm_forecast.survival"](resource)
+            survival = __salt__["crm_forecast.survival"](resource, True)
             # maintenance mode has a line of its own
             if not here and not seen["maintenance"]["on"]:
                 hindered = __salt__["crm_forecast.hindered"](resource)
@@ -115,8 +133,13 @@ def service(seen, resource, service, port, seconds):
         else None,
         "database": __salt__["scm_settings.database"]() if port else None,
         "frozen": agent_says["frozen"],
+        "frozen_pid": agent_says.get("frozen_pid"),
         "unable": [*([agent_says["fault"]] if known and agent_says["fault"] else []), *hindered],
-        "survival": survival,
+        "survival": {
+            node: {key: each[key] for key in ("takes_over", "why")}
+            for node, each in survival.items()
+        },
+        "findings": [cause for each in survival.values() for cause in each.get("findings", ())],
         "twice": twice,
         "depends": depends,
         "unfenced": _unfenced(cluster, here) if cluster else [],
@@ -158,9 +181,14 @@ def _given_up():
         return []
     then = "" if salt.utils.systemd.booted() else ", then service pacemaker start"
     return [
-        f"{' and '.join(gone)} doesn't run, and Pacemaker doesn't start it again. Pacemaker itself then "
-        f"needs 20 minutes or more to stop; on this host: pkill -KILL pacemakerd{then} (its resources run "
-        "on, and what is missing is started)"
+        Finding(
+            "daemon-missing",
+            WARNING,
+            f"{' and '.join(gone)} doesn't run, and Pacemaker doesn't start it again. Pacemaker itself then "
+            "needs 20 minutes or more to stop",
+            f"on this host: pkill -KILL pacemakerd{then} (its resources run on, and what is missing is "
+            "started)",
+        )
     ]
 
 
@@ -172,14 +200,14 @@ def _pacemaker():
 def _of_cluster(hangs):
     """What Corosync and Pacemaker say; who doesn't answer comes to ``hangs``."""
     seen = {"corosync": None, "cluster": None, "cib": None}
-    with as_lines(hangs):
+    with host_findings.catch(hangs, __grains__["id"]):
         if not _hangs("corosync", hangs):
             seen["corosync"] = __salt__["cmha_corosync.running"]()
             if not seen["corosync"]:
                 hangs += _deaf("corosync")
     # its tools would wait for these
     if not any(_hangs(name, hangs) for name in _ASKED):
-        with as_lines(hangs):
+        with host_findings.catch(hangs, __grains__["id"]):
             if __salt__["crm.running"]():
                 seen["cib"] = __salt__["crm.query"]()
                 cluster = __salt__["crm.status"]()
@@ -196,24 +224,30 @@ def _of_cluster(hangs):
 def _deaf(*names):
     """Of daemons that are there, though no tool can connect to them."""
     return [
-        f"{name} hangs: it runs, and takes no connection; see whether /dev/shm is full (df /dev/shm)"
+        Finding(
+            "daemon-unreachable",
+            WARNING,
+            f"{name} hangs: it runs, and takes no connection",
+            "see whether /dev/shm is full (df /dev/shm)",
+            subject=name,
+        )
         for name in names
         if __salt__["cmha_daemons.lasts"](name)
     ]
 
 
-def _recovers(line):
+def _is_replaced(daemon):
     """
     Since 2.1.3 pacemakerd kills what doesn't answer it. But a controller that begins anew when its peer has
     died meanwhile knows nothing of it and starts nothing; and with the CIB manager it begins anew too.
     """
-    if not line.startswith(_REPLACED):
+    if not daemon.startswith(_REPLACED):
         return False
     return not version_order.is_before(__salt__["crm.version"](), "2.1.3")
 
 
 def _hangs(name, hangs):
-    return any(line.startswith(f"{name} hangs") for line in hangs)
+    return any(finding.subject == name for finding in hangs)
 
 
 def _is_restarted(resource, every, here, cluster):

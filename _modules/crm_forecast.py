@@ -13,6 +13,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.checks import host_findings
 from _cmha.checks import obstacles as cib_obstacles
 from _cmha.checks import scenarios as cib_cases
 from _cmha.cib import configuration as cib_configuration
@@ -21,6 +22,7 @@ from _cmha.fencing import in_cib as cib_fencing
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon, crm_simulate, fence_agents
 from _cmha.util import versions as version_order
+from _cmha.util.findings import WARNING, Finding, from_line
 
 # Seconds for a fence device: fence_ipmilan itself gives up after 20
 _FOR_A_DEVICE = 25
@@ -52,7 +54,7 @@ def __virtual__():
     return True
 
 
-def survival(resource):
+def survival(resource, with_findings=False):
     """
     For each node where a resource is started: where it goes when that node dies now, or why nowhere.
 
@@ -62,6 +64,8 @@ def survival(resource):
 
     resource
         Id of a resource.
+    with_findings
+        Add ``findings``, that of each line in ``why``, as ``cmha_host.health`` has them.
 
     Returns a mapping by node: ``takes_over``, the name of a node or ``None``, and ``why``, a list of lines.
     Raises ``CommandExecutionError`` when no cluster answers here.
@@ -79,7 +83,13 @@ def survival(resource):
     if not where:
         return {}
     xml = _resolved()
-    return {node: _without(node, xml, seen, resource) for node in where}
+    foreseen = {}
+    for node in where:
+        takes_over, causes = _without(node, xml, seen, resource)
+        foreseen[node] = {"takes_over": takes_over, "why": [cause.line for cause in causes]}
+        if with_findings:
+            foreseen[node]["findings"] = host_findings.to_json(causes)
+    return foreseen
 
 
 def dependent(resource):
@@ -185,7 +195,8 @@ def hindered(resource):
     def starts(cib):
         return node if _started_after(cib, resource) else None
 
-    return [] if starts(xml) else _why_not(node, "", seen["nodes"][node], xml, starts)
+    causes = [] if starts(xml) else _why_not(node, "", seen["nodes"][node], xml, starts)
+    return [cause.line for cause in causes]
 
 
 def after_move(resource, node):
@@ -341,6 +352,7 @@ def _switches_nobody_off(xml, node):
 
 
 def _without(dead, xml, seen, resource):
+    """The node that takes over from a dead one, or ``None``; and the findings that say why not."""
     nodes = seen["nodes"]
     others = [name for name in nodes if name != dead and not nodes[name]["remote"]]
     left = [nodes[name]["id"] for name in others if nodes[name]["online"]]
@@ -359,24 +371,20 @@ def _without(dead, xml, seen, resource):
     if found is not None:
         first = _fences(seen, xml) and _waits_for_fencing(xml, resource, nodes[dead]["id"], left)
         why = _not_fenced(dead, nodes, xml, others) if first else []
-        return (
-            {"takes_over": None, "why": why}
-            if why
-            else {
-                "takes_over": found,
-                "why": [
-                    f"{each} starts nowhere"
-                    for each in _lost(dead, xml, resource, seen["resources"], then)
-                ],
-            }
-        )
+        if why:
+            return None, [from_line("cannot-fence", WARNING, line) for line in why]
+        return found, [
+            Finding("dependency-starts-nowhere", WARNING, f"{each} starts nowhere", subject=each)
+            for each in _lost(dead, xml, resource, seen["resources"], then)
+        ]
     try:
         why = [
-            line for node in others for line in _why_not(node, dead, nodes[node], xml, takes_over)
+            cause for node in others for cause in _why_not(node, dead, nodes[node], xml, takes_over)
         ]
     except CommandExecutionError as error:  # that it goes nowhere is known all the same
-        why = [f"Pacemaker wouldn't start it elsewhere, and why isn't found: {error}"]
-    return {"takes_over": None, "why": why or ["the cluster has no other node"]}
+        text = f"Pacemaker wouldn't start it elsewhere, and why isn't found: {error}"
+        why = [Finding("failover-blocked", WARNING, text)]
+    return None, why or [Finding("failover-blocked", WARNING, "the cluster has no other node")]
 
 
 def _lost(dead, xml, resource, now, then):
@@ -525,16 +533,20 @@ def _lacking(dead, levels, running, helps=frozenset()):
 def _why_not(node, dead, state, xml, takes_over):
     condition = crm_mon.condition(state)
     if not crm_mon.is_in(condition):
-        return [f"{node} is {condition}"]
+        return [Finding("node-not-online", WARNING, f"{node} is {condition}", subject=node)]
     search = cib_obstacles.search(cib_obstacles.obstacles(xml, node, dead))
     while search.part is not None:
         search.tell(takes_over(cib_obstacles.without(xml, search.part)) == node)
     if search.found is None:
         return [
-            f"Pacemaker wouldn't start it on {node}, and nothing was found that keeps it from there; see "
-            "crm_simulate -L -s"
+            Finding(
+                "failover-blocked",
+                WARNING,
+                f"Pacemaker wouldn't start it on {node}, and nothing was found that keeps it from there",
+                "see crm_simulate -L -s",
+            )
         ]
-    return [obstacle.line for obstacle in search.found]
+    return [obstacle.finding for obstacle in search.found]
 
 
 def _started_after(cib, resource, then=None):

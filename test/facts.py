@@ -118,6 +118,15 @@ _ANSWERS = {
         "answers": True,
         "database": {"host": "db1.example.com", "name": "scm"},
         "frozen": None,
+        "frozen_pid": None,
+        "findings": [
+            {
+                "code": "daemon-stopped",
+                "text": "corosync hangs: it is stopped",
+                "advice": None,
+                "subject": "corosync",
+            }
+        ],
         "unable": ["lsb:cloudera-scm-server can't be executed: /etc/init.d/cloudera-scm-server"],
         "survival": {"cms1": {"takes_over": None, "why": ["cms2 is offline"]}},
         "twice": [],

@@ -7,24 +7,46 @@ A host says its faults as lines, each kind in a field of its own, which every re
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+import contextlib
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from salt.exceptions import CommandExecutionError
+
 from _cmha.checks import lines_without_code
-from _cmha.util.findings import WARNING, Finding
+from _cmha.util.findings import WARNING, Finding, from_line
 
 
 def read(
     answer: Mapping[str, Any], field: str, lines: Iterable[str] | None = None
 ) -> list[Finding]:
     """The findings of one field of an answer; of ``lines``, where they stand deeper in that field."""
-    # a host decides neither how bad something is, nor whom it is about
-    sent = (
-        Finding(each["code"], WARNING, each["text"], each["advice"], subject=each["subject"])
-        for each in answer.get("findings", ())
-    )
+    sent = from_json(answer.get("findings", ()))
     of_line = {finding.line: finding for finding in sent}
     return [
         of_line.get(line) or lines_without_code.to_finding(field, line)
         for line in (answer.get(field, ()) if lines is None else lines)
     ]
+
+
+def to_json(findings: Iterable[Finding]) -> list[dict[str, str | None]]:
+    """Findings as a host sends them."""
+    return [finding.to_json() for finding in findings]
+
+
+def from_json(sent: Iterable[Mapping[str, Any]]) -> list[Finding]:
+    """A host decides neither how bad something is, nor which host, pair or site it is about."""
+    return [
+        Finding(each["code"], WARNING, each["text"], each["advice"], subject=each["subject"])
+        for each in sent
+    ]
+
+
+@contextlib.contextmanager
+def catch(findings: list[Finding], minion_id: str) -> Iterator[None]:
+    """On a host: what the body raises is added to the findings, without the minion id before it."""
+    try:
+        yield
+    except CommandExecutionError as error:
+        line = str(error).removeprefix(f"{minion_id}: ")
+        findings.append(from_line("check-failed", WARNING, line))

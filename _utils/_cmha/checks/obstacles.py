@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 from _cmha.cib import configuration as cib
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
+from _cmha.util.findings import WARNING, Finding
 
 # By property, the value with which it keeps nothing from anywhere. What has no such value isn't in the way.
 _HARMLESS = {
@@ -63,13 +64,19 @@ class Obstacle:
     cluster's property, a name and a harmless value, that is set since its default is in the way.
     """
 
-    def __init__(self, what, remedy, elements, harmless=None, unset=None):
-        self.what, self.remedy = what, remedy
+    def __init__(
+        self, what, remedy, elements, harmless=None, unset=None, *, code="failover-blocked"
+    ):
+        self.what, self.remedy, self.code = what, remedy, code
         self.elements, self.harmless, self.unset = elements, harmless, unset
 
     @property
     def line(self):
-        return f"{self.what}; {self.remedy}" if self.remedy else self.what
+        return self.finding.line
+
+    @property
+    def finding(self):
+        return Finding(self.code, WARNING, self.what, self.remedy or None)
 
 
 def obstacles(xml, node, dead):
@@ -88,19 +95,26 @@ def obstacles(xml, node, dead):
     """
     root = ElementTree.fromstring(xml)
     number = {element: index for index, element in enumerate(root.iter())}
-    found = [
-        *_failures(root, node),
-        *_of_resources(root),
-        *_of_the_node(root, node),
-        *_of_the_node(root, dead, only=("maintenance",)),
-        *_of_the_cluster(root),
-        *_constraints(root),
+
+    def of(found, code):
+        return [
+            Obstacle(what, remedy, [number[each] for each in elements], harmless, code=code)
+            for what, remedy, elements, harmless in found
+        ]
+
+    of_nodes = [*_of_the_node(root, node), *_of_the_node(root, dead, only=("maintenance",))]
+    return [
+        *of(_failures(root, node), code="resource-failed"),
+        *of(_of_resources(root), code="blocked-by-meta-attribute"),
+        *of(of_nodes, code="blocked-by-node-attribute"),
+        *(
+            each
+            for name, found in _of_the_cluster(root)
+            for each in of([found], _code_of_property(name))
+        ),
+        *of(_constraints(root), code="blocked-by-constraint"),
+        *_defaults(),
     ]
-    known = [
-        Obstacle(what, remedy, [number[each] for each in elements], harmless)
-        for what, remedy, elements, harmless in found
-    ]
-    return known + _defaults()
 
 
 def without(xml, taken_away):
@@ -336,11 +350,22 @@ def _of_the_cluster(root):
         if harmless is not None:
             why = f"{_WHY[meant]}, and" if meant in _WHY else "the cluster's property"
             yield (
-                f"{why} {name} is {value}",
-                None if meant in _WHY else f"crm_attribute --name {name} --update {harmless}",
-                [pair],
-                harmless,
+                meant,
+                (
+                    f"{why} {name} is {value}",
+                    None if meant in _WHY else f"crm_attribute --name {name} --update {harmless}",
+                    [pair],
+                    harmless,
+                ),
             )
+
+
+def _code_of_property(name):
+    if name == "stonith-enabled":
+        code = "cannot-fence"
+    else:
+        code = "survivor-has-no-quorum" if name == "no-quorum-policy" else "blocked-by-property"
+    return code
 
 
 def _defaults():
@@ -354,6 +379,7 @@ def _defaults():
             None,
             [],
             unset=(name, _HARMLESS[name]),
+            code=_code_of_property(name),
         )
         for name, value in _UNSET.items()
     ]

@@ -91,6 +91,12 @@ _CLUSTER = {
     ),
 }
 
+_FINDING = {
+    "code": Text(r"[a-z0-9-]{1,64}"),
+    "text": str,
+    **dict.fromkeys(("advice", "subject"), OPTIONAL_TEXT),
+}
+
 _DATABASE = ({"host": str, "name": str, "addresses": Lately(_NAMES)}, None)
 
 # By function. A type stands for itself, a tuple for one of several, [shape] for a list, a mapping for what
@@ -168,6 +174,8 @@ SHAPES = {
         "device": ({"state": str, "tls": bool, "votes": bool}, None),
         "disks": Lately(EachOf(OPTIONAL_TEXT)),
         "pacemaker": Lately(({"version": str, "feature_set": FEATURE_SET}, None)),
+        "findings": Lately([_FINDING]),
+        "frozen_pid": Lately((int, None)),
         "host": Lately({"booted": TIME, "corosync": OPTIONAL_TEXT}),
     },
     "cmha_host.pending": {

@@ -274,6 +274,8 @@ def test_health(host, there, pure):
         "answers": True,
         "database": DATABASE,
         "frozen": None,
+        "frozen_pid": None,
+        "findings": [],
         "unable": [],
         "survival": SURVIVAL,
         "twice": [],

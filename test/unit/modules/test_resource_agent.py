@@ -301,6 +301,7 @@ def test_without_systemd_a_script_is_asked_by_itself_alone(module, script):
         "left": False,
         "fault": None,
         "frozen": None,
+        "frozen_pid": None,
     }
     assert module.runs("lsb:cm")["running"] is False
 
@@ -348,6 +349,9 @@ def test_a_main_process_that_is_stopped(module, systemd, process, stopped):
         os.waitpid(process.pid, os.WUNTRACED)
     expected = f"its process {process.pid} is stopped" if stopped else None
     assert module.seen("ocf:cm:agent", service="cm")["frozen"] == expected
+    assert module.seen("ocf:cm:agent", service="cm")["frozen_pid"] == (
+        process.pid if stopped else None
+    )
 
 
 @pytest.mark.parametrize("said", ["", "MainPID=0", "MainPID=999999999", "nonsense"])

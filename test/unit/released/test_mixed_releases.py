@@ -1,0 +1,157 @@
+"""A master and a host understand each other's health while one of them has the modules of 067bcce."""
+
+import json
+import subprocess
+import sys
+
+import facts
+import pytest
+from asked_host import TOLD
+from masters import PAIR
+from salt.exceptions import CommandExecutionError
+
+from _cmha.checks import status
+from _cmha.master import answers
+
+RELEASE = "067bcce"
+GAINED = ("findings", "frozen_pid")
+KNOWN = {"resource": "cm", "service": "cm-service", "port": 7180}
+CIB = (
+    '<cib><configuration><crm_config/><nodes/><resources><primitive id="cm" class="lsb" type="cm">'
+    '<operations><op id="o" name="monitor" interval="30s"/></operations></primitive></resources>'
+    "<constraints/></configuration><status/></cib>"
+)
+# By its own code: whether it takes the answer of h1, and what it says of the pair
+RELEASED_MASTER = """
+import json, sys
+import cmha_answers, cmha_status
+pair, cases = json.load(sys.stdin)
+json.dump([
+    [cmha_answers.problem("cmha_host.health", facts["h1"]), cmha_status.judge(pair, facts, {})["problems"]]
+    for facts in cases
+], sys.stdout)
+"""
+
+
+def fails(*_):
+    raise CommandExecutionError("cms1: crm_mon fails; see its log")
+
+
+# The active node, what the modules of cms1 say, and the codes of status
+FAULTS = [
+    ("cms2", {}, []),
+    ("cms2", {"cmha_daemons.hanging": ["pacemaker-based"]}, ["daemon-stopped"]),
+    ("cms2", {"cmha_daemons.hanging": ["pacemaker-execd"]}, ["daemon-restarting"]),
+    ("cms2", {"cmha_daemons.missing": ["pacemaker-attrd"]}, ["daemon-missing"]),
+    ("cms2", {"cmha_corosync.running": False, "cmha_daemons.lasts": True}, ["daemon-unreachable"]),
+    ("cms2", {"crm.status": fails}, ["check-failed"]),
+    (
+        "cms2",
+        {"cmha_resource_agent.seen": {**TOLD, "running": False, "fault": "no agent"}},
+        ["standby-cannot-start"],
+    ),
+    ("cms1", {"cmha_daemons.hanging": ["pacemakerd"]}, ["daemon-stopped"]),
+    ("cms2", {"cmha_daemons.hanging": ["pacemakerd"]}, ["daemon-stopped"]),
+    (
+        "cms1",
+        {
+            "cmha_resource_agent.seen": {
+                **TOLD,
+                "frozen": "its process 41 is stopped",
+                "frozen_pid": 41,
+            }
+        },
+        ["service-frozen"],
+    ),
+    (
+        "cms2",
+        {
+            "cmha_daemons.other_versions": {"corosync": {"old": "3.1.6", "new": "3.1.7"}},
+            "cmha_corosync.broken_links": [1],
+            "cib_disk.outdated": ["0.1.0", "0.2.0"],
+        },
+        ["cib-not-saved", "corosync-link-down", "pillar-drift"],
+    ),
+]
+
+
+@pytest.fixture
+def cases(host, there):
+    """For each fault, what both hosts answer: h1 by today's modules."""
+    well, found = dict(there.says), []
+    for active, says, _ in FAULTS:
+        (standby,) = {"cms1", "cms2"} - {active}
+        cluster = facts.answer("cmha_host.health")["cluster"]
+        service = {**cluster["resources"]["cloudera-scm-server"], "roles": {active: "Started"}}
+        resources = {"cm": {**service, "started": [active], "nodes": [active]}}
+        cluster.update(resources=resources, failures=[], fencings=[])
+        survival = {active: {"takes_over": standby, "why": []}}
+        is_here = active == "cms1"
+        there.says = {
+            **well,
+            "crm.query": CIB,
+            "crm.status": cluster,
+            "crm_forecast.survival": survival,
+            "cmha_corosync.running": True,
+            "cmha_page.answers": is_here,
+            "cmha_resource_agent.seen": {**TOLD, "running": is_here},
+            **says,
+        }
+        here = json.loads(json.dumps(host.health(KNOWN)))
+        peer = facts.health(
+            cluster, survival=survival, answers=not is_here, database=here["database"]
+        )
+        peer["service"]["running"] = not is_here
+        found.append({"h1": here, "h2": peer})
+    return found
+
+
+@pytest.fixture
+def released_master(formula, tmp_path, cases):
+    archive = subprocess.run(
+        ["git", "archive", RELEASE, "_utils"], cwd=formula, capture_output=True, check=False
+    )
+    if archive.returncode:
+        pytest.skip(f"this clone doesn't reach back to {RELEASE}")
+    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive.stdout, check=True)
+    command, asked = [sys.executable, "-c", RELEASED_MASTER], json.dumps([PAIR, cases])
+    return json.loads(
+        subprocess.check_output(command, input=asked, text=True, cwd=tmp_path / "_utils")
+    )
+
+
+def test_a_host_gives_the_code_of_each_fault(cases):
+    codes = [[each.code for each in status.judge(PAIR, case, {})["findings"]] for case in cases]
+    assert codes == [expected for *_, expected in FAULTS]
+
+
+def test_the_released_master_takes_todays_answers_and_says_the_same(cases, released_master):
+    assert released_master == [[None, status.judge(PAIR, case, {})["problems"]] for case in cases]
+
+
+def test_todays_master_takes_a_released_hosts_answers_and_says_the_same(cases):
+    for case in cases:
+        released = {key: value for key, value in case["h1"].items() if key not in GAINED}
+        assert answers.problem("cmha_host.health", released) is None
+        before, today = (status.judge(PAIR, each, {}) for each in ({**case, "h1": released}, case))
+        assert (before["health"], before["problems"]) == (today["health"], today["problems"])
+
+
+def test_the_code_decides_and_not_the_wording():
+    """While pacemakerd alone hangs, the standby takes over all the same."""
+    survival = {"cms1": {"takes_over": "cms2", "why": []}}
+    sent = {
+        "code": "daemon-stopped",
+        "text": "in other words",
+        "advice": None,
+        "subject": "pacemakerd",
+    }
+    answer = facts.health(None, survival=survival, hangs=["in other words"], findings=[sent])
+    peer = facts.health({"dc": "cms1"}, survival=survival)
+    assert status.judge(PAIR, {"h1": peer, "h2": answer}, {})["survival"] == survival
+
+
+@pytest.mark.parametrize("code", ["Bad Code", 'a"}', "", 7, "x" * 65])
+def test_a_host_can_not_send_any_text_as_a_code(code):
+    sent = {"code": code, "text": "", "advice": None, "subject": None}
+    assert answers.problem("cmha_host.health", facts.answer("cmha_host.health", findings=[sent]))
