@@ -57,7 +57,7 @@ def carried_out(look, declared, serves):
 
     CLI Example: none; ``crm.apply`` has one.
     """
-    patch, made_for, done = None, None, {}
+    patch, made_from, made_for, done = None, None, None, {}
     exact, lost_with = False, None
     for _ in range(_ATTEMPTS):
         before, wanted = look()
@@ -69,7 +69,10 @@ def carried_out(look, declared, serves):
         made_now = wanted["changes"] != made_for
         if made_now:
             patch = _checked_patch(before, wanted, declared, serves)
-            made_for = wanted["changes"]
+            made_from, made_for = (before, wanted["xml"]), wanted["changes"]
+        elif cib_patch.would_overwrite(*made_from, before):
+            made_from = before, wanted["xml"]
+            patch = _patch(*made_from)
         # Old versions report a lost race also for a form of patch that they don't know. If the CIB is still
         # the one with which the race was lost, it was that.
         if lost_with is not None and not exact:

@@ -205,6 +205,28 @@ def test_a_lost_race_is_won_with_the_same_patch(spied, cib, cib_file):
     assert {"theirs", "ours"} <= set(cib.model(cib_file.text())["primitives"])
 
 
+@pytest.mark.parametrize("races", [1, 3])
+def test_nor_an_edit_of_the_element_that_is_changed(spied, cib_file, races):
+    """A patch has all attributes of an element, also those that stay."""
+
+    def with_timeout(timeout):
+        monitor = {"interval": "60s", "timeout": timeout}
+        dummy = {"agent": "ocf:pacemaker:Dummy", "operations": {"monitor": monitor}}
+        return {**DECLARED, "primitives": {"d": dummy}}
+
+    def operation():
+        return ElementTree.fromstring(cib_file.text()).find(".//op")
+
+    def they_describe_it():
+        edit = f'<op id="{operation().get("id")}" description="{len(spied.before_patch)} to come"/>'
+        cib_file.run("cibadmin", "--modify", "--xml-text", edit)
+
+    spied.crm.apply(with_timeout("20s"))
+    spied.before_patch += [they_describe_it] * races
+    spied.crm.apply(with_timeout("30s"))
+    assert (operation().get("timeout"), operation().get("description")) == ("30s", "0 to come")
+
+
 def test_a_status_update_is_no_race(spied, cib_file):
     def node_joins():
         joined = '<node_state id="1" uname="cms1" crmd="online"/>'

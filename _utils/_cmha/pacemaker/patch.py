@@ -54,6 +54,44 @@ def _without_id(element):
     return [(each.tag, each.get("id-ref")) for each in element if each.get("id-ref")]
 
 
+def would_overwrite(before, after, now):
+    """
+    Whether the patch from one CIB to another would undo what somebody has edited since. A patch has all
+    attributes of an element that it changes, and the whole of one that it moves or makes anew.
+
+    before, after, now
+        Texts of the CIB: those that the patch was made from, and the one that it would be applied to.
+    """
+    old, new, current = map(_by_path, (before, after, now))
+    for path, element in old.items():
+        is_replaced = path not in new or _without_id(new[path]) != _without_id(element)
+        if not is_replaced and new[path].attrib == element.attrib:
+            continue
+        if path not in current or current[path].attrib != element.attrib:
+            return True
+        if is_replaced and _content(current[path]) != _content(element):
+            return True
+    return False
+
+
+def _by_path(xml):
+    """The elements of the configuration."""
+    found = {}
+
+    def collect(element, above):
+        path = (*above, element.tag, element.get("id") or element.get("id-ref"))
+        found[path] = element
+        for child in element:
+            collect(child, path)
+
+    collect(ElementTree.fromstring(xml).find("configuration"), ())
+    return found
+
+
+def _content(element):
+    return [(each.tag, each.attrib) for each in element.iter()]
+
+
 def onto(patch, xml, exact=False):
     """
     A patch for a CIB as it is: one that the cluster refuses when the configuration has moved since, but

@@ -2,6 +2,7 @@
 
 from xml.etree import ElementTree
 
+import pytest
 from cib_texts import xml
 
 from _cmha.pacemaker import patch as cib_patch
@@ -30,3 +31,31 @@ def test_an_old_patch_too():
         '<diff><diff-removed admin_epoch="0" epoch="7"><cib epoch="7" /></diff-removed>'
         '<diff-added><cib epoch="7" /></diff-added></diff>'
     )
+
+
+BEFORE = (
+    '<cib epoch="1"><configuration><a id="changed" x="1"><b id="child"/></a><a id="removed"><b id="in"/></a>'
+    '<a id="anew"><b id-ref="one"/><b id="own"/></a><a id="other"/></configuration><status/></cib>'
+)
+AFTER = (
+    BEFORE.replace('x="1"', 'x="2"')
+    .replace('<a id="removed"><b id="in"/></a>', "")
+    .replace('id-ref="one"', 'id-ref="two"')
+)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "overwrites"),
+    [
+        ('epoch="1"', 'epoch="2"', False),
+        ("<status/>", '<status><node_state id="1"/></status>', False),
+        ('id="other"', 'id="other" y="theirs"', False),
+        ('id="child"', 'id="child" y="theirs"', False),
+        ('x="1"', 'x="1" y="theirs"', True),
+        ('id="changed"', 'id="renamed"', True),
+        ('id="in"', 'id="in" y="theirs"', True),
+        ('id="own"', 'id="own" y="theirs"', True),
+    ],
+)
+def test_which_edits_an_earlier_patch_would_overwrite(old, new, overwrites):
+    assert cib_patch.would_overwrite(BEFORE, AFTER, BEFORE.replace(old, new)) is overwrites
