@@ -19,18 +19,30 @@ def doubts(case: Any) -> list[Finding]:
 
 def keys_without_effect(case: Any) -> Iterator[Finding]:
     """Keys of corosync.conf that the Corosync on a host passes over."""
-    pair = case.pair
-    versions = {
-        each.get("corosync") or each.get("to_come", {}).get("corosync") or ""
+    said = (
+        each.get("corosync") or each.get("to_come", {}).get("corosync")
         for each in case.facts.values()
-    }
-    for section, key in keys.PASSED_OVER:
-        value = pair.get("corosync", {}).get(section, {}).get(key)
-        for version in sorted(versions) if value is not None else ():
-            number = re.search(r"([1-3])\.\d+(\.\d+)?", version)
-            problem = number and keys.unknown(int(number[1]), section, key, value, number[0])
-            if problem:
-                path = paths.place_of(pair["places"], pair["pair"], f"{section}:{key}")
-                yield in_pillar(
-                    path, Finding("pillar-ignored", WARNING, f"is ignored: {problem}", "remove it")
-                )
+    )
+    numbers = (re.search(r"[1-3]\.\d+(\.\d+)?", version or "") for version in said)
+    for version in sorted({number[0] for number in numbers if number}):
+        for key, why in _passed_over(case.pair.get("corosync", {}), version):
+            path = paths.place_of(case.pair["places"], case.pair["pair"], key)
+            yield in_pillar(
+                path, Finding("pillar-ignored", WARNING, f"is ignored: {why}", "remove it")
+            )
+
+
+def _passed_over(corosync: dict[str, Any], version: str) -> Iterator[tuple[str, str]]:
+    major = int(version[0])
+    for (section, key), majors in keys.PASSED_OVER.items():
+        value = corosync.get(section, {}).get(key)
+        why = (
+            value is not None
+            and major in majors
+            and keys.unknown(major, section, key, value, version)
+        )
+        if why:
+            yield f"{section}:{key}", why
+    for number, settings in corosync.get("interface", {}).items():
+        if major == 2 and "bindnetaddr" in settings:
+            yield f"interface:{number}:bindnetaddr", "Corosync 2.x binds to the node's address"

@@ -150,6 +150,13 @@ def _may_have_crypto(totem, said):
 def _interfaces(pair, major):
     corosync, numbers = pair["corosync"], range(len(pair["nodes"][0]["addresses"]))
     settings = corosync.get("interface", {})
+    if major == 2:
+        # 2.x keeps the node's address in its memory: it would never have what the file says
+        settings = {
+            number: {key: value for key, value in each.items() if key != "bindnetaddr"}
+            for number, each in settings.items()
+            if each.keys() != {"bindnetaddr"}
+        }
     if major == 1:
         transport = corosync["totem"]["transport"]
         settings = {
@@ -260,8 +267,7 @@ def _check_interfaces(corosync, major, version, said):
             keys = ("interface", number, key)
             if key in _MULTICAST_ONLY and transport != "udp":
                 raise said.wrong(keys, f"needs transport udp, this is {transport}")
-            if key == "bindnetaddr" and major > 1:
-                # 2.x warns, and keeps the node's address in its memory
+            if key == "bindnetaddr" and major > 2:
                 raise said.wrong(
                     keys, f"Corosync {major}.x binds to the node's address; leave it out"
                 )

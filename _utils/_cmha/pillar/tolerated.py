@@ -20,6 +20,8 @@ from _cmha.util.mappings import mapping
 # From this likeness on a name is another one misspelt, and stays refused
 _MISSPELT, _MISSPELT_SHORT = 0.85, 0.8
 _OFF = ("false", "no", "off", "n", "0")
+# They come along when pillar is made of what crm configure show prints
+_WRITTEN_BY_PACEMAKER = ("cluster-infrastructure", "dc-version", "have-watchdog")
 _WITH_META = ("primitives", "templates", "groups", "clones", "bundles")
 _PACEMAKERS = (*vocabulary.PROPERTIES, *vocabulary.CLONE_META, *vocabulary.OPERATION)
 
@@ -47,6 +49,7 @@ def put_right(pillar: Any) -> tuple[Any, dict[str, list[Finding]]]:
         warnings[path] = [
             *_drop_idle_keys(corosync, f"{path}:corosync"),
             *_drop_maintenance(pacemaker, f"{path}:pacemaker"),
+            *_drop_pacemakers_own(pacemaker, f"{path}:pacemaker"),
             *_allow_own_names(pacemaker, f"{path}:pacemaker"),
         ]
     return pillar, warnings
@@ -100,13 +103,20 @@ def _drop_maintenance(pacemaker: Layer, path: str) -> Iterator[Finding]:
         yield _ignored(f"{path}:absent:properties:{MAINTENANCE}", why)
 
 
+def _drop_pacemakers_own(pacemaker: Layer, path: str) -> Iterator[Finding]:
+    properties = mapping(pacemaker.get("properties"))
+    for name in _WRITTEN_BY_PACEMAKER:
+        if properties.pop(name, None) is not None:
+            yield _ignored(f"{path}:properties:{name}", "Pacemaker writes it itself")
+
+
 def _allow_own_names(pacemaker: Layer, path: str) -> Iterator[Finding]:
     allowed = pacemaker.get(unknown_words.ALLOW) or []
     if not isinstance(allowed, list):
         return
     for place, values in _values_by_name(pacemaker):
         for name in values:
-            if isinstance(name, str) and name not in allowed and _is_own(name):
+            if isinstance(name, str) and name not in allowed and _is_own(name, place):
                 pacemaker[unknown_words.ALLOW] = [*(pacemaker.get(unknown_words.ALLOW) or ()), name]
                 text = "Pacemaker doesn't know this name, and only stores it"
                 meant = nearest(name, _PACEMAKERS)
@@ -123,5 +133,7 @@ def _values_by_name(pacemaker: Layer) -> Iterator[tuple[str, Layer]]:
             yield f"{section}:{name}:meta", mapping(mapping(each).get("meta"))
 
 
-def _is_own(name: str) -> bool:
+def _is_own(name: str, place: str) -> bool:
+    if name == "description":  # Pacemaker has it for operations only
+        return place != "op_defaults"
     return not (vocabulary.AGENTS_OWN.search(name) or _is_misspelt(name, _PACEMAKERS))

@@ -313,13 +313,12 @@ def test_a_port_below_which_there_is_none(site_model, pure):
         pure("pillar.corosync_settings").for_version(pair, 3)
 
 
-@pytest.mark.parametrize("major", [2, 3])
-def test_bindnetaddr_is_the_nodes_own(site_model, pure, major):
+def test_bindnetaddr_is_the_nodes_own(site_model, pure):
     pair = site_model(with_("corosync:interface", {0: {"bindnetaddr": "192.0.2.0"}}))["pairs"][0]
     with pytest.raises(
         ValueError, match="interface:0:bindnetaddr: Corosync .* binds to the node's address"
     ):
-        pure("pillar.corosync_settings").for_version(pair, major)
+        pure("pillar.corosync_settings").for_version(pair, 3)
 
 
 @pytest.mark.parametrize(

@@ -48,6 +48,8 @@ WARNED = [
     ("pacemaker:properties:maintenance-mode", False, IGNORED, "", "would end the maintenance"),
     ("pairs:cms:pacemaker:properties:maintenance-mode", "false", IGNORED, "", "would end the"),
     ("pacemaker:absent:properties", ["maintenance-mode"], IGNORED, ":maintenance-mode", "would end"),
+    ("pacemaker:properties:cluster-infrastructure", "corosync", IGNORED, "", "writes it itself"),
+    (f"{SERVER}:meta:description", "the server", OWN, "", "only stores it"),
     ("pacemaker:properties:site-owner", "dba", OWN, "", "cmha:pacemaker:allow_unknown"),
     ("pacemaker:properties:cluster-owner", "dba", OWN, "", "only stores it"),
     ("pacemaker:rsc_defaults:team", "dba", OWN, "", "only stores it"),
@@ -166,6 +168,14 @@ def test_a_key_that_this_corosync_passes_over(preflighted, case):
     )
     assert conf(pair, int(version[0]), version)
     assert preflighted(pillar, knows)[1] == []
+
+
+def test_an_address_to_bind_to_is_left_out_for_corosync_2(preflighted):
+    pillar = with_("corosync:interface", {0: {"bindnetaddr": "192.0.2.0"}})
+    pair, (finding,) = preflighted(pillar, "2.4.6")
+    assert (finding.code, finding.path) == (IGNORED, "cmha:corosync:interface:0:bindnetaddr")
+    assert conf(pair, 2) == conf(preflighted(SITE)[0], 2)
+    assert "bindnetaddr: 192.0.2.0" in conf(pair, 1)
 
 
 @pytest.mark.parametrize(
