@@ -71,7 +71,9 @@ def fitness(saltenv=None, pillarenv=None):
     has what certificate it needs for that), ``fenced`` (whether its cluster fences, see ``fencing.on``),
     ``fence_devices`` (their names in the CIB), ``open_passwords`` (see ``cmha_fence_passwords.left``),
     ``no_agent`` (see ``fencing.strangers``), ``misunderstood`` (see ``crm_agents.misunderstood``) and
-    ``in_our_maintenance`` (whether its cluster is in the maintenance mode of an orchestration).
+    ``in_our_maintenance`` (whether its cluster is in the maintenance mode of an orchestration); ``adopts``
+    (the agents that it would take from its peer's CIB, where its own has none) and ``protection`` (see
+    ``scm_settings.protection``).
 
     CLI Example:
 
@@ -110,6 +112,7 @@ def fitness(saltenv=None, pillarenv=None):
             if not version
         },
         "agent": agent,
+        "adopts": _agents_to_adopt(cmha),
         "has_agent": agent.startswith("ocf:cm:")
         or __salt__["cmha_resource_agent.installed"](agent),
         "service": cmha["service"],
@@ -130,6 +133,7 @@ def fitness(saltenv=None, pillarenv=None):
         "device_silent": _of_device(cmha, "cmha_qdevice.reaches"),
         "device_is_new": bool(_of_device(cmha, "cmha_qdevice.is_new")),
         "own_failover": is_server and __salt__["scm_settings.own_failover"](cmha["service"]),
+        "protection": __salt__["scm_settings.protection"](cmha["service"]) if is_server else None,
         "database": _database() if is_server else None,
         "watchdog": _sbd_unfit(cmha, running, cib),
         "certified": not cmha["wants_certificate"]
@@ -212,6 +216,11 @@ def health(known=None, saltenv=None, pillarenv=None):
         which Pacemaker asks it again, or ``None``; ``owner``, see ``scm_active.owner``.
     ``answers``
         Whether the service's port gives a page here; ``None`` without a port.
+    ``broken``
+        Where it doesn't, what is broken behind that port, or ``None``.
+    ``blind_spot``, ``protection``
+        Of a server: its ``agent`` and what that ``misses`` (see ``cmha.blind_spot``), or ``None``; see
+        ``scm_settings.protection``.
     ``database``
         See ``scm_settings.database``; ``None`` of a service without a port.
     ``frozen``, ``frozen_pid``
@@ -516,6 +525,19 @@ def _resolved(name):
     except (OSError, UnicodeError):  # a name that can't be one, as a..b
         return []
     return sorted({address[0] for *_, address in found})
+
+
+def _agents_to_adopt(cmha):
+    """Those that need no file of cmha's: a host is prepared before it joins."""
+    if not cmha["agent_is_new"]:
+        return []
+    service = cmha["service"]
+    has = {
+        "lsb": __salt__["cmha_services.has_script"](service),
+        "systemd": __grains__.get("init") == "systemd",
+        "service": True,
+    }
+    return [f"{standard}:{service}" for standard, works in has.items() if works]
 
 
 def _own_key(cmha):

@@ -94,8 +94,8 @@ def service(seen, resource, service, port, seconds):
         Those in which the page has to come; more on a busy host.
 
     Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``frozen_pid``,
-    ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure`` and ``findings``, see
-    ``cmha_host.health``.
+    ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure``, ``broken``,
+    ``blind_spot``, ``protection`` and ``findings``, see ``cmha_host.health``.
 
     CLI Example: none; it takes what another function returned.
     """
@@ -118,6 +118,9 @@ def service(seen, resource, service, port, seconds):
         except CommandExecutionError as error:
             unsure = str(error)
     agent_says = __salt__["cmha_resource_agent.seen"](agent, params, service)
+    in_time = __salt__["cmha_bounded.stretched"](seconds)
+    answers = __salt__["cmha_page.answers"](port, seconds=in_time) if port else None
+    is_server = bool(port) and service != "cloudera-scm-agent"
     return {
         "since": {node: cib_configuration.since(cib, resource, node) for node in here},
         "service": {
@@ -126,11 +129,10 @@ def service(seen, resource, service, port, seconds):
             "every": every,
             "owner": __salt__["scm_active.owner"](service) if port else None,
         },
-        "answers": __salt__["cmha_page.answers"](
-            port, seconds=__salt__["cmha_bounded.stretched"](seconds)
-        )
-        if port
-        else None,
+        "answers": answers,
+        "broken": _broken(port) if answers is False and here else None,
+        "blind_spot": _blind_spot(agent, service) if is_server and known else None,
+        "protection": __salt__["scm_settings.protection"](service) if is_server else None,
         "database": __salt__["scm_settings.database"]() if port else None,
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
@@ -165,6 +167,16 @@ def as_lines(lines):
         own = f"{__grains__['id']}: "
         said = str(error)
         lines.append(said[len(own) :] if said.startswith(own) else said)
+
+
+def _broken(port):
+    """What shows at once: to wait for a server that hangs again would take the time of the look."""
+    return (__salt__["cmha_page.fault"](port, seconds=1) or {}).get("detail")
+
+
+def _blind_spot(agent, service):
+    misses = __salt__["cmha.blind_spot"](agent, service)
+    return misses and {"agent": agent, "misses": misses}
 
 
 def _watched_every(cib, known):

@@ -109,6 +109,9 @@ class Host:
             "scm_active.owner": None,
             "scm_settings.database": DATABASE,
             "scm_settings.own_failover": False,
+            "scm_settings.protection": {"loopback": None, "disabled_in": None},
+            "cmha_page.fault": None,
+            "cmha_services.hides_death": False,
             "cmha_resource_agent.seen": TOLD,
             "cmha_daemons.downgrades": [],
             "cmha_daemons.other_versions": {},
@@ -183,6 +186,7 @@ def host(load_file, there, monkeypatch):
     salt = there.salt()
     cmha = load_file("_modules/cmha.py", salt=salt, utils=utils, grains=grains, pillar={}, opts={})
     salt.update({"cmha.mapping": cmha.mapping, "cmha.tables": cmha.tables})
+    salt["cmha.blind_spot"] = cmha.blind_spot
     opts = {"extension_modules": "/ext"}
 
     def beside(name):

@@ -10,6 +10,7 @@ from collections import namedtuple
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import preflight_fencing as cmha_fence_checks
 from _cmha.checks import preflight_pillar
+from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
@@ -409,7 +410,7 @@ def _services(case):
             )
         elif not each["has_agent"]:
             hint = (
-                f"if it is a unit of systemd, say agent: systemd:{service} ({_of_agent(pair)}), which "
+                f"if it is a unit of systemd, say agent: ocf:cm:server ({_of_agent(pair)}), which "
                 "restarts it where it runs"
             )
             found.append(
@@ -427,7 +428,7 @@ def _services(case):
 def _agents(pair, facts):
     """Hosts choose by what they have, and one cluster has one agent."""
     found = {host: each["agent"] for host, each in facts.items()}
-    if len(set(found.values())) == 1:
+    if server_checks.agree_on_agent(facts):
         return []
     there = ", ".join(f"{agent} on {host}" for host, agent in found.items())
     return [
@@ -624,6 +625,7 @@ _CHECKS = (
     _Check("other fence devices", _NEVER, cmha_fence_checks.others),
     _Check("votes", _NEVER, _a_vote_for_nothing),
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
+    _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("nodename", _UNLESS_IGNORED, _nodenames),
     _Check("address", _UNLESS_IGNORED, _addresses),

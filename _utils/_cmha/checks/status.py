@@ -11,6 +11,7 @@ from dataclasses import replace
 from _cmha.checks import host_findings
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import server as server_checks
 from _cmha.checks import status_fencing as cmha_fenced
 from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
@@ -159,9 +160,10 @@ def judge(pair, facts, silent):
     ]
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
+    poor += server_checks.find_unseen_death(pair, facts)
     findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {
-        "outlook": cmha_outlook.harmless(report),
+        "outlook": cmha_outlook.harmless(report) + server_checks.outlook(pair, facts),
         "health": _HEALTH[findings[0].severity] if findings else "good",
         "findings": findings,
         "problems": lines(findings),

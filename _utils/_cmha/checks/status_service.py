@@ -331,16 +331,13 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
         ]
     if fact["answers"] is False:
         began = f", since {since}," if since else ""
-        return [
-            Finding(
-                "service-not-answering",
-                ERROR,
-                f"{resource} doesn't answer on port {pair['port']} of {node}, where it is started{began} and "
-                "may still be starting",
-                f"else: {mend}",
-                host,
-            )
-        ]
+        silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
+        if fact.get("broken"):
+            text, advice = f"{silent}: {fact['broken']}", mend
+        else:
+            text = f"{silent}, where it is started{began} and may still be starting"
+            advice = f"else: {mend}"
+        return [Finding("service-not-answering", ERROR, text, advice, host)]
     return []
 
 

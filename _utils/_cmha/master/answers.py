@@ -51,6 +51,7 @@ _CHANGES = EachOf(
         "new": (str, int, float, bool, None, dict, list),
     }
 )
+_PROTECTION = ({"loopback": OPTIONAL_TEXT, "disabled_in": OPTIONAL_TEXT}, None)
 
 _CLUSTER = {
     "dc": OPTIONAL_TEXT,
@@ -132,6 +133,8 @@ SHAPES = {
         "device_silent": OPTIONAL_TEXT,
         "device_is_new": Lately(bool),
         "own_failover": bool,
+        "adopts": Lately(_NAMES),
+        "protection": Lately(_PROTECTION),
         "database": Lately(_DATABASE),
         "watchdog": Lately(_LINES),
         "certified": bool,
@@ -158,6 +161,9 @@ SHAPES = {
             "owner": OPTIONAL_TEXT,
         },
         "answers": (bool, None),
+        "broken": Lately(OPTIONAL_TEXT),
+        "blind_spot": Lately(({"agent": str, "misses": str}, None)),
+        "protection": Lately(_PROTECTION),
         "database": Lately(_DATABASE),
         "frozen": OPTIONAL_TEXT,
         "unable": _LINES,

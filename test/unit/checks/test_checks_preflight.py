@@ -158,7 +158,7 @@ FAULTS = [
         "service",
         {"has_agent": False},
         "cms2 has no lsb:cloudera-scm-server;",
-        "say agent: systemd:cloudera-scm-server",
+        "say agent: ocf:cm:server",
     ),
     (
         "service",

@@ -144,6 +144,8 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "device_silent": None,
         "device_is_new": False,
         "own_failover": False,
+        "adopts": ["systemd:cloudera-scm-server", "service:cloudera-scm-server"],
+        "protection": {"loopback": None, "disabled_in": None},
         "database": {**DATABASE, "addresses": ["address of db1"]},
         "watchdog": [],
         "certified": True,
@@ -272,6 +274,9 @@ def test_health(host, there, pure):
             "owner": None,
         },
         "answers": True,
+        "broken": None,
+        "blind_spot": None,
+        "protection": {"loopback": None, "disabled_in": None},
         "database": DATABASE,
         "frozen": None,
         "frozen_pid": None,
@@ -851,7 +856,29 @@ def test_the_agents_pair_has_no_settings_of_the_server(host, there):
     there.pillar["pairs"]["cms"]["role"] = "agent"
     there.says["scm_settings.own_failover"] = there.says["scm_settings.database"] = pytest.fail
     found = host.fitness()
-    assert (found["own_failover"], found["database"]) == (False, None)
+    assert (found["own_failover"], found["database"], found["protection"]) == (False, None, None)
+
+
+def test_a_host_whose_cib_has_an_agent_adopts_no_other(host, there):
+    there.says["cmha_services.has_script"] = True
+    assert "lsb:cloudera-scm-server" in host.fitness()["adopts"]
+    there.says["crm.query"] = CIB
+    assert host.fitness()["adopts"] == []
+
+
+@pytest.mark.parametrize(
+    ("says", "misses"),
+    [(("has_script", "hides_death"), "death"), (("has_script", "has_unit"), "crash loop")],
+)
+def test_what_the_clusters_agent_misses(host, there, says, misses):
+    there.says.update({"crm.query": CIB, **{f"cmha_services.{each}": True for each in says}})
+    assert host.health()["blind_spot"] == {"agent": "lsb:cloudera-scm-server", "misses": misses}
+
+
+def test_what_is_broken_behind_the_port(host, there):
+    there.says.update({"crm.query": CIB, "cmha_page.answers": False})
+    there.says["cmha_page.fault"] = {"detail": "port 7182 is closed", "may_be_starting": False}
+    assert host.health()["broken"] == "port 7182 is closed"
 
 
 # --- environments --------------------------------------------------------------------------------
