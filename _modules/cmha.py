@@ -2,6 +2,7 @@
 The formula's map: defaults, platform and pillar as one mapping, for state files.
 """
 
+import glob
 import os
 
 import salt.serializers.yaml
@@ -19,6 +20,7 @@ try:
     from _cmha.cib import configuration as cib_configuration
     from _cmha.cib import declaration as cib_declared
     from _cmha.cloudera import server_agent, supervisor
+    from _cmha.corosync import build as corosync_build
     from _cmha.corosync import firewall_rules as cmha_firewall
     from _cmha.corosync import firewall_syntax as packet_rules
     from _cmha.corosync import quorum_device
@@ -275,7 +277,7 @@ def _mapping(defaults, platforms, pillar):
         "orchestrate": cmha_advice.orchestrate(site["site"], pair["pair"]),
         "firewall": firewall,
         "rules": rules,
-        "packages": packages,
+        "packages": packages + _knet_packages(platform, pair),
         "sbd_packages": for_sbd,
         "fence_devices": devices,
         "fence_delays": cmha_fencing.delays(devices),
@@ -292,6 +294,12 @@ def _mapping(defaults, platforms, pillar):
         "alert": _alert(defaults),
         "states": doors.state_names(__opts__),
     }
+
+
+def _knet_packages(platform, pair):
+    """Without its plugin, Corosync passes the check of its file and then doesn't start."""
+    needed = corosync_build.plugin_packages(pair["corosync"]["totem"], platform.get("knet_plugins"))
+    return [name for file, name in needed.items() if not glob.glob(f"/usr/lib*/kronosnet/{file}")]
 
 
 def _fence_packages(platform, pair, devices):

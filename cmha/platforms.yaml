@@ -12,6 +12,8 @@
 #                       cluster has one
 #   fence_agents        the package of all fence agents; with {agent} where each has its own
 #   fence_plugins       the package of cluster-glue's agents, external/…; nothing where there is none
+#   knet_plugins        the package of a plugin of knet, with {kind} (crypto, compress) and {model}; nothing
+#                       where knet's library brings them all
 #   crmsh_from          distribution, or pillar: none there, so a repository in pillar has to have it
 #   service_manager     what it starts with, where the grain init doesn't tell
 #   firewall_backend    what rules are written for where no other packet filter is active
@@ -33,6 +35,7 @@ default:
     device: [corosync-qdevice]
   fence_agents: fence-agents
   fence_plugins: cluster-glue
+  knet_plugins:
   crmsh_from: distribution
   service_manager: systemd
   firewall_backend: iptables
@@ -77,6 +80,7 @@ Ubuntu:
 RedHat:
   fence_agents: fence-agents-{agent}
   fence_plugins:
+  knet_plugins: libknet1-{kind}-{model}-plugin
   defaults_file: /etc/sysconfig/corosync
   iptables_saved:
     ipv4: /etc/sysconfig/iptables
@@ -105,6 +109,7 @@ RedHat:
 
 # The three packages are in the High Availability Extension.
 Suse:
+  knet_plugins: libknet1-{kind}-{model}-plugin
   defaults_file: /etc/sysconfig/corosync
   releases:
     11: {service_manager: sysvinit, corosync_major: 1}

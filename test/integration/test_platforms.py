@@ -6,6 +6,7 @@ commit it.
 """
 
 import copy
+import glob
 import os
 from functools import cache
 from pathlib import Path
@@ -178,6 +179,30 @@ def test_suses_packages_of_fence_agents(minion, platform, needed):
     pacemaker = {"primitives": devices, "properties": {"stonith-enabled": True}}
     found = packages_of(minion, platform, with_("pairs:cms:pacemaker", pacemaker))
     assert found - packages_of(minion, platform, SITE) == {*needed, "ipmitool"}
+
+
+@pytest.mark.parametrize(
+    ("platform", "is_there", "needed"),
+    [
+        ("rhel-9", False, {"libknet1-crypto-openssl-plugin"}),
+        ("rhel-9", True, set()),
+        ("sles-16", False, {"libknet1-crypto-openssl-plugin"}),
+        ("debian-13", False, set()),
+    ],
+)
+def test_knets_plugin_is_installed_with_the_cluster(
+    minion, monkeypatch, platform, is_there, needed
+):
+    def files(pattern, **options):
+        if "kronosnet" not in str(pattern):
+            return real(pattern, **options)
+        return [pattern] if is_there and pattern.endswith("/crypto_openssl.so") else []
+
+    real = glob.glob
+    monkeypatch.setattr(glob, "glob", files)
+    corosync = {"totem": {"transport": "knet", "secauth": "on", "crypto_model": "openssl"}}
+    found = packages_of(minion, platform, {**WITH_REPOSITORY, "corosync": corosync})
+    assert found - packages_of(minion, platform, WITH_REPOSITORY) == needed
 
 
 def packages_of(minion, platform, pillar):
