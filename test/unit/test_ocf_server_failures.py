@@ -70,6 +70,15 @@ def test_a_start_fails_when_the_server_dies_each_time(any_host):
     assert (done.returncode, CRASH_LOOP in done.stderr) == (GENERIC, True)
 
 
+def test_a_crash_loop_is_no_slow_start_when_the_timeout_is_short(host):
+    host.assigns(CRASH_LOOP_SECONDS=600)
+    host.set("restarts-at-once")
+    host.set("page", "refused")
+    host.set("lives", 0.5)
+    done = host.run("start", seconds=15)
+    assert (done.returncode, CRASH_LOOP in done.stderr) == (GENERIC, True)
+
+
 def test_a_start_waits_for_a_claim_for_longer_than_that(any_host):
     any_host.set("page", "refused")
     any_host.set("lives", 1)
