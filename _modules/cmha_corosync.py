@@ -23,6 +23,7 @@ _cmha.refresh()
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import document as cib_document
+from _cmha.corosync import build as corosync_build
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import totem as corosync_totem
 from _cmha.pillar import platform as cmha_platform
@@ -77,6 +78,26 @@ def version():
     if not found:
         raise CommandExecutionError(f"corosync -v on {__grains__['id']} names no version: {seen!r}")
     return found.group(1)
+
+
+def missing_features(totem):
+    """
+    What the installed Corosync is built without, of what settings need: their transport, and ``unencrypted
+    traffic``. A list; empty when it isn't installed.
+
+    totem
+        The settings of the section ``totem``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_corosync.missing_features '{transport: udpu, secauth: "off"}'
+    """
+    if not salt.utils.path.which("corosync"):
+        return []
+    seen = __salt__["cmha_bounded.run"](["corosync", "-v"])["stdout"]
+    return corosync_build.missing_features(seen, totem)
 
 
 def major(default, known=None):

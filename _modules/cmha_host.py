@@ -63,7 +63,8 @@ def fitness(saltenv=None, pillarenv=None):
     corosync.conf this is: ``none``, ``cmha``, ``this pair``, ``packaged`` or ``another``), ``running``,
     ``members`` (addresses that have joined), ``ports`` (see ``corosync_ports.reaches``; of a link beyond
     the first, with its number), ``firewall_open`` and ``firewall`` (whether cmha's rules are there, and
-    the backend), ``authenticated`` (whether Corosync will take no stranger's messages), ``own_key`` (see
+    the backend), ``corosync_lacks`` (see ``cmha_corosync.missing_features``),
+    ``authenticated`` (whether Corosync will take no stranger's messages), ``own_key`` (see
     ``corosync_authkey.fingerprint``; ``None`` where pillar has the key, or none is needed), ``own_failover``
     (whether Cloudera Manager's own is on), ``database`` (see ``scm_settings.database``; with ``addresses``),
     ``watchdog`` (why SBD here doesn't suit pillar, see ``sbd.problems``), ``device_silent`` (why the quorum
@@ -130,6 +131,7 @@ def fitness(saltenv=None, pillarenv=None):
         "firewall": cmha["firewall"]["backend"],
         "authenticated": cmha["authenticated"],
         "own_key": _own_key(cmha),
+        "corosync_lacks": __salt__["cmha_corosync.missing_features"](cmha["corosync"]["totem"]),
         "device_silent": _of_device(cmha, "cmha_qdevice.reaches"),
         "device_is_new": bool(_of_device(cmha, "cmha_qdevice.is_new")),
         "own_failover": is_server and __salt__["scm_settings.own_failover"](cmha["service"]),

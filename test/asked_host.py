@@ -56,6 +56,7 @@ class Host:
             "corosync_authkey.compared": {"in_pillar": False, "there": False, "changes": {}},
             "corosync_authkey.fingerprint": lambda path: f"of {path}",
             "cmha_corosync.major": 3,
+            "cmha_corosync.missing_features": [],
             "cmha_corosync.members": {
                 1: {"address": "192.0.2.11", "status": "joined"},
                 2: {"address": "192.0.2.12", "status": "left"},

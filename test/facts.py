@@ -64,6 +64,7 @@ _ANSWERS = {
         "firewall": "iptables",
         "authenticated": False,
         "own_key": None,
+        "corosync_lacks": [],
         "device_silent": None,
         "device_is_new": True,
         "own_failover": False,

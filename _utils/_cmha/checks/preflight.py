@@ -8,8 +8,8 @@ import re
 from collections import namedtuple
 
 from _cmha.checks import host_state as cmha_presence
+from _cmha.checks import preflight_corosync, preflight_pillar
 from _cmha.checks import preflight_fencing as cmha_fence_checks
-from _cmha.checks import preflight_pillar
 from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
@@ -630,6 +630,8 @@ _CHECKS = (
     _Check("nodename", _UNLESS_IGNORED, _nodenames),
     _Check("address", _UNLESS_IGNORED, _addresses),
     _Check("keys", _ALWAYS, _other_keys),
+    _Check("corosync build", _ALWAYS, preflight_corosync.find_missing_features),
+    _Check("sctp", _NEVER, preflight_corosync.find_sctp_links),
     _Check("resolve", _UNLESS_IGNORED, _names),
     _Check("reach", _UNLESS_IGNORED, _ports, needs_all=True),
     _Check("reach", _UNLESS_IGNORED, _device),

@@ -130,6 +130,7 @@ SHAPES = {
         "firewall": OPTIONAL_TEXT,
         "authenticated": bool,
         "own_key": Lately(OPTIONAL_TEXT),
+        "corosync_lacks": Lately(_NAMES),
         "device_silent": OPTIONAL_TEXT,
         "device_is_new": Lately(bool),
         "own_failover": bool,

@@ -791,3 +791,30 @@ def test_a_refusal_tells_that_the_pair_was_left_in_maintenance_mode(judge, facts
         "cmha's maintenance mode is on, from an orchestration that didn't end: "
     )
     assert "maintenance-mode" in warning
+
+
+@pytest.mark.parametrize(
+    ("lacks", "without", "advice"),
+    [
+        (["udpu"], "udpu", "set corosync:totem:transport: knet"),
+        (["udpu", "unencrypted traffic"], "udpu and unencrypted traffic", "set corosync:authkey"),
+    ],
+)
+def test_a_corosync_that_is_built_without_what_pillar_needs(judge, facts, lacks, without, advice):
+    for each in facts.values():
+        each["corosync_lacks"] = lacks
+    (line,), warnings = judge(facts)
+    assert line.startswith(
+        f"Corosync on cms1 and cms2 is built without {without} (corosync -v), so it wouldn't start with "
+        f"this pillar; {advice}"
+    )
+    assert warnings == []
+
+
+def test_a_link_by_sctp_is_a_warning(judge, facts):
+    corosync = {"totem": {"transport": "knet"}, "interface": {0: {"knet_transport": "sctp"}}}
+    line = (
+        "Corosync's link 0 uses SCTP, which Corosync 3.1.10 deprecates; remove "
+        "corosync:interface:0:knet_transport before you upgrade Corosync"
+    )
+    assert judge(facts, with_("corosync", corosync)) == ([], [line])

@@ -159,6 +159,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "in_our_maintenance": False,
         "authenticated": False,
         "own_key": None,
+        "corosync_lacks": [],
     }
     assert ("corosync_ports.reaches", "192.0.2.11", "192.0.2.12", [5404, 5405]) in there.asked
     other = {**copy.deepcopy(found), "nodename": "cms2", "addresses": ["192.0.2.12"]}
