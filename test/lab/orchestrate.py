@@ -45,17 +45,18 @@ def main():
 
 
 def _lines(tag, data):
-    """An event of Salt's bus in words: a step that begins, or the states of a host that has done it."""
+    """An event of Salt's bus in words: a step that begins, or what a host has changed in it, or failed to."""
     if STEP.fullmatch(tag):
         return [f"{data['site']} {data['pair']}: {data['step']}"]
     if not RETURN.fullmatch(tag) or data.get("fun") != "state.apply":
         return []
     states = data["return"].values() if isinstance(data["return"], dict) else ()
-    return [_line(data["id"], each) for each in sorted(states, key=itemgetter("__run_num__"))]
+    news = [each for each in states if each["changes"] or each["result"] is False]
+    return [_line(data["id"], each) for each in sorted(news, key=itemgetter("__run_num__"))]
 
 
 def _line(host, done):
-    outcome = "FAILED" if done["result"] is False else "changed" if done["changes"] else "fine"
+    outcome = "FAILED" if done["result"] is False else "changed"
     comment = " ".join(str(done["comment"]).split())
     line = f"    {host:6} {outcome:8} {done.get('__id__')}: {comment}"
     return line if outcome == "FAILED" else line[:WIDTH]

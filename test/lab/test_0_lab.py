@@ -304,6 +304,14 @@ def test_up_with_other_settings_is_refused(small):
     assert "is up with hosts ['one']: test/lab/down comes first" in line
 
 
+def test_up_keeps_the_salt_and_the_cloudera_manager_that_nobody_names(small):
+    unnamed = Lab(NAME, LAB_HOSTS=HOST)
+    del unnamed.environment["LAB_CM"]
+    assert unnamed.run("up").stderr == ""
+    code, line = said(Lab(NAME, LAB_HOSTS=HOST, LAB_CM="6").run("up", check=False))
+    assert (code, "is up with cloudera 5" in line) == (UNAVAILABLE, True)
+
+
 def test_another_checkout_has_its_own_lab(small, tmp_path):
     """Its files are others, and the master serves those of the first."""
     shutil.copytree(

@@ -20,7 +20,7 @@ def ready(words):
 def up(words):
     """up [--die-with PID] [STATE [PAIR]]: boots the lab, or what is off of it, until Salt answers
     everywhere; with a state, puts it back to that, see restore."""
-    lab = settings.from_environment()
+    lab = asked_for()
     with _lifeline(words) as (lifeline, state), _only_one():
         fresh = not orders.keeper_pid(lab)
         if fresh:
@@ -104,15 +104,16 @@ def reboot(words):
 
 def reset(words):
     """reset [HOST[=SUITE]…]: gives hosts (all of the cluster) a bare disk and boots them from it."""
-    lab = settings.from_environment()
+    lab = asked_for()
     states.touch(lab)
-    running = orders.ask(lab, "settings")
-    releases = dict(word.partition("=")[::2] for word in words or running["hosts"])
+    releases = dict(
+        word.partition("=")[::2] for word in words or orders.ask(lab, "settings")["hosts"]
+    )
     wanted = list(releases)
     for host, suite in releases.items():
         orders.ask(lab, "reset", host, base=states.base_of(lab, suite) if suite else None)
     hosts.boot(lab, wanted)
-    cloudera.install(lab, wanted, running["cloudera"])
+    cloudera.install(lab, wanted)
     reachable = hosts.reachable(lab, wanted)
     minions.wait_for(lab, reachable)
     minions.sync(lab, reachable)
@@ -123,7 +124,7 @@ def restore(words):
     one pair alone."""
     if not 1 <= len(words) <= 2:
         raise UsageError(states.USAGE)
-    lab = settings.from_environment()
+    lab = asked_for()
     _refuse_other_settings(lab)
     states.put_back(lab, *words)
 
@@ -143,6 +144,16 @@ def install_cm(words):
             raise LabError(f"{host} has no Cloudera Manager: only cms… and mgmt… have one")
     states.touch(lab)
     cloudera.install(lab, named or running["hosts"], choice)
+
+
+def asked_for(**defaults):
+    """The settings of the environment. Where it names no Salt or no Cloudera Manager, a lab that is up keeps
+    its own: the demo and the tests leave one standing that has others than `up` would take."""
+    lab = settings.from_environment()
+    if orders.keeper_pid(lab):
+        running = orders.ask(lab, "settings")
+        defaults = {"LAB_SALT": running["salt"], "LAB_CM": running["cloudera"]}
+    return settings.from_environment({**defaults, **os.environ})
 
 
 def _order(order, words):

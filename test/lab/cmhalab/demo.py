@@ -1,5 +1,5 @@
-"""The formula at work: two verified pairs from bare hosts, and every service moved to and fro; with FENCING=1
-a network that is cut, too."""
+"""The formula at work, on Salt as it was released: two verified pairs from bare hosts, a drill of each, a
+crash and a rejoin. With FENCING=1 a network is cut in place of the crash."""
 
 import json
 import os
@@ -10,30 +10,32 @@ from collections import namedtuple
 
 import activity
 
-from . import fencing, hosts, inside, orders, settings, states, waiting
+from . import cloudera, commands, fencing, hosts, inside, minions, orders, settings, states, waiting
+from .disk import service_of
 from .settings import CHECKOUT_ON_MASTER, LAB, MASTER, LabError, Unverified
 
-ANSWER_TIME = 60
+ANSWER_TIME = 120
 FENCED_TIME = 120
-BOOT_TIME = 120
-URL = "http://localhost:7180/"
+SALT = "3008-plain"
 
 Pair = namedtuple("Pair", "name resource hosts")
 Run = namedtuple("Run", "seconds changed")
 
 
 def demo(words):
-    """demo: boots the lab, orchestrates, moves each service and back, orchestrates again."""
+    """demo: boots the lab, orchestrates twice, drills each pair, crashes a host and brings it back."""
     if words:
         raise settings.UsageError("demo")
     fenced = os.environ.get("FENCING", "") not in ("", "0")
     if fenced:
         os.environ["LAB_BMC"] = "yes"
     sys.stdout.reconfigure(line_buffering=True)  # in order with what others print there
-    lab = settings.from_environment()
-    _title("Booting")
+    lab = commands.asked_for(LAB_SALT=SALT)
+    _title(f"Booting: Salt {lab.salt}, stand-ins for Cloudera Manager {lab.cloudera}")
     began = time.monotonic()
-    if subprocess.run([LAB / "up"], check=False).returncode:
+    if subprocess.run(
+        [LAB / "up"], check=False, env={**os.environ, "LAB_SALT": lab.salt}
+    ).returncode:
         raise LabError("the lab isn't up")
     print(f"{time.monotonic() - began:6.1f} s  Salt's master and {', '.join(lab.hosts)} are up")
 
@@ -41,24 +43,16 @@ def demo(words):
         _declare_fencing(lab)
     _title("salt-run state.orch cmha.orchestrate")
     first = _orchestrate(lab)
-    pairs = _pairs(lab)
-    for pair in pairs:
-        _title(f"{pair.name}: crm status")
-        print(inside.run(lab, pair.hosts[0], "crm", "status").strip())
-        _verify(lab, pair, _whereabouts(lab, pair))
-
-    for pair in pairs:
-        active = _whereabouts(lab, pair)
-        _title(f"{pair.name}: {pair.resource} moves to the other host and back")
-        for target in (_other(pair, active), active):
-            _move(lab, pair, target)
-
     _title("salt-run state.orch cmha.orchestrate, again")
     second = _orchestrate(lab)
+    pairs = _pairs(lab)
     for pair in pairs:
-        _verify(lab, pair, _whereabouts(lab, pair))
-    if fenced:
-        _cut(lab, pairs[0])
+        active = _whereabouts(lab, pair)
+        _verify(lab, pair, active)
+        _salt_run(lab, "cmha.failover", pair.name, "drill=True")
+        _verify(lab, pair, active)
+    (_cut if fenced else _crash)(lab, pairs[0])
+    _salt_run(lab, "cmha.status")
     _never_twice(lab, began)
 
     _title("Summary")
@@ -129,12 +123,34 @@ def _declare_fencing(lab):
     print(site[: site.index("site: lab")].rstrip())
 
 
+def _salt_run(lab, *words):
+    """A runner as somebody types it, with all that it prints."""
+    _title(f"salt-run {' '.join(words)}")
+    command = [LAB / "on", MASTER, "salt-run", *words]
+    if subprocess.run(command, check=False, stderr=sys.stdout).returncode:
+        raise Unverified(f"salt-run {' '.join(words)} failed")
+
+
+def _crash(lab, pair):
+    """The active host loses its power: the service runs on the other."""
+    lost = _whereabouts(lab, pair)
+    left = _other(pair, lost)
+    _title(f"{pair.name}: {lost} loses its power")
+    start = time.monotonic()
+    orders.ask(lab, "crash", lost)
+    _wait_for_service(lab, pair, left)
+    print(f"{time.monotonic() - start:6.1f} s  {pair.resource} serves on {left}")
+    hosts.boot(lab, [lost])
+    print(f"{time.monotonic() - start:6.1f} s  {lost} has booted")
+    _back(lab, lost)
+    _verify(lab, pair, left)
+
+
 def _cut(lab, pair):
     """The network between a pair's hosts is cut: one of them is fenced, the service runs on the other."""
     first, second = pair.hosts
     if _whereabouts(lab, pair) == first:  # whose fencing waits: so that one sees it move
-        _title(f"{pair.name}: {pair.resource} moves to {second}")
-        _move(lab, pair, second)
+        _salt_run(lab, "cmha.failover", pair.name, f"to={second}")
     _title(f"{pair.name}: the network between {first} and {second} is cut")
     booted = {host: hosts.boots(lab, host) for host in pair.hosts}
     start = time.monotonic()
@@ -148,29 +164,20 @@ def _cut(lab, pair):
         (lost,) = (host for host in pair.hosts if hosts.boots(lab, host) > booted[host])
         left = _other(pair, lost)
         print(f"{time.monotonic() - start:6.1f} s  {lost} was fenced")
-        waiting.wait_until(
-            lambda: _answers(lab, left), ANSWER_TIME, lambda: f"nothing answers {URL} on {left}"
-        )
-        print(f"{time.monotonic() - start:6.1f} s  {pair.resource} answers on {left}")
+        _wait_for_service(lab, pair, left)
+        print(f"{time.monotonic() - start:6.1f} s  {pair.resource} serves on {left}")
     finally:
         orders.ask(lab, "heal", first)
-    _back(lab, pair, lost)
+    _back(lab, lost)
     _verify(lab, pair, left)
 
 
-def _back(lab, pair, host):
-    """A host that was fenced has booted, and doesn't start its cluster before somebody says so."""
-    _title(f"salt-run cmha.rejoin {host} confirm=True")
-    reaches = ("salt", "--out=txt", host, "test.ping")
-    waiting.wait_until(
-        lambda: _succeeds(lab, MASTER, *reaches), BOOT_TIME, lambda: f"{host} doesn't answer Salt"
-    )
+def _back(lab, host):
+    """A host that has booted doesn't start its cluster before somebody says so."""
+    minions.wait_for(lab, [host])
     if _succeeds(lab, host, "pidof", "corosync"):
         raise Unverified(f"the cluster of {host} has started by itself")
-    done = inside.attempt(lab, MASTER, "salt-run", "cmha.rejoin", host, "confirm=True")
-    print(done.stdout.strip())
-    if done.returncode:
-        raise Unverified(f"{host} didn't rejoin")
+    _salt_run(lab, "cmha.rejoin", host, "confirm=True")
 
 
 def _other(pair, host):
@@ -178,37 +185,26 @@ def _other(pair, host):
     return other
 
 
-def _move(lab, pair, target):
-    start = time.monotonic()
-    move = ("salt", "--out=txt", pair.hosts[0], "crm_resource.move", pair.resource, target)
-    done = inside.attempt(lab, MASTER, *move)
-    if done.returncode:
-        raise Unverified(f"crm_resource.move failed: {done.stdout.strip() or done.stderr.strip()}")
-    _verify(lab, pair, target)
-    print(f"{time.monotonic() - start:6.1f} s  on {target}")
-
-
 def _verify(lab, pair, host):
-    """The resource is on this host alone: as Pacemaker has it, as the service says, as one sees."""
+    """The resource is on this host alone: as Pacemaker has it, and as one sees."""
     if _whereabouts(lab, pair) != host:
         raise Unverified(f"{pair.resource} is on {_whereabouts(lab, pair)}, not on {host}")
-    for each in pair.hosts:
-        runs = _succeeds(lab, each, "service", pair.resource, "status")
-        if runs != (each == host):
-            raise Unverified(f"{pair.resource} {'runs' if runs else 'does not run'} on {each}")
-    if pair.resource == "cloudera-scm-server":
-        waiting.wait_until(
-            lambda: _answers(lab, host), ANSWER_TIME, lambda: f"nothing answers {URL} on {host}"
-        )
-        if _answers(lab, _other(pair, host)):
-            raise Unverified(f"something answers {URL} on {_other(pair, host)} too")
+    _wait_for_service(lab, pair, host)
+    other = _other(pair, host)
+    left = inside.run(lab, other, "pgrep", "-af", cloudera.PROCESSES, check=False)
+    if left:
+        raise Unverified(f"{other} still runs {left.splitlines()[0]}")
     constraints = inside.run(lab, host, "cibadmin", "--query", "--xpath", "//constraints")
     if "cli-" in constraints:
         raise Unverified(f"a move left its constraint behind: {constraints.strip()}")
 
 
-def _answers(lab, host):
-    return _succeeds(lab, host, "curl", "--silent", "--fail", "--max-time", "5", URL)
+def _wait_for_service(lab, pair, host):
+    waiting.wait_until(
+        lambda: _succeeds(lab, host, "sh", "-c", cloudera.SERVES[service_of(host)]),
+        ANSWER_TIME,
+        lambda: f"{pair.resource} doesn't serve on {host}",
+    )
 
 
 def _succeeds(lab, host, *command):
