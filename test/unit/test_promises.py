@@ -1,6 +1,8 @@
 """What documentation, pillar and code promise each other: who adds to one is told what the others lack."""
 
 import ast
+import inspect
+import operator
 import os
 import re
 
@@ -257,20 +259,10 @@ def test_the_checks_of_preflight(pure, docs, formula):
     assert not unsaid, "say it at preflight: in pillar.example"
 
 
-def test_every_check_of_preflight_has_an_example(formula):
+def test_every_check_of_preflight_has_an_example(pure, formula):
     """Three words of what it says stand in a test, also of one that nobody may ignore."""
-    tree = ast.parse((formula / "_utils/_cmha/checks/preflight.py").read_text())
-    of_fencing = ast.parse((formula / "_utils/_cmha/checks/preflight_fencing.py").read_text())
-    others = [
-        (f"{path.stem}.", ast.parse(path.read_text()).body)
-        for path in formula.glob("_utils/_cmha/checks/*.py")
-    ]
-    functions = {
-        f"{room}{each.name}": each
-        for room, body in (("", tree.body), ("cmha_fence_checks.", of_fencing.body), *others)
-        for each in body
-        if isinstance(each, ast.FunctionDef)
-    }
+    preflight = pure("checks.preflight")
+    tree = ast.parse(inspect.getsource(preflight))
     (checks,) = (
         each.value
         for each in tree.body
@@ -281,8 +273,11 @@ def test_every_check_of_preflight_has_an_example(formula):
     )
     missing = []
     for check in checks.elts:
-        name, _, function = (ast.unparse(each) for each in check.args)
-        body = functions[function].body[bool(ast.get_docstring(functions[function])) :]
+        name, _, called = check.args
+        called = called.body.func if isinstance(called, ast.Lambda) else called
+        source = inspect.getsource(operator.attrgetter(ast.unparse(called))(preflight))
+        (function,) = ast.parse(source).body
+        body = function.body[bool(ast.get_docstring(function)) :]
         said = [
             each.value
             for statement in body
@@ -292,8 +287,8 @@ def test_every_check_of_preflight_has_an_example(formula):
         words = [text.split() for text in said]
         threes = {" ".join(each[at : at + 3]) for each in words for at in range(len(each) - 2)}
         if threes and not any(each in tried for each in threes):
-            missing.append(name)
-    assert not missing, "write an example of the fault into test_cmha_preflight.py"
+            missing.append(name.value)
+    assert not missing, "write an example of the fault into test/unit/checks/test_preflight.py"
 
 
 def test_what_stands_in_a_line_of_text_is_pillar_too(docs):
