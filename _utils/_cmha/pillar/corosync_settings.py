@@ -66,6 +66,9 @@ def for_version(pair, major, version=None):
         for key, value in settings.items():
             if not said.says(section, key):
                 corosync[section][key] = value
+    device = corosync["quorum"].get("device")
+    if device and device["net"].get("algorithm", "ffsplit") == "ffsplit":
+        device.setdefault("votes", 1)  # without it, corosync-qdevice doesn't start this algorithm
     pair["corosync"] = corosync
     _check_links(pair, major, said)
     _check_families(pair, said)

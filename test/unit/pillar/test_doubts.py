@@ -117,6 +117,14 @@ def test_what_is_ignored_reaches_neither_corosync_nor_pacemaker(preflighted):
     assert (conf(pair), pair["pacemaker"]) == (conf(plain), plain["pacemaker"])
 
 
+@pytest.mark.parametrize(
+    ("net", "votes"), [({}, 1), ({"algorithm": "ffsplit"}, 1), ({"algorithm": "lms"}, 0)]
+)
+def test_ffsplit_gets_the_vote_that_it_needs(preflighted, net, votes):
+    pair, _ = preflighted(with_(DEVICE, {**NET, "net": {**NET["net"], **net}}))
+    assert conf(pair).count(" votes: 1\n") == votes
+
+
 def test_a_name_of_ones_own_reaches_the_cluster(preflighted):
     pair, _ = preflighted(with_("pacemaker:properties:site-owner", "dba"))
     assert pair["pacemaker"]["properties"]["site-owner"] == "dba"
