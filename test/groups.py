@@ -48,7 +48,7 @@ GROUPS = {
 }
 
 # Groups that test/run runs by themselves, with another Salt
-OF_OTHER_SALTS = ["older-salt"]
+OF_OTHER_SALTS = ["older-salt", "salt-releases"]
 
 ROWS = {
     "test": ["unit", "integration", "main-job"],

@@ -19,8 +19,8 @@ from xdist.scheduler import LoadFileScheduling
 OF_THE_LAB = "commands of the lab"
 
 OF_BOOTED_HOSTS = "test/lab/"
-# Its tests boot a lab for each parameter: each of these counts as a file
-BY_PARAMETER = "test/lab/test_9_platforms.py"
+# Their tests boot a lab for each parameter: each of these counts as a file
+BY_PARAMETER = tuple(f"test/lab/test_{name}.py" for name in ("9_platforms", "main_job", "delivery"))
 
 NOTED = Path(__file__).with_name("times.json")
 SLOWEST = 10
@@ -150,7 +150,7 @@ class Times:
 def file_of(test):
     file, _, name = test.partition("::")
     _, bracket, parameter = name.partition("[")
-    return file + bracket + parameter if file == BY_PARAMETER else file
+    return file + bracket + parameter if file in BY_PARAMETER else file
 
 
 def read():

@@ -11,7 +11,7 @@ from conftest import CMS, booted_pair
 from day_two import active_node, it_is_good, orchestrated, peer
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
-OLDER_CMHA = "1466c64"  # landed on 2026-12-20; a release as soon as there is one
+RELEASES = ("ca57d25", "067bcce")
 ON_MASTER = "/srv/older"
 
 
@@ -102,20 +102,20 @@ def test_then_the_other(salts):
     it_fails_over(salts)
 
 
-# --- cmha, from what landed before to this checkout ----------------------------------------------
+# --- cmha, from each release to this checkout ----------------------------------------------------
 
 
-@pytest.fixture(scope="module")
-def older():
+@pytest.fixture(scope="module", params=RELEASES)
+def older(request):
     """An older cmha, as an archive."""
     archive = subprocess.run(
-        ["git", "archive", OLDER_CMHA, *FORMULAS_CODE],
+        ["git", "archive", request.param, *FORMULAS_CODE],
         cwd=FORMULA,
         capture_output=True,
         check=False,
     )
     if archive.returncode:
-        pytest.skip(f"this clone doesn't reach back to {OLDER_CMHA}")
+        pytest.skip(f"this clone doesn't reach back to {request.param}")
     return archive.stdout
 
 

@@ -184,7 +184,7 @@ def test_of_a_file_that_was_skipped_nothing_is_noted(noted, run, monkeypatch):
 
 
 def test_each_platform_counts_as_a_file(noted):
-    platforms = Path(times.BY_PARAMETER)
+    platforms = Path(times.BY_PARAMETER[0])
     platforms.parent.mkdir(parents=True)
     platforms.touch()
     times.write({f"{platforms}[trixie]": 300, f"{platforms}[rhel-9]": 500})
