@@ -9,9 +9,18 @@
 {% set of_site = pillar.get('cmha') if pillar.get('cmha') is mapping else {} %}
 {% set asked_for = {'said': salt['pillar.get']('cmha_only'), 'keys': pillar | list, 'of_site': of_site | list,
     'pillarenv': opts['pillarenv'], 'alone': not opts['test']} %}
+{% set python = opts.get('grains', {}).get('pythonversion', [3, 9])[:2] | list %}
+{% if python < [3, 9] %}
+{% set reason = 'this master runs Salt under Python ' ~ python | join('.') ~ ', and cmha needs 3.9 or later; install '
+    ~ "Salt 3006 or later from the Salt Project's packages, which bring their own Python" %}
+{{ data(reason) }}:
+  test.fail_without_changes: []
+{% else %}
 {#  saltutil.runner has a saltenv of its own, base when nothing is said, and passes it on. #}
 {% set runner = opts['extension_modules'] ~ '/runners/cmha.py' %}
-{% if salt['file.search'](runner, 'def orchestration', ignore_if_missing=True) %}
+{% set library = opts['extension_modules'] ~ '/utils/_cmha/__init__.py' %}
+{% if salt['file.search'](runner, 'def orchestration', ignore_if_missing=True)
+    and salt['file.search'](library, 'def refresh', ignore_if_missing=True) %}
 {% set found = salt['saltutil.runner']('cmha.orchestration', kwarg=asked_for, saltenv=saltenv) %}
 {% endif %}
 {#  This master hasn't got the formula's modules yet, or has others. To sync takes longer than to ask. #}
@@ -34,4 +43,5 @@ cmha.orchestration failed at this master:
 {% endif %}
 {% else %}
 {{ data(found.high) }}
+{% endif %}
 {% endif %}

@@ -18,7 +18,7 @@ SYNCED_HERE = ("saltutil.sync_utils", "saltutil.sync_states", "saltutil.sync_out
 def render(formula):
     """The states that the master gets when the runner answers so."""
 
-    def render(found, pillar=None, test=False, **setting):
+    def render(found, pillar=None, test=False, python=(3, 10), **setting):
         environment = jinja2.Environment(
             loader=jinja2.FileSystemLoader(formula), extensions=["jinja2.ext.do"], **setting
         )
@@ -47,6 +47,7 @@ def render(formula):
             "opts": {"pillarenv": "dev", "extension_modules": "/extmods", "test": test},
             "pillar": pillar or {"x": 1},
         }
+        given["opts"]["grains"] = {"pythonversion": [*python, 1, "final", 0]}
         return salt.utils.yaml.safe_load(template.render(given)) or {}
 
     asked, render.current, render.has_runner = [], True, True
@@ -97,6 +98,12 @@ def test_a_runner_that_fails_is_one_failing_state(render, said):
     ((function, (comment,)),) = states["cmha.orchestration failed at this master"].items()
     assert function == "test.fail_without_changes"
     assert comment == {"comment": f"nothing was done; salt-run cmha.preflight may say more: {said}"}
+
+
+def test_a_master_whose_python_is_too_old_is_one_failing_state(render):
+    ((line, state),) = render("", python=(3, 8)).items()
+    assert line.startswith("this master runs Salt under Python 3.8, and cmha needs 3.9 or later; ")
+    assert (list(state), render.asked) == (["test.fail_without_changes"], [])
 
 
 def test_a_test_run_has_the_reason_in_the_states_name(render):
