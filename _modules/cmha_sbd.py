@@ -19,12 +19,14 @@ from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import values as cib_values
 from _cmha.released import doors
+from _cmha.util import environment_file, shell_variables
 
 # Where a distribution keeps its settings, and where its process says that it runs
 _SETTINGS = ("/etc/sysconfig/sbd", "/etc/default/sbd")
 _PID = ("/run/sbd.pid", "/var/run/sbd.pid")
 _PROC = "/proc"
 _SERVICE = "sbd"
+_INIT_SCRIPT, _BOOTED_BY_SYSTEMD = "/etc/init.d/sbd", "/run/systemd/system"
 
 _TIMEOUT = "stonith-watchdog-timeout"
 _DISK_OPTION, _NAME_OPTION = (re.compile(rf"(?:^|\s)-{each}\s*(\S+)") for each in "dn")
@@ -381,7 +383,9 @@ def in_the_way(properties, has_device):
 
 def _watchdogs_time():
     """Milliseconds, or a text that nobody understands."""
-    return cib_values.duration(_setting("SBD_WATCHDOG_TIMEOUT", "5"))
+    # to systemd a comment after the value is part of it; SBD reads the number at its start
+    said = _setting("SBD_WATCHDOG_TIMEOUT", "5")
+    return cib_values.duration(re.split(r"[#;]", said)[0].strip())
 
 
 def _head(disk):
@@ -452,13 +456,16 @@ def goes_by_quorum():
 
 
 def _setting(name, default):
-    """One of SBD's settings, which a shell would read."""
-    found = default
-    for line in _read(_SETTINGS).splitlines():
-        said = re.fullmatch(rf"\s*(?:export\s+)?{name}=(.*?)\s*(?:#.*)?", line)
-        if said:
-            found = said.group(1).strip("\"'") or default
-    return found
+    """One of SBD's settings, as its unit gets it, or its init script."""
+    text = _read(_SETTINGS)
+    if os.path.exists(_INIT_SCRIPT) and not os.path.isdir(_BOOTED_BY_SYSTEMD):
+        return shell_variables.parse(text).get(name) or default
+    return environment_file.parse(text, _systemd_version).get(name) or default
+
+
+def _systemd_version():
+    said = re.search("[0-9]+", __salt__["cmha_bounded.run"](["systemctl", "--version"])["stdout"])
+    return int(said[0]) if said else 0
 
 
 def _is_watchdog(path):

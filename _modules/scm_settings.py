@@ -3,7 +3,6 @@ What the settings of Cloudera Manager Server on this host say that matters to a 
 """
 
 import contextlib
-import re
 
 import salt.utils.files
 
@@ -12,11 +11,12 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cloudera import database as scm_database
+from _cmha.cloudera import java_options
 from _cmha.cloudera import protection as scm_protection
 from _cmha.util.deadline import call_within
 
 _DIRECTORIES = ("/etc/default", "/etc/sysconfig")
-_OWN_FAILOVER = re.compile(r"^[^#\n]*-Dcom\.cloudera\.cmf\.haMode=true\b", re.MULTILINE)
+_OWN_FAILOVER = "com.cloudera.cmf.haMode"
 _DATABASE = "/etc/cloudera-scm-server/db.properties"
 _LOOKUP_SECONDS = 2
 
@@ -38,7 +38,8 @@ def own_failover(service):
 
         salt cms1 scm_settings.own_failover cloudera-scm-server
     """
-    return any(_OWN_FAILOVER.search(_text(f"{each}/{service}")) for each in _DIRECTORIES)
+    found = (java_options.system_properties(_text(f"{each}/{service}")) for each in _DIRECTORIES)
+    return any(java_options.is_true(each.get(_OWN_FAILOVER, "")) for each in found)
 
 
 def protection(service):
@@ -79,6 +80,6 @@ def database():
 
 
 def _text(path):
-    with contextlib.suppress(OSError), salt.utils.files.fopen(path, errors="replace") as file:
-        return "\n".join(file.read().splitlines())
+    with contextlib.suppress(OSError), salt.utils.files.fopen(path, "rb") as file:
+        return file.read().decode(errors="replace")
     return ""

@@ -4,20 +4,23 @@ Whether both hosts of a pair have the same database of Cloudera Manager, and it 
 Pure functions. Source: the comments of ``db.properties``, and Cloudera's guide: one database for both.
 """
 
-import hashlib
 import ipaddress
 import re
 
-from _cmha.util import ip_addresses
+from _cmha.cloudera import jdbc
+from _cmha.util import ip_addresses, java_properties
 from _cmha.util.findings import ERROR, Finding
 
-_KEY = r"^[ \t]*com\.cloudera\.cmf\.{}[ \t]*[=: \t][ \t]*(\S+)[ \t]*$"
+_KEYS = ("orm.hibernate.connection.url", "db.host", "db.name", "db.type", "db.setupType")
 _FILE = "/etc/cloudera-scm-server/db.properties"
-_LOCAL = re.compile(r"localhost(\..*)?|127\..*|::1", re.IGNORECASE)
-# One host, perhaps with its port, and the database; what comes after it may be secret
-_URL = re.compile(r"jdbc:\w+://((?:[\w.-]+|\[[0-9A-Fa-f:.]+\])(?::\d+)?)/([\w$-]+)(?:[?;].*)?")
-# In the place of a host, where a URL says all, which may have a password in it
+_LOCAL = re.compile(r"localhost[46]?(\..*)?|ip6-localhost|127\..*|::1|0(:0){6}:1", re.IGNORECASE)
+# What hosts of every release read alike: a value of one word in one line; a URL with one host
+_ONE_WORD = re.compile(r"^[ \t]*[\w.]+[ \t]*[=: \t][ \t]*(\S+)[ \t\r]*$", re.MULTILINE)
+_PLAIN_URL = re.compile(r"jdbc:\w+://(?:[\w.-]+|\[[0-9A-Fa-f:.]+\])(?::\d+)?/[\w$-]+(?:[?;].*)?")
+# In the place of a host, where a URL names none. Older hosts say it of all but plain URLs.
 _BY_URL = "the URL of its connection"
+# The field of a host's answer for a database with ``servers``
+_IN_FULL = "database_in_full"
 
 
 def __virtual__():
@@ -31,30 +34,55 @@ def named(properties):
     properties
         The file's text.
 
-    Returns a mapping with ``host`` (and its port, where the file has one) and ``name``, or ``None``. A URL
-    counts before these; where it says more than that, ``name`` is its digest.
+    Returns a mapping with ``host`` (and its port, where the file has one), ``name`` and perhaps ``type``; or
+    ``None``. A URL counts before these. Where the file says it in any but the plainest way, there is also
+    ``servers``, a list of hosts and their ports. The package's own file has none, and is ``unprepared``.
     """
-    url, host, name = (
-        # the last one counts; Java's properties have a backslash before a colon
-        "".join(re.findall(_KEY.format(key), properties, re.MULTILINE)[-1:]).replace("\\", "")
-        for key in (r"orm\.hibernate\.connection\.url", r"db\.host", r"db\.name")
+    values = java_properties.parse(properties)
+    url, host, name, kind, setup = (
+        values.get(f"com.cloudera.cmf.{key}", "").strip() for key in _KEYS
     )
-    in_url = _URL.fullmatch(url)
-    if in_url:
-        return {"host": in_url[1], "name": in_url[2]}
     if url:
-        return {"host": _BY_URL, "name": hashlib.sha256(url.encode()).hexdigest()[:8]}
-    return {"host": host, "name": name} if host and name else None
+        kind, servers, name = jdbc.parse(url)
+    elif host and name:
+        kind, servers = jdbc.type_of(kind), re.split(r"\s*,\s*", host)
+    elif setup.upper() == "INIT":
+        return {"host": "", "name": "", "servers": [], "unprepared": True}
+    else:
+        return None
+    found = {"host": ",".join(servers) or _BY_URL, "name": name, **({"type": kind} if kind else {})}
+    words = set(_ONE_WORD.findall(properties.replace("\\", "")))
+    is_plain = (url in words and _PLAIN_URL.fullmatch(url)) if url else {host, name} <= words
+    return found if is_plain and len(servers) == 1 else {**found, "servers": servers}
+
+
+def as_answer(database):
+    """
+    The fields of a host's answer for what ``named`` returned. An older master would compare a database with
+    ``servers`` to what an older host makes of the same file, and find two; so it doesn't get to see it.
+    """
+    is_plain = not database or "servers" not in database
+    return {"database": database} if is_plain else {"database": None, _IN_FULL: database}
+
+
+def of_answer(answer):
+    """The reverse of ``as_answer``."""
+    return answer.get(_IN_FULL) or answer.get("database")
 
 
 def place(database):
     """
-    The host of a database without its port; ``None`` where nobody can tell.
+    The first host of a database without its port; ``None`` where nobody can tell.
 
     database
         What ``named`` returned.
     """
-    return None if database["host"] == _BY_URL else _split(database)[0]
+    return next(iter(places(database)), None)
+
+
+def places(database):
+    """All hosts of what ``named`` returned, without their ports."""
+    return [host for host, _ in _servers(database)]
 
 
 def different(found):
@@ -65,14 +93,21 @@ def different(found):
         By minion id, what ``named`` returned; perhaps with ``addresses``, those of its host.
     """
     (one, first), (other, second) = [*found.items(), (None, None), (None, None)][:2]
-    if not first or not second or _may_be_same(_at_home(one, first), _at_home(other, second)):
+    if not first or not second:
         return []
+    if first.get("unprepared") != second.get("unprepared"):
+        bare, prepared = (one, other) if first.get("unprepared") else (other, one)
+        text = f"{_FILE} on {bare} is the package's own, and names no database: the server can't start there"
+        return [Finding("database-mismatch", ERROR, text, f"copy that of {prepared}", bare)]
+    if _may_be_same(_at_home(one, first), _at_home(other, second)):
+        return []
+    with_type = first.get("type") != second.get("type")
     return [
         Finding(
             "database-mismatch",
             ERROR,
-            f"Cloudera Manager's database is {_said(first)} on {one}, and {_said(second)} on {other}: after "
-            "a failover it would show another state",
+            f"Cloudera Manager's database is {_said(first, with_type)} on {one}, and "
+            f"{_said(second, with_type)} on {other}: after a failover it would show another state",
             f"see {_FILE}",
         )
     ]
@@ -94,8 +129,8 @@ def mortal(nodes, found):
         where = _at_home(host, database)
         for node in nodes:
             addresses = node.get("addresses", ())
-            names = (node["id"], node["name"], *addresses)
-            if place(where) in names or set(where.get("addresses", ())) & set(addresses):
+            names = {_normal(each) for each in (node["id"], node["name"], *addresses)}
+            if names & {_normal(each) for each in (*places(where), *where.get("addresses", ()))}:
                 findings[node["id"]] = Finding(
                     "database-on-node",
                     ERROR,
@@ -107,33 +142,92 @@ def mortal(nodes, found):
     return list(findings.values())
 
 
-def _said(database):
-    return f"{database['name']} at {database['host']}"
+def _said(database, with_type=False):
+    kind = f" ({database['type']})" if with_type and "type" in database else ""
+    return f"{database['name']} at {database['host']}{kind}"
 
 
-def _split(database):
-    """Host and port, which may be missing."""
-    found = re.fullmatch(r"(\[.*\]|[^:]*)(?::(\d+))?", database["host"])
-    return (found[1].strip("[]"), found[2]) if found else (database["host"], None)
+def _servers(database):
+    """Each host and its port, which is ``None`` where neither the file nor the type tells it."""
+    servers = database.get("servers", [] if database["host"] == _BY_URL else [database["host"]])
+    default = jdbc.DEFAULT_PORTS.get(database.get("type"))
+    found = ((re.fullmatch(r"(\[.*\]|[^:]*)(?::(\d+))?", each), each) for each in servers)
+    return [(m[1].strip("[]"), m[2] or default) if m else (each, default) for m, each in found]
+
+
+def _normal(host):
+    return (
+        str(ipaddress.ip_address(host))
+        if ip_addresses.is_address(host)
+        else host.lower().rstrip(".")
+    )
 
 
 def _at_home(host, database):
     """What a host calls local is on that host."""
-    where, port = _split(database)
-    if not _LOCAL.fullmatch(where):
+    if not any(map(_LOCAL.fullmatch, places(database))):
         return database
-    return {"name": database["name"], "host": f"{host}:{port}" if port else host}
+    servers = [
+        f"[{host if _LOCAL.fullmatch(where) else where}]{f':{port}' if port else ''}"
+        for where, port in _servers(database)
+    ]
+    home = {"servers": servers} if "servers" in database else {"host": servers[0]}
+    return {**database, **home, "addresses": []}
 
 
 def _may_be_same(one, other):
     """Unless it is certain that they are two: a host may have several names."""
-    (_, port), (_, other_port) = _split(one), _split(other)
-    if one["name"] != other["name"] or (port and other_port and port != other_port):
+    if _is_from_older_host(one) != _is_from_older_host(other) and any(
+        "servers" in each or each["host"] == _BY_URL for each in (one, other)
+    ):
+        return True
+    if len({each["type"] for each in (one, other) if each.get("type")}) > 1:
         return False
+    if bool(place(one)) != bool(place(other)) and "type" in one:  # an alias may mean any
+        return True
+    return _may_be_same_name(one, other) and _may_share_a_server(one, other)
+
+
+def _may_share_a_server(one, other):
+    candidates = [
+        (_normal(host), _normal(other_host))
+        for host, port in _servers(one)
+        for other_host, other_port in _servers(other)
+        if not port or not other_port or port == other_port
+    ]
+    if not candidates:
+        return not place(one)
+    if any(host == other_host for host, other_host in candidates):
+        return True
     addresses, others = _addresses(one), _addresses(other)
-    return place(one) == place(other) or not addresses or not others or bool(addresses & others)
+    if addresses and others:
+        return bool(addresses & others)
+    # A URL is copied, not typed: other hosts in it are another database
+    in_urls = "servers" in one and "servers" in other
+    return not in_urls or any(_may_be_same_host(*each) for each in candidates)
+
+
+def _is_from_older_host(database):
+    return "type" not in database and "servers" not in database
+
+
+def _may_be_same_name(one, other):
+    names = [one["name"], other["name"]]
+    if one.get("type") == "oracle":  # a service is its SID with a domain, in any case
+        return not all(names) or _is_short_form(*(name.lower() for name in names))
+    return not all(names) or names[0] == names[1]
+
+
+def _may_be_same_host(one, other):
+    return ip_addresses.is_address(one) != ip_addresses.is_address(other) or _is_short_form(
+        one, other
+    )
+
+
+def _is_short_form(one, other):
+    return f"{one}.".startswith(f"{other}.") or f"{other}.".startswith(f"{one}.")
 
 
 def _addresses(database):
-    said = [place(database) or "", *database.get("addresses", ())]
+    said = [*places(database), *database.get("addresses", ())]
     return {ipaddress.ip_address(each) for each in said if ip_addresses.is_address(each)}

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 import socket
 
-_KILL_ON_ERROR = re.compile(r"""-D[\w.]*\bscmActive\.killOnError=["']?(\w*)""")
-_COMMENT = re.compile(r"(^|\s)#.*")
+from _cmha.cloudera import java_options
 
 
 def is_disabled_by(settings: str) -> bool:
-    """Whether a file of settings has the server go on when it finds a claim. Java takes the last value."""
-    values = _KILL_ON_ERROR.findall(_COMMENT.sub("", settings))
-    return bool(values) and values[-1].lower() != "true"
+    """Whether a file of settings has the server go on when it finds a claim."""
+    return any(
+        name.endswith("scmActive.killOnError") and not java_options.is_true(value)
+        for name, value in java_options.system_properties(settings).items()
+    )
 
 
 def own_loopback_address() -> str | None:

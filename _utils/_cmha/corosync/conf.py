@@ -50,6 +50,9 @@ _MAY_DIFFER = re.compile(
 )
 
 _SECRETS = ("totem.key",)
+_ADDRESS = re.compile(r"(?:.*\.)?(?:ring\d+_addr|memberaddr|bindnetaddr)")
+# A key in memory has at most 255 characters, with a dot for each block
+_DEEPEST = 128
 
 
 def __virtual__():
@@ -65,7 +68,7 @@ def keys(text):
 
     Returns a mapping of key (``totem.token``, ``nodelist.node.0.ring0_addr``) to value, both text.
     """
-    return _keys(_block(iter(text.splitlines())), "")
+    return _keys(_entries(text), "")
 
 
 def memory(text):
@@ -154,8 +157,8 @@ def addresses(text):
 
     Returns a set of texts, without what is no IP address.
     """
-    named = re.findall(r"^\s*(?:ring\d+_addr|memberaddr|bindnetaddr):\s*(\S+)", text, re.MULTILINE)
-    return {each for each in named if ip_addresses.is_address(each)}
+    named = (value.split() for key, value in _values(_entries(text)) if _ADDRESS.fullmatch(key))
+    return {words[0] for words in named if words and ip_addresses.is_address(words[0])}
 
 
 def _is_added(key, value, wanted):
@@ -192,21 +195,30 @@ def _change(key, old, new):
     return {"old": old, "new": new}
 
 
-def _block(lines):
-    """The entries of a block, in their order: pairs of a key and a value, which is a text or a block."""
-    entries = []
-    for line in lines:
-        words = line.strip()
-        if not words or words.startswith("#"):
+def _entries(text):
+    """
+    The entries of a file, in their order: pairs of a key and a value, which is a text or a block of entries.
+    As in Corosync's coroparse.c, a line is what the first of "{", ":" and "}" that it has makes it.
+    """
+    blocks = [[]]
+    for line in map(str.strip, text.split("\n")):
+        if line.startswith("#"):
             continue
-        if words.endswith("{"):
-            entries.append((words[:-1].strip(), _block(lines)))
-        elif words == "}":
-            break
-        elif ":" in words:
-            key, _, value = words.partition(":")
-            entries.append((key.strip(), value.strip()))
-    return entries
+        if "{" in line and len(blocks) < _DEEPEST:
+            block = []
+            blocks[-1].append((line.partition("{")[0].rstrip(": \t\xa0"), block))
+            blocks.append(block)
+        elif ":" in line:
+            key, _, value = line.partition(":")
+            blocks[-1].append((key.strip(), value.strip()))
+        elif "}" in line and len(blocks) > 1:
+            blocks.pop()
+    return blocks[0]
+
+
+def _values(entries):
+    for key, value in entries:
+        yield from [(key, value)] if isinstance(value, str) else _values(value)
 
 
 def _keys(entries, path):

@@ -102,7 +102,10 @@ def test_sbd_starts_with_corosync(sbd, tmp_path, enabled):
         ("", "5s", "5"),
         ("SBD_WATCHDOG_TIMEOUT=15", "10s", "15"),
         ("#SBD_WATCHDOG_TIMEOUT=3\n  SBD_WATCHDOG_TIMEOUT='15' # more\n", "15s", "15"),
-        ('SBD_WATCHDOG_TIMEOUT=3\nexport SBD_WATCHDOG_TIMEOUT="20"', "10s", "20"),
+        ('SBD_WATCHDOG_TIMEOUT=12\nexport SBD_WATCHDOG_TIMEOUT="20"', "10s", "12"),
+        ("SBD_WATCHDOG_TIMEOUT = 15", "10s", "15"),
+        ("SBD_WATCHDOG_TIMEOUT=\\\n15", "10s", "15"),
+        ("SBD_WATCHDOG_TIMEOUT=15\r\n;SBD_WATCHDOG_TIMEOUT=3\r\n", "10s", "15"),
         ("SBD_WATCHDOG_TIMEOUT=", "4", "5"),
     ],
 )
@@ -110,6 +113,14 @@ def test_sbd_needs_longer(sbd, tmp_path, said, value, needs):
     (tmp_path / "settings").write_text(said)
     (line,) = sbd.problems({STONITH: value})
     assert f"SBD's watchdog here needs {needs} s (SBD_WATCHDOG_TIMEOUT)" in line
+
+
+def test_without_systemd_a_shell_reads_the_settings(sbd, tmp_path, monkeypatch):
+    monkeypatch.setattr(sbd, "_INIT_SCRIPT", __file__)
+    monkeypatch.setattr(sbd, "_BOOTED_BY_SYSTEMD", str(tmp_path / "no"))
+    (tmp_path / "settings").write_text('SBD_WATCHDOG_TIMEOUT=3\nexport SBD_WATCHDOG_TIMEOUT="20"')
+    (line,) = sbd.problems({STONITH: "10s"})
+    assert "SBD's watchdog here needs 20 s" in line
 
 
 def test_settings_that_cannot_be_read_are_the_default(sbd, tmp_path):

@@ -24,6 +24,11 @@ def module(load_file, pure, tmp_path, monkeypatch):
         ('# CMF_JAVA_OPTS="-Dcom.cloudera.cmf.haMode=true"\n', False),
         ("CMF_JAVA_OPTS=-Dcom.cloudera.cmf.haMode=trueish\n", False),
         ("# caf\xe9\nCMF_JAVA_OPTS=-Dcom.cloudera.cmf.haMode=true\n", True),
+        ('CMF_JAVA_OPTS="-Dtag=#1 -Dx=a #b -Dcom.cloudera.cmf.haMode=True"', True),
+        ('HA=-Dcom.cloudera.cmf.haMode=true\nCMF_JAVA_OPTS="-Xmx2G $HA"', True),
+        ("HA=-Dcom.cloudera.cmf.haMode=true\nCMF_JAVA_OPTS=-Xmx2G", False),
+        ("CMF_JAVA_OPTS=-Dcom.cloudera.cmf.haMode=true\nCMF_JAVA_OPTS=-Xmx2G", False),
+        ('CMF_JAVA_OPTS="-Dcom.cloudera.cmf.haMode=true -Dcom.cloudera.cmf.haMode=false"', False),
         (None, False),
     ],
 )
