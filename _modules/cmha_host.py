@@ -74,7 +74,7 @@ def fitness(saltenv=None, pillarenv=None):
     ``no_agent`` (see ``fencing.strangers``), ``misunderstood`` (see ``crm_agents.misunderstood``) and
     ``in_our_maintenance`` (whether its cluster is in the maintenance mode of an orchestration); ``adopts``
     (the agents that it would take from its peer's CIB, where its own has none) and ``protection`` (see
-    ``scm_settings.protection``).
+    ``scm_settings.protection``); ``needs`` (see ``cmha_needs.gather``).
 
     CLI Example:
 
@@ -137,6 +137,7 @@ def fitness(saltenv=None, pillarenv=None):
         "own_failover": is_server and __salt__["scm_settings.own_failover"](cmha["service"]),
         "protection": __salt__["scm_settings.protection"](cmha["service"]) if is_server else None,
         "database": _database() if is_server else None,
+        "needs": _needs(cmha, cmha, cib, _cluster() if running else None),
         "watchdog": _sbd_unfit(cmha, running, cib),
         "certified": not cmha["wants_certificate"]
         or __salt__["cmha_qdevice.certified"](cmha["cluster_name"]),
@@ -225,6 +226,8 @@ def health(known=None, saltenv=None, pillarenv=None):
         ``scm_settings.protection``.
     ``database``
         See ``scm_settings.database``; ``None`` of a service without a port.
+    ``needs``
+        See ``cmha_needs.gather``; ``None`` where nobody knows the host's role.
     ``frozen``, ``frozen_pid``
         How the service's own process hangs, and its id; or ``None``, see ``resource_agent.seen``.
     ``unable``
@@ -279,6 +282,7 @@ def health(known=None, saltenv=None, pillarenv=None):
             return {
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **here,
+                "needs": _needs(given, wanted, seen["cib"], seen["cluster"]),
                 "wrong": wrong,
                 "pillar": pillar and cmha_site.digest(pillar),
                 **compared,
@@ -553,6 +557,25 @@ def _database():
     found = __salt__["scm_settings.database"]()
     host = found and scm_database.place(found)
     return {**found, "addresses": _resolved(host)} if host else found
+
+
+def _needs(pair, cmha, cib, cluster):
+    """Without pillar, only Cloudera's own name of the service tells the role."""
+    roles = {"cloudera-scm-server": "server", "cloudera-scm-agent": "agent"}
+    role = cmha["role"] if cmha else roles.get(pair.get("service"))
+    declared = cmha["pacemaker"]["primitives"] if cmha else None
+    try:
+        return role and __salt__["cmha_needs.gather"](
+            role, pair["resource"], cib, declared, cluster
+        )
+    except CommandExecutionError:  # that a tool fails is told by who asks it first
+        return None
+
+
+def _cluster():
+    with contextlib.suppress(CommandExecutionError):
+        return __salt__["crm.status"]() if __salt__["crm.running"]() else None
+    return None
 
 
 def _sbd_unfit(cmha, running, cib):

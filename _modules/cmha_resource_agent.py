@@ -161,6 +161,24 @@ def seen(agent, params=None, service=None):
     }
 
 
+def fault(agent, params=None):
+    """
+    Why an agent couldn't start its resource on this host, as ``seen`` has it; ``None`` where nothing shows.
+
+    agent, params
+        See ``monitor``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms2 cmha_resource_agent.fault ocf:heartbeat:IPaddr2 '{ip: 192.0.2.99, nic: eth1}'
+    """
+    # that systemd is late says nothing of this resource
+    unit = {**_unit(_service_of(agent), agent), "late": None}
+    return _fault(agent, params or {}, unit, None)
+
+
 def _service_of(agent):
     standard, _, name = agent.partition(":")
     return name if standard in ("lsb", "systemd", "service") else None

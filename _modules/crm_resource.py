@@ -25,6 +25,8 @@ _USUAL = 30
 _NOT_RUNNING = 7
 _RUNNING_CODES = {0: True, _NOT_RUNNING: False, 8: True}
 _UNIMPLEMENTED_CODE = 3
+# After it Pacemaker starts the resource on no node
+_NOT_CONFIGURED_CODE = 6
 
 
 def __virtual__():
@@ -37,7 +39,8 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
 
     ``crm_resource --move`` makes a location constraint, which would pin the resource for good. It
     is cleared afterwards, whether or not the move went well. A move that failed is taken back: the resource
-    is moved where it ran, and cleaned of the failure when that is what keeps it from there.
+    is moved where it ran. What has failed of other resources on the node is cleaned up; the resource's own
+    failure too, when that is what keeps it from there.
 
     resource
         Id of a resource.
@@ -81,8 +84,10 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
     except _MoveFailed as error:
         if keep:
             raise
-        failures = _failed_since(failed_before, __salt__["crm.status"]())
-        brought = [each for each in failures if each["node"] == node]
+
+        def brought(seen):
+            return [each for each in _failed_since(failed_before, seen) if each["node"] == node]
+
         outcome = _taken_back(resource, before, timeout, watch, brought)
         raise CommandExecutionError(f"{error}; {outcome}") from None
     return __salt__["crm.started"](resource)
@@ -384,7 +389,7 @@ def _pause(watch):
 def _taken_back(resource, before, timeout, watch, brought):
     """
     Where a resource is after a move that failed, when it could be brought back. It is moved there, since
-    nothing else need keep it from a node where its start may fail again and again. ``brought`` are the
+    nothing else need keep it from a node where its start may fail again and again. ``brought`` finds the
     failures that the move has led to, also of what has to be where the resource is: each may hold all of it
     for good.
     """
@@ -411,15 +416,18 @@ def _taken_back(resource, before, timeout, watch, brought):
 
 
 def _is_back(resource, before, timeout, watch, brought):
-    """Whether it comes to be, with the failures cleaned up that keep it from there."""
+    """Whether it comes to be. Its own failure stays where that does no harm: it keeps the next move away."""
+    cleaned = []
 
     def is_there(seen):
-        if __salt__["crm.started"](resource, seen) == before:
-            return True
-        for each in brought:
-            if seen["resources"].get(each["resource"], {}).get("blocked"):
+        is_back = __salt__["crm.started"](resource, seen) == before
+        for each in brought(seen):
+            is_blocked = seen["resources"].get(each["resource"], {}).get("blocked")
+            is_due = each["resource"] != resource or each["rc"] == _NOT_CONFIGURED_CODE
+            if (is_blocked and not is_back) or (is_due and each not in cleaned):
                 cleanup(each["resource"], each["node"])
-        return False
+                cleaned.append(each)
+        return is_back
 
     return _comes_to_be(is_there, timeout, watch)
 

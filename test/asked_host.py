@@ -5,6 +5,7 @@ import time
 from types import SimpleNamespace
 
 import pytest
+from facts import NEEDS
 from pillars import with_
 
 PASSWORD = "hunter2"
@@ -106,6 +107,7 @@ class Host:
             "cmha_daemons.missing": [],
             "cmha_daemons.to_come": lambda name, wanted: "2.1.8",
             "cmha_bounded.stretched": lambda seconds: seconds,
+            "cmha_needs.gather": NEEDS,
             "cmha_page.answers": True,
             "scm_active.owner": None,
             "scm_settings.database": DATABASE,

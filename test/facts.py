@@ -36,6 +36,30 @@ _PLAN = {
     "effects": [{"action": "Start", "what": "vip", "where": "cms1", "why": None}],
 }
 
+NEEDS = {
+    "packages": {"cloudera-manager-server": "7.4.4"},
+    "java": {"home": None, "found": True, "majors": ["11"]},
+    "user": {"uid": 497, "gid": 497},
+    "directories": {
+        "/var/lib/cloudera-scm-server": {
+            "real": "/var/lib/cloudera-scm-server",
+            **dict.fromkeys(("error", "unmounted")),
+            **dict.fromkeys(("exists", "writable"), True),
+            "owner": 497,
+            "free": 10**10,
+            "read_only": False,
+            "source": {"device": "nas", "path": "/cms", "address": "192.0.2.5"},
+        }
+    },
+    "files": {"/etc/db-ca.pem": {"use": "trust", "fault": None, "ends": 10**10, "keys": ["0f"]}},
+    **dict.fromkeys(("server", "agent", "identity", "listening")),
+    "reach": {"to": "db1.example.com:5432", "fault": None},
+    "addresses": ["192.0.2.6"],
+    "cluster_mounts": [],
+    "cluster_addresses": [],
+    "dependencies": [],
+}
+
 _ANSWERS = {
     "cmha_host.fitness": {
         "pillar": "0f",
@@ -71,6 +95,7 @@ _ANSWERS = {
         "adopts": [],
         "protection": {"loopback": None, "disabled_in": None},
         "database": {"host": "db1.example.com", "name": "scm"},
+        "needs": NEEDS,
         "watchdog": [],
         "certified": True,
         "fenced": False,
@@ -123,6 +148,7 @@ _ANSWERS = {
         "blind_spot": None,
         "protection": {"loopback": None, "disabled_in": None},
         "database": {"host": "db1.example.com", "name": "scm"},
+        "needs": NEEDS,
         "frozen": None,
         "frozen_pid": None,
         "findings": [

@@ -3,6 +3,7 @@ What every action with a pair starts from: who asks its hosts, and how the pair 
 """
 
 from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import standby
 from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
@@ -224,6 +225,13 @@ class Pair:
         }
         if faults:
             raise HostError.of(*faults, lead=self._stays_on(active))
+        for target in targets:
+            self.refuse_if_unfit(report, target, self._stays_on(active))
+
+    def refuse_if_unfit(self, report, target, lead):
+        why = standby.why_unfit(report, self.host_of[target])
+        if why:
+            raise HostError.of(*why, lead=f"{lead}it would not work on {target}: ")
 
     def _refuse_unless_foreseen(self, report, active, target):
         """What Pacemaker says that it would do, before it is asked to, without what earlier moves have left

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import standby
 from _cmha.checks import status_fencing as cmha_fenced
 from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
@@ -88,9 +89,13 @@ class _Rejoin(Pair):
             self._refuse(report, name, peer, done["causes"]["service"])
             left = self._drawn_back(report, name) if out else []
             moves = self._moves_back(report, name, peer, left)
+            if moves:
+                lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "
+                self.refuse_if_unfit(report, name, lead)
             if not confirm:
                 what = "starts its cluster" if out else "cleans up"
                 done["next"] = self._what_it_does(host, peer, what, left, moves)
+                done["next"] = ". ".join([done["next"], *self._why_unfit(report, name)])
             else:
                 if left:
                     self._clear(name, peer, left, done["done"])
@@ -107,7 +112,13 @@ class _Rejoin(Pair):
         why = _why_it_takes_nothing_over(report) if state != "online" else []
         if state == "online" and not report["service"]["nodes"]:
             why = [f"but {self.resource} runs on no host, see salt-run cmha.status"]
+        why = why or self._why_unfit(report, name)
         return join([f"nothing: {name} is in the cluster ({state})", *why])
+
+    def _why_unfit(self, report, name):
+        is_active = name in report["service"]["seen"]
+        why = [] if is_active else standby.why_unfit(report, self.host_of[name])
+        return [f"{self.resource} would not work on {name}: {join(why)}"] if why else []
 
     def _what_it_does(self, host, peer, what, left, moves):
         line = f"when you know why: salt-run cmha.rejoin node={host} confirm=True, which {what}"

@@ -124,6 +124,8 @@ def _foreseen(report, node):
 def _lead(report, node):
     """What stands before the causes."""
     resource, each = report["service"]["resource"], report["survival"][node]
+    if each.get("unfit"):
+        return f"if {node} dies, {resource} would not work on {each['unfit']}: "
     if each["takes_over"] is None:
         return f"if {node} dies, nobody takes {resource} over: "
     return f"if {node} dies, {resource} starts on {each['takes_over']}{', but ' if each['why'] else ''}"

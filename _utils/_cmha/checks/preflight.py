@@ -8,7 +8,7 @@ import re
 from collections import namedtuple
 
 from _cmha.checks import host_state as cmha_presence
-from _cmha.checks import preflight_corosync, preflight_pillar
+from _cmha.checks import preflight_corosync, preflight_pillar, standby
 from _cmha.checks import preflight_fencing as cmha_fence_checks
 from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
@@ -639,6 +639,9 @@ _CHECKS = (
     _Check("versions", _UNLESS_IGNORED, _versions),
     _Check("service", _UNLESS_IGNORED, _services),
     _Check("database", _UNLESS_IGNORED, _databases),
+    _Check(
+        "standby", _UNLESS_IGNORED, lambda case: standby.find_for_preflight(case.pair, case.facts)
+    ),
     _Check("other sites", _UNLESS_IGNORED, _shared_devices),
     _Check("clock", _UNLESS_IGNORED, _clocks),
     _Check("fence devices", _UNLESS_IGNORED, _doubtful_fencing),

@@ -8,7 +8,7 @@ import datetime
 import operator
 from dataclasses import replace
 
-from _cmha.checks import host_findings
+from _cmha.checks import host_findings, standby
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import server as server_checks
@@ -69,7 +69,9 @@ def judge(pair, facts, silent):
         What else runs in the cluster, fence devices apart, a list of names.
     ``survival``
         By node that runs the service: what happens when it dies now. ``takes_over``, a node or ``None``;
-        ``why``, a list of lines.
+        ``why``, a list of lines; perhaps ``unfit``, the node where it would be started, and wouldn't work.
+    ``fitness``
+        By minion id, of a host with ``findings`` by ``fitness.ITEMS``: these, and whether it is ``fit``.
     ``twice``
         The nodes that would both run the service when the network between them is cut, where nothing keeps
         them from that.
@@ -154,6 +156,9 @@ def judge(pair, facts, silent):
         },
     }
     report["service"]["lost"] = cmha_outlook.lost(report)
+    report["fitness"] = standby.judge_hosts(pair, facts)
+    report["survival"] = standby.correct_survival(pair, report)
+    unfit, doubts = standby.problems_and_warnings(pair, facts, report)
     bad = [
         *_bad(pair, report, views, silent, found, of_node),
         *cmha_service.bad(pair, report["service"], found, of_node, survival),
@@ -161,9 +166,10 @@ def judge(pair, facts, silent):
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += server_checks.find_unseen_death(pair, facts)
+    poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
     findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {
-        "outlook": cmha_outlook.harmless(report) + server_checks.outlook(pair, facts),
+        "outlook": cmha_outlook.harmless(report) + server_checks.outlook(pair, facts) + doubts,
         "health": _HEALTH[findings[0].severity] if findings else "good",
         "findings": findings,
         "problems": lines(findings),
@@ -453,7 +459,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
 
 def _databases(pair, of_node):
     databases = {name: each.get("database") for name, each in of_node.items()}
-    found = scm_database.different(databases)
+    found = [] if standby.compares_databases(of_node) else scm_database.different(databases)
     if "database" not in pair.get("ignored", ()):  # it may be a proxy
         found += scm_database.mortal(pair["nodes"], databases)
     return [finding.with_severity(WARNING) for finding in found]

@@ -100,6 +100,36 @@ _FINDING = {
 
 _DATABASE = ({"host": str, "name": str, "addresses": Lately(_NAMES)}, None)
 
+_NUMBER, _FLAG = (int, None), (bool, None)
+_DIRECTORY = {
+    "real": str,
+    **dict.fromkeys(("error", "unmounted"), OPTIONAL_TEXT),
+    **dict.fromkeys(("exists", "writable"), _FLAG),
+    **dict.fromkeys(("owner", "free"), _NUMBER),
+    "read_only": bool,
+    "source": ({"device": str, "path": str, "address": OPTIONAL_TEXT}, None),
+}
+_SERVER_SETTINGS = {
+    "database": _DATABASE,
+    **dict.fromkeys(("kind", "user", "password"), OPTIONAL_TEXT),
+    "driver": ({"path": str, "fault": OPTIONAL_TEXT}, None),
+    "variables": EachOf(str),
+}
+_NEEDS = {
+    "packages": EachOf(str),
+    "java": ({"home": OPTIONAL_TEXT, "found": bool, "majors": _NAMES}, None),
+    "user": ({"uid": _NUMBER, "gid": _NUMBER}, None),
+    "directories": EachOf(_DIRECTORY),
+    "files": EachOf({"use": str, "fault": OPTIONAL_TEXT, "ends": (TIME, None), "keys": _NAMES}),
+    "server": (_SERVER_SETTINGS, None),
+    "agent": (dict.fromkeys(("server_host", "listening_hostname", "use_tls"), str), None),
+    "identity": (EachOf(OPTIONAL_TEXT), None),
+    "reach": ({"to": str, "fault": OPTIONAL_TEXT}, None),
+    "listening": ({"name": str, "address": OPTIONAL_TEXT, "is_own": bool}, None),
+    **dict.fromkeys(("addresses", "cluster_mounts", "cluster_addresses"), _NAMES),
+    "dependencies": [{"resource": str, "fault": str, "is_certain": bool}],
+}
+
 # By function. A type stands for itself, a tuple for one of several, [shape] for a list, a mapping for what
 # has at least these fields: a newer host may say more.
 SHAPES = {
@@ -137,6 +167,7 @@ SHAPES = {
         "adopts": Lately(_NAMES),
         "protection": Lately(_PROTECTION),
         "database": Lately(_DATABASE),
+        "needs": Lately((_NEEDS, None)),
         "watchdog": Lately(_LINES),
         "certified": bool,
         "fenced": Lately(bool),
@@ -166,6 +197,7 @@ SHAPES = {
         "blind_spot": Lately(({"agent": str, "misses": str}, None)),
         "protection": Lately(_PROTECTION),
         "database": Lately(_DATABASE),
+        "needs": Lately((_NEEDS, None)),
         "frozen": OPTIONAL_TEXT,
         "unable": _LINES,
         "survival": EachOf({"takes_over": OPTIONAL_TEXT, "why": _LINES}),

@@ -21,7 +21,7 @@ _VERSION = 1
 # Without these nobody can look at a pair
 _NEEDED = {"pair", "role", "cluster_name", "nodes", "resource", "service", "port", "timeouts"}
 # For an entry that was written before a key was known; every other key is None there
-_DEFAULTS = {"start_on_boot": "never", "leaves_off": (), "ignored": ()}
+_DEFAULTS = {"start_on_boot": "never", "leaves_off": (), "ignored": (), "skipped": ()}
 
 log = logging.getLogger(__name__)
 

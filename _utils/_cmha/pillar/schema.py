@@ -9,6 +9,7 @@ import copy
 import re
 
 from _cmha.cib import sections as cib_sections
+from _cmha.cloudera import fitness
 from _cmha.corosync import keys as corosync_keys
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import unknown_words as pacemaker_words
@@ -36,6 +37,7 @@ IGNORABLE_CHECKS = (
     "versions",
     "service",
     "database",
+    "standby",
     "other sites",
     "clock",
     "fence devices",
@@ -264,6 +266,11 @@ def _checks(value, path):
     return [pillar_values.one_of(*IGNORABLE_CHECKS, FAILOVER)(each, path) for each in value]
 
 
+def _items(value, path):
+    _need_list(value, path)
+    return [pillar_values.one_of(*fitness.NAMES)(each, path) for each in value]
+
+
 _PORT = pillar_values.number(1, 65535)
 _COUNT = pillar_values.number(0, 2**31 - 1)
 _SECONDS = pillar_values.number(1, 24 * 60 * 60)
@@ -370,7 +377,7 @@ _SETTINGS = {
     "crmsh": {"install": pillar_values.flag, "repository": _repository},
     "agent_stop": pillar_values.one_of("hard_stop_confirmed", "next_stop_hard", "stop_supervisord"),
     "agent_processes": pillar_values.pattern,
-    "preflight": {"clock_difference": _SECONDS, "ignore": _checks},
+    "preflight": {"clock_difference": _SECONDS, "ignore": _checks, "skip": _items},
 }
 
 

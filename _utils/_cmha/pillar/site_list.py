@@ -34,6 +34,7 @@ _DERIVED = {
     "has_fence_devices": cmha_fencing.proves_devices,
     "leaves_off": cmha_fencing.leaves_off,
     "ignored": lambda pair: pair["preflight"]["ignore"],
+    "skipped": lambda pair: pair["preflight"].get("skip", []),
 }
 # What a pair's outline has, see outlined()
 OUTLINED = frozenset((*_OUTLINE, *_DERIVED))

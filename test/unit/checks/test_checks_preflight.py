@@ -3,7 +3,7 @@
 import copy
 
 import pytest
-from facts import answer
+from facts import NEEDS, answer
 from pillars import IPMI, OF_CMS, SITE, with_
 
 from _cmha.util.findings import lines
@@ -214,9 +214,25 @@ def test_nothing_else_is_ignored(judge, facts, case):
     assert line.startswith(says)
 
 
+@pytest.mark.parametrize(
+    ("pillar", "counts"),
+    [
+        (with_("preflight:ignore", []), (1, 0)),
+        (with_("preflight:ignore", ["standby"]), (0, 1)),
+        (with_("preflight:skip", ["user"]), (0, 0)),
+    ],
+)
+def test_a_host_where_the_service_would_not_work(judge, facts, pillar, counts):
+    facts["cms1"]["needs"] = NEEDS
+    facts["cms2"]["needs"] = {**NEEDS, "user": {"uid": None, "gid": None}}
+    errors, warnings = judge(facts, pillar)
+    assert (len(errors), len(warnings)) == counts
+    assert all(line.startswith("cms2 has no user cloudera-scm") for line in errors + warnings)
+
+
 def test_every_check_that_pillar_may_ignore_is_tried_here(pure):
     elsewhere = {"fence devices", "database", "other sites"}  # below, and in test_cmha_runner.py
-    tried = {name for name, *_ in IGNORABLE} | elsewhere
+    tried = {name for name, *_ in IGNORABLE} | elsewhere | {"standby"}
     assert tried == set(pure("checks.preflight").ignorable())
 
 

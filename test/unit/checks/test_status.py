@@ -166,6 +166,7 @@ def test_two_disks_of_one_name(judge, facts, other, lines):
 def test_a_good_pair(judge, facts):
     assert judge(facts) == {
         "health": "good",
+        "fitness": {},
         "findings": [],
         "problems": [],
         "cluster_name": "cmf",

@@ -19,6 +19,7 @@ from asked_host import (
     VOTES,
     with_fencing,
 )
+from facts import NEEDS
 from salt.exceptions import CommandExecutionError, SaltClientError
 
 # --- several answers at once ---------------------------------------------------------------------
@@ -146,6 +147,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "own_failover": False,
         "adopts": ["systemd:cloudera-scm-server", "service:cloudera-scm-server"],
         "protection": {"loopback": None, "disabled_in": None},
+        "needs": NEEDS,
         "database": {**DATABASE, "addresses": ["address of db1"]},
         "watchdog": [],
         "certified": True,
@@ -278,6 +280,7 @@ def test_health(host, there, pure):
         "broken": None,
         "blind_spot": None,
         "protection": {"loopback": None, "disabled_in": None},
+        "needs": NEEDS,
         "database": DATABASE,
         "frozen": None,
         "frozen_pid": None,

@@ -241,6 +241,25 @@ def test_what_blocks_it_on_its_way_back_is_cleaned_up(crm_resource, cluster):
     assert cleared == ["--clear", "--resource", "cm", "--node", "cms1"]
 
 
+@pytest.mark.parametrize("name", ["cm", "vip"])
+def test_a_failure_that_stops_it_on_every_node_is_cleaned_up(crm_resource, cluster, name):
+    """As when a floating IP misses its interface: "not configured", and nothing is blocked."""
+    failing = Failing(cluster, comes_back=False)
+
+    def move(command, stdin):
+        done = failing(command, stdin)
+        cluster.mon = cluster.mon.replace("cm_start_0", f"{name}_start_0")
+        cluster.mon = cluster.mon.replace('exitcode="1"', 'exitcode="6"')
+        return done
+
+    cluster._crm_resource = move
+    with pytest.raises(CommandExecutionError, match="; it runs on cms1 again$"):
+        crm_resource.move("cm", "cms2", timeout=600)
+    assert (
+        resource_commands(cluster).count(["--cleanup", "--resource", name, "--node", "cms2"]) == 1
+    )
+
+
 def test_where_it_may_fail_again_and_again_it_is_moved_home(crm_resource, cluster):
     """With start-failure-is-fatal=false nothing else keeps it from there."""
     failing = Failing(cluster, comes_back=False)

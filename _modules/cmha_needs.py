@@ -1,0 +1,145 @@
+"""
+What this host has of all that Cloudera Manager needs there. Touches nothing, and tells no secret.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.cib import configuration
+from _cmha.cib.dependencies import Dependencies
+from _cmha.cloudera import needs
+from _cmha.cloudera.host_files import HostFiles
+
+if TYPE_CHECKING:
+    __salt__: dict[str, Any]
+    __grains__: dict[str, Any]
+
+_LOOK_SECONDS = 2
+_HOST = HostFiles()
+_FLOATING_IPS = ("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
+_INTERFACES = "ocf:heartbeat:iface-"
+_FILESYSTEM = "ocf:heartbeat:Filesystem"
+
+
+def __virtual__() -> bool:
+    return True
+
+
+def gather(
+    role: str,
+    resource: str | None = None,
+    cib: str | None = None,
+    declared: dict[str, Any] | None = None,
+    cluster: dict[str, Any] | None = None,
+) -> dict[str, Any]:
+    """
+    The facts by which the master judges whether the service would work here. Mounts, names and connections
+    have two seconds, side by side; more on a busy host.
+
+    role
+        ``server`` or ``agent``.
+    resource, cib, cluster
+        The service's id, the CIB as text, and what ``crm.status`` says. With these, the resources that the
+        service depends on are validated.
+    declared
+        The primitives in pillar, by id.
+
+    Returns a mapping: ``packages``, ``java``, ``user``, ``directories`` and ``files``; ``server``, ``agent``
+    and ``identity``, from their settings; ``reach``, of the database or the server, and the database's
+    ``addresses``; ``listening``; ``cluster_mounts`` and ``cluster_addresses``, which come with the service;
+    ``dependencies``, those that fail their validation. What is unknown is ``None``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms2 cmha_needs.gather server
+    """
+    found = __salt__["cmha_bounded.once"](("needs", role), lambda: _of_host(role))
+    in_cib = _primitives(cib) if cib else {}
+    known = [*in_cib.values(), *(declared or {}).values()]
+    return {
+        **found,
+        "cluster_mounts": _values(known, (_FILESYSTEM,), "directory") + _mount_units(known),
+        "cluster_addresses": _values(known, _FLOATING_IPS, "ip"),
+        "dependencies": _validate(resource, cib, in_cib, cluster)
+        if resource and cib and cluster
+        else [],
+    }
+
+
+def _of_host(role: str) -> dict[str, Any]:
+    found = needs.gather(role, __salt__["cmha_bounded.stretched"](_LOOK_SECONDS), _HOST)
+    if __grains__.get("os_family") in ("RedHat", "Suse"):
+        query = [
+            "rpm",
+            "--query",
+            "--queryformat",
+            "%{NAME} %{VERSION}\\n",
+            *needs.packages_of(role),
+        ]
+        rows = [line.split() for line in __salt__["cmha_bounded.run"](query)["stdout"].splitlines()]
+        found["packages"] = {row[0]: row[1] for row in rows if len(row) == 2}
+    return found
+
+
+def _primitives(cib: str) -> dict[str, Any]:
+    names = [
+        ("primitives", name) for name in configuration.model(cib, ["primitives"])["primitives"]
+    ]
+    return {name: each for (_, name), each in configuration.with_templates(cib, names).items()}
+
+
+def _values(primitives: list[Any], agents: tuple[str, ...], parameter: str) -> list[str]:
+    values = (
+        each.get("params", {}).get(parameter) for each in primitives if each.get("agent") in agents
+    )
+    return sorted({str(value) for value in values if value})
+
+
+def _mount_units(primitives: list[Any]) -> list[str]:
+    """A mount unit's name is its path, see ``systemd.unit(5)``."""
+    agents = {str(each.get("agent")) for each in primitives}
+    units = (each for each in agents if each.startswith("systemd:") and each.endswith(".mount"))
+    names = (each.removeprefix("systemd:").removesuffix(".mount") for each in units)
+    return sorted("/" + name.replace("-", "/").replace("\\x2d", "-") for name in names)
+
+
+def _validate(
+    resource: str, cib: str, primitives: dict[str, Any], cluster: dict[str, Any]
+) -> list[dict[str, Any]]:
+    """Of what would have to start here. What runs nowhere is the scheduler's to foresee."""
+    dependencies = Dependencies(cib)
+    needed = dependencies.needed_by(resource) & primitives.keys()
+    if not needed:
+        return []
+    here = __salt__["crm.node"]()
+    started = {name: cluster["resources"].get(name, {}).get("started", []) for name in needed}
+    coming = {name for name in needed if started[name] and here not in started[name]}
+    inherited, found = configuration.inherited(cib), []
+    for name in sorted(coming):
+        agent, params = primitives[name]["agent"], primitives[name].get("params", {})
+        is_installed = __salt__["cmha_resource_agent.installed"](agent)
+        # Pacemaker would pass other parameters than these
+        if is_installed and (primitives[name].get("params_sets") or inherited.get(name)):
+            continue
+        fault = __salt__["cmha_resource_agent.fault"](agent, params)
+        before = [primitives[each]["agent"] for each in dependencies.started_before(name) & coming]
+        is_certain = not is_installed or not (
+            name in dependencies.cloned or _may_provide(before, agent)
+        )
+        if fault:
+            found.append({"resource": name, "fault": fault, "is_certain": is_certain})
+    return found
+
+
+def _may_provide(before: list[str], agent: str) -> bool:
+    """Whether what starts earlier may bring what an agent misses now: a file, a device, an interface."""
+    if agent in _FLOATING_IPS:
+        return any(each.startswith(_INTERFACES) for each in before)
+    return agent.startswith("ocf:") and bool(before)

@@ -1,0 +1,114 @@
+"""Whether the service would work on a host: one answer for preflight, status and the actions."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from _cmha.cloudera import fitness
+from _cmha.cloudera.inspected_host import Host
+from _cmha.util.findings import ERROR, WARNING, Finding
+
+Pair = Mapping[str, Any]
+Report = Mapping[str, Any]
+# By minion id, what ``cmha_host.fitness`` or ``cmha_host.health`` has returned
+Facts = Mapping[str, Mapping[str, Any]]
+
+
+def judge_hosts(pair: Pair, facts: Facts) -> dict[str, dict[str, Any]]:
+    """The field ``fitness`` of a report."""
+    found = {host: _judge(pair["role"], facts, host, pair.get("skipped") or ()) for host in facts}
+    return {
+        host: {"fit": not _certain(findings), "findings": findings}
+        for host, findings in found.items()
+        if findings
+    }
+
+
+def why_unfit(report: Report, host: str) -> list[Finding]:
+    """Why the service is certain to fail on a host."""
+    return _certain(report.get("fitness", {}).get(host, {}).get("findings", ()))
+
+
+def correct_survival(pair: Pair, report: Report) -> dict[str, Any]:
+    """Pacemaker's forecast, in which a node where the service is certain to fail takes nothing over."""
+    host_of = {node["name"]: node["id"] for node in pair["nodes"]}
+    survival = dict(report["survival"])
+    for node, foreseen in report["survival"].items():
+        standby = foreseen["takes_over"]
+        why = _as_warnings(why_unfit(report, host_of.get(standby, "")))
+        if why and node not in report["service"]["lost"]:
+            survival[node] = {"takes_over": None, "unfit": standby, "why": why + foreseen["why"]}
+    return survival
+
+
+def problems_and_warnings(
+    pair: Pair, facts: Facts, report: Report
+) -> tuple[list[Finding], list[str]]:
+    """What makes a pair poor; and lines on what only may fail, which doesn't."""
+    active = {node["id"] for node in pair["nodes"] if node["name"] in report["service"]["nodes"]}
+    found = _of_pair(pair["role"], facts, active, pair.get("skipped") or ())
+    warnings = [
+        f"{pair['resource']} may not work on {each.host}: {each.line}"
+        for each in found
+        if each.severity != ERROR
+    ]
+    return _as_warnings(_certain(found)), warnings
+
+
+def compares_databases(facts: Facts) -> bool:
+    """A host of the last release says only which database it has."""
+    return len(facts) > 1 and all(
+        (each.get("needs") or {}).get("server") for each in facts.values()
+    )
+
+
+def find_for_preflight(pair: Pair, facts: Facts) -> list[Finding]:
+    """A fault stops only a new pair. One that exists needs its orchestration, whatever its standby lacks."""
+    started = {name for each in facts.values() for name in each.get("started", ())}
+    active = {node["id"] for node in pair["nodes"] if node["name"] in started}
+    active |= {host for host, each in facts.items() if each.get("outside")}
+    found = _of_pair(pair["role"], facts, active, pair["preflight"].get("skip", ()))
+    if all(each.get("database") for each in facts.values()):  # the check `database` compares them
+        found = [each for each in found if each.code != "database-mismatch"]
+    exists = active or any(each["cluster"]["is"] == "this pair" for each in facts.values())
+    return _as_warnings(found) if exists else found
+
+
+def _of_pair(
+    role: str, facts: Facts, active: Collection[str], skipped: Collection[str]
+) -> list[Finding]:
+    """A difference is told once: as the standby's fault, where there is a standby."""
+    found: list[Finding] = []
+    for host in sorted(facts, key=lambda each: each in active):
+        own = _judge(role, facts, host, skipped, compare=False)
+        told = {(each.code, each.subject, each.severity) for each in found}
+        findings = own if host in active else _judge(role, facts, host, skipped)
+        found += [
+            each
+            for each in findings
+            if each in own or (each.code, each.subject, each.severity) not in told
+        ]
+    return found
+
+
+def _judge(
+    role: str, facts: Facts, host: str, skipped: Collection[str], compare: bool = True
+) -> list[Finding]:
+    needs = {name: each["needs"] for name, each in facts.items() if each.get("needs")}
+    if host not in needs:
+        return []
+    other = next((name for name in needs if name != host), None)
+    now = time.time()
+    here = Host(host, needs[host], needs[other] if other else None, now)
+    peer = Host(other, needs[other], needs[host], now) if other else None
+    return fitness.judge(role, here, peer, skipped, compare)
+
+
+def _certain(findings: Iterable[Finding]) -> list[Finding]:
+    return [each for each in findings if each.severity == ERROR]
+
+
+def _as_warnings(findings: Iterable[Finding]) -> list[Finding]:
+    return [each.with_severity(WARNING) for each in findings]

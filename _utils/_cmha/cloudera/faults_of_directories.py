@@ -1,0 +1,128 @@
+"""The rows of ``fitness.ITEMS`` about the directories that both hosts share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera.host_files import USER
+from _cmha.cloudera.inspected_host import Fault, Host
+from _cmha.util.ip_addresses import is_address
+
+_MIB = 1024 * 1024
+_FULL_BYTES, _LOW_BYTES = 64 * 1024, 100 * _MIB
+
+
+def hanging(host: Host) -> Iterator[Fault]:
+    for path, each in host.directories.items():
+        if each["error"]:
+            text = f"{path} hangs or is broken on {host.name} ({each['error']})"
+            yield Fault(path, text, "check its file server, then mount it again")
+
+
+def unmounted(host: Host) -> Iterator[Fault]:
+    for each in host.directories.values():
+        if point := each["unmounted"]:
+            text = f"{point} isn't mounted on {host.name}, though /etc/fstab names it"
+            yield Fault(point, text, f"on {host.name}: mount {point}")
+
+
+def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
+    for path, own, other in _on_both(host, peer):
+        if other["source"] and not (own["source"] or own["unmounted"] or own["error"]):
+            text = (
+                f"{path} is local on {host.name}, and mounted from {_source(other)} on {peer.name}"
+            )
+            yield Fault(path, text, f"add that mount to /etc/fstab on {host.name}, and mount it")
+
+
+def local_on_peer(host: Host, peer: Host) -> Iterator[Fault]:
+    """The mount lacks what the peer has written."""
+    return not_shared(peer, host)
+
+
+def other_source(host: Host, peer: Host) -> Iterator[Fault]:
+    for path, own, other in _mounted_on_both(host, peer):
+        one, two = own["source"], other["source"]
+        if one["path"] != two["path"] or not (_is_same_device(one, two) or _are_disks(one, two)):
+            yield _two_sources(host, peer, path)
+
+
+def other_disk(host: Host, peer: Host) -> Iterator[Fault]:
+    """One shared disk may have another name on each host."""
+    for path, own, other in _mounted_on_both(host, peer):
+        if not _is_same_device(own["source"], other["source"]):
+            yield _two_sources(host, peer, path)
+
+
+def missing(host: Host, peer: Host) -> Iterator[Fault]:
+    for path, own, other in _on_both(host, peer):
+        if own["exists"] is False and other["exists"] and path in host.usable_directories():
+            text = f"{path} is missing on {host.name}, and is there on {peer.name}"
+            yield Fault(path, text, "create it, and mount the shared storage there")
+
+
+def read_only(host: Host) -> Iterator[Fault]:
+    for path, each in _written(host).items():
+        if each["read_only"]:
+            yield Fault(path, f"{path} is read-only on {host.name}", "mount and export it with rw")
+
+
+def forbidden(host: Host) -> Iterator[Fault]:
+    """The agent is root, and sets the owner of a role's directory where that is local."""
+    for path, each in _written(host).items():
+        is_shared_by_role = path in needs_agent.ROLE_DIRECTORIES and each["source"]
+        if each["writable"] is False and (path == needs_server.DIRECTORY or is_shared_by_role):
+            text = (
+                f"{USER} can't write to {path} on {host.name}, whose owner is uid {each['owner']}"
+            )
+            yield Fault(path, text, f"make {USER} its owner, with write permission")
+
+
+def full(host: Host) -> Iterator[Fault]:
+    for path, each in _written(host).items():
+        if each["free"] is not None and each["free"] < _FULL_BYTES:
+            yield Fault(path, f"{path} is full on {host.name}", "free space or inodes there")
+
+
+def nearly_full(host: Host) -> Iterator[Fault]:
+    for path, each in _written(host).items():
+        if each["free"] is not None and each["free"] < _LOW_BYTES:
+            text = f"{path} has only {each['free'] // _MIB} MiB free on {host.name}"
+            yield Fault(path, text, "free space there")
+
+
+def _written(host: Host) -> dict[str, Any]:
+    usable = host.usable_directories()
+    return {path: each for path, each in usable.items() if path != needs_agent.SETTINGS_DIRECTORY}
+
+
+def _on_both(host: Host, peer: Host) -> list[tuple[str, Any, Any]]:
+    others = peer.directories
+    return [(path, own, others[path]) for path, own in host.directories.items() if path in others]
+
+
+def _mounted_on_both(host: Host, peer: Host) -> list[tuple[str, Any, Any]]:
+    return [each for each in _on_both(host, peer) if each[1]["source"] and each[2]["source"]]
+
+
+def _is_same_device(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+    """A file server may have several names, and several addresses behind one name."""
+    short, long = sorted((one["device"].lower(), other["device"].lower()), key=len)
+    is_same_name = long == short or (long.startswith(f"{short}.") and not is_address(long))
+    return is_same_name or (one["address"] is not None and one["address"] == other["address"])
+
+
+def _are_disks(*sources: Mapping[str, Any]) -> bool:
+    return all(each["device"].startswith("/dev/") for each in sources)
+
+
+def _two_sources(host: Host, peer: Host, path: str) -> Fault:
+    own, other = (_source(each.directories[path]) for each in (host, peer))
+    text = f"{path} is mounted from {own} on {host.name}, and from {other} on {peer.name}"
+    return Fault(path, text, "mount the same source on both")
+
+
+def _source(directory: Mapping[str, Any]) -> str:
+    return f"{directory['source']['device']}:{directory['source']['path']}"

@@ -1,0 +1,187 @@
+"""The rows of ``fitness.ITEMS`` about settings, and the files, certificates and servers that they name."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from _cmha.cloudera import database
+from _cmha.cloudera.inspected_host import REACH, Fault, Host
+from _cmha.cloudera.needs_agent import CONFIG, IDENTITY_FILES, STATE_DIRECTORY
+from _cmha.cloudera.needs_server import DEFAULTS, PROPERTIES
+from _cmha.util import secret_tags
+
+_EXPIRY_WARNING_SECONDS = 30 * 24 * 60 * 60
+
+
+def unusable_file(host: Host, peer: Host) -> Iterator[Fault]:
+    return (each for each in _unusable(host, peer) if host.files[each.subject]["use"] != "option")
+
+
+def unusable_option_file(host: Host, peer: Host) -> Iterator[Fault]:
+    """Java starts without the files that its options name."""
+    return (each for each in _unusable(host, peer) if host.files[each.subject]["use"] == "option")
+
+
+def _unusable(host: Host, peer: Host) -> Iterator[Fault]:
+    """Of a path that only this host's settings name, nothing says that the service does without it."""
+    for path, own in host.files.items():
+        other = peer.files.get(path)
+        if not own["fault"]:
+            continue
+        if other and not other["fault"]:
+            text = f"{path} {own['fault']} on {host.name}, and is in order on {peer.name}"
+            yield Fault(path, text, f"provide it as on {peer.name}, with the same owner and mode")
+        elif not other and _is_only_named_by(host, peer, path):
+            text = f"{path} {own['fault']} on {host.name}, whose settings name it"
+            yield Fault(path, text, f"provide it, or take the settings of {peer.name}")
+
+
+def _is_only_named_by(host: Host, peer: Host, path: str) -> bool:
+    has_settings = any(each["use"] == "settings" for each in peer.files.values())
+    is_auto_tls = host.needs["server"] and path.startswith(f"{STATE_DIRECTORY}/")
+    return has_settings and not is_auto_tls and path not in peer.needs["files"]
+
+
+def expired(host: Host) -> Iterator[Fault]:
+    return _ending(host, host.now, "expired")
+
+
+def expiring(host: Host) -> Iterator[Fault]:
+    return _ending(host, host.now + _EXPIRY_WARNING_SECONDS, "expires")
+
+
+def _ending(host: Host, before: float, verb: str) -> Iterator[Fault]:
+    for path, each in host.files.items():
+        if each["ends"] is not None and each["ends"] < before:
+            day = time.strftime("%Y-%m-%d", time.gmtime(each["ends"]))
+            yield Fault(path, f"the certificate {path} on {host.name} {verb} on {day}", "renew it")
+
+
+def no_common_authority(host: Host, peer: Host) -> Iterator[Fault]:
+    for path, own, other in _authorities(host, peer):
+        if not own & other:
+            text = f"{path} on {host.name} has none of the certificates that it has on {peer.name}"
+            yield Fault(path, text, f"copy it from {peer.name}")
+
+
+def fewer_authorities(host: Host, peer: Host) -> Iterator[Fault]:
+    for path, own, other in _authorities(host, peer):
+        if other - own:
+            text = (
+                f"{path} on {host.name} lacks {len(other - own)} of the certificates on {peer.name}"
+            )
+            yield Fault(path, text, f"copy it from {peer.name}")
+
+
+def _authorities(host: Host, peer: Host) -> Iterator[tuple[str, set[str], set[str]]]:
+    for path, own in host.files.items():
+        other = peer.files.get(path)
+        if own["use"] == "trust" and other and other["keys"]:
+            yield path, set(own["keys"]), set(other["keys"])
+
+
+def other_database(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = _database(host), _database(peer)
+    # where only this host reaches its database, it is the peer's file that is wrong
+    if not other or not host.needs["server"] or (_reaches(host) and _reaches(peer) is False):
+        return
+    theirs = f"{other['name']} at {other['host']}"
+    kind, other_kind = (each.needs["server"]["kind"] for each in (host, peer))
+    if not own:
+        text = f"{PROPERTIES} names no database on {host.name}, and {theirs} on {peer.name}"
+    elif found := database.different({host.name: own, peer.name: other}):
+        text = found[0].text
+    elif kind and other_kind and kind != other_kind:
+        text = f"the database's type is {kind} on {host.name}, and {other_kind} on {peer.name}"
+    else:
+        return
+    yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
+
+
+def _database(host: Host) -> dict[str, Any] | None:
+    named = host.needs["server"] and host.needs["server"]["database"]
+    return {**named, "addresses": host.needs["addresses"]} if named else None
+
+
+def _reaches(host: Host) -> bool | None:
+    return host.reach["fault"] is None if host.reach else None
+
+
+def database_unreachable(host: Host) -> Iterator[Fault]:
+    return _unreachable(host, "its database", PROPERTIES)
+
+
+def server_unreachable(host: Host) -> Iterator[Fault]:
+    return _unreachable(host, "Cloudera Manager Server", f"server_host in {CONFIG}")
+
+
+def _unreachable(host: Host, what: str, setting: str) -> Iterator[Fault]:
+    if host.reach and host.reach["fault"]:
+        text = f"{host.name} doesn't reach {what} at {host.reach['to']} ({host.reach['fault']})"
+        yield Fault(REACH, text, f"check {setting}, DNS and the firewalls")
+
+
+def other_password(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = host.needs["server"], peer.needs["server"]
+    is_one_user = own and other and own["user"] == other["user"]
+    if is_one_user and secret_tags.differ(own["password"], other["password"]):
+        text = f"the database user {own['user']} has another password on {host.name} than on {peer.name}"
+        yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
+
+
+def other_login(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = (each.needs["server"]["user"] if _database(each) else "" for each in (host, peer))
+    if "" not in (own, other) and own != other:
+        text = f"the database user is {own or 'unset'} on {host.name}, and {other or 'unset'} on {peer.name}"
+        yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
+
+
+def other_variables(host: Host, peer: Host) -> Iterator[Fault]:
+    if not host.needs["server"] or not peer.needs["server"]:
+        return
+    own, other = (each.needs["server"]["variables"] for each in (host, peer))
+    changed = {name for name in own if secret_tags.differ(own[name], other.get(name))}
+    if names := sorted(changed | (own.keys() ^ other.keys())):
+        text = f"{DEFAULTS} sets {' and '.join(names)} differently on {host.name} and {peer.name}"
+        yield Fault(DEFAULTS, text, "compare the two files")
+
+
+def other_identity(host: Host, peer: Host) -> Iterator[Fault]:
+    """An agent makes a missing uuid anew, and is then another host. The server gives it a cm_guid."""
+    uuid, _ = IDENTITY_FILES
+    for path, own in host.identity.items():
+        other = peer.identity.get(path)
+        if other and own != other and (own or path == uuid):
+            text = f"{path} is {own or 'missing'} on {host.name}, and {other} on {peer.name}"
+            yield Fault(path, text, f"share {STATE_DIRECTORY}, or copy that file from {peer.name}")
+
+
+def cannot_listen(host: Host) -> Iterator[Fault]:
+    seen = host.listening
+    if seen and not seen["is_own"] and seen["address"] not in host.floating:
+        why = (
+            f"is {seen['address']}, no address of its own" if seen["address"] else "doesn't resolve"
+        )
+        text = f"the agent of {host.name} listens on {seen['name']}, which there {why}"
+        yield Fault(
+            "listening address", text, "map that name to the host's own address in its /etc/hosts"
+        )
+
+
+def other_tls(host: Host, peer: Host) -> Iterator[Fault]:
+    """The server's port for agents speaks either TLS or none."""
+    return _differences(host, peer, "use_tls")
+
+
+def other_agent_settings(host: Host, peer: Host) -> Iterator[Fault]:
+    return _differences(host, peer, "server_host", "listening_hostname")
+
+
+def _differences(host: Host, peer: Host, *names: str) -> Iterator[Fault]:
+    for name in names if host.agent and peer.agent else ():
+        own, other = ((each.agent or {})[name] or "unset" for each in (host, peer))
+        if own != other:
+            text = f"{name} is {own} on {host.name}, and {other} on {peer.name}"
+            yield Fault(name, text, f"make {CONFIG} the same on both")

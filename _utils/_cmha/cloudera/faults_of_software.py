@@ -1,0 +1,113 @@
+"""The rows of ``fitness.ITEMS`` about what is installed: packages, Java, the user, the driver, resources."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera.host_files import USER
+from _cmha.cloudera.inspected_host import Fault, Host
+
+
+def older_release(host: Host, peer: Host) -> Iterator[Fault]:
+    """A newer release upgrades the database's schema, which an older server refuses."""
+    return _versions(host, peer, only_older=True)
+
+
+def other_version(host: Host, peer: Host) -> Iterator[Fault]:
+    return _versions(host, peer, only_older=False)
+
+
+def _versions(host: Host, peer: Host, only_older: bool) -> Iterator[Fault]:
+    for name, version in sorted(host.needs["packages"].items()):
+        other = peer.needs["packages"].get(name, version)
+        own, others = _numbers(version), _numbers(other)
+        if own[:2] < others[:2] if only_older else own != others:
+            text = f"{name} is {version} on {host.name}, and {other} on {peer.name}"
+            yield Fault("packages", text, "upgrade the older one")
+
+
+def _numbers(version: str) -> list[int]:
+    """Without epoch and build, which names the distribution."""
+    upstream = re.split(r"[-~]", version.rpartition(":")[2])[0]
+    return [int(number) for number in re.findall(r"[0-9]{1,9}", upstream)[:3]]
+
+
+def no_java(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = host.needs["java"], peer.needs["java"]
+    if own and other and other["found"] and not own["found"]:
+        where = f"its JAVA_HOME, {own['home']}" if own["home"] else "/usr/java or /usr/lib/jvm"
+        text = f"{host.name} has no Java in {where}, and {peer.name} has one"
+        yield Fault("java", text, f"install the Java of {peer.name}")
+
+
+def other_java(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = _majors(host), _majors(peer)
+    if own and other and own != other:
+        text = (
+            f"Java is {' and '.join(own)} on {host.name}, and {' and '.join(other)} on {peer.name}"
+        )
+        yield Fault("java", text, "install the same on both")
+
+
+def _majors(host: Host) -> list[str]:
+    return host.needs["java"]["majors"] if host.needs["java"] else []
+
+
+def no_user(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = host.needs["user"], peer.needs["user"]
+    if own and other and own["uid"] is None and other["uid"] is not None:
+        text = f"{host.name} has no user {USER}, which is {_ids(peer)} on {peer.name}"
+        yield Fault(USER, text, "create it with these ids")
+
+
+def other_owner(host: Host, peer: Host) -> Iterator[Fault]:
+    """The files on a mount belong to the peer's uid."""
+    own, other = host.needs["user"], peer.needs["user"]
+    if not own or not other or own["uid"] == other["uid"]:
+        return
+    for path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES):
+        each = host.directories.get(path)
+        if each and each["source"] and each["owner"] == other["uid"] and each["writable"] is False:
+            yield from other_ids(host, peer)
+
+
+def other_ids(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = host.needs["user"], peer.needs["user"]
+    if own and other and own != other and None not in (own["uid"], other["uid"]):
+        text = f"{USER} is {_ids(host)} on {host.name}, and {_ids(peer)} on {peer.name}"
+        yield Fault(USER, text, "give it the same ids on both, and its local files too")
+
+
+def _ids(host: Host) -> str:
+    return f"uid {host.needs['user']['uid']}, gid {host.needs['user']['gid']}"
+
+
+def no_driver(host: Host, peer: Host) -> Iterator[Fault]:
+    own, other = (each.needs["server"] and each.needs["server"]["driver"] for each in (host, peer))
+    if own and other and own["fault"] and not other["fault"] and host.needs["server"]["database"]:
+        text = (
+            f"the JDBC driver {own['path']} {own['fault']} on {host.name}, and {peer.name} has "
+            f"{other['path']}"
+        )
+        yield Fault("driver", text, f"install it as on {peer.name}")
+
+
+def invalid_dependency(host: Host) -> Iterator[Fault]:
+    return _dependencies(host, is_certain=True)
+
+
+def doubtful_dependency(host: Host) -> Iterator[Fault]:
+    return _dependencies(host, is_certain=False)
+
+
+def _dependencies(host: Host, is_certain: bool) -> Iterator[Fault]:
+    for each in host.needs["dependencies"]:
+        if each["is_certain"] == is_certain:
+            name = each["resource"]
+            text = f"the resource {name} fails its validation on {host.name}: {each['fault']}"
+            advice = (
+                f"fix that, and check it on {host.name}: crm_resource --validate --resource {name}"
+            )
+            yield Fault(name, text, advice)

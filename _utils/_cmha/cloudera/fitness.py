@@ -1,0 +1,132 @@
+"""
+Whether Cloudera Manager would work on a host: the table of what is looked at. ``needs.py`` has the facts.
+
+A new item is a row here, and a row in docs/cloudera-manager.md.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass
+from typing import Literal
+
+from _cmha.cloudera import faults_of_directories as directories
+from _cmha.cloudera import faults_of_settings as settings
+from _cmha.cloudera import faults_of_software as software
+from _cmha.cloudera.inspected_host import REACH, Fault, Host
+from _cmha.util.findings import ERROR, WARNING, Finding, Severity
+
+# Whether the service fails with the fault. "unless on both": a service that runs with a fault may start with
+# it too, so the fault is certain only where the peer is known not to have it.
+Outcome = Literal["fails", "fails unless on both", "may fail"]
+
+
+@dataclass(frozen=True)
+class Item:
+    """
+    ``name`` is the word for ``preflight:skip``. An item has either ``each``, which finds the faults of one
+    host, or ``equal``, which finds what a host lacks beside its peer.
+    """
+
+    name: str
+    roles: tuple[str, ...]
+    outcome: Outcome
+    code: str
+    each: Callable[[Host], Iterable[Fault]] | None = None
+    equal: Callable[[Host, Host], Iterable[Fault]] | None = None
+
+
+_SERVER, _AGENT, _BOTH = ("server",), ("agent",), ("server", "agent")
+_FAILS: Outcome = "fails"
+_ALONE: Outcome = "fails unless on both"
+_MAY: Outcome = "may fail"
+
+# A cause comes before what follows from it: of one subject's faults, the first of the worst counts.
+# fmt: off
+ITEMS = (
+    Item("packages", _SERVER, _FAILS, code="cloudera-version-mismatch", equal=software.older_release),
+    Item("packages", _BOTH, _MAY, code="cloudera-version-mismatch", equal=software.other_version),
+    Item("java", _BOTH, _FAILS, code="java-missing", equal=software.no_java),
+    Item("java", _BOTH, _MAY, code="java-mismatch", equal=software.other_java),
+    Item("user", _BOTH, _FAILS, code="user-mismatch", equal=software.no_user),
+    Item("user", _BOTH, _FAILS, code="user-mismatch", equal=software.other_owner),
+    Item("user", _BOTH, _MAY, code="user-mismatch", equal=software.other_ids),
+    Item("mounts", _BOTH, _FAILS, code="mount-hangs", each=directories.hanging),
+    Item("mounts", _BOTH, _FAILS, code="directory-not-mounted", each=directories.unmounted),
+    Item("mounts", _BOTH, _FAILS, code="directory-not-mounted", equal=directories.not_shared),
+    Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.other_source),
+    Item("mounts", _BOTH, _MAY, code="mount-source-mismatch", equal=directories.other_disk),
+    Item("mounts", _BOTH, _MAY, code="mount-source-mismatch", equal=directories.local_on_peer),
+    Item("directories", _SERVER, _FAILS, code="directory-unusable", equal=directories.missing),
+    Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.read_only),
+    Item("directories", _BOTH, _ALONE, code="directory-unusable", each=directories.forbidden),
+    Item("room", _BOTH, _FAILS, code="directory-full", each=directories.full),
+    Item("room", _BOTH, _MAY, code="directory-full", each=directories.nearly_full),
+    Item("files", _BOTH, _FAILS, code="file-unusable", equal=settings.unusable_file),
+    Item("files", _SERVER, _MAY, code="file-unusable", equal=settings.unusable_option_file),
+    Item("certificates", _BOTH, _ALONE, code="certificate-expires", each=settings.expired),
+    Item("certificates", _BOTH, _MAY, code="certificate-expires", each=settings.expiring),
+    Item("certificates", _BOTH, _FAILS, code="certificate-mismatch", equal=settings.no_common_authority),
+    Item("certificates", _BOTH, _MAY, code="certificate-mismatch", equal=settings.fewer_authorities),
+    Item("database", _SERVER, _FAILS, code="database-mismatch", equal=settings.other_database),
+    Item("database", _SERVER, _ALONE, code="database-unreachable", each=settings.database_unreachable),
+    Item("database login", _SERVER, _FAILS, code="database-login-mismatch", equal=settings.other_password),
+    Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_login),
+    Item("driver", _SERVER, _FAILS, code="jdbc-driver-missing", equal=software.no_driver),
+    Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_variables),
+    Item("uuid", _AGENT, _FAILS, code="agent-identity-mismatch", equal=settings.other_identity),
+    Item("server", _AGENT, _ALONE, code="server-unreachable", each=settings.server_unreachable),
+    Item("own name", _AGENT, _ALONE, code="listening-address-foreign", each=settings.cannot_listen),
+    Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_tls),
+    Item("settings", _AGENT, _MAY, code="settings-mismatch", equal=settings.other_agent_settings),
+    Item("dependencies", _BOTH, _FAILS, code="dependency-cannot-start", each=software.invalid_dependency),
+    Item("dependencies", _BOTH, _MAY, code="dependency-cannot-start", each=software.doubtful_dependency),
+)
+# fmt: on
+
+NAMES = tuple(dict.fromkeys(item.name for item in ITEMS))
+
+
+def judge(
+    role: str, host: Host, peer: Host | None, skipped: Collection[str], compare: bool = True
+) -> list[Finding]:
+    """
+    What stands against a host: an error where the service is certain to fail there, else a warning.
+
+    ``peer`` is ``None`` where nothing is known of it. Without ``compare``, differences don't count.
+    """
+    findings: dict[str, Finding] = {}
+    for item in ITEMS:
+        if role not in item.roles or item.name in skipped:
+            continue
+        found: Iterable[tuple[Fault, bool]] = ()
+        if item.each:
+            found = _of_one_host(item.each, item.outcome, host, peer)
+        elif item.equal and peer and compare:
+            found = [(fault, item.outcome == _FAILS) for fault in item.equal(host, peer)]
+        for fault, is_certain in found:
+            severity: Severity = ERROR if is_certain else WARNING
+            finding = Finding(
+                item.code, severity, fault.text, fault.advice, host.name, subject=fault.subject
+            )
+            before = findings.get(fault.subject)
+            if before is None or (is_certain and before.severity != ERROR):
+                findings[fault.subject] = finding
+    return list(findings.values())
+
+
+def _of_one_host(
+    find: Callable[[Host], Iterable[Fault]], outcome: Outcome, host: Host, peer: Host | None
+) -> Iterable[tuple[Fault, bool]]:
+    for fault in find(host):
+        if outcome != _ALONE or peer is None:
+            yield fault, outcome == _FAILS
+            continue
+        is_shared = any(each.subject == fault.subject for each in find(peer))
+        if fault.subject == REACH and peer.reach and not is_shared:
+            yield (
+                fault._replace(text=f"{fault.text}, while {peer.name} reaches {peer.reach['to']}"),
+                True,
+            )
+        else:
+            yield fault, not is_shared

@@ -1,0 +1,66 @@
+"""A host's ``needs``, without the facts that say nothing of how the service would find them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any, NamedTuple
+
+from _cmha.cloudera import needs_agent
+from _cmha.util.mounts import is_within
+
+# The subject of a fault in the connection that the service makes: to its database, or to its server
+REACH = "connection"
+
+
+class Fault(NamedTuple):
+    subject: str
+    text: str
+    advice: str
+
+
+class Host:
+    """
+    A directory that the cluster mounts is left out where it isn't mounted now. So is each file in such a
+    directory, or in one whose mount hangs or is missing: the file that counts is on the mount.
+    """
+
+    def __init__(
+        self, name: str, needs: Mapping[str, Any], peer_needs: Mapping[str, Any] | None, now: float
+    ) -> None:
+        self.name, self.needs, self.now = name, needs, now
+        both = (needs, peer_needs or needs)
+        managed = {path for each in both for path in each["cluster_mounts"]}
+        self.floating = {address for each in both for address in each["cluster_addresses"]}
+        self._managed = managed
+        self.directories: dict[str, Any] = {
+            path: each
+            for path, each in needs["directories"].items()
+            if each["source"] or each["error"] or not _is_below({path, each["real"]}, managed)
+        }
+        self._blind = {
+            path
+            for path, each in needs["directories"].items()
+            if path not in self.directories or each["error"] or each["unmounted"]
+        }
+        self.files: dict[str, Any] = self._visible(needs["files"])
+        self.identity: dict[str, str | None] = self._visible(needs["identity"] or {})
+        sees_config = self._sees(needs_agent.CONFIG)
+        self.agent: dict[str, str] | None = needs["agent"] if sees_config else None
+        self.listening: dict[str, Any] | None = needs["listening"] if sees_config else None
+        self.reach: dict[str, Any] | None = needs["reach"] if sees_config else None
+
+    def usable_directories(self) -> dict[str, Any]:
+        """Those that the service would get as they are now."""
+        return {path: each for path, each in self.directories.items() if path not in self._blind}
+
+    def _visible(self, by_path: Mapping[str, Any]) -> dict[str, Any]:
+        return {path: each for path, each in by_path.items() if self._sees(path)}
+
+    def _sees(self, path: str) -> bool:
+        if _is_below({path}, self._blind):
+            return False
+        return _is_below({path}, self.directories) or not _is_below({path}, self._managed)
+
+
+def _is_below(paths: Collection[str], directories: Collection[str]) -> bool:
+    return any(is_within(path, directory) for path in paths for directory in directories)

@@ -1,0 +1,88 @@
+"""What the Management Service needs of a host: its identity in Cloudera Manager, and the agent's settings."""
+
+from __future__ import annotations
+
+import configparser
+import contextlib
+from typing import Any
+
+from _cmha.cloudera.host_files import HostFiles
+from _cmha.util import tcp
+
+SETTINGS_DIRECTORY, STATE_DIRECTORY = "/etc/cloudera-scm-agent", "/var/lib/cloudera-scm-agent"
+ROLE_DIRECTORIES = tuple(
+    f"/var/lib/cloudera-{name}"
+    for name in (
+        "host-monitor",
+        "service-monitor",
+        "scm-eventserver",
+        "scm-headlamp",
+        "scm-navigator",
+    )
+)
+DIRECTORIES = (SETTINGS_DIRECTORY, STATE_DIRECTORY, *ROLE_DIRECTORIES)
+CONFIG = f"{SETTINGS_DIRECTORY}/config.ini"
+IDENTITY_FILES = (f"{STATE_DIRECTORY}/uuid", f"{STATE_DIRECTORY}/cm_guid")
+
+_TLS_FILES = {
+    "verify_cert_file": "trust",
+    "client_cert_file": "certificate",
+    "client_key_file": "key",
+    "client_keypw_file": "key",
+}
+
+
+def read_identity(host: HostFiles) -> dict[str, str | None]:
+    return {path: host.text(path).strip()[:64] or None for path in IDENTITY_FILES}
+
+
+def read_settings(host: HostFiles) -> dict[str, str] | None:
+    general = _section(host, "General")
+    defaults = {"server_host": "localhost", "listening_hostname": "", "listening_ip": ""}
+    if general is None:
+        return None
+    found = {name: general.get(name, default).lower() for name, default in defaults.items()}
+    return {**found, "use_tls": "1" if _uses_tls(host) else "0"}
+
+
+def find_files(host: HostFiles) -> dict[str, Any]:
+    security = (_section(host, "Security") or {}) if _uses_tls(host) else {}
+    uses = {security.get(name, ""): use for name, use in _TLS_FILES.items()}
+    uses = {CONFIG: "settings", **{path: use for path, use in uses.items() if path.startswith("/")}}
+    return {path: host.file(path, use, by_root=True) for path, use in uses.items()}
+
+
+def try_server(host: HostFiles, seconds: float) -> dict[str, Any] | None:
+    general = _section(host, "General")
+    if general is None:
+        return None
+    name, port = general.get("server_host", "localhost"), general.get("server_port", "7182")
+    fault = tcp.why_unreachable(name, int(port), seconds) if port.isdecimal() else "no such port"
+    return {"to": f"{name}:{port}", "fault": fault}
+
+
+def try_listening(host: HostFiles) -> dict[str, Any] | None:
+    """The agent listens on ``listening_ip``, or else on the address of ``listening_hostname``."""
+    general = _section(host, "General") or {}
+    name = general.get("listening_ip") or general.get("listening_hostname")
+    if not name:
+        return None
+    address = next(iter(tcp.resolve(name)), None)
+    return {"name": name, "address": address, "is_own": bool(address and tcp.can_listen(address))}
+
+
+def _uses_tls(host: HostFiles) -> bool:
+    return (_section(host, "Security") or {}).get("use_tls", "").lower() in (
+        "1",
+        "true",
+        "yes",
+        "on",
+    )
+
+
+def _section(host: HostFiles, name: str) -> dict[str, str] | None:
+    parser = configparser.RawConfigParser(strict=False, inline_comment_prefixes=(";",))
+    with contextlib.suppress(configparser.Error):
+        parser.read_string(host.text(CONFIG))
+        return dict(parser[name]) if parser.has_section(name) else None
+    return None

@@ -1,0 +1,65 @@
+"""What is mounted, and what should be. Sources: ``fstab(5)``, ``proc_pid_mountinfo(5)``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+
+_NETWORK = re.compile(r"nfs4?|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|fuse\..+")
+
+
+@dataclass(frozen=True)
+class Mount:
+    """``root`` is the directory of ``device`` that shows at ``point``; ``address`` is an NFS server's."""
+
+    point: str
+    kind: str
+    device: str
+    root: str
+    address: str | None
+
+    @property
+    def is_network(self) -> bool:
+        return _NETWORK.fullmatch(self.kind) is not None
+
+
+def read_mountinfo(text: str) -> list[Mount]:
+    """In the order of their mounting. A place that only waits for an automount is none."""
+    mounts = []
+    for line in text.splitlines():
+        own, _, of_device = (part.split(" ") for part in line.partition(" - "))
+        if len(own) < 5 or len(of_device) < 3 or of_device[0] == "autofs":
+            continue
+        kind, device, options = of_device[:3]
+        address = re.search(r"(?:^|,)addr=([^,]+)", options)
+        point, device, root = map(_unescape, (own[4], device, own[3]))
+        mounts.append(Mount(point, kind, device, root, address[1] if address else None))
+    return mounts
+
+
+def read_fstab(text: str) -> list[str]:
+    """The mount points that the host mounts by itself. ``noauto`` leaves one to a person or a cluster."""
+    points = []
+    for fields in (line.split() for line in text.splitlines()):
+        if len(fields) < 3 or fields[0].startswith("#") or not fields[1].startswith("/"):
+            continue
+        options = "".join(fields[3:4]).split(",")
+        if "noauto" not in options or "x-systemd.automount" in options:
+            points.append(str(PurePosixPath(_unescape(fields[1]))))
+    return points
+
+
+def is_within(path: str, directory: str) -> bool:
+    return PurePosixPath(path).is_relative_to(directory)
+
+
+def mount_of(path: str, mounts: Iterable[Mount]) -> Mount | None:
+    """The mount that holds a path. Of two at one point, the later one hides the other."""
+    above = [mount for mount in mounts if is_within(path, mount.point)]
+    return max(reversed(above), key=lambda mount: len(mount.point), default=None)
+
+
+def _unescape(field: str) -> str:
+    return re.sub(r"\\([0-7]{3})", lambda found: chr(int(found[1], 8)), field)

@@ -1,0 +1,61 @@
+"""
+When certificates end, and whose keys they hold. Sources: RFC 7468; RFC 5280, 4.1.
+
+Python's ``ssl`` shows only a peer's certificate or an authority's, and hosts get no other library.
+"""
+
+from __future__ import annotations
+
+import base64
+import calendar
+import contextlib
+import hashlib
+import re
+import time
+from typing import NamedTuple
+
+_PEM = re.compile(r"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----")
+_VERSION_TAG, _UTC_TIME_TAG = 0xA0, 0x17
+
+
+class Certificate(NamedTuple):
+    ends: int
+    key_digest: str
+
+
+def read_pem(text: str) -> list[Certificate]:
+    """The certificates of a file, without those that are damaged."""
+    found = []
+    for encoded in _PEM.findall(text):
+        with contextlib.suppress(ValueError, IndexError):
+            found.append(_read(base64.b64decode(encoded)))
+    return found
+
+
+def _read(der: bytes) -> Certificate:
+    certificate = _elements(der)[0][1]
+    fields = _elements(_elements(certificate)[0][1])
+    _, _, _, validity, _, key, *_ = (each for tag, each in fields if tag != _VERSION_TAG)
+    tag, value = _elements(validity)[1]
+    written = value.decode("ascii")
+    if tag == _UTC_TIME_TAG:
+        written = ("19" if written >= "50" else "20") + written
+    ends = calendar.timegm(time.struct_time((*_date(written), 0, 0, 0)))
+    return Certificate(ends, hashlib.sha256(key).hexdigest()[:16])
+
+
+def _date(written: str) -> list[int]:
+    return [int(written[:4]), *(int(written[at : at + 2]) for at in range(4, 14, 2))]
+
+
+def _elements(der: bytes) -> list[tuple[int, bytes]]:
+    """Tag and content of each element."""
+    found, at = [], 0
+    while at < len(der):
+        tag, length, at = der[at], der[at + 1], at + 2
+        if length > 0x80:  # the number of bytes that say the length
+            size = length - 0x80
+            length, at = int.from_bytes(der[at : at + size], "big"), at + size
+        found.append((tag, der[at : at + length]))
+        at += length
+    return found

@@ -1,0 +1,55 @@
+"""No action brings the service to a host where it is certain to fail."""
+
+import pytest
+from facts import NEEDS
+
+NO_JAVA = {"java": {"home": None, "found": False, "majors": []}}
+WHY = "h2 has no Java in /usr/java or /usr/lib/jvm, and h1 has one; install the Java of h1"
+
+
+@pytest.fixture
+def lacks(pair):
+    """By host, what differs in its needs."""
+    differences, health = {"h1": {}, "h2": NO_JAVA}, pair.answers["cmha_host.health"]
+    pair.answers["cmha_host.health"] = lambda host, known: {
+        **health(host, known),
+        "needs": {**NEEDS, **differences[host]},
+    }
+    return differences
+
+
+@pytest.mark.parametrize("drill", [False, True])
+def test_a_failover_is_refused(lacks, failover, actions, drill):
+    done = failover(drill=drill)
+    assert done["error"] == f"refused, cm stays on cms1: it would not work on cms2: {WHY}"
+    assert actions == []
+
+
+def test_a_drill_has_to_come_back_and_a_failover_has_not(lacks, failover, actions):
+    lacks.update(h1=NO_JAVA, h2={})
+    assert "it would not work on cms1" in failover(drill=True)["error"]
+    assert actions == []
+    assert failover()["error"] is None
+
+
+def test_what_only_may_fail_is_moved(lacks, failover):
+    lacks["h2"] = {"java": {**NEEDS["java"], "majors": ["17"]}}
+    done = failover()
+    assert (done["error"], len(done["moves"])) == (None, 1)
+
+
+def test_the_active_host_neither_leaves_nor_is_fenced(lacks, leave, fence, actions):
+    assert leave("h1", confirm=True)["error"].endswith(WHY)
+    assert fence("h1", confirm=True)["error"].endswith(WHY)
+    assert actions == []
+
+
+def test_the_standby_leaves_and_rejoins_with_a_word(lacks, leave, rejoin):
+    assert leave("h2", confirm=True)["error"] is None
+    assert rejoin()["next"].endswith(f"cm would not work on cms2: {WHY}")
+
+
+def test_no_rejoin_that_would_draw_the_service_there(lacks, pair, rejoin, actions):
+    pair.running, pair.then = {"h1"}, ["cms2"]
+    assert rejoin(confirm=True)["error"].endswith(f"it would not work on cms2: {WHY}")
+    assert actions == []

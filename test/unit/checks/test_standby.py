@@ -1,0 +1,246 @@
+"""From the files and sockets of two hosts to the pair's report: would the service work on the standby?"""
+# ruff: noqa: E501, F811 (a case is one line; the fixture is imported)
+
+import json
+import os
+import socket
+import threading
+
+import pytest
+from cloudera_host import (
+    AGENT_STATE,
+    CA,
+    CONFIG,
+    DEFAULTS,
+    DRIVER,
+    MONITOR,
+    PROPERTIES,
+    SERVER_STATE,
+    certificate,
+    world,  # noqa: F401 (a fixture)
+)
+
+from _cmha.checks import standby
+from _cmha.cloudera import fitness
+from _cmha.util import tcp
+from _cmha.util.secret_tags import make_tag
+
+CHAIN = f"{AGENT_STATE}/agent-cert/cm-auto-host_cert_chain.pem"
+KEYSTORE = f"{AGENT_STATE}/agent-cert/cm-auto-host_keystore.jks"
+UUID, GUID = f"{AGENT_STATE}/uuid", f"{AGENT_STATE}/cm_guid"
+DPKG, FSTAB, HOSTS = "/var/lib/dpkg/status", "/etc/fstab", "/etc/hosts"
+MOUNTS, PASSWD, JAVA = "/proc/self/mountinfo", "/etc/passwd", "/usr/java/jdk/bin/java"
+OWN_CERTIFICATE, OWN_KEY = "/opt/tls/host.pem", "/opt/tls/host.key"
+SCRIPT = "com.cloudera.cmf.db.password_script=/opt/password --quiet\n"
+URL = "com.cloudera.cmf.orm.hibernate.connection.url=jdbc:mysql://db:{port}/scm?serverSslCert=/opt/ca\n"
+
+
+def on(method, *arguments, **options):
+    """A change of the standby."""
+    return lambda _, host: getattr(host, method)(*arguments, **options)
+
+
+def both(method, *arguments, **options):
+    return lambda *hosts: [getattr(host, method)(*arguments, **options) for host in hosts]
+
+
+def on_active(method, *arguments):
+    return lambda host, _: getattr(host, method)(*arguments)
+
+
+# fmt: off
+# By name: the role, the changes, the code, and words that the line has
+CERTAIN = {
+    "older release": ("server", [on("edit", DPKG, "7.4.4", "7.1.4")], "cloudera-version-mismatch", "7.1.4", "7.4.4"),
+    "no java": ("server", [on("remove", JAVA)], "java-missing", "no Java"),
+    "no java for roles": ("agent", [on("remove", JAVA)], "java-missing"),
+    "wrong JAVA_HOME": ("server", [on("add", DEFAULTS, "export JAVA_HOME=/opt/old\n")], "java-missing", "/opt/old"),
+    "no user": ("server", [on("write", PASSWD, "")], "user-mismatch", "has no user"),
+    "other uid": ("server", [on("write", PASSWD, "61234:61234")], "user-mismatch", "uid 61234"),
+    "other uid of roles": ("agent", [on("write", PASSWD, "61234:61234")], "user-mismatch"),
+    "not mounted": ("server", [on("unmount", SERVER_STATE)], "directory-not-mounted", f"on b: mount {SERVER_STATE}"),
+    "a role's not mounted": ("agent", [on("unmount", MONITOR)], "directory-not-mounted", MONITOR),
+    "not in fstab either": ("server", [on("unmount", SERVER_STATE), on("write", FSTAB, "")], "directory-not-mounted", "nas:/"),
+    "only an automount's place": ("server", [on("edit", MOUNTS, "nfs4", "autofs")], "directory-not-mounted"),
+    "other export": ("server", [on("edit", MOUNTS, "nas:/", "nas:/old/")], "mount-source-mismatch", "nas:/old/var", "nas:/var"),
+    "other file server": ("agent", [on("edit", MOUNTS, "nas:", "nas2:"), on("edit", MOUNTS, ".2.5", ".2.6")], "mount-source-mismatch"),
+    "mount hangs": ("server", [on("hang", SERVER_STATE)], "mount-hangs", "no answer"),
+    "stale mount": ("agent", [on("volume", MONITOR, stale=True)], "mount-hangs", "stale"),
+    "read-only": ("server", [on("volume", SERVER_STATE, f_flag=os.ST_RDONLY)], "directory-unusable", "read-only"),
+    "not writable": ("agent", [on("chmod", MONITOR, 0o555)], "directory-unusable", "can't write"),
+    "no directory": ("server", [both("unmount", SERVER_STATE), both("write", FSTAB, ""), on("remove", SERVER_STATE)], "directory-unusable"),
+    "full": ("server", [on("volume", SERVER_STATE, f_bavail=0)], "directory-full"),
+    "no inodes": ("agent", [on("volume", MONITOR, f_favail=0)], "directory-full"),
+    "no db.properties": ("server", [on("remove", PROPERTIES)], "file-unusable", PROPERTIES),
+    "unreadable db.properties": ("server", [on("chmod", PROPERTIES, 0o200)], "file-unusable", "can't be read"),
+    "the package's db.properties": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.type=mysql\n")], "database-mismatch", "names no database"),
+    "other database": ("server", [on("edit", PROPERTIES, "name=scm", "name=test")], "database-mismatch", "test at", "scm at"),
+    "other type": ("server", [on("edit", PROPERTIES, "mysql", "oracle")], "database-mismatch", "oracle", "mysql"),
+    "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "reaches db:"),
+    "database refuses": ("server", [on("edit", HOSTS, "127.0.0.1 db", "127.0.0.9 db")], "database-unreachable", "refused"),
+    "other password": ("server", [on("edit", PROPERTIES, "hunter2", "hunter3")], "database-login-mismatch"),
+    "other password, by the key": ("server", [both("write", "/etc/corosync/authkey", "k" * 256), on("edit", PROPERTIES, "hunter2", "hunter3")], "database-login-mismatch"),
+    "no driver": ("server", [on("remove", DRIVER)], "jdbc-driver-missing", DRIVER),
+    "empty driver": ("server", [on("write", DRIVER, "")], "jdbc-driver-missing", "is empty"),
+    "driver looked for elsewhere": ("server", [on("add", DEFAULTS, "CMF_JDBC_DRIVER_JAR=/opt/d.jar\n")], "jdbc-driver-missing", "/opt/d.jar"),
+    "no password script": ("server", [both("add", PROPERTIES, SCRIPT), on_active("write", "/opt/password", "x", 0o755)], "file-unusable", "/opt/password"),
+    "script not executable": ("server", [both("add", PROPERTIES, SCRIPT), both("write", "/opt/password", "x"), on_active("chmod", "/opt/password", 0o755)], "file-unusable", "executable"),
+    "no file of the URL": ("server", [both("add", PROPERTIES, URL), on_active("write", "/opt/ca", "x")], "file-unusable", "/opt/ca"),
+    "no keystore": ("server", [on_active("write", KEYSTORE, "x")], "file-unusable", KEYSTORE),
+    "no key": ("agent", [on("remove", OWN_KEY)], "file-unusable", OWN_KEY),
+    "key that only it names": ("agent", [on("edit", CONFIG, OWN_KEY, "/opt/old.key")], "file-unusable", "/opt/old.key"),
+    "expired": ("agent", [on("write", OWN_CERTIFICATE, certificate("host", -1))], "certificate-expires", "expired on"),
+    "other authority": ("agent", [on("write", CA, certificate("other"))], "certificate-mismatch"),
+    "no TLS": ("agent", [on("edit", CONFIG, "use_tls=1", "use_tls=0")], "settings-mismatch", "use_tls"),
+    "no config.ini": ("agent", [on("remove", CONFIG)], "file-unusable", CONFIG),
+    "other uuid": ("agent", [on("write", UUID, "b-2")], "agent-identity-mismatch", "b-2", "a-1"),
+    "no uuid": ("agent", [on("remove", UUID)], "agent-identity-mismatch", "missing"),
+    "other cm_guid": ("agent", [on("write", GUID, "old")], "agent-identity-mismatch"),
+    "server doesn't answer": ("agent", [on("edit", HOSTS, "127.0.0.1 cms", "127.0.0.9 cms")], "server-unreachable"),
+    "name of the balancer": ("agent", [on("edit", HOSTS, "127.0.0.1 mgmt", "192.0.2.99 mgmt")], "listening-address-foreign", "192.0.2.99"),
+    "name doesn't resolve": ("agent", [on("edit", HOSTS, " mgmt", " typo")], "listening-address-foreign", "resolve"),
+}
+
+POSSIBLE = {
+    "newer release": ("server", [on("edit", DPKG, "7.4.4", "7.6.1")], "cloudera-version-mismatch"),
+    "older patch": ("server", [on("edit", DPKG, "7.4.4", "7.4.2")], "cloudera-version-mismatch"),
+    "older agent": ("agent", [on("edit", DPKG, "7.4.4", "7.1.4")], "cloudera-version-mismatch"),
+    "other java": ("server", [on("write", "/usr/java/jdk/release", 'JAVA_VERSION="1.8.0_232"')], "java-mismatch"),
+    "other gid": ("server", [on("write", PASSWD, f"{os.getuid()}:61234")], "user-mismatch"),
+    "little room": ("server", [on("volume", SERVER_STATE, f_bavail=1000)], "directory-full"),
+    "local on the active host": ("server", [on_active("unmount", SERVER_STATE), on_active("write", FSTAB, "")], "mount-source-mismatch"),
+    "expires soon": ("server", [both("write", CHAIN, certificate("host")), on("write", CHAIN, certificate("host", 20))], "certificate-expires"),
+    "expired on both": ("agent", [both("write", OWN_CERTIFICATE, certificate("host", -1))], "certificate-expires"),
+    "one authority less": ("agent", [on_active("add", CA, certificate("other"))], "certificate-mismatch"),
+    "neither reaches the database": ("server", [both("write", HOSTS, "")], "database-unreachable"),
+    "other database user": ("server", [on("edit", PROPERTIES, "user=scm", "user=scm2")], "database-login-mismatch"),
+    "other heap": ("server", [on("edit", DEFAULTS, "2G", "4G")], "settings-mismatch"),
+    "no truststore of an option": ("server", [both("edit", DEFAULTS, "2G", "2G -Djavax.net.ssl.trustStore=/opt/t"), on_active("write", "/opt/t", "x")], "file-unusable"),
+    "other name of the server": ("agent", [on("edit", CONFIG, "=cms", "=db")], "settings-mismatch"),
+}
+
+HARMLESS = {
+    "a server as it should be": ("server", []),
+    "an agent as it should be": ("agent", []),
+    "nothing of Cloudera's": ("server", [both("empty")]),
+    "nothing of Cloudera's agent": ("agent", [both("empty")]),
+    "other build": ("server", [on("edit", DPKG, "ubuntu2004", "ubuntu2204")]),
+    "no package manager's": ("server", [on("remove", DPKG)]),
+    "other update of java": ("server", [on("edit", "/usr/java/jdk/release", "11.0.2", "11.0.9")]),
+    "no java on either": ("server", [both("remove", JAVA)]),
+    "no driver on either": ("server", [both("remove", DRIVER)]),
+    "bundled driver": ("server", [on("remove", DRIVER), on("write", "/opt/cloudera/cm/lib/mysql-8.jar", "x")]),
+    "no uuid on either": ("agent", [both("remove", UUID)]),
+    "uuid with a line's end": ("agent", [on("add", UUID, "\n")]),
+    "no cm_guid yet": ("agent", [on("remove", GUID)]),
+    "file server by its address": ("server", [on("edit", MOUNTS, "nas:", "192.0.2.5:")]),
+    "other address of the file server": ("server", [on("edit", MOUNTS, "192.0.2.5", "192.0.2.6")]),
+    "other mount options": ("server", [on("edit", MOUNTS, "nfs4", "nfs")]),
+    "local /var": ("server", [both("unmount", SERVER_STATE), both("write", FSTAB, ""), on_active("add", MOUNTS, "9 1 8:2 / /var rw - xfs /dev/sdb rw\n")]),
+    "another mount is missing": ("server", [on("add", FSTAB, "nas:/x /var/lib/cloudera-scm nfs rw 0 0\n")]),
+    "the cluster mounts it": ("agent", [on("unmount", AGENT_STATE), on("remove", UUID), on_active("declare", "Filesystem", {"directory": AGENT_STATE})]),
+    "a floating address": ("agent", [on("edit", HOSTS, "127.0.0.1 mgmt", "192.0.2.99 mgmt"), on("declare", "IPaddr2", {"ip": "192.0.2.99"})]),
+    "other name of the database": ("server", [on("edit", PROPERTIES, "=db:", "=cms:")]),
+    "comments and blanks": ("server", [on("edit", PROPERTIES, "=", " = "), on("add", PROPERTIES, "# copied\n"), on("add", DEFAULTS, "# don't\nOWN=1\n")]),
+    "a key on one host only": ("server", [on("write", "/etc/corosync/authkey", "k" * 256)]),
+    "its own certificate": ("agent", [on("write", OWN_CERTIFICATE, certificate("other"))]),
+    "one authority more, expired": ("agent", [on("add", CA, certificate("other", -1))]),
+    "a release that says nothing": ("server", [on("unmount", SERVER_STATE), on("be_old")]),
+    "a peer that says nothing": ("server", [on("remove", DRIVER), on_active("be_old")]),
+}
+# fmt: on
+
+
+@pytest.mark.parametrize("name", CERTAIN)
+def test_what_is_certain_to_fail_makes_the_pair_poor(world, name):
+    role, changes, code, *words = CERTAIN[name]
+    report = world.status(role, changes)
+    assert (report["health"], report["fitness"]["b"]["fit"]) == ("poor", False)
+    assert code in [each["code"] for each in report["fitness"]["b"]["findings"]]
+    (line,) = report["problems"]
+    assert line.startswith("if a dies, cm would not work on b: ")
+    assert [word for word in words if word not in line] == [], line
+    assert report["survival"]["a"]["takes_over"] is None
+    assert not [each for each in report["outlook"] if "starts on b" in each]
+
+
+@pytest.mark.parametrize("name", POSSIBLE)
+def test_what_only_may_fail_is_a_warning(world, name):
+    role, changes, code = POSSIBLE[name]
+    report = world.status(role, changes)
+    assert (report["health"], report["problems"]) == ("good", [])
+    found = report["fitness"]["b"]["findings"]
+    assert [(each["code"], each["severity"]) for each in found] == [(code, "warning")]
+    assert any(each.startswith("cm may not work on b: ") for each in report["outlook"])
+
+
+@pytest.mark.parametrize("name", HARMLESS)
+def test_what_is_harmless_or_unknown_is_not_told(world, name):
+    report = world.status(*HARMLESS[name])
+    assert (report["health"], report["fitness"].get("b")) == ("good", None)
+    assert report["outlook"] == ["if a dies, cm starts on b"]
+
+
+def test_each_code_of_the_table_has_a_case():
+    tried = {case[2] for case in (*CERTAIN.values(), *POSSIBLE.values())}
+    assert {item.code for item in fitness.ITEMS} - tried == {"dependency-cannot-start"}
+
+
+def test_each_item_is_documented(formula):
+    page = (formula / "docs/cloudera-manager.md").read_text()
+    assert [name for name in fitness.NAMES if f"\n| `{name}` |" not in page] == []
+
+
+def test_pillar_switches_one_item_off(world):
+    changes = [on("remove", DRIVER), on("remove", JAVA)]
+    report = world.status("server", changes, skipped=["driver"])
+    assert [each["code"] for each in report["fitness"]["b"]["findings"]] == ["java-missing"]
+
+
+def test_a_fault_of_the_active_host_is_a_problem_and_no_reason_to_stay(world):
+    report = world.status("server", [on_active("hang", SERVER_STATE)])
+    assert [(each["code"], each["host"]) for each in report["findings"]] == [("mount-hangs", "a")]
+    assert report["survival"]["a"]["takes_over"] == "b"
+
+
+def test_mounts_that_hang_are_waited_for_side_by_side(world):
+    """Each of the two looks ends only when the other one has begun."""
+    meeting = threading.Barrier(2, timeout=60)
+    changes = [on("volume", path, wait=meeting.wait) for path in (MONITOR, AGENT_STATE)]
+    assert world.status("agent", changes)["health"] == "good"
+
+
+@pytest.mark.parametrize("key", ["", "k" * 256], ids=["keyless", "with a key"])
+def test_no_secret_leaves_the_host(world, key):
+    options = on("edit", DEFAULTS, "2G", "2G -Djavax.net.ssl.keyStorePassword=hunter2")
+    world.status("server", [both("write", "/etc/corosync/authkey", key), options])
+    assert "hunter2" not in json.dumps(world.needs)
+    tag = world.needs["b"]["server"]["password"]
+    guesses = [f"hunter{number}" for number in range(5000)]
+    fitting = [each for each in guesses if make_tag(each, None) == tag]
+    assert (not fitting) if key else ("hunter2" in fitting and len(fitting) > 5)
+
+
+def test_the_database_does_not_see_the_connection():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        assert tcp.why_unreachable("127.0.0.1", server.getsockname()[1], 30) is None
+        server.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            server.accept()
+
+
+@pytest.mark.parametrize(
+    ("fact", "severity"),
+    [
+        ({}, "error"),
+        ({"cluster": {"is": "this pair"}}, "warning"),
+        ({"outside": True}, "warning"),
+    ],
+    ids=["new", "exists", "serves without a cluster"],
+)
+def test_preflight_stops_only_a_new_pair(world, fact, severity):
+    world.status("server", [on("edit", MOUNTS, "nas:/", "nas:/old/")])
+    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    facts["a"].update(fact)
+    found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
+    assert [(each.code, each.severity) for each in found] == [("mount-source-mismatch", severity)]
