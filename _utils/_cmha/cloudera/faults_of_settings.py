@@ -87,17 +87,13 @@ def other_database(host: Host, peer: Host) -> Iterator[Fault]:
     # where only this host reaches its database, it is the peer's file that is wrong
     if not other or not host.needs["server"] or (_reaches(host) and _reaches(peer) is False):
         return
-    theirs = f"{other['name']} at {other['host']}"
-    kind, other_kind = (each.needs["server"]["kind"] for each in (host, peer))
-    if not own:
+    if not own and not other.get("unprepared"):
+        theirs = f"{other['name']} at {other['host']}"
         text = f"{PROPERTIES} names no database on {host.name}, and {theirs} on {peer.name}"
-    elif found := database.different({host.name: own, peer.name: other}):
-        text = found[0].text
-    elif kind and other_kind and kind != other_kind:
-        text = f"the database's type is {kind} on {host.name}, and {other_kind} on {peer.name}"
-    else:
-        return
-    yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
+        yield Fault(PROPERTIES, text, f"copy it from {peer.name}")
+    for found in database.different({host.name: own, peer.name: other}):
+        if found.host != peer.name:
+            yield Fault(PROPERTIES, found.text, f"make {PROPERTIES} the same on both")
 
 
 def _database(host: Host) -> dict[str, Any] | None:

@@ -86,7 +86,7 @@ def _ids(host: Host) -> str:
 
 def no_driver(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = (each.needs["server"] and each.needs["server"]["driver"] for each in (host, peer))
-    if own and other and own["fault"] and not other["fault"] and host.needs["server"]["database"]:
+    if own and other and own["fault"] and not other["fault"]:
         text = (
             f"the JDBC driver {own['path']} {own['fault']} on {host.name}, and {peer.name} has "
             f"{other['path']}"

@@ -92,7 +92,7 @@ def _user() -> dict[str, int | None]:
 def _java(host: HostFiles, role: str) -> dict[str, Any] | None:
     """By each Java's file ``release``: to start one takes longer than all the rest."""
     home = needs_server.read_variables(host).get("JAVA_HOME") if role == "server" else None
-    if home and (not home.startswith("/") or re.search(r"[$`]", home)):
+    if role == "server" and needs_server.is_computed(host, "JAVA_HOME"):
         return None
     homes = [home] if home else _java_homes(host)
     homes = [each for each in homes if os.access(f"{host.root}{each}/bin/java", os.X_OK)]

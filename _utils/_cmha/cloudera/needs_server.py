@@ -2,31 +2,28 @@
 
 from __future__ import annotations
 
-import contextlib
 import glob
 import re
-import shlex
+from functools import partial
 from typing import Any
 
-from _cmha.cloudera import database
+from _cmha.cloudera import database, java_options, jdbc
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import tcp
+from _cmha.util import java_properties, shell_variables, tcp
+from _cmha.util.deadline import call_all_within
 from _cmha.util.secret_tags import make_tag
 
 DIRECTORY = "/var/lib/cloudera-scm-server"
 PROPERTIES = "/etc/cloudera-scm-server/db.properties"
 DEFAULTS = "/etc/default/cloudera-scm-server"
 
-_PORTS = {"mysql": 3306, "postgresql": 5432, "oracle": 1521}
 _BUNDLED_DRIVERS = ("/opt/cloudera/cm/lib/{}-*.jar", "/usr/share/cmf/lib/{}-*.jar")
 _URL = "orm.hibernate.connection.url"
 _FILE_IN_URL = re.compile(
     r"[?&](sslrootcert|sslcert|sslkey|serverSslCert|\w+KeyStoreUrl)=(?:file:/*(?=/))?(/[^&\s]+)"
 )
 _USE_IN_URL = {"sslrootcert": "trust", "serverSslCert": "trust", "sslcert": "certificate"}
-_FILE_IN_OPTIONS = re.compile(
-    r"-D[\w.]+\.(?:keyStore|trustStore|login\.config|krb5\.conf)==?(/[^\s\"'$]+)(?![^\s\"'])"
-)
+_OPTIONS_WITH_FILES = (".keyStore", ".trustStore", ".login.config", ".krb5.conf")
 # Auto-TLS gives each host its own
 _AUTO_TLS = {
     "cm-auto-host_keystore.jks": "key",
@@ -40,12 +37,12 @@ def read_settings(host: HostFiles, key: bytes | None) -> dict[str, Any]:
     user = properties.get("orm.hibernate.connection.username") or properties.get("db.user")
     password = properties.get("orm.hibernate.connection.password") or properties.get("db.password")
     has_script = bool(properties.get("db.password_script"))
+    named = database.named(host.text(PROPERTIES))
     return {
-        "database": database.named(host.text(PROPERTIES)),
-        "kind": _kind(properties),
+        "database": named,
         "user": user,
         "password": None if has_script or not user else make_tag(password or "", key),
-        "driver": _driver(host, _kind(properties), variables),
+        "driver": _driver(host, named.get("type") if named else None, variables),
         # Cloudera's scripts read no others; options may hold a keystore's password
         "variables": {
             name: make_tag(" ".join(sorted(value.split())), key)
@@ -58,8 +55,9 @@ def read_settings(host: HostFiles, key: bytes | None) -> dict[str, Any]:
 def find_files(host: HostFiles) -> dict[str, Any]:
     properties = _properties(host)
     uses = {PROPERTIES: "settings"}
-    for value in read_variables(host).values():
-        uses.update(dict.fromkeys(_FILE_IN_OPTIONS.findall(value), "option"))
+    for name, value in java_options.system_properties(host.text(DEFAULTS)).items():
+        if name.endswith(_OPTIONS_WITH_FILES) and value.lstrip("=").startswith("/"):
+            uses[value.lstrip("=")] = "option"
     for name, path in _FILE_IN_URL.findall(properties.get(_URL, "")):
         uses[path] = _USE_IN_URL.get(name, "key")
     script = properties.get("db.password_script", "").split()
@@ -76,61 +74,58 @@ def find_auto_tls_files(host: HostFiles) -> dict[str, Any]:
 
 
 def try_database(host: HostFiles, seconds: float) -> dict[str, Any] | None:
+    """Of several servers, one is enough."""
     named = database.named(host.text(PROPERTIES))
-    name = database.place(named) if named else None
-    if not name:
-        return None
-    written = re.search(r":(\d+)$", named["host"])
-    port = int(written[1]) if written else _PORTS.get(_kind(_properties(host)) or "")
-    return (
-        {"to": f"{name}:{port}", "fault": tcp.why_unreachable(name, port, seconds)}
+    tries = {
+        f"{name}:{port}": partial(tcp.why_unreachable, name, int(port), seconds)
+        for name, port in (_servers(named) if named else ())
         if port
-        else None
-    )
+    }
+    if not tries:
+        return None
+    faults = call_all_within(seconds, tries)
+    found = [faults.get(server, "no answer") for server in tries]
+    return {"to": ",".join(tries), "fault": found[0] if all(found) else None}
+
+
+def _servers(named: dict[str, Any]) -> list[tuple[str, str | None]]:
+    written = (re.search(r":(\d+)$", each) for each in named.get("servers", [named["host"]]))
+    default = jdbc.DEFAULT_PORTS.get(named.get("type", ""))
+    return [
+        (name, port[1] if port else default) for name, port in zip(database.places(named), written)
+    ]
 
 
 def resolve_database(host: HostFiles) -> list[str]:
     named = database.named(host.text(PROPERTIES))
-    name = database.place(named) if named else None
-    return tcp.resolve(name) if name else []
+    return [
+        each for name in (database.places(named) if named else ()) for each in tcp.resolve(name)
+    ]
 
 
 def read_variables(host: HostFiles) -> dict[str, str]:
-    """What the file assigns, without running it. A value that builds on itself keeps both parts."""
-    found: dict[str, str] = {}
-    with contextlib.suppress(ValueError):  # a quote that isn't closed
-        for word in shlex.split(host.text(DEFAULTS).replace("\\\n", ""), comments=True):
-            name, equals, value = word.partition("=")
-            if equals and name.isidentifier():
-                before = found.get(name, "")
-                found[name] = value.replace(f"${{{name}}}", before).replace(f"${name}", before)
-    return found
+    return shell_variables.parse(host.text(DEFAULTS))
+
+
+def is_computed(host: HostFiles, variable: str) -> bool:
+    """Whether its value may come from a command or from the environment, which only a shell would know."""
+    return re.search(rf"^[^#\n]*\b{variable}=.*[$`]", host.text(DEFAULTS), re.M) is not None
 
 
 def _properties(host: HostFiles) -> dict[str, str]:
-    text = re.sub(r"\\\r?\n[ \t]*", "", host.text(PROPERTIES))
-    pairs = re.findall(
-        r"^[ \t]*com\.cloudera\.cmf\.([\w.]+)[ \t]*[=: \t][ \t]*([^\r\n]*)", text, re.M
-    )
-    return {name: re.sub(r"\\(.)", r"\1", value) for name, value in pairs}
-
-
-def _kind(properties: dict[str, str]) -> str | None:
-    in_url = re.match(r"jdbc:(\w+):", properties.get(_URL, ""))
-    kind = in_url[1] if in_url else properties.get("db.type", "").strip().lower()
-    kind = "mysql" if kind == "mariadb" else kind
-    return kind if kind in _PORTS else None
+    values = java_properties.parse(host.text(PROPERTIES))
+    return {name.removeprefix("com.cloudera.cmf."): value for name, value in values.items()}
 
 
 def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> dict[str, Any] | None:
     """The first place where the server finds a driver; else the first where it looks, with its fault."""
-    if kind is None:
+    if kind not in jdbc.DEFAULT_PORTS or is_computed(host, "CMF_JDBC_DRIVER_JAR"):
         return None
     usual = f"/usr/share/java/{kind}-connector-java.jar"
     listed = variables.get("CMF_JDBC_DRIVER_JAR", usual).split(":")
-    if any("$" in path or "*" in path for path in listed):
+    if any("*" in path for path in listed):
         return None
-    others = [each for each in ("mysql", "oracle", "postgresql") if each != kind]
+    others = [each for each in jdbc.DEFAULT_PORTS if each != kind]
     paths = [path for path in listed if path and not any(each in path for each in others)]
     for pattern in _BUNDLED_DRIVERS:
         bundled = glob.glob(glob.escape(host.root) + pattern.format(kind))

@@ -111,7 +111,7 @@ _DIRECTORY = {
 }
 _SERVER_SETTINGS = {
     "database": _DATABASE,
-    **dict.fromkeys(("kind", "user", "password"), OPTIONAL_TEXT),
+    **dict.fromkeys(("user", "password"), OPTIONAL_TEXT),
     "driver": ({"path": str, "fault": OPTIONAL_TEXT}, None),
     "variables": EachOf(str),
 }

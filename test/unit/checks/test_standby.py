@@ -33,6 +33,7 @@ MOUNTS, PASSWD, JAVA = "/proc/self/mountinfo", "/etc/passwd", "/usr/java/jdk/bin
 OWN_CERTIFICATE, OWN_KEY = "/opt/tls/host.pem", "/opt/tls/host.key"
 SCRIPT = "com.cloudera.cmf.db.password_script=/opt/password --quiet\n"
 URL = "com.cloudera.cmf.orm.hibernate.connection.url=jdbc:mysql://db:{port}/scm?serverSslCert=/opt/ca\n"
+SEVERAL = "com.cloudera.cmf.orm.hibernate.connection.url=jdbc:mysql://old:{port},db:{port}/scm\n"
 
 
 def on(method, *arguments, **options):
@@ -73,7 +74,9 @@ CERTAIN = {
     "no inodes": ("agent", [on("volume", MONITOR, f_favail=0)], "directory-full"),
     "no db.properties": ("server", [on("remove", PROPERTIES)], "file-unusable", PROPERTIES),
     "unreadable db.properties": ("server", [on("chmod", PROPERTIES, 0o200)], "file-unusable", "can't be read"),
-    "the package's db.properties": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.type=mysql\n")], "database-mismatch", "names no database"),
+    "db.properties without a host": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.type=mysql\n")], "database-mismatch", "names no database"),
+    "db.properties of the package": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\n")], "database-mismatch", "package's own"),
+    "no server of several answers": ("server", [both("add", PROPERTIES, SEVERAL), on("write", HOSTS, "")], "database-unreachable"),
     "other database": ("server", [on("edit", PROPERTIES, "name=scm", "name=test")], "database-mismatch", "test at", "scm at"),
     "other type": ("server", [on("edit", PROPERTIES, "mysql", "oracle")], "database-mismatch", "oracle", "mysql"),
     "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "reaches db:"),
@@ -141,6 +144,8 @@ HARMLESS = {
     "the cluster mounts it": ("agent", [on("unmount", AGENT_STATE), on("remove", UUID), on_active("declare", "Filesystem", {"directory": AGENT_STATE})]),
     "a floating address": ("agent", [on("edit", HOSTS, "127.0.0.1 mgmt", "192.0.2.99 mgmt"), on("declare", "IPaddr2", {"ip": "192.0.2.99"})]),
     "other name of the database": ("server", [on("edit", PROPERTIES, "=db:", "=cms:")]),
+    "one server of several answers": ("server", [both("add", PROPERTIES, SEVERAL), on_active("add", HOSTS, "127.0.0.1 old\n")]),
+    "JAVA_HOME by a command": ("server", [on("add", DEFAULTS, "JAVA_HOME=$(cat /opt/home)/jre\n")]),
     "comments and blanks": ("server", [on("edit", PROPERTIES, "=", " = "), on("add", PROPERTIES, "# copied\n"), on("add", DEFAULTS, "# don't\nOWN=1\n")]),
     "a key on one host only": ("server", [on("write", "/etc/corosync/authkey", "k" * 256)]),
     "its own certificate": ("agent", [on("write", OWN_CERTIFICATE, certificate("other"))]),
