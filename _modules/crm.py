@@ -557,7 +557,7 @@ def _on_disk():
     if not os.path.exists(path):
         return None
     with salt.utils.files.fopen(path, errors="replace") as file:
-        text = file.read()
+        text = _within_limits(file.read())
     try:
         cib_document.nodes(text)
     except ValueError:
@@ -577,7 +577,13 @@ def _query_live():
 def _query_cluster():
     answer = _run(["cibadmin", "--query"])
     _require_in_time(answer, "Pacemaker's CIB manager")
-    return answer["stdout"] if answer["retcode"] == 0 else None
+    return _within_limits(answer["stdout"]) if answer["retcode"] == 0 else None
+
+
+def _within_limits(xml):
+    if line := cib_document.too_large(xml):
+        raise CommandExecutionError(f"{__grains__['id']}: {line}")
+    return xml
 
 
 def _live_difference(wanted, nodes):

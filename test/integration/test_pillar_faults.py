@@ -53,3 +53,30 @@ def test_the_line_and_what_is_wrong_there(place, opts, text, line, why):
     (said,) = cmha_pillars.rendered(opts, {}, "cms1", "base", None)["_errors"]
     of_yaml = "" if why.startswith("Jinja") else " after Jinja"
     assert said.startswith(f"pillar file east, line {line}{of_yaml}: {why}")
+
+
+@pytest.mark.parametrize(
+    ("content", "said"),
+    [
+        *(
+            (
+                b"cmha:\n  password: %s\n" % each,
+                "line 2 after Jinja: a value that begins with ! needs quotes",
+            )
+            for each in (b"!hunter2", b"!!hunter2", b"!hu!nter2", b"!hu$%nter2", b"!hunter2^")
+        ),
+        (
+            b"cmha:\n  # caf\xe9\n  site: a\n",
+            "line 2: the file isn't UTF-8; save it in that encoding",
+        ),
+        ("cmha: {}\n".encode("utf-16"), "line 1: the file isn't UTF-8; save it in that encoding"),
+        (
+            "cmha:\n  port: 1\n  site:\xa0a\n  alerts: no\n".encode(),
+            "line 3: it has a no-break space, where YAML needs a plain one",
+        ),
+    ],
+)
+def test_a_cause_that_yaml_does_not_name(place, opts, content, said):
+    (place / "east.sls").write_bytes(content)
+    errors = cmha_pillars.rendered(opts, {}, "cms1", "base", None)["_errors"]
+    assert errors == [f"pillar file east, {said}"]

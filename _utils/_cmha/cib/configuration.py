@@ -408,6 +408,7 @@ def _edited(xml, declared, absent, purged):
     edit = Edit(xml)
     for section in SECTIONS:
         section.put(edit, declared[section.key])
+    edit.index_references()
     for section in reversed(SECTIONS):
         section.remove(edit, absent[section.key])
     for section in _IN_ORDER_OF_PURGE:

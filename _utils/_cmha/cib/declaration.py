@@ -37,6 +37,7 @@ from _cmha.cib.sections import SECTIONS
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
+from _cmha.util import limits
 
 _BY_KEY = {section.key: section for section in SECTIONS}
 
@@ -69,6 +70,8 @@ def check(declared, path=""):
     for example ``primitives:cloudera-scm-server:meta:priority: one value is wanted, not a list``.
     """
     declared = cib_values.mapping(declared, path)
+    if excess := limits.excess(declared, limits.ANSWER):  # what a state or a command declares, too
+        raise InvalidCib(path, f"what is declared {excess.text}; see docs/pillar.md, Limits")
     beside = (cib_export.LEFT_OUT, pacemaker_words.ALLOW)
     cib_values.known_keys(declared, [*_BY_KEY, *beside], path, "section", pacemaker_words.place)
     found = {

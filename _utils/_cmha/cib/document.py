@@ -9,6 +9,7 @@ import re
 from xml.etree import ElementTree
 
 from _cmha.pacemaker.values import InvalidCib
+from _cmha.util import limits
 
 # Before this version of the schema, roles are called Master and Slave.
 _NEW_ROLES_SINCE = (3, 7)
@@ -52,10 +53,18 @@ def nodes(xml):
     }
 
 
+def too_large(xml):
+    """A line where the text of a CIB is beyond cmha's limits, or ``None``."""
+    excess = limits.excess_of_xml(xml, limits.CIB) if isinstance(xml, str) else None
+    return excess and f"the CIB {excess}, which is beyond cmha's limits; see docs/pillar.md, Limits"
+
+
 class Document:
     """A CIB that can be searched and changed."""
 
     def __init__(self, text):
+        if line := too_large(text):
+            raise InvalidCib("", line)
         # comments belong to whoever wrote them
         parser = ElementTree.XMLParser(target=ElementTree.TreeBuilder(insert_comments=True))
         try:
@@ -145,6 +154,10 @@ class Document:
     def children(element):
         """The elements right below one, without comments."""
         return [each for each in element if isinstance(each.tag, str)]
+
+    def has(self, element):
+        """Whether an element right below a section is still there."""
+        return element in self._parents
 
     def parent(self, element):
         return self._parents[element]

@@ -30,6 +30,7 @@ class Edit:
         self.changed_objects = set()  # section and id
         self.purged_resources = []
         self.touched = []  # collections out of which a resource was taken
+        self._referrers = None  # by section and id
 
     def record(self, path, name, old, new):
         """Note a change; a value's secrecy goes by its name."""
@@ -70,16 +71,16 @@ class Edit:
 
     def forget(self, identifier):
         """Remove what refers to an object that is gone: the schema allows no reference to nothing."""
-        for constraint in self._known("constraints"):
+        for constraint in self._referring("constraints", identifier):
             if identifier in [constraint.get(name) for name in _CONSTRAINED]:
                 _kind(constraint).remove_one(self, constraint)
             else:
                 self._forget_in(constraint, "sets", "resource_ref", "id", identifier)
-        for level in self._known("fencing-topology"):
+        for level in self._referring("fencing-topology", identifier):
             self._forget_device(level, identifier)
-        for tag in self._known("tags"):
+        for tag in self._referring("tags", identifier):
             self._forget_in(tag, "references", "obj_ref", "id", identifier)
-        for each in self._known("acls"):
+        for each in self._referring("acls", identifier):
             if each.tag == "acl_role":
                 self._forget_in(each, "permissions", "acl_permission", "reference", identifier)
             else:
@@ -98,6 +99,21 @@ class Edit:
             at(kind.path_of(level), "devices"),
             f"has {identifier}, which is to be absent, beside others; say which devices are left",
         )
+
+    def index_references(self):
+        """From now on things are only removed: ``forget`` needn't search the whole CIB for each of them."""
+        self._referrers = {}
+
+    def _referring(self, section, identifier):
+        """The objects of a section that may refer to an id."""
+        if self._referrers is None:
+            return self._known(section)
+        if section not in self._referrers:
+            self._referrers[section] = index = {}
+            for element in self._known(section):
+                for name in _mentioned(element):
+                    index.setdefault(name, []).append(element)
+        return list(filter(self.document.has, self._referrers[section].get(identifier, ())))
 
     def _known(self, section):
         return [each for each in self.document.section(section) if each.tag in _KINDS]
@@ -119,6 +135,11 @@ class Edit:
             self.record(at(kind.path_of(element), key), key, before[key], after.get(key))
         else:
             kind.remove_one(self, element)
+
+
+def _mentioned(element):
+    values = {value for each in element.iter() for value in each.attrib.values()}
+    return values | set(fence_agents.of_level(element) if element.tag == "fencing-level" else ())
 
 
 def _kind(element):

@@ -17,7 +17,7 @@ from _cmha.master import bus as cmha_bus
 from _cmha.master import older_hosts
 from _cmha.master import progress as cmha_progress
 from _cmha.util import code_digest as cmha_code
-from _cmha.util import printable, salt_internals, state_returns
+from _cmha.util import limits, printable, salt_internals, state_returns
 from _cmha.util.findings import ERROR, Finding, from_line, join, only_host
 
 # How Salt says that a function has been called with arguments that it doesn't have
@@ -446,6 +446,16 @@ def _longest(function, how):
 
 
 def _answer(host, function, returned):
+    excess = limits.excess(
+        returned.get("ret") if isinstance(returned, dict) else None, limits.ANSWER
+    )
+    if not excess:
+        return _checked_answer(host, function, returned)
+    text = f"its answer to {function} {excess.text}, which is beyond cmha's limits"
+    return HostError.of(Finding("host-error", ERROR, text, "see docs/pillar.md, Limits").on(host))
+
+
+def _checked_answer(host, function, returned):
     if isinstance(returned, Exception):
         return _not_asked(host, returned)
     if returned == cmha_together.LATE:

@@ -6,8 +6,10 @@ sees the same, which only that can say (``cmha_found``).
 """
 
 import contextlib
+import functools
 import logging
 import threading
+from pathlib import Path
 
 import salt.utils.data
 
@@ -185,10 +187,21 @@ def rendered(opts, grains, minion, saltenv, pillarenv):
     with _unlogged() as lines:
         found = compile_pillar()
     if found.get("_errors"):
+        read = functools.partial(_pillar_file, opts, pillarenv or saltenv)
         found["_errors"] = [
-            pillar_faults.in_a_line(each, lines.get(each)) for each in map(str, found["_errors"])
+            pillar_faults.in_a_line(each, lines.get(each), read)
+            for each in map(str, found["_errors"])
         ]
     return found
+
+
+def _pillar_file(opts, environment, name):
+    """The bytes of a file in ``pillar_roots``; none where it comes from elsewhere."""
+    for root in opts.get("pillar_roots", {}).get(environment or "base", ()):
+        for ending in (".sls", "/init.sls"):
+            with contextlib.suppress(OSError):
+                return Path(root, name.replace(".", "/") + ending).read_bytes()
+    return b""
 
 
 class _Lines(logging.Handler):

@@ -28,6 +28,10 @@ def beside(pillar):
         A minion's whole pillar, which isn't checked yet. What it has for other formulas is right.
     """
     cmha = mapping(pillar.get("cmha"))
+    if "cmha" in pillar and not cmha and any(str(key).startswith("\xa0") for key in pillar):
+        raise SiteError(
+            "cmha", "is empty, since no-break spaces indent its keys; type plain spaces"
+        )
     layers = [cmha, *mapping(cmha.get("roles")).values(), *mapping(cmha.get("pairs")).values()]
     for key, is_ours in _OURS.items():
         if is_ours(pillar.get(key)) and not any(key in mapping(layer) for layer in layers):

@@ -15,6 +15,9 @@ _NOT_RENDERED = re.compile(
 # Where YAML says more than one thing, the last one is the fault
 _MARKED = re.compile(r'(?P<why>[^\n]+)\n\s+in "[^\n]*, line (?P<line>\d+)')
 
+# In the indentation, or after the dash or the key that begins a line
+_NO_BREAK_SPACE = re.compile(r" *(?:-|[\w.-]+:)?\xa0")
+
 # By what YAML says, what people have done
 _MEANT = {
     r"found conflicting ID '(?P<key>[a-z_]+)'": "the key {key} is there a second time; write what is "
@@ -27,6 +30,14 @@ _MEANT = {
     r"found character that cannot start any token": "a tab indents it, or a value that begins with "
     "%, @ or ` needs quotes",
     r"found undefined alias.*": "a value that begins with * needs quotes",
+    # the tag may be a password
+    r"could not determine a constructor for the tag.*|.*(tag handle|URI escaped|tag URI|UTF-8 octet).*"
+    r"|did not find (the )?expected ('!'|'>'|whitespace or line break)": "a value that begins with ! "
+    "needs quotes",
+    r"did not find expected alphabetic or numeric character": "a value that begins with * or & needs quotes",
+    r"'utf-8' codec can't decode.*": "the file isn't UTF-8; save it in that encoding",
+    r"maximum recursion depth exceeded.*": "it is nested too deeply, or an alias stands within its "
+    "own anchor",
     r"found a tab character.*": "a tab indents it, where YAML knows only spaces",
     r"found unexpected end of stream": "the file ends within quotes",
 }
@@ -36,7 +47,7 @@ def __virtual__():
     return True
 
 
-def in_a_line(error, line=None):
+def in_a_line(error, line=None, read=None):
     """
     What Salt says of a pillar that it couldn't compile: which file, where, and why.
 
@@ -44,6 +55,8 @@ def in_a_line(error, line=None):
         Salt's text, of several lines.
     line
         The number of the file's line, where the text may lack it.
+    read
+        Called with the name of a pillar file; returns its bytes, as far as they can be had.
 
     Returns a line, without what may be a password.
     """
@@ -57,7 +70,23 @@ def in_a_line(error, line=None):
         where += f", line {found['line']}"
     elif line:  # YAML's, of what Jinja has made
         where += f", line {line} after Jinja"
+    unseen = _unseen(read(found["file"]), line) if read else None
+    if unseen:
+        return f"pillar file {found['file']}, {unseen}"
     return f"{where}: {_meant(fault['why']) or _without_secrets(fault['why'], found['context'])}"
+
+
+def _unseen(content, line):
+    """A fault that no editor shows, and that YAML doesn't name: where it is, and what."""
+    try:
+        lines = content.decode().split("\n")
+    except UnicodeDecodeError as error:
+        number = content.count(b"\n", 0, error.start) + 1
+        return f"line {number}: the file isn't UTF-8; save it in that encoding"
+    for number, text in enumerate(lines if line else (), 1):
+        if _NO_BREAK_SPACE.match(text):
+            return f"line {number}: it has a no-break space, where YAML needs a plain one"
+    return None
 
 
 def _meant(why):

@@ -102,7 +102,7 @@ def held_twice(pairs, place_of):
             template = mapping(templates.get(str(own.get("agent")).removeprefix("@")))
             agent = str(template.get("agent", own.get("agent"))).rpartition(":")[2]
             params = {**mapping(template.get("params")), **mapping(own.get("params"))}
-            if agent not in _ADDRESSES:
+            if agent not in _ADDRESSES or params.get(_ADDRESSES[agent]) is None:
                 continue
             address = _address(params.get(_ADDRESSES[agent]))
             if address in hosts:

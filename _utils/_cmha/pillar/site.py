@@ -4,6 +4,7 @@ The site model: what the pillar ``cmha`` means, as a whole and for one host.
 Pure functions: pillar data in, checked (by ``cmha_pillar``) and completed data out.
 """
 
+import functools
 import hashlib
 import json
 
@@ -23,6 +24,7 @@ from _cmha.pillar import resource_conflicts as cmha_resource_refusals
 from _cmha.pillar import schema as cmha_pillar
 from _cmha.pillar import validators as pillar_values
 from _cmha.pillar.validators import SiteError
+from _cmha.util import limits
 from _cmha.util.key_path import parts_of
 from _cmha.util.mappings import mapping, overlaid
 
@@ -61,6 +63,11 @@ def site(pillar, defaults, check_cib):
     """
     if pillar in (None, "", {}):
         raise SiteError("cmha", "is missing; describe the site there, see pillar.example")
+    if excess := limits.excess(pillar, limits.PILLAR):
+        path = functools.reduce(pillar_values.below, excess.keys, "cmha")
+        raise SiteError(
+            path, f"{excess.text}, which is beyond cmha's limits; see docs/pillar.md, Limits"
+        )
     pillar, tolerated_by_layer = tolerated.put_right(pillar)
     checked = cmha_pillar.checked(pillar)
     for key, example in (
@@ -194,7 +201,8 @@ def digest(pillar):
     pillar
         The value of the pillar key ``cmha``.
     """
-    text = json.dumps(pillar, sort_keys=True, default=str)
+    # a pillar beyond the limits is refused, whatever else it says
+    text = json.dumps(limits.excess(pillar, limits.PILLAR) or pillar, sort_keys=True, default=str)
     return hashlib.sha256(text.encode()).hexdigest()
 
 

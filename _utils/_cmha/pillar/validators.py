@@ -93,7 +93,7 @@ def need_mapping(value, path):
     # of a text that is a key and its value, the value may be a secret
     word = _word_of(value) if isinstance(value, str) else None
     if word and (cib_values.is_secret(word) or _SEPARATED.match(value)):
-        raise SiteError(below(path, word), _NO_SPACE)
+        raise SiteError(below(path, word), _no_space(value))
     raise SiteError(path, f"should be a mapping, is {described(value)}")
 
 
@@ -112,7 +112,7 @@ def need_values(value, path):
         word = _word_of(str(key))
         is_secret = word in ("authkey", *cmha_fence_passwords.said())
         if each is None and word != str(key) and (is_secret or not secrets):
-            raise SiteError(below(path, word), _NO_SPACE)
+            raise SiteError(below(path, word), _no_space(str(key)))
         if each is None and secrets and not (is_secret and word == str(key)):
             raise SiteError(
                 path,
@@ -129,9 +129,13 @@ def _word_of(text):
     return re.split(r"[:= ]", text)[0]
 
 
-_NO_SPACE = "has no space after its colon; write NAME: VALUE"
+def _no_space(text):
+    what = "a no-break space" if text.partition(":")[2].startswith("\xa0") else "no space"
+    return f"has {what} after its colon; write NAME: VALUE"
+
+
 # Neither a URL nor an address of IPv6
-_SEPARATED = re.compile(r"[A-Za-z_][\w-]*:(?!/|[0-9a-fA-F]*:)\S")
+_SEPARATED = re.compile(r"[A-Za-z_][\w-]*:(?!/|[0-9a-fA-F]*:)[\S\xa0]")
 
 
 def name(value, path):
@@ -288,9 +292,9 @@ def need_printable(value, path):
 
 def address(value, path):
     """Of a node: an address that its peer can reach."""
-    address = _ip_address(
-        value, path, "; a host name may resolve to a loopback address on the host itself"
-    )
+    is_name = isinstance(value, str) and re.fullmatch(r"[\w.-]*[A-Za-z][\w.-]*", value)
+    hint = "; a host name may resolve to a loopback address on the host itself" if is_name else ""
+    address = _ip_address(value, path, hint)
     for is_such, what in _NO_NODES.items():
         if is_such(address):
             raise SiteError(path, f"{value} can't be reached from the peer: it is {what}")
@@ -304,8 +308,24 @@ def _ip_address(value, path, hint=""):
         return ipaddress.ip_address(value)
     except ValueError:
         raise SiteError(
-            path, f"should be an IP address, as 192.0.2.11, is {described(value)}{hint}"
+            path,
+            f"should be an IP address, as 192.0.2.11, is {described(value)}{_surplus(value) or hint}",
         ) from None
+
+
+def _surplus(value):
+    """What stands beside an address, or in it, and doesn't belong there."""
+    found = (why for form, why in _SURPLUS.items() if re.fullmatch(form, str(value)))
+    return next((f"; {why}" for why in found), "")
+
+
+_SURPLUS = {
+    r"[0-9A-Fa-f:.]+/[0-9.]+": "leave out the prefix length, from the / on",
+    r"([0-9.]+|\[[0-9A-Fa-f:.]+\]):[0-9]+": "leave out the port",
+    r"\[[0-9A-Fa-f:.]+\]": "leave out the brackets",
+    r"[0-9A-Fa-f:.]+%\w+": "leave out the interface, from the % on",
+    r"(?=(.*\.)?0[0-9])[0-9]+(\.[0-9]+){3}": "leave out the zeros in front, which may mean octal",
+}
 
 
 # What no other host can reach, or Corosync can't send to.

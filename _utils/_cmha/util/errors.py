@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
 from _cmha.util import masking, printable
 from _cmha.util.findings import Finding
+
+# As ``repr`` writes them
+_INVISIBLE = re.compile(r"\\(?:xa0|xad|u200[0-9a-f]|u202f|u2060|u3000|ufeff)")
 
 
 class SiteError(ValueError):
@@ -15,8 +19,18 @@ class SiteError(ValueError):
 
     def __init__(self, path: str, problem: str) -> None:
         problem = masking.without_secrets(path, problem)
-        super().__init__(printable.line(f"pillar {path}: {problem}", 5000))
+        line = printable.line(f"pillar {path}: {problem}", 5000)
+        super().__init__(line + _name_invisible(line))
         self.path = str(path)
+
+
+def _name_invisible(line: str) -> str:
+    """What a web page or a word processor leaves in a text, and an editor doesn't show."""
+    found = _INVISIBLE.search(line)
+    if not found:
+        return ""
+    name = unicodedata.name(chr(int(found[0][2:], 16))).lower()
+    return f"; {found[0]} is a {name}: delete it, or type a plain space"
 
 
 def in_pillar(path: str, finding: Finding) -> Finding:

@@ -16,7 +16,7 @@ def line(said, most=500):
     most
         How many characters are left of it.
     """
-    return "".join(map(_written_out, said))[:most]
+    return "".join(map(_written_out, said[:most]))[:most]
 
 
 def data(value):
@@ -28,9 +28,9 @@ def data(value):
         Text, a list, a mapping; anything else is returned as it is.
     """
     if isinstance(value, str):
-        return (
-            value if value.isprintable() else "".join(_written_out(each, "\n\t") for each in value)
-        )
+        if value.isprintable():
+            return value
+        return value.translate({ord(each): _written_out(each, "\n\t") for each in set(value)})
     if isinstance(value, dict):
         return {
             data(key) if isinstance(key, str) else key: data(each) for key, each in value.items()
