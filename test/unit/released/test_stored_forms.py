@@ -119,7 +119,7 @@ def test_the_notes_of_the_watching_beacon(load_file, tmp_path):
     beacon = load_file("_beacons/cmha_watch.py")
     beacon._NOTES = tmp_path / "cmha-watch"
     beacon._NOTES.write_text('{"second": {"since": 12.5, "told": true}}')
-    assert beacon._notes() == {"second": {"since": 12.5, "told": True}}
+    assert beacon._notes() == {"second": {"since": 12.5, "told": True, "starting": False}}
 
 
 def test_the_mark_of_a_clean_shutdown_has_its_path(formula):
