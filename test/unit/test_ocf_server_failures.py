@@ -59,6 +59,15 @@ def test_a_server_that_an_older_agent_started_fails_only_when_the_agents_port_cl
     assert monitor(host).returncode == GENERIC
 
 
+def test_another_port_for_the_agents_in_pillar_restarts_no_server(host):
+    host.starts_by_hand()
+    with login_pages.closed() as another, socket.create_server(("127.0.0.1", 0)) as open_one:
+        host.assigns(AGENT_PORT=open_one.getsockname()[1])
+        assert monitor(host).returncode == SUCCESS
+        host.assigns(AGENT_PORT=another)
+        assert monitor(host).returncode == SUCCESS
+
+
 # --- a server that dies --------------------------------------------------------------------------
 
 

@@ -9,6 +9,10 @@ from _cmha.util.mappings import overlaid
 
 OCF = "ocf:cm:server"
 
+# While the database is down, the start fails on both hosts. Nobody chose this agent, so nobody expects
+# the server to stay stopped when the database is back.
+_TRIES_AGAIN = {"meta": {"failure-timeout": "10min"}}
+
 # What an agent that asks systemd doesn't see
 DEATH = "death"
 CRASH_LOOP = "crash loop"
@@ -34,7 +38,8 @@ def with_ocf_operations(defaults: dict[str, Any]) -> dict[str, Any]:
 
     ``timeouts`` stay: the master waits by them too, and doesn't know what the hosts choose.
     """
-    primitives = {defaults["roles"]["server"]["resource"]: defaults["agents"][OCF]["primitive"]}
+    primitive = overlaid(defaults["agents"][OCF]["primitive"], _TRIES_AGAIN)
+    primitives = {defaults["roles"]["server"]["resource"]: primitive}
     changed: dict[str, Any] = overlaid(
         defaults, {"roles": {"server": {"pacemaker": {"primitives": primitives}}}}
     )

@@ -434,11 +434,12 @@ def test_a_script_that_hides_a_death_is_not_for_a_new_pair(host, tmp_path, there
 
 
 @pytest.mark.parametrize("cib", [EMPTY, cib_with(OCF)])
-def test_the_chosen_agent_is_declared_as_if_pillar_named_it(host, cib):
+def test_the_chosen_agent_is_declared_as_if_pillar_named_it_and_its_failures_expire(host, cib):
     own = {"cloudera-scm-server": {"operations": {"stop": {"timeout": "77s"}}}}
     pillar = with_("pairs:cms:pacemaker", {"primitives": own})
     chosen = host("cms1", "systemd", [SERVER_UNIT], pillar, cib=cib).declared()
     pillar["pairs"]["cms"]["resource"] = OCF
+    assert chosen["primitives"]["cloudera-scm-server"].pop("meta") == {"failure-timeout": "10min"}
     assert chosen == host("cms1", "systemd", [], pillar).declared()
 
 
