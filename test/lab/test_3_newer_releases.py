@@ -1,4 +1,4 @@
-"""Debian's hosts with traits of newer releases of Corosync. One story, in order."""
+"""Debian's hosts with traits of newer releases of Corosync, and of RHEL's journal. One story, in order."""
 
 import pytest
 from conftest import CMS, booted_pair
@@ -10,6 +10,10 @@ STAND_IN = "/usr/local/sbin/corosync"
 STRICT_BUILD = """#!/bin/sh
 /usr/sbin/corosync "$@" | sed 's/^Built-in features:/& enforce_encryption without_udpu/'
 """
+MESSAGES = [
+    "Dec  6 03:12:07 cms1 kernel: watchdog: BUG: soft lockup",
+    "Dec  6 03:20:07 cms1 kernel: Linux version 5.14.0",
+]
 
 
 @pytest.fixture(scope="module")
@@ -42,3 +46,10 @@ def test_a_package_without_the_state_directory(lab):
     done = lab.orchestrate()
     assert (done.code, done.failed) == (0, []), done.printed
     assert lab.faults() == []
+
+
+def test_a_journal_without_the_boot_before(lab):
+    lab.on("cms1", "sh", "-ec", "rm -rf /var/log/journal; systemctl restart systemd-journald")
+    write(lab, "cms1", "/var/log/messages", "\n".join(MESSAGES))
+    logs = lab.salt(["cms1"], "cmha_causes.causes")["cms1"]["logs"]
+    assert logs["last lines of the boot before"] == MESSAGES[:1]
