@@ -439,7 +439,8 @@ def test_the_chosen_agent_is_declared_as_if_pillar_named_it_and_its_failures_exp
     pillar = with_("pairs:cms:pacemaker", {"primitives": own})
     chosen = host("cms1", "systemd", [SERVER_UNIT], pillar, cib=cib).declared()
     pillar["pairs"]["cms"]["resource"] = OCF
-    assert chosen["primitives"]["cloudera-scm-server"].pop("meta") == {"failure-timeout": "10min"}
+    primitives = pillar["pairs"]["cms"]["pacemaker"]["primitives"]
+    primitives["cloudera-scm-server"]["meta"] = {"failure-timeout": "10min"}
     assert chosen == host("cms1", "systemd", [], pillar).declared()
 
 
