@@ -70,7 +70,7 @@ class Host:
     def _state_running(self, _):
         return []
 
-    def _maintenance_status(self, _):
+    def _cmha_maintenance_status(self, _):
         return {"on": False, "ours": False}
 
     def _crm_running(self, _):
