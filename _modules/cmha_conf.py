@@ -12,6 +12,7 @@ _cmha.refresh()
 
 from _cmha.checks import host_findings
 from _cmha.corosync import conf as corosync_conf
+from _cmha.corosync import nodelist
 from _cmha.corosync import render as corosync_text
 from _cmha.pillar import site as cmha_site
 from _cmha.util import private_file
@@ -42,15 +43,7 @@ def whose(nodes):
 
         salt cms1 cmha_conf.whose '[{addresses: [192.0.2.11]}, {addresses: [192.0.2.12]}]'
     """
-    text = __salt__["cmha_corosync.conf"]()
-    if not text.strip():
-        return "none"
-    if text.startswith("# Written by Salt (cmha)"):
-        return "cmha"
-    named = corosync_conf.addresses(text)
-    if named and named <= {address for node in nodes for address in node["addresses"]}:
-        return "this pair"
-    return "packaged" if named <= {"127.0.0.1", "::1"} else "another"
+    return nodelist.whose(__salt__["cmha_corosync.conf"](), nodes, nodelist.resolve)
 
 
 def text(cmha):

@@ -25,6 +25,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import document as cib_document
 from _cmha.corosync import build as corosync_build
 from _cmha.corosync import conf as corosync_conf
+from _cmha.corosync import meaning, nodelist
 from _cmha.corosync import totem as corosync_totem
 from _cmha.pillar import platform as cmha_platform
 from _cmha.released import doors
@@ -223,11 +224,24 @@ def pending(text=None, key=None, at_rest=False):
     else:
         return {"changes": {}, "way": None}
     changes = corosync_conf.difference(held, wanted)
+    if running is not None:
+        changes = _in_effect(changes, held, wanted)
     if all(map(_authenticator(), (held, wanted))):
         path = corosync_totem.key_file(wanted.get("totem.keyfile"))
         if not __salt__["corosync_authkey.is_held"](path, key):
             changes["totem.authkey"] = {"old": _SECRET, "new": _SECRET}
     return {"changes": changes, "way": corosync_conf.way(changes, wanted)}
+
+
+def _in_effect(changes, held, wanted):
+    """Other words for the same settings, as pcs and crmsh have them, are no reason for a restart."""
+    here = major(3) if changes else None
+    return {
+        key: change
+        for key, change in changes.items()
+        if not meaning.is_respelt(held, wanted, key, here)
+        and not nodelist.is_respelt(key, change["old"], change["new"], nodelist.resolve)
+    }
 
 
 def refused():
@@ -431,6 +445,8 @@ def cluster(nodes):
         The same when Corosync runs, else ``none``.
     ``seen``
         What led to the answer, as text.
+    ``extra``
+        Where it is ``another`` only because the CIB has more nodes than the pair's two: their names.
 
     CLI Example:
 
@@ -452,7 +468,10 @@ def cluster(nodes):
         has_resources=bool(cib_configuration.model(cib, ["primitives"])["primitives"]),
     )
     seen = f"nodes in the CIB: {_listed(known)}; members: {_listed(addresses)}"
-    return {"is": answer, "runs": answer if up else "none", "seen": seen}
+    names = {node["name"] for node in nodes}
+    is_ours = names < known and addresses <= {node["address"] for node in nodes}
+    extra = {"extra": sorted(known - names)} if is_ours else {}
+    return {"is": answer, "runs": answer if up else "none", "seen": seen, **extra}
 
 
 def _whose(nodes, up, addresses, known, has_resources):

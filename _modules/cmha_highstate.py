@@ -57,6 +57,8 @@ def course(cmha):
 
 
 def _why_it_waits(cmha):
+    if __salt__["cmha_takeover.refusal"](cmha):
+        return "somebody else has set it up, and pillar first has to describe it as it is"
     if _may_replace_agent(cmha):
         return (
             f"it has no designated controller yet, so nobody knows how it runs {cmha['resource']}"
@@ -95,8 +97,8 @@ def corosync_files(cmha):
     cmha
         What the map gives this host, see ``cmha.mapping``.
 
-    Returns its name: ``cmha.corosync``, which writes them, or ``cmha.waiting``, see ``for_orchestration``.
-    Where the cluster hangs, it is the one whose state says so, and fails.
+    Returns its name: ``cmha.corosync``, which writes them, or ``cmha.waiting``, see ``for_orchestration``
+    and ``cmha_takeover.refusal``. Where the cluster hangs, it is the one whose state says so, and fails.
 
     CLI Example:
 
@@ -111,7 +113,8 @@ def corosync_files(cmha):
 
 
 def _corosync_files(cmha):
-    return "cmha.waiting" if for_orchestration(cmha) else "cmha.corosync"
+    waits = for_orchestration(cmha) or __salt__["cmha_takeover.refusal"](cmha)
+    return "cmha.waiting" if waits else "cmha.corosync"
 
 
 def for_orchestration(cmha, text=None, key=None):

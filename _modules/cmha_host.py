@@ -60,7 +60,8 @@ def fitness(saltenv=None, pillarenv=None):
     that aren't there yet, see ``daemons.to_come``), ``agent`` and ``has_agent``, ``service`` and
     ``has_service``, ``started`` (the nodes where its cluster has started that), ``outside`` (whether it
     runs here though no cluster does), ``cluster`` (see ``corosync.cluster``), ``conf`` (whose
-    corosync.conf this is: ``none``, ``cmha``, ``this pair``, ``packaged`` or ``another``), ``running``,
+    corosync.conf this is: ``none``, ``cmha``, ``this pair``, ``packaged`` or ``another``), ``takeover``
+    (see ``cmha_takeover.changes``), ``running``,
     ``members`` (addresses that have joined), ``ports`` (see ``corosync_ports.reaches``; of a link beyond
     the first, with its number), ``firewall_open`` and ``firewall`` (whether cmha's rules are there, and
     the backend), ``corosync_lacks`` (see ``cmha_corosync.missing_features``),
@@ -122,6 +123,7 @@ def fitness(saltenv=None, pillarenv=None):
         "outside": not __salt__["crm.running"]() and _said_by_agent(cmha) == "running",
         "cluster": __salt__["cmha_corosync.cluster"](cmha["nodes"]),
         "conf": __salt__["cmha_conf.whose"](cmha["nodes"]),
+        "takeover": __salt__["cmha_takeover.changes"](cmha, pillar),
         "running": running,
         "members": [each["address"] for each in members if each["status"] == "joined"],
         "ports": heard,

@@ -47,7 +47,7 @@ def lines(data):
     first = [(line, "bad") for line in [*data.get("errors", []), data.get("error")] if line]
     first += [(f"warning: {line}", "poor") for line in data.get("warnings", [])]
     found = first + _REPORTS[data["report"]](data)
-    is_of_host = any(_OF_A_HOST.search(line) for line, _ in found)
+    is_of_host = "yaml" not in data and any(_OF_A_HOST.search(line) for line, _ in found)
     return found + ([(_WHERE, None)] if is_of_host else [])
 
 
@@ -272,6 +272,10 @@ def _only_errors(data):
     return []
 
 
+def _adopt(data):
+    return [(line, None) for line in data.get("yaml", "").splitlines()]
+
+
 def _forget(data):
     return [(f"{data['site']} is forgotten", None)] if data.get("site") else []
 
@@ -287,5 +291,6 @@ _REPORTS = {
     "leave": _stepwise,
     "clean": _stepwise,
     "forget": _forget,
+    "adopt": _adopt,
     **dict.fromkeys(("sites", "export", "keygen"), _only_errors),
 }

@@ -16,6 +16,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.actions import adopt as cmha_adopt
 from _cmha.actions import clean as cmha_clean
 from _cmha.actions import dispatch, orchestration_plan, reports
 from _cmha.actions import failover as cmha_failover
@@ -42,6 +43,7 @@ _LOOKS = {
     "sites": 1,
     "preflight": 1,
     "export": 1,
+    "adopt": 1,
     "status": cmha_status.EXIT_CODES["unknown"],
     "plan": 1,
 }
@@ -276,6 +278,39 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None):
             why = answer or "its cluster runs on no host"
             errors.append(f"site {where}, pair {pair['pair']}: {why}")
     return {**exported, **({"errors": errors, "retcode": 1} if errors else {})}
+
+
+@_typed
+def adopt(  # noqa: PLR0917
+    node, site="main", pair=None, peer=None, resource=None, saltenv=None, pillarenv=None
+):
+    """
+    Print the pillar of a pair that somebody else has set up, as YAML that is ready to save. Secrets are left
+    out. Gives the hosts cmha's modules where they have none, and touches nothing else.
+
+    node
+        Minion id of one of the pair's hosts. It needs no pillar.
+    site, pair
+        Their names in the pillar; the pair's default is ``cms`` or ``mgmt``.
+    peer
+        Minion id of the other host; needed where it isn't like the name of its node.
+    resource
+        The primitive that runs the service; needed where neither its name nor its agent says so.
+    saltenv, pillarenv
+        See ``sites``.
+
+    Returns a mapping: ``pillar``; ``notes``, a list of lines on what is left out; ``yaml``, both as a file;
+    ``errors``, a list of lines; ``retcode`` 1 when there is an error.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt-run cmha.adopt cms1 site=east > /srv/pillar/sites/east.sls
+    """
+    name = cmha_typed.name
+    names = {"site": name(site), "pair": name(pair), "resource": name(resource)}
+    return cmha_adopt.report(_opts(saltenv, pillarenv), name(node), name(peer), names)
 
 
 # --- looking -------------------------------------------------------------------------------------

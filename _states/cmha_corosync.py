@@ -9,7 +9,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks import host_state as cmha_presence
+from _cmha.checks import takeover
 from _cmha.released import doors
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
@@ -22,7 +22,7 @@ def __virtual__():
 
 def no_other_cluster(name, nodes):
     """
-    Fail when this host belongs to a cluster that isn't this pair's. Changes nothing.
+    Fail when this host has a cluster, or a corosync.conf, that isn't this pair's. Changes nothing.
 
     name
         The cluster_name of the pair.
@@ -41,11 +41,12 @@ def no_other_cluster(name, nodes):
     try:
         with __salt__["cmha_bounded.unchanged"](__running__):
             found = __salt__["cmha_corosync.cluster"](nodes)
+            is_foreign = found["is"] == "another" or __salt__["cmha_conf.whose"](nodes) == "another"
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
-    if found["is"] != "another":
+    if not is_foreign:
         return {**ret, "comment": f"no cluster but {name} here"}
-    line = cmha_presence.of_another_cluster(__grains__["id"], found["seen"])
+    line = takeover.foreign(__grains__["id"], found).line
     return {**ret, "result": False, "comment": f"{line}. Pillar has {_described(nodes)}"}
 
 

@@ -4,11 +4,16 @@
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {% set keys = salt['cmha_highstate.for_orchestration'](cmha) %}
+{% set refusal = salt['cmha_takeover.refusal'](cmha) %}
 
 cmha corosync.conf waits for the orchestration:
   test.show_notification:
+{% if refusal %}
+    - text: {{ data("Corosync's files stay as they are: " ~ refusal) }}
+{% else %}
     - text: >-
         Corosync's files stay as they are on {{ cmha.node.name }}. Pillar has new values for
         {{ keys | join(', ') or 'nothing' }}, and both hosts of the pair have to be restarted with them.
         This does it, while {{ cmha.resource }} runs on: {{ cmha.orchestrate }}
+{% endif %}
 {% endif %}

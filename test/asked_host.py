@@ -206,6 +206,7 @@ def host(load_file, there, monkeypatch):
     beside("cmha_bounded")
     there.conf_text = beside("cmha_conf").text
     beside("cmha_seen")
+    beside("cmha_takeover")
     module = beside("cmha_host")
     there.beside = beside
     module.time = Clock()

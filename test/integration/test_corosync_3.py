@@ -54,8 +54,9 @@ def test_every_key_of_corosync_conf_is_known_and_no_other(pure, page):
     explained, elsewhere = text[begin - 10 :].split("Within the\n.B system\n", 1)
     ours = known(pure, "totem", "interface", "node", "logging")
     # of a node's votes, votequorum(5) tells; of to_stderr, to_logfile and to_syslog it tells in one
-    assert entries(explained) - OWN == ours - {"quorum_votes"}
-    assert "sched_rr" in entries(elsewhere)
+    assert entries(explained) - OWN == ours - {"quorum_votes", "cluster_uuid"}
+    system = elsewhere.partition(".B resources")[0]
+    assert entries(system) == known(pure, "system")
 
 
 def test_every_key_of_votequorum_is_known_and_no_other(pure, page):
@@ -146,6 +147,9 @@ DEVICE = {
     [
         ({}, [V4]),
         ({}, [V6]),
+        ({"interface": {0: {"ttl": 1}}}, [V4]),
+        ({"system": {"move_to_root_cgroup": False, "sched_rr": False, "priority": -5}}, [V4]),
+        ({"totem": {"cluster_uuid": "5a0b"}, "resources": {"watchdog_device": False}}, [V4]),
         (SECRET, [V4]),
         (SECRET, [V6]),
         (SECRET, [V4, OTHER]),

@@ -24,6 +24,7 @@ EXAMPLES = {
     "multicast address": ("239.255.7.7",),
     "host": ("192.0.2.9",),
     "command": ("/bin/true",),
+    "word": ("5a0b",),
     "tie breaker": ("lowest", 2),
     "tie breaker of a device": ("lowest", 2),
 }
@@ -60,7 +61,7 @@ def variants(keys):
     """Every key with every value that is tried: the section's path, the key, the value."""
     for section, table in keys.SECTIONS.items():
         for key, (majors, rule) in table.items():
-            if 3 not in majors:
+            if 3 not in majors or section in keys.READ_AT_START:  # these aren't compared
                 continue
             words = (
                 [word for word, those in rule.items() if 3 in those]

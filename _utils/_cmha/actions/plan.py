@@ -90,6 +90,9 @@ class _Plan(cmha_pair.Pair):
 
     def _changes(self, host, states):
         if not isinstance(states, dict):
+            # each state file refuses a wrong pillar by the same state, and Salt names only that conflict
+            if "'cmha pillar'" in str(states):
+                self.master.need([host], "cmha_host.plan")
             raise HostError.of(Finding("state-failed", ERROR, " ".join(map(str, states))).on(host))
         ran = sorted(states.items(), key=lambda each: each[1].get("__run_num__", 0))
         return [

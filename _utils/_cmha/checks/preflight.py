@@ -7,8 +7,7 @@ Pure functions. The facts are ``cmha_host.fitness``'s.
 import re
 from collections import namedtuple
 
-from _cmha.checks import host_state as cmha_presence
-from _cmha.checks import preflight_corosync, preflight_pillar, standby
+from _cmha.checks import preflight_corosync, preflight_pillar, standby, takeover
 from _cmha.checks import preflight_fencing as cmha_fence_checks
 from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
@@ -98,23 +97,15 @@ def _peer(pair, host):
 
 
 def _foreign(case):
-    facts = case.facts
-    found = [
-        cmha_presence.foreign_cluster(host, each["cluster"]["seen"])
-        for host, each in facts.items()
-        if each["cluster"]["is"] == "another"
+    return [
+        takeover.foreign(host, each["cluster"])
+        for host, each in case.facts.items()
+        if "another" in (each["cluster"]["is"], each["conf"])
     ]
-    return found + [
-        Finding(
-            "foreign-corosync-conf",
-            ERROR,
-            f"{host} has a corosync.conf of another cluster, which would be replaced",
-            "if it is old, remove /etc/corosync/corosync.conf",
-            host,
-        )
-        for host, each in facts.items()
-        if each["conf"] == "another" and each["cluster"]["is"] != "another"
-    ]
+
+
+def _accidents(case):
+    return takeover.find_accidents(case.facts)
 
 
 def _nodenames(case):
@@ -627,6 +618,7 @@ _CHECKS = (
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("foreign", _ALWAYS, _foreign),
+    _Check("takeover", _UNLESS_IGNORED, _accidents),
     _Check("nodename", _UNLESS_IGNORED, _nodenames),
     _Check("address", _UNLESS_IGNORED, _addresses),
     _Check("keys", _ALWAYS, _other_keys),

@@ -8,7 +8,7 @@ import datetime
 import operator
 from dataclasses import replace
 
-from _cmha.checks import host_findings, standby
+from _cmha.checks import host_findings, standby, takeover
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import server as server_checks
@@ -166,6 +166,7 @@ def judge(pair, facts, silent):
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += server_checks.find_unseen_death(pair, facts)
+    poor += takeover.find_extra_nodes(pair, cluster)
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
     findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {

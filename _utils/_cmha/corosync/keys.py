@@ -20,6 +20,7 @@ LOG = "file of a log"
 ON_OFF, YES_NO, ONE_ZERO = "on or off", "yes or no", "1 or 0"
 ADDRESS, MULTICAST, HOST, COMMAND = "address", "multicast address", "host", "command"
 TIE_BREAKER = "tie breaker"
+WORD, PRIORITY = "word", "max, min, or a nice value"
 TIE_BREAKER_OF_DEVICE = "tie breaker of a device"
 
 
@@ -58,6 +59,7 @@ SECTIONS = {
         "transport": (ALL, {**_words(ALL, "udpu udp"), "knet": ONLY_3}),
         "secauth": (ALL, ON_OFF),
         "keyfile": (ALL, FILE),
+        "cluster_uuid": (ONLY_3, WORD),  # pcs keeps it there, and Corosync only stores it
         "crypto_cipher": (
             SINCE_2,
             {**_words(SINCE_2, "none aes256 aes192 aes128"), "3des": ONLY_2},
@@ -156,7 +158,18 @@ SECTIONS = {
         **_LOGGER,
     },
     "logging:logger_subsys": _LOGGER,
+    "system": {
+        "move_to_root_cgroup": (ONLY_3, _words(ONLY_3, "yes no auto")),
+        **_keys(ONLY_3, YES_NO, "sched_rr allow_knet_handle_fallback"),
+        "priority": (ONLY_3, PRIORITY),
+        "qb_ipc_type": (ONLY_3, _words(ONLY_3, "native shm socket")),
+        "state_dir": (ONLY_3, FILE),
+    },
+    "resources": {"watchdog_device": (SINCE_2, _words(SINCE_2, "off /dev/watchdog"))},
 }
+
+# What Corosync reads when it starts, and hosts may disagree about: cmha restarts nothing for it
+READ_AT_START = ("system", "resources")
 
 # The least and the most that corosync-qdevice takes, milliseconds; it doesn't start with what is beyond.
 # Source: qdevice-config.h and qnet-config.h of corosync-qdevice, and of Corosync 2.4.

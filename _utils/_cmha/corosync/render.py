@@ -4,6 +4,8 @@ corosync.conf as cmha writes it, for the version of Corosync that a host has.
 Pure functions. Source: ``corosync.conf(5)`` of 1.x, 2.x and 3.x.
 """
 
+from _cmha.corosync.keys import READ_AT_START
+
 _MARGIN = "    "
 _DAEMONS = ("# Pacemaker runs as daemons of its own", None)
 
@@ -42,6 +44,7 @@ def _of_2(cmha):
         ("nodelist", nodes),
         ("quorum", _nested(corosync["quorum"])),
         _logging(corosync["logging"]),
+        *((name, _pairs(corosync[name])) for name in READ_AT_START if corosync.get(name)),
     ]
 
 

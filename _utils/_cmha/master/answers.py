@@ -151,7 +151,8 @@ SHAPES = {
         "has_service": bool,
         "started": Lately(_NAMES),
         "outside": Lately(bool),
-        "cluster": {"is": str, "runs": str, "seen": str},
+        "cluster": {"is": str, "runs": str, "seen": str, "extra": Lately(_NAMES)},
+        "takeover": Lately(EachOf(_LINES)),
         "conf": str,
         "running": bool,
         "members": _NAMES,
@@ -230,6 +231,13 @@ SHAPES = {
         "downgrades": Lately(_NAMES),
         "invalid": Lately(OPTIONAL_TEXT),
     },
+    "cmha_takeover.survey": {
+        **dict.fromkeys(("conf", "members"), EachOf(str)),
+        **dict.fromkeys(("cib", "nodename"), str),
+        **dict.fromkeys(("addresses", "at_boot"), _NAMES),
+        "resolves": EachOf(_NAMES),
+        "corosync": (Text(r"[0-9]{1,5}\.\S{1,100}"), None),
+    },
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_causes.why_fenced": OPTIONAL_TEXT,
     "cmha_causes.causes": {"booted": TIME, "logs": EachOf(_LINES), "service": str},
@@ -261,7 +269,7 @@ SHAPES["cmha_look.everything"] = {
 }
 
 # What is data to the last character, for pillar and not for a terminal. Salt's outputters quote it.
-CONFIGURATION = ("crm.export",)
+CONFIGURATION = ("crm.export", "cmha_takeover.survey")
 
 
 def problem(function, answer):

@@ -201,6 +201,8 @@ def _sections(corosync):
     yield "logging", (), logging
     for name, settings in logging.get("logger_subsys", {}).items():
         yield "logging:logger_subsys", (name,), settings
+    for section in corosync_keys.READ_AT_START:
+        yield section, (), corosync.get(section, {})
 
 
 def _refuse_unknown_of_nodes(pair, major, said):
@@ -268,7 +270,8 @@ def _check_interfaces(corosync, major, version, said):
     for number, settings in corosync.get("interface", {}).items():
         for key in settings:
             keys = ("interface", number, key)
-            if key in _MULTICAST_ONLY and transport != "udp":
+            # crmsh writes ttl: 1 whatever the transport, and Corosync takes that one value
+            if key in _MULTICAST_ONLY and transport != "udp" and (key, settings[key]) != ("ttl", 1):
                 raise said.wrong(keys, f"needs transport udp, this is {transport}")
             if key == "bindnetaddr" and major > 2:
                 raise said.wrong(

@@ -41,6 +41,7 @@ IGNORABLE_CHECKS = (
     "other sites",
     "clock",
     "fence devices",
+    "takeover",
 )
 
 
@@ -283,6 +284,11 @@ def _agent_port(value, path):
     return value if value is False else _PORT(value, path)
 
 
+def _yes_no_or_auto(value, path):
+    word = {True: "yes", False: "no"}[value] if isinstance(value, bool) else value
+    return pillar_values.one_of("yes", "no", "auto")(word, path)
+
+
 def _link(value, path):
     # JSON has no other keys than text
     plain = int(value) if isinstance(value, str) and re.fullmatch(r"[0-9]", value) else value
@@ -300,6 +306,8 @@ _KINDS = {
     corosync_keys.ONE_ZERO: _ONE_ZERO,
     corosync_keys.ADDRESS: pillar_values.network,
     corosync_keys.MULTICAST: pillar_values.multicast,
+    corosync_keys.WORD: pillar_values.word,
+    corosync_keys.PRIORITY: pillar_values.spelt(("max", "min", *map(str, range(-20, 20)))),
     corosync_keys.HOST: pillar_values.host,
     corosync_keys.COMMAND: pillar_values.command,
     corosync_keys.TIE_BREAKER: pillar_values.tie_breaker,
@@ -341,6 +349,11 @@ _COROSYNC = {
             _section_of_corosync("logging:logger_subsys"),
         ),
     },
+    "system": {
+        **_section_of_corosync("system"),
+        "move_to_root_cgroup": _yes_no_or_auto,
+    },
+    "resources": _section_of_corosync("resources"),
     "authkey": pillar_values.authkey,
 }
 

@@ -71,3 +71,10 @@ def test_a_plan_says_what_it_can_of_the_host_that_answers(plan, pair):
         None,
     )
     assert planned["cluster"] == {"changes": {}, "effects": [], "of": "h2", "disruptive": False}
+
+
+def test_a_mistake_that_only_a_host_finds_is_its_one_line(plan, pair):
+    conflict = "Detected conflicting IDs. The conflicting ID is 'cmha pillar' and is found in SLS"
+    pair.answers["state.apply"] = lambda *_, **__: [conflict]
+    pair.answers["cmha_host.plan"] = lambda host: fails("h1: pillar cmha:x: is wrong")()
+    assert plan()["error"] == "h1: pillar cmha:x: is wrong"

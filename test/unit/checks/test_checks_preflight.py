@@ -100,6 +100,12 @@ FAULTS = [
         "remove it first",
     ),
     (
+        "takeover",
+        {"takeover": {"silent": ["corosync:totem:token 9000 -> none"]}},
+        "cmha hasn't taken over cms2 yet, and would change what pillar doesn't mention",
+        "salt-run cmha.adopt cms2",
+    ),
+    (
         "nodename",
         {"nodename": "beta"},
         "cms2 calls itself beta (uname -n), pillar calls it cms2;",

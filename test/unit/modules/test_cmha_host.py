@@ -137,6 +137,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "has_service": True,
         "cluster": {"is": "none", "runs": "none", "seen": ""},
         "conf": "cmha",
+        "takeover": {},
         "running": False,
         "members": ["192.0.2.11"],
         "ports": {"5404": "heard", "5405": "heard"},

@@ -24,6 +24,7 @@ def states(load_file):
             grains={"id": "cms1"},
             salt={
                 "cmha_corosync.cluster": cluster,
+                "cmha_conf.whose": lambda nodes: "none",
                 "cmha_corosync.remove_packaged_cluster": removes,
             },
         )

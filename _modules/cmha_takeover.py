@@ -1,0 +1,108 @@
+"""
+A pair that somebody else has set up: what it is, and what pillar would change in it by accident.
+"""
+
+from __future__ import annotations
+
+import os
+from typing import Any
+
+import salt.utils.network
+
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.checks import takeover
+from _cmha.corosync import conf, nodelist, render
+from _cmha.pillar import platform
+from _cmha.util import findings, masking
+
+# Salt's loader sets them
+__salt__: dict[str, Any]
+__grains__: dict[str, Any]
+__pillar__: dict[str, Any]
+
+
+def __virtual__() -> bool:
+    return True
+
+
+def changes(cmha: dict[str, Any], pillar: dict[str, Any]) -> dict[str, list[str]]:
+    """
+    What pillar would change by accident, while corosync.conf is this pair's and cmha hasn't written it.
+
+    cmha
+        What the map gives this host, see ``cmha.mapping``.
+    pillar
+        The value of the pillar key ``cmha``.
+
+    Returns lists of texts: ``silent``, the settings that pillar doesn't mention; ``identity``, where it
+    describes the cluster or its nodes differently.
+
+    CLI Example: none; the pillar would be in the job's arguments.
+    """
+    text = __salt__["cmha_corosync.conf"]()
+    if nodelist.whose(text, cmha["nodes"], nodelist.resolve) != "this pair":
+        return {}
+    confs = conf.keys(text), conf.keys(render.text(cmha))
+    found = takeover.find_changes(cmha, pillar, confs, __salt__["crm.query"](), nodelist.resolve)
+    return {kind: list(map(str, each)) for kind, each in found.items()}
+
+
+def refusal(cmha: dict[str, Any]) -> str | None:
+    """
+    Why a highstate leaves corosync.conf and the CIB alone, see ``changes``: a line, or ``None``.
+
+    cmha
+        What the map gives this host, see ``cmha.mapping``.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_takeover.refusal "$(cat mapping.json)"
+    """
+    if takeover.CHECK in cmha["preflight"]["ignore"]:
+        return None
+    with __salt__["cmha_bounded.rendering"]():
+        found = changes(cmha, __pillar__.get("cmha"))
+    return findings.join(takeover.to_findings(found, [__grains__["id"]])) or None
+
+
+def survey() -> dict[str, Any]:
+    """
+    What ``salt-run cmha.adopt`` has to know about this host. Needs no pillar, and touches nothing.
+
+    Returns a mapping, secrets masked: ``conf`` (the keys of corosync.conf), ``resolves`` (the addresses of
+    each host that it names), ``corosync`` (its version, or ``None``), ``members`` (the address by node id),
+    ``cib``, ``nodename``, ``addresses`` (this host's), and ``at_boot`` (which of corosync, pacemaker and sbd
+    start at boot).
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_takeover.survey
+    """
+    text = __salt__["cmha_corosync.conf"]()
+    keys = conf.keys(text)
+    interfaces = salt.utils.network.interfaces()
+    members = __salt__["cmha_corosync.members"]()
+    return {
+        "conf": {key: masking.MASK if key == "totem.key" else keys[key] for key in keys},
+        "resolves": {host: nodelist.resolve(host) for host in nodelist.hosts(text)},
+        "corosync": __salt__["cmha_corosync.version"](),
+        "members": {str(nodeid): each["address"] for nodeid, each in members.items()},
+        "cib": __salt__["crm.query"](),
+        "nodename": os.uname().nodename,
+        "addresses": [
+            *salt.utils.network.ip_addrs(interface_data=interfaces),
+            *salt.utils.network.ip_addrs6(interface_data=interfaces),
+        ],
+        "at_boot": [
+            daemon
+            for daemon in ("corosync", "pacemaker", "sbd")
+            if __salt__["cmha_services.at_boot"](platform.service(daemon, __grains__.get("init")))
+        ],
+    }

@@ -1,0 +1,127 @@
+"""``salt-run cmha.adopt``: the pillar of a pair that somebody else has set up. It only looks."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import yaml
+
+from _cmha.actions import reports
+from _cmha.checks import adoption, takeover
+from _cmha.corosync import conf, nodelist
+from _cmha.master import fileserver
+from _cmha.master.client import HostError, Master
+from _cmha.util import printable, salt_internals
+from _cmha.util.findings import ERROR, Finding
+
+Opts = dict[str, Any]
+
+_SURVEY = "cmha_takeover.survey"
+_WIDTH = 110
+
+
+def report(
+    opts: Opts, host: str, peer: str | None, names: Mapping[str, str | None]
+) -> reports.Report:
+    """What the runner's ``adopt`` returns. ``names``: see ``adoption.adopt``."""
+    try:
+        saltenv, defaults = _find_formula(opts)
+        found = _adopt(Master({**opts, "saltenv": saltenv}), host, peer, defaults, names)
+    except HostError as error:
+        return reports.of_checks("adopt", error.findings)
+    except adoption.NotAdoptable as error:
+        return reports.of_checks("adopt", [error.finding])
+    notes = [printable.line(note, 2000) for note in found.notes]
+    done = reports.of_checks("adopt", [], notes=notes, yaml=_to_yaml(found.pillar, notes))
+    return {**done, "pillar": found.pillar}
+
+
+def _find_formula(opts: Opts) -> tuple[str, dict[str, Any]]:
+    """Its environment, and its defaults."""
+    said = opts.get("saltenv")
+    for candidates in [[said]] if said else [["base"], fileserver.environments(opts)]:
+        found = [(each, fileserver.defaults(opts, each)[0]) for each in candidates]
+        found = [each for each in found if each[1]]
+        if len(found) == 1:
+            return found[0]
+    raise HostError.of(
+        Finding("bad-argument", ERROR, "name the environment that has the formula: saltenv=NAME")
+    )
+
+
+def _adopt(
+    master: Master,
+    host: str,
+    peer: str | None,
+    defaults: dict[str, Any],
+    names: Mapping[str, str | None],
+) -> adoption.Adoption:
+    minions = salt_internals.accepted_minions(master.opts)
+    host = _complete(host, minions)
+    survey = master.need([host], _SURVEY)[host]
+    members, others = adoption.find_members(host, survey)
+    candidates = [_complete(peer, minions)] if peer else _named_like(members[1].name, minions)
+    notes = list(_find_peer(master, members[1], candidates, survey))
+    if others:
+        notes.append(f"Before you orchestrate: {takeover.extra_nodes(others).line}")
+    found = adoption.adopt(survey, members, defaults, names)
+    return adoption.Adoption(found.pillar, notes + found.notes)
+
+
+def _named_like(name: str, minions: set[str]) -> list[str]:
+    return sorted(each for each in minions if nodelist.is_same_host(each, name))
+
+
+def _complete(name: str, minions: set[str]) -> str:
+    """``cms1`` is enough for ``cms1.example.com`` if it is unique."""
+    found = _named_like(name, minions)
+    return found[0] if len(found) == 1 else name
+
+
+def _find_peer(
+    master: Master, peer: adoption.Member, candidates: list[str], survey: adoption.Survey
+) -> Iterator[str]:
+    """Sets the peer's minion id to the candidate that has its address. Yields notes."""
+    for minion in candidates:
+        try:
+            answer = master.need([minion], _SURVEY)[minion]
+        except HostError as error:
+            if error.code == "interrupted":
+                raise
+            yield f"Not asked: {error}"
+            continue
+        if peer.addresses[0] in answer["addresses"]:
+            peer.minion = minion
+            differs = conf.difference(survey["conf"], answer["conf"])
+            if differs:
+                yield f"The corosync.conf of {minion} differs, and is replaced too: {', '.join(differs)}."
+            return
+    yield (
+        f"No minion was found that has {peer.addresses[0]}, so the node's name {peer.name} stands for its "
+        "minion id. If that is wrong, run this again with peer=MINION."
+    )
+
+
+def _to_yaml(pillar: dict[str, Any], notes: list[str]) -> str:
+    """Without Jinja, so that a value with braces stays text."""
+    comments = [
+        line
+        for note in notes
+        for line in textwrap.wrap(
+            note,
+            _WIDTH,
+            initial_indent="# - ",
+            subsequent_indent="#   ",
+            break_long_words=False,
+            break_on_hyphens=False,
+        )
+    ]
+    head = [
+        "#!yaml",
+        "# Written by salt-run cmha.adopt. Check it with salt-run cmha.plan.",
+        *comments,
+    ]
+    data: str = yaml.safe_dump(pillar, sort_keys=False, default_flow_style=False, width=_WIDTH)
+    return "\n".join([*head, data])

@@ -1,0 +1,335 @@
+"""From what a host reports of its cluster (``cmha_takeover.survey``) to the pillar that keeps it as it is."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from _cmha.checks import takeover
+from _cmha.cib import configuration, declaration, document
+from _cmha.corosync import conf, meaning, nodelist, render
+from _cmha.pacemaker import fence_agents, values
+from _cmha.pillar import corosync_settings, site
+from _cmha.util import masking
+from _cmha.util.errors import SiteError
+from _cmha.util.findings import ERROR, Finding
+from _cmha.util.ip_addresses import is_address
+from _cmha.util.mappings import mapping
+
+Survey = Mapping[str, Any]
+Data = dict[str, Any]
+
+_PAIR_OF_ROLE = {"server": "cms", "agent": "mgmt"}
+# What an administrator sets for a while; in pillar each highstate would put it back
+_TEMPORARY_META = ("target-role", "is-managed", "maintenance")
+_RESOURCES = ("primitives", "groups", "clones", "bundles")
+
+
+class NotAdoptable(Exception):
+    """The host is in no pair that pillar could describe."""
+
+    def __init__(self, text: str, advice: str) -> None:
+        super().__init__(text)
+        self.finding = Finding("not-adoptable", ERROR, text, advice)
+
+
+@dataclass
+class Member:
+    """A node of the cluster. ``minion`` is ``None`` until somebody has found its minion id."""
+
+    name: str
+    nodeid: int
+    addresses: list[str]
+    votes: int = 1
+    minion: str | None = None
+
+
+@dataclass
+class Adoption:
+    """A site's pillar with one pair, and what its reader has to know."""
+
+    pillar: Data
+    notes: list[str] = field(default_factory=list)
+
+
+def find_members(host: str, survey: Survey) -> tuple[list[Member], list[str]]:
+    """The pair's two nodes, the host's own first; and the names of other nodes of its CIB."""
+    if not survey["corosync"] or not survey["conf"]:
+        raise NotAdoptable(
+            f"{host} has no Corosync, or no corosync.conf", "name a host of the pair"
+        )
+    names = {nodeid: name for name, nodeid in document.nodes(survey["cib"]).items()}
+    listed = nodelist.entries(survey["conf"]) or [
+        nodelist.Entry({0: address}, None, nodeid, "1")
+        for nodeid, address in survey["members"].items()
+    ]
+    found = [_member(host, survey, entry, names) for entry in listed]
+    joined = [each for each in found if str(each.nodeid) in survey["members"]]
+    members = joined if len(joined) == 2 else found
+    own = [each for each in members if each.addresses[0] in survey["addresses"]]
+    if len(members) != 2 or len(own) != 1:
+        listing = ", ".join(f"{each.name} ({each.addresses[0]})" for each in members) or "none"
+        raise NotAdoptable(
+            f"{host} isn't one of two nodes; the nodes of its Corosync are: {listing}",
+            "name a host of a pair whose cluster runs",
+        )
+    own[0].minion = host
+    others = {*names.values(), *(each.name for each in found)} - {each.name for each in members}
+    return [*own, *(each for each in members if each is not own[0])], sorted(others)
+
+
+def _member(host: str, survey: Survey, entry: nodelist.Entry, names: Mapping[str, str]) -> Member:
+    in_use = survey["members"].get(entry.nodeid)
+    addresses = []
+    for number, said in entry.hosts.items():
+        known = [in_use] if in_use and number == 0 else survey["resolves"].get(said, [])
+        if not known:
+            raise NotAdoptable(
+                f"{host} finds no address for {said}, which its corosync.conf names",
+                "see DNS or /etc/hosts",
+            )
+        addresses.append(known[0])
+    by_address = {address: nodeid for nodeid, address in survey["members"].items()}
+    nodeid = entry.nodeid or (addresses and by_address.get(addresses[0]))
+    if not addresses or not nodeid or not nodeid.isdecimal():
+        raise NotAdoptable(
+            f"a node in the corosync.conf of {host} has no address or no nodeid",
+            "start the cluster on both hosts, and run this again",
+        )
+    name = entry.name or names.get(nodeid) or _name_without_id(survey, entry, addresses, names)
+    return Member(name, int(nodeid), addresses, int(entry.votes) if entry.votes.isdecimal() else 1)
+
+
+def _name_without_id(
+    survey: Survey, entry: nodelist.Entry, addresses: Sequence[str], names: Mapping[str, str]
+) -> str:
+    """With Corosync 1.x, the CIB knows its nodes by name alone."""
+    first = next(iter(entry.hosts.values()))
+    if not is_address(first):
+        return first
+    if addresses[0] in survey["addresses"]:
+        return str(survey["nodename"])
+    others = set(names.values()) - {survey["nodename"]}
+    return others.pop() if len(others) == 1 else first
+
+
+def adopt(
+    survey: Survey, members: Sequence[Member], defaults: Data, names: Mapping[str, str | None]
+) -> Adoption:
+    """
+    The pillar of a pair. ``names`` has ``site``, and may have ``pair`` and ``resource``. Raises
+    ``NotAdoptable``.
+    """
+    major = min(int(survey["corosync"].partition(".")[0]), 3)
+    notes: list[str] = []
+    pacemaker = _pacemaker(survey["cib"], defaults, major, notes)
+    role, resource = _find_service(survey["cib"], defaults, names.get("resource"))
+    name = names.get("pair") or _PAIR_OF_ROLE[role]
+    pair = {
+        "role": role,
+        "cluster_name": survey["conf"].get("totem.cluster_name", name),
+        "nodes": {
+            each.minion or each.name: _node(each)
+            for each in sorted(members, key=lambda each: each.nodeid)
+        },
+        **({} if resource == defaults["roles"][role]["resource"] else {"resource": resource}),
+        "corosync": _corosync(survey["conf"], defaults, major, notes),
+        "pacemaker": pacemaker,
+    }
+    pillar = {"site": names["site"], "pairs": {name: pair}}
+
+    def find_changes() -> dict[str, list[takeover.Change]]:
+        fitted = _fit(pillar, defaults, survey["corosync"], notes)
+        text = render.text({**fitted, "site": names["site"], "node": fitted["nodes"][0]})
+        confs = survey["conf"], conf.keys(text)
+        return takeover.find_changes(
+            fitted, pillar, confs, survey["cib"], lambda host: survey["resolves"].get(host, [])
+        )
+
+    # what the cluster has without saying so, as a timeout of op_defaults
+    for change in find_changes()[takeover.SILENT]:
+        if change.path[0] == "pacemaker":
+            _put(pair, change.path, change.old)
+    left = [str(each) for kind in find_changes().values() for each in kind]
+    if left:
+        notes.append(
+            f"With this pillar cmha changes {', '.join(left)}. If you accept that, add "
+            f"preflight: {{ignore: [{takeover.CHECK}]}}."
+        )
+    notes += _on_daemons(survey["at_boot"])
+    pillar["pairs"] = {name: {key: each for key, each in pair.items() if each != {}}}
+    return Adoption({"cmha": pillar}, notes)
+
+
+def _node(member: Member) -> Data:
+    several = len(member.addresses) > 1
+    return {
+        "nodeid": member.nodeid,
+        **({"addresses": member.addresses} if several else {"address": member.addresses[0]}),
+        **({"name": member.name} if member.minion not in (None, member.name) else {}),
+        **({"quorum_votes": member.votes} if member.votes != 1 else {}),
+    }
+
+
+def _on_daemons(at_boot: Sequence[str]) -> Iterator[str]:
+    if {"corosync", "pacemaker"} & set(at_boot):
+        yield (
+            "The cluster starts at boot, and cmha turns that off. To keep it, add start_on_boot: always; "
+            "see docs/operations.md, Start at boot."
+        )
+    if "sbd" in at_boot:
+        yield "SBD's settings aren't in this pillar, and stay as they are; see docs/fencing.md."
+
+
+# --- corosync.conf ---
+
+
+def _corosync(held: meaning.Keys, defaults: Data, major: int, notes: list[str]) -> Data:
+    cmhas = {
+        f"{section}.{key}": str(value)
+        for section, settings in defaults["corosync"].items()
+        for key, value in settings.items()
+        if major > 1 or section != "quorum"
+    }
+    found: Data = {}
+    for key in {**held, **cmhas}:
+        value = meaning.value(held, key, major)
+        is_implied = key == "totem.secauth" and key not in held and major > 2
+        if value in (None, cmhas.get(key)) or is_implied or _is_elsewhere(held, key, major):
+            continue
+        path: list[Any] = key.replace("totem.interface.", "interface.").split(".")
+        if path[0] == "interface" and path[1].isdecimal():
+            path[1] = int(path[1])
+        _put(found, path, int(value) if value and re.fullmatch(r"0|[1-9]\d{0,9}", value) else value)
+    if "totem.key" in held:
+        notes.append(
+            "Corosync's key is in corosync.conf (totem.key), and is left out. Add it as corosync:authkey; "
+            "see docs/corosync.md, Encryption."
+        )
+    elif meaning.encryption(held, major)[1] != "none":
+        path_of_key = held.get("totem.keyfile", "/etc/corosync/authkey")
+        notes.append(
+            "Corosync's key is left out, and both hosts keep theirs. So that a reinstalled host gets it, "
+            f"add the output of base64 -w0 {path_of_key} as corosync:authkey."
+        )
+    return found
+
+
+def _is_elsewhere(held: meaning.Keys, key: str, major: int) -> bool:
+    """Whether pillar has another place for a key, or needs none."""
+    if key in ("totem.cluster_name", "totem.key") or key.endswith(".subsys"):
+        return True
+    return key in held and key != "logging.logfile" and not meaning.has_effect(held, key, major)
+
+
+# --- the CIB ---
+
+
+def _find_service(cib: str, defaults: Data, said: str | None) -> tuple[str, str]:
+    """The pair's role, and the primitive that runs its service."""
+    agents = {
+        name: configuration.agent(cib, name) or ""
+        for name in configuration.model(cib, ["primitives"])["primitives"]
+    }
+    candidates = {name: agent for name, agent in agents.items() if said in (None, name)}
+    for role, settings in defaults["roles"].items():
+        runs = re.compile(rf"ocf:cm:{role}|.*:{re.escape(settings['service'])}(\.service)?")
+        for name, agent in candidates.items():
+            if runs.fullmatch(agent) or name == settings["resource"]:
+                return role, name
+    if said and candidates:
+        return "agent" if re.search("agent|mgmt", f"{said} {agents[said]}") else "server", said
+    raise NotAdoptable(
+        f"the cluster has no primitive {said or 'that runs a service of Cloudera Manager'} (it has "
+        f"{', '.join(agents) or 'none'})",
+        "name the one that runs it: resource=NAME",
+    )
+
+
+def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
+    # export would leave out a whole resource for a mask; it masks these again, by their names
+    found: Data = configuration.export(cib.replace(f'"{masking.MASK}"', '"secret"'))
+    notes += [
+        f"Pillar can't say this, and it stays in the CIB: {each}"
+        for each in found.pop("left_out", ())
+    ]
+    for section in _RESOURCES:
+        for resource in found.get(section, {}).values():
+            for name in _TEMPORARY_META:
+                mapping(resource.get("meta")).pop(name, None)
+            if resource.get("meta") == {}:
+                del resource["meta"]
+    notes += [
+        f"The secret {':'.join(path)} is left out, and stays in the CIB. To manage it, add it there; see "
+        "docs/fencing.md."
+        for path in _drop_secrets(found, ("pacemaker",))
+    ]
+    # cmha's defaults aren't Pacemaker's
+    effective = configuration.model(cib, ["properties"])["properties"]
+    properties = found.setdefault("properties", {})
+    properties.pop("cluster-name", None)
+    if values.said_property(effective, "stonith-enabled")[1] is None:
+        agents = (each.get("agent") for each in found.get("primitives", {}).values())
+        properties["stonith-enabled"] = any(map(fence_agents.is_one, agents))
+    if major > 1:
+        properties.setdefault("no-quorum-policy", values.quorum_policy(effective))
+    for name in defaults["pacemaker"]["alerts"]:
+        found.get("alerts", {}).pop(name, None)
+    return {key: each for key, each in found.items() if each}
+
+
+def _drop_secrets(place: Any, path: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
+    if isinstance(place, list):
+        for each in place:
+            yield from _drop_secrets(each, path)
+    for key, each in list(mapping(place).items()):
+        if each == masking.MASK:
+            del place[key]
+            yield (*path, str(key))
+        else:
+            yield from _drop_secrets(each, (*path, str(key)))
+
+
+# --- what cmha takes ---
+
+
+def _fit(pillar: Data, defaults: Data, version: str, notes: list[str]) -> Data:
+    """The pair as a host would read it. What cmha refuses is taken out of the pillar, with a note."""
+    ((name, pair),) = pillar["pairs"].items()
+    major = min(int(version.partition(".")[0]), 3)
+    while True:
+        try:
+            (model,) = site.site(pillar, defaults, declaration.check_whole)["pairs"]
+            fitted: Data = corosync_settings.for_version(model, major, version)
+            return fitted
+        except SiteError as error:
+            path = error.path.removeprefix(f"cmha:pairs:{name}:").split(":")
+            if path[0] not in ("corosync", "pacemaker") or not _remove(pair, path):
+                raise NotAdoptable(
+                    f"cmha would refuse the pair's own settings ({error})",
+                    "change that in the cluster first, or write the pillar by hand",
+                ) from None
+            notes.append(f"Left out, since cmha would refuse it: {error}")
+
+
+def _put(place: Data, path: Sequence[Any], value: object) -> None:
+    for key in path[:-1]:
+        if not isinstance(place.get(key), dict):
+            place[key] = {}
+        place = place[key]
+    place[path[-1]] = value
+
+
+def _remove(place: Any, path: Sequence[str]) -> bool:
+    """Removes what is at a path, and the mappings that this leaves empty. Returns whether it was there."""
+    key = next((each for each in mapping(place) if str(each) == path[0]), None)
+    if key is None:
+        return False
+    is_last = len(path) == 1 or not isinstance(place[key], dict)
+    if not is_last and not _remove(place[key], path[1:]):
+        return False
+    if is_last or not place[key]:
+        del place[key]
+    return True

@@ -1,0 +1,296 @@
+"""
+What pillar would change by accident in a pair that somebody else has set up.
+
+Nothing that protects such a pair changes because pillar is silent, and nothing that says who is who in it
+changes at all. That ends when cmha has written its corosync.conf.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from _cmha.checks import host_state
+from _cmha.cib import configuration, document
+from _cmha.corosync import meaning, nodelist
+from _cmha.corosync.meaning import Keys
+from _cmha.pacemaker import values
+from _cmha.util import commands, masking
+from _cmha.util.findings import ERROR, WARNING, Finding, only_host
+from _cmha.util.mappings import mapping
+
+Pair = Mapping[str, Any]
+Layers = Sequence[Mapping[str, Any]]
+
+# The word by which pillar ignores all this (preflight:ignore)
+CHECK = "takeover"
+SILENT, IDENTITY = "silent", "identity"
+
+_TIMES = ("timeout", "interval")
+
+
+class Change(NamedTuple):
+    """A setting, by its keys below the pair in pillar, with the pair's value and the one it would get."""
+
+    path: tuple[str, ...]
+    old: object
+    new: object
+
+    def __str__(self) -> str:
+        path = ":".join(self.path)
+        # a parameter may be a secret; of Corosync only the key is one
+        is_secret = path == "corosync:totem:key" or (
+            self.path[0] != "corosync" and masking.has_secrets(self.path[-1])
+        )
+        old, new = (
+            "none" if each is None else masking.MASK if is_secret else each for each in self[1:]
+        )
+        return f"{path} {old} -> {new}"
+
+
+def find_changes(
+    pair: Pair, pillar: Any, confs: tuple[Keys, Keys], cib: str, resolver: nodelist.Resolver
+) -> dict[str, list[Change]]:
+    """
+    The changes by kind, ``SILENT`` and ``IDENTITY``.
+
+    ``pair`` is fitted to its Corosync (``corosync_settings.for_version``). ``confs`` has the keys of the
+    corosync.conf that is there, and of the one that cmha would write.
+    """
+    pillar = mapping(pillar)
+    layers = [
+        pillar,
+        mapping(mapping(pillar.get("roles")).get(pair["role"])),
+        mapping(mapping(pillar.get("pairs")).get(pair["pair"])),
+    ]
+    return {
+        SILENT: [*_of_corosync(pair, layers, *confs), *_of_cib(pair, layers, cib)],
+        IDENTITY: list(_of_identity(pair, confs[0], cib, resolver)),
+    }
+
+
+def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -> Iterator[Finding]:
+    """What people are told of ``find_changes``, as these hosts have found them."""
+    where = f"cmha hasn't taken over {' and '.join(hosts)} yet"
+    adopt = (
+        f"salt-run cmha.adopt {commands.argument(hosts[0])} prints the pair's own values as pillar"
+    )
+    if changes.get(SILENT):
+        yield Finding(
+            "setting-not-in-pillar",
+            ERROR,
+            f"{where}, and would change what pillar doesn't mention: {_listed(changes[SILENT])}",
+            f"set each in pillar to the value that you mean, or add {CHECK} to preflight:ignore. {adopt}",
+            only_host(hosts),
+        )
+    if changes.get(IDENTITY):
+        yield Finding(
+            "identity-mismatch",
+            ERROR,
+            f"{where}, and pillar describes the pair differently: {_listed(changes[IDENTITY])}",
+            f"correct pillar, or add {CHECK} to preflight:ignore if you mean the change. {adopt}",
+            only_host(hosts),
+        )
+
+
+def find_accidents(facts_by_host: Mapping[str, Any]) -> Iterator[Finding]:
+    """Preflight's check."""
+    for kind in (SILENT, IDENTITY):
+        hosts_by_changes: dict[tuple[str, ...], list[str]] = {}
+        for host, facts in facts_by_host.items():
+            if changes := facts.get("takeover", {}).get(kind):
+                hosts_by_changes.setdefault(tuple(changes), []).append(host)
+        for changes, hosts in hosts_by_changes.items():
+            yield from to_findings({kind: changes}, hosts)
+
+
+def foreign(host: str, cluster: Mapping[str, Any]) -> Finding:
+    """A host whose cluster (``cmha_corosync.cluster``), or else whose corosync.conf, isn't the pair's."""
+    if cluster.get("extra"):
+        return extra_nodes(cluster["extra"], host)
+    if cluster["is"] == "another":
+        found: Finding = host_state.foreign_cluster(host, cluster["seen"])
+        return found
+    return Finding(
+        "foreign-corosync-conf",
+        ERROR,
+        f"{host} has a corosync.conf of another cluster, which would be replaced",
+        "if it is old, remove /etc/corosync/corosync.conf",
+        host,
+    )
+
+
+def extra_nodes(names: Sequence[str], host: str | None = None) -> Finding:
+    """The pair's cluster has more nodes than the pair's two."""
+    remove = "; ".join(f"crm_node --force --remove {name}" for name in names)
+    return Finding(
+        "extra-node",
+        ERROR if host else WARNING,
+        f"the cluster{f' on {host}' if host else ''} also has the node{'s' * (len(names) > 1)} "
+        f"{' and '.join(names)}, and a pair has two",
+        "if that is left over, remove it from the nodelist of corosync.conf on both hosts, run "
+        f"corosync-cfgtool -R, then {remove}",
+        host,
+        subject=names[0],
+    )
+
+
+def find_extra_nodes(pair: Pair, cluster: Mapping[str, Any] | None) -> list[Finding]:
+    """Status's check."""
+    if not cluster:
+        return []
+    ours = {node["name"] for node in pair["nodes"]}
+    names = sorted(
+        {name for name, each in cluster["nodes"].items() if not each.get("remote")} - ours
+    )
+    return [extra_nodes(names)] if names and ours <= cluster["nodes"].keys() else []
+
+
+def _listed(changes: Sequence[object]) -> str:
+    return ", ".join(map(str, changes))
+
+
+# --- corosync.conf ---
+
+
+def _of_corosync(pair: Pair, layers: Layers, held: Keys, wanted: Keys) -> Iterator[Change]:
+    major = pair["major"]
+    said = {path for layer in layers for path in _paths(layer.get("corosync"))}
+    has_key = "authkey" in said
+    is_open = meaning.encryption(held, major) == ("none", "none")
+    # a key, a link, a quorum device and the tie breaker each choose other settings too
+    decided: set[str] = set()
+    if is_open or has_key or "totem:secauth" in said or _asks_for_plain_transport(pair, said):
+        decided.update(meaning.ENCRYPTION)
+    if has_key:
+        decided.add("totem.key")
+    if wanted.get("totem.transport") == "knet":
+        decided.add("totem.transport")
+    if "quorum.device.model" in wanted or wanted.get("quorum.auto_tie_breaker") == "1":
+        decided.add("quorum.two_node")
+    if len(pair["nodes"][0]["addresses"]) > 1 and "totem.rrp_mode" not in held:
+        decided.add("totem.rrp_mode")
+    for key in sorted({*held, *wanted} - decided - {"totem.cluster_name"}):
+        path = key.replace("totem.interface.", "interface.").split(".")
+        old, new = (meaning.value(each, key, major) for each in (held, wanted))
+        if path[0] in ("logging", "nodelist") or ":".join(path) in said or old in (None, new):
+            continue
+        if not meaning.is_same(held, wanted, key, major):
+            yield Change(("corosync", *path), old, new)
+
+
+def _paths(settings: object) -> Iterator[str]:
+    """Those of the values in a section of pillar, as ``totem:token``."""
+    for key, value in mapping(settings).items():
+        if isinstance(value, dict):
+            yield from (f"{key}:{path}" for path in _paths(value))
+        elif value is not None:
+            yield str(key)
+
+
+def _asks_for_plain_transport(pair: Pair, said: set[str]) -> bool:
+    """Corosync 3 encrypts knet only."""
+    transport = pair["corosync"]["totem"]["transport"]
+    return bool(pair["major"] > 2 and "totem:transport" in said and transport != "knet")
+
+
+def _of_identity(pair: Pair, held: Keys, cib: str, resolver: nodelist.Resolver) -> Iterator[Change]:
+    name = held.get("totem.cluster_name", pair["cluster_name"])
+    if name != pair["cluster_name"] and pair["major"] > 1:
+        yield Change(("cluster_name",), name, pair["cluster_name"])
+    listed = nodelist.entries(held)
+    ids = document.nodes(cib) if pair["major"] > 1 else {}
+    for entry in listed:
+        first = next(iter(entry.hosts.values()), entry.name or "")
+        node = nodelist.node_of(first, pair["nodes"], resolver)
+        if node:
+            yield from _of_node(node, entry, ids.get(node["name"]), resolver)
+        else:
+            yield Change(("nodes", entry.name or first), "in corosync.conf", None)
+    for node in () if listed else pair["nodes"]:
+        yield from _of_node(
+            node, nodelist.Entry({}, None, None, "1"), ids.get(node["name"]), resolver
+        )
+
+
+def _of_node(
+    node: nodelist.Node, entry: nodelist.Entry, id_in_cib: str | None, resolver: nodelist.Resolver
+) -> Iterator[Change]:
+    path = ("nodes", node["id"])
+    if entry.name not in (None, node["name"]):
+        yield Change((*path, "name"), entry.name, node["name"])
+    nodeid = entry.nodeid or id_in_cib or ""
+    if nodeid.isdecimal() and int(nodeid) != node["nodeid"]:
+        yield Change((*path, "nodeid"), nodeid, node["nodeid"])
+    if entry.votes != "1" and "quorum_votes" not in node:
+        yield Change((*path, "quorum_votes"), entry.votes, 1)
+    for number, host in entry.hosts.items():
+        address = dict(enumerate(node["addresses"])).get(number)
+        known = resolver(host)
+        if address is None or (known and address not in known):
+            yield Change((*path, f"address of link {number}"), host, address)
+
+
+# --- the CIB ---
+
+
+def _of_cib(pair: Pair, layers: Layers, cib: str) -> Iterator[Change]:
+    """Of the defaults, those that would weaken what the cluster has. Fencing has a check of its own."""
+    there = configuration.model(cib, ["properties", "rsc_defaults", "op_defaults", "primitives"])
+    if not there["primitives"]:
+        return
+    declared = pair["pacemaker"]
+    found = list(_of_resource(pair, there, cib))
+    old, new = (values.quorum_policy(each["properties"]) for each in (there, declared))
+    if old not in (new, "ignore") and pair["major"] > 1:
+        found.append(Change(("pacemaker", "properties", "no-quorum-policy"), old, new))
+    old, new = (each["rsc_defaults"].get("resource-stickiness") for each in (there, declared))
+    if old and new and values.rank(str(old)) > values.rank(str(new)):
+        found.append(Change(("pacemaker", "rsc_defaults", "resource-stickiness"), old, new))
+    yield from (each for each in found if not any(_says(layer, each.path) for layer in layers))
+
+
+def _of_resource(pair: Pair, there: Mapping[str, Any], cib: str) -> Iterator[Change]:
+    name = pair["resource"]
+    held, declared = configuration.primitive(cib, name), pair["pacemaker"]["primitives"][name]
+    if not held:
+        return
+    path = ("pacemaker", "primitives", name)
+    if declared["agent"] not in (held["agent"], there["primitives"][name]["agent"]):
+        yield Change((*path, "agent"), held["agent"], declared["agent"])
+    inherited = {"timeout": there["op_defaults"].get("timeout")}
+    for action, wanted in declared.get("operations", {}).items():
+        new = _as_list(wanted)[0]
+        for old in _as_list(held.get("operations", {}).get(action, {})):
+            for key in _TIMES:
+                value = old.get(key, inherited.get(key))
+                if value and key in new and _is_weaker(key, value, new[key]):
+                    yield Change((*path, "operations", action, key), value, new[key])
+
+
+def _is_weaker(key: str, old: object, new: object) -> bool:
+    """A shorter timeout fails what would have worked; a longer interval finds a failure later."""
+    before, after = (values.duration(str(each)) for each in (old, new))
+    if isinstance(before, str) or isinstance(after, str):  # nobody can tell how long that is
+        return bool(before != after)
+    return bool(after < before if key == "timeout" else 0 < before < after)
+
+
+def _as_list(operations: Any) -> list[Any]:
+    return operations if isinstance(operations, list) else [operations]
+
+
+def _says(layer: Mapping[str, Any], path: Sequence[str]) -> bool:
+    """Whether a layer of pillar has this value, in its long form or a short one."""
+    if path[-1] == "agent" and ":" in str(layer.get("resource", "")):
+        return True
+    place: Any = layer
+    for key in path:
+        if not isinstance(
+            place, dict
+        ):  # a list of operations, or an agent in place of its primitive
+            return isinstance(place, list) or (isinstance(place, str) and key == "agent")
+        if key not in place:
+            return False
+        place = place[key]
+    return True
