@@ -98,7 +98,8 @@ def find_accidents(facts_by_host: Mapping[str, Any]) -> Iterator[Finding]:
     for kind in (SILENT, IDENTITY):
         hosts_by_changes: dict[tuple[str, ...], list[str]] = {}
         for host, facts in facts_by_host.items():
-            if changes := facts.get("takeover", {}).get(kind):
+            changes = facts.get("takeover", {}).get(kind)
+            if changes and facts["cluster"]["is"] != "another":  # that has a line of its own
                 hosts_by_changes.setdefault(tuple(changes), []).append(host)
         for changes, hosts in hosts_by_changes.items():
             yield from to_findings({kind: changes}, hosts)

@@ -198,9 +198,9 @@ def test_a_third_node_is_named_with_the_command_that_removes_it(errors, load_fil
     module = load_file("_modules/cmha_corosync.py", salt={"crm.query": lambda: xml})
     module._map = lambda: "runtime.members.1.ip (str) = r(0) ip(192.0.2.11)"
     nodes = [{"name": name, "address": each} for name, each in by_hand.ADDRESSES.items()]
-    found = errors(cluster=module.cluster(nodes))
+    found = errors(cluster=module.cluster(nodes), takeover={"identity": ["nodes:old"]})
     assert found["extra-node"].endswith("then crm_node --force --remove old")
-    assert "foreign-cluster" not in found
+    assert not {"foreign-cluster", "identity-mismatch"} & found.keys()
 
 
 def test_status_sees_a_third_node_but_no_remote_one():
