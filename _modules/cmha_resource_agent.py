@@ -320,9 +320,10 @@ def _invalid(path, name, params):
     # who says nothing, says nothing of its fitness
     if said["retcode"] in _VALID or said.get("late"):
         return None
-    return (
-        f"ocf:{name} says that it can't run here: exit code {said['retcode']}, {_last_line(said)}"
-    )
+    # IPaddr2's last line is only "[findif] failed"; the first error names the interface
+    logged = re.search(r"\bERROR: (.+)", said["stderr"])
+    why = logged[1] if logged else _last_line(said)
+    return f"ocf:{name} says that it can't run here: exit code {said['retcode']}, {why}"
 
 
 def _is_broken(path, answer):

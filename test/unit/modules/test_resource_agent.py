@@ -358,3 +358,16 @@ def test_a_main_process_that_is_stopped(module, systemd, process, stopped):
 def test_no_main_process(module, systemd, said):
     systemd.units["cm"] = f"LoadState=loaded\nActiveState=active\n{said}"
     assert module.seen("ocf:cm:agent", service="cm")["frozen"] is None
+
+
+def test_an_invalid_resource_is_told_by_its_agents_first_error(load_file, tmp_path):
+    script = tmp_path / "resource.d/heartbeat/IPaddr2"
+    script.parent.mkdir(parents=True)
+    script.write_text("#!/bin/sh")
+    script.chmod(0o755)
+    said = "Dec 26 19:50:23 ERROR: Invalid interface name [front0]\nocf-exit-reason:[findif] failed"
+    salt = {"cmha_bounded.run": lambda *_, env: {"retcode": 6, "stdout": "", "stderr": said}}
+    module = load_file("_modules/cmha_resource_agent.py", salt=salt, grains={})
+    module._OCF_ROOT = str(tmp_path)
+    fault = module.fault("ocf:heartbeat:IPaddr2", {"nic": "front0"})
+    assert fault.endswith("exit code 6, Invalid interface name [front0]")
