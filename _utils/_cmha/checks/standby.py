@@ -73,7 +73,11 @@ def find_for_preflight(pair: Pair, facts: Facts) -> list[Finding]:
     if all(each.get("database") for each in facts.values()):  # the check `database` compares them
         found = [each for each in found if each.code != "database-mismatch"]
     exists = active or any(each["cluster"]["is"] == "this pair" for each in facts.values())
-    return _as_warnings(found) if exists else found
+    # at a new site, the orchestration starts the server after this check
+    return [
+        each.with_severity(WARNING) if exists or each.code == "server-unreachable" else each
+        for each in found
+    ]
 
 
 def _of_pair(

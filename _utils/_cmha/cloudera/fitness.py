@@ -75,7 +75,7 @@ ITEMS = (
     Item("driver", _SERVER, _FAILS, code="jdbc-driver-missing", equal=software.no_driver),
     Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_variables),
     Item("uuid", _AGENT, _FAILS, code="agent-identity-mismatch", equal=settings.other_identity),
-    Item("server", _AGENT, _ALONE, code="server-unreachable", each=settings.server_unreachable),
+    Item("server", _AGENT, _FAILS, code="server-unreachable", each=settings.server_unreachable),
     Item("own name", _AGENT, _ALONE, code="listening-address-foreign", each=settings.cannot_listen),
     Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_tls),
     Item("settings", _AGENT, _MAY, code="settings-mismatch", equal=settings.other_agent_settings),
@@ -119,14 +119,15 @@ def _of_one_host(
     find: Callable[[Host], Iterable[Fault]], outcome: Outcome, host: Host, peer: Host | None
 ) -> Iterable[tuple[Fault, bool]]:
     for fault in find(host):
-        if outcome != _ALONE or peer is None:
+        if peer is None:
             yield fault, outcome == _FAILS
             continue
         is_shared = any(each.subject == fault.subject for each in find(peer))
+        is_certain = outcome == _FAILS or (outcome == _ALONE and not is_shared)
         if fault.subject == REACH and peer.reach and not is_shared:
             yield (
                 fault._replace(text=f"{fault.text}, while {peer.name} reaches {peer.reach['to']}"),
                 True,
             )
         else:
-            yield fault, not is_shared
+            yield fault, is_certain

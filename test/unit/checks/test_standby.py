@@ -249,3 +249,11 @@ def test_preflight_stops_only_a_new_pair(world, fact, severity):
     facts["a"].update(fact)
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
     assert [(each.code, each.severity) for each in found] == [("mount-source-mismatch", severity)]
+
+
+def test_no_role_starts_without_the_server_which_a_new_site_has_yet_to_start(world):
+    report = world.status("agent", [both("edit", HOSTS, "127.0.0.1 cms", "127.0.0.9 cms")])
+    assert (report["health"], report["fitness"]["b"]["fit"]) == ("poor", False)
+    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
+    assert {(each.code, each.severity) for each in found} == {("server-unreachable", "warning")}
