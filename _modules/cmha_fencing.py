@@ -25,6 +25,7 @@ from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
+from _cmha.pillar import spelling
 from _cmha.released import doors
 from _cmha.util import private_file
 from _cmha.util import versions as version_order
@@ -518,7 +519,7 @@ def _passwords():
     pillar = __pillar__.get("cmha")
     if not pillar:
         return []
-    return cmha_fence_passwords.passwords(pillar, __grains__["id"])
+    return cmha_fence_passwords.passwords(spelling.normalize(pillar), __grains__["id"])
 
 
 @contextlib.contextmanager

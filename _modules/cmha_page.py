@@ -10,6 +10,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cloudera import http_check
+from _cmha.pillar import spelling
 from _cmha.released import doors
 
 
@@ -73,7 +74,8 @@ def agent_port(port):
 
         salt cms1 cmha_page.agent_port 7180
     """
-    return port and http_check.agent_port(__pillar__.get("cmha"), __opts__["id"], int(port))
+    pillar = spelling.normalize(__pillar__.get("cmha"))
+    return port and http_check.agent_port(pillar, __opts__["id"], int(port))
 
 
 doors.add_old_names(globals())

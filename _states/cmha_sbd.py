@@ -70,6 +70,10 @@ def configured(name, settings):
     if __salt__["file.file_exists"](name):
         # nothing but an end of its last line, which what is new would join
         __salt__["file.append"](name)
+        for key, value in settings.items():
+            # file.keyvalue doesn't see a line with blanks around its key, or a continued one; systemd does
+            loose = rf"^(?!{key}=[^\\\n]*$)[ \t]*{key}[ \t]*=(?:\\\n|[^\n])*"
+            __salt__["file.replace"](name, loose, f"{key}={value}", backup=False)
     return __states__["file.keyvalue"](name, **how)
 
 

@@ -326,7 +326,7 @@ WRONG = [
         ("pairs:cms:fencing:sbd", {key: value}, f"pillar cmha:pairs:cms:fencing:sbd:{key}: {said}")
         for key, value, said in (
             ("SBD_DEVICE", "sdb", "should be a disk, as /dev/disk/by-id/scsi-3600a0b80, is 'sdb'"),
-            ("SBD_DEVICE", "/dev/a;/dev/b", "should be a disk"),
+            ("SBD_DEVICE", "/dev/a;b", "should be a disk"),
             ("SBD_DEVICE", "/dev/../etc/passwd", "should be a disk"),
             ("SBD_DEVICE", [], "should be 1 to 3 disks, each another one"),
             ("SBD_DEVICE", ["/dev/a", "/dev/a"], "should be 1 to 3 disks, each another one"),
@@ -334,15 +334,15 @@ WRONG = [
             ("SBD_DEVICE", "/dev/sdb", "/dev/sdb may be another disk after the next boot"),
             ("SBD_DEVICE", ["/dev/a", "/dev/nvme0n1p3"], "/dev/nvme0n1p3 may be another disk"),
             ("SBD_DEVICE", "/dev/watchdog", "/dev/watchdog is no disk"),
-            ("SBD_WATCHDOG_TIMEOUT", "5s", "should be a number from 5 to 600"),
+            ("SBD_WATCHDOG_TIMEOUT", "5ms", "should be a number from 5 to 600"),
             ("SBD_WATCHDOG_TIMEOUT", 1, "should be a number from 5 to 600"),
             ("SBD_DEVICES", "/dev/a", "is no known key; did you mean SBD_DEVICE?"),
         )
     ),
     (
         "fencing:packages",
-        "ipmitool",
-        "pillar cmha:fencing:packages: should be a list, is 'ipmitool'",
+        {"ipmitool": True},
+        "pillar cmha:fencing:packages: should be a list, is a mapping",
     ),
     (
         "fencing:packages",
@@ -382,7 +382,7 @@ WRONG = [
     ("pairs:cms:nodes:cms3", {"nodeid": 3, "address": "192.0.2.13"}, "this one has 3"),
     ("pairs:cms:nodes:cms2:nodeid", 1, "cms:nodes:cms2:nodeid: 1 is cms1's too"),
     ("pairs:cms:nodes:cms2:nodeid", REMOVED, "cms:nodes:cms2:nodeid: is missing"),
-    ("pairs:cms:nodes:cms2:nodeid", "2", "nodeid: should be a number from 1 to 2147483647, is '2'"),
+    ("pairs:cms:nodes:cms2:nodeid", "b", "nodeid: should be a number from 1 to 2147483647, is 'b'"),
     ("pairs:cms:nodes:cms2:nodeid", True, "nodeid: should be a number from 1"),
     ("pairs:cms:nodes:cms2:nodeid", 0, "nodeid: should be a number from 1"),
     ("pairs:cms:nodes:cms2:address", "192.0.2.11", "cms2:address: 192.0.2.11 is cms1's too"),
@@ -452,7 +452,7 @@ WRONG = [
     ("corosync:quorum:device", {"model": "disk"}, "quorum:device:model: should be net, is 'disk'"),
     (
         "corosync:quorum:device",
-        {"net": {"tls": "yes"}},
+        {"net": {"tls": "maybe"}},
         "device:net:tls: should be on, off or requi",
     ),
     (
@@ -518,9 +518,9 @@ WRONG = [
     ),
     (
         "pairs:cms:nodes:cms2",
-        {"nodeid": 2, "addresses": "192.0.2.12"},
+        {"nodeid": 2, "addresses": 192.0},
         "cms2:addresses: should be a list of 1 to 8 addresses, one for each link, as [192.0.2.11, "
-        "198.51.100.11], is '192.0.2.12'",
+        "198.51.100.11], is 192.0",
     ),
     ("pairs:cms:nodes:cms2:address", "2001:db8::12", "are of one link, and of two families"),
     ("pairs:cms:nodes:cms2:quorum_votes", "many", "cms2:quorum_votes: should be a number"),
@@ -557,15 +557,15 @@ WRONG = [
         "cmf",
         "cluster_name: is no known key; it belongs under pairs:PAIR",
     ),
-    ("firewall:enabled", "yes", "pillar cmha:firewall:enabled: should be true or false, is 'yes'"),
+    ("firewall:enabled", "yse", "pillar cmha:firewall:enabled: should be true or false, is 'yse'"),
     ("firewall:sources", "all", "pillar cmha:firewall:sources: should be pair or any, is 'all'"),
     (
         "firewall:backend",
         "ufv",
         "pillar cmha:firewall:backend: should be auto, iptables, nftables,",
     ),
-    ("alerts", "off", "pillar cmha:alerts: should be true or false, is 'off'"),
-    ("crmsh:install", "no", "pillar cmha:crmsh:install: should be true or false, is 'no'"),
+    ("alerts", "of", "pillar cmha:alerts: should be true or false, is 'of'"),
+    ("crmsh:install", 2, "pillar cmha:crmsh:install: should be true or false, is 2"),
     ("crmsh:instal", True, "pillar cmha:crmsh:instal: is no known key; did you mean install?"),
     ("crmsh:repository", "https://x", "crmsh:repository: should be a mapping, is 'https://x'"),
     ("crmsh:repository", {"baseurl": "https://x"}, "crmsh:repository:name: is missing; see Salt's"),

@@ -108,7 +108,7 @@ def _read(opts, defaults, only, also, names, doubted):  # noqa: PLR0917
     models, by_site, errors = cmha_sites.read(pillars, defaults, only, unread)
     of_site = {}
     for minion in guessed:
-        of_site.setdefault(str(pillars[minion].get("site")), set()).add(minion)
+        of_site.setdefault(cmha_sites.name_in(pillars[minion]), set()).add(minion)
     meant = {site: minions for site, minions in of_site.items() if cmha_sites.is_meant(site, only)}
     return Found(models, by_site, errors, unread, pillars, meant)
 
@@ -163,7 +163,7 @@ def _of_other_sites(found):
         node
         for site, pillar in found.pillars.items()
         for node in cmha_pillars.named([pillar])
-        if str(mapping(found.minions.get(node)).get("site")) != site
+        if cmha_sites.name_in(mapping(found.minions.get(node))) != site
     }
 
 

@@ -17,7 +17,7 @@ from _cmha.checks import host_state
 from _cmha.master import unrelated_minions
 from _cmha.master.client import HostError, ask
 from _cmha.pillar import render_errors as pillar_faults
-from _cmha.pillar.site_list import is_meant
+from _cmha.pillar.site_list import is_meant, name_in
 from _cmha.util import salt_internals
 from _cmha.util.mappings import mapping
 
@@ -272,7 +272,7 @@ def _may_be_meant(pillar, only):
     site = cmha.get("site") if isinstance(cmha, dict) else None
     if site is None:
         return not only or cmha is not None
-    return is_meant(str(site), only)
+    return is_meant(name_in(cmha), only)
 
 
 def _may_be_cmhas(pillar):

@@ -15,6 +15,7 @@ from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import validators as pillar_values
+from _cmha.pillar.forms import takes
 from _cmha.pillar.validators import (
     SiteError,
     below,
@@ -97,6 +98,7 @@ def _mapping(rules):
 
 
 def _mapping_of(key_rule, value_rule):
+    @takes(others=value_rule)
     def rule(value, path):
         need_mapping(value, path)
         if not value:
@@ -159,6 +161,17 @@ def _pairs(value, path):
     return _mapping_of(pillar_values.name, _PAIR)(value, path)
 
 
+# Below ``pacemaker``
+_CIB_KEYS = (
+    *(each.key for each in cib_sections.SECTIONS),
+    "absent",
+    "purge",
+    "allow_unknown",
+    "left_out",
+)
+
+
+@takes(keys=dict.fromkeys(_CIB_KEYS))
 def _section(value, path):
     # What stands in a section of the CIB is checked by the CIB model, which knows its rules.
     need_mapping(value, path)
@@ -187,6 +200,7 @@ def _section(value, path):
     return section
 
 
+@takes(others=pillar_values.version)
 def _versions(value, path):
     need_mapping(value, path)
     return {
@@ -195,6 +209,7 @@ def _versions(value, path):
     }
 
 
+@takes(is_free=True)
 def _repository(value, path):
     # Salt's own pkgrepo.managed takes it, whose arguments differ by package manager.
     need_mapping(value, path)
@@ -235,6 +250,7 @@ _REQUISITES = (
 )  # fmt: skip
 
 
+@takes(is_free=True)
 def _params(value, path):
     # What an agent takes is checked as of any primitive, when the device has become one. What stands here may
     # be a secret, and isn't shown.
@@ -246,6 +262,7 @@ def _params(value, path):
     return copy.deepcopy(value)
 
 
+@takes(others=_params)
 def _each_params(value, path):
     if not isinstance(value, dict):
         raise SiteError(path, "should be a mapping by node; what it is isn't shown")
@@ -257,33 +274,42 @@ def _need_list(value, path):
         raise SiteError(path, f"should be a list, is {described(value)}")
 
 
+@takes(items=pillar_values.any_package)
 def _packages(value, path):
     _need_list(value, path)
     return [pillar_values.any_package(each, path) for each in value]
 
 
+_check = pillar_values.one_of(*IGNORABLE_CHECKS, FAILOVER)
+_item = pillar_values.one_of(*fitness.NAMES)
+
+
+@takes(items=_check)
 def _checks(value, path):
     _need_list(value, path)
-    return [pillar_values.one_of(*IGNORABLE_CHECKS, FAILOVER)(each, path) for each in value]
+    return [_check(each, path) for each in value]
 
 
+@takes(items=_item)
 def _items(value, path):
     _need_list(value, path)
-    return [pillar_values.one_of(*fitness.NAMES)(each, path) for each in value]
+    return [_item(each, path) for each in value]
 
 
 _PORT = pillar_values.number(1, 65535)
 _COUNT = pillar_values.number(0, 2**31 - 1)
-_SECONDS = pillar_values.number(1, 24 * 60 * 60)
+_SECONDS = pillar_values.number(1, 24 * 60 * 60, in_seconds=True)
 _ON_OFF = pillar_values.switch("on", "off")
 _YES_NO = pillar_values.switch("yes", "no")
 _ONE_ZERO = pillar_values.switch(1, 0)
 
 
+@takes(words=(False,), numbers=(1, 65535))
 def _agent_port(value, path):
     return value if value is False else _PORT(value, path)
 
 
+@takes(words=("yes", "no", "auto"), is_flag=True)
 def _yes_no_or_auto(value, path):
     word = {True: "yes", False: "no"}[value] if isinstance(value, bool) else value
     return pillar_values.one_of("yes", "no", "auto")(word, path)
@@ -339,7 +365,10 @@ _COROSYNC = {
         "device": {
             **_section_of_corosync("quorum:device"),
             "net": _section_of_corosync("quorum:device:net"),
-            "heuristics": _heuristics,
+            "heuristics": takes(
+                keys={key: rule for key, rule in _COMMANDS.items() if key != "exec_"},
+                others=_COMMANDS["exec_"],
+            )(_heuristics),
         },
     },
     "logging": {
@@ -375,10 +404,10 @@ _SETTINGS = {
         "params": _params,
         "nodes": _each_params,
         "sbd": {
-            "SBD_DEVICE": cmha_sbd.disks,
+            "SBD_DEVICE": takes(items=cmha_sbd.device)(cmha_sbd.disks),
             "SBD_WATCHDOG_DEV": cmha_sbd.device,
             # a disk may pause for a second or two; and nothing fails over for twice as long
-            "SBD_WATCHDOG_TIMEOUT": pillar_values.number(5, 600),
+            "SBD_WATCHDOG_TIMEOUT": pillar_values.number(5, 600, in_seconds=True),
         },
     },
     "alerts": pillar_values.flag,
@@ -429,6 +458,9 @@ _SITE = {
     **_SETTINGS,
     "site": pillar_values.name,
     "agent_port": _agent_port,
-    "pairs": _pairs,
+    "pairs": takes(others=_PAIR)(_pairs),
     "roles": {"server": _SETTINGS, "agent": _SETTINGS},
 }
+
+# The rules of the whole pillar, see ``forms``
+SITE = _SITE

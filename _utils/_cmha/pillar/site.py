@@ -17,7 +17,7 @@ from _cmha.fencing import short_form as cmha_fence_short
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import corosync_conflicts as cmha_refusals
-from _cmha.pillar import doubts, tolerated
+from _cmha.pillar import doubts, spelling, tolerated
 from _cmha.pillar import nodes as cmha_nodes
 from _cmha.pillar import paths as cmha_places
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
@@ -68,7 +68,7 @@ def site(pillar, defaults, check_cib):
         raise SiteError(
             path, f"{excess.text}, which is beyond cmha's limits; see docs/pillar.md, Limits"
         )
-    pillar, tolerated_by_layer = tolerated.put_right(pillar)
+    pillar, tolerated_by_layer = tolerated.put_right(spelling.normalize(pillar))
     checked = cmha_pillar.checked(pillar)
     for key, example in (
         ("site", "site: east"),
@@ -244,6 +244,7 @@ def authkey(pillar, minion_id):
 
     Returns bytes, or ``None`` when pillar has no key for the host. Raises SiteError when it is no key.
     """
+    pillar = spelling.normalize(pillar)
     for name, pair in pillar["pairs"].items():
         if minion_id not in _listed_nodes(pair):
             continue

@@ -327,10 +327,15 @@ def did_you_mean(said, sites):
     return f"; did you mean {of_lower[near]}?" if near else ""
 
 
+def name_in(pillar):
+    """The name of the site in the pillar ``cmha``, which isn't checked yet."""
+    return str(pillar.get("site")).strip()
+
+
 def _by_site(pillars):
     grouped = {}
     for minion, pillar in pillars.items():
-        grouped.setdefault(str(pillar.get("site")), []).append(minion)
+        grouped.setdefault(name_in(pillar), []).append(minion)
     return grouped
 
 
@@ -355,7 +360,7 @@ def _site(minions, pillars, defaults, unread):
                 f"{node['id']} is in the pair {node['pair']}, but its own pillar has no cmha; assign "
                 "the site's pillar to it, and see that its key is accepted"
             )
-        other = str(pillars[node["id"]].get("site"))
+        other = name_in(pillars[node["id"]])
         if other != site["site"]:
             raise ValueError(
                 f"{node['id']} is in the pair {node['pair']}, but its own pillar is that of site {other}; a "

@@ -14,6 +14,7 @@ import re
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import values as cib_values
+from _cmha.pillar.forms import takes
 from _cmha.util import masking, posix_regex
 from _cmha.util.errors import SiteError, described, matching, nearest
 
@@ -292,7 +293,7 @@ def need_printable(value, path):
 
 def address(value, path):
     """Of a node: an address that its peer can reach."""
-    is_name = isinstance(value, str) and re.fullmatch(r"[\w.-]*[A-Za-z][\w.-]*", value)
+    is_name = isinstance(value, str) and re.fullmatch(r"[0-9_.-]*[A-Za-z][\w.-]*", value)
     hint = "; a host name may resolve to a loopback address on the host itself" if is_name else ""
     address = _ip_address(value, path, hint)
     for is_such, what in _NO_NODES.items():
@@ -344,6 +345,7 @@ _NO_NODES = {
 }
 
 
+@takes(items=address)
 def addresses(value, path):
     """A node's, one for each link."""
     if not isinstance(value, list) or not 1 <= len(value) <= LINKS:
@@ -373,6 +375,10 @@ def multicast(value, path):
     return address
 
 
+_takes_node = takes(words=("lowest", "highest"), numbers=(0, 2**32 - 1), is_text=True)
+
+
+@_takes_node
 def tie_breaker(value, path):
     """Which nodes win where both halves have as many votes."""
     text = str(value)
@@ -383,6 +389,7 @@ def tie_breaker(value, path):
     return value
 
 
+@_takes_node
 def tie_breaker_of_device(value, path):
     """As a quorum device has it: one node."""
     if " " in str(value):
@@ -437,9 +444,10 @@ def host(value, path):
     return address(said, path)
 
 
-def number(low, high):
+def number(low, high, in_seconds=False):
     """A rule for whole numbers, the least and the most of them."""
 
+    @takes(numbers=(low, high), in_seconds=in_seconds)
     def rule(value, path):
         if isinstance(value, bool) or not isinstance(value, int) or not low <= value <= high:
             raise SiteError(path, f"should be a number from {low} to {high}, is {described(value)}")
@@ -448,6 +456,7 @@ def number(low, high):
     return rule
 
 
+@takes(is_flag=True)
 def flag(value, path):
     """A boolean, and no word for one."""
     if not isinstance(value, bool):
@@ -458,6 +467,7 @@ def flag(value, path):
 def one_of(*words):
     """A rule for some words."""
 
+    @takes(words=words)
     def rule(value, path):
         if value not in words or isinstance(value, bool):
             raise SiteError(
@@ -472,6 +482,7 @@ def one_of(*words):
 def spelt(words):
     """As ``one_of``, where YAML reads some of the words as booleans or numbers."""
 
+    @takes(words=words, is_flag="on" in words or "off" in words)
     def rule(value, path):
         text = {True: "on", False: "off"}[value] if isinstance(value, bool) else value
         if isinstance(text, (int, float)):
@@ -486,6 +497,7 @@ def switch(on, off):
 
     # YAML reads an unquoted off, no, on or yes as a boolean. What was meant is plain: print it as
     # this key spells it.
+    @takes(words=(on, off), is_flag=True)
     def rule(value, path):
         if isinstance(value, bool):
             return on if value else off

@@ -17,7 +17,7 @@ _SECRET = re.compile(
 )
 # A secret in a command, a URL, or a list of parameters that somebody has written into one value
 _SAID_SECRETS = re.compile(
-    r"""((?:pass\w*|pwd|secret|token|key)[=:]\s*|\s-(?:p|-password)[ =]?|\s-u\s*[^\s:]+:)[^\s'"]+"""
+    r"""((?:pass\w{0,64}|pwd|secret|token|key)[=:]\s*|\s-(?:p|-password)[ =]?|\s-u\s*[^\s:]+:)[^\s'"]+"""
     r"""|(?<=://)[^/\s]+(?=@)""",
     re.I,
 )

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 
 _NAME = r"[A-Za-z_][A-Za-z0-9_]*"
-_DOLLAR = rf"\$\{{(?:[^{{}}]|\{{[^{{}}]*\}})*\}}|\$\((?:[^()]|\([^()]*\))*\)|`[^`]*`|\${_NAME}"
+_DOLLAR = rf"\$\{{(?:[^{{}}]|\{{[^{{}}]*\}})*\}}|\$\((?:[^()]|\([^()]*\))*\)|`[^`]*`|\${_NAME}\b"
 _DOUBLE_QUOTED = rf'"(?:\\.|{_DOLLAR}|[^"\\$`]|\$(?![{{(A-Za-z_]))*"'
 _SPECIAL = rf"\\.|'[^']*'|{_DOUBLE_QUOTED}|{_DOLLAR}"
 _TOKEN = re.compile(

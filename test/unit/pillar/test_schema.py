@@ -63,7 +63,7 @@ def test_an_address_of_a_node(site_model, address):
 
 
 @pytest.mark.parametrize(
-    "value", [3221225985, None, True, 1.5, "192.0.2.12/24", " 192.0.2.12", "192.0.2"]
+    "value", [3221225985, None, True, 1.5, "192.0.2.12/24", "192.0. 2.12", "192.0.2"]
 )
 @pytest.mark.parametrize(
     "path", [ADDRESS, "corosync:interface:0:bindnetaddr", "corosync:interface:0:mcastaddr"]

@@ -1,5 +1,7 @@
 """SBD as pillar sets it up: the state, on disks of the test's own."""
 
+import re
+
 import pytest
 from salt.exceptions import CommandExecutionError
 
@@ -54,6 +56,17 @@ def test_what_runs_is_remembered_before_its_file_changes(sbd, test):
     assert sbd.configured("/etc/default/sbd", {"A": "1"}) == {"result": True}
     written = ("keyvalue", "/etc/default/sbd", test, {"A": "1"})
     assert sbd.calls == ([written] if test else ["remembered", written])
+
+
+def test_a_setting_is_replaced_however_it_is_typed(sbd, tmp_path):
+    def replace(_, pattern, line, **__):
+        path.write_text(re.sub(pattern, line, path.read_text(), flags=re.MULTILINE))
+
+    path = tmp_path / "sbd"
+    path.write_text("#A=5\nA=6\n A = 15\nAB = 1\nA=\\\n7\nB=2\n")
+    sbd.__salt__.update({"file.file_exists": bool, "file.append": bool, "file.replace": replace})
+    sbd.configured(str(path), {"A": "1"})
+    assert path.read_text() == "#A=5\nA=6\nA=1\nAB = 1\nA=1\nB=2\n"
 
 
 def test_an_empty_disk_is_prepared_once(sbd):
