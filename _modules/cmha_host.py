@@ -138,7 +138,7 @@ def fitness(saltenv=None, pillarenv=None):
         "device_is_new": bool(_of_device(cmha, "cmha_qdevice.is_new")),
         "own_failover": is_server and __salt__["scm_settings.own_failover"](cmha["service"]),
         "protection": __salt__["scm_settings.protection"](cmha["service"]) if is_server else None,
-        "database": _database() if is_server else None,
+        **scm_database.as_answer(_database() if is_server else None),
         "needs": _needs(cmha, cmha, cib, _cluster() if running else None),
         "watchdog": _sbd_unfit(cmha, running, cib),
         "certified": not cmha["wants_certificate"]
@@ -557,8 +557,9 @@ def _own_key(cmha):
 def _database():
     """Of two names, nobody else can tell whether they are one host's."""
     found = __salt__["scm_settings.database"]()
-    host = found and scm_database.place(found)
-    return {**found, "addresses": _resolved(host)} if host else found
+    hosts = scm_database.places(found) if found else []
+    addresses = [address for host in hosts for address in _resolved(host)]
+    return {**found, "addresses": addresses} if hosts else found
 
 
 def _needs(pair, cmha, cib, cluster):

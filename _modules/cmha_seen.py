@@ -15,6 +15,7 @@ _cmha.refresh()
 
 from _cmha.checks import host_findings
 from _cmha.cib import configuration as cib_configuration
+from _cmha.cloudera import database as scm_database
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.pacemaker import values as cib_values
@@ -133,7 +134,7 @@ def service(seen, resource, service, port, seconds):
         "broken": _broken(port) if answers is False and here else None,
         "blind_spot": _blind_spot(agent, service) if is_server and known else None,
         "protection": __salt__["scm_settings.protection"](service) if is_server else None,
-        "database": __salt__["scm_settings.database"]() if port else None,
+        **scm_database.as_answer(__salt__["scm_settings.database"]() if port else None),
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
         "unable": [*([agent_says["fault"]] if known and agent_says["fault"] else []), *hindered],

@@ -438,7 +438,7 @@ def _of_agent(pair):
 
 
 def _databases(case):
-    found = {host: each.get("database") for host, each in case.facts.items()}
+    found = {host: scm_database.of_answer(each) for host, each in case.facts.items()}
     return scm_database.different(found) + scm_database.mortal(case.pair["nodes"], found)
 
 

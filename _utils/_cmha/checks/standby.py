@@ -6,6 +6,7 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import fitness
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util.findings import ERROR, WARNING, Finding
@@ -70,7 +71,8 @@ def find_for_preflight(pair: Pair, facts: Facts) -> list[Finding]:
     active = {node["id"] for node in pair["nodes"] if node["name"] in started}
     active |= {host for host, each in facts.items() if each.get("outside")}
     found = _of_pair(pair["role"], facts, active, pair["preflight"].get("skip", ()))
-    if all(each.get("database") for each in facts.values()):  # the check `database` compares them
+    # the check `database` compares them
+    if all(map(scm_database.of_answer, facts.values())):
         found = [each for each in found if each.code != "database-mismatch"]
     exists = active or any(each["cluster"]["is"] == "this pair" for each in facts.values())
     # at a new site, the orchestration starts the server after this check

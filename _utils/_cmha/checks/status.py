@@ -459,7 +459,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
 
 
 def _databases(pair, of_node):
-    databases = {name: each.get("database") for name, each in of_node.items()}
+    databases = {name: scm_database.of_answer(each) for name, each in of_node.items()}
     found = [] if standby.compares_databases(of_node) else scm_database.different(databases)
     if "database" not in pair.get("ignored", ()):  # it may be a proxy
         found += scm_database.mortal(pair["nodes"], databases)

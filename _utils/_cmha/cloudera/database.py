@@ -62,7 +62,7 @@ def as_answer(database):
     ``servers`` to what an older host makes of the same file, and find two; so it doesn't get to see it.
     """
     is_plain = not database or "servers" not in database
-    return {"database": database} if is_plain else {"database": None, _IN_FULL: database}
+    return {"database": database if is_plain else None, _IN_FULL: None if is_plain else database}
 
 
 def of_answer(answer):

@@ -98,7 +98,15 @@ _FINDING = {
     **dict.fromkeys(("advice", "subject"), OPTIONAL_TEXT),
 }
 
-_DATABASE = ({"host": str, "name": str, "addresses": Lately(_NAMES)}, None)
+_DATABASE = (
+    {
+        **dict.fromkeys(("host", "name"), str),
+        **dict.fromkeys(("addresses", "servers"), Lately(_NAMES)),
+        "type": Lately(str),
+        "unprepared": Lately(bool),
+    },
+    None,
+)
 
 _NUMBER, _FLAG = (int, None), (bool, None)
 _DIRECTORY = {
@@ -167,7 +175,7 @@ SHAPES = {
         "own_failover": bool,
         "adopts": Lately(_NAMES),
         "protection": Lately(_PROTECTION),
-        "database": Lately(_DATABASE),
+        **dict.fromkeys(("database", "database_in_full"), Lately(_DATABASE)),
         "needs": Lately((_NEEDS, None)),
         "watchdog": Lately(_LINES),
         "certified": bool,
@@ -197,7 +205,7 @@ SHAPES = {
         "broken": Lately(OPTIONAL_TEXT),
         "blind_spot": Lately(({"agent": str, "misses": str}, None)),
         "protection": Lately(_PROTECTION),
-        "database": Lately(_DATABASE),
+        **dict.fromkeys(("database", "database_in_full"), Lately(_DATABASE)),
         "needs": Lately((_NEEDS, None)),
         "frozen": OPTIONAL_TEXT,
         "unable": _LINES,
