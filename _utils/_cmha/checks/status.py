@@ -397,7 +397,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
         from_line("pillar-invalid", WARNING, line).on(host)
         for host, line in report["wrong"].items()
     ]
-    found += _nodes_that_are_out(report, host_of)
+    found += _nodes_that_are_out(report, host_of, of_node)
     found += [
         Finding(
             "resource-failed",
@@ -466,10 +466,21 @@ def _databases(pair, of_node):
     return [finding.with_severity(WARNING) for finding in found]
 
 
-def _nodes_that_are_out(report, host_of):
+def _nodes_that_are_out(report, host_of, of_node):
+    is_running = any(each != "stopped" for each in report["nodes"].values())
     for node, state in report["nodes"].items():
         host = host_of[node]
-        if state == "stopped" and any(each != "stopped" for each in report["nodes"].values()):
+        if state == "stopped" and is_running and of_node[node]["corosync"]:
+            yield Finding(
+                "node-half-started",
+                WARNING,
+                f"Corosync runs on {node} and Pacemaker doesn't, so nothing can fail over to it",
+                f"if corosync-quorumtool there lists both nodes, salt-run cmha.rejoin node={host}. If not, "
+                "stop Corosync there, since it can block the other host, and see the network: its MTU has to "
+                "carry corosync:totem:netmtu",
+                host,
+            )
+        elif state == "stopped" and is_running:
             booted = report["hosts"][host]["booted"]
             since = f", which has booted at {booted}" if booted else ""
             yield Finding(

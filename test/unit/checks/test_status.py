@@ -320,6 +320,12 @@ def test_a_stopped_host(judge, facts):
     )
 
 
+def test_a_host_where_only_corosync_runs_is_not_called_stopped(judge, facts):
+    facts[CMS2] = {**STOPPED, "corosync": True}
+    (line,) = judge(facts)["problems"]
+    assert line.startswith("Corosync runs on cms2 and Pacemaker doesn't")
+
+
 def test_a_stopped_host_that_says_when_it_has_booted(judge, facts):
     facts[CMS2] = {**STOPPED, "host": {"booted": 1_700_000_000, "corosync": "3.1.7"}}
     report = judge(facts)
