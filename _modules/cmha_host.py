@@ -395,7 +395,8 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     ``packages``, ``{name: {'old': version, 'new': version}}``; ``downgrades``, see ``daemons.downgrades``;
     ``sbd``, see ``sbd.pending``; ``disks``, see ``sbd.disks_found``; ``unwritten``, planned, see
     ``cmha_highstate.for_orchestration``; ``invalid``, what Corosync says against these, see
-    ``cmha_conf.refused``, or why Pacemaker wouldn't start again.
+    ``cmha_conf.refused``, or why Pacemaker wouldn't start again; ``takeover``, planned, see
+    ``cmha_takeover.changes``, unless pillar ignores that.
 
     CLI Example:
 
@@ -417,6 +418,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     invalid = __salt__["cmha_conf.refused"](cmha, pillar) if unwritten else None
     if not invalid and (found["way"] not in (None, "reload") or packages):
         invalid = _no_restart(cmha)
+    guarded = planned and "takeover" not in cmha["preflight"]["ignore"]
     return {
         "running": running,
         "pacemaker": __salt__["crm.running"](),
@@ -433,6 +435,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
         "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
         "unwritten": unwritten,
         "invalid": invalid,
+        "takeover": __salt__["cmha_takeover.changes"](cmha, pillar) if guarded else {},
     }
 
 

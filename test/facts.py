@@ -190,6 +190,7 @@ _ANSWERS = {
         "disks": {"/dev/disk/by-id/scsi-3600a0b80": "6f1c"},
         "unwritten": ["totem.transport"],
         "invalid": "cms1: Corosync refuses what pillar has for corosync.conf: no such cipher",
+        "takeover": {},
     },
     "cmha_takeover.survey": {
         "conf": {"totem.version": "2"},

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
-from _cmha.checks import standby
+from _cmha.checks import standby, takeover
 from _cmha.checks import status_fencing as cmha_fenced
 from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
@@ -223,6 +223,10 @@ class _Rejoin(Pair):
             )
         self._refuse_older(host, peer_host)
         planned = self.master.need([peer_host], "cmha_host.pending", planned=True)[peer_host]
+        # with cmha's corosync.conf the host would count as taken over
+        accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))
+        if accidents:
+            raise HostError.of(*accidents)
         if planned["corosync"]:
             keys = ", ".join(planned["corosync"])
             raise HostError.of(

@@ -238,6 +238,7 @@ SHAPES = {
         "unwritten": Lately(_NAMES),
         "downgrades": Lately(_NAMES),
         "invalid": Lately(OPTIONAL_TEXT),
+        "takeover": Lately(EachOf(_LINES)),
     },
     "cmha_takeover.survey": {
         **dict.fromkeys(("conf", "members"), EachOf(str)),

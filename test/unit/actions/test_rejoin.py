@@ -323,3 +323,11 @@ def test_the_reason_of_an_earlier_fencing_is_not_a_persons(rejoin, out, asked_by
     out.answers["cmha_host.health"] = health
     out.answers["cmha_causes.why_fenced"] = lambda host, node: "it is lost"
     assert rejoin("h2")["fenced"].endswith("; why: it is lost") is has_reason
+
+
+def test_rejoin_takes_no_pair_over_by_accident(rejoin, pair, actions):
+    pair.running = {"h1"}
+    changes = {"silent": ["pacemaker:properties:no-quorum-policy stop -> ignore"]}
+    pair.answers["cmha_host.pending"] = lambda host, planned: {"corosync": {}, "takeover": changes}
+    assert "no-quorum-policy stop -> ignore" in rejoin(confirm=True)["error"]
+    assert actions == []

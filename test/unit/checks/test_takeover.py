@@ -237,3 +237,12 @@ def test_no_state_touches_a_host_with_another_clusters_file(load_file):
     done = states.no_other_cluster("cmf", [{"name": "cms1", "address": "192.0.2.11"}])
     assert done["result"] is False
     assert done["comment"].startswith("cms1 has a corosync.conf of another cluster")
+
+
+def test_the_peer_tells_a_rejoin(host, there):
+    there.conf, there.says["crm.query"] = totem("token: 30000"), cib()
+    assert host.pending(planned=True)["takeover"]["silent"] == [
+        "corosync:totem:token 30000 -> none"
+    ]
+    there.pillar["preflight"] = {"ignore": ["takeover"]}
+    assert host.pending(planned=True)["takeover"] == {}

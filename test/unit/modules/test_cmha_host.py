@@ -478,6 +478,7 @@ def test_pending(host, there, planned, runs):
         "disks": {},
         "unwritten": [],
         "invalid": None,
+        "takeover": {},
     }
     asked = [each[1:] for each in there.asked if each[0] == "cmha_corosync.pending"]
     assert asked == ([(there.declared(), None) if planned else ()] if ours else [])
