@@ -68,6 +68,7 @@ def fitness(saltenv=None, pillarenv=None):
     ``authenticated`` (whether Corosync will take no stranger's messages), ``own_key`` (see
     ``corosync_authkey.fingerprint``; ``None`` where pillar has the key, or none is needed), ``own_failover``
     (whether Cloudera Manager's own is on), ``database`` (see ``scm_settings.database``; with ``addresses``),
+    ``database_in_full`` (see ``scm_database.as_answer``),
     ``watchdog`` (why SBD here doesn't suit pillar, see ``sbd.problems``), ``device_silent`` (why the quorum
     device doesn't answer, or ``None``), ``device_is_new`` (see ``qdevice.is_new``), ``certified`` (whether it
     has what certificate it needs for that), ``fenced`` (whether its cluster fences, see ``fencing.on``),
@@ -228,6 +229,8 @@ def health(known=None, saltenv=None, pillarenv=None):
         ``scm_settings.protection``.
     ``database``
         See ``scm_settings.database``; ``None`` of a service without a port.
+    ``database_in_full``
+        See ``scm_database.as_answer``.
     ``needs``
         See ``cmha_needs.gather``; ``None`` where nobody knows the host's role.
     ``frozen``, ``frozen_pid``
