@@ -66,7 +66,7 @@ def refusal(cmha: dict[str, Any]) -> str | None:
     if takeover.CHECK in cmha["preflight"]["ignore"]:
         return None
     with __salt__["cmha_bounded.rendering"]():
-        found = changes(cmha, __pillar__.get("cmha"))
+        found = changes(cmha, __pillar__.get("cmha", {}))
     return findings.join(takeover.to_findings(found, [__grains__["id"]])) or None
 
 

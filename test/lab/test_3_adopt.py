@@ -24,7 +24,8 @@ CLUSTER = (
 @pytest.fixture(scope="module")
 def by_pcs(lab):
     """The host where the service runs."""
-    install = "DEBIAN_FRONTEND=noninteractive apt-get install -y -q pacemaker corosync pcs"
+    packages = "pacemaker pacemaker-cli-utils corosync pcs"
+    install = f"DEBIAN_FRONTEND=noninteractive apt-get install -y -q {packages}"
     for host in CMS:
         lab.on(host, "sh", "-c", install)
         lab.on(host, "systemctl", "stop", "pcsd", "pacemaker", "corosync")
