@@ -59,7 +59,9 @@ cmha corosync.conf:
 {% if cmha.conf_check %}
     - check_cmd: {{ data(cmha.conf_check) }}
 {% endif %}
-{% if salt['cmha_corosync.shows_key']() %}
+{# a host that hasn't synced since 067bcce has only the short name #}
+{% set module = 'cmha_corosync' if 'cmha_corosync.shows_key' in salt else 'corosync' %}
+{% if salt[module ~ '.shows_key']() %}
 # The file that is there has a key in it, which no diff may show.
     - show_changes: false
 {% endif %}

@@ -27,7 +27,19 @@
 #   ocf_root            Pacemaker's own, below which resource agents are
 #   corosync_major      which Corosync the distribution has, 1, 2 or 3 (.x), so which corosync.conf to write.
 #                       What is installed, or would be by the host's package manager, decides before it.
+#   states              for a host that still has the modules of 067bcce, which copy it into the mapping: what
+#                       state files call cmha's state modules. Today's modules find that out on the host.
 default:
+  states:
+    corosync: corosync
+    daemons: daemons
+    fencing: fencing
+    maintenance: maintenance
+    minion_beacon: minion_beacon
+    packet_filter: packet_filter
+    qdevice: qdevice
+    resource_agent: resource_agent
+    sbd: sbd
   packages:
     cluster: [corosync, pacemaker]
     crmsh: [crmsh]
