@@ -68,6 +68,10 @@ def shown(pillar):
     return {} if pillar is None else {"cmha": pillar}
 
 
+def _not_called(*_, **__):
+    pytest.fail("this action must not be begun")
+
+
 KINDS = ("beacons", "modules", "output", "runners", "states", "utils")
 
 
@@ -157,8 +161,7 @@ def master_of(load_file, formula, monkeypatch, tmp_path):
                 {each["site"]: {"at": 0, "site": each} for each in sites}
             ),
             "master.site_cache.forget": lambda opts, name: memory.pop(name, None),
-            # to be called by nobody
-            **dict.fromkeys(("actions.failover.failover", "actions.clean.clean")),
+            **dict.fromkeys(("actions.failover.failover", "actions.clean.clean"), _not_called),
             **(utils or {}),
         }
         for name, fake in fakes.items():
