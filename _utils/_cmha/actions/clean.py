@@ -75,6 +75,7 @@ class _Clean(Pair):
                 done["steps"] = [line for lines, _ in steps for line in lines]
                 done["next"] = "nothing was touched; confirm=True does it"
             else:
+                self.master.sync(self.hosts)  # state files may need newer modules
                 for lines, take in steps:
                     take()
                     done["steps"] += lines

@@ -265,6 +265,7 @@ class _Rejoin(Pair):
     def _bring_back(self, host, name, start, done):
         if start:
             with self.step(f"put {host} in order", [host]):
+                self.master.sync([host])  # the formula may have been updated while it was away
                 self.apply([host], "cmha.host", "cmha.corosync")
             if self._lacks_passwords(host):
                 with self.step(f"keep the passwords of fence devices on {host}", [host]):
