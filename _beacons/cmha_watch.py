@@ -210,7 +210,7 @@ def _note(notes):
     """Whether it could be noted."""
     try:
         with open(f"{_NOTES}.new", "w") as file:
-            json.dump(notes, file)
+            json.dump({kind: {**each, "version": 1} for kind, each in notes.items()}, file)
         os.replace(f"{_NOTES}.new", _NOTES)
     except OSError as error:
         log.error("what is seen can't be noted, and isn't told: %s", error)

@@ -111,13 +111,19 @@ sles-15:
     sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables, fence-agents]
 sles-16:
+  cmha SBD's packages:
+    daemons.installed:
+      pkgs: [sbd, fence-agents-sbd]
   cmha SBD's settings:
     sbd.configured: {name: /etc/sysconfig/sbd}
-  packages: [corosync, pacemaker, nftables, fence-agents]
+  packages: [corosync, pacemaker, nftables]
 tumbleweed:
+  cmha SBD's packages:
+    daemons.installed:
+      pkgs: [sbd, fence-agents-sbd]
   cmha SBD's settings:
     sbd.configured: {name: /etc/sysconfig/sbd}
-  packages: [corosync, pacemaker, nftables, fence-agents]
+  packages: [corosync, pacemaker, nftables]
 ubuntu-14.04:
   cmha SBD can run here: isn't there
   cmha SBD starts with Corosync: isn't there

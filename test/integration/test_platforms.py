@@ -280,8 +280,10 @@ def test_a_rebuild_gets_what_the_original_gets(minion, formula_yaml, platform):
 
 
 def test_no_state_file_asks_what_the_table_knows():
+    masters_python = "opts.get('grains', {}).get('pythonversion'"  # which is no fact of a platform
     for path in FORMULA.glob("cmha/**/*"):
-        assert path.is_dir() or "grains" not in path.read_text() or path.name == "platforms.yaml"
+        if path.is_file() and path.name != "platforms.yaml":
+            assert "grains" not in path.read_text().replace(masters_python, "")
 
 
 @pytest.mark.parametrize("platform", PLATFORMS)

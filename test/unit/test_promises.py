@@ -413,6 +413,7 @@ VALUES = set(
 )
 # Of a log that isn't the formula's, of a shell's command; and what it makes of two pieces
 NOT_SAID = {("get", "metadata"), ("crm", "pcs"), ("is", "until"), ("root", "root"), ("is", "stop")}
+NOT_SAID |= {("without", "udpu"), ("udpu", "and"), ("and", "unencrypted")}  # of a list of features
 
 
 def neighbours(text):
@@ -423,7 +424,7 @@ def neighbours(text):
 
 
 def test_the_lab_waits_for_what_can_be_said(formula):
-    """Some of its tests run once in three weeks: a sentence that was changed meanwhile is found here."""
+    """Most of its tests run only in make test-all: a sentence that was changed meanwhile is found here."""
 
     def texts(node):
         for each in ast.walk(node):
