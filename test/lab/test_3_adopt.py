@@ -45,7 +45,7 @@ def by_pcs(lab):
 
 
 def what_runs(lab, active):
-    return lab.on(active, "cat", f"/run/{SERVER}/{SERVER}.pid"), corosyncs(lab)
+    return lab.on(active, "cat", f"/run/{SERVER}.pid"), corosyncs(lab)
 
 
 def test_the_smallest_pillar_is_refused(lab, by_pcs):
