@@ -16,7 +16,6 @@ import salt.utils.event
 COMMAND = ("salt-run", "--out=json", "state.orch", "cmha.orchestrate")
 STEP = re.compile(r"cmha/[^/]+/[^/]+/orchestrate/begin")
 RETURN = re.compile(r"salt/job/\d+/ret/[^/]+")
-WIDTH = 100
 SILENCE = 10  # seconds, at most
 
 
@@ -56,10 +55,11 @@ def _lines(tag, data):
 
 
 def _line(host, done):
-    outcome = "FAILED" if done["result"] is False else "changed"
-    comment = " ".join(str(done["comment"]).split())
-    line = f"    {host:6} {outcome:8} {done.get('__id__')}: {comment}"
-    return line if outcome == "FAILED" else line[:WIDTH]
+    if done["result"] is False:
+        return (
+            f"    {host:6} FAILED   {done.get('__id__')}: {' '.join(str(done['comment']).split())}"
+        )
+    return f"    {host:6} changed  {done.get('__id__')}"
 
 
 def _copy(file, stream):
