@@ -17,8 +17,8 @@ def master(salt_factories, file_root, tmp_path_factory):
             "file_roots": {"base": [str(file_root)]},
             "pillar_roots": {"base": [str(pillar)]},
             "open_mode": True,
-            # seconds that a command may take: an orchestration takes seven, on an idle machine
-            "timeout": 60,
+            # seconds that a command may take: the first one syncs over 300 files, one by one
+            "timeout": 300,
         },
     )
     daemon.pillar = pillar
