@@ -71,8 +71,13 @@ def _drop_idle_keys(corosync: Layer, path: str) -> Iterator[Finding]:
     logging = mapping(corosync.get("logging"))
     subsystems = mapping(logging.get("logger_subsys"))
     at = f"{path}:logging:logger_subsys"
+    totem = mapping(corosync.get("totem"))
+    if (
+        totem.get("knet_compression_model") == "none"
+    ):  # the default, which Corosync 3.1.7 refuses by name
+        del totem["knet_compression_model"]
     idle = [
-        (mapping(corosync.get("totem")), f"{path}:totem", "crypto_compat"),
+        (totem, f"{path}:totem", "crypto_compat"),
         (logging, f"{path}:logging", "tags"),
         *((mapping(each), f"{at}:{name}", "tags") for name, each in subsystems.items()),
     ]
