@@ -15,14 +15,27 @@ def _lab(*files):
     return [f"test/lab/test_{file}.py::*" for file in files]
 
 
+def _integration(*files):
+    return [f"test/integration/test_{file}.py::*" for file in files]
+
+
 # By group, patterns of test ids. The first group that matches has the test.
 GROUPS = {
+    # the slow ones of test/unit and test/integration
+    "salt-daemons": _integration(
+        "new_code", "environments", "salt_release", "many_sites", "orchestration_at_the_master"
+    ),
+    "real-tools": [
+        *_integration("crm_tools", "crm_forecast", "round_trip", "adopt_round_trip"),
+        *_integration("ocf_agent_tools", "chkconfig"),
+        "test/unit/test_fuzz.py::*",
+    ],
     "unit": ["test/unit/*"],
     "integration": ["test/integration/*"],
     "main-job": ["test/lab/test_main_job.py::*3008*"],
     "main-job-older": _lab("main_job"),
     "demo": _lab("7_demo"),
-    "day-two": _lab("5_failover", "5_rejoin", "5_look", "5_masterless"),
+    "day-two": _lab("5_failover", "5_rejoin", "5_masterless"),
     "cloudera": _lab("cloudera_*"),
     "delivery": _lab("delivery"),
     "lab": _lab("0_*"),
@@ -48,11 +61,11 @@ GROUPS = {
 }
 
 # Groups that test/run runs by themselves, with another Salt
-OF_OTHER_SALTS = ["older-salt", "salt-releases"]
+OF_OTHER_SALTS = ["older-salt", "older-salt-daemons", "salt-releases"]
 
 ROWS = {
     "test": ["unit", "integration", "main-job"],
-    "test-lab": ["main-job-older", "demo", "day-two", *OF_OTHER_SALTS],
+    "test-lab": ["salt-daemons", "real-tools", "demo", "day-two", "older-salt"],
     "test-all": [*GROUPS, *OF_OTHER_SALTS],
 }
 

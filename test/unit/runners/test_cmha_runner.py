@@ -789,7 +789,8 @@ def test_nothing_is_done_where_somebody_else_is_at_work(master_of, somebody_else
             "actions.leave.leave",
             "actions.fence.fence",
             "actions.fence.drill",
-        )
+        ),
+        lambda *_, **__: pytest.fail("this action must not be begun"),
     )
     report = call(master_of(of(SITE), utils=works))
     assert report["retcode"] == 1
