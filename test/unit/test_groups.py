@@ -44,4 +44,4 @@ def test_all_tests_are_those_of_the_other_rows_too(row):
 def test_a_mistyped_group_is_one_line():
     done = asked("fencng")
     assert (done.returncode, done.stdout) == (1, "")
-    assert done.stderr.startswith("there is no group fencng; there are: unit integration ")
+    assert done.stderr.startswith("there is no group fencng; there are: salt-daemons ")
