@@ -9,7 +9,6 @@ import shutil
 import time
 
 import pytest
-import salt.utils.event
 from pillars import REMOVED, with_
 
 SITE = with_("pairs:mgmt", REMOVED)
@@ -126,13 +125,14 @@ def test_a_test_run_says_why_the_runner_has_failed(preflight, master, file_root)
     assert "no space left" in state["name"]
 
 
-def test_an_alert_becomes_an_event_and_leaves_the_spool(preflight, master, spool):
-    opts = dict(master.config)
-    with salt.utils.event.get_master_event(opts, opts["sock_dir"]) as bus:
-        (spool / ".new").write_text(ALERT)
-        (spool / ".new").rename(spool / "1")
-        event = bus.get_event(wait=60, tag="cmha/east/cms/alert/node")
-    assert event, f"no event; in the spool: {list(spool.iterdir())}"
+def test_an_alert_becomes_an_event_and_leaves_the_spool(preflight, master, spool, event_listener):
+    began = time.time()
+    (spool / ".new").write_text(ALERT)
+    (spool / ".new").rename(spool / "1")
+    wanted = [(master.id, "cmha/east/cms/alert/node")]
+    heard = event_listener.wait_for_events(wanted, after_time=began, timeout=60)
+    assert heard.found_all_events, f"no event; in the spool: {list(spool.iterdir())}"
+    (event,) = (each.data for each in heard.matches)
     assert (event["id"], event["data"]["node"], event["data"]["text"]) == ("cms1", "cms2", "lost")
     assert "tok" not in event
     end = time.monotonic() + 60
