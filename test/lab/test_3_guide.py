@@ -5,6 +5,11 @@ from guide import AGENT_FILE, PAIRS, follow
 
 pytestmark = pytest.mark.lab(begins="converged")
 
+PID_FILES = {
+    "cloudera-scm-server": "/run/cloudera-scm-server.pid",
+    "cloudera-scm-agent": "/run/cloudera-scm-agent/cloudera-scm-agent.pid",
+}
+
 
 @pytest.fixture(scope="module")
 def orchestrated(lab):
@@ -61,4 +66,4 @@ def running(lab, pair):
     (active,) = [
         host for host in pair.hosts if lab.code(host, "service", pair.service, "status") == 0
     ]
-    return active, lab.on(active, "cat", f"/run/{pair.service}/{pair.service}.pid")
+    return active, lab.on(active, "cat", PID_FILES[pair.service])

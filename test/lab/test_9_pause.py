@@ -24,6 +24,14 @@ REASON = 'to 7.10: "it\'s" <a>&amp; $(touch /tmp/ran) # {{ 1 }}\nzwölf ' + "x" 
 CONTRARY = """cluster_name: cmf
       pacemaker: {purge: true, properties: {maintenance-mode: false}}"""
 RESTARTS = "cluster_name: other"
+# The stand-in is no package, so an empty one gives it the version $1
+INSTALL_VERSION = """
+mkdir -p /root/package/DEBIAN
+printf '%s\\n' 'Package: cloudera-manager-server' "Version: $1" 'Architecture: all' 'Maintainer: lab' \\
+    'Description: stand-in' >/root/package/DEBIAN/control
+dpkg-deb --build /root/package /root/server.deb
+dpkg -i /root/server.deb
+"""
 
 
 def done(lab, function, *arguments):
@@ -180,9 +188,13 @@ def test_highstate_and_the_orchestration_end_no_pause(lab):
     assert (is_paused(lab), corosyncs(lab)) == (True, before)
 
 
-def test_resume_refuses_when_one_host_is_upgraded(lab):
+def test_resume_refuses_until_both_hosts_are_upgraded(lab):
     here = active_node(lab)
     lab.on(here, "service", SERVER, "stop")
-    lab.run("install-cm", "6", here)
+    lab.on(here, "sh", "-ec", INSTALL_VERSION, "-", "5.16.2")
+    lab.on(peer(here), "sh", "-ec", INSTALL_VERSION, "-", "5.16.1")
     assert "cloudera-version-mismatch" in refused(lab, "resume", "cms", "confirm=True")
     assert is_paused(lab)
+    lab.on(peer(here), "sh", "-ec", INSTALL_VERSION, "-", "5.16.2")
+    done(lab, "resume", "cms")
+    it_is_good(lab)
