@@ -34,8 +34,9 @@ cmha log directory:
     - require_in:
       - file: cmha corosync.conf
 {% endif %}
-{% if cmha.major >= 3 %}
-# The check of corosync.conf needs it, and from Corosync 3.1.10 on only the first start makes it.
+{% if cmha.major >= 3 and (not opts.test or salt['file.directory_exists']('/etc/corosync')) %}
+# The check of corosync.conf needs it, and from Corosync 3.1.10 on only the first start makes it. Older packages
+# bring it, so a test run on a bare host can't tell.
 cmha corosync state directory:
   file.directory:
     - name: /var/lib/corosync
