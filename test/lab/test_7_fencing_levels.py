@@ -29,6 +29,8 @@ ADVICE = re.compile(
     r"crm_resource --cleanup --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
 )
 PROPERTIES = "properties: {dc-deadtime: 2s}"
+# Beside other labs this agent takes over 2 s, which status rightly finds too long for cmha's own delay
+DELAY = ", pcmk_delay_base: 12s"
 
 
 @pytest.fixture(scope="module")
@@ -50,9 +52,11 @@ def change_bmc(lab, host, **how):
     orders.ask(settings.from_environment(lab.environment), "bmc", host, how=how)
 
 
-def by_glue(lab, site, password=PASSWORD, which=FIRST):
+def by_glue(lab, site, password=PASSWORD, which=FIRST, delay=DELAY):
+    more = {"cms1": delay, "cms2": ""}
     nodes = "".join(
-        f"\n      {host}: {{hostname: {host}, ipaddr: {bmc(lab, host, which)}}}" for host in CMS
+        f"\n      {host}: {{hostname: {host}, ipaddr: {bmc(lab, host, which)}{more[host]}}}"
+        for host in CMS
     )
     return site.replace(
         "site: lab",
@@ -113,8 +117,10 @@ def test_an_agent_of_cluster_glue_fences(lab, site):
     back(lab, victim)
 
 
-def test_status_says_when_a_bmc_is_slower_than_the_delay(lab):
+def test_status_says_when_a_bmc_is_slower_than_the_delay(lab, site):
     """cms1 is fenced 4 s after cms2, as cms2 has to be off by then."""
+    lab.write_pillar(by_glue(lab, site, delay=""), CMS)
+    orchestrated(lab)
     change_bmc(lab, "cms2", takes=3)
     refresh = ("crm_resource", "--refresh", "--resource", "fence-cms2")
     lab.on("cms1", *refresh)
@@ -124,6 +130,8 @@ def test_status_says_when_a_bmc_is_slower_than_the_delay(lab):
     )
     change_bmc(lab, "cms2")
     lab.on("cms1", *refresh)
+    lab.write_pillar(by_glue(lab, site), CMS)
+    orchestrated(lab)
     waiting.wait_until(lambda: not faults(lab), 60, lambda: "status goes on saying it")
 
 
