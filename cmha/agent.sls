@@ -22,6 +22,8 @@ cmha ocf agent:
     - dir_mode: '0755'
     - makedirs: true
     - check_cmd: sh -n
+    # The guide has administrators write this file by hand.
+    - backup: minion
     - require:
       - sls: cmha.packages
     - require_in:

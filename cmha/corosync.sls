@@ -80,8 +80,10 @@ cmha corosync.conf:
 {# a host that hasn't synced since 067bcce has only the short name #}
 {% set module = 'cmha_corosync' if 'cmha_corosync.shows_key' in salt else 'corosync' %}
 {% if salt[module ~ '.shows_key']() %}
-# The file that is there has a key in it, which no diff may show.
+# The file that is there has a key in it, which no diff may show and no copy may keep.
     - show_changes: false
+{% else %}
+    - backup: minion
 {% endif %}
     - require:
       - sls: cmha.packages

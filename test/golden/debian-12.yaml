@@ -2,6 +2,7 @@ cms1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
+        backup: minion
         check_cmd: sh -n
         context: {agent_processes: '^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-', agent_stop: next_stop_hard,
           service: cloudera-scm-server}
@@ -262,6 +263,7 @@ cms1:
         - {file: cmha corosync.conf}
     cmha corosync.conf:
       file.managed:
+        backup: minion
         check_cmd: corosync -t -c
         contents: |
           # Written by Salt (cmha) on cms1; the source is the pillar of site east.
@@ -665,6 +667,7 @@ mgmt1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
+        backup: minion
         check_cmd: sh -n
         context: {agent_processes: '^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-', agent_stop: next_stop_hard,
           service: cloudera-scm-agent}
@@ -925,6 +928,7 @@ mgmt1:
         - {file: cmha corosync.conf}
     cmha corosync.conf:
       file.managed:
+        backup: minion
         check_cmd: corosync -t -c
         contents: |
           # Written by Salt (cmha) on mgmt1; the source is the pillar of site east.

@@ -37,9 +37,14 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     assert not guide["primitives"][pair.service].pop("operations", None)
     assert guide == formula
 
+    replaced = ["/etc/corosync/corosync.conf", *([AGENT_FILE] if name == "mgmt" else [])]
+    by_hand = {path: lab.on(active, "cat", path) for path in replaced}
     done = lab.orchestrate()
     assert (done.code, done.failed) == (0, [])
     assert running(lab, pair) == (active, pid)
+    for path, text in by_hand.items():
+        (copy,) = lab.salt([active], "file.list_backups", path)[active].values()
+        assert lab.on(active, "cat", copy["Location"]) == text
     configure = f"lab {name}: configure the cluster {pair.cluster_name} on {pair.hosts[0]}"
     states = done.steps[configure]["changes"]["ret"][pair.hosts[0]].values()
     (state,) = (each for each in states if each["changes"])
