@@ -157,7 +157,8 @@ def passwords_kept(name):
         return {**ret, "result": False, "comment": str(error)}
     if changed:
         ret["changes"] = {each: {"password": "(secret)"} for each in changed}
-        ret["result"] = None if __opts__["test"] else True
+        if __opts__["test"]:
+            ret.update(result=None, comment="they would be stored in files that only root can read")
     return ret
 
 

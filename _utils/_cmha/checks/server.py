@@ -52,7 +52,7 @@ def find_unseen_death(pair: Pair, facts: Facts) -> Iterator[Finding]:
         yield Finding(
             "resource-agent-blind",
             WARNING,
-            f"{agent} can't tell a dead server from one that runs on {' and '.join(hosts)}: the init script "
+            f"on {' and '.join(hosts)}, {agent} can't tell a dead server from one that runs: the init script "
             "asks systemd, and names no pid file",
             _how_to_change(pair),
             only_host(hosts),
