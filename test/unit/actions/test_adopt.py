@@ -188,3 +188,12 @@ def test_a_host_that_is_in_no_pair(adopt, host, conf, line):
     (error,) = report["errors"]
     assert (report["retcode"], "yaml" in report) == (1, False)
     assert error.startswith(line)
+
+
+def test_resource_overrides_the_agent_that_was_adopted(adopt, pure, defaults):
+    report = adopt(site="east")
+    assert pair_of(report)["pacemaker"]["primitives"]["cloudera-scm-server"]["agent"][:4] == "lsb:"
+    pair_of(report)["resource"] = "ocf:cm:server"
+    check = pure("cib.declaration").check_whole
+    (pair,) = pure("pillar.site").site(report["pillar"]["cmha"], defaults, check)["pairs"]
+    assert pair["pacemaker"]["primitives"]["cloudera-scm-server"]["agent"] == "ocf:cm:server"
