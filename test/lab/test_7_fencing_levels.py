@@ -52,6 +52,12 @@ def change_bmc(lab, host, **how):
     orders.ask(settings.from_environment(lab.environment), "bmc", host, how=how)
 
 
+def took(lab):
+    """The seconds that status finds too long for the device of cms2; 0 if it doesn't."""
+    said = re.search(r"fence-cms2 took ([\d.]+) s", "\n".join(faults(lab)))
+    return float(said[1]) if said else 0
+
+
 def by_glue(lab, site, password=PASSWORD, which=FIRST, delay=DELAY):
     more = {"cms1": delay, "cms2": ""}
     nodes = "".join(
@@ -124,12 +130,12 @@ def test_status_says_when_a_bmc_is_slower_than_the_delay(lab, site):
     change_bmc(lab, "cms2", takes=3)
     refresh = ("crm_resource", "--refresh", "--resource", "fence-cms2")
     lab.on("cms1", *refresh)
-    said = "fence-cms2 took "
-    waiting.wait_until(
-        lambda: any(said in line for line in faults(lab)), 60, lambda: f"status doesn't say: {said}"
-    )
+    # beside other labs the agent is too slow by itself, so only the BMC's seconds must go
+    waiting.wait_until(lambda: took(lab) >= 3, 60, lambda: "status doesn't say that it is slow")
+    slow = took(lab)
     change_bmc(lab, "cms2")
     lab.on("cms1", *refresh)
+    waiting.wait_until(lambda: took(lab) < slow - 2, 60, lambda: "it isn't measured anew")
     lab.write_pillar(by_glue(lab, site), CMS)
     orchestrated(lab)
     waiting.wait_until(lambda: not faults(lab), 60, lambda: "status goes on saying it")
