@@ -1,6 +1,8 @@
 """A cluster in memory, which answers Pacemaker's commands, for the tests of the `crm` module and state."""
 
+import ipaddress
 import re
+import socket
 from pathlib import Path
 from types import SimpleNamespace
 from xml.etree import ElementTree
@@ -239,6 +241,21 @@ def crm_resource(crm, beside, clock):
     module = beside(crm, "crm_resource")["crm_resource"]
     module.time = clock
     return module
+
+
+@pytest.fixture(autouse=True)
+def _loopback_only(monkeypatch):
+    """The addresses of these tests are nobody's, and a network may use them all the same."""
+    connect = socket.socket.connect
+
+    def guarded(self, address):
+        if self.type == socket.SOCK_STREAM and self.family != socket.AF_UNIX:
+            host = address[0]
+            if host != "localhost" and not ipaddress.ip_address(host).is_loopback:
+                pytest.fail(f"a unit test connects to {host}")
+        return connect(self, address)
+
+    monkeypatch.setattr(socket.socket, "connect", guarded)
 
 
 @pytest.fixture
