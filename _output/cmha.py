@@ -277,11 +277,12 @@ def _failover(data):
     if "moves" not in data:
         return []
     found = [(f"cleared {each}, which an earlier move had left", None) for each in data["cleared"]]
+    found += [(line, "poor") for line in data.get("overridden", ())]
     found += [
         (
             f"{data['resource']} moved from {move['from']} to {move['to']}; it was away for "
             f"{move['away']} s, by {move['seen_by']}{_for_clients(move.get('clients'))}",
-            "good",
+            "good" if move.get("clients", {}).get("answers", True) else "bad",
         )
         for move in data["moves"]
     ]
@@ -297,8 +298,10 @@ def _failover(data):
 
 
 def _for_clients(seen):
-    if not seen or not seen["answers"]:
+    if not seen:
         return ""
+    if not seen["answers"]:
+        return ", and clients didn't reach it there"
     if seen["away"] is None:
         return f"; not measured at {seen['address']}, where the master had no answer"
     return f", and for {seen['away']} s at {seen['address']}"

@@ -473,7 +473,15 @@ def plan(site=None, pair=None, saltenv=None, pillarenv=None):
 
 @_typed
 def failover(  # noqa: PLR0917
-    pair, to=None, site=None, drill=False, saltenv=None, pillarenv=None, batch=1, fail_fast=1
+    pair,
+    to=None,
+    site=None,
+    drill=False,
+    saltenv=None,
+    pillarenv=None,
+    batch=1,
+    fail_fast=1,
+    force=False,
 ):
     """
     Move a pair's service to its other node, or run a drill. Verifies that it is active there and stopped
@@ -496,6 +504,8 @@ def failover(  # noqa: PLR0917
         Of a drill at several sites, how many are begun at once: a number, or a percentage.
     fail_fast
         After so many of these have gone wrong, no other is begun. With ``False`` all are.
+    force
+        Move it whatever cmha foresees of the target. If it doesn't work there, it still moves back.
 
     Returns a mapping: ``site``, ``pair``, what ``cmha_failover.failover`` (with ``drill=fence``
     ``cmha_fence.drill``) describes, and ``retcode`` 1 when something went wrong. With a glob: ``pair``,
@@ -521,20 +531,22 @@ def failover(  # noqa: PLR0917
         cmha_typed.name(to),
     )
     at_several = isinstance(site, list) or cmha_sites.is_glob(site)
+    if drill == "fence" and force:
+        return _bad_argument("failover", "drill=fence takes no force: a fencing has no way back")
     if drill in (True, "fence") and not to and at_several:
-        return dispatch.run_drills(opts, site, pair, drill == "fence", pace)
+        return dispatch.run_drills(opts, site, pair, drill == "fence", {**pace, "force": force})
     if drill == "fence":
         if to:
             error = "drill=fence takes no to: the node is fenced where the service runs"
             return _bad_argument("failover", error)
         return dispatch.run_on_pair(opts, "fence", cmha_fence.drill, site, pair)
     work = cmha_failover.failover
-    return dispatch.run_on_pair(opts, "failover", work, site, pair, to=to, drill=drill)
+    return dispatch.run_on_pair(opts, "failover", work, site, pair, to=to, drill=drill, force=force)
 
 
 @_typed
 def pause(  # noqa: PLR0917
-    pair, reason=None, site=None, confirm=False, saltenv=None, pillarenv=None
+    pair, reason=None, site=None, confirm=False, saltenv=None, pillarenv=None, stop=False
 ):
     """
     Have Pacemaker leave a pair's service alone, for planned work. Nothing fails over until ``resume``.
@@ -550,6 +562,8 @@ def pause(  # noqa: PLR0917
         Do it. Without it only the steps are listed.
     saltenv, pillarenv
         See ``sites``.
+    stop
+        Also stop the service, with its roles. ``resume`` starts it again.
 
     Returns a mapping: ``site``, ``pair``; ``steps``, lines on what is, or would be, done; ``next``, a line on
     what to do now; ``error``, a line, or ``None``; ``retcode`` 1 when there is one.
@@ -562,7 +576,7 @@ def pause(  # noqa: PLR0917
     """
     options = {"by": cmha_lock.user(), "reason": cmha_typed.name(reason), "confirm": confirm}
     opts = _opts(saltenv, pillarenv)
-    return dispatch.run_on_pair(opts, "pause", cmha_pause.pause, site, pair, **options)
+    return dispatch.run_on_pair(opts, "pause", cmha_pause.pause, site, pair, stop=stop, **options)
 
 
 @_typed
@@ -577,7 +591,7 @@ def resume(  # noqa: PLR0917
     pair, site, confirm
         See ``pause``.
     force
-        Resume in spite of a refusal, and verify nothing.
+        Resume in spite of a refusal.
     saltenv, pillarenv
         See ``sites``.
 
@@ -595,7 +609,7 @@ def resume(  # noqa: PLR0917
 
 
 @_typed
-def restart(pair, site=None, confirm=False, saltenv=None, pillarenv=None):
+def restart(pair, site=None, confirm=False, saltenv=None, pillarenv=None, force=False):  # noqa: PLR0917
     """
     Restart a pair's service on the host where it runs. Verifies that it answers again.
 
@@ -603,6 +617,8 @@ def restart(pair, site=None, confirm=False, saltenv=None, pillarenv=None):
         See ``pause``.
     saltenv, pillarenv
         See ``sites``.
+    force
+        Restart it whatever cmha foresees of its start.
 
     Returns what ``pause`` does.
 
@@ -613,11 +629,11 @@ def restart(pair, site=None, confirm=False, saltenv=None, pillarenv=None):
         salt-run cmha.restart cms confirm=True
     """
     opts, work = _opts(saltenv, pillarenv), cmha_restart.restart
-    return dispatch.run_on_pair(opts, "restart", work, site, pair, confirm=confirm)
+    return dispatch.run_on_pair(opts, "restart", work, site, pair, confirm=confirm, force=force)
 
 
 @_typed
-def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None):
+def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None, force=False):  # noqa: PLR0917
     """
     Take a host out of its cluster, to patch, repair or reboot it. Its peer serves meanwhile: if the
     service runs on the host, it moves there first. ``rejoin`` takes the host back.
@@ -632,6 +648,8 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         Do it. Without it only the steps are listed.
     saltenv, pillarenv
         See ``sites``.
+    force
+        Leave whatever cmha foresees of the peer. If the service doesn't work there, it still moves back.
 
     Returns a mapping: ``site``, ``pair``, what ``cmha_leave.leave`` describes, and ``retcode`` 1 when
     something is wrong.
@@ -645,7 +663,7 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None):
     """
     work = cmha_leave.leave
     return dispatch.run_on_node(
-        _opts(saltenv, pillarenv), "leave", work, site, node, confirm=confirm
+        _opts(saltenv, pillarenv), "leave", work, site, node, confirm=confirm, force=force
     )
 
 

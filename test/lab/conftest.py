@@ -299,10 +299,10 @@ def _own(name, **environment):
 
 
 @contextlib.contextmanager
-def booted(name, **environment):
-    """A lab for the body alone, bare."""
+def booted(name, *state, **environment):
+    """A lab for the body alone: bare, or in that state."""
     with _own(name, **environment) as lab:
-        lab.put_back()
+        lab.put_back(*state)
         yield lab
 
 

@@ -153,6 +153,14 @@ def it_is_good(lab):
     }
 
 
+def acted(lab, function, *arguments):
+    """A confirmed command: its exit code, the codes of its findings, and its report."""
+    confirm = () if function == "failover" else ("confirm=True",)
+    code, data = lab.runner(f"cmha.{function}", *arguments, *confirm)
+    print(function, *arguments, data)
+    return code, [each["code"] for each in data["findings"]], data
+
+
 def rejoined(lab, host):
     """What was fenced or crashed is switched on by now, or gets its power; then a person has it back."""
     lab.run("boot", host)

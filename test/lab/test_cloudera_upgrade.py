@@ -11,7 +11,7 @@ from mgmt_hosts import enabled_units, move_and_check, processes, wait_for_roles
 
 pytestmark = pytest.mark.lab(begins="converged")
 
-TITLE = "Upgrade from Cloudera Manager 5 to 6 or 7"
+TITLE = "Upgrade Cloudera Manager"
 
 
 def recipe():
@@ -33,7 +33,7 @@ def upgraded(lab):
             assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
             lab.run("install-cm", "7", *HOSTS)
             started = time.monotonic()
-        elif line.startswith("# set resource: ocf:cm:server"):
+        elif line.startswith("# from release 5: set resource: ocf:cm:server"):
             pillar = lab.on("master", "cat", "/srv/pillar/cmha.sls")
             name = "cluster_name: cmf"
             lab.write_pillar(pillar.replace(name, f"{name}\n      resource: ocf:cm:server"))
@@ -73,4 +73,18 @@ def test_hand_written_scripts_keep_no_unit_on_at_boot(lab, upgraded):
             assert lab.code(host, "systemctl", "disable", service) != 0
     orchestrated(lab)
     assert [enabled_units(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
+    assert lab.faults() == []
+
+
+def test_the_same_list_without_its_lines_for_release_5(lab, upgraded):
+    for pair, hosts in (("cms", CMS), ("mgmt", MGMT)):
+        assert lab.runner("cmha.failover", pair, f"to={hosts[0]}")[0] == 0
+    for line in recipe():
+        if line.startswith("# back up"):
+            assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
+            lab.run("install-cm", "7", *HOSTS)
+        elif line.startswith("# wait"):
+            served(lab, "cms1")
+        elif "# from release 5" not in line:
+            lab.on("master", "sh", "-c", line)
     assert lab.faults() == []

@@ -3,15 +3,17 @@ A site in which the stand-ins need what Cloudera Manager needs: PostgreSQL and H
 directories, db.properties, config.ini, certificates. `restore` takes it all away.
 """
 
+import contextlib
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import balancer
 import programs
-from conftest import CMS, HOSTS, MGMT
-from day_two import AGENT, SERVER, at_rest, peer
-from guide import wait_for
+from cmhalab import fencing, settings
+from conftest import CMS, HOSTS, MGMT, booted, own_name
+from day_two import AGENT, SERVER, at_rest, orchestrated, peer
+from guide import AGENT_FILE, wait_for
 
 SCRIPTS = Path(__file__).parent / "site-scripts"
 SERVICES = {"cms": SERVER, "mgmt": AGENT}
@@ -34,6 +36,28 @@ _HAS_ENDED = {"cms": "! pgrep -f '[c]mf.Main|[r]un-server'", "mgmt": "! pgrep -f
 _HAS_FAILED = f"grep -qs '^gave up' {_TROUBLES} || [ $(grep -hs . {_TROUBLES} | wc -l) -ge 5 ]"
 # HAProxy needs up to six seconds after a crash
 _BALANCER_SECONDS = 30
+# How long cmha waits for it after a move
+LAG_SECONDS = 12
+
+
+@contextlib.contextmanager
+def with_fencing(name):
+    """A lab of its own with Cloudera Manager 7, whose pillar has fencing and the balancer's address."""
+    with booted(own_name(name), "converged", LAB_CM="7", LAB_BMC="yes") as lab:
+        site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+        site = fencing.declared(settings.from_environment(lab.environment), site)
+        site = site.replace("site: lab", f"timeouts: {{clients: {LAG_SECONDS}}}\n  site: lab")
+        site = site.replace(" role: ", f" client_address: {balancer.ADDRESS}\n      role: ")
+        lab.write_pillar(site)
+        orchestrated(lab)
+        build(lab)
+        wait_until_whole(lab)
+        yield lab
+
+
+def is_served(lab, pair):
+    """Whether a client gets the login page, or both roles' data, through HAProxy now."""
+    return lab.code("master", "sh", "-c", _CLIENTS[pair]) == 0
 
 
 def build(lab):
@@ -124,10 +148,6 @@ def _repair_database(lab):
 def _restart(lab, pair, hosts):
     """Pacemaker forgets what has failed, finds the service stopped, and starts it."""
     for host in hosts:
-        if pair == "mgmt":
-            lab.on(host, "service", AGENT, "next_stop_hard")
-        lab.on(host, "systemctl", "stop", SERVICES[pair])
-        if pair == "mgmt":  # an agent that has ended by itself has left its supervisor
-            lab.on(host, "env", "SYSTEMCTL_SKIP_REDIRECT=1", f"/etc/init.d/{AGENT}", "stop")
+        lab.on(host, *((AGENT_FILE, "stop") if pair == "mgmt" else ("systemctl", "stop", SERVER)))
         lab.on(host, "systemctl", "reset-failed")
     lab.on(hosts[0], "crm_resource", "--refresh", "--resource", SERVICES[pair])

@@ -26,9 +26,9 @@ PAIR = {
 # What only looks.
 LOOKS = (
     "cmha_host.health", "cmha_host.pending", "cmha_host.plan", "cmha_look.everything",
-    "cmha_causes.up", "cmha_causes.causes",
+    "cmha_causes.up", "cmha_causes.causes", "cmha_causes.why_fenced",
     "cmha_host.packets", "cmha_fencing.on",
-    "crm.plan", "crm.feature_set", "crm.version", "crm.running", "crm.started", "crm_resource.check",
+    "crm.plan", "crm.feature_set", "crm.version", "crm.running", "crm.started",
     "crm_resource.wait", "crm_resource.comes_up", "crm_forecast.after_move", "crm_forecast.after_return",
     "crm_forecast.unfenced", "crm_forecast.ended_alone", "crm.agent",
     "cmha_fencing.missing_passwords", "cmha_maintenance.status", "cmha_restart.effects",

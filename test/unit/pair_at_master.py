@@ -11,6 +11,7 @@ from _cmha.actions import leave as cmha_leave
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import rejoin as cmha_rejoin
 from _cmha.checks import host_state as cmha_presence
+from _cmha.cloudera import client_check
 from _cmha.master.client import HostError
 
 FAILURE = {
@@ -33,6 +34,7 @@ class Pair:
         self.unfit = {}
         self.silent, self.only_faulty = {}, set()
         self.unable = {}
+        self.closed = {}  # by address and port, why the master's connection fails
         self.hangs = []
         self.failures, self.leftovers = [], []
         self.maintenance = {"on": False, "ours": False}
@@ -53,7 +55,6 @@ class Pair:
                 "sbd": self.planned_sbd,
             },
             **dict.fromkeys(("cmha_corosync.stop", "cmha_corosync.leave"), self.stop),
-            "crm_resource.check": self.check,
             "crm.feature_set": lambda host: self.feature_sets[host],
             "crm_resource.clear": lambda host, resource, node=None: self.leftovers.clear(),
             "crm.plan": self.plan,
@@ -147,10 +148,6 @@ class Pair:
         self.running = self.running - {host}
         return True
 
-    def check(self, host, resource):
-        runs = self.services[host] == "running"
-        return {"running": runs, "rc": 0 if runs else 7, "text": "so"}
-
     def plan(self, host, declared, absent):
         self.planned_without = absent["locations"]
         (trial,) = declared["locations"].values()
@@ -169,6 +166,9 @@ def master(pair, monkeypatch):
     """The master of that pair; it notes what hosts were asked."""
     master = FakeMaster(pair.answers)
     monkeypatch.setattr(cmha_pair, "Master", master)
+    monkeypatch.setattr(
+        client_check.tcp, "why_unreachable", lambda host, port, _: pair.closed.get((host, port))
+    )
     return master
 
 

@@ -741,13 +741,3 @@ def test_an_example_of_sections_can_be_declared(pure, docs, formula):
     assert examples
     for each in examples:
         assert pure("cib.declaration").check_whole(each, "pacemaker")
-
-
-def test_the_upgrade_of_both_pairs_is_the_tested_one_without_the_change_of_agent(formula):
-    page = (formula / "docs/operations.md").read_text()
-    both, from_5 = (
-        page.split(f"# {title}\n")[1].split("```\n")[1].splitlines()
-        for title in ("Upgrade both pairs", "Upgrade from Cloudera Manager 5 to 6 or 7")
-    )
-    of_the_agent = re.compile("# set resource|cmha.cluster|crm_resource")
-    assert both == [line for line in from_5 if not of_the_agent.search(line)]

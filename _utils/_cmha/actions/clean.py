@@ -2,6 +2,7 @@
 The end of a pair: its service goes on without a cluster.
 """
 
+from _cmha.actions import proof
 from _cmha.actions.pair import Pair, in_our_maintenance
 from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
@@ -123,7 +124,7 @@ class _Clean(Pair):
             steps.append(
                 (
                     [f"move {self.resource} from {active} to {keep}"],
-                    lambda: self.move_and_verify(report, active, keep),
+                    lambda: self._move(report, keep),
                 )
             )
         if active:
@@ -150,6 +151,10 @@ class _Clean(Pair):
             )
         steps.append((gone, lambda: self._take_apart(keep, runs)))
         return steps
+
+    def _move(self, report, keep):
+        self.clear_moves(report)
+        proof.move(self, report, keep)
 
     def _enter_maintenance(self, keep):
         host = self.host_of[keep]

@@ -1,4 +1,4 @@
-"""Ask at a pair's ``client_address``: for status, a failover and a drill.
+"""Ask at a pair's ``client_address``: for status, and around each action.
 
 The master asks first, since it is outside the pair as clients are. The hosts ask if it gets no answer.
 """
@@ -6,18 +6,18 @@ The master asks first, since it is outside the pair as clients are. The hosts as
 from __future__ import annotations
 
 import contextlib
-import datetime
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from _cmha.actions import pair as pairs
 from _cmha.checks import clients as checks
+from _cmha.checks import status_service
 from _cmha.cloudera import client_check
 from _cmha.cloudera.client_check import Address
-from _cmha.master.client import HostError, Interrupted, Master
+from _cmha.master.client import Interrupted, Master
 from _cmha.util.findings import Finding
 
 Pair = dict[str, Any]
@@ -37,7 +37,7 @@ def seen(opts: dict[str, Any], asked: Sequence[tuple[str, Pair]]) -> tuple[list[
     named = {(site, pair["pair"]): pair for site, pair in asked if pair.get("clients")}
     with ThreadPoolExecutor(max_workers=len(named) or 1) as pool:
         first = {
-            key: pool.submit(client_check.fault, Address(**pair["clients"]), _AT_FIRST)
+            key: pool.submit(client_check.fault, address_of(pair), _AT_FIRST)
             for key, pair in named.items()
         }
         reports, digests = pairs.seen(opts, asked)
@@ -52,7 +52,7 @@ def seen(opts: dict[str, Any], asked: Sequence[tuple[str, Pair]]) -> tuple[list[
         master, report = Master(opts), by_key[site, pair["pair"]]
         hosts = [node["id"] for node in pair["nodes"] if node["id"] not in report["silent"]]
         try:
-            with master.printed(f"{site} {pair['pair']}: wait for {Address(**pair['clients'])}"):
+            with master.printed(f"{site} {pair['pair']}: wait for {address_of(pair)}"):
                 return _wait_until_served(master, pair, hosts, _possible_lag(pair, report))
         except Interrupted:
             return faults[site, pair["pair"]]
@@ -72,11 +72,7 @@ def _lag(pair: Pair) -> float:
 
 def _possible_lag(pair: Pair, report: Report) -> float:
     """A server may first answer long after Pacemaker has started it, and the balancer follows that."""
-    since = report["service"]["since"]
-    if not since:
-        return _lag(pair)
-    age = time.time() - datetime.datetime.strptime(since, "%Y-%m-%dT%H:%M:%S%z").timestamp()
-    return _lag(pair) if age < pair["timeouts"]["started"] + _lag(pair) else 0
+    return _lag(pair) if status_service.is_young(pair, report["service"], _lag(pair)) else 0
 
 
 def _wait_until_served(
@@ -92,66 +88,107 @@ def _wait_until_served(
         # a host of an earlier release has no such function
         faults = {host: each["fault"] for host, each in answers.items() if isinstance(each, dict)}
         if not checks.is_served(faults):
-            own = client_check.fault(Address(**pair["clients"]), _AFTER_A_FAULT)
+            own = client_check.fault(address_of(pair), _AFTER_A_FAULT)
             faults = {checks.MASTER: own, **faults}
         if checks.is_served(faults) or time.monotonic() >= end:
             return faults
         time.sleep(_RETRY_SECONDS)
 
 
-def watch_move(
-    action: pairs.Pair, target: str, move: Callable[[], dict[str, Any]]
-) -> list[Finding]:
-    """Calls ``move``, waits for the balancer, and adds ``clients`` to what it has returned.
+def address_of(pair: Pair) -> Address:
+    return Address(**pair["clients"])
 
-    Returns why clients don't reach the service afterwards, if they don't.
-    """
-    pair = action.pair
-    if not pair.get("clients"):
-        move()
+
+def find_unserved(action: pairs.Pair, report: Report) -> list[Finding]:
+    """Why clients don't reach the service where it runs now, as status would find."""
+    if not action.pair.get("clients") or not checks.is_worth_asking(report):
         return []
-    with _watching(Address(**pair["clients"])) as outage:
-        moved = move()
-        faults = _follow(action, action.hosts, _lag(pair))
-    moved["clients"] = _summarize(pair, faults, outage)
-    if checks.is_served(faults):
-        return []
-    if_slow = f". If it needs more than {_lag(pair):g} s for that, raise timeouts:clients"
-    return [checks.find_unserved(pair, target, faults).followed_by(if_slow)]
+    faults = _ask(action, report["silent"], _possible_lag(action.pair, report))
+    (node,) = report["service"]["nodes"]
+    return [] if checks.is_served(faults) else [checks.find_unserved(action.pair, node, faults)]
 
 
-def watch_fencing(action: pairs.Pair, survivor: str, fence: Callable[[], Report]) -> Report:
-    """What ``fence`` returns, once clients are served again, or the time for a start is over."""
-    pair = action.pair
-    if not pair.get("clients"):
-        return fence()
-    with _watching(Address(**pair["clients"])) as outage:
-        done = fence()
-        if done["error"]:
-            return done
-        longest = pair["timeouts"]["started"] + _lag(pair)
-        faults = _follow(action, [action.host_of[survivor]], longest)
-    seen = done["clients"] = _summarize(pair, faults, outage)
-    if not seen["answers"]:
-        done.update(HostError.of(checks.find_unserved(pair, survivor, faults)).to_report())
-    else:
-        after = "" if seen["away"] is None else f"; it was away for {seen['away']} s"
-        done["done"].append(f"{pair['resource']} answers at {seen['address']}{after}")
-    return done
+def _ask(action: pairs.Pair, silent: Collection[str], seconds: float) -> checks.Faults:
+    if client_check.fault(address_of(action.pair), _AFTER_A_FAULT) is None:
+        return {checks.MASTER: None}
+    hosts = [host for host in action.hosts if host not in silent]
+    return _wait_until_served(action.master, action.pair, hosts, seconds)
 
 
-def _follow(action: pairs.Pair, hosts: list[str], seconds: float) -> checks.Faults:
-    address = Address(**action.pair["clients"])
-    with action.master.printed(f"{action.site} {action.pair['pair']}: wait for {address}"):
-        if client_check.fault(address, _AFTER_A_FAULT) is None:
-            return {checks.MASTER: None}
-        return _wait_until_served(action.master, action.pair, hosts, seconds)
+class Watch:
+    """What clients meet from before an action to its end. Without a ``client_address`` it asks nobody."""
 
+    def __init__(self, action: pairs.Pair, origin: str | None, silent: Collection[str]) -> None:
+        self._action, self._origin = action, origin
+        self._address = address_of(action.pair) if action.pair.get("clients") else None
+        self._outage: _Outage | None = None
+        self._ports: list[int] = []
+        self._answers, self._waited = False, 0.0
+        self.were_served = False
+        if not self._address:
+            return
+        if origin:
+            self._ports = client_check.open_ports(self._address, self._address_of(origin))
+        self._outage = _Outage(self._address)
+        self.were_served = self._outage.has_baseline or checks.is_served(_ask(action, silent, 0))
 
-def _summarize(pair: Pair, faults: checks.Faults, outage: _Outage) -> dict[str, Any]:
-    answers = checks.is_served(faults)
-    away = outage.seconds if answers else None
-    return {"address": str(Address(**pair["clients"])), "answers": answers, "away": away}
+    @contextlib.contextmanager
+    def measuring(self) -> Iterator[None]:
+        if not self._outage:
+            yield
+            return
+        ended = threading.Event()
+        thread = threading.Thread(target=self._outage.measure_until, args=[ended], daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            ended.set()
+            thread.join()
+
+    def follow(self, node: str, silent: Collection[str]) -> list[Finding]:
+        """Waits for the balancer. Returns why clients don't reach the service on the node, if they don't."""
+        action, pair, began = self._action, self._action.pair, time.monotonic()
+        if not self._address:
+            return []
+        with action.master.printed(f"{action.site} {pair['pair']}: wait for {self._address}"):
+            while (found := self._look(node, silent)) and time.monotonic() < began + _lag(pair):
+                time.sleep(_RETRY_SECONDS)
+        self._answers = not found
+        self._waited += time.monotonic() - began if found and self.were_served else 0
+        return found
+
+    def summary(self) -> dict[str, Any]:
+        """The key ``clients`` of a move or a fencing, by the last ``follow``."""
+        if not self._outage:
+            return {}
+        away = self._outage.seconds if self._answers else None
+        return {"clients": {"address": str(self._address), "answers": self._answers, "away": away}}
+
+    @property
+    def least_away(self) -> float:
+        """Seconds for which clients weren't served, as far as anybody saw it."""
+        return max(self._waited, (self._outage.seconds or 0) if self._outage else 0)
+
+    def _look(self, node: str, silent: Collection[str]) -> list[Finding]:
+        """A master that was served before stands for the clients. A host's answer can't make up for it."""
+        pair, address = self._action.pair, address_of(self._action.pair)
+        if self._outage and self._outage.has_baseline:
+            faults: checks.Faults = {checks.MASTER: client_check.fault(address, _AFTER_A_FAULT)}
+        else:
+            faults = _ask(self._action, silent, 0)
+        if not checks.is_served(faults):
+            if_slow = f". If it needs more than {_lag(pair):g} s for that, raise timeouts:clients"
+            return [checks.find_unserved(pair, node, faults).followed_by(if_slow)]
+        if node == self._origin:
+            return []
+        closed = client_check.filtered_ports(address, self._address_of(node), self._ports)
+        return [checks.find_filtered(pair, node, str(self._origin), closed)] if closed else []
+
+    def _address_of(self, node: str) -> str:
+        return str(
+            next(each["address"] for each in self._action.pair["nodes"] if each["name"] == node)
+        )
 
 
 class _Outage:
@@ -159,16 +196,16 @@ class _Outage:
 
     def __init__(self, address: Address) -> None:
         self._address, self._away = address, 0.0
-        self._has_baseline = self._is_answering = self._answers()
+        self.has_baseline = self._is_answering = self._answers()
         self._last_answer = time.monotonic()
 
     @property
     def seconds(self) -> float | None:
         """``None`` unless it had an answer at first, and at last."""
-        return round(self._away, 1) if self._has_baseline and self._is_answering else None
+        return round(self._away, 1) if self.has_baseline and self._is_answering else None
 
     def measure_until(self, ended: threading.Event) -> None:
-        while self._has_baseline:
+        while self.has_baseline:
             is_last = ended.wait(_PAUSE_SECONDS)
             answers, now = self._answers(), time.monotonic()
             if answers:
@@ -180,15 +217,3 @@ class _Outage:
 
     def _answers(self) -> bool:
         return client_check.fault(self._address, seconds=_PATIENCE_SECONDS) is None
-
-
-@contextlib.contextmanager
-def _watching(address: Address) -> Iterator[_Outage]:
-    outage, ended = _Outage(address), threading.Event()
-    thread = threading.Thread(target=outage.measure_until, args=[ended], daemon=True)
-    thread.start()
-    try:
-        yield outage
-    finally:
-        ended.set()
-        thread.join()

@@ -9,6 +9,7 @@ from typing import Any
 
 from _cmha.actions import drills, fence, preflight, recording, reports
 from _cmha.actions.reports import Report
+from _cmha.checks.site_server import with_servers
 from _cmha.master import arguments, lock, lookup
 from _cmha.master.client import HostError
 from _cmha.pillar import site_list
@@ -41,6 +42,7 @@ def run_on_node(
     wrong = site_list.wrong_with(known, name, pair["pair"])
     if wrong:
         return reports.failure(kind, wrong)
+    pair = with_servers(pair, known["sites"][name])
     (about,) = (each["name"] for each in pair["nodes"] if each["id"] == host)
     entry = recording.of_action(opts, (name, pair["pair"]), *_entry(kind, action, options), about)
     work = partial(_recorded, entry, partial(action, opts, name, pair, host, confirm, **options))
@@ -59,13 +61,14 @@ def run_on_pair(
     wrong = site_list.wrong_with(known, name, pair)
     if wrong:
         return reports.failure(kind, wrong)
+    outline = with_servers(outline, known["sites"][name])
     entry = recording.of_action(opts, (name, outline["pair"]), *_entry(kind, action, options))
     work = partial(_recorded, entry, partial(action, opts, name, outline, **options))
     return _run_locked(opts, kind, (name, outline["pair"]), options.get("confirm", True), work)
 
 
 def run_drills(
-    opts: Opts, sites: object, pair: str, by_fencing: bool, pace: dict[str, Any]
+    opts: Opts, sites: object, pair: str, by_fencing: bool, options: dict[str, Any]
 ) -> Report:
     """Drill the pair of that name at several sites, see ``drills.at_sites``."""
     only = arguments.names(sites)
@@ -73,7 +76,7 @@ def run_drills(
     if not found:
         why = _why_not_one("pair", pair, known, found)
         return reports.make("drills", 1, why, pair=pair, sites={}, not_begun=[], errors=[join(why)])
-    pairs = dict(found)
+    pairs = {name: with_servers(each, known["sites"][name]) for name, each in found}
     wrong = [site_list.wrong_with(known, name, pair) for name in pairs]
     nowhere = lookup.nowhere(pair, known["sites"].values(), only)
     errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
@@ -81,7 +84,7 @@ def run_drills(
         return reports.make(
             "drills", 1, errors, pair=pair, sites={}, not_begun=sorted(pairs), errors=errors
         )
-    done = drills.at_sites(opts, pairs, by_fencing, **pace)
+    done = drills.at_sites(opts, pairs, by_fencing, **options)
     done = {name: _with_place(outcome, name, pair) for name, outcome in done.items()}
     findings = [finding for outcome in done.values() for finding in outcome["findings"]]
     left = sorted(pairs.keys() - done.keys())
@@ -106,8 +109,8 @@ def _why_not_one(what: str, name: object, known: dict[str, Any], found: list[Any
 def _entry(kind: str, action: Action, options: dict[str, Any]) -> tuple[str, str]:
     """Kind and cause of the action's entry in the history."""
     if action is fence.drill or options.get("drill"):
-        return "drill", drills.cause(action is fence.drill)
-    overrides = [f"{name}=True" for name in ("is_off", "force") if options.get(name)]
+        return "drill", drills.cause(action is fence.drill, options.get("force"))
+    overrides = [f"{name}=True" for name in ("is_off", "stop", "force") if options.get(name)]
     command = " ".join([f"cmha.{kind}", *overrides])
     return "fencing" if kind == "fence" else kind, str(options.get("reason") or command)
 

@@ -18,7 +18,7 @@ def __virtual__():
     return True
 
 
-def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
+def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1, force=False):  # noqa: PLR0917
     """
     Drill pairs, one after another, or some at once.
 
@@ -32,6 +32,8 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
         See ``cmha_orchestration.at_once``.
     fail_fast
         After so many have gone wrong no other is begun; ``False`` for no such end.
+    force
+        See ``cmha_failover.failover``.
 
     Returns by site, of those that were begun, what either of these returns, or only ``error`` and
     ``findings``.
@@ -41,7 +43,7 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1):
     def at(site, pair):
         begun.append(site)
         try:
-            done[site] = _drill(opts, site, pair, by_fencing)
+            done[site] = _drill(opts, site, pair, by_fencing, force)
         except (Exception, KeyboardInterrupt) as error:
             done[site] = _as_host_error(error).to_report()
         return {"failed": done[site]["error"]}
@@ -73,19 +75,21 @@ def _as_host_error(error):
     )
 
 
-def _drill(opts, site, pair, by_fencing):
+def _drill(opts, site, pair, by_fencing, force):
     with cmha_lock.held(opts, site, "failover") as busy:
         if busy:
             return HostError.of(busy).to_report()
-        with recording.of_action(opts, (site, pair["pair"]), "drill", cause(by_fencing)) as entry:
+        with recording.of_action(
+            opts, (site, pair["pair"]), "drill", cause(by_fencing, force)
+        ) as entry:
             if by_fencing:
                 outcome = cmha_fence.drill(opts, site, pair)
             else:
-                outcome = cmha_failover.failover(opts, site, pair, drill=True)
+                outcome = cmha_failover.failover(opts, site, pair, drill=True, force=force)
             entry.end(outcome["error"])
         return outcome
 
 
-def cause(by_fencing):
+def cause(by_fencing, force=False):
     """What the history says of a drill."""
-    return f"cmha.failover drill={'fence' if by_fencing else True}"
+    return f"cmha.failover drill={'fence' if by_fencing else True}{' force=True' if force else ''}"

@@ -2,7 +2,7 @@
 The guide's test of the failover: the service moves to the other node, watched and verified.
 """
 
-from _cmha.actions import api_verdict, clients
+from _cmha.actions import api_verdict, proof
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
@@ -13,7 +13,7 @@ def __virtual__():
     return True
 
 
-def failover(opts, site, pair, to=None, drill=False):
+def failover(opts, site, pair, to=None, drill=False, force=False):  # noqa: PLR0917
     """
     Move a pair's service to its other node, and verify that.
 
@@ -23,14 +23,16 @@ def failover(opts, site, pair, to=None, drill=False):
         Name or minion id of the node; the default is the one where the service isn't.
     drill
         Move it back afterwards.
+    force
+        Move it whatever cmha foresees of the target.
 
     Returns a mapping: ``resource``; ``moves``, a list of mappings with ``from``, ``to``, ``away`` (seconds
     for which a client had no answer), ``seen_by`` and ``overcome`` (see ``cmha_move.move``), and perhaps
-    ``clients`` (see ``clients.watch_move``); ``cleared``, the constraints that an earlier move had left
-    behind; ``outlook``, what happens when the active node dies now (see ``cmha_outlook.outlook``); ``error``,
-    a line, or ``None``, and with it ``findings``.
+    ``clients`` (see ``clients.Watch``); ``cleared``, the constraints that an earlier move had left behind;
+    ``outlook``, what happens when the active node dies now (see ``cmha_outlook.outlook``); perhaps
+    ``overridden``, lines on what ``force`` has; ``error``, a line, or ``None``, and with it ``findings``.
     """
-    return _Failover(opts, site, pair).run(to, drill)
+    return _Failover(opts, site, pair, force).run(to, drill)
 
 
 class _Failover(Pair):
@@ -40,7 +42,7 @@ class _Failover(Pair):
         done = {"resource": self.resource, "moves": [], "cleared": [], "outlook": [], "error": None}
         faults = []
         try:
-            report = self.health()
+            now = report = self.health()
             active = self.active_node(report)
             target = self.node(to) if to else self.peer_of(active)
             if active == target and drill:
@@ -59,27 +61,19 @@ class _Failover(Pair):
                 if drill:
                     self.refuse_drill_without_roles(active)
                 done["cleared"] = self.clear_moves(report)
-                faults += self._move(active, target, done["moves"])
+                done.update({"overridden": self.overridden} if self.overridden else {})
+                now = proof.move(self, report, target, done["moves"])
                 if drill:
                     faults += api_verdict.wait(self, report, target, done["outlook"])
-                    faults += self._move(target, active, done["moves"])
+                    now = proof.move(self, now, active, done["moves"])
                     faults += api_verdict.wait(self, report, active, done["outlook"])
             elif self.move_constraints(report):
                 self.refuse_unless_it_stays(active, active)
                 done["cleared"] = self.clear_moves(report)
-            done["outlook"] += cmha_outlook.outlook(self.health())
+                now = self.health()
+            done["outlook"] += cmha_outlook.outlook(now)
             if faults:
                 raise HostError.of(*faults)
         except HostError as error:
             done.update(error.to_report())
         return done
-
-    def _move(self, active, target, moves):
-        """Returns why clients don't follow, a list of findings: a drill comes back all the same."""
-
-        def move():
-            moves.append(self.move(active, target))
-            self.verify(target)
-            return moves[-1]
-
-        return clients.watch_move(self, target, move)

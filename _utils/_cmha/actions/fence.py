@@ -4,9 +4,10 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 
 import time
 
-from _cmha.actions import clients, recording
+from _cmha.actions import proof, recording
 from _cmha.actions.pair import Pair, not_online
 from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import standby
 from _cmha.checks.host_state import SILENT
 from _cmha.master.client import HostError, is_silent
 from _cmha.util.findings import ERROR, Finding, from_line
@@ -65,11 +66,7 @@ class _Fence(Pair):
         except HostError as error:
             nothing = {"host": None, "by": None, "done": [], "next": None}
             return {**nothing, "service": report["service"], **error.to_report()}
-        return clients.watch_fencing(
-            self,
-            self.peer_of(active),
-            lambda: self._run(report, self.host_of[active], confirm=True),
-        )
+        return self._run(report, self.host_of[active], confirm=True)
 
     def _begun(self, report, host):
         name = self.name_of[host]
@@ -126,12 +123,16 @@ class _Fence(Pair):
                 )
                 return done
             peer_host = self.host_of[peer]
-            with self.step(f"tell {peer} that {name} is off", [peer_host]):
-                self.master.need([peer_host], "cmha_fencing.confirm_off", name)
-            line = f"Pacemaker was told that {name} is off"
-            done["done"].append(line)
-            self._follow(line, peer, done["done"])
-            done["next"] = f"when {host} works again: salt-run cmha.rejoin node={host} confirm=True"
+            with proof.watching(self, report) as proven:
+                with self.step(f"tell {peer} that {name} is off", [peer_host]):
+                    self.master.need([peer_host], "cmha_fencing.confirm_off", name)
+                line = f"Pacemaker was told that {name} is off"
+                done["done"].append(line)
+                done["next"] = (
+                    f"when {host} works again: salt-run cmha.rejoin node={host} confirm=True"
+                )
+                self._follow(proven, line, peer, done)
+            self._tell(proven, done)
         except HostError as error:
             done.update(error.to_report())
         return done
@@ -166,14 +167,16 @@ class _Fence(Pair):
                     f"and {back}{then}"
                 )
                 return done
-            began = time.monotonic()
-            self._fence(name, peer, done["done"])
-            self._need_end_of(host, began)
-            if where:
-                self._follow(f"{name} was fenced", peer, done["done"])
-            else:
-                done["done"].append(self._where_it_is(peer))
-            done["next"] = self._way_back(host, name)
+            with proof.watching(self, report) as proven:
+                began = time.monotonic()
+                self._fence(name, peer, done["done"])
+                self._need_end_of(host, began)
+                done["next"] = self._way_back(host, name)
+                if not where and not self._has_started(peer):
+                    done["done"].append(f"{self.resource} runs on no host, as before")
+                    return done
+                self._follow(proven, f"{name} was fenced", peer, done)
+            self._tell(proven, done)
         except HostError as error:
             done.update(error.to_report())
         return done
@@ -227,9 +230,10 @@ class _Fence(Pair):
             survival = report["survival"].get(name, {})
             if survival.get("takes_over") != peer:
                 why = map(cmha_outlook.as_standby, survival.get("why") or report["findings"])
-                raise HostError.of(
+                error = HostError.of(
                     *why, lead=f"{_NOT_FENCED}nobody would take {self.resource} over: "
                 )
+                raise error.retold(f"{error}{standby.ways_around(error.findings, False)}")
         why = [] if runs_here else report["depends"]
         if not why:
             lines = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
@@ -253,41 +257,32 @@ class _Fence(Pair):
                 ) from None
         done.append(f"{name} was fenced in {seen['seconds']:.1f} s: {seen['said']}")
 
-    def _where_it_is(self, peer):
+    def _has_started(self, peer):
         peer_host = self.host_of[peer]
         self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
-        where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
-        return f"{self.resource} runs on {' and '.join(where) or 'no host, as before'}"
+        return bool(self.master.need([peer_host], "crm.started", self.resource)[peer_host])
 
-    def _follow(self, action, peer, done):
-        peer_host = self.host_of[peer]
-        with self.step(f"wait for {self.resource} on {peer}", [peer_host]):
-            longest = self.pair["timeouts"]["started"]
-            self.master.need([peer_host], "crm_resource.comes_up", self.resource, peer, longest)
-            where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
-            answer = self.master.need([peer_host], "crm_resource.check", self.resource)[peer_host]
-        if where != [peer] or not answer["running"]:
-            raise HostError.of(
-                Finding(
-                    "takeover-failed",
-                    ERROR,
-                    f"{action}, but {self.resource} runs on {' and '.join(where) or 'no node'}: "
-                    f"{answer['text']}",
-                    "see salt-run cmha.status",
-                    peer_host,
-                )
-            )
-        done.append(f"{self.resource} runs on {peer}")
-        self._follow_roles(action, peer, done)
+    def _follow(self, proven, action, peer, done):
+        peer_host, longest = self.host_of[peer], self.pair["timeouts"]["started"]
+        try:
+            with self.step(f"wait for {self.resource} on {peer}", [peer_host]):
+                self.master.need([peer_host], "crm_resource.comes_up", self.resource, peer, longest)
+                where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
+                if where != [peer]:
+                    text = f"{self.resource} runs on {' and '.join(where) or 'no node'}"
+                    raise HostError.of(
+                        Finding(
+                            "takeover-failed", ERROR, text, "see salt-run cmha.status", peer_host
+                        )
+                    )
+                proven.demand(proven.wait([peer_host]), gone=done["host"])
+        except HostError as error:
+            done.update(proven.clients.summary())
+            raise error.retold(f"{action}, but {error}") from None
 
-    def _follow_roles(self, action, peer, done):
-        roles, host = self.roles_to_come(self.peer_of(peer), peer), self.host_of[peer]
-        if not roles:
-            return
-        with self.step(f"wait for the roles on {peer}", [host]):
-            try:
-                self.master.need([host], "cmha_roles.wait", roles, self.pair["timeouts"]["started"])
-            except HostError as error:
-                text = f"{action}, but on {error}"
-                raise HostError.of(Finding("roles-missing", ERROR, text, host=host)) from None
-        done.append(f"roles on {peer}: {', '.join(roles)}")
+    def _tell(self, proven, done):
+        done["done"] += proven.lines
+        done.update(proven.clients.summary())
+        if seen := done.get("clients"):
+            after = f"; it was away for {seen['away']} s" if seen["away"] else ""
+            done["done"].append(f"{self.resource} answers at {seen['address']}{after}")

@@ -2,8 +2,8 @@
 A host leaves its cluster in order, for patches, a repair or a boot; ``cmha_rejoin`` takes it back.
 """
 
+from _cmha.actions import clients, proof
 from _cmha.actions.pair import Pair, in_maintenance, not_online
-from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.util.findings import ERROR, Finding, join
@@ -13,7 +13,7 @@ def __virtual__():
     return True
 
 
-def leave(opts, site, pair, host, confirm=False):
+def leave(opts, site, pair, host, confirm=False, force=False):  # noqa: PLR0917
     """
     Take a host out of its cluster while its peer serves; the service moves there first where it has to.
 
@@ -23,11 +23,13 @@ def leave(opts, site, pair, host, confirm=False):
         Minion id of the host.
     confirm
         Do it. Without it only the steps are listed.
+    force
+        Leave whatever cmha foresees of the peer.
 
     Returns a mapping: ``host``; ``steps``, lines on what is, or would be, done; ``next``, a line on what to
     do now; ``error``, a line, or ``None``, and with it ``findings``.
     """
-    return _Leave(opts, site, pair).run(host, confirm)
+    return _Leave(opts, site, pair, force).run(host, confirm)
 
 
 class _Leave(Pair):
@@ -47,10 +49,14 @@ class _Leave(Pair):
             active = self.active_node(report)
             self._refuse(report, host, active)
             staying = [each for each in self.hosts if each != host or not confirm]
-            for line, take in self._steps(report, host, active, peer):
-                if confirm:
-                    take()
-                done["steps"].append(line)
+            done["steps"] += self.overridden
+            now = report
+            if active != peer:
+                now = self._move(report, host, peer) if confirm else now
+                done["steps"].append(f"move {self.resource} from {active} to {peer}")
+            if confirm:
+                self._stop(now, host, peer)
+            done["steps"].append(f"stop Pacemaker and Corosync on {host}")
             then = "nothing was touched; confirm=True does it"
             if confirm:
                 then = self._what_now(host, peer, way_back)
@@ -99,12 +105,16 @@ class _Leave(Pair):
             faults.append(in_maintenance(text, report))
         if active == peer:
             faults += self._why_not_served(report, peer)
+            faults += [each for each in report["findings"] if each.code == "service-runs-twice"]
         if self.host_of[peer] not in report["silent"]:
             faults += self._why_ended(peer)
         if faults:
             raise HostError.of(*faults, lead="refused: ")
         if active == name:
             self.refuse_unless_it_moves(report, active, peer)
+        else:
+            doubts = [*self._doubts(report, peer), *clients.find_unserved(self, report)]
+            self.refuse_unless_forced(doubts, "refused: ")
 
     def _why_not_served(self, report, peer):
         """Why the service that its peer has wouldn't go on without the host that leaves."""
@@ -121,15 +131,19 @@ class _Leave(Pair):
                 f"{self.resource} doesn't run on {peer}, where Pacemaker has it started",
                 host=host,
             )
-        elif report["service"]["answers"].get(peer) is False:
+        yield from (finding.on(host) for finding in report["hangs"].get(host, []))
+        yield from report["depends"]
+
+    def _doubts(self, report, peer):
+        """Why the service may need the host that leaves."""
+        host = self.host_of[peer]
+        if report["service"]["answers"].get(peer) is False:
             yield Finding(
                 "service-not-answering",
                 ERROR,
                 f"{self.resource} gives no page on {peer}, and may need {self.peer_of(peer)} soon",
                 host=host,
             )
-        yield from (finding.on(host) for finding in report["hangs"].get(host, []))
-        yield from report["depends"]
         if host in report["unsure"]:
             yield Finding(
                 "forecast-failed",
@@ -150,25 +164,25 @@ class _Leave(Pair):
                 host,
             )
 
-    def _steps(self, report, host, active, peer):
-        """In their order: the line that says it, and what does it."""
-        if active != peer:
-            yield (
-                f"move {self.resource} from {active} to {peer}",
-                lambda: self.move_and_verify(report, active, peer),
-            )
-        yield f"stop Pacemaker and Corosync on {host}", lambda: self._stop(host, peer)
+    def _move(self, report, host, peer):
+        self.clear_moves(report)
+        try:
+            return proof.move(self, report, peer)
+        except HostError as error:
+            raise error.retold(f"{host} stays in its cluster: {error}") from None
 
-    def _stop(self, host, peer):
+    def _stop(self, report, host, peer):
         # after a move it is another question than before
-        faults = list(self._why_not_served(self.health(), peer))
+        faults = [
+            *self._why_not_served(report, peer),
+            *([] if self.force else self._doubts(report, peer)),
+        ]
         if faults:
             raise HostError.of(*faults, lead=f"{host} stays in its cluster: ")
-        with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
-            self.master.need([host], "cmha_corosync.leave")
-        report = self.health()
-        if report["service"]["nodes"] != [peer] or report["service"]["seen"] != [peer]:
-            lines = report["problems"] or cmha_outlook.outlook(report)
-            raise HostError(
-                f"{host} has left its cluster, but {'; '.join(lines)}", findings=report["findings"]
-            )
+        with proof.watching(self, report) as proven:
+            with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
+                self.master.need([host], "cmha_corosync.leave")
+            try:
+                proven.demand(peer, gone=host)
+            except HostError as error:
+                raise error.retold(f"{host} has left its cluster, but {error}") from None

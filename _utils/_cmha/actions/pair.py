@@ -2,17 +2,21 @@
 What every action with a pair starts from: who asks its hosts, and how the pair is.
 """
 
+import logging
+
 from _cmha.actions import recording, role_notes
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
-from _cmha.checks import standby
+from _cmha.checks import site_server, standby
 from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
 from _cmha.master.client import HostError, Master
 from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import ERROR, Finding, summarize
+
+log = logging.getLogger(__name__)
 
 # What a host has to know of its pair, whatever pillar says
 _KNOWN = ("resource", "service", "port")
@@ -34,7 +38,8 @@ def health(opts, pairs):
     opts
         The master's configuration.
     pairs
-        A list of pairs, each a site's name and a pair as ``cmha.sites`` lists it.
+        A list of pairs, each a site's name and a pair as ``cmha.sites`` lists it. The hosts of a pair's
+        ``servers`` are asked too, see ``site_server.with_servers``.
 
     Returns a list of what ``cmha_status.judge`` says of each.
     """
@@ -68,7 +73,9 @@ def _facts(master, pairs):
     with the number of pairs."""
     of_known = {}
     for _, pair in pairs:
-        of_known.setdefault(_known(pair), []).extend(node["id"] for node in pair["nodes"])
+        for each in (*pair.get("servers", ()), pair):
+            hosts = of_known.setdefault(_known(each), {})
+            hosts.update({node["id"]: None for node in each["nodes"]})
     if not of_known:
         return {}
     tables = master.opts.get("cmha_tables")
@@ -80,7 +87,7 @@ def _facts(master, pairs):
             None,
             of_known,
             lambda known, hosts: master.ask(
-                hosts, "cmha_host.health", dict(zip(_KNOWN, known), **more)
+                list(hosts), "cmha_host.health", dict(zip(_KNOWN, known), **more)
             ),
         )
         role_notes.pass_on(master, (_of_pair(pair, answers) for _, pair in pairs))
@@ -96,10 +103,28 @@ def _known(pair):
 
 
 def _judged(site, pair, answers):
-    here = _of_pair(pair, answers)
+    """Whatever one pair's hosts say, the other pairs get their verdict."""
+    here, place = _of_pair(pair, answers), {**pair, "site": site}
     silent = {host: each for host, each in here.items() if isinstance(each, HostError)}
-    facts = {host: each for host, each in here.items() if host not in silent}
-    return cmha_status.judge({**pair, "site": site}, facts, silent)
+    try:
+        return cmha_status.judge(place, _answered(here), silent, _lacks(site, pair, answers))
+    except Exception as error:
+        log.exception("site %s, pair %s: its hosts' answers can't be judged", site, pair["pair"])
+        text = f"cmha can't judge what the hosts of this pair say ({type(error).__name__})"
+        defect = Finding("internal-error", ERROR, text, "see the master's log")
+        return cmha_status.judge(place, {}, {host: HostError.of(defect.on(host)) for host in here})
+
+
+def _answered(answers):
+    return {host: each for host, each in answers.items() if not isinstance(each, HostError)}
+
+
+def _lacks(site, pair, answers):
+    """What the service needs of its site, and doesn't have."""
+    servers = pair.get("servers", ())
+    return site_server.find_down(
+        [({**each, "site": site}, _judged(site, each, answers)) for each in servers]
+    )
 
 
 def exports(opts, pairs, secrets):
@@ -156,31 +181,34 @@ def side_by_side(opts, pairs, work):
 
 
 class Pair:
-    """A pair and the master that asks its hosts. ``action`` names, in events, what is done."""
+    """A pair and the master that asks its hosts. ``action`` names, in events, what is done. ``force`` is
+    ``None`` where the command has no such argument."""
 
     action = None
 
-    def __init__(self, opts, site, pair):
-        self.master, self.site, self.pair = Master(opts), site, pair
+    def __init__(self, opts, site, pair, force=None):
+        self.master, self.site, self.pair, self.force = Master(opts), site, pair, force
         self.resource = pair["resource"]
-        # By node, the roles that ran at the last look at the pair
-        self._roles = {}
+        # By the last look: by node that can tell, the roles that run; all that either host has seen
+        self.roles, self.known_roles = {}, []
+        self.lacks_server = []
+        # Lines on what ``force`` has overridden
+        self.overridden = []
         self.hosts = [node["id"] for node in pair["nodes"]]
         self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
         self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
 
     def health(self):
-        report = _judged(self.site, self.pair, _facts(self.master, [(self.site, self.pair)]))
+        answers = _facts(self.master, [(self.site, self.pair)])
+        report = _judged(self.site, self.pair, answers)
+        self.lacks_server = _lacks(self.site, self.pair, answers)
         if role_checks.are_expected(self.pair):
-            self._roles = report["service"].get("roles", {})
+            self.roles = report["service"].get("roles", {})
+            self.known_roles = sorted(role_checks.known(_answered(_of_pair(self.pair, answers))))
         return report
 
-    def roles_to_come(self, active, target):
-        """A host of an older release names no roles, and can't wait for any."""
-        return self._roles.get(active) if target in self._roles else None
-
     def refuse_drill_without_roles(self, active):
-        if self._roles.get(active) == []:
+        if self.roles.get(active) == []:
             finding = role_checks.nothing_to_drill(active, self.host_of[active])
             raise HostError.of(finding, lead="refused: ")
 
@@ -241,28 +269,42 @@ class Pair:
 
     def refuse_unless_it_moves(self, report, active, target, *back):
         """``back``: nodes to which the service is to come back afterwards."""
-        self._refuse_unless_ready(report, active, target, *back)
+        self.refuse_unless_it_works(report, self._stays_on(active), target, *back)
         self._refuse_unless_foreseen(report, active, target)
         self.refuse_unless_it_stays(active, target)
 
     def _stays_on(self, active):
         return f"refused, {self.resource} stays on {active}: "
 
-    def _refuse_unless_ready(self, report, active, *targets):
+    def refuse_unless_it_works(self, report, lead, *nodes):
+        """How each action begins that has the service started on nodes that are in their cluster. It ends
+        with a ``proof.Proof``."""
         faults = {
             fault: None
-            for target in targets
-            for fault in _why_not_ready(report, self.resource, target, self.host_of[target])
+            for node in nodes
+            for fault in _why_not_ready(report, self.resource, node, self.host_of[node])
         }
         if faults:
-            raise HostError.of(*faults, lead=self._stays_on(active))
-        for target in targets:
-            self.refuse_if_unfit(report, target, self._stays_on(active))
+            doubts = {each: None for node in nodes for each in self._why_unfit_there(report, node)}
+            raise HostError.of(*doubts, *faults, lead=lead)
+        for node in nodes:
+            self.refuse_if_unfit(report, node, lead)
 
     def refuse_if_unfit(self, report, target, lead):
-        why = standby.why_unfit(report, self.host_of[target])
-        if why:
-            raise HostError.of(*why, lead=f"{lead}it would not work on {target}: ")
+        why = self._why_unfit_there(report, target)
+        self.refuse_unless_forced(why, f"{lead}it would not work on {target}: ")
+
+    def _why_unfit_there(self, report, node):
+        why = standby.why_not_started(report, self.host_of[node])
+        is_active = node in report["service"]["nodes"]
+        return why if is_active else list(map(cmha_outlook.as_standby, why))
+
+    def refuse_unless_forced(self, doubts, lead):
+        """What cmha only foresees may be wrong, and doesn't have the last word."""
+        if doubts and not self.force:
+            error = HostError.of(*doubts, lead=lead)
+            raise error.retold(f"{error}{standby.ways_around(doubts, self.force is not None)}")
+        self.overridden += [f"in spite of this: {each.text}" for each in doubts]
 
     def _refuse_unless_foreseen(self, report, active, target):
         """What Pacemaker says that it would do, before it is asked to, without what earlier moves have left
@@ -329,51 +371,22 @@ class Pair:
             )
         return live[0]
 
-    def move_and_verify(self, report, active, target):
-        self.clear_moves(report)
-        self.move(active, target)
-        self.verify(target)
-
-    def move(self, active, target):
-        """Moves the service; returns what a client saw of it. What the agents say is for ``verify``."""
+    def move(self, active, target, roles):
+        """Moves the service, and the ``roles`` that it has; returns what the target saw of that. A host of
+        an older release names no roles, and can't wait for any."""
         host = self.host_of[target]
-        roles = self.roles_to_come(active, target)
         with self.step(f"move {self.resource} from {active} to {target}", [host]):
             seen = self.master.need(
                 [host], "cmha_move.move", self.resource, target,
                 [node["address"] for node in self.pair["nodes"]], self.pair["port"],
                 self.pair["timeouts"]["started"], service=self.pair["service"],
-                **({"roles": roles} if roles else {}),
+                **({"roles": roles} if roles and target in self.roles else {}),
             )[host]  # fmt: skip
-        if roles:
-            self._roles = {active: [], target: roles}
-        recording.note_move(active, target, seen["away"])
         return {
             "from": active,
             "to": target,
             **{key: seen[key] for key in ("away", "seen_by", "overcome")},
         }
-
-    def verify(self, active):
-        """The agent itself says on each host what Pacemaker believes."""
-        try:
-            answers = self.master.need(self.hosts, "crm_resource.check", self.resource)
-        except HostError as error:
-            raise error.retold(
-                f"{self.resource} was started on {active}; that it runs there alone isn't verified: {error}"
-            ) from None
-        for host, answer in answers.items():
-            expected = self.name_of[host] == active
-            if answer["running"] is not expected:
-                raise HostError.of(
-                    Finding(
-                        "move-not-verified",
-                        ERROR,
-                        f"{self.resource} should {'run' if expected else 'be stopped'} on {host}, but its "
-                        f"resource agent there says rc {answer['rc']}: {answer['text']}",
-                        host=host,
-                    )
-                )
 
 
 def _why_not_ready(report, resource, target, host):
@@ -381,11 +394,11 @@ def _why_not_ready(report, resource, target, host):
         yield report["silent"][host]
     elif report["nodes"][target] != "online":
         yield not_online(f"{target} is {report['nodes'][target]}", report["nodes"][target], host)
-    for finding in report["unable"].get(host, []) + report["hangs"].get(host, []):
-        yield cmha_outlook.as_standby(finding).on(host)
+    yield from (finding.on(host) for finding in report["hangs"].get(host, []))
     if report["maintenance"] != "off":
         yield in_maintenance("the cluster is in maintenance mode", report)
-    for each in report["failures"]:
+    # where the service runs, a failure is over
+    for each in report["failures"] if target not in report["service"]["nodes"] else ():
         if (each["resource"], each["node"]) == (resource, target):
             yield Finding(
                 "resource-failed",

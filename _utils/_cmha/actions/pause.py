@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
+from functools import partial
 from typing import Any
 
+from _cmha.actions import proof
 from _cmha.actions.stepwise import Outcome, Stepwise
 from _cmha.checks import outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.cib import pause_mark
-from _cmha.master.client import HostError
-from _cmha.pacemaker import crm_simulate
+from _cmha.master.client import HostError, Interrupted
+from _cmha.pacemaker import crm_mon, crm_simulate
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
 
@@ -19,25 +22,38 @@ Report = dict[str, Any]
 
 
 def pause(
-    opts: Opts, site: str, pair: dict[str, Any], *, by: str, reason: str | None, confirm: bool
+    opts: Opts,
+    site: str,
+    pair: dict[str, Any],
+    *,
+    by: str,
+    reason: str | None,
+    confirm: bool,
+    stop: bool = False,
 ) -> Outcome:
-    """Put a pair's cluster in maintenance mode, and note who did and why. Returns what ``Stepwise`` does."""
+    """Put a pair's cluster in maintenance mode, and note who did and why. ``stop``: then stop the service.
+    Returns what ``Stepwise`` does."""
     action = _Pause(opts, site, pair, confirm)
-    return action.run(lambda report: action.pause(report, by, reason))
+    return action.run(lambda report: action.pause(report, by, reason, stop))
 
 
 def resume(opts: Opts, site: str, pair: dict[str, Any], *, force: bool, confirm: bool) -> Outcome:
     """End a pair's maintenance mode. ``force``: whatever speaks against that."""
-    action = _Resume(opts, site, pair, confirm)
-    return action.run(lambda report: action.resume(report, force))
+    action = _Resume(opts, site, pair, confirm, force)
+    return action.run(action.resume)
+
+
+def _stop(action: Stepwise, hosts: list[str]) -> None:
+    pair = action.pair
+    action.master.need(hosts, "cmha_pause.stop", action.resource, pair["service"], pair["role"])
 
 
 class _Pause(Stepwise):
     action = "pause"
 
-    def pause(self, report: Report, by: str, reason: str | None) -> str | None:
+    def pause(self, report: Report, by: str, reason: str | None, stop: bool) -> str | None:
         way_back = f"When the work is done: {commands.on_pair('resume', self.place)} confirm=True"
-        if report["paused"]:
+        if report["paused"] and not stop:
             said = pause_checks.describe(report["paused"])
             return f"nothing: the pair is already {said}. {way_back}"
         host = self.member(report)
@@ -45,17 +61,29 @@ class _Pause(Stepwise):
         faults = [each for each in report["findings"] if each.code in ("split-brain", "no-dc")]
         if report["maintenance"] == "cmha":
             faults.append(outlook.MAINTENANCE["cmha"])
+        if stop:
+            where = map(self.host_of.get, report["service"]["nodes"])
+            faults += [report["silent"][each] for each in where if each in report["silent"]]
         if faults:
             raise HostError.of(*faults, lead="refused: ")
+        hosts = [each for each in self.hosts if each not in report["silent"]]
         line = f"enter maintenance mode: Pacemaker leaves {self.resource} as it is, and nothing fails over"
         if report["maintenance"] == "somebody":
             line = "make a pause of the maintenance mode that somebody has set by hand"
-        self.take(line, self.hosts, lambda: self._begin(report, host, by, reason))
-        return f"the pair is paused. {way_back}" if self.confirm else None
+        if not report["paused"]:
+            self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
+        if stop:
+            roles = ", with its roles" if self.pair["role"] == "agent" else ""
+            try:
+                self.take(f"stop {self.resource}{roles}", hosts, lambda: _stop(self, hosts))
+            except HostError as error:
+                raise error.retold(f"the pair is paused, but {error}") from None
+        stopped = f", and {self.resource} is stopped" if stop else ""
+        return f"the pair is paused{stopped}. {way_back}" if self.confirm else None
 
-    def _begin(self, report: Report, host: str, by: str, reason: str | None) -> None:
+    def _begin(self, hosts: list[str], host: str, by: str, reason: str | None) -> None:
         # older modules would take the mark for a stranger's property, and purge it
-        self.master.sync([each for each in self.hosts if each not in report["silent"]])
+        self.master.sync(hosts)
         since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         self.master.need([host], "cmha_pause.begin", mark=pause_mark.encode(by, since, reason))
 
@@ -63,36 +91,61 @@ class _Pause(Stepwise):
 class _Resume(Stepwise):
     action = "resume"
 
-    def resume(self, report: Report, force: bool) -> str | None:
+    def resume(self, report: Report) -> str | None:
         host = self.member(report)
         if report["maintenance"] == "off":
             if self.confirm and self.master.need([host], "cmha_pause.end")[host]:
                 self.steps.append("remove the mark of a pause that somebody has ended by hand")
             return "nothing: the pair isn't paused"
-        seen = report["service"]["seen"]
-        effects = self._foresee(host)
+        service, effects = report["service"], self._foresee(host)
         obstacles = self._obstacles(report, host, effects)
-        if obstacles and not force:
-            error = HostError.of(*obstacles, lead="refused, the pair stays in maintenance mode: ")
-            raise error.retold(f"{error}. force=True resumes in spite of that")
-        self.steps += [f"in spite of this: {each.text}" for each in obstacles]
-        if not seen:
+        self.refuse_unless_forced(obstacles, "refused, the pair stays in maintenance mode: ")
+        self.steps += self.overridden
+        with self.watching(report) as proven:
+            self._prepare(report, host)
+            follows = self._what_follows(service["seen"], effects, obstacles)
+            line = f"end {_name_mode(report)}: {follows}"
+            self.take(line, [host], lambda: self.master.need([host], "cmha_pause.end"))
+            # it may wait for a person who says that the host is off, and who needs the site's lock
+            if any(report["nodes"].get(node) == "silent" for node in service["nodes"]):
+                return (
+                    "salt-run cmha.status shows whether the service has started" if proven else None
+                )
+            self.take(proof.describe(self, report), self.hosts, lambda: self._verify(proven, host))
+        return self.outlook(proven)
+
+    def _prepare(self, report: Report, host: str) -> None:
+        """Pacemaker has to know where the service is. What it can't see, it would start a second time."""
+        service = report["service"]
+        for node in (*service["seen"], *service.get("left", ())):
+            stop, there = partial(_stop, self, [self.host_of[node]]), [self.host_of[node]]
+            if not crm_mon.is_in(report["nodes"][node]):
+                self.take(f"stop {self.resource} on {node}, outside the cluster", there, stop)
+            elif node not in service["seen"]:
+                line = f"stop what is left of {self.resource} on {node}"
+                self.take(line, there, lambda stop=stop: self._attempt(stop))  # type: ignore[misc]
+        if not service["seen"] or service["seen"] != service["nodes"]:
             # else its first monitor would fail, which counts against the host
-            line = f"tell Pacemaker that {self.resource} is stopped"
-            self.take(line, [host], lambda: self._probe(host))
-        line = f"end {_name_mode(report)}: {self._what_follows(seen, effects, obstacles)}"
-        self.take(line, [host], lambda: self.master.need([host], "cmha_pause.end"))
-        if not obstacles:
-            line = f"verify that {self.resource} runs once"
-            self.take(line, self.hosts, lambda: self._verify(report, host))
-        return self.outlook() if self.confirm else None
+            line = f"tell Pacemaker {'where' if service['seen'] else 'that'} {self.resource} "
+            line += "runs" if service["seen"] else "is stopped"
+            probe = partial(self.master.need, [host], "cmha_pause.probe", self.resource)
+            self.take(line, [host], lambda: self._attempt(probe))
+
+    def _attempt(self, step: Callable[[], Any]) -> Any:
+        """Nothing that fails keeps ``force`` from ending the pause."""
+        try:
+            return step()
+        except HostError as error:
+            if isinstance(error, Interrupted):
+                raise
+            self.refuse_unless_forced(error.findings, "the pair stays in maintenance mode: ")
+            self.steps += self.overridden[-len(error.findings) :]
+        return None
 
     def _foresee(self, host: str) -> list[dict[str, str]]:
         absent = {"properties": list(pause_mark.PROPERTIES)}
-        effects: list[dict[str, str]] = self.master.need([host], "crm.plan", {}, absent)[host][
-            "effects"
-        ]
-        return effects
+        plan = self._attempt(lambda: self.master.need([host], "crm.plan", {}, absent)[host])
+        return list(plan["effects"]) if plan else []
 
     def _obstacles(self, report: Report, host: str, effects: list[dict[str, str]]) -> list[Finding]:
         found = [outlook.MAINTENANCE["cmha"]] if report["maintenance"] == "cmha" else []
@@ -129,19 +182,16 @@ class _Resume(Stepwise):
         others = [crm_simulate.described(each) for each in effects if each["what"] != self.resource]
         return f"{own}. Beside that: {', '.join(others)}" if others else own
 
-    def _probe(self, host: str) -> None:
-        self.master.need([host], "cmha_pause.probe", self.resource)
-
-    def _verify(self, report: Report, host: str) -> None:
-        before = report["service"]["seen"]
+    def _verify(self, proven: Any, host: str) -> None:
+        before = proven.report["service"]["seen"]
         try:
-            where = self.verify_service(report, host)
+            node = self.wait_for_service(proven, host)
+            # Pacemaker starts a stopped service on either host
+            proven.demand(node, is_restarted=not before, way_back=proven.move_back)
         except HostError as error:
             raise error.retold(f"the pause has ended, but {error}") from None
-        if before and where != before:
-            text = (
-                f"the pause has ended, and {self.resource} has moved from {before[0]} to {where[0]}"
-            )
+        if before and [node] != before and not self.force:
+            text = f"the pause has ended, and {self.resource} has moved from {before[0]} to {node}"
             raise HostError.of(
                 Finding("service-misplaced", ERROR, text, "see salt-run cmha.status")
             )

@@ -61,7 +61,9 @@ class Recording:
             self._store(error)
 
     def _store(self, error: object = None) -> None:
-        self.note(cause=str(error or self._cause or "; ".join(self._steps)))
+        cause = str(error or self._cause or "; ".join(self._steps))
+        is_forced = error and self._cause.endswith(" force=True")
+        self.note(cause=f"{self._cause}: {cause}" if is_forced else cause)
         try:
             store.add(store.path_of(self._opts, *self._place), self._action)
         except Exception as why:  # a defect, too

@@ -2,8 +2,10 @@
 A host that was down comes back into its cluster, when a person has seen why.
 """
 
+import functools
 from dataclasses import replace
 
+from _cmha.actions import proof
 from _cmha.actions import start as cmha_start
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
@@ -103,11 +105,7 @@ class _Rejoin(Pair):
                 if left:
                     self._clear(name, peer, left, done["done"])
                 done["done"] += [moves] if moves else []
-                self._bring_back(host, name, out, done["done"])
-                if not report["paused"]:  # else the service may be stopped on purpose
-                    self._verify(host, done["done"])
-                    self._forgive(report, peer, done["done"])
-                done["done"] += cmha_outlook.outlook(self.health())
+                self._take_in(report, host, out, done["done"])
         except HostError as error:
             done.update(error.to_report())
             if (
@@ -183,6 +181,7 @@ class _Rejoin(Pair):
         elsewhere = [node for node in report["service"]["nodes"] if node != name]
         if report["nodes"][name] != "stopped":
             return
+        self._refuse_if_being_fenced(report, name)
         if report["nodes"][peer] == "stopped":
             then = pacemaker_versions.apart(report["pacemaker"])
             start = f"{cmha_advice.orchestrate(self.site, self.pair['pair'])} starts both"
@@ -260,6 +259,16 @@ class _Rejoin(Pair):
                 )
             )
 
+    def _refuse_if_being_fenced(self, report, name):
+        """A fence agent that has timed out is run again, though the host has booted."""
+        event, host = report["fencing"]["last"].get(name), self.host_of[name]
+        if event and event["status"] == "pending":
+            advice = f"rejoin when that has ended, and {host} has booted"
+            raise HostError.of(
+                Finding("fencing-pending", ERROR, cmha_fenced.line(name, event), advice, host),
+                lead="refused: ",
+            )
+
     def _refuse_small_mtu(self, report, name):
         """A confirmed rejoin tries that later, when the host has its firewall rules."""
         if report["nodes"][name] == "stopped":
@@ -291,14 +300,47 @@ class _Rejoin(Pair):
             )
         )
 
+    def _take_in(self, report, host, start, done):
+        name = self.name_of[host]
+        if report["paused"]:  # the service may be stopped on purpose
+            self._bring_back(host, name, start, done)
+            done += cmha_outlook.outlook(self.health())
+            return
+        with proof.watching(self, report) as proven:
+            self._bring_back(host, name, start, done)
+            way_back = functools.partial(self._leave_again, proven, done)
+            try:
+                with self.step(proof.describe(self, report), self.hosts):
+                    node = proven.wait(self.hosts)
+                forgiven = []
+                self._forgive(report, self.peer_of(name), forgiven)
+                proven.demand(
+                    node, way_back=way_back if start and proven.clients.were_served else None
+                )
+            except HostError as error:
+                raise error.retold(f"{host} has joined its cluster, but {error}") from None
+        done += [*proven.lines, *forgiven, *proven.outlook()]
+
+    def _leave_again(self, proven, done, name):
+        """A constraint has drawn the service to the host, and would do so after a move too."""
+        host, peer_host = self.host_of[name], self.host_of[self.peer_of(name)]
+        with self.step(f"stop Pacemaker and Corosync on {host}", [host]):
+            self.master.need([host], "cmha_corosync.leave")
+        done.append(f"{host} is out of its cluster again")
+        self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        proven.wait([peer_host])
+
     def _bring_back(self, host, name, start, done):
         if start:
+            cmha_start.note_preparation([host])
             with self.step(f"put {host} in order", [host]):
                 self.master.sync([host])  # the formula may have been updated while it was away
                 self.apply([host], "cmha.host", "cmha.corosync")
             if self._lacks_passwords(host):
                 with self.step(f"keep the passwords of fence devices on {host}", [host]):
                     self.apply([host], "cmha.fence_passwords")
+            if self.pair.get("has_fence_devices"):
+                self._refuse_if_being_fenced(self.health(), name)
             self._has_tried_start = True
             guard = cmha_start.guarded(self.master, self.pair, [host])
             with guard, self.step(f"start Corosync and Pacemaker on {host}", [host]):
@@ -307,12 +349,6 @@ class _Rejoin(Pair):
         with self.step(f"clean up the failures on {name}", [host]):
             self._clean_up(host, node=name)
         done.append(f"failures on {name} are cleaned up")
-
-    def _verify(self, host, done):
-        with self.step(f"verify that {self.resource} runs once", self.hosts):
-            self.apply(self.hosts, "cmha.verify")
-        where = self.master.need([host], "crm.started", self.resource)[host]
-        done.append(f"{self.resource} runs on {' and '.join(where)}")
 
     def _clean_up(self, host, *resource, node):
         """Pacemaker forgets what runs there, too: until it has probed again, status would be wrong."""

@@ -1,16 +1,18 @@
 """
-What surrounds each start of Corosync and Pacemaker: packets of full size are tried before it, and a host on
-which it fails is taken out again.
+What surrounds each start of Corosync and Pacemaker: packets of full size are tried before it, a host that has
+booted since its states were applied isn't started, and a host on which it fails is taken out again.
 """
 
 from __future__ import annotations
 
 import contextlib
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from _cmha.checks import host_state, mtu
-from _cmha.master.client import HostError, Interrupted, Master
+from _cmha.master.client import HostError, Interrupted, Master, is_silent
+from _cmha.util.findings import ERROR, Finding
 
 _OUTCOMES = {
     "out": "Corosync and Pacemaker don't run on {host}",
@@ -22,6 +24,17 @@ _OUTCOMES = {
         "{peer}: fix the cause, or power {host} off"
     ),
 }
+
+# By host, when this process began to apply its states: an orchestration's steps are calls of their own
+_prepared: dict[str, float] = {}
+
+
+class _NotStartedError(HostError):
+    """There is nothing to take out."""
+
+
+def note_preparation(hosts: Sequence[str]) -> None:
+    _prepared.update(dict.fromkeys(hosts, time.monotonic()))
 
 
 def probe_packets(master: Master, hosts: Sequence[str]) -> dict[str, Any]:
@@ -54,8 +67,9 @@ def guarded(master: Master, pair: Mapping[str, Any], hosts: Sequence[str]) -> It
     try:
         if hosts:
             refuse_small_mtu(master, pair)
+            _refuse_booted(master, hosts)
         yield
-    except Interrupted:  # the start goes on
+    except (Interrupted, _NotStartedError):  # the start goes on, or hasn't begun
         raise
     except HostError as error:
         outcomes = [_take_out(master, pair, host) for host in hosts]
@@ -65,6 +79,24 @@ def guarded(master: Master, pair: Mapping[str, Any], hosts: Sequence[str]) -> It
 def without_pacemaker(master: Master, hosts: Sequence[str]) -> list[str]:
     """The hosts that say so. One that doesn't answer may be in its cluster."""
     return [host for host, runs in master.ask(list(hosts), "crm.running").items() if runs is False]
+
+
+def _refuse_booted(master: Master, hosts: Sequence[str]) -> None:
+    """A boot takes firewall rules away. By the time that a host has been up, since its clock may be wrong."""
+    since = {host: _prepared.pop(host) for host in hosts if host in _prepared}
+    asked = time.monotonic()
+    for host, up in (master.ask(list(since), "cmha_causes.up") if since else {}).items():
+        if isinstance(up, Interrupted):
+            raise up
+        if is_silent(up):
+            raise _NotStartedError.of(*up.findings, lead="refused, nothing was started: ")
+        if isinstance(up, (int, float)) and up < asked - since[host]:
+            text = (
+                f"{host} has booted since its states were applied, and may lack its firewall rules"
+            )
+            advice = "see why, then run this command again"
+            finding = Finding("host-rebooted", ERROR, text, advice, host)
+            raise _NotStartedError.of(finding, lead="refused, nothing was started: ")
 
 
 def _hosts(pair: Mapping[str, Any]) -> list[str]:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 from typing import Any
 
+from _cmha.actions import proof
 from _cmha.actions.pair import Pair
-from _cmha.checks import outlook
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import ERROR, Finding
@@ -20,8 +21,15 @@ Outcome = dict[str, Any]
 class Stepwise(Pair):
     action: Any
 
-    def __init__(self, opts: dict[str, Any], site: str, pair: dict[str, Any], confirm: bool):
-        super().__init__(opts, site, pair)  # type: ignore[no-untyped-call]
+    def __init__(
+        self,
+        opts: dict[str, Any],
+        site: str,
+        pair: dict[str, Any],
+        confirm: bool,
+        force: bool = False,
+    ):
+        super().__init__(opts, site, pair, force)  # type: ignore[no-untyped-call]
         self.place, self.confirm = {**pair, "site": site}, confirm
         self.steps: list[str] = []
 
@@ -53,13 +61,15 @@ class Stepwise(Pair):
             raise HostError.of(*report["findings"][:1] or [nobody], lead="refused: ")
         return members[0]
 
-    def verify_service(self, report: Report, host: str) -> list[str]:
-        """Waits until the service runs on one host, and answers there. Returns that node, in a list."""
-        self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
-        self.apply(self.members(report), "cmha.verify")
-        where: list[str] = self.master.need([host], "crm.started", self.resource)[host]
-        return where
+    def watching(self, report: Report) -> contextlib.AbstractContextManager[proof.Proof | None]:
+        """Around the steps that are to be proven. Unconfirmed, there is no proof."""
+        return proof.watching(self, report) if self.confirm else contextlib.nullcontext()
 
-    def outlook(self) -> str:
+    def wait_for_service(self, proven: proof.Proof, host: str) -> str:
+        """Waits until Pacemaker has done what it was told, and the service answers. Returns its node."""
+        self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        return proven.wait(self.members(proven.report))
+
+    def outlook(self, proven: proof.Proof | None) -> str | None:
         """What happens when the active node dies now."""
-        return ". ".join(outlook.outlook(self.health())) or "see salt-run cmha.status"
+        return (". ".join(proven.outlook()) or "see salt-run cmha.status") if proven else None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Optional
 
 from _cmha.cloudera.client_check import Address
@@ -31,10 +31,19 @@ def find_unserved(pair: Mapping[str, Any], node: str, faults: Faults) -> Finding
         "client-address-not-served",
         ERROR,
         f"clients of {address} don't reach {pair['resource']} on {node}: {met}",
-        f"make the load balancer or the floating IP lead to {node}, see docs/recipes.md",
+        f"make the load balancer or the floating IP lead to {node}, and check the firewall there; see "
+        "docs/recipes.md",
         path=f"cmha:pairs:{pair['pair']}:client_address",
         subject=str(address),
     )
+
+
+def find_filtered(pair: Mapping[str, Any], node: str, origin: str, ports: Sequence[int]) -> Finding:
+    """That the node serves some clients, and keeps out others whom the old one let in."""
+    listed = f"port{'s' if len(ports) > 1 else ''} {', '.join(map(str, ports))}"
+    text = f"clients don't reach {pair['resource']} on {listed} of {node}, as they did on {origin}"
+    advice = f"check the firewall of {node}"
+    return Finding("client-address-not-served", ERROR, text, advice, subject=node)
 
 
 def is_worth_asking(report: Mapping[str, Any]) -> bool:

@@ -96,6 +96,8 @@ def _of_unfit_hosts(report: Report) -> Iterator[Finding]:
     for fitness in report["fitness"].values():
         for each in fitness["findings"]:
             counts = each.severity == ERROR or each.code == "cloudera-version-mismatch"
+            if each.code == "server-down":  # roles that run need none
+                counts = not report["service"]["seen"]
             if counts and (each.code, each.subject) not in told:
                 told.add((each.code, each.subject))
                 yield each

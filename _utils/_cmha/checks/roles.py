@@ -26,6 +26,11 @@ def are_expected(pair: Pair) -> bool:
     return ITEM not in pair.get("skipped", ())
 
 
+def known(facts: Facts) -> set[str]:
+    """The roles that either host has seen."""
+    return {role for each in facts.values() for role in _last_seen(each)}
+
+
 def judge(
     pair: Pair, facts: Facts, service: Mapping[str, Any], told: Sequence[Finding]
 ) -> tuple[list[Finding], list[str]]:
@@ -68,12 +73,11 @@ def _find_faults(
 def _missing(pair: Pair, facts: Facts, host: str, name: str) -> Iterator[Finding]:
     """Roles come minutes after their agent, and the supervisor starts one again that has died."""
     seen, started = facts[host]["roles"], facts[host]["since"].get(name) or 0
-    known = {role for each in facts.values() for role in _last_seen(each)}
     # a role that dies at each start has a process now and then
     steady = {
         role for role in seen["running"] if seen["last_seen"].get(role) in (seen["time"], None)
     }
-    gone = sorted(known - steady)
+    gone = sorted(known(facts) - steady)
     if steady and not gone:
         return
 

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
+from _cmha.checks import site_server
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import fitness
 from _cmha.cloudera.inspected_host import Host
@@ -16,10 +17,16 @@ Report = Mapping[str, Any]
 # By minion id, what ``cmha_host.fitness`` or ``cmha_host.health`` has returned
 Facts = Mapping[str, Mapping[str, Any]]
 
+# By a finding's code, the word in preflight:skip that ends its check
+_ITEMS = {**{item.code: item.name for item in fitness.ITEMS}, "server-down": site_server.ITEM}
 
-def judge_hosts(pair: Pair, facts: Facts) -> dict[str, dict[str, Any]]:
-    """The field ``fitness`` of a report."""
-    found = {host: _judge(pair["role"], facts, host, pair.get("skipped") or ()) for host in facts}
+
+def judge_hosts(
+    pair: Pair, facts: Facts, lacks: Sequence[Finding] = ()
+) -> dict[str, dict[str, Any]]:
+    """The field ``fitness`` of a report. ``lacks`` is what stands against the service on any host."""
+    skipped = _skipped(pair, lacks)
+    found = {host: [*lacks, *_judge(pair["role"], facts, host, skipped)] for host in facts}
     return {
         host: {"fit": not _certain(findings), "findings": findings}
         for host, findings in found.items()
@@ -30,6 +37,19 @@ def judge_hosts(pair: Pair, facts: Facts) -> dict[str, dict[str, Any]]:
 def why_unfit(report: Report, host: str) -> list[Finding]:
     """Why the service is certain to fail on a host."""
     return _certain(report.get("fitness", {}).get(host, {}).get("findings", ()))
+
+
+def why_not_started(report: Report, host: str) -> list[Finding]:
+    """``why_unfit``, after what keeps the service's own agent from starting it there."""
+    return [*(each.on(host) for each in report["unable"].get(host, ())), *why_unfit(report, host)]
+
+
+def ways_around(doubts: Iterable[Finding], takes_force: bool) -> str:
+    """The end of a refusal that rests on a forecast."""
+    items = ", ".join(dict.fromkeys(_ITEMS[each.code] for each in doubts if each.code in _ITEMS))
+    ways = ["force=True goes ahead in spite of that"] if takes_force else []
+    ways += [f"preflight:skip: [{items}] in pillar ends the check"] if items else []
+    return f". If cmha is wrong: {', and '.join(ways)}" if ways else ""
 
 
 def correct_survival(pair: Pair, report: Report) -> dict[str, Any]:
@@ -45,11 +65,11 @@ def correct_survival(pair: Pair, report: Report) -> dict[str, Any]:
 
 
 def problems_and_warnings(
-    pair: Pair, facts: Facts, report: Report
+    pair: Pair, facts: Facts, report: Report, lacks: Sequence[Finding] = ()
 ) -> tuple[list[Finding], list[str]]:
     """What makes a pair poor; and lines on what only may fail, which doesn't."""
     active = {node["id"] for node in pair["nodes"] if node["name"] in report["service"]["nodes"]}
-    found = _of_pair(pair["role"], facts, active, pair.get("skipped") or ())
+    found = [*lacks, *_of_pair(pair["role"], facts, active, _skipped(pair, lacks))]
     warnings = [
         f"{pair['resource']} may not work on {each.host}: {each.line}"
         for each in found
@@ -84,6 +104,11 @@ def find_for_preflight(pair: Pair, facts: Facts) -> list[Finding]:
     return [
         each.with_severity(WARNING) if exists or each.code in awaited else each for each in found
     ]
+
+
+def _skipped(pair: Pair, lacks: Sequence[Finding]) -> list[str]:
+    """That a host doesn't reach a server that is down is no news."""
+    return [*(pair.get("skipped") or ()), *(_ITEMS[each.code] for each in lacks)]
 
 
 def _of_pair(

@@ -34,7 +34,7 @@ def __virtual__():
     return True
 
 
-def judge(pair, facts, silent):
+def judge(pair, facts, silent, lacks=()):
     """
     How a pair is.
 
@@ -45,6 +45,8 @@ def judge(pair, facts, silent):
     silent
         By minion id, why nothing is known of a host: a ``cmha_master.HostError``, or a text without
         the host's name.
+    lacks
+        Findings: what the service needs of its site, and doesn't have.
 
     Returns a mapping. What is called a line in ``silent``, ``survival``, ``depends``, ``hangs``, ``unable``
     and ``drift`` is a finding until ``findings.to_plain`` has made the report.
@@ -68,7 +70,7 @@ def judge(pair, facts, silent):
         ``seen``, the nodes whose own service manager or agent says that it runs there; ``answers``, by node,
         whether its port gives a page; ``lost``, those of ``nodes`` where it may be no more: Pacemaker waits
         until they are fenced; of the Management Service, ``roles``, by node those that run, and
-        ``api``, see ``cloudera.api.ask``.
+        ``api``, see ``cloudera.api.ask``; perhaps ``left``, the nodes where roles run without their agent.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
     ``survival``
@@ -163,9 +165,11 @@ def judge(pair, facts, silent):
         },
     }
     report["service"]["lost"] = cmha_outlook.lost(report)
-    report["fitness"] = standby.judge_hosts(pair, facts)
+    if left := cmha_service.half_there(of_node):
+        report["service"]["left"] = left
+    report["fitness"] = standby.judge_hosts(pair, facts, lacks)
     report["survival"] = standby.correct_survival(pair, report)
-    unfit, doubts = standby.problems_and_warnings(pair, facts, report)
+    unfit, doubts = standby.problems_and_warnings(pair, facts, report, lacks)
     doubts += pause_checks.note_leftover(pair, view)
     bad = [
         *_bad(pair, report, views, silent, found, of_node),

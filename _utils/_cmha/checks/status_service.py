@@ -4,6 +4,8 @@ Whether a pair's service runs where Pacemaker says, and nowhere else: what its h
 Pure functions. The facts are ``cmha_host.health``'s.
 """
 
+import datetime
+import time
 from functools import partial
 
 from _cmha.checks import lines_without_code
@@ -95,6 +97,31 @@ def on_its_way(found):
     """
     roles = found.get("roles", {}) if found else {}
     return {node: role for node, role in roles.items() if role in _ON_ITS_WAY}
+
+
+def is_young(pair, service, more=0):
+    """
+    Whether Pacemaker has started the service so lately that it may not answer yet, or nobody knows when.
+
+    pair, service
+        See ``bad``.
+    more
+        Seconds beside ``timeouts:started``.
+    """
+    if not service["since"]:
+        return True
+    since = datetime.datetime.strptime(service["since"], "%Y-%m-%dT%H:%M:%S%z")
+    return time.time() - since.timestamp() < pair["timeouts"]["started"] + more
+
+
+def half_there(facts):
+    """
+    The nodes where something of the service runs without it, a list.
+
+    facts
+        See ``bad``.
+    """
+    return [node for node, fact in facts.items() if _is_half_there(fact)]
 
 
 def untold(pair, facts):

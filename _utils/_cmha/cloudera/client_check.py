@@ -11,10 +11,13 @@ import http.client
 import socket
 import ssl
 import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from http import HTTPStatus
 from urllib.parse import urlsplit
 
+from _cmha.util import tcp
 from _cmha.util.deadline import call_within
 
 _CONNECT_SECONDS = 1.5
@@ -27,6 +30,14 @@ _PORTS = {"http": 80, "https": 443}
 # As releases of OpenSSL say that something else than TLS has come, or nothing
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "UNEXPECTED_EOF_WHILE_READING")
 _OF_A_PROXY = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT)
+# Cloudera's defaults beside the address's own: the server's; the agent's and the roles'
+_OTHER_PORTS = {
+    "server": (7180, 7182, 7183),
+    "agent": (
+        *(5678, 7184, 7185, 7186, 7187, 8083, 8084, 8086, 8087, 8089, 8091, 9000, 9086, 9087, 9091),
+        *(9994, 9995, 9996, 9997, 9998, 9999, 10101),
+    ),
+}
 
 
 @dataclass(frozen=True)
@@ -63,6 +74,26 @@ def fault(address: Address, times: int = 1, seconds: float = _ANSWER_SECONDS) ->
         if time.monotonic() > end:
             break
     return call_within(seconds, client.fault_of_agent_port, "no answer")
+
+
+def open_ports(address: Address, host: str) -> list[int]:
+    """The service's ports that take connections on one of its hosts. A balancer takes them whatever is."""
+    ports = sorted({*_OTHER_PORTS[address.role], address.agent_port or address.port})
+    return [port for port, why in _try_ports(host, ports).items() if why is None]
+
+
+def filtered_ports(address: Address, host: str, ports: Sequence[int]) -> list[int]:
+    """Of ``open_ports`` of the other host. A role opens its own minutes after its start."""
+    is_passed = (None, "connection refused") if address.role == "agent" else (None,)
+    closed = [port for port, why in _try_ports(host, ports).items() if why not in is_passed]
+    # who gets through to none may only be no client of this host's
+    return closed if len(closed) < len(ports) else []
+
+
+def _try_ports(host: str, ports: Sequence[int]) -> dict[int, str | None]:
+    with ThreadPoolExecutor(max_workers=len(ports) or 1) as pool:
+        found = pool.map(lambda port: tcp.why_unreachable(host, port, _CONNECT_SECONDS), ports)
+    return dict(zip(ports, found))
 
 
 class _Client:

@@ -25,6 +25,7 @@ _WORDS = {
     "force": "True or False",
     "drill": "True, False or fence",
     "is_off": "True or False",
+    "stop": "True or False",
     "secrets": "True or False",
     "verbose": "True or False",
 }

@@ -6,6 +6,7 @@ as hosts see the same, see ``cmha_found``; what it knew of a site whose pillar i
 
 import functools
 
+from _cmha.checks import site_server
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import discovery as cmha_found
 from _cmha.master import fileserver as cmha_served
@@ -343,7 +344,7 @@ def with_reports(opts, only, pair, ask_pairs):
     def look(of_search, due):
         outlines = _known_of(of_search, recalled)["sites"]
         asked = [
-            (name, each)
+            (name, site_server.with_servers(each, outlines[name]))
             for name in outlines
             if name in due or name not in reports
             for each in outlines[name]["pairs"]

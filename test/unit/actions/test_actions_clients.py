@@ -6,14 +6,20 @@ import pytest
 from masters import PAIR
 from pair_at_master import fails
 
-from _cmha.actions import clients
+from _cmha.actions import clean as cmha_clean
+from _cmha.actions import clients, recording
 from _cmha.actions import failover as cmha_failover
 from _cmha.actions import fence as cmha_fence
+from _cmha.actions import leave as cmha_leave
+from _cmha.actions import pause as cmha_pause
+from _cmha.actions import rejoin as cmha_rejoin
+from _cmha.actions import restart as cmha_restart
 from _cmha.cloudera.client_check import Address
 
 AT = {"host": "cm.example.com", "port": 7180, "role": "server", "agent_port": 7182}
 BEHIND = {**PAIR, "clients": AT}
 REFUSED = "connection refused"
+UNSERVED = "client-address-not-served"
 
 
 @pytest.fixture
@@ -26,6 +32,7 @@ def balancer(pair, master, clock, monkeypatch):
 
     monkeypatch.setattr(clients.client_check, "fault", lambda *_, **__: met("master"))
     monkeypatch.setattr(clients, "time", clock)
+    monkeypatch.setattr(clients.status_service, "time", clock)
     monkeypatch.setattr(clients, "Master", master)
     pair.answers["cmha_clients.ask"] = lambda asker, **_: {"fault": met(asker)}
     return meets
@@ -66,8 +73,8 @@ def test_a_pair_that_nobody_reaches_is_bad(balancer, pair, clock):
     assert (report["health"], report["clients"]["answers"]) == ("bad", False)
     assert report["problems"] == [
         "clients of cm.example.com:7180 don't reach cm on cms1: connection refused (from the master and "
-        "h2), no connection (from h1); make the load balancer or the floating IP lead to cms1, see "
-        "docs/recipes.md"
+        "h2), no connection (from h1); make the load balancer or the floating IP lead to cms1, and check the "
+        "firewall there; see docs/recipes.md"
     ]
     assert clock.monotonic() == 10_000, "long after a start, no balancer lags"
 
@@ -120,27 +127,150 @@ def test_a_failover_waits_for_the_balancer(balancer, pair, clock):
     assert 20 <= clock.monotonic() < 21
 
 
-def test_a_drill_comes_back_from_where_clients_do_not_follow(balancer, pair):
-    balancer["all"] = lambda: REFUSED if pair.where == ["cms2"] else None
-    done = cmha_failover.failover({}, "east", BEHIND, drill=True)
+@pytest.fixture
+def cut_off(balancer, pair):
+    """Clients reach the service on cms1 only."""
+    balancer["all"] = lambda: None if pair.where == ["cms1"] else REFUSED
+    return balancer
+
+
+@pytest.mark.parametrize("drill", [False, True])
+@pytest.mark.parametrize("witness", ["master", "h2"])
+def test_a_move_comes_back_from_where_clients_do_not_follow(cut_off, pair, drill, witness):
+    cut_off.update({witness: cut_off["all"], "all": lambda: "no connection"})
+    done = cmha_failover.failover({}, "east", BEHIND, drill=drill, force=True)
     assert [move["clients"]["answers"] for move in done["moves"]] == [False, True]
-    assert (pair.where, done["outlook"]) == (["cms1"], ["if cms1 dies, cm starts on cms2"])
+    assert pair.where == ["cms1"]
     assert done["error"].startswith("clients of cm.example.com:7180 don't reach cm on cms2: ")
-    assert done["error"].endswith("If it needs more than 30 s for that, raise timeouts:clients")
+    assert done["error"].endswith(
+        "If it needs more than 30 s for that, raise timeouts:clients. cm runs on cms1 again, and clients "
+        "reach it"
+    )
+
+
+def test_a_host_that_is_served_makes_up_for_no_master_that_was(cut_off, pair):
+    """The standby's firewall lets only its peer in."""
+    cut_off["h1"] = lambda: None
+    assert cmha_failover.failover({}, "east", BEHIND)["error"]
+    assert pair.where == ["cms1"]
+
+
+def test_a_move_stays_where_the_old_host_served_nobody_either(balancer, pair):
+    balancer["all"] = lambda: REFUSED
+    done = cmha_failover.failover({}, "east", BEHIND)
+    assert ([each.code for each in done["findings"]], pair.where) == ([UNSERVED], ["cms2"])
+
+
+def test_a_move_is_the_cure_of_a_host_that_clients_do_not_reach(balancer, pair):
+    balancer["all"] = lambda: None if pair.where == ["cms2"] else REFUSED
+    assert (cmha_leave.leave({}, "east", BEHIND, "h1", True)["error"], pair.running) == (
+        None,
+        {"h2"},
+    )
+
+
+def test_a_way_back_that_fails_is_told(cut_off, pair):
+    pair.answers["cmha_move.move"] = lambda host, *words, **named: (
+        pair.move if host == "h2" else fails("h1 is full")
+    )(host, *words, **named)
+    error = cmha_failover.failover({}, "east", BEHIND)["error"]
+    assert error.endswith("The way back to cms1 failed too: h1 is full")
+
+
+def test_a_host_stays_in_whose_clients_do_not_follow(cut_off, pair, monkeypatch):
+    noted = []
+    monkeypatch.setattr(recording, "note_move", lambda *move: noted.append(move))
+    done = cmha_leave.leave({}, "east", BEHIND, "h1", confirm=True)
+    assert done["error"].startswith("h1 stays in its cluster: clients of cm.example.com:7180 don't")
+    assert (pair.where, pair.running, done["next"]) == (["cms1"], {"h1", "h2"}, None)
+    ((source, target, away),) = noted
+    assert (source, target, away >= 30) == ("cms1", "cms2", True)
+
+
+def test_the_standby_stays_in_while_clients_may_need_it(balancer, pair):
+    balancer["all"] = lambda: REFUSED
+    assert "force=True" in cmha_leave.leave({}, "east", BEHIND, "h2", confirm=True)["error"]
+    assert pair.running == {"h1", "h2"}
+    error = cmha_leave.leave({}, "east", BEHIND, "h2", confirm=True, force=True)["error"]
+    assert error.startswith("h2 has left its cluster, but clients of ")
+
+
+def test_a_pair_is_not_taken_apart_where_clients_do_not_follow(cut_off, pair, actions):
+    assert cmha_clean.clean({}, "east", BEHIND, "cms2", confirm=True)["error"]
+    assert actions == ["cmha_move.move h2", "cmha_move.move h1"]
+
+
+@pytest.mark.parametrize(
+    ("role", "closed", "where"),
+    [
+        ("server", {("192.0.2.12", 7182): "no answer"}, "cms1"),
+        ("server", {("192.0.2.12", 7182): REFUSED}, "cms1"),
+        ("agent", {("192.0.2.12", 9995): "no route to host"}, "cms1"),
+        # a role that still starts; a port that the old host had closed too; a host that keeps the master out
+        ("agent", {("192.0.2.12", 9995): REFUSED}, "cms2"),
+        ("server", {(f"192.0.2.1{host}", 7182): "no answer" for host in "12"}, "cms2"),
+        ("server", {("192.0.2.12", port): "no answer" for port in (7180, 7182, 7183)}, "cms2"),
+    ],
+)
+def test_a_port_behind_the_balancer(balancer, pair, role, closed, where):
+    pair.closed = closed
+    done = cmha_failover.failover({}, "east", {**PAIR, "clients": {**AT, "role": role}})
+    assert (pair.where, bool(done["error"])) == ([where], where == "cms1")
+
+
+def test_a_rejoin_that_draws_the_service_from_its_clients_is_taken_back(cut_off, pair):
+    def moves_to(host, *_, **__):
+        pair.move(
+            host, "cm", f"cms{host[1]}", ["192.0.2.11", "192.0.2.12"], 7180, 6, service="cm-service"
+        )
+
+    def leaves(host):
+        pair.stop(host)
+        moves_to("h1")
+
+    pair.running, pair.then = {"h1"}, ["cms2"]
+    pair.answers.update({"cmha.start": moves_to, "cmha_corosync.leave": leaves})
+    done = cmha_rejoin.rejoin({}, "east", BEHIND, "h2", confirm=True)
+    assert done["error"].endswith("cm runs on cms1 again, and clients reach it")
+    assert (pair.where, done["done"][-1]) == (["cms1"], "h2 is out of its cluster again")
+
+
+def test_a_resume_that_starts_it_away_from_its_clients_moves_it_back(cut_off, pair):
+    def end(host):
+        pair.maintenance = {"on": False, "ours": False}
+        pair.where, pair.services = ["cms2"], {"h1": "stopped", "h2": "running"}
+
+    pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, "stopped"
+    pair.answers.update({"cmha_pause.end": end, "crm.plan": {"effects": []}})
+    done = cmha_pause.resume({}, "east", BEHIND, force=False, confirm=True)
+    assert done["error"].startswith("the pause has ended, but clients of ")
+    assert pair.where == ["cms1"]
+
+
+def test_a_restart_after_which_clients_are_not_served(balancer, pair):
+    pair.answers["cmha_restart.effects"] = [{"action": "Restart", "what": "cm", "where": "cms1"}]
+    pair.answers["cmha_restart.restart"] = lambda *_: balancer.update(all=lambda: REFUSED)
+    done = cmha_restart.restart({}, "east", BEHIND, confirm=True)
+    assert [each.code for each in done["findings"]] == [UNSERVED]
 
 
 def test_a_drill_by_fencing_waits_for_the_start_too(balancer, pair, clock):
     balancer["all"] = lambda: REFUSED if pair.where == ["cms2"] and clock.monotonic() < 35 else None
+    pair.answers["cmha.verify"] = lambda host, **_: clock.sleep(6)
     done = cmha_fence.drill({}, "east", BEHIND)
     assert (done["error"], done["clients"]["answers"]) == (None, True)
-    assert done["done"][-1].startswith("cm answers at cm.example.com:7180; it was away for ")
+    assert done["done"][-1].startswith("cm answers at cm.example.com:7180")
 
 
-def test_a_drill_by_fencing_that_clients_do_not_follow(balancer, pair):
-    balancer["all"] = lambda: REFUSED if pair.where == ["cms2"] else None
-    done = cmha_fence.drill({}, "east", BEHIND)
-    assert "don't reach cm on cms2: connection refused (from the master and h2)" in done["error"]
-    assert "cmha.rejoin" in done["next"]
+@pytest.mark.parametrize("drill", [False, True])
+def test_a_fencing_that_clients_do_not_follow(cut_off, pair, drill):
+    done = (
+        cmha_fence.drill({}, "east", BEHIND)
+        if drill
+        else cmha_fence.fence({}, "east", BEHIND, "h1", True)
+    )
+    assert "don't reach cm on cms2: connection refused (from the master)" in done["error"]
+    assert ("cmha.rejoin" in done["next"], done["clients"]["answers"]) == (True, False)
 
 
 def test_a_master_that_is_kept_out_measures_nothing(balancer):

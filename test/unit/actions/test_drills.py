@@ -36,7 +36,7 @@ def drills(pure, monkeypatch):
 
 def test_one_after_another(drills):
     assert drills.at_sites({}, PAIRS) == {name: {"error": None, "moves": []} for name in "abc"}
-    assert drills.done == [("failover", name, {"drill": True}) for name in "abc"]
+    assert drills.done == [("failover", name, {"drill": True, "force": False}) for name in "abc"]
 
 
 def test_by_fencing(drills):

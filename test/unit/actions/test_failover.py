@@ -25,7 +25,7 @@ def test_failover(failover, master, actions, to):
         "error": None,
     }
     assert actions == ["cmha_move.move h2"]
-    assert [each[0] for each in master.asked][-2:] == ["crm_resource.check", "cmha_host.health"]
+    assert [each[0] for each in master.asked][-2:] == ["cmha_move.move", "cmha_host.health"]
     assert master.steps == [("east", "cms", "failover", "move cm from cms1 to cms2")]
 
 
@@ -39,9 +39,9 @@ def test_a_service_that_is_there_already(failover, actions):
 @pytest.mark.parametrize("broken", ["h1", "h2"])
 def test_a_drill_looks_in_both_directions_first(failover, pair, actions, broken):
     pair.unable[broken] = ["cm-service is masked"]
-    assert (
-        failover(drill=True)["error"]
-        == f"refused, cm stays on cms1: {broken}: cm-service is masked"
+    assert failover(drill=True)["error"] == (
+        f"{STAYS}it would not work on cms{broken[1]}: {broken}: cm-service is masked. If cmha is wrong: "
+        "force=True goes ahead in spite of that"
     )
     assert actions == []
 
@@ -132,7 +132,10 @@ def test_what_is_left_of_another_resources_move_stays(failover, pair, actions, t
         ({"running": {"h1"}}, f"{STAYS}cms2 is stopped"),
         ({"silent": {"h2": "h2 is mute"}}, f"{STAYS}h2 is mute"),
         ({"unfit": {"cms2": {"standby": True}}}, f"{STAYS}cms2 is standby"),
-        ({"unable": {"h2": ["lsb:cm isn't there"]}}, f"{STAYS}h2: lsb:cm isn't there"),
+        (
+            {"unable": {"h2": ["lsb:cm isn't there"]}},
+            f"{STAYS}it would not work on cms2: h2: lsb:cm isn't there",
+        ),
         ({"unfit": {"cms2": {"online": False}}}, f"{STAYS}cms2 is offline"),
         (
             {"maintenance": {"on": True, "ours": True}},
@@ -197,17 +200,22 @@ def test_a_move_that_fails_is_reported(failover, pair):
     assert (done["moves"], done["error"]) == ([], "h2: cm didn't start on cms2 within 6 s")
 
 
-def test_a_move_whose_outcome_is_another_is_reported(failover, pair):
-    pair.answers["crm_resource.check"] = lambda host, _: {"running": True, "rc": 0, "text": "is up"}
-    assert failover()["error"] == (
-        "cm should be stopped on h1, but its resource agent there says rc 0: is up"
-    )
-    pair.answers["crm_resource.check"] = lambda host, _: {
-        "running": None,
-        "rc": 1,
-        "text": "is ill",
-    }
-    assert "on h1, but its resource agent there says rc 1: is ill" in failover(to="cms1")["error"]
+@pytest.mark.parametrize(
+    ("running", "error"),
+    [
+        (True, "cm runs on cms1 too, which Pacemaker doesn't know; stop it on cms1"),
+        (None, "cm runs on cms2; that it runs there alone isn't verified: nobody can tell whether"),
+    ],
+)
+def test_a_move_whose_outcome_is_another_is_reported(failover, pair, running, error):
+    def health(host, known):
+        said = pair.health(host, known)
+        if (host, pair.where) == ("h1", ["cms2"]):
+            said["service"].update(running=running, text="is ill")
+        return said
+
+    pair.answers["cmha_host.health"] = health
+    assert failover()["error"].startswith(error)
 
 
 def test_a_way_back_that_fails_is_reported_with_the_way_there(failover, pair):
@@ -231,15 +239,14 @@ def test_a_refused_failover_clears_nothing_either(failover, pair, actions):
 def test_a_move_that_nobody_can_verify_is_in_the_report(failover, pair):
     """The host where it was is silent."""
 
-    def check(host, resource):
-        return fails("h1 is mute")() if host == "h1" else pair.check(host, resource)
+    def move(*arguments, **options):
+        pair.silent = {"h1": "h1 is mute"}
+        return pair.move(*arguments, **options)
 
-    pair.answers["crm_resource.check"] = check
+    pair.answers["cmha_move.move"] = move
     done = failover()
     assert [move["to"] for move in done["moves"]] == ["cms2"]
-    assert done["error"] == (
-        "cm was started on cms2; that it runs there alone isn't verified: h1 is mute"
-    )
+    assert done["error"] == ("cm runs on cms2; that it runs there alone isn't verified: h1 is mute")
 
 
 def test_what_alone_holds_it_there_is_not_cleared(failover, pair, actions):

@@ -93,7 +93,7 @@ def test_a_standby_without_which_the_service_stops_is_left_alone(fence, pair, ac
 
 def test_a_service_that_does_not_follow_is_told(fence, pair):
     pair.follows = False
-    assert fence(confirm=True)["error"].startswith("cms1 was fenced, but cm runs on cms1: so; see")
+    assert fence(confirm=True)["error"].startswith("cms1 was fenced, but cm runs on cms1; see")
 
 
 @pytest.mark.parametrize("confirm", [True, False])
@@ -157,7 +157,7 @@ def test_a_host_that_its_peer_hears_is_not_off(fence, lost, actions):
 def test_a_service_that_does_not_start_then_is_told(fence, lost):
     lost.follows = False
     error = fence(is_off=True, confirm=True)["error"]
-    assert error.startswith("Pacemaker was told that cms1 is off, but cm runs on cms1: so; see")
+    assert error.startswith("Pacemaker was told that cms1 is off, but cm runs on cms1; see")
 
 
 @pytest.mark.parametrize("confirm", [True, False])
@@ -257,7 +257,9 @@ def test_fencing_has_ended_when_the_roles_run_on_the_peer(fence, pair):
 def test_roles_that_do_not_come_after_fencing_are_an_error(fence, pair):
     with_roles(pair, ["A"])
     pair.answers["cmha_roles.wait"] = fails("h2: A didn't start")
-    assert fence(confirm=True)["error"] == "cms1 was fenced, but on h2: A didn't start"
+    assert fence(confirm=True)["error"] == (
+        "cms1 was fenced, but on h2: A didn't start; if that is on purpose: salt -L h1,h2 cmha_roles.forget"
+    )
 
 
 def test_a_drill_without_roles_fences_nobody(master, pair, actions):

@@ -135,8 +135,12 @@ def test_who_is_needed_stays(leave, actions, pair, state, host, error, confirm):
 def test_nothing_is_stopped_after_a_move_that_failed(leave, actions, pair):
     pair.answers["cmha_move.move"] = fails("h2: no")
     done = leave("h1", confirm=True)
-    assert (done["error"], done["next"], done["steps"]) == ("h2: no", None, [])
-    assert actions == ["cmha_move.move h2"]
+    assert (done["error"], done["next"], done["steps"]) == (
+        "h1 stays in its cluster: h2: no",
+        None,
+        [],
+    )
+    assert actions == ["cmha_move.move h2", "cmha.verify h1"]
 
 
 def test_who_gives_quorum_stays_after_the_move_too(leave, pair, actions):

@@ -22,6 +22,8 @@ PAUSED = (
     "the pair is paused by ann since 2026-11-24T12:00:00Z (upgrade to 7.13): nothing fails over; when that "
     "work is done: salt-run cmha.resume cms site=east"
 )
+NAMES = {"h1": "cms1", "h2": "cms2"}
+LEFT = {"service": {"running": None, "text": "roles run", "left": True, "every": 30, "owner": None}}
 RESTART = {"action": "Restart", "what": "cm", "where": "cms1", "why": ""}
 
 
@@ -29,18 +31,33 @@ RESTART = {"action": "Restart", "what": "cm", "where": "cms1", "why": ""}
 def pair(pair):
     """``more``: by host, what its answer has beside."""
     pair.pause, pair.more, pair.effects = None, {}, []
+    pair.is_told, pair.chosen = False, "cms1"
 
     def health(host, known):
         return {**pair.health(host, known), "pause": pair.pause, **pair.more.get(host, {})}
 
     def end(host):
         was, pair.pause, pair.maintenance = pair.pause, None, {"on": False, "ours": False}
+        if pair.is_told:  # Pacemaker goes by what runs, and starts it once
+            runs = [name for host, name in NAMES.items() if pair.services[host] == "running"]
+            pair.where = runs[:1] or [pair.chosen]
+            pair.services = {
+                host: "running" if [name] == pair.where else "stopped"
+                for host, name in NAMES.items()
+            }
         return bool(was)
+
+    def stop(host, resource, service, role):
+        pair.services[host] = "stopped"
+        pair.more.pop(host, None)
 
     pair.answers.update(
         {
             "cmha_host.health": health,
             "cmha_pause.end": end,
+            "cmha_pause.stop": stop,
+            "cmha_pause.probe": lambda host, resource: setattr(pair, "is_told", True),
+            "cmha_restart.restart": lambda *_: pair.more.get("h1", {}).pop("answers", None),
             "crm.plan": lambda host, declared, absent: {"effects": pair.effects},
             "cmha_restart.effects": [RESTART],
         }
@@ -56,8 +73,8 @@ def paused(pair):
 
 @pytest.fixture
 def pause(master):
-    return lambda confirm=True: pauses.pause(
-        {}, "east", PAIR, by="bob", reason="x", confirm=confirm
+    return lambda confirm=True, stop=False: pauses.pause(
+        {}, "east", PAIR, by="bob", reason="x", confirm=confirm, stop=stop
     )
 
 
@@ -112,7 +129,7 @@ def test_the_orchestrations_mode_ends_only_by_force(pair, pause, resume, actions
     assert codes(pause()) == codes(resume()) == ["cmha-maintenance"]
     assert actions == []
     assert resume(force=True)["steps"][0].startswith("in spite of this: cmha's maintenance mode")
-    assert actions == ["cmha_pause.end h1"]
+    assert actions == ["cmha_pause.end h1", "cmha.verify h1+h2"]
 
 
 def test_a_stopped_cluster(pair, pause, resume, actions):
@@ -144,7 +161,10 @@ def test_a_rejoin_waits_for_no_service_during_a_pause(paused, rejoin, actions):
 
 def test_a_resume(paused, resume, actions):
     done = resume()
-    assert done["steps"] == ["end the pause of ann: cm stays on cms1", "verify that cm runs once"]
+    assert done["steps"] == [
+        "end the pause of ann: cm stays on cms1",
+        "verify that cm runs once and answers on port 7180",
+    ]
     assert done["next"] == "if cms1 dies, cm starts on cms2"
     assert actions == ["cmha_pause.end h1", "cmha.verify h1+h2"]
 
@@ -180,8 +200,72 @@ def test_what_keeps_a_pair_paused(paused, resume, actions, changes, code):
     vars(paused).update(changes)
     assert codes(resume()).count(code) == 1
     assert actions == []
-    assert resume(force=True)["error"] is None
-    assert actions == ["cmha_pause.end h1"]
+    forced = resume(force=True)
+    assert (paused.pause, list(paused.services.values()).count("running")) == (None, 1)
+    assert codes(forced) == ([code] if code == "service-not-answering" else [])
+
+
+def test_a_pause_that_stops(pair, pause, actions):
+    assert pause(False, stop=True)["steps"][1] == "stop cm"
+    assert actions == []
+    assert pause(stop=True)["next"].startswith("the pair is paused, and cm is stopped. When")
+    assert actions == ["cmha_pause.begin h1", "cmha_pause.stop h1+h2"]
+
+
+def test_a_pair_that_is_paused_is_stopped_too(paused, pause, actions):
+    assert (pause(stop=True)["steps"], actions) == (["stop cm"], ["cmha_pause.stop h1+h2"])
+
+
+def test_a_stop_that_fails_says_that_the_pair_is_paused(pair, pause):
+    pair.answers["cmha_pause.stop"] = fails("h1: cm doesn't stop")
+    assert pause(stop=True)["error"] == "the pair is paused, but h1: cm doesn't stop"
+
+
+@pytest.mark.parametrize(
+    ("silent", "done"), [("h1", []), ("h2", ["cmha_pause.begin h1", "cmha_pause.stop h1"])]
+)
+def test_a_stop_needs_the_active_host_and_no_other(pair, pause, actions, silent, done):
+    pair.silent = {silent: "it is silent"}
+    assert (bool(pause(stop=True)["error"]), actions) == (not done, done)
+
+
+@pytest.mark.parametrize("force", [False, True])
+def test_roles_that_outlive_their_agent_keep_no_pair_paused(paused, resume, actions, force):
+    paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
+    done = resume(force=force)
+    assert (done["error"], done["steps"][0]) == (None, "stop what is left of cm on cms1")
+    assert actions[:3] == ["cmha_pause.stop h1", "cmha_pause.probe h1", "cmha_pause.end h1"]
+
+
+@pytest.mark.parametrize("step", ["cmha_pause.stop", "cmha_pause.probe", "crm.plan"])
+def test_force_ends_a_pause_whatever_fails_before(paused, resume, step):
+    paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
+    paused.answers[step] = fails("h1: no")
+    assert resume()["error"].endswith(
+        "h1: no. If cmha is wrong: force=True goes ahead in spite of that"
+    )
+    assert paused.pause
+    assert "in spite of this: h1: no" in resume(force=True)["steps"]
+    assert paused.pause is None
+
+
+def test_force_starts_no_second_server(paused, resume, actions):
+    """A package has started it on the host that has left."""
+    paused.running, paused.services = {"h1"}, {"h1": "stopped", "h2": "running"}
+    stop, paused.answers["cmha_pause.stop"] = paused.answers["cmha_pause.stop"], fails("h2: no")
+    assert (resume(force=True)["error"], actions) == ("h2: no", ["cmha_pause.stop h2"])
+    paused.answers["cmha_pause.stop"] = stop
+    assert "stop cm on cms2, outside the cluster" in resume(force=True)["steps"]
+    assert (paused.pause, paused.services) == (None, {"h1": "running", "h2": "stopped"})
+
+
+def test_nobody_waits_for_an_active_host_that_has_died(paused, resume, master):
+    """Pacemaker may wait for cmha.fence, which needs the site's lock."""
+    paused.running, paused.silent = {"h2"}, {"h1": "h1 is silent"}
+    assert (
+        resume(force=True)["next"] == "salt-run cmha.status shows whether the service has started"
+    )
+    assert master.asked[-1] == ("cmha_pause.end",)
 
 
 @pytest.mark.parametrize(
@@ -214,14 +298,14 @@ def test_a_restart(pair, restart, actions):
     pair.failures = [FAILURE]
     assert restart()["steps"] == [
         "restart cm on cms1",
-        "verify that cm answers on port 7180 on cms1 alone",
+        "verify that cm runs once and answers on port 7180",
     ]
     assert actions == ["cmha_restart.restart h1", "cmha.verify h1+h2"]
 
 
 def test_a_restart_waits_for_the_roles(pair, restart):
     pair.more = {"h1": {"roles": {"running": ["HOSTMONITOR"], "last_seen": {}, "time": 1}}}
-    assert restart()["steps"][-1] == "wait for its roles: HOSTMONITOR"
+    assert restart()["steps"][-1].endswith("and has its roles (HOSTMONITOR)")
     pair.answers["cmha_roles.wait"] = fails("h1: these roles didn't start")
     assert codes(restart()) == ["roles-missing"]
 
@@ -242,8 +326,14 @@ def test_what_is_not_restarted(pair, restart, actions, changes, effects, code): 
     assert (codes(restart()), actions) == ([code], [])
 
 
+def test_a_restart_that_is_to_bring_the_roles_back_waits_for_them(pair, restart, master):
+    pair.more = {"h1": {"roles": {"running": [], "last_seen": {"HOSTMONITOR": 1}, "time": 9999}}}
+    assert restart()["error"] is None
+    assert ("cmha_roles.wait", ["HOSTMONITOR"], 6) in master.asked
+
+
 def test_a_restart_that_ends_on_the_other_host(pair, restart):
-    pair.answers["crm.started"] = ["cms2"]
+    pair.answers["cmha_restart.restart"] = lambda host, *_: pair.fence("h2", "cms1")
     assert codes(restart()) == ["restart-failed"]
 
 

@@ -4,6 +4,10 @@ import pytest
 from masters import PAIR
 from pair_at_master import FAILURE, fails
 
+from _cmha.actions import start
+from _cmha.checks import host_state
+from _cmha.master.client import HostError
+
 
 def test_a_rejoin_of_a_host_that_its_peer_does_not_hear(rejoin, pair, actions):
     """Its own cluster runs: there is nothing to start."""
@@ -336,3 +340,53 @@ def test_rejoin_takes_no_pair_over_by_accident(rejoin, pair, actions):
     pair.answers["cmha_host.pending"] = lambda host, planned: {"corosync": {}, "takeover": changes}
     assert "no-quorum-policy stop -> ignore" in rejoin(confirm=True)["error"]
     assert actions == []
+
+
+def with_fencing(pair, status):
+    """``status``: a function that says how the last fencing of cms2 is."""
+
+    def health(host, known):
+        said, unset = pair.health(host, known), dict.fromkeys(("by", "asked_by", "reason", "when"))
+        if said["cluster"]:
+            event = {"node": "cms2", "action": "reboot", "status": status(), **unset}
+            said["cluster"]["fencings"] = [event]
+        return said
+
+    pair.answers["cmha_host.health"] = health
+
+
+@pytest.mark.parametrize("confirm", [False, True])
+def test_a_host_whose_fencing_is_pending_is_not_started(rejoin, out, actions, confirm):
+    with_fencing(out, lambda: "pending")
+    assert rejoin(confirm=confirm)["error"].startswith("refused: cms2 is being fenced (reboot); ")
+    assert actions == []
+
+
+def test_a_fencing_that_begins_again_meanwhile(rejoin, out, actions, monkeypatch):
+    monkeypatch.setitem(PAIR, "has_fence_devices", True)
+    with_fencing(out, lambda: "pending" if actions else "failed")
+    assert [each.code for each in rejoin(confirm=True)["findings"]] == ["fencing-pending"]
+    assert actions == ["cmha.host cmha.corosync h2"]
+
+
+def test_a_fencing_that_has_failed_for_good_keeps_no_host_out(rejoin, out, monkeypatch):
+    monkeypatch.setitem(PAIR, "has_fence_devices", True)
+    with_fencing(out, lambda: "failed")
+    assert rejoin(confirm=True)["error"] is None
+
+
+@pytest.mark.parametrize(("up", "code"), [(39, "host-rebooted"), (None, "host-error"), (41, None)])
+def test_a_host_that_has_booted_since_its_states_is_not_started(  # noqa: PLR0917
+    rejoin, out, actions, clock, monkeypatch, up, code
+):
+    def says(host):
+        if up is None:
+            raise HostError("h2 is silent", host_state.SILENT)
+        return up
+
+    monkeypatch.setattr(start, "time", clock)
+    out.answers.update({"cmha.host": lambda *_, **__: clock.sleep(40), "cmha_causes.up": says})
+    assert [each.code for each in rejoin(confirm=True).get("findings", ())] == (
+        [code] if code else []
+    )
+    assert (actions == ["cmha.host cmha.corosync h2"]) is bool(code)

@@ -2,9 +2,14 @@
 
 import pytest
 from facts import NEEDS
+from masters import PAIR
+
+from _cmha.actions.restart import restart
 
 NO_JAVA = {"java": {"home": None, "found": False, "majors": []}}
 WHY = "h2 has no Java in /usr/java or /usr/lib/jvm, and h1 has one; install the Java of h1"
+SKIP = "preflight:skip: [java] in pillar ends the check"
+FORCE = f"If cmha is wrong: force=True goes ahead in spite of that, and {SKIP}"
 
 
 @pytest.fixture
@@ -21,7 +26,7 @@ def lacks(pair):
 @pytest.mark.parametrize("drill", [False, True])
 def test_a_failover_is_refused(lacks, failover, actions, drill):
     done = failover(drill=drill)
-    assert done["error"] == f"refused, cm stays on cms1: it would not work on cms2: {WHY}"
+    assert done["error"] == f"refused, cm stays on cms1: it would not work on cms2: {WHY}. {FORCE}"
     assert actions == []
 
 
@@ -39,8 +44,8 @@ def test_what_only_may_fail_is_moved(lacks, failover):
 
 
 def test_the_active_host_neither_leaves_nor_is_fenced(lacks, leave, fence, actions):
-    assert leave("h1", confirm=True)["error"].endswith(WHY)
-    assert fence("h1", confirm=True)["error"].endswith(WHY)
+    assert leave("h1", confirm=True)["error"].endswith(f"{WHY}. {FORCE}")
+    assert fence("h1", confirm=True)["error"].endswith(f"{WHY}. If cmha is wrong: {SKIP}")
     assert actions == []
 
 
@@ -51,5 +56,49 @@ def test_the_standby_leaves_and_rejoins_with_a_word(lacks, leave, rejoin):
 
 def test_no_rejoin_that_would_draw_the_service_there(lacks, pair, rejoin, actions):
     pair.running, pair.then = {"h1"}, ["cms2"]
-    assert rejoin(confirm=True)["error"].endswith(f"it would not work on cms2: {WHY}")
+    assert rejoin(confirm=True)["error"].endswith(f"work on cms2: {WHY}. If cmha is wrong: {SKIP}")
+    assert actions == []
+
+
+def test_force_moves_and_says_what_it_overrides(lacks, failover, leave, pair):
+    said = f"in spite of this: {WHY.partition(';')[0]}"
+    assert leave("h1", force=True)["steps"][0] == said
+    done = failover(force=True)
+    assert (done["error"], done["overridden"], pair.where) == (None, [said], ["cms2"])
+
+
+def test_force_restarts(lacks, pair, master, actions):
+    lacks.update(h1=NO_JAVA, h2={})
+    pair.answers["cmha_restart.effects"] = [{"action": "Restart", "what": "cm", "where": "cms1"}]
+    assert restart({}, "east", PAIR, confirm=True)["error"].endswith(FORCE)
+    assert actions == []
+    assert restart({}, "east", PAIR, confirm=True, force=True)["error"] is None
+    assert actions[0] == "cmha_restart.restart h1"
+
+
+@pytest.mark.parametrize(
+    "state",
+    [
+        {"unfit": {"cms2": {"online": False}}},
+        {"silent": {"h2": "h2 is mute"}},
+        {"maintenance": {"on": True, "ours": False}},
+        {"where": ["cms1", "cms2"]},
+        {"foreseen": []},
+    ],
+)
+def test_force_overrides_nothing_that_the_cluster_says(  # noqa: PLR0917
+    lacks, failover, leave, pair, actions, state
+):
+    vars(pair).update(state)
+    for done in (failover(force=True), leave("h1", confirm=True, force=True)):
+        assert done["error"].startswith("refused")
+        assert "force=True" not in done["error"]
+    assert actions == []
+
+
+def test_force_leaves_no_second_server_behind(leave, pair, actions):
+    pair.services["h2"] = "running"
+    assert [each.code for each in leave("h2", confirm=True, force=True)["findings"]] == [
+        "service-runs-twice"
+    ]
     assert actions == []

@@ -247,7 +247,7 @@ MOVE = {
     [
         (True, 4.2, ", and for 4.2 s at cm:7180"),
         (True, None, "; not measured at cm:7180, where the master had no answer"),
-        (False, None, ""),
+        (False, None, ", and clients didn't reach it there"),
     ],
 )
 def test_a_move_as_clients_saw_it(cmha, answers, away, end):

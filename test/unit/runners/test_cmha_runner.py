@@ -456,14 +456,17 @@ def test_a_plan_that_fails(master_of, fitness):
 @pytest.mark.parametrize(
     ("call", "done"),
     [
-        (lambda cmha: cmha.failover("cms"), ("failover", "east", "cms", None, False)),
+        (lambda cmha: cmha.failover("cms"), ("failover", "east", "cms", None, False, False)),
         (
-            lambda cmha: cmha.failover("mgmt", to="mgmt1", drill=True, site="east"),
-            ("failover", "east", "mgmt", "mgmt1", True),
+            lambda cmha: cmha.failover("mgmt", to="mgmt1", drill=True, site="east", force=True),
+            ("failover", "east", "mgmt", "mgmt1", True, True),
         ),
         (lambda cmha: cmha.rejoin("mgmt2"), ("rejoin", "east", "mgmt", "mgmt2", False)),
         (lambda cmha: cmha.rejoin("cms2", confirm=True), ("rejoin", "east", "cms", "cms2", True)),
-        (lambda cmha: cmha.leave("cms2", confirm=True), ("leave", "east", "cms", "cms2", True)),
+        (
+            lambda cmha: cmha.leave("cms2", confirm=True),
+            ("leave", "east", "cms", "cms2", True, False),
+        ),
         (lambda cmha: cmha.clean("cms", "cms1"), ("clean", "east", "cms", "cms1", False)),
         (
             lambda cmha: cmha.clean("cms", "cms1", confirm=True),
@@ -1031,7 +1034,8 @@ def drilled(master_of):
     def run(pillars, *words, wrong=None, **options):
         asked = []
 
-        def at_sites(opts, pairs, by_fencing, batch, fail_fast):
+        def at_sites(opts, pairs, by_fencing, batch, fail_fast, *, force):
+            assert force == options.get("force", False)
             assert fail_fast == options.get("fail_fast", 1)
             asked.append((list(pairs), by_fencing, batch))
             done = {site: {"error": None} for site in pairs}

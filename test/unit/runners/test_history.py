@@ -10,7 +10,7 @@ import salt.config
 from journals import line, lost, operation, put_into_mine
 from masters import PAIR, FakeMaster
 
-from _cmha.actions import dispatch, orchestrate
+from _cmha.actions import dispatch, orchestrate, recording
 from _cmha.actions import pair as pairs
 from _cmha.master import client, lookup, site_cache
 from _cmha.reports import history, store
@@ -242,7 +242,9 @@ def test_a_master_that_is_about_to_start_is_waited_for_and_so_are_its_minions(
 @pytest.fixture
 def act(opts, monkeypatch):
     """Runs an action on the pair of east, as the runner does."""
-    monkeypatch.setattr(lookup, "sought", lambda *_: ({}, [("east", PAIR)]))
+    monkeypatch.setattr(
+        lookup, "sought", lambda *_: ({"sites": {"east": {"pairs": [PAIR]}}}, [("east", PAIR)])
+    )
     monkeypatch.setattr(dispatch.site_list, "wrong_with", lambda *_: None)
     seen = {"away": 1.5, "seen_by": "", "overcome": []}
     monkeypatch.setattr(pairs, "Master", FakeMaster({"cmha_move.move": seen}))
@@ -254,8 +256,8 @@ def act(opts, monkeypatch):
 
 def there_and_back(opts, site, outline, **_):
     pair = pairs.Pair(opts, site, outline)
-    pair.move("cms1", "cms2")
-    pair.move("cms2", "cms1")
+    for source, target in (("cms1", "cms2"), ("cms2", "cms1")):
+        recording.note_move(source, target, pair.move(source, target, None)["away"])
     return {"error": None}
 
 
@@ -272,6 +274,11 @@ def test_a_drill_gets_one_entry(ask, act):
 def test_an_overridden_refusal_is_in_the_cause(ask, act, force, cause):
     act("resume", there_and_back, force=force)
     assert [each["cause"] for each in ask()["entries"]] == [cause]
+
+
+def test_force_is_in_the_cause_of_an_action_that_fails(ask, act):
+    act("failover", lambda *where, **_: {**there_and_back(*where), "error": "no page"}, force=True)
+    assert [each["cause"] for each in ask()["entries"]] == ["cmha.failover force=True: no page"]
 
 
 def test_a_reason_is_the_cause(ask, act):

@@ -1,0 +1,223 @@
+"""
+How each action on the service ends: it runs once, answers, has its roles, and clients reach it.
+
+``Pair.refuse_unless_it_works`` is how each begins.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from _cmha.actions import clients, recording
+from _cmha.actions.pair import Pair
+from _cmha.checks import outlook
+from _cmha.master.client import HostError, Interrupted
+from _cmha.util.findings import ERROR, Finding
+
+Report = dict[str, Any]
+Move = dict[str, Any]
+
+# Status says so of a host that isn't to have the service, and has it, or a part of it
+_ELSEWHERE = ("service-runs-twice", "service-outside-cluster", "split-brain", "stray-process")
+
+
+@contextlib.contextmanager
+def watching(action: Pair, before: Report) -> Iterator[Proof]:
+    """Around an action. ``before`` is the last look at the pair."""
+    proof = Proof(action, before)
+    try:
+        with proof.clients.measuring():
+            yield proof
+    finally:
+        proof.record()
+
+
+def move(action: Pair, before: Report, target: str, moves: list[Move] | None = None) -> Report:
+    """Move the service, and prove it. Adds to ``moves``, and returns how the pair is then."""
+    with watching(action, before) as proof:
+        proof.moves = [] if moves is None else moves
+        proof.move(target)
+    return proof.report
+
+
+def describe(action: Pair, before: Report) -> str:
+    """The step, for a list of steps."""
+    pair, roles = action.pair, _roles_before(action, before) or action.known_roles
+    parts = [
+        "runs once",
+        f"answers on port {pair['port']}" if pair["port"] else "",
+        f"has its roles ({', '.join(roles)})" if roles else "",
+        f"is reached at {clients.address_of(pair)}" if pair.get("clients") else "",
+    ]
+    *first, last = filter(None, parts)
+    return f"verify that {action.resource} {' and '.join(filter(None, [', '.join(first), last]))}"
+
+
+def _origin(action: Pair, before: Report) -> str | None:
+    where = before["service"]["nodes"]
+    return where[0] if len(where) == 1 and where[0] in action.host_of else None
+
+
+def _roles_before(action: Pair, before: Report) -> list[str]:
+    return list(action.roles.get(_origin(action, before), ()))
+
+
+class Proof:
+    """``report`` is the newest look at the pair; ``lines`` say what has been shown."""
+
+    def __init__(self, action: Pair, before: Report) -> None:
+        self._action, self._silent = action, set(before["silent"])
+        self._origin, self._roles = _origin(action, before), _roles_before(action, before)
+        self._own_moves: list[Move] = []
+        self.report = before
+        self.lines: list[str] = []
+        self.moves: list[Move] = []
+        self.clients = clients.Watch(action, self._origin, self._silent)
+
+    def wait(self, hosts: list[str]) -> str:
+        """Waits until the service runs on one of these hosts, and answers there. Returns that node."""
+        action = self._action
+        action.apply(hosts, "cmha.verify")
+        where = action.master.need(hosts[:1], "crm.started", action.resource)[hosts[0]]
+        if len(where) != 1 or where[0] not in action.host_of:
+            raise self._not_proven(action.health(), None)
+        return str(where[0])
+
+    def move(self, target: str) -> None:
+        """A move that its target doesn't serve goes back."""
+        try:
+            self._move(str(self._origin), target)
+        except Interrupted:
+            raise
+        except HostError as error:
+            raise error.retold(f"{error}{self._after_a_failed_move()}") from None
+        self.demand(target, way_back=self.move_back if self.clients.were_served else None)
+
+    def move_back(self, node: str) -> None:
+        self._move(node, str(self._origin))
+
+    def demand(
+        self,
+        node: str,
+        *,
+        is_restarted: bool = False,
+        gone: str | None = None,
+        way_back: Callable[[str], None] | None = None,
+    ) -> None:
+        """
+        Raises ``HostError`` unless the service is whole on ``node``, where Pacemaker has started it.
+
+        ``gone`` is a host that the action has ended. ``way_back`` takes the service from ``node`` to where it
+        was, if clients don't reach it.
+        """
+        action = self._action
+        self._silent |= {gone} if gone else set()
+        is_new = is_restarted or node != self._origin
+        roles = self._roles or (action.known_roles if is_new else [])
+        has_roles = bool(roles) and node in action.roles
+        if has_roles:
+            self._wait_for_roles(node, roles)
+        unserved = self.clients.follow(node, self._silent)
+        if self._own_moves:
+            self._own_moves[-1].update(self.clients.summary())
+        if unserved:
+            error = HostError.of(*unserved)
+            if way_back and self._origin not in (None, node):
+                error = error.retold(f"{error}. {self._go_back(node, way_back)}")
+            raise error
+        self.report = action.health()
+        self._need_once(node)
+        self.lines = [f"{action.resource} runs on {node}"]
+        self.lines += [f"roles on {node}: {', '.join(roles)}"] if has_roles else []
+
+    def outlook(self) -> list[str]:
+        """What happens when the active node dies now."""
+        return list(outlook.outlook(self.report))
+
+    def record(self) -> None:
+        """The history gets the outage that clients had, where that was longer than the hosts'."""
+        if self._own_moves:
+            first, last = self._own_moves[0], self._own_moves[-1]
+            if "clients" in last:
+                last.update(self.clients.summary())
+            away = sum(each["away"] for each in self._own_moves)
+            recording.note_move(first["from"], first["to"], max(away, self.clients.least_away))
+
+    def _move(self, source: str, target: str) -> None:
+        moved = self._action.move(source, target, self._roles)
+        self._own_moves.append(moved)
+        self.moves.append(moved)
+
+    def _go_back(self, node: str, way_back: Callable[[str], None]) -> str:
+        resource, origin = self._action.resource, str(self._origin)
+        try:
+            way_back(node)
+            self.demand(origin)
+        except Interrupted:
+            raise
+        except HostError as error:
+            return f"The way back to {origin} failed too: {error}"
+        return f"{resource} runs on {origin} again, and clients reach it"
+
+    def _after_a_failed_move(self) -> str:
+        """The target has taken the move back by itself, and hasn't waited for the old host to serve."""
+        action, origin = self._action, str(self._origin)
+        host = action.host_of[origin]
+        served = self.report["service"]["answers"].get(origin) or self._roles
+        try:
+            service = action.health()["service"] if served else None
+            if service and service["nodes"] == [origin] and self.wait([host]) == origin:
+                self.demand(origin, gone=action.host_of[action.peer_of(origin)])
+        except Interrupted:
+            raise
+        except HostError as error:
+            return f". On {origin}: {error}"
+        return ""
+
+    def _wait_for_roles(self, node: str, roles: list[str]) -> None:
+        action = self._action
+        host = action.host_of[node]
+        # the site's lock would keep people from starting the server meanwhile
+        down = action.lacks_server
+        seconds = 0 if down else action.pair["timeouts"]["started"]
+        try:
+            with action.master.printed(f"{action.site} {action.pair['pair']}: wait for the roles"):
+                action.master.need([host], "cmha_roles.wait", roles, seconds)
+        except HostError as error:
+            if error.findings[0].code != "host-error":
+                raise
+            hosts = ",".join(action.hosts)
+            advice = f"if that is on purpose: salt -L {hosts} cmha_roles.forget"
+            missing = Finding("roles-missing", ERROR, f"on {error}", None if down else advice, host)
+            raise HostError.of(missing, *down) from None
+
+    def _need_once(self, node: str) -> None:
+        report, service = self.report, self.report["service"]
+        codes = {each.code for each in report["findings"]}
+        is_here = service["nodes"] == service["seen"] == [node]
+        if not is_here or service["answers"].get(node) is False or codes.intersection(_ELSEWHERE):
+            raise self._not_proven(report, node)
+        doubts = [why for host, why in report["silent"].items() if host not in self._silent]
+        doubts += [
+            each
+            for each in report["findings"]
+            if each.code == "service-state-unknown" and each.host not in self._silent
+        ]
+        if doubts:
+            lead = (
+                f"{self._action.resource} runs on {node}; that it runs there alone isn't verified: "
+            )
+            raise HostError.of(*doubts, lead=lead)
+
+    def _not_proven(self, report: Report, node: str | None) -> HostError:
+        """In the words of status, where that has any."""
+        where = " and ".join(report["service"]["nodes"]) or "no host"
+        text = f"{self._action.resource} should run on {node or 'one host'}, and Pacemaker has it on {where}"
+        causes = [each for each in report["findings"] if each.severity == ERROR]
+        causes = causes or list(report["silent"].values())
+        error: HostError = HostError.of(
+            *causes or [Finding("move-not-verified", ERROR, text, "see salt-run cmha.status")]
+        )
+        return error

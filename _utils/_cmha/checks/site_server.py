@@ -1,0 +1,69 @@
+"""Whether a site's Cloudera Manager Server is known to be down. Without it, no agent starts a role.
+
+A balancer takes connections without a server, so this goes by what the server's own pair says.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from _cmha.checks import status_service
+from _cmha.pacemaker import crm_mon
+from _cmha.util import commands
+from _cmha.util.findings import ERROR, Finding
+
+Pair = Mapping[str, Any]
+Report = Mapping[str, Any]
+
+# The word for preflight:skip, which it shares with the checks of the agent's connection
+ITEM = "server"
+
+
+def with_servers(pair: Pair, site: Mapping[str, Any]) -> dict[str, Any]:
+    """A pair's outline with ``servers``, the pairs of its site that its roles depend on."""
+    needs_one = pair["role"] == "agent" and ITEM not in pair.get("skipped", ())
+    servers = [each for each in site["pairs"] if needs_one and each["role"] == "server"]
+    return {**pair, "servers": servers} if servers else dict(pair)
+
+
+def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
+    """One finding, or none. A server that is on its way, or whose hosts can't be asked, isn't down."""
+    if not servers or not all(_is_down(*each) for each in servers):
+        return []
+    pair, report = servers[0]
+    advice = f"{commands.on_pair('resume', pair)} first"
+    if report["maintenance"] == "off":
+        advice = f"salt-run cmha.status says why, for the pair {pair['pair']}"
+    text = f"Cloudera Manager Server ({pair['resource']}) is down, and no role starts without it"
+    return [Finding("server-down", ERROR, text, advice, subject=pair["resource"])]
+
+
+def _is_down(pair: Pair, report: Report) -> bool:
+    service, codes = report["service"], {each.code for each in report["findings"]}
+    if any(service["answers"].values()) or "service-state-unknown" in codes:
+        return False
+    if service["seen"]:
+        is_mute = "service-not-answering" in codes and not status_service.is_young(pair, service)
+        return is_mute or "service-frozen" in codes
+    return _stays_stopped(pair, report, codes)
+
+
+def _stays_stopped(pair: Pair, report: Report, codes: set[str]) -> bool:
+    """Of a server that no host sees running."""
+    service = report["service"]
+    states = {node["id"]: report["nodes"][node["name"]] for node in pair["nodes"]}
+    members = [host for host, state in states.items() if crm_mon.is_in(state)]
+    if report["hangs"] or (report["silent"] and not (members and report["quorum"])):
+        return False
+    is_left_alone = not members or report["maintenance"] != "off"
+    for node in service["nodes"]:
+        if why := report["silent"].get(status_service.host_of(pair, node)):
+            return why.code == "host-down" and (is_left_alone or "fencing-failed" in codes)
+    if is_left_alone:
+        return True
+    if service["nodes"]:
+        is_moving = bool(report["leftovers"]) or "service-in-transition" in codes
+        return not is_moving and bool(codes & {"service-dead", "database-owned"})
+    # Pacemaker's scheduler says why it starts the server nowhere
+    return all(host in report["unable"] for host in members)

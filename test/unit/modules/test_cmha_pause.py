@@ -1,0 +1,48 @@
+"""How a pause stops the service on a host."""
+
+import pytest
+from salt.exceptions import CommandExecutionError
+
+CIB = """<cib><configuration><resources><primitive id="cm" class="ocf" provider="cm" type="agent">
+<instance_attributes id="a"><nvpair id="p" name="processes" value="^OURS="/></instance_attributes>
+</primitive></resources></configuration></cib>"""
+
+
+@pytest.fixture
+def host(load_file, tmp_path):
+    ran = []
+
+    def run(command, seconds, env):
+        ran.append((command, env))
+        return {"retcode": 1, "stdout": "", "stderr": "it hangs"}
+
+    salt = {
+        "crm.query": lambda: CIB,
+        "cmha_bounded.run": run,
+        "cmha_resource_agent.runs": lambda agent, params: {"running": module.afterwards},
+    }
+    module = load_file("_modules/cmha_pause.py", salt=salt, grains={"id": "h1", "init": "systemd"})
+    module._AGENTS, module.ran, module.afterwards = str(tmp_path), ran, False
+    (tmp_path / "agent").touch(0o755)
+    return module
+
+
+def test_the_resource_agent_ends_the_roles_by_the_pairs_own_mark(host, tmp_path):
+    assert host.stop("cm", "cloudera-scm-agent", "agent") is True
+    ((command, environment),) = host.ran
+    assert command == [f"{tmp_path}/agent", "stop"]
+    assert environment["OCF_RESKEY_processes"] == "^OURS="
+
+
+def test_without_a_resource_agent_the_service_manager_does_it(host):
+    host.stop("cm", "cloudera-scm-server", "server")
+    assert host.ran == [(["systemctl", "stop", "cloudera-scm-server"], None)]
+
+
+@pytest.mark.parametrize("afterwards", [True, None])
+def test_the_outcome_counts(host, afterwards):
+    host.afterwards = afterwards
+    with pytest.raises(
+        CommandExecutionError, match="h1: cloudera-scm-agent doesn't stop: it hangs"
+    ):
+        host.stop("cm", "cloudera-scm-agent", "agent")
