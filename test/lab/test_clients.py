@@ -175,6 +175,7 @@ def test_haproxy_passes_tls_through(lab):
 def test_a_floating_ip_moves_with_the_service(lab, use_recipe):
     use_recipe("A floating IP")
     orchestrated(lab)
+    assert [name for name, step in orchestrated(lab).steps.items() if step["changes"]] == []
     wait_for_roles(lab, active_node(lab, "mgmt"))
     served(lab, active_node(lab))
     for pair, address in (("cms", "192.0.2.10"), ("mgmt", "192.0.2.20")):

@@ -1,0 +1,115 @@
+"""docs/recipes.md's shared directories, applied by a real Salt to a mount table as Linux shows NFS in it."""
+
+import copy
+import grp
+import os
+import pwd
+import shutil
+
+import pytest
+import recipes
+import salt.loader
+import salt.utils.files
+from pillars import SITE
+
+COMMON = "rsize=1048576,wsize=1048576,namlen=255,hard"
+SHOWN = {
+    "3": ("nfs", f"rw,vers=3,{COMMON},nolock,proto=tcp,timeo=600,sec=sys,local_lock=all"),
+    "4": ("nfs4", f"rw,vers=4.2,{COMMON},proto=tcp,timeo=600,sec=sys,local_lock=none"),
+}
+MOUNT = """#!/bin/sh
+[ "$1" != -l ] || exit 0
+echo "mount $*" >> {root}/calls
+for directory; do :; done
+echo "90 1 0:50 / $directory rw,relatime shared:1 - {type} nfs.example.com:/media$directory {options}" >> {root}/table
+"""
+
+
+class Host:
+    """Its files are below ``root``; ``mount`` and ``umount`` only note what they are asked."""
+
+    def __init__(self, root, opts, version):
+        self.root, self.opts = root, opts
+        kind, options = SHOWN[version]
+        programs = {
+            "mount": MOUNT.format(root=root, type=kind, options=options),
+            "umount": f'#!/bin/sh\necho "umount $*" >> {root}/calls\n',
+            "findmnt": f'#!/bin/sh\nexec {shutil.which("findmnt")} --tab-file {root}/table "$@"\n',
+            "blkid": "#!/bin/sh\n",
+        }
+        (root / "bin").mkdir(parents=True)
+        for name, text in programs.items():
+            (root / "bin" / name).write_text(text)
+            (root / "bin" / name).chmod(0o755)
+        (root / "etc/cloudera-scm-agent").mkdir(parents=True)
+        (root / "etc/cloudera-scm-agent/config.ini").write_text(
+            "[General]\nserver_host=localhost\n"
+        )
+        (root / "table").write_text("1 0 8:1 / / rw - ext4 /dev/sda1 rw\n")
+        for name in ("calls", "fstab", "hosts"):
+            (root / name).touch()
+
+    def apply(self, *changes, test=False):
+        """The states that changed something, or would."""
+        text = recipes.block("Shared directories and config.ini", "sls")
+        for old, new in (
+            *changes,
+            ("startswith('/var/')", "count('/var/lib/')"),
+            ("/var/lib/cloudera", f"{self.root}/var/lib/cloudera"),
+            ("/etc/cloudera", f"{self.root}/etc/cloudera"),
+            ("- mkmnt: true", f"- mkmnt: true\n    - config: {self.root}/fstab"),
+            ("user: cloudera-scm", f"user: {pwd.getpwuid(os.getuid()).pw_name}"),
+            ("group: cloudera-scm", f"group: {grp.getgrgid(os.getgid()).gr_name}"),
+        ):
+            assert old in text
+            text = text.replace(old, new)
+        (self.root / "hosts.sls").write_text(text)
+        opts = {**copy.deepcopy(self.opts), "test": test}
+        modules = salt.loader.minion_mods(opts, utils=salt.loader.utils(opts))
+        states = modules["state.sls"]("hosts", pillar={"cmha": SITE}, test=test)
+        assert [each for each in states.values() if each["result"] is False] == []
+        return [name for name, each in states.items() if each["changes"] or not each["result"]]
+
+    def calls(self):
+        return (self.root / "calls").read_text().splitlines()
+
+    def written(self):
+        files = ("fstab", "hosts", "etc/cloudera-scm-agent/config.ini")
+        return {name: (self.root / name).stat().st_mtime_ns for name in files}
+
+
+@pytest.fixture(params=SHOWN, ids="NFS {}".format)
+def host(request, minion_opts, tmp_path, monkeypatch):
+    root = tmp_path / "host"
+    opts = copy.deepcopy(minion_opts)
+    opts.update(
+        {"id": "mgmt1", "file_roots": {"base": [str(root)]}, "hosts.file": str(root / "hosts")},
+        grains={"id": "mgmt1", "kernel": "Linux", "os": "Debian", "shell": "/bin/sh"},
+        cachedir=str(tmp_path / "cache"),
+    )
+    made, fopen = Host(root, opts, request.param), salt.utils.files.fopen
+
+    def with_own_table(path, *more, **options):
+        return fopen(root / "table" if path == "/proc/self/mountinfo" else path, *more, **options)
+
+    monkeypatch.setattr(salt.utils.files, "fopen", with_own_table)
+    monkeypatch.setenv("PATH", f"{root}/bin:{os.environ['PATH']}")
+    assert made.apply()
+    assert len(made.calls()) == 7
+    assert "cms.example.com" in (root / "etc/cloudera-scm-agent/config.ini").read_text()
+    return made
+
+
+def test_a_second_run_changes_nothing(host):
+    before = host.calls(), host.written()
+    assert host.apply() == []
+    assert host.apply(test=True) == []
+    assert (host.calls(), host.written()) == before
+
+
+def test_other_options_and_another_export_only_go_into_fstab(host):
+    before = host.calls()
+    host.apply(("hard,nolock", "hard,noatime"), ("nfs.example.com", "filer.example.com"))
+    assert host.calls() == before
+    lines = (host.root / "fstab").read_text().splitlines()
+    assert [("filer" in line, "noatime" in line) for line in lines] == [(True, True)] * 7
