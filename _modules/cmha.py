@@ -262,7 +262,8 @@ def _mapping(defaults, platforms, pillar):
         has_device = bool(quorum_device.declared(pair))
         devices = cmha_fencing.devices(pair, node["name"])
         for_fencing, for_sbd = _fence_packages(platform, pair, devices)
-        packages = cmha_platform.packages(platform, pair["crmsh"], backend, has_device, for_fencing)
+        crmsh = _crmsh(platform, pair["crmsh"])
+        packages = cmha_platform.packages(platform, crmsh, backend, has_device, for_fencing)
         daemons = _services(cmha_site.daemons(has_device))
         _need_systemd_for_sbd(pair)
     except (ValueError, CommandExecutionError) as error:
@@ -277,6 +278,7 @@ def _mapping(defaults, platforms, pillar):
         "orchestrate": cmha_advice.orchestrate(site["site"], pair["pair"]),
         "firewall": firewall,
         "rules": rules,
+        "crmsh": crmsh,
         "packages": packages + _knet_packages(platform, pair),
         "sbd_packages": for_sbd,
         "fence_devices": devices,
@@ -294,6 +296,18 @@ def _mapping(defaults, platforms, pillar):
         "alert": _alert(defaults),
         "states": doors.state_names(__opts__),
     }
+
+
+def _crmsh(platform, wanted):
+    """The setting as this host can follow it; ``missing`` where people would look for ``crm`` in vain."""
+    source, which = platform["crmsh_from"], salt.utils.path.which
+    if not wanted["install"] or wanted["repository"] or source == "distribution":
+        return wanted
+    if source == "host" and (
+        which("crm") or not which("yum") or __salt__["cmha_daemons.to_come"]("crmsh")
+    ):
+        return wanted
+    return {**wanted, "install": False, "missing": not which("crm")}
 
 
 def _knet_packages(platform, pair):

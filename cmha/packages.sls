@@ -1,6 +1,6 @@
 #!jinja|yaml
 # Guide, prerequisites 1 and 2: Pacemaker and Corosync installed, and the crm tool that comes with them
-# or with a package of its own; where the distribution has none, pillar names a repository.
+# or with a package of its own; where the distribution has none, pillar may name a repository.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 

@@ -14,7 +14,8 @@
 #   fence_plugins       the package of cluster-glue's agents, external/…; nothing where there is none
 #   knet_plugins        the package of a plugin of knet, with {kind} (crypto, compress) and {model}; nothing
 #                       where knet's library brings them all
-#   crmsh_from          distribution, or pillar: none there, so a repository in pillar has to have it
+#   crmsh_from          distribution; host: a repository that the host may have; or pillar: only one that
+#                       pillar names. Where none has it, cmha does without it.
 #   service_manager     what it starts with, where the grain init doesn't tell
 #   firewall_backend    what rules are written for where no other packet filter is active
 #   iptables_saved      where Salt saves iptables' rules (cmha:firewall:save), by family, and the services of
@@ -87,9 +88,10 @@ Ubuntu:
     25: *one_for_each_agent
     26: *one_for_each_agent
 
-# None of them has crmsh. On 6 and 7, hosts are taken to have openSUSE's repository network:ha-clustering,
+# None of them has crmsh. On 6 and 7, hosts may have openSUSE's repository network:ha-clustering,
 # which had builds for both, as the guide asks for.
 RedHat:
+  crmsh_from: host
   fence_agents: fence-agents-{agent}
   fence_plugins:
   knet_plugins: libknet1-{kind}-{model}-plugin

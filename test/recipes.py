@@ -26,6 +26,12 @@ def sbd():
     return [each for each in pairs if "sbd" in each.get("fencing", {})]
 
 
+def readme():
+    """The whole pillar of README's site."""
+    (found,) = _blocks("README.md")
+    return {"cmha": found}
+
+
 def first():
     """The recipe that people see first, in docs/install.md."""
     (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)

@@ -12,6 +12,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+import recipes
 import salt.loader
 import yaml
 from pillars import SITE, with_
@@ -327,14 +328,43 @@ def test_no_rhel_since_8_has_crmsh():
     assert WITHOUT_CRMSH == ["rhel-10", "rhel-8", "rhel-9"]
 
 
-@pytest.mark.parametrize("platform", WITHOUT_CRMSH)
-def test_where_the_distribution_has_no_crmsh(minion, platform):
+@pytest.mark.parametrize("platform", PLATFORMS)
+def test_the_readmes_pillar_is_enough(minion, platform):
+    pillar = recipes.readme()["cmha"]
+    for host in HOSTS:
+        files = show(minion(reports(platform)[0], f"{host}.example.com"), pillar)
+        assert "test.fail_without_changes" not in as_text(files)
+        packages = files["cmha.packages"]["cmha packages"]["daemons.installed"]
+        has_crmsh = platform not in WITHOUT_CRMSH
+        assert ("crmsh" in packages["pkgs"], "command" in packages) == (has_crmsh, has_crmsh)
+
+
+@pytest.mark.parametrize(
+    ("platform", "said", "programs", "offered", "outcome"),
+    [
+        ("rhel-9", {}, ["yum"], None, "missed"),
+        ("rhel-9", {"install": True}, ["yum"], None, "missed"),
+        ("rhel-9", {}, ["yum", "crm"], None, "left alone"),
+        ("rhel-9", {"install": False}, ["yum"], None, "left alone"),
+        ("rhel-9", WITH_REPOSITORY["crmsh"], ["yum"], None, "installed"),
+        ("rhel-7", {}, ["yum"], None, "missed"),
+        ("rhel-7", {}, ["yum"], "3.0.0", "installed"),
+        ("rhel-7", {}, ["yum", "crm"], None, "installed"),
+        ("debian-12", {}, [], None, "installed"),
+    ],
+)
+def test_crmsh_is_installed_where_something_has_it(  # noqa: PLR0917
+    minion, tmp_path, platform, said, programs, offered, outcome
+):
     modules = minion(reports(platform)[0])
-    states = show(modules, SITE, "cmha.packages")["cmha.packages"]
-    said = states["cmha pillar"]["test.fail_without_changes"]["comment"]
-    assert said.startswith("pillar cmha:crmsh:repository: is missing; RedHat ")
-    assert "or set cmha:crmsh:install to false" in said
-    assert "\n" not in said
+    for name in programs:
+        (tmp_path / name).touch(0o755)
+    assert modules["cmha_daemons.to_come"]("crmsh") is None  # loaded, and can be replaced
+    tables = modules["cmha.tables"]()
+    modules["cmha_daemons.to_come"] = lambda name, *_: offered if name == "crmsh" else None
+    found = modules["cmha.mapping"](*tables, pillar={**SITE, "crmsh": said})
+    assert ("crmsh" in found["packages"]) == found["crmsh"]["install"] == (outcome == "installed")
+    assert found["crmsh"].get("missing", False) == (outcome == "missed")
 
 
 @pytest.mark.parametrize("platform", ["rhel-9", "debian-12"])
@@ -351,8 +381,8 @@ def test_the_runners_module_knows_the_same_platforms(minion, tmp_path):
     (tmp_path / "top.sls").write_text("{base: {'*': [cmha]}}")
     (tmp_path / "cmha.sls").write_text(yaml.safe_dump({"cmha": SITE}))
     assert minion(reports("debian-12")[0])["cmha_host.pending"]()["running"] is False
-    with pytest.raises(CommandExecutionError, match="RedHat 9 has no crmsh of its own"):
-        minion(reports("rhel-9")[0])["cmha_host.pending"]()
+    with pytest.raises(CommandExecutionError, match="doesn't know the platform of cms1"):
+        minion({**reports("rhel-6")[0], "osmajorrelease": 5})["cmha_host.pending"]()
 
 
 @pytest.mark.parametrize(

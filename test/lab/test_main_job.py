@@ -9,6 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import activity
 import pytest
+import recipes
+import yaml
 from cmhalab import cloudera
 from conftest import CMS, MGMT, booted, own_name
 from day_two import SERVER, active_node, peer
@@ -16,20 +18,39 @@ from guide import wait_for
 
 pytestmark = pytest.mark.lab  # which begins from no state of the tests' own lab
 
-# Cloudera Manager's version, and Salt's
-CASES = {"cm7-3008": ("7", "3008"), "cm6-3007.14": ("6", "3007.14"), "cm5-3006.9": ("5", "3006.9")}
+# Cloudera Manager's version, and Salt's; and the platform, where it is a look-alike
+CASES = {
+    "cm7-3008": ("7", "3008", None),
+    "cm7-rhel-9": ("7", "3008", "rhel-9"),
+    "cm6-3007.14": ("6", "3007.14", None),
+    "cm5-3006.9": ("5", "3006.9", None),
+}
 PAIRS = {"cms": CMS, "mgmt": MGMT}
 CLAIM_SECONDS = 5  # Cloudera's claim on the database holds for 30
 SERVES = {"cms": cloudera.SERVES["server"], "mgmt": cloudera.SERVES["agent"]}
 
 
 @pytest.fixture(scope="module", params=CASES)
-def lab(ready, request):
-    version, salt = CASES[request.param]
+def case(request):
+    return CASES[request.param]
+
+
+@pytest.fixture(scope="module")
+def lab(ready, case):
+    version, salt, suite = case
     plain = f"{salt}-plain"
-    with booted(own_name("main"), LAB_CM=version, LAB_SALT=plain, LAB_MINION_SALT=plain) as lab:
+    settings = {"LAB_CM": version, "LAB_SALT": plain, "LAB_MINION_SALT": plain}
+    with booted(own_name("main"), **settings, **({"LAB_SUITE": suite} if suite else {})) as lab:
         shorten_claim(lab)
+        if suite:
+            lab.write_pillar(readmes_pillar())
         yield lab
+
+
+def readmes_pillar():
+    """As it stands, but for the names and addresses, which are the lab's."""
+    text = recipes.in_the_lab(yaml.safe_dump(recipes.readme(), sort_keys=False))
+    return text.replace(".example.com", "").replace("site: east", "site: lab")
 
 
 def shorten_claim(lab):

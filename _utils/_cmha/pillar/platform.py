@@ -89,12 +89,11 @@ def packages(platform, crmsh, backend, device=False, fencing=()):
     fencing
         Those for fencing.
 
-    Raises ValueError when crmsh is wanted, the distribution has none, and pillar names no repository.
+    Where nothing has crmsh, it is left out: cmha needs only Pacemaker's own tools.
     """
     groups = platform["packages"]
     wanted = list(groups["cluster"])
-    if crmsh["install"]:
-        _need_crmsh_from_somewhere(platform, crmsh)
+    if crmsh["install"] and (crmsh["repository"] or platform["crmsh_from"] != "pillar"):
         wanted += groups["crmsh"]
     wanted += groups["firewall"].get(backend, [])
     if device:
@@ -119,15 +118,6 @@ def need_place_to_save(platform, backend, save):
         raise ValueError(
             f"pillar cmha:firewall:save: {platform['platform']} has no file of iptables' rules that it loads "
             "at boot; leave it false"
-        )
-
-
-def _need_crmsh_from_somewhere(platform, crmsh):
-    if platform["crmsh_from"] == "pillar" and not crmsh["repository"]:
-        raise ValueError(
-            f"pillar cmha:crmsh:repository: is missing; {platform['platform']} has no crmsh of its own. "
-            "Name a repository that has it, or set cmha:crmsh:install to false: cmha needs only Pacemaker's "
-            "own tools"
         )
 
 

@@ -156,12 +156,9 @@ def test_rules_are_saved_where_they_are_loaded(cmha_platform):
     cmha_platform.need_place_to_save(debian, "iptables", True)
 
 
-def test_crmsh_comes_from_somewhere(cmha_platform, platform):
+def test_crmsh_is_left_out_where_nothing_has_it(cmha_platform, platform):
     rocky = platform("Rocky", "RedHat", 9)
-    with pytest.raises(
-        ValueError, match="^pillar cmha:crmsh:repository: is missing; Rocky 9 has no"
-    ):
-        cmha_platform.packages(rocky, WANTED, None)
+    assert cmha_platform.packages(rocky, WANTED, None) == ["corosync"]
     somewhere = {**WANTED, "repository": {"name": "crmsh"}}
     assert cmha_platform.packages(rocky, somewhere, None) == ["corosync", "crmsh"]
     assert cmha_platform.packages(rocky, {**WANTED, "install": False}, None) == ["corosync"]
