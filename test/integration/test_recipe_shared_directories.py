@@ -21,7 +21,8 @@ MOUNT = """#!/bin/sh
 [ "$1" != -l ] || exit 0
 echo "mount $*" >> {root}/calls
 for directory; do :; done
-echo "90 1 0:50 / $directory rw,relatime shared:1 - {type} nfs.example.com:/media$directory {options}" >> {root}/table
+source=nfs.example.com:/media$directory
+echo "90 1 0:50 / $directory rw,relatime shared:1 - {type} $source {options}" >> {root}/table
 """
 
 
