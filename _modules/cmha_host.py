@@ -40,6 +40,8 @@ _FOR_EACH, _FOR_ALL = 4, 10
 _API_SECONDS = 4
 # What is seen of the cluster for this host alone
 _NO_ANSWER = ("cib", "waits")
+# The items of preflight:skip that connect, log in or run agents: without pillar, nobody knows that they may
+_ONLY_WITH_PILLAR = ("database", "database login", "server", "dependencies")
 
 
 def __virtual__():
@@ -632,7 +634,7 @@ def _api(pillar, cmha):
 def _needs(pair, cmha, cib, cluster):
     role = _role(pair, cmha)
     declared = cmha["pacemaker"]["primitives"] if cmha else None
-    skipped = cmha["preflight"].get("skip", ()) if cmha else ()
+    skipped = cmha["preflight"].get("skip", ()) if cmha else _ONLY_WITH_PILLAR
     try:
         return role and __salt__["cmha_needs.gather"](
             role, pair["resource"], cib, declared, cluster, skipped=skipped

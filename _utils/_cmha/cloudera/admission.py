@@ -10,13 +10,22 @@ import re
 import socket
 import ssl
 from typing import Any
+from urllib.parse import parse_qsl
 
-from _cmha.cloudera import database, needs_agent, needs_server
+from _cmha.cloudera import database, java_options, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import postgresql, tcp
 
-# With these, the driver logs in by other means than db.properties' user and password
-_OTHER_LOGIN = re.compile(r"[?&](user|password|sslcert|sslkey|gss\w+|authentication\w+)=", re.I)
+# The driver's options that have no part in a login. With any other that cmha doesn't follow, it doesn't try.
+_HARMLESS = re.compile(
+    r"\w{0,40}(timeout|cache\w{0,40}|threshold|size|schema|encoding|applicationname)|tcp\w+|logger\w+"
+    r"|autosave|stringtype|rewritebatchedinserts|preferquerymode|binarytransfer|charset|targetservertype",
+    re.I,
+)
+# Hibernate passes its other properties of a connection on to the driver
+_OF_HIBERNATE = ("url", "username", "password", "isolation", "autocommit", "provider_class")
+_PASSED_ON = re.compile(r"\b(?:hibernate\.connection|dataSource)\.(.+)")
+_OF_SECURITY = re.compile(r"ssl|tls|gss|auth|binding", re.I)
 # The time of its start tells one server from another, whatever names and addresses lead to it
 _QUERY = (
     "SELECT extract(epoch FROM pg_postmaster_start_time()), current_setting('transaction_read_only'),"
@@ -33,9 +42,48 @@ def try_login(host: HostFiles, seconds: float) -> dict[str, Any] | None:
         return None
     servers = needs_server.list_servers(named)
     is_plain = re.fullmatch(r"[\w$-]+", named["name"]) and len(servers) == 1
-    if not is_plain or _OTHER_LOGIN.search(properties.get(needs_server.URL, "")):
+    tls = _tls(host, _driver_options(host, properties)) if is_plain else None
+    if tls is None:
         return None
-    return _log_in(*servers[0], postgresql.Login(named["name"], user, password), seconds)
+    return _log_in(*servers[0], postgresql.Login(named["name"], user, password, *tls), seconds)
+
+
+def _driver_options(host: HostFiles, properties: dict[str, str]) -> list[tuple[str, str]]:
+    """Wherever the site may have given them to the driver, in db.properties or as options of Java."""
+    of_java = java_options.system_properties(host.text(needs_server.DEFAULTS))
+    ours = {
+        name.removeprefix("com.cloudera.cmf."): value
+        for name, value in of_java.items()
+        if name.startswith(("com.cloudera.cmf.db.", "com.cloudera.cmf.orm."))
+    }
+    options = []
+    for name, value in (*properties.items(), *ours.items()):
+        passed_on = _PASSED_ON.search(name)
+        if name in (needs_server.URL, "db.name", "db.host"):
+            query = "&".join(re.split(r"[?;]", value.strip())[1:])
+            options += parse_qsl(query, keep_blank_values=True)
+        elif passed_on and passed_on[1] not in _OF_HIBERNATE:
+            if (passed_on[1], value.strip()) != ("driver_class", "org.postgresql.Driver"):
+                options.append((passed_on[1], value.strip()))
+        elif _OF_SECURITY.search(name):
+            options.append((name, value))
+    return options
+
+
+def _tls(host: HostFiles, options: list[tuple[str, str]]) -> tuple[str, str] | None:
+    """``sslmode`` and the authorities; ``None`` where the driver would do more, or something else."""
+    counted = {each for each in options if not _HARMLESS.fullmatch(each[0])}
+    said = dict(counted)
+    if len(said) < len(counted) or said.keys() - {"ssl", "sslmode", "sslrootcert"}:
+        return None
+    by_default = "prefer" if said.get("ssl", "false").lower() == "false" else "verify-full"
+    mode, path = said.get("sslmode", by_default).lower(), said.get("sslrootcert", "")
+    if mode == "require" and path:  # some drivers verify then
+        mode = "verify-ca"
+    authorities = host.text(path) if path.startswith("/") else ""
+    if mode not in postgresql.SSL_MODES or (mode.startswith("verify") and not authorities):
+        return None
+    return mode, authorities
 
 
 def _log_in(

@@ -21,17 +21,24 @@ from _cmha.util import tcp
 
 _PROTOCOL_3, _TLS_REQUEST = 196608, 80877103
 _OK, _MD5, _SASL, _SASL_CONTINUE, _SASL_FINAL = 0, 5, 10, 11, 12
-_MOST_BYTES, _MOST_ITERATIONS = 65536, 100_000
+_MOST_BYTES = 65536
+# Fewer would make the proof cheap to guess from
+_LEAST_ITERATIONS, _MOST_ITERATIONS = 4096, 100_000
 # By SQLSTATE: a wrong password, no such database, no right to connect
 _REFUSALS = ("28P01", "3D000", "42501")
+_TLS_OPTIONAL, _VERIFIED = ("disable", "allow", "prefer"), ("verify-ca", "verify-full")
+SSL_MODES = (*_TLS_OPTIONAL, "require", *_VERIFIED)
 
 
 class Login(NamedTuple):
-    """Without a ``password``, only ``pg_hba.conf`` is tried."""
+    """Without a ``password``, only ``pg_hba.conf`` is tried. ``sslmode`` is one of ``SSL_MODES``, as the
+    drivers mean it; those that verify need ``authorities``, in PEM."""
 
     database: str
     user: str
     password: str | None
+    sslmode: str = "prefer"
+    authorities: str = ""
 
 
 class RefusedError(Exception):
@@ -54,6 +61,8 @@ def fetch_row(
         try:
             return _fetch_row(address, login, query, seconds, wants_tls=True)
         except _NotAllowedError:
+            if login.sslmode not in _TLS_OPTIONAL:
+                raise
             return _fetch_row(address, login, query, seconds, wants_tls=False)
     except (_UndecidedError, OSError, ValueError, LookupError, OverflowError, struct.error):
         return None
@@ -64,7 +73,7 @@ def _fetch_row(
 ) -> list[str]:
     with tcp.connect(*address, seconds) as plain:
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with _offer_tls(plain, address[0]) if wants_tls else plain as server:
+        with _offer_tls(plain, address[0], login) if wants_tls else plain as server:
             words = ("user", login.user, "database", login.database, "application_name", "cmha")
             _send(server, b"", struct.pack("!I", _PROTOCOL_3) + _texts(*words, ""))
             _authenticate(server, login)
@@ -77,16 +86,19 @@ def _fetch_row(
             return row
 
 
-def _offer_tls(plain: socket.socket, name: str) -> socket.socket:
-    """Without verification, as the drivers' ``sslmode=prefer``."""
+def _offer_tls(plain: socket.socket, name: str, login: Login) -> socket.socket:
     _send(plain, b"", struct.pack("!I", _TLS_REQUEST))
     answer = plain.recv(1)
-    if answer == b"N":
+    if answer == b"N" and login.sslmode in _TLS_OPTIONAL:
         return plain
     if answer != b"S":
         raise _UndecidedError
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.check_hostname = login.sslmode == "verify-full"
+    if login.sslmode in _VERIFIED:
+        context.load_verify_locations(cadata=login.authorities)
+    else:
+        context.verify_mode = ssl.CERT_NONE
     return context.wrap_socket(plain, server_hostname=name)
 
 
@@ -108,12 +120,14 @@ def _authenticate(server: socket.socket, login: Login) -> None:
 
 
 def _scram(server: socket.socket, password: str) -> None:
-    first = f"n=,r={secrets.token_hex(16)}"
+    nonce = secrets.token_hex(16)
+    first = f"n=,r={nonce}"
     opening = f"n,,{first}".encode()
     _send(server, b"p", _texts("SCRAM-SHA-256") + struct.pack("!I", len(opening)) + opening)
     challenge = _expect(server, _SASL_CONTINUE).decode()
     fields = dict(each.split("=", 1) for each in challenge.split(","))
-    if int(fields["i"]) > _MOST_ITERATIONS:
+    is_fresh = fields["r"].startswith(nonce) and fields["r"] != nonce
+    if not is_fresh or not _LEAST_ITERATIONS <= int(fields["i"]) <= _MOST_ITERATIONS:
         raise _UndecidedError
     salted = hashlib.pbkdf2_hmac(
         "sha256", password.encode(), base64.b64decode(fields["s"]), int(fields["i"])
@@ -124,7 +138,9 @@ def _scram(server: socket.socket, password: str) -> None:
     signature = hmac.digest(hashlib.sha256(key).digest(), signed, "sha256")
     proof = base64.b64encode(bytes(one ^ other for one, other in zip(key, signature)))
     _send(server, b"p", f"{last},p=".encode() + proof)
-    _expect(server, _SASL_FINAL)
+    expected = hmac.digest(hmac.digest(salted, b"Server Key", "sha256"), signed, "sha256")
+    if _expect(server, _SASL_FINAL).split(b",")[0] != b"v=" + base64.b64encode(expected):
+        raise _UndecidedError  # a server that doesn't know the password
 
 
 def _md5(data: bytes) -> str:

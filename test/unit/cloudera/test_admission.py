@@ -4,8 +4,10 @@ protocol's messages; test/lab/test_5_would_it_work.py has a real one, with SCRAM
 """
 # ruff: noqa: F811 (the fixture is imported)
 
+import base64
 import contextlib
 import hashlib
+import hmac
 import json
 import socket
 import socketserver
@@ -15,7 +17,7 @@ import subprocess
 import threading
 
 import pytest
-from cloudera_host import CA, CONFIG, PROPERTIES, world  # noqa: F401 (a fixture)
+from cloudera_host import CA, CONFIG, DEFAULTS, PROPERTIES, world  # noqa: F401 (a fixture)
 
 SALT = b"salt"
 
@@ -24,6 +26,7 @@ SALT = b"salt"
 def serving(handler):
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), handler) as server:
         server.daemon_threads, server.handle_error, server.heard = True, lambda *_: None, []
+        server.tls = None
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         yield server
         server.shutdown()
@@ -42,7 +45,10 @@ class Database(socketserver.StreamRequestHandler):
     def handle(self):
         first = self.read()
         if len(first) == 4:  # it asks for TLS
-            self.wfile.write(b"N")
+            self.wfile.write(b"S" if self.server.tls else b"N")
+            if self.server.tls:
+                secured = self.server.tls.wrap_socket(self.request, server_side=True)
+                self.rfile, self.wfile = secured.makefile("rb"), secured.makefile("wb", 0)
             first = self.read()
         user = first[4:].split(b"\0")[1].decode()
         if user in self.ERRORS:
@@ -54,7 +60,24 @@ class Database(socketserver.StreamRequestHandler):
         else:
             self.send(b"E", b"C28P01\0Mpassword authentication failed\0")
 
+    def scram(self, flaw):
+        self.send(b"R", struct.pack("!I", 10) + b"SCRAM-SHA-256\0\0")
+        first = self.read(1).partition(b"n,,")[2]
+        nonce = b"other" if flaw == "nonce" else first.partition(b"r=")[2] + b"more"
+        rounds = 1 if flaw == "cheap" else 4096
+        challenge = b"r=%s,s=%s,i=%d" % (nonce, base64.b64encode(SALT), rounds)
+        self.send(b"R", struct.pack("!I", 11) + challenge)
+        signed = b",".join((first, challenge, self.read(1).partition(b",p=")[0]))
+        salted = hashlib.pbkdf2_hmac(
+            "sha256", b"x" if flaw == "blind" else b"hunter2", SALT, rounds
+        )
+        signature = hmac.digest(hmac.digest(salted, b"Server Key", "sha256"), signed, "sha256")
+        self.send(b"R", struct.pack("!I", 12) + b"v=" + base64.b64encode(signature))
+        return True
+
     def has_password(self, user):
+        if user.startswith("scram"):
+            return self.scram(user.partition("_")[2])
         self.send(b"R", struct.pack("!I", 3) if user == "ldap" else struct.pack("!I", 5) + SALT)
         inner = hashlib.md5(f"hunter2{user}".encode()).hexdigest().encode()
         return self.read(1) == f"md5{hashlib.md5(inner + SALT).hexdigest()}\0".encode()
@@ -151,7 +174,7 @@ def keys(tmp_path_factory):
     """Each certificate is its own authority."""
     directory = tmp_path_factory.mktemp("keys")
     new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 999"
-    for name in ("cms", "other"):
+    for name in ("cms", "db", "other"):
         own = (
             f"-subj /CN={name} -addext subjectAltName=DNS:{name} -keyout {name}.key -out {name}.pem"
         )
@@ -188,3 +211,75 @@ def test_the_agents_handshake(world, keys, of_active, of_standby, codes):
         report = world.status("agent", [change])
     assert [each["code"] for each in report["findings"]] == codes
     assert report["health"] == ("poor" if codes else "good")
+
+
+@pytest.mark.parametrize(
+    ("user", "has_proof", "is_believed"),
+    [
+        ("scram", True, True),
+        ("scram_nonce", False, False),
+        ("scram_cheap", False, False),
+        ("scram_blind", True, False),
+    ],
+)
+def test_scram_with_a_server_that_cheats(world, database, user, has_proof, is_believed):
+    assert status_with(world, database, f"user={user}")["health"] == "good"
+    assert any(b",p=" in each for each in database.heard) == has_proof
+    assert bool(world.needs["b"]["admission"]) == is_believed
+
+
+URL = "orm.hibernate.connection.url=jdbc:postgresql://db:PORT/scm?"
+ROOT = "sslrootcert=/opt/db-ca.pem"
+# The site's setting; the database's certificate; the site's authority; whether the password is used
+SETTINGS = [
+    (f"{URL}connectTimeout=5&tcpKeepAlive=true&ApplicationName=cm", None, None, True),
+    (f"{URL}ssl=false", None, None, True),
+    (f"{URL}sslmode=prefer", None, None, True),
+    (f"{URL}sslmode=require", "other", None, True),
+    (f"{URL}sslmode=require", None, None, False),
+    (f"{URL}sslmode=verify-full&{ROOT}", "db", "db", True),
+    (f"{URL}sslmode=verify-full&{ROOT}", None, "db", False),
+    (f"{URL}sslmode=verify-full&{ROOT}", "other", "db", False),
+    (f"{URL}sslmode=verify-full&{ROOT}", "other", "other", False),
+    (f"{URL}sslmode=verify-ca&{ROOT}", "other", "other", True),
+    (f"{URL}sslmode=verify-ca&{ROOT}", "other", "db", False),
+    (f"{URL}sslmode=verify-full", "db", None, False),
+    (f"{URL}ssl=true", "other", None, False),
+    (f"{URL}ssl&{ROOT}", "other", "db", False),
+    (f"{URL}sslmode=require&sslmode=prefer", None, None, False),
+    (f"{URL}sslmode=require&channelBinding=require", "db", None, False),
+    (f"{URL}requireAuth=scram-sha-256", None, None, False),
+    (f"{URL}sslfactory=com.example.Pinned", "db", None, False),
+    (f"{URL}service=scm", None, None, False),
+    ("db.name=scm?sslmode=require", None, None, False),
+    ("db.useSSL=true", None, None, False),
+    ("orm.hibernate.connection.sslmode=require", None, None, False),
+    ("orm.hibernate.connection.sslmode=require", "db", None, True),
+    ("orm.hibernate.connection.driver_class=org.postgresql.Driver", None, None, True),
+    ("orm.hibernate.hikari.dataSource.channelBinding=require", "db", None, False),
+    ("-Dcom.cloudera.cmf.orm.hibernate.connection.sslmode=require", None, None, False),
+]
+
+
+@pytest.mark.parametrize("row", SETTINGS, ids=str)
+def test_the_login_is_never_weaker_than_the_drivers(world, database, keys, row):
+    setting, certificate, authority, logs_in = row
+    port = str(database.server_address[1])
+    if certificate:
+        database.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        database.tls.load_cert_chain(keys / f"{certificate}.pem", keys / f"{certificate}.key")
+
+    def change(*hosts):
+        for host in hosts:
+            host.add(PROPERTIES, "com.cloudera.cmf.db.type=postgresql\n")
+            host.edit(PROPERTIES, f"db:{host.port}", f"db:{port}")
+            if setting.startswith("-D"):
+                host.edit(DEFAULTS, "2G", f"2G {setting}")
+            else:
+                host.add(PROPERTIES, f"com.cloudera.cmf.{setting.replace('PORT', port)}\n")
+            if authority:
+                host.write("/opt/db-ca.pem", (keys / f"{authority}.pem").read_text())
+
+    assert world.status("server", [change])["health"] == "good"
+    assert any(each.startswith(b"md5") for each in database.heard) == logs_in
+    assert bool(world.needs["b"]["admission"]) == logs_in

@@ -965,3 +965,19 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
     assert host._no_restart(cmha).startswith("SBD doesn't start; orchestrate that first")
     host.__salt__["sbd_devices.foreseen"] = lambda *_: ["it has a disk"]
     assert host._sbd_unfit(cmha, True, "") == ["it has a disk"]
+
+
+@pytest.mark.parametrize(
+    ("pillar", "skipped"),
+    [
+        ({}, set()),
+        ({"preflight": {"skip": ["database login"]}}, {"database login"}),
+        ({"timeots": {}}, {"database", "database login", "server", "dependencies"}),
+    ],
+)
+def test_without_a_pillar_that_can_be_read_no_login_is_tried(host, there, pillar, skipped):
+    asked = []
+    host.__salt__["cmha_needs.gather"] = lambda *_, skipped: asked.append(set(skipped))
+    there.pillar.update(pillar)
+    host.health(dict.fromkeys(("resource", "service"), "cloudera-scm-server"))
+    assert asked == [skipped]
