@@ -19,7 +19,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.released import doors
-from _cmha.util import certificates
+from _cmha.util import certificates, x509
 
 _DIRECTORY = "/etc/corosync/qnetd/nssdb"
 _NAME = re.compile(r"[A-Za-z0-9._-]+")
@@ -53,7 +53,8 @@ def sign(request, cluster_name):
     cluster_name
         The name of the node's cluster.
 
-    Returns the certificate, in base64. Raises CommandExecutionError when Corosync's tool makes none.
+    Returns the certificate, in base64. Raises CommandExecutionError when the request asks for anything but
+    that name, or Corosync's tool makes none.
 
     CLI Example:
 
@@ -63,6 +64,12 @@ def sign(request, cluster_name):
     """
     if not _NAME.fullmatch(cluster_name):
         raise CommandExecutionError(f"{__grains__['id']}: {cluster_name!r} is no cluster_name")
+    # the tool signs whatever is asked for, and the name in a certificate says for which cluster it speaks
+    if x509.requested_name(request) != cluster_name:
+        raise CommandExecutionError(
+            f"{__grains__['id']}: the request isn't for CN={cluster_name} alone, so it isn't signed; "
+            "check the host that made it"
+        )
     signed = f"{_DIRECTORY}/cluster-{cluster_name}.crt"
     with contextlib.suppress(FileNotFoundError):
         # an earlier node's: the tool's exit code is 0 whatever becomes of it, so the outcome has to tell

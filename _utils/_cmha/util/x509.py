@@ -1,5 +1,6 @@
 """
-When certificates end, and whose keys they hold. Sources: RFC 7468; RFC 5280, 4.1.
+When certificates end, whose keys they hold, and what a request asks for.
+Sources: RFC 7468; RFC 5280, 4.1; RFC 2986, 4.
 
 Python's ``ssl`` shows only a peer's certificate or an authority's, and hosts get no other library.
 """
@@ -16,6 +17,8 @@ from typing import NamedTuple
 
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----")
 _VERSION_TAG, _UTC_TIME_TAG = 0xA0, 0x17
+_UTF8_TAG, _PRINTABLE_TAG = 0x0C, 0x13
+_COMMON_NAME = bytes.fromhex("550403")
 
 
 class Certificate(NamedTuple):
@@ -30,6 +33,22 @@ def read_pem(text: str) -> list[Certificate]:
         with contextlib.suppress(ValueError, IndexError):
             found.append(_read(base64.b64decode(encoded)))
     return found
+
+
+def requested_name(request: str) -> str | None:
+    """
+    The common name that a request in base64 asks for. ``None`` where it is no request, or asks for more: a
+    second name, or an extension, which could hold other names.
+    """
+    with contextlib.suppress(ValueError, IndexError):
+        ((_, whole),) = _elements(base64.b64decode(request))
+        _, (_, subject), _, (_, attributes) = _elements(_elements(whole)[0][1])
+        ((_, names),) = _elements(subject)
+        ((_, name),) = _elements(names)
+        (_, kind), (tag, value) = _elements(name)
+        if kind == _COMMON_NAME and tag in (_UTF8_TAG, _PRINTABLE_TAG) and not attributes:
+            return value.decode()
+    return None
 
 
 def _read(der: bytes) -> Certificate:
