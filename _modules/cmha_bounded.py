@@ -147,14 +147,21 @@ def _keep(said):
 def _answer(command, seconds, stdin=None, **options):
     limit = min(seconds or _USUAL, _limit())
     began = time.monotonic()
-    answer = __salt__["cmd.run_all"](
-        ["timeout", "--kill-after=1", str(limit), *command],
-        python_shell=False,
-        stdin=stdin,
-        output_loglevel="quiet",
-        ignore_retcode=True,
-        **options,
-    )
+    try:
+        answer = __salt__["cmd.run_all"](
+            ["timeout", "--kill-after=1", str(limit), *command],
+            python_shell=False,
+            stdin=stdin,
+            output_loglevel="quiet",
+            ignore_retcode=True,
+            **options,
+        )
+    except CommandExecutionError as error:
+        # Salt 3006 puts stdin and the environment into its text
+        why = getattr(error.__context__, "strerror", None) or "Salt can't make its process"
+        raise CommandExecutionError(
+            f"{__grains__['id']}: {command[0]} can't be started: {why}"
+        ) from None
     took = time.monotonic() - began
     late = answer["retcode"] in (_ENDED, *_KILLED) and took >= limit
     _lose(took if late else max(took - _QUICK * _crowd(), 0))

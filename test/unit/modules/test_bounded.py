@@ -4,6 +4,7 @@ import os
 import subprocess
 import threading
 import time
+import traceback
 import types
 
 import pytest
@@ -56,6 +57,23 @@ def test_a_limit_that_can_not_be_set(bounded, monkeypatch):
     ):
         bounded.run(["true"], seconds=-1)
     assert bounded.run(["sh", "-c", "echo x >&2; exit 125"])["retcode"] == 125
+
+
+def test_salts_words_on_a_failed_fork_are_not_passed_on(load_file):
+    def as_salt_3006(command, **options):
+        try:
+            raise OSError(12, "Cannot allocate memory")
+        except OSError as error:
+            raise CommandExecutionError(f"Unable to run {command} with {options}: {error}")  # noqa: B904
+
+    module = load_file(
+        "_modules/cmha_bounded.py", salt={"cmd.run_all": as_salt_3006}, grains={"id": "cms1"}
+    )
+    secret = "hunter2"
+    with pytest.raises(CommandExecutionError) as raised:
+        module.run(["fence_ipmilan"], stdin=secret, env={"PASSWORD": secret})
+    assert str(raised.value) == "cms1: fence_ipmilan can't be started: Cannot allocate memory"
+    assert secret not in "".join(traceback.format_exception(None, raised.value, None))
 
 
 def test_in_a_hurry_everything_is_limited(bounded):
