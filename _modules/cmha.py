@@ -21,6 +21,7 @@ try:
     from _cmha.cib import declaration as cib_declared
     from _cmha.cloudera import server_agent, supervisor
     from _cmha.corosync import build as corosync_build
+    from _cmha.corosync import conf as corosync_conf
     from _cmha.corosync import firewall_rules as cmha_firewall
     from _cmha.corosync import firewall_syntax as packet_rules
     from _cmha.corosync import quorum_device
@@ -241,6 +242,18 @@ def data(value, sort_keys=False):
         width=2147483647,
         sort_keys=sort_keys,
     )
+
+
+def shows_secret(text):
+    """
+    For state files: whether a diff would show a secret of this corosync.conf.
+
+    text
+        Its content.
+
+    CLI Example: none; the text may hold a secret.
+    """
+    return corosync_conf.shows_key(text)
 
 
 def _mapping(defaults, platforms, pillar):

@@ -27,7 +27,7 @@ from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import spelling
 from _cmha.released import doors
-from _cmha.util import private_file
+from _cmha.util import masking, private_file
 from _cmha.util import versions as version_order
 
 # Of an agent's status
@@ -271,7 +271,7 @@ def ask(  # noqa: PLR0917
     CLI Example: none; parameters are secrets.
     """
     if with_cib:
-        said = {name: value for name, value in params.items() if value != cib_configuration.MASK}
+        said = {name: value for name, value in params.items() if not masking.is_masked(value)}
         params = {**_params_in_cib(device, agent), **said}
     if fence_agents.has_secrets_of_pacemaker(params):
         return _answer(

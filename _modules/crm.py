@@ -179,8 +179,9 @@ def agent(resource):
 
 def query():
     """
-    The CIB as XML text, secrets masked, since an answer goes to the master's job cache: of the live
-    cluster; where it is stopped, what Pacemaker left on the disk; where there is nothing, an empty one.
+    The CIB as XML text, secrets masked and without digests of parameters, since an answer goes to the
+    master's job cache: of the live cluster; where it is stopped, what Pacemaker left on the disk; where there
+    is nothing, an empty one.
 
     Source: ``cibadmin(8)``.
 

@@ -66,10 +66,11 @@ cmha corosync key:
     - require_in:
       - file: cmha corosync.conf
 {% endif %}
+{% set contents = salt['cmha_conf.text'](cmha) %}
 cmha corosync.conf:
   file.managed:
     - name: /etc/corosync/corosync.conf
-    - contents: {{ data(salt['cmha_conf.text'](cmha)) }}
+    - contents: {{ data(contents) }}
     - user: root
     - group: root
     - mode: '0644'
@@ -80,10 +81,13 @@ cmha corosync.conf:
 {# a host that hasn't synced since 067bcce has only the short name #}
 {% set module = 'cmha_corosync' if 'cmha_corosync.shows_key' in salt else 'corosync' %}
 {% if salt[module ~ '.shows_key']() %}
-# The file that is there has a key in it, which no diff may show and no copy may keep.
+# The file that is there has a secret in it, which no diff may show and no copy may keep.
     - show_changes: false
 {% else %}
     - backup: minion
+{% if 'cmha.shows_secret' in salt and salt['cmha.shows_secret'](contents) %}
+    - show_changes: false
+{% endif %}
 {% endif %}
     - require:
       - sls: cmha.packages

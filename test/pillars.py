@@ -938,6 +938,15 @@ WRONG = [
         },
         "quorum:device:heuristics: has 33 commands; corosync-qdevice runs 32 at most",
     ),
+    (
+        "corosync:quorum:device",
+        {
+            "model": "net",
+            "net": {"host": "q", "algorithm": "lms"},
+            "heuristics": {"mode": "on", "exec_page": "/usr/bin/curl -u cm:********"},
+        },
+        "heuristics:exec_page: has the mask of a secret, and not the secret",
+    ),
     ("pacemaker:groups", {"g": {"members": 7}}, "pacemaker:groups:g:members: "),
     (
         "pairs:cms:pacemaker",

@@ -141,3 +141,26 @@ def test_crmsh(round_trip, cib_file, pacemaker_tools, tmp_path):
     assert pair["pacemaker"]["primitives"][SERVER]["operations"]["stop"] == {"timeout": "600"}
     added = operations(SERVER, "start", "stop", "monitor 10s:timeout")
     assert changes == ADDED | added | {"properties:no-quorum-policy"}
+
+
+def test_secrets_within_values_stay_in_the_cluster(load_file, defaults, cib_file):
+    cib_file.crm(
+        "configure property stonith-enabled=false",
+        f"configure primitive {SERVER} lsb:{SERVER}",
+    )
+    params = {"fstype": "cifs", "options": "username=cm,password=hunter2"}
+    more = {
+        "primitives": {"fs": {"agent": "ocf:heartbeat:Filesystem", "params": params}},
+        "groups": {"cm": ["fs", SERVER]},
+        "alerts": {"chat": {"path": "/bin/chat", "recipients": {"ops": "https://b:hunter2@chat/"}}},
+    }
+    xml = configuration.difference(cib_file.text(), more)["xml"]
+    survey = by_hand.survey(load_file, "cms1", by_hand.GUIDE, xml)
+    found = adoption.adopt(
+        survey, adoption.find_members("cms1", survey)[0], defaults, {"site": "east"}
+    )
+    assert "hunter2" not in str([survey, found.pillar, found.notes])
+    (pair,) = found.pillar["cmha"]["pairs"].values()
+    assert pair["pacemaker"]["primitives"]["fs"]["params"] == {"fstype": "cifs"}
+    assert list(pair["pacemaker"]["groups"]) == ["cm"]
+    assert len([note for note in found.notes if "has a secret within it" in note]) == 2

@@ -377,6 +377,15 @@ def test_nobody_has_to_have_crmsh(minion, platform):
     assert "command" not in packages
 
 
+@pytest.mark.parametrize(("login", "is_hidden"), [("-u cm:hunter2", True), ("--fail", False)])
+def test_no_diff_shows_a_login_in_the_new_corosync_conf(minion, login, is_hidden):
+    heuristics = {"mode": "on", "exec_page": f"/usr/bin/curl {login} https://cms/"}
+    device = {"model": "net", "net": {"host": "q", "algorithm": "lms"}, "heuristics": heuristics}
+    files = show(minion(reports(BASE)[0]), with_("corosync:quorum:device", device), "cmha.corosync")
+    state = files["cmha.corosync"]["cmha corosync.conf"]["file.managed"]
+    assert state.get("show_changes", True) != is_hidden
+
+
 def test_the_runners_module_knows_the_same_platforms(minion, tmp_path):
     (tmp_path / "top.sls").write_text("{base: {'*': [cmha]}}")
     (tmp_path / "cmha.sls").write_text(yaml.safe_dump({"cmha": SITE}))

@@ -29,6 +29,7 @@ from _cmha.cib.sections import SECTIONS
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
+from _cmha.util import masking, printable
 
 MASK = cib_values.MASK
 
@@ -37,6 +38,8 @@ _SETS = [section for section in SECTIONS if section.key.endswith("_sets")]
 _IN_ORDER_OF_PURGE = _SETS + [section for section in reversed(SECTIONS) if section not in _SETS]
 
 _BY_KEY = {section.key: section for section in SECTIONS}
+
+_FREE_TEXTS = ("value", "description", "exit-reason", "options")
 
 # As crm_resource writes the end of a move's lifetime
 _END = re.compile(r"(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:Z| ?([+-]\d\d:\d\d))")
@@ -48,7 +51,7 @@ def __virtual__():
 
 def masked(value, name=""):
     """
-    A copy of a value or a mapping in which whatever has the name of a secret is masked.
+    A copy of a value or a mapping in which each secret is masked: by its name, or within a value.
 
     value
         Text, or a mapping or list with text in it.
@@ -60,7 +63,8 @@ def masked(value, name=""):
 
 def masked_xml(xml):
     """
-    The text of a CIB in which every value that goes by the name of a secret is masked.
+    The text of a CIB in which each secret is masked. Pacemaker's digests of parameters are left out, since
+    they confirm a guess; so its scheduler would take each resource of this text for changed.
 
     xml
         Text of a CIB.
@@ -70,6 +74,14 @@ def masked_xml(xml):
         name, value = document.name_and_value(pair)
         if value is not None:
             document.referred(pair).set("value", masked(value, name))
+    for element in document.root.iter():
+        for key, value in list(element.items()):
+            if key.endswith("-digest"):
+                del element.attrib[key]
+            elif key == "value" and element.get("name", "").startswith("#digests-"):
+                element.set(key, MASK)
+            elif key in _FREE_TEXTS:
+                element.set(key, masking.mask_within(value))
     return document.text()
 
 
@@ -121,14 +133,39 @@ def export(xml, secrets=False):
     xml
         Text of a CIB.
     secrets
-        Whether to leave secrets as they are, and not mask them.
+        Whether to leave secrets as they are, and not mask them. A value with a secret within it is left
+        out as a whole.
 
     Returns a mapping that ``cib_declared.check`` takes. What has no words, or is nothing that could be
     declared, isn't there; ``left_out`` is a list of lines, each with the path of one such thing and why it is
     left out.
     """
     found = cib_export.export(Document(xml))
-    return found if secrets else masked(found)
+    if secrets:
+        return found
+    notes = [
+        printable.line(f"{path}: has a secret within it")
+        for key in _BY_KEY.keys() & found.keys()
+        for path in _drop_inner_secrets(found[key], key)
+    ]
+    if notes:
+        found[cib_export.LEFT_OUT] = [*found.get(cib_export.LEFT_OUT, ()), *sorted(notes)]
+    return masked(found)
+
+
+def _drop_inner_secrets(place, path):
+    """Yields the path of each value that it takes out; a recipient goes with its value."""
+    for key, each in list(place.items()) if isinstance(place, dict) else ():
+        value = (
+            each.get("value")
+            if str(path).endswith(":recipients") and isinstance(each, dict)
+            else each
+        )
+        if masking.holds_secret(value):
+            del place[key]
+            yield cib_values.at(path, key)
+        else:
+            yield from _drop_inner_secrets(each, cib_values.at(path, key))
 
 
 def primitive(xml, name):

@@ -37,7 +37,7 @@ from _cmha.cib.sections import SECTIONS
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
-from _cmha.util import limits
+from _cmha.util import limits, masking
 
 _BY_KEY = {section.key: section for section in SECTIONS}
 
@@ -77,6 +77,7 @@ def check(declared, path=""):
     found = {
         key: section.check(declared.get(key), at(path, key)) for key, section in _BY_KEY.items()
     }
+    _refuse_masks(found, path)
     _refuse_contradictions(found, path)
     _refuse_two_places(found, path)
     allowed = _allowed(declared, path)
@@ -118,6 +119,17 @@ def _allowed(declared, path):
         (cib_values.text if isinstance(each, str) else cib_values.name)(each, at(path, number))
         for number, each in enumerate(names)
     ]
+
+
+def _refuse_masks(value, path):
+    if isinstance(value, (dict, list)):
+        for key, each in value.items() if isinstance(value, dict) else enumerate(value):
+            if not isinstance(each, str) or masking.MASK in each:
+                _refuse_masks(each, at(path, key))
+    elif masking.is_masked(value):
+        raise InvalidCib(
+            path, "has the mask of a secret, and not the secret: export it with secrets=True"
+        )
 
 
 def _refuse_contradictions(declared, path):

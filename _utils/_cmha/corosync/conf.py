@@ -8,7 +8,7 @@ Pure functions: text in, mappings out. Sources: ``corosync.conf(5)``, ``cmap_key
 import re
 
 from _cmha.corosync import totem as corosync_totem
-from _cmha.util import ip_addresses
+from _cmha.util import ip_addresses, masking
 
 RELOAD, ONE_BY_ONE, TOGETHER = "reload", "one by one", "together"
 
@@ -53,6 +53,9 @@ _MAY_DIFFER = re.compile(
 )
 
 _SECRETS = ("totem.key",)
+# In a comment, too
+_KEY = re.compile(r"(?<![\w-])key[ \t]*:[ \t]*\S")
+_HEURISTIC = re.compile(r"\bexec_[^\s:]{0,256}[ \t]*:(.*)")
 _ADDRESS = re.compile(r"(?:.*\.)?(?:ring\d+_addr|memberaddr|bindnetaddr)")
 # A key in memory has at most 255 characters, with a dot for each block
 _DEEPEST = 128
@@ -144,12 +147,13 @@ def way(changes, wanted):
 
 def shows_key(text):
     """
-    Whether a corosync.conf has a secret in it: the key itself (``totem.key``).
+    Whether a corosync.conf has a secret in it: the key itself (``totem.key``), or a login in a command of
+    the quorum device's heuristics; also where that is commented out.
 
     text
         Content of a corosync.conf.
     """
-    return not keys(text).keys().isdisjoint(_SECRETS)
+    return bool(_KEY.search(text)) or any(map(masking.holds_secret, _HEURISTIC.findall(text)))
 
 
 def addresses(text):
@@ -196,7 +200,7 @@ def _held(held, key):
 def _change(key, old, new):
     if key in _SECRETS:
         return {"old": "(secret)", "new": "(secret)"}
-    return {"old": old, "new": new}
+    return {"old": old and masking.mask_within(old), "new": new and masking.mask_within(new)}
 
 
 def _entries(text):

@@ -16,6 +16,7 @@ from _cmha.util.masking import (  # noqa: F401
     has_secrets,
     is_nearly_secret,
     is_secret,
+    mask_within,
     nearest,
     without_secrets,
 )
@@ -436,7 +437,7 @@ def operation_identity(operation):
 
 def masked(value, option=""):
     """
-    A copy of a value or a mapping in which whatever has the name of a secret is masked.
+    A copy of a value or a mapping in which each secret is masked: by its name, or within a value.
 
     value
         Text, or a mapping or list with text in it.
@@ -447,9 +448,11 @@ def masked(value, option=""):
         return {key: masked(each, key) for key, each in value.items()}
     if isinstance(value, list):
         return [masked(each, option) for each in value]
-    if value is None or not is_secret(str(option)) or is_password_file(value):
+    if value is None or is_password_file(value):
         return value
-    return MASK
+    if is_secret(str(option)):
+        return MASK
+    return mask_within(value) if isinstance(value, str) else value
 
 
 def is_password_file(value):

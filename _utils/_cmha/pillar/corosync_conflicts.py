@@ -10,6 +10,7 @@ from _cmha.corosync import totem as corosync_totem
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 from _cmha.pillar.validators import SiteError
+from _cmha.util import masking
 from _cmha.util.mappings import mapping
 
 _MOST_COMMANDS = 32
@@ -357,6 +358,12 @@ def heuristics(pair, at):
     if not declared:
         return
     commands = [key for key in declared if key.startswith("exec_")]
+    for key in commands:
+        if masking.is_masked(declared[key]):
+            raise SiteError(
+                at("quorum", "device", "heuristics", key),
+                "has the mask of a secret, and not the secret: copy the command from corosync.conf",
+            )
     if len(commands) > _MOST_COMMANDS:
         raise SiteError(
             at("quorum", "device", "heuristics"),

@@ -177,12 +177,36 @@ def test_a_word_counts_as_it_is(conf):
     ("text", "shows"),
     [
         ("totem {\n version: 2\n key: hunter2\n}", True),
-        ("totem {\n version: 2\n # key: hunter2\n keyfile: /etc/corosync/key\n}", False),
+        ("totem {\n version: 2\n # key: hunter2\n keyfile: /etc/corosync/key\n}", True),
         ("", False),
     ],
 )
 def test_a_file_with_the_key_in_it(conf, text, shows):
     assert conf.shows_key(text) is shows
+
+
+@pytest.mark.parametrize(
+    ("line", "shows"),
+    [
+        ("# key: 0123456789abcdef", True),
+        ("#key:0123456789abcdef", True),
+        ("## the old key: 0123456789abcdef", True),
+        ("exec_page: /usr/bin/curl -u cm:hunter2 https://cms/", True),
+        ("# exec_page: /usr/bin/curl https://cm:hunter2@cms/", True),
+        ("exec_ping: /bin/ping -c 1 192.0.2.1", False),
+        ("keyfile: /etc/corosync/authkey", False),
+        ("token: 3000", False),
+        ("# make a key with corosync-keygen", False),
+    ],
+)
+def test_a_secret_in_a_comment_or_a_command(conf, line, shows):
+    assert conf.shows_key(f"totem {{\n {line}\n}}") is shows
+
+
+def test_a_change_of_a_command_shows_no_login(conf):
+    key = "quorum.device.heuristics.exec_page"
+    changes = conf.difference({key: "curl -u cm:hunter2 x"}, {key: "curl -u cm:hunter3 x"})
+    assert changes == {key: {"old": "curl -u cm:********", "new": "curl -u cm:********"}}
 
 
 LINKS = "totem {\n interface {\n linknumber: 1\n mcastport: 5415\n }\n}"

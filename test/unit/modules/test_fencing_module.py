@@ -114,6 +114,15 @@ def test_a_password_that_pillar_leaves_in_the_cib_is_used(module, pure, agent, s
     assert "hunter3" not in answer["why"]
 
 
+def test_a_value_with_a_mask_within_it_is_taken_from_the_cib(module, pure):
+    configuration = pure("cib.configuration")
+    device = {"agent": "stonith:fence_x", "params": {"url": "https://cm:hunter3@bmc/"}}
+    cib = configuration.difference(EMPTY_CIB, {"primitives": {"bmc": device}})["xml"]
+    host = module(0, cib=cib)
+    host.ask(device["agent"], configuration.masked(device["params"]), "cms2", "bmc", with_cib=True)
+    assert host.asked[0][1]["url"] == "https://cm:hunter3@bmc/"
+
+
 def test_a_device_that_only_says_whether_it_works(module):
     host = module(0, actions=["off", "monitor"])
     assert ask(host)["works"] is True
