@@ -47,6 +47,8 @@ def with_fencing(name):
         site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
         site = fencing.declared(settings.from_environment(lab.environment), site)
         site = site.replace("site: lab", f"timeouts: {{clients: {LAG_SECONDS}}}\n  site: lab")
+        # beside other labs the fence agent is too slow for cmha's own delay, which status rightly says
+        site = site.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
         site = site.replace(" role: ", f" client_address: {balancer.ADDRESS}\n      role: ")
         lab.write_pillar(site)
         orchestrated(lab)
