@@ -4,6 +4,8 @@ The CIB on this host's disk: the configuration with which the cluster starts whe
 
 import email.utils
 import os
+import shutil
+import tempfile
 import time
 from xml.etree import ElementTree
 
@@ -15,6 +17,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cib import configuration as cib_configuration
+from _cmha.cib import first_start
 
 _WRITTEN = 3  # seconds within which a change is on the disk
 # The CIB manager, by its name before Pacemaker 2 or since, writes again when it gets this signal
@@ -75,6 +78,45 @@ def save():
             f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}; is there space? "
             "Its log says why, see 'disk writes' there"
         )
+
+
+def is_new() -> bool:
+    """
+    Whether Pacemaker has never had a CIB on this host, not even an older copy to fall back on.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cib_disk.is_new
+    """
+    place = os.path.dirname(cib_configuration.file())
+    return os.path.isdir(place) and not any(name.startswith("cib") for name in os.listdir(place))
+
+
+def begin() -> bool:
+    """
+    Put the CIB of a first start on a new host's disk, see ``first_start``. Returns whether it did.
+
+    CLI Example: none; only for both hosts of a new cluster, which the orchestration sees to.
+    """
+    if not is_new():
+        return False
+    run, path = __salt__["cmha_bounded.run"], cib_configuration.file()
+    setting = ["--name", first_start.NAME, "--update", first_start.VALUE, "--id", first_start.ID]
+    # not beside its place, which is hacluster's
+    with tempfile.TemporaryDirectory() as own:
+        draft = os.path.join(own, "draft.xml")
+        with salt.utils.files.fopen(draft, "w") as file:
+            file.write(run(["cibadmin", "--empty"])["stdout"])
+        if run(["crm_attribute", *setting], env={"CIB_file": draft})["retcode"] != 0:
+            return False
+        owner = os.stat(os.path.dirname(path))
+        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        with os.fdopen(descriptor, "wb") as file, salt.utils.files.fopen(draft, "rb") as text:
+            os.fchown(descriptor, owner.st_uid, owner.st_gid)
+            shutil.copyfileobj(text, file)
+    return True
 
 
 def _is_whole(saved, live):

@@ -26,6 +26,7 @@ from _cmha.checks import scenarios as cib_cases
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import document as cib_document
+from _cmha.cib import first_start
 from _cmha.pacemaker import change_summary as crm_summary
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
@@ -614,6 +615,7 @@ def _refuse_unknown_words(declared):
 
 
 def _difference(xml, declared, absent, purge):
+    absent = first_start.add_to_absent(xml, declared, absent)
     try:
         return cib_configuration.difference(xml, declared, absent, purge)
     except ValueError as error:

@@ -27,7 +27,7 @@ PAIR = {
 LOOKS = (
     "cmha_host.health", "cmha_host.pending", "cmha_host.plan", "cmha_look.everything",
     "cmha_causes.up", "cmha_causes.causes", "cmha_causes.why_fenced",
-    "cmha_host.packets", "cmha_fencing.on",
+    "cmha_host.packets", "cib_disk.is_new", "cmha_fencing.on",
     "crm.plan", "crm.feature_set", "crm.version", "crm.running", "crm.started",
     "crm_resource.wait", "crm_resource.comes_up", "crm_forecast.after_move", "crm_forecast.after_return",
     "crm_forecast.unfenced", "crm_forecast.ended_alone", "crm.agent",

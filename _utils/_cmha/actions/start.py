@@ -67,7 +67,9 @@ def guarded(master: Master, pair: Mapping[str, Any], hosts: Sequence[str]) -> It
     try:
         if hosts:
             refuse_small_mtu(master, pair)
-            _refuse_booted(master, hosts)
+        if set(hosts) == set(_hosts(pair)):
+            _shorten_first_election(master, list(hosts))
+        _refuse_booted(master, hosts)
         yield
     except (Interrupted, _NotStartedError):  # the start goes on, or hasn't begun
         raise
@@ -97,6 +99,15 @@ def _refuse_booted(master: Master, hosts: Sequence[str]) -> None:
             advice = "see why, then run this command again"
             finding = Finding("host-rebooted", ERROR, text, advice, host)
             raise _NotStartedError.of(finding, lead="refused, nothing was started: ")
+
+
+def _shorten_first_election(master: Master, hosts: list[str]) -> None:
+    """Only of a new cluster. Of two versions, the newer one mustn't be DC before the other has joined. If
+    this fails, the start only takes longer."""
+    if all(each is True for each in master.ask(hosts, "cib_disk.is_new").values()):
+        first, second = master.ask(hosts, "crm.feature_set").values()
+        if isinstance(first, str) and first == second:
+            master.ask(hosts, "cib_disk.begin")
 
 
 def _hosts(pair: Mapping[str, Any]) -> list[str]:

@@ -149,3 +149,20 @@ def test_qnetd_is_named_with_its_errors(step, out, monkeypatch, state, comment):
 def test_the_state_that_starts_qnetd_has_that_name(formula):
     text = (formula / "cmha/qnetd.sls").read_text()
     assert f"\n{orchestrate._QNETD_RUNS}:\n  service.running:" in text
+
+
+@pytest.mark.parametrize(
+    ("running", "new", "newer", "begun"),
+    [
+        ("", "h1 h2", "", True),
+        ("", "h2", "", False),
+        ("h1", "h1 h2", "", False),
+        ("", "h1 h2", "h2", False),
+    ],
+)
+def test_only_a_new_cluster_gets_a_first_cib(step, out, actions, running, new, newer, begun):  # noqa: PLR0917
+    out.running = set(running.split())
+    out.feature_sets.update(dict.fromkeys(newer.split(), "3.20.0"))
+    out.answers.update({"cib_disk.is_new": lambda host: host in new, "state.apply": states(True)})
+    assert step() is None
+    assert actions[:-1] == (["cib_disk.begin h1+h2"] if begun else [])
