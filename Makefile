@@ -11,9 +11,9 @@ test:
 test-lab:
 	@test/run test-lab
 
-# GROUP="fencing sbd": only these, see test/groups.py
+# GROUP="fencing sbd": only these, see test/groups.py. SINCE=COMMIT: only what hasn't been green since.
 test-all:
-	@test/run $(or $(GROUP),test-all)
+	@SINCE="$(SINCE)" test/run $(or $(GROUP),test-all)
 
 lab:
 	@test/lab/up

@@ -12,7 +12,7 @@ import yaml
 
 FORMULA = Path(__file__).resolve().parent.parent
 
-pytest_plugins = ["asked_host", "groups", "loader", "times"]
+pytest_plugins = ["asked_host", "groups", "loader", "results", "times"]
 
 
 def pytest_configure():

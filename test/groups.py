@@ -34,9 +34,12 @@ GROUPS = {
     "unit": ["test/unit/*"],
     "integration": ["test/integration/*"],
     "main-job": ["test/lab/test_main_job.py::*3008*"],
+    "main-job-rhel": ["test/lab/test_main_job.py::*rhel*"],
     "main-job-older": _lab("main_job"),
     "demo": _lab("7_demo"),
     "day-two": _lab("5_failover", "5_rejoin", "5_masterless"),
+    "short-cases": _lab("6_short"),
+    "takeover": ["test/lab/test_3_adopt_others.py::test_a_pair_of_the_guide"],
     "cloudera": _lab("cloudera_*"),
     "clients": _lab("clients"),
     "delivery": _lab("delivery"),
@@ -72,7 +75,10 @@ OF_OTHER_SALTS = ["older-salt", "older-salt-daemons", "salt-releases"]
 
 ROWS = {
     "test": ["unit", "integration", "main-job"],
-    "test-lab": ["salt-daemons", "real-tools", "demo", "day-two", "older-salt"],
+    "test-lab": [
+        *("salt-daemons", "real-tools", "older-salt"),
+        *("demo", "day-two", "main-job-rhel", "short-cases", "takeover"),
+    ],
     "test-all": [*GROUPS, *OF_OTHER_SALTS],
 }
 
