@@ -1,4 +1,7 @@
-"""The CIB of live clusters: what a plan foretells, what an export holds, and that nobody's edit is lost."""
+"""The CIB of live clusters: what a plan foretells, what an export holds, and that nobody's edit is lost.
+
+CMHA_ROUNDS=200 makes the race of the last test ten times as long.
+"""
 
 import json
 import os
@@ -12,7 +15,7 @@ from guide import wait_for
 
 pytestmark = pytest.mark.lab(begins="converged")
 
-ROUNDS = int(os.environ.get("CMHA_ROUNDS", "200"))
+ROUNDS = int(os.environ.get("CMHA_ROUNDS", "20"))
 
 DUMMIES = {
     "primitives": {

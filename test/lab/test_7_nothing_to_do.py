@@ -17,6 +17,7 @@ from guide import wait_for
 
 from _cmha.actions import steps as cmha_steps
 from _cmha.pacemaker.values import PLACE_OF_PASSWORDS
+from _cmha.util import state_returns
 
 pytestmark = pytest.mark.lab(begins="converged")
 
@@ -120,10 +121,32 @@ AT_DEVICE = {
 AT_DEVICE_LOOKS = {"file.directory": "after a new authority only"}
 
 
-def states_of(lab, name):
-    """The states that the orchestration has for a host of a pair, by function and name."""
+# By function, a round of its own: these changes would hide others, or take their files away
+ALONE = {
+    "file.directory": "directories",
+    "daemons.known": "units",
+    "daemons.running": "cluster",
+    "crm.joined": "cluster",
+    "crm.online": "pacemaker",
+    "maintenance.left": "maintenance",
+    "corosync.authkey": "key",
+    "qdevice.certified": "certificate",
+    "sbd.configured": "sbd",
+    "fencing.proven": "device",
+    "cmd.run": "authority",
+    "service.running": "qnetd",
+}
+
+
+def outline(lab, name):
     _, found = lab.runner("cmha.sites")
     (pair,) = (each for each in found["sites"][0]["pairs"] if each["pair"] == name)
+    return pair
+
+
+def states_of(lab, name):
+    """The states that the orchestration has for a host of a pair, by function and name."""
+    pair = outline(lab, name)
     host = pair["nodes"][HOST]["id"]
     return states_in(lab, host, *cmha_steps.state_files(pair))
 
@@ -158,24 +181,51 @@ def idle(lab, pair):
     return {step["function"] for step in site["steps"]} == {"idle"}
 
 
+def to_do(lab, hosts, chunks):
+    """The ids of the states in which the orchestration's first look finds something to do."""
+    if hosts == ["master"]:
+        found = state_returns.to_do(
+            lab.salt(hosts, "state.apply", "cmha.qnetd", "test=True")["master"]
+        )
+    else:
+        pair = next(name for name, each in PAIRS.items() if each["hosts"] == hosts)
+        files = ",".join(cmha_steps.state_files(outline(lab, pair)))
+        answers = lab.salt(hosts, "cmha_look.everything", files, check=False).values()
+        if any(each["to_do"] is None for each in answers):  # no cluster runs there
+            return {each["__id__"] for each in chunks}
+        found = [key for each in answers for key in each["to_do"]]
+    return {key.split("_|-")[1] for key in found}
+
+
 def not_mended(lab, pair, chunks, changes, hosts=None):
     """What was changed and not seen, or not mended, by default on the pair's hosts; each function that can be
-    changed was."""
+    changed was. Changes that don't hide each other share one orchestration."""
     hosts = hosts or PAIRS[pair]["hosts"]
     assert idle(lab, pair)
-    missed, changed = [], set()
+    rounds = {}
     for name, chunk in chunks.items():
         function = name.split(":")[0]
-        if function not in changes or not changes[function](lab, hosts, chunk):
-            continue
-        changed.add(function)
-        done = lab.orchestrate(f"pillar={{cmha_only: {{pair: {pair}}}}}")
-        assert (done.code, done.failed) == (0, []), f"{name}: {done.printed}"
-        if all(step["comment"].startswith("nothing to do") for step in done.steps.values()):
-            missed.append(f"{name}: not seen")
+        if function in changes:
+            rounds.setdefault(ALONE.get(function), {})[name] = (function, chunk)
+    missed, changed = [], set()
+    for together in rounds.values():
+        made = {
+            name: chunk
+            for name, (function, chunk) in together.items()
+            if changes[function](lab, hosts, chunk)
+        }
+        changed |= functions_of(made)
+        seen = to_do(lab, hosts, made.values())
+        missed += [f"{name}: not seen" for name, each in made.items() if each["__id__"] not in seen]
+        done = orchestrate(lab, pair)
+        assert (done.code, done.failed) == (0, []), f"{list(made)}: {done.printed}"
+        if made and all(
+            step["comment"].startswith("nothing to do") for step in done.steps.values()
+        ):
+            missed.append(f"{list(made)}: not seen by the orchestration")
         wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
         if not idle(lab, pair):
-            missed.append(f"{name}: not mended")
+            missed.append(f"{list(made)}: not mended")
     assert changed == functions_of(chunks) & changes.keys()
     return missed
 
