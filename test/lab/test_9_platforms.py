@@ -17,7 +17,8 @@ pytestmark = pytest.mark.lab
 SERVICE = {"cms": "cloudera-scm-server", "mgmt": "cloudera-scm-agent"}
 DAEMONS = ("corosync", "pacemaker")
 THIRD = "third"  # where there is a host for a quorum device
-DEVICE = """cluster_name: cmg
+ROLE = "role: server"
+DEVICE = """role: server
       qnetd: third
       corosync: {quorum: {device: {model: net, votes: 1, net: {host: 192.0.2.31, algorithm: ffsplit}}}}"""
 
@@ -74,6 +75,10 @@ PLATFORMS = {
     "ubuntu-24.04": look_alike("ubuntu-24.04", "bookworm"),
     "ubuntu-26.04": look_alike("ubuntu-26.04", "trixie"),
 }
+# A look-alike runs the programs of bookworm or trixie, and shows nothing of its own there
+not_for_look_alikes = pytest.mark.parametrize(
+    "name", [name for name in PLATFORMS if name not in LOOK_ALIKES], indirect=True, scope="module"
+)
 
 
 @pytest.fixture(scope="module", params=PLATFORMS)
@@ -200,6 +205,7 @@ def test_its_own_firewall_lets_the_cluster_through(lab, platform, orchestrated):
             assert [rule.split('"')[3] for rule in sorted(rules)] == ["192.0.2.11", "192.0.2.12"]
 
 
+@not_for_look_alikes
 def test_an_export_changes_nothing_where_it_came_from(lab, platform, orchestrated):
     exported = json.loads(lab.on("master", "salt-run", "--out=json", "cmha.export"))["lab"]
     for pair in platform.pairs:
@@ -209,6 +215,7 @@ def test_an_export_changes_nothing_where_it_came_from(lab, platform, orchestrate
         assert plan["summary"] == ["nothing differs"]
 
 
+@not_for_look_alikes
 def test_a_failover_is_verified(lab, platform, orchestrated):
     for pair in platform.pairs:
         here = active_node(lab, pair)
@@ -235,6 +242,7 @@ def test_after_a_reboot_nothing_runs_until_someone_says_so(lab, platform, orches
     lab.run("activity.py")
 
 
+@not_for_look_alikes
 def test_the_other_host_takes_over_after_a_crash(lab, platform, orchestrated):
     here = active_node(lab, "cms")
     there = peer(here)
@@ -248,6 +256,7 @@ def test_the_other_host_takes_over_after_a_crash(lab, platform, orchestrated):
     lab.run("activity.py")
 
 
+@not_for_look_alikes
 def test_a_change_rolls_through_a_pair_below_its_service(lab, platform, orchestrated):
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
     lab.write_pillar(site.replace("cluster_name: cmf", "cluster_name: cmg"), platform.hosts)
@@ -292,8 +301,8 @@ def test_a_newer_package_rolls_through_a_pair_below_its_service(lab, platform, o
         brought = {lab.run("on", host, "sh", "-s", name, stdin=script).stdout for host in CMS}
         (versions[name],) = (each.strip() for each in brought)
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    pinned = f"cluster_name: cmg\n      versions: {json.dumps(versions)}"
-    lab.write_pillar(site.replace("cluster_name: cmg", pinned), platform.hosts)
+    pinned = f"{ROLE}\n      versions: {json.dumps(versions)}"
+    lab.write_pillar(site.replace(ROLE, pinned), platform.hosts)
     with lab.client() as seen:
         done = lab.orchestrate()
     assert (done.code, done.failed) == (0, []), done.printed
@@ -313,7 +322,7 @@ def test_a_pair_gets_a_quorum_device(lab, platform, orchestrated):
         for kept in ([], ["--permanent"]):
             lab.on(THIRD, "firewall-cmd", *kept, "--add-port=5403/tcp")
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    lab.write_pillar(site.replace("cluster_name: cmg", DEVICE), [*platform.hosts, THIRD])
+    lab.write_pillar(site.replace(ROLE, DEVICE), [*platform.hosts, THIRD])
     with lab.client() as seen:
         done = lab.orchestrate()
     assert (done.code, done.failed) == (0, []), done.printed
