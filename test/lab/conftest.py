@@ -1,6 +1,7 @@
 """Booted hosts for the tests. Without what they need, the tests say so and are skipped.
 
 A file says from which state of the lab its tests begin: ``pytestmark = pytest.mark.lab(begins="converged")``.
+With ``cloudera="7"`` it gets a lab of its own with that Cloudera Manager.
 """
 
 import contextlib
@@ -321,7 +322,14 @@ def own_name(name):
 @pytest.fixture(scope="module")
 def lab(standing, request):
     """The lab, put back to the state from which the tests of this file begin."""
-    standing.put_back(*request.node.get_closest_marker("lab").kwargs["begins"].split())
+    wanted = request.node.get_closest_marker("lab").kwargs
+    if "cloudera" in wanted:
+        with booted(
+            own_name("release"), *wanted["begins"].split(), LAB_CM=wanted["cloudera"]
+        ) as own:
+            yield own
+        return
+    standing.put_back(*wanted["begins"].split())
     yield standing
     if "CMHA_LAB" not in os.environ:
         standing.switch_off()

@@ -14,7 +14,7 @@ import pytest
 import whole_site
 from day_two import active_node, peer
 
-pytestmark = pytest.mark.lab(begins="converged")
+pytestmark = pytest.mark.lab(begins="converged", cloudera="7")
 
 # What is typed; the code by which status says that the service won't come back, or None where it does; where it
 # is typed, if not on the standby. $1 is the standby.

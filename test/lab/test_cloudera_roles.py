@@ -19,7 +19,7 @@ from day_two import (
 from guide import AGENT_FILE, wait_for
 from mgmt_hosts import ROLE, processes, wait_for_roles
 
-pytestmark = pytest.mark.lab(begins="converged")
+pytestmark = pytest.mark.lab(begins="converged", cloudera="7")
 
 BOTH = ["EVENTSERVER", "HOSTMONITOR"]
 START_SECONDS = 25
