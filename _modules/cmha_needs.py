@@ -89,7 +89,7 @@ def _of_host(role: str, skipped: Collection[str]) -> dict[str, Any]:
             "rpm",
             "--query",
             "--queryformat",
-            "%{NAME} %{VERSION}\\n",
+            "%{NAME} %{VERSION}-%{RELEASE}\\n",
             *needs.packages_of(role),
         ]
         rows = [line.split() for line in __salt__["cmha_bounded.run"](query)["stdout"].splitlines()]

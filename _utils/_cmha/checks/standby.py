@@ -22,16 +22,24 @@ _ITEMS = {**{item.code: item.name for item in fitness.ITEMS}, "server-down": sit
 
 
 def judge_hosts(
-    pair: Pair, facts: Facts, lacks: Sequence[Finding] = ()
+    pair: Pair, facts: Facts, lacks: Sequence[Finding] = (), active: Collection[str] = ()
 ) -> dict[str, dict[str, Any]]:
-    """The field ``fitness`` of a report. ``lacks`` is what stands against the service on any host."""
+    """The field ``fitness`` of a report. ``lacks`` is what stands against the service on any host;
+    ``active`` has the hosts where the service is."""
     skipped = _skipped(pair, lacks)
-    found = {host: [*lacks, *_judge(pair["role"], facts, host, skipped)] for host in facts}
+    found = {
+        host: [*lacks, *_judge(pair["role"], facts, host, skipped, is_active=host in active)]
+        for host in facts
+    }
     return {
         host: {"fit": not _certain(findings), "findings": findings}
         for host, findings in found.items()
         if findings
     }
+
+
+def active_hosts(pair: Pair, report: Report) -> set[str]:
+    return {node["id"] for node in pair["nodes"] if node["name"] in report["service"]["nodes"]}
 
 
 def why_unfit(report: Report, host: str) -> list[Finding]:
@@ -68,7 +76,7 @@ def problems_and_warnings(
     pair: Pair, facts: Facts, report: Report, lacks: Sequence[Finding] = ()
 ) -> tuple[list[Finding], list[str]]:
     """What makes a pair poor; and lines on what only may fail, which doesn't."""
-    active = {node["id"] for node in pair["nodes"] if node["name"] in report["service"]["nodes"]}
+    active = active_hosts(pair, report)
     found = [*lacks, *_of_pair(pair["role"], facts, active, _skipped(pair, lacks))]
     warnings = [
         f"{pair['resource']} may not work on {each.host}: {each.line}"
@@ -129,7 +137,13 @@ def _of_pair(
 
 
 def _judge(
-    role: str, facts: Facts, host: str, skipped: Collection[str], compare: bool = True
+    role: str,
+    facts: Facts,
+    host: str,
+    skipped: Collection[str],
+    compare: bool = True,
+    *,
+    is_active: bool = False,
 ) -> list[Finding]:
     needs = {name: each["needs"] for name, each in facts.items() if each.get("needs")}
     if host not in needs:
@@ -138,7 +152,7 @@ def _judge(
     now = time.time()
     here = Host(host, needs[host], needs[other] if other else None, now)
     peer = Host(other, needs[other], needs[host], now) if other else None
-    return fitness.judge(role, here, peer, skipped, compare)
+    return fitness.judge(role, here, peer, skipped, compare, is_active=is_active)
 
 
 def _certain(findings: Iterable[Finding]) -> list[Finding]:

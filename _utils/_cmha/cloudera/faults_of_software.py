@@ -2,36 +2,53 @@
 
 from __future__ import annotations
 
+import operator
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from _cmha.cloudera import needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
 
+# More numbers than a version of Cloudera's has
+_PLACES = 8
+
 
 def older_release(host: Host, peer: Host) -> Iterator[Fault]:
     """A newer release upgrades the database's schema, which an older server refuses."""
-    return _versions(host, peer, only_older=True)
+    return _versions(host, peer, lambda own, other: own[:2] < other[:2])
+
+
+def newer_server(host: Host, peer: Host) -> Iterator[Fault]:
+    """A server upgrades the schema by itself when it starts, and the way back is a restore."""
+    for fault in _versions(host, peer, operator.gt):
+        yield fault._replace(
+            text=f"{fault.text}: the newer server would upgrade the database, and lock {peer.name} out",
+            advice=f"install the version of {peer.name}, or upgrade both as docs/operations.md says",
+        )
 
 
 def other_version(host: Host, peer: Host) -> Iterator[Fault]:
-    return _versions(host, peer, only_older=False)
+    return _versions(host, peer, operator.ne)
 
 
-def _versions(host: Host, peer: Host, only_older: bool) -> Iterator[Fault]:
+def _versions(
+    host: Host, peer: Host, is_fault: Callable[[list[int], list[int]], bool]
+) -> Iterator[Fault]:
     for name, version in sorted(host.needs["packages"].items()):
         other = peer.needs["packages"].get(name, version)
         own, others = _numbers(version), _numbers(other)
-        if own[:2] < others[:2] if only_older else own != others:
+        # a host with an older cmha names no build of an RPM
+        if is_fault(own[: len(others)], others[: len(own)]):
             text = f"{name} is {version} on {host.name}, and {other} on {peer.name}"
             yield Fault("packages", text, "upgrade the older one")
 
 
 def _numbers(version: str) -> list[int]:
-    """Without epoch and build, which names the distribution."""
-    upstream = re.split(r"[-~]", version.rpartition(":")[2])[0]
-    return [int(number) for number in re.findall(r"[0-9]{1,9}", upstream)[:3]]
+    """Of ``7.13.1.1400-84991238.el8``: the version, filled up with zeros, then the build if there is one."""
+    upstream, _, build = version.rpartition(":")[2].replace("~", "-").partition("-")
+    numbers = [*re.findall(r"[0-9]{1,18}", upstream), *["0"] * _PLACES][:_PLACES]
+    return [int(number) for number in numbers + re.findall(r"^[0-9]{1,18}", build)]
 
 
 def no_java(host: Host, peer: Host) -> Iterator[Fault]:

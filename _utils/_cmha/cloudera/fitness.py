@@ -19,7 +19,7 @@ from _cmha.util.findings import ERROR, WARNING, Finding, Severity
 
 # Whether the service fails with the fault. "unless on both": a service that runs with a fault may start with
 # it too, so the fault is certain only where the peer is known not to have it.
-Outcome = Literal["fails", "fails unless on both", "may fail"]
+Outcome = Literal["fails", "fails unless on both", "fails on a standby", "may fail"]
 
 
 @dataclass(frozen=True)
@@ -40,12 +40,14 @@ class Item:
 _SERVER, _AGENT, _BOTH = ("server",), ("agent",), ("server", "agent")
 _FAILS: Outcome = "fails"
 _ALONE: Outcome = "fails unless on both"
+_STANDBY: Outcome = "fails on a standby"
 _MAY: Outcome = "may fail"
 
 # A cause comes before what follows from it: of one subject's faults, the first of the worst counts.
 # fmt: off
 ITEMS = (
     Item("packages", _SERVER, _FAILS, code="cloudera-version-mismatch", equal=software.older_release),
+    Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.newer_server),
     Item("packages", _BOTH, _MAY, code="cloudera-version-mismatch", equal=software.other_version),
     Item("java", _BOTH, _FAILS, code="java-missing", equal=software.no_java),
     Item("java", _BOTH, _FAILS, code="java-mismatch", equal=software.old_java),
@@ -98,7 +100,13 @@ NAMES = tuple(dict.fromkeys(item.name for item in ITEMS))
 
 
 def judge(
-    role: str, host: Host, peer: Host | None, skipped: Collection[str], compare: bool = True
+    role: str,
+    host: Host,
+    peer: Host | None,
+    skipped: Collection[str],
+    compare: bool = True,
+    *,
+    is_active: bool = False,
 ) -> list[Finding]:
     """
     What stands against a host: an error where the service is certain to fail there, else a warning.
@@ -107,13 +115,19 @@ def judge(
     """
     findings: dict[str, Finding] = {}
     for item in ITEMS:
-        if role not in item.roles or item.name in skipped:
+        if (
+            role not in item.roles
+            or item.name in skipped
+            or (is_active and item.outcome == _STANDBY)
+        ):
             continue
         found: Iterable[tuple[Fault, bool]] = ()
         if item.each:
             found = _of_one_host(item.each, item.outcome, host, peer)
         elif item.equal and peer and compare:
-            found = [(fault, item.outcome == _FAILS) for fault in item.equal(host, peer)]
+            found = [
+                (fault, item.outcome in (_FAILS, _STANDBY)) for fault in item.equal(host, peer)
+            ]
         for fault, is_certain in found:
             severity: Severity = ERROR if is_certain else WARNING
             finding = Finding(

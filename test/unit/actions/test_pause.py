@@ -188,6 +188,10 @@ def needs(version):
         ({"services": {"h1": "stopped", "h2": "running"}}, "started-by-hand"),
         ({"more": {"h1": {"answers": False}}}, "service-not-answering"),
         ({"more": {"h1": needs("7.13.1"), "h2": needs("7.11.3")}}, "cloudera-version-mismatch"),
+        (
+            {"more": {"h1": needs("7.13.1.1400"), "h2": needs("7.13.1.0")}},
+            "cloudera-version-mismatch",
+        ),
         ({"more": {"h1": needs("7.11.1"), "h2": needs("7.11.3")}}, "cloudera-version-mismatch"),
         ({"unable": {"h1": ["its script is gone"]}}, "service-cannot-start"),
         ({"silent": {"h2": "h2 is silent"}}, "service-state-unknown"),

@@ -54,6 +54,9 @@ def on_active(method, *arguments):
 # By name: the role, the changes, the code, and words that the line has
 CERTAIN = {
     "older release": ("server", [on("edit", DPKG, "7.4.4", "7.1.4")], "cloudera-version-mismatch", "7.1.4", "7.4.4"),
+    "newer release": ("server", [on("edit", DPKG, "7.4.4", "7.13.1")], "cloudera-version-mismatch", "would upgrade the database"),
+    "newer hotfix": ("server", [on("edit", DPKG, "7.4.4", "7.4.4.1400")], "cloudera-version-mismatch"),
+    "newer build": ("server", [on("edit", DPKG, "15850731", "24429768")], "cloudera-version-mismatch"),
     "no java": ("server", [on("remove", JAVA)], "java-missing", "no Java"),
     "no java for roles": ("agent", [on("remove", JAVA)], "java-missing"),
     "wrong JAVA_HOME": ("server", [on("add", DEFAULTS, "export JAVA_HOME=/opt/old\n")], "java-missing", "/opt/old"),
@@ -130,7 +133,8 @@ ON_BOTH = {
 }
 
 POSSIBLE = {
-    "newer release": ("server", [on("edit", DPKG, "7.4.4", "7.6.1")], "cloudera-version-mismatch"),
+    "newer agent": ("agent", [on("edit", DPKG, "7.4.4", "7.6.1")], "cloudera-version-mismatch"),
+    "older hotfix": ("server", [on_active("edit", DPKG, "7.4.4", "7.4.4.1400")], "cloudera-version-mismatch"),
     "older patch": ("server", [on("edit", DPKG, "7.4.4", "7.4.2")], "cloudera-version-mismatch"),
     "older agent": ("agent", [on("edit", DPKG, "7.4.4", "7.1.4")], "cloudera-version-mismatch"),
     "other java": ("server", [on("write", "/usr/java/jdk/release", 'JAVA_VERSION="1.8.0_232"')], "java-mismatch"),
@@ -151,6 +155,9 @@ HARMLESS = {
     "nothing of Cloudera's": ("server", [both("empty")]),
     "nothing of Cloudera's agent": ("agent", [both("empty")]),
     "other build": ("server", [on("edit", DPKG, "ubuntu2004", "ubuntu2204")]),
+    "el9 beside el8": ("server", [on_active("edit", DPKG, "~ubuntu2004", ".el8"), on("edit", DPKG, "~ubuntu2004", ".el9")]),
+    "a peer that names no build": ("server", [on_active("edit", DPKG, "-15850731~ubuntu2004", "")]),
+    "hotfix 0": ("server", [on("edit", DPKG, "7.4.4", "7.4.4.0")]),
     "no package manager's": ("server", [on("remove", DPKG)]),
     "other update of java": ("server", [on("edit", "/usr/java/jdk/release", "11.0.2", "11.0.9")]),
     "no java on either": ("server", [both("remove", JAVA)]),
@@ -216,6 +223,14 @@ def test_what_is_harmless_or_unknown_is_not_told(world, name):
     report = world.status(*HARMLESS[name])
     assert (report["health"], report["fitness"].get("b")) == ("good", None)
     assert report["outlook"] == ["if a dies, cm starts on b"]
+
+
+def test_the_newer_server_may_restart_where_it_runs(world):
+    report = world.status("server", [on_active("edit", DPKG, "7.4.4", "7.13.1")])
+    assert {host: each["fit"] for host, each in report["fitness"].items()} == {
+        "a": True,
+        "b": False,
+    }
 
 
 def test_each_code_of_the_table_has_a_case():

@@ -104,7 +104,11 @@ def test_what_runs_here_is_not_validated(module):
 
 
 def test_versions_come_from_rpm_where_that_is_the_package_manager(module):
-    said = "cloudera-manager-server 7.4.4\npackage cloudera-manager-daemons is not installed"
-    module.__salt__["cmha_bounded.run"] = lambda command: {"stdout": said}
+    def rpm(command):
+        row = command[3].replace("%", "").replace("\\n", "\n")
+        said = row.format(NAME=command[4], VERSION="7.4.4", RELEASE="15850731.el8")
+        return {"stdout": f"{said}package {command[5]} is not installed"}
+
+    module.__salt__["cmha_bounded.run"] = rpm
     module.__grains__["os_family"] = "RedHat"
-    assert module.gather("server")["packages"] == {"cloudera-manager-server": "7.4.4"}
+    assert module.gather("server")["packages"] == {"cloudera-manager-server": "7.4.4-15850731.el8"}
