@@ -58,7 +58,7 @@ def course(cmha):
 
 def _why_it_waits(cmha):
     if __salt__["cmha_takeover.refusal"](cmha):
-        return "somebody else has set it up, and pillar first has to describe it as it is"
+        return "pillar first has to describe the pair as it is"
     if _may_replace_agent(cmha):
         return (
             f"it has no designated controller yet, so nobody knows how it runs {cmha['resource']}"

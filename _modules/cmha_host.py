@@ -17,7 +17,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks import host_findings
+from _cmha.checks import host_findings, takeover
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import pause_mark
 from _cmha.cloudera import api as scm_api
@@ -461,7 +461,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
         invalid = _no_restart(cmha)
     sbd = __salt__["cmha_sbd.pending"](cmha["fencing"]["sbd"]) if running else {}
     waits = found["changes"] or packages or sbd
-    guarded = planned and "takeover" not in cmha["preflight"]["ignore"]
+    accidents = __salt__["cmha_takeover.changes"](cmha, pillar) if planned else {}
     return {
         "running": running,
         "pacemaker": __salt__["crm.running"](),
@@ -479,7 +479,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
         "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
         "unwritten": unwritten,
         "invalid": invalid,
-        "takeover": __salt__["cmha_takeover.changes"](cmha, pillar) if guarded else {},
+        "takeover": takeover.unless_ignored(cmha, accidents),
     }
 
 

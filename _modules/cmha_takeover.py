@@ -1,5 +1,5 @@
 """
-A pair that somebody else has set up: what it is, and what pillar would change in it by accident.
+A pair that exists: what it is, and what pillar would change in it by accident.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ def __virtual__() -> bool:
 
 def changes(cmha: dict[str, Any], pillar: dict[str, Any]) -> dict[str, list[str]]:
     """
-    What pillar would change by accident, while corosync.conf is this pair's and cmha hasn't written it.
+    What pillar would change by accident in this host's pair.
 
     cmha
         What the map gives this host, see ``cmha.mapping``.
@@ -38,15 +38,23 @@ def changes(cmha: dict[str, Any], pillar: dict[str, Any]) -> dict[str, list[str]
         The value of the pillar key ``cmha``.
 
     Returns lists of texts: ``silent``, the settings that pillar doesn't mention; ``identity``, where it
-    describes the cluster or its nodes differently.
+    describes the cluster or its nodes differently. Once cmha has written corosync.conf: ``encryption`` and
+    ``quorum``, what pillar has lost of these; ``nodes``, their other ids and names.
 
     CLI Example: none; the pillar would be in the job's arguments.
     """
     text = __salt__["cmha_corosync.conf"]()
-    if nodelist.whose(text, cmha["nodes"], nodelist.resolve) != "this pair":
+    whose = nodelist.whose(text, cmha["nodes"], nodelist.resolve)
+    if whose not in ("this pair", "cmha"):
         return {}
     confs = conf.keys(text), conf.keys(render.text(cmha))
-    found = takeover.find_changes(cmha, pillar, confs, __salt__["crm.query"](), nodelist.resolve)
+    found = {}
+    if whose == "this pair":
+        found = takeover.find_changes(
+            cmha, pillar, confs, __salt__["crm.query"](), nodelist.resolve
+        )
+    elif confs[0] != confs[1]:
+        found = takeover.find_losses(cmha, pillar, confs, __salt__["crm.query"]())
     return {kind: list(map(str, each)) for kind, each in found.items()}
 
 
@@ -63,10 +71,8 @@ def refusal(cmha: dict[str, Any]) -> str | None:
 
         salt cms1 cmha_takeover.refusal "$(cat mapping.json)"
     """
-    if takeover.CHECK in cmha["preflight"]["ignore"]:
-        return None
     with __salt__["cmha_bounded.rendering"]():
-        found = changes(cmha, __pillar__.get("cmha", {}))
+        found = takeover.unless_ignored(cmha, changes(cmha, __pillar__.get("cmha", {})))
     return findings.join(takeover.to_findings(found, [__grains__["id"]])) or None
 
 

@@ -19,6 +19,16 @@ WITHOUT_DEVICE, WITH_DEVICE = (
       qnetd: master
       corosync: {quorum: {device: {model: net, votes: 1, net: {host: 192.0.2.2, algorithm: ffsplit}}}}""",
 )
+DEVICE_REMOVED = "cluster_name: cmf\n      corosync: {quorum: {two_node: 1}}"
+UNENCRYPTED = "cluster_name: cmf\n      corosync: {totem: {secauth: 'off'}}"
+# The stand-in is no package, so an empty one gives it the version $1
+INSTALL_VERSION = """
+mkdir -p /root/package/DEBIAN
+printf '%s\\n' 'Package: cloudera-manager-server' "Version: $1" 'Architecture: all' 'Maintainer: lab' \\
+    'Description: stand-in' >/root/package/DEBIAN/control
+dpkg-deb --build /root/package /root/server.deb
+dpkg -i /root/server.deb
+"""
 PAGE = "curl -sf -m 2 -o /dev/null http://127.0.0.1:7180/"
 
 

@@ -5,6 +5,7 @@ from conftest import CMS
 from day_two import (
     KEY_FILE,
     SERVER,
+    UNENCRYPTED,
     applied,
     cms_alone,
     corosyncs,
@@ -96,7 +97,8 @@ def test_transport_and_encryption_change_on_both_hosts_at_once(lab):
             _, data = lab.runner("cmha.preflight", "pair=cms")
             assert not any("authenticated" in line for line in data["warnings"])
             assert faults(lab) == []
-    assert orchestrate(lab).code == 0
+    with pillar(lab, "cluster_name: cmf", UNENCRYPTED):
+        assert orchestrate(lab).code == 0
 
 
 def test_the_active_host_crashes_in_the_middle_of_a_change(lab):

@@ -7,6 +7,7 @@ import yaml
 from conftest import CMS
 from day_two import (
     KEY_FILE,
+    UNENCRYPTED,
     applied,
     cms_alone,
     corosyncs,
@@ -101,7 +102,7 @@ def test_a_key_in_pillar_encrypts_and_is_shown_nowhere(lab):
         lab.on("master", "sh", "-c", f"echo {key} > /tmp/left-behind")
         assert traces(lab, key) == {"master": ["/tmp/left-behind"]}
         lab.on("master", "rm", "/tmp/left-behind")
-    with uninterrupted(lab):
+    with pillar(lab, "cluster_name: cmf", UNENCRYPTED), uninterrupted(lab):
         assert orchestrate(lab).code == 0
 
 

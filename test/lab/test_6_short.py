@@ -1,20 +1,27 @@
 """One short case each of what has long stories elsewhere, so that every change meets it. The tests tell one
 story, in their order."""
 
+import base64
+
 import pytest
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from conftest import CMS, booted_pair, by_id
 from day_two import (
+    INSTALL_VERSION,
     PAGE,
     SERVER,
+    UNENCRYPTED,
     WITH_DEVICE,
     WITHOUT_DEVICE,
     acted,
     active_node,
     back,
+    cms_alone,
+    corosyncs,
     it_is_good,
     orchestrated,
     peer,
+    pillar,
     served,
     status,
 )
@@ -52,6 +59,40 @@ def test_a_pause_that_stops_and_its_resume(lab):
     assert acted(lab, "failover", "cms")[:2] == (1, ["paused"])
     assert acted(lab, "resume", "cms")[:2] == DONE
     it_is_good(lab)
+
+
+def test_nothing_moves_to_a_newer_server(lab):
+    here = active_node(lab)
+    lab.on(here, "sh", "-ec", INSTALL_VERSION, "-", "7.11.3")
+    lab.on(peer(here), "sh", "-ec", INSTALL_VERSION, "-", "7.13.1")
+    assert status(lab)[1]["health"] == "poor"
+    for command in (("failover", "cms"), ("leave", here)):
+        assert acted(lab, *command)[:2] == (1, ["cloudera-version-mismatch"])
+    assert active_node(lab) == here
+    lab.on(peer(here), "sh", "-ec", INSTALL_VERSION, "-", "7.11.3")
+    it_is_good(lab)
+
+
+def test_a_lost_key_and_swapped_nodeids_change_nothing(lab):
+    def running():
+        return corosyncs(lab), [lab.on(host, "cat", "/etc/corosync/corosync.conf") for host in CMS]
+
+    key = base64.b64encode(bytes(range(256))).decode()
+    with pillar(lab, "cluster_name: cmf", cms_alone(f"corosync: {{authkey: {key}}}")):
+        orchestrated(lab)
+    before = running()
+    with (
+        pillar(lab, "cms1: {nodeid: 1", "cms1: {nodeid: 2"),
+        pillar(lab, "cms2: {nodeid: 2", "cms2: {nodeid: 1"),
+    ):
+        done, states = lab.orchestrate(), lab.state(CMS)
+    assert done.code == 1
+    for said in (done.printed, *map(str, states.values())):
+        assert "turn encryption off: " in said
+        assert "nodes:cms1:nodeid 1 -> 2" in said
+    assert running() == before
+    with pillar(lab, "cluster_name: cmf", UNENCRYPTED):
+        orchestrated(lab)
 
 
 def test_sbd_fences_the_active_host(lab):

@@ -11,6 +11,7 @@ from cmhalab import fencing, hosts, settings, waiting
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
 from conftest import CMS, HERE, booted_pair
 from day_two import (
+    DEVICE_REMOVED,
     SERVER,
     WITH_DEVICE,
     WITHOUT_DEVICE,
@@ -455,7 +456,7 @@ def test_with_a_quorum_device_that_decides_who_is_fenced(lab):
 
 def test_without_the_device_one_of_them_waits_whatever_else_goes_wrong(lab):
     """Else a cut network would end both."""
-    site = lab.on("master", "cat", "/srv/pillar/cmha.sls").replace(WITH_DEVICE, WITHOUT_DEVICE)
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls").replace(WITH_DEVICE, DEVICE_REMOVED)
     lab.write_pillar(site.replace(PASSWORD, WRONG), CMS)
     done = lab.orchestrate()
     assert [name for name in done.failed if "can fence each other" in name] == done.failed != []

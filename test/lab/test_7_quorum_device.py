@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import CMS
-from day_two import WITH_DEVICE, WITHOUT_DEVICE, at_rest, configuration
+from day_two import DEVICE_REMOVED, WITH_DEVICE, WITHOUT_DEVICE, at_rest, configuration
 from guide import wait_for
 
 pytestmark = pytest.mark.lab(begins="converged")
@@ -190,7 +190,7 @@ def test_a_watchdog_that_is_not_there_is_refused(lab, with_device):
 
 def test_a_pair_goes_back_to_the_guides_quorum(lab, with_device):
     before = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    lab.write_pillar(before.replace(WITH_DEVICE, WITHOUT_DEVICE))
+    lab.write_pillar(before.replace(WITH_DEVICE, DEVICE_REMOVED))
     done = orchestrate(lab)
     assert (done.code, done.failed) == (0, [])
     for host in CMS:

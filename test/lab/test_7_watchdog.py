@@ -6,7 +6,7 @@ import re
 import pytest
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from conftest import CMS, booted_pair
-from day_two import PAGE, active_node, back, it_is_good, orchestrated, peer, status
+from day_two import DEVICE_REMOVED, PAGE, active_node, back, it_is_good, orchestrated, peer, status
 from guide import wait_for
 
 DEVICE = """cluster_name: cmf
@@ -105,7 +105,7 @@ def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
     off = "pacemaker: {properties: {stonith-watchdog-timeout: 0, stonith-enabled: false}}"
     with_device = re.sub(r"fencing: .*", off, site)
-    without = re.sub(r"qnetd: master.*ffsplit}+\s+", "", with_device, flags=re.DOTALL)
+    without = re.sub(r"cluster_name: cmf.*ffsplit}+", DEVICE_REMOVED, with_device, flags=re.DOTALL)
     lab.write_pillar(without, [*CMS, "master"])
     assert "SBD starts with Corosync here, and has no disk" in lab.orchestrate().printed
     for host in CMS:

@@ -6,6 +6,7 @@ import time
 import pytest
 from conftest import CMS
 from day_two import (
+    INSTALL_VERSION,
     SERVER,
     active_node,
     at_rest,
@@ -24,14 +25,6 @@ REASON = 'to 7.10: "it\'s" <a>&amp; $(touch /tmp/ran) # {{ 1 }}\nzwölf ' + "x" 
 CONTRARY = """cluster_name: cmf
       pacemaker: {purge: true, properties: {maintenance-mode: false}}"""
 RESTARTS = "cluster_name: other"
-# The stand-in is no package, so an empty one gives it the version $1
-INSTALL_VERSION = """
-mkdir -p /root/package/DEBIAN
-printf '%s\\n' 'Package: cloudera-manager-server' "Version: $1" 'Architecture: all' 'Maintainer: lab' \\
-    'Description: stand-in' >/root/package/DEBIAN/control
-dpkg-deb --build /root/package /root/server.deb
-dpkg -i /root/server.deb
-"""
 
 
 def done(lab, function, *arguments):

@@ -623,6 +623,7 @@ _CHECKS = (
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("takeover", _UNLESS_IGNORED, _accidents),
+    _Check("accidents", _ALWAYS, lambda case: takeover.find_accidents(case.facts, takeover.AFTER)),
     _Check("nodename", _UNLESS_IGNORED, _nodenames),
     _Check("address", _UNLESS_IGNORED, _addresses),
     _Check("keys", _ALWAYS, _other_keys),

@@ -1,8 +1,8 @@
 """
-What pillar would change by accident in a pair that somebody else has set up.
+What pillar would change by accident in a pair that exists.
 
-Nothing that protects such a pair changes because pillar is silent, and nothing that says who is who in it
-changes at all. That ends when cmha has written its corosync.conf.
+Nothing that protects a pair changes because pillar is silent, and nothing that says who is who in it changes
+at all. Until cmha has written the pair's corosync.conf, that holds for its other settings too.
 """
 
 from __future__ import annotations
@@ -23,9 +23,12 @@ from _cmha.util.mappings import mapping
 Pair = Mapping[str, Any]
 Layers = Sequence[Mapping[str, Any]]
 
-# The word by which pillar ignores all this (preflight:ignore)
+# The word by which pillar ignores the changes of a takeover (preflight:ignore)
 CHECK = "takeover"
 SILENT, IDENTITY = "silent", "identity"
+# Of a pair that cmha manages. Nobody may ignore these: that word is often left in pillar after a takeover.
+ENCRYPTION, QUORUM, NODES = "encryption", "quorum", "nodes"
+BEFORE, AFTER = (SILENT, IDENTITY), (ENCRYPTION, QUORUM, NODES)
 
 _TIMES = ("timeout", "interval")
 # In the name or the agent of a resource that may run a service of Cloudera Manager
@@ -62,21 +65,46 @@ def find_changes(
     ``pair`` is fitted to its Corosync (``corosync_settings.for_version``). ``confs`` has the keys of the
     corosync.conf that is there, and of the one that cmha would write.
     """
-    pillar = mapping(pillar)
-    layers = [
-        pillar,
-        mapping(mapping(pillar.get("roles")).get(pair["role"])),
-        mapping(mapping(pillar.get("pairs")).get(pair["pair"])),
-    ]
+    layers = _layers(pair, pillar)
     return {
         SILENT: [*_of_corosync(pair, layers, *confs), *_of_cib(pair, layers, cib)],
         IDENTITY: list(_of_identity(pair, confs[0], cib, resolver)),
     }
 
 
+def find_losses(
+    pair: Pair, pillar: Any, confs: tuple[Keys, Keys], cib: str
+) -> dict[str, list[Change]]:
+    """As ``find_changes``, where cmha has written corosync.conf: the kinds of ``AFTER``."""
+    ids = document.nodes(cib)
+    if not any(node["name"] in ids for node in pair["nodes"]):  # the pair has never run here
+        return {}
+    said = _said(_layers(pair, pillar))
+    return {
+        ENCRYPTION: list(_lost_encryption(pair, said, *confs)),
+        QUORUM: list(_lost_quorum(said, *confs)),
+        NODES: list(_mistaken_nodes(pair, confs[0], ids)),
+    }
+
+
+def unless_ignored(pair: Pair, changes: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    ignored = BEFORE if CHECK in pair["preflight"]["ignore"] else ()
+    return {kind: each for kind, each in changes.items() if kind not in ignored}
+
+
+def _layers(pair: Pair, pillar: Any) -> Layers:
+    pillar = mapping(pillar)
+    return [
+        pillar,
+        mapping(mapping(pillar.get("roles")).get(pair["role"])),
+        mapping(mapping(pillar.get("pairs")).get(pair["pair"])),
+    ]
+
+
 def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -> Iterator[Finding]:
-    """What people are told of ``find_changes``, as these hosts have found them."""
-    where = f"cmha hasn't taken over {' and '.join(hosts)} yet"
+    """What people are told of ``find_changes`` and ``find_losses``, as these hosts have found them."""
+    names = " and ".join(hosts)
+    where = f"cmha hasn't taken over {names} yet"
     adopt = (
         f"salt-run cmha.adopt {commands.argument(hosts[0])} prints the pair's own values as pillar"
     )
@@ -96,11 +124,39 @@ def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -
             f"correct pillar, or add {CHECK} to preflight:ignore if you mean the change. {adopt}",
             only_host(hosts),
         )
+    if changes.get(ENCRYPTION):
+        yield Finding(
+            "encryption-not-in-pillar",
+            ERROR,
+            f"Corosync on {names} uses a key, and pillar doesn't mention it, so cmha would "
+            f"turn encryption off: {_listed(changes[ENCRYPTION])}",
+            "put corosync:authkey back (see pillar's top file), or set corosync:totem:secauth: 'off'",
+            only_host(hosts),
+        )
+    if changes.get(QUORUM):
+        yield Finding(
+            "quorum-not-in-pillar",
+            ERROR,
+            f"pillar doesn't mention what decides the quorum of {names}, so cmha would remove it: "
+            f"{_listed(changes[QUORUM])}",
+            "put that back into pillar, or set corosync:quorum:two_node: 1 to do without it",
+            only_host(hosts),
+        )
+    if changes.get(NODES):
+        yield Finding(
+            "identity-mismatch",
+            ERROR,
+            f"pillar would change who is who in the cluster of {names}: {_listed(changes[NODES])}",
+            "correct pillar. If you mean the change, first run salt-run cmha.clean with the old pillar",
+            only_host(hosts),
+        )
 
 
-def find_accidents(facts_by_host: Mapping[str, Any]) -> Iterator[Finding]:
+def find_accidents(
+    facts_by_host: Mapping[str, Any], kinds: Sequence[str] = BEFORE
+) -> Iterator[Finding]:
     """Preflight's check."""
-    for kind in (SILENT, IDENTITY):
+    for kind in kinds:
         hosts_by_changes: dict[tuple[str, ...], list[str]] = {}
         for host, facts in facts_by_host.items():
             changes = facts.get("takeover", {}).get(kind)
@@ -161,7 +217,7 @@ def _listed(changes: Sequence[object]) -> str:
 
 def _of_corosync(pair: Pair, layers: Layers, held: Keys, wanted: Keys) -> Iterator[Change]:
     major = pair["major"]
-    said = {path for layer in layers for path in _paths(layer.get("corosync"))}
+    said = _said(layers)
     has_key = "authkey" in said
     is_open = meaning.encryption(held, major) == ("none", "none")
     # a key, a link, a quorum device and the tie breaker each choose other settings too
@@ -187,6 +243,46 @@ def _of_corosync(pair: Pair, layers: Layers, held: Keys, wanted: Keys) -> Iterat
             continue
         if not meaning.is_same(held, wanted, key, major):
             yield Change(("corosync", *path), old, new)
+
+
+def _lost_encryption(pair: Pair, said: set[str], held: Keys, wanted: Keys) -> Iterator[Change]:
+    if "totem:secauth" in said or "authkey" in said:  # only pillar's own words leave its key unused
+        return
+    before, after = (meaning.encryption(each, pair["major"]) for each in (held, wanted))
+    for key, old, new in zip(("crypto_cipher", "crypto_hash"), before, after):
+        if old != new == "none" and f"totem:{key}" not in said:
+            yield Change(("corosync", "totem", key), old, new)
+
+
+def _lost_quorum(said: set[str], held: Keys, wanted: Keys) -> Iterator[Change]:
+    """What decides which half of a cut pair goes on. Pillar can't have ``two_node: 1`` beside it."""
+    deciders = ("quorum.device.net.host", "quorum.auto_tie_breaker")
+    if any(wanted.get(key, "0") != "0" for key in deciders) or (
+        "quorum:two_node" in said and wanted.get("quorum.two_node") == "1"
+    ):
+        return
+    for key in deciders:
+        if held.get(key, "0") != "0" and key not in wanted:
+            yield Change(("corosync", *key.split(".")), held[key], None)
+
+
+def _mistaken_nodes(pair: Pair, held: Keys, ids: Mapping[str, str]) -> Iterator[Change]:
+    """Where pillar agrees with the CIB, it only corrects the file."""
+    for entry in nodelist.entries(held):
+        for node in pair["nodes"] if entry.name in ids else ():
+            path = ("nodes", node["id"])
+            if entry.name == node["name"]:
+                if str(node["nodeid"]) not in (entry.nodeid, ids[node["name"]]):
+                    yield Change((*path, "nodeid"), entry.nodeid, node["nodeid"])
+            # a host that goes by its own name has only got its peer's old address
+            elif entry.hosts.get(0) == node["address"] and not nodelist.is_same_host(
+                node["name"], node["id"]
+            ):
+                yield Change((*path, "name"), entry.name, node["name"])
+
+
+def _said(layers: Layers) -> set[str]:
+    return {path for layer in layers for path in _paths(layer.get("corosync"))}
 
 
 def _paths(settings: object) -> Iterator[str]:

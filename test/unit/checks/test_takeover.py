@@ -1,4 +1,4 @@
-"""A pair that somebody else has set up keeps what protects it, and who is who in it."""
+"""A pair keeps what protects it, and who is who in it."""
 
 import base64
 
@@ -9,7 +9,7 @@ from facts import answer
 from pillars import SITE, with_
 
 from _cmha.checks import preflight, takeover
-from _cmha.corosync import nodelist
+from _cmha.corosync import nodelist, render
 from _cmha.util.mappings import overlaid
 
 SERVER = "cloudera-scm-server"
@@ -56,7 +56,7 @@ def changes(on_cms1):
         totem("interface {\nringnumber: 0\nbindnetaddr: 192.0.2.0\nmcastport: 5405\nttl: 1\n}"),
         quorum("two_node: 1\nexpected_votes: 2"),
         GUIDE + "logging {\nto_stderr: yes\n}\n",
-        "# Written by Salt (cmha) on cms1\n" + KNET,  # there pillar decides, as it always has
+        "# Written by Salt (cmha) on cms1\n" + totem("token: 9000"),  # there pillar decides
     ],
 )
 def test_what_changes_nothing_that_counts(changes, conf):
@@ -205,7 +205,7 @@ def test_a_highstate_writes_neither_corosync_conf_nor_the_cib(host, there):
     there.says["crm.query"] = cib()
     course = highstate.course(there.mapping())
     assert course["corosync"] == "cmha.waiting"
-    assert course["waits"].startswith("somebody else has set it up")
+    assert course["waits"].startswith("pillar first has to describe the pair")
 
 
 @pytest.fixture
@@ -282,3 +282,87 @@ def test_the_peer_tells_a_rejoin(host, there):
     ]
     there.pillar["preflight"] = {"ignore": ["takeover"]}
     assert host.pending(planned=True)["takeover"] == {}
+
+
+# --- after the takeover ---
+
+KEYED = {"corosync": {"authkey": KEY}}
+DEVICE = {"corosync": {"quorum": {"device": {"model": "net", "net": {"host": "192.0.2.9"}}}}}
+TIE_BREAKER = {"corosync": {"quorum": {"auto_tie_breaker": 1}}}
+
+
+def section(name, **settings):
+    return {"corosync": {name: settings}}
+
+
+def nodes(**values):
+    return {
+        "nodes": {f"cms{n + 1}": {key: each[n] for key, each in values.items()} for n in (0, 1)}
+    }
+
+
+@pytest.fixture
+def refusal(on_cms1):
+    """Of a pair whose corosync.conf cmha has written from one pillar, and that gets another."""
+
+    def found(before, after, xml=None, version="3.1.7"):
+        written = render.text(on_cms1("", None, version, **before)[1])
+        module, cmha, _ = on_cms1(
+            written, xml, version, preflight={"ignore": ["takeover"]}, **after
+        )
+        return module.refusal(cmha)
+
+    return found
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "words"),
+    [
+        (KEYED, {}, "secauth: 'off'"),
+        (KEYED, section("totem", transport="knet"), "crypto_hash sha256 -> none"),
+        (KEYED, section("totem", crypto_hash="sha256"), "crypto_cipher aes256 -> none;"),
+        (section("totem", secauth="on"), {}, "turn encryption off"),
+        (DEVICE, {}, "two_node: 1"),
+        (DEVICE, section("quorum", two_node=0), "host 192.0.2.9 -> none"),
+        (TIE_BREAKER, {}, "auto_tie_breaker 1 -> none"),
+        ({}, nodes(nodeid=(2, 1)), "nodes:cms1:nodeid 1 -> 2, nodes:cms2:nodeid 2 -> 1"),
+        ({}, nodes(nodeid=(1, 7)), "nodes:cms2:nodeid 2 -> 7"),
+        ({}, nodes(nodeid=(2, 1), name=("cms2", "cms1")), "nodes:cms1:name cms1 -> cms2"),
+    ],
+)
+def test_a_managed_pair_loses_nothing_by_accident(refusal, before, after, words):
+    assert words in refusal(before, after)
+    never_ran = cib().replace('uname="cms', 'uname="node')
+    assert refusal(before, after, never_ran) is None
+
+
+@pytest.mark.parametrize("version", ["1.4.7", "2.4.5"])
+def test_nor_does_one_with_an_older_corosync(refusal, version):
+    assert "turn encryption off" in refusal(section("totem", secauth="on"), {}, None, version)
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ({}, overlaid(KEYED, DEVICE)),
+        (KEYED, section("totem", secauth="off")),
+        (KEYED, section("totem", secauth="on")),
+        (KEYED, overlaid(KEYED, section("totem", transport="udpu"))),
+        (DEVICE, section("quorum", two_node=1)),
+        (DEVICE, TIE_BREAKER),
+        (TIE_BREAKER, section("quorum", auto_tie_breaker=0)),
+        (section("totem", token=9000, transport="knet"), {}),
+        ({}, {"cluster_name": "other"}),
+        ({}, nodes(address=("192.0.2.12", "192.0.2.13"))),
+        (nodes(nodeid=(2, 1)), {}),
+    ],
+)
+def test_a_managed_pair_gets_what_pillar_means(refusal, before, after):
+    assert refusal(before, after) is None
+
+
+def test_neither_preflight_nor_rejoin_ignores_a_loss(errors, host, there):
+    there.conf, there.says["crm.query"] = f"{nodelist.CMHAS_HEAD}\n{KNET}", cib()
+    there.pillar["preflight"] = {"ignore": ["takeover"]}
+    lost = host.pending(planned=True)["takeover"]
+    assert "encryption-not-in-pillar" in errors(there.pillar, takeover=lost)
