@@ -315,8 +315,8 @@ def booted_pair(name, **environment):
 
 
 def own_name(name):
-    """The name of a lab that no other process of this run has."""
-    return "-".join([name, *os.environ.get("PYTEST_XDIST_WORKER", "").split()])
+    """The name of a lab that no other process has, of this run or of one beside it."""
+    return f"{name}-{os.getpid()}"
 
 
 @pytest.fixture(scope="module")
