@@ -52,7 +52,7 @@ GROUPS = {
     "history": _lab("6_history"),
     "monitoring": _lab("6_monitoring"),
     "campaign": _lab("7_campaign"),
-    "fencing": _lab("7_fencing"),
+    "fencing": _lab("7_fencing", "7_fencing_faults", "7_fencing_limits"),
     "fencing-levels": _lab("7_fencing_levels"),
     "sbd": _lab("7_sbd"),
     "watchdogs": _lab("7_watchdog"),
