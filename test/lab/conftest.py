@@ -316,7 +316,7 @@ def booted_pair(name, **environment):
 
 def own_name(name):
     """The name of a lab that no other process has, of this run or of one beside it."""
-    return f"{name}-{os.getpid()}"
+    return f"{name[:8]}-{os.getpid():x}"  # at most 15 characters
 
 
 @pytest.fixture(scope="module")
