@@ -13,8 +13,13 @@ EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
 
 
 def health(opts: dict[str, Any], only: list[str] | None, pair: str | None = None) -> Any:
-    """What is known of the sites, and the report on each pair: see ``lookup.with_reports``."""
-    return lookup.with_reports(opts, only, pair, clients.seen)
+    """What is known of the sites, and the report on each pair: see ``PairSearch.end``."""
+    search = lookup.PairSearch(opts, only, pair)
+    # once; and again for a site whose hosts see a newer pillar than the master had kept
+    while pairs := search.due_pairs():
+        verdicts, digests = clients.seen(opts, pairs)
+        search.note(pairs, verdicts, digests)
+    return search.end()
 
 
 def report(

@@ -169,14 +169,17 @@ def _of_other_sites(found):
 
 class Search:
     """
-    A search in kept pillars.
+    A search in kept pillars. Until it ``is_settled``, the hosts of the ``due`` sites are to be asked which
+    pillar they see; ``found`` is what there is so far.
 
     find
         What is called with ids of minions whose kept pillar isn't to be believed, and gives a ``Found``.
     """
 
     def __init__(self, find):
-        self._find = find
+        self._find, self._doubted, self._seen = find, set(), {}
+        self.found = find(())
+        self.due, self.is_settled = list(self.found.pillars), False
 
     def settle(self, look):
         """
@@ -184,43 +187,49 @@ class Search:
 
         look
             What is called with a ``Found`` and the names of those of its sites that are to be looked at, for
-            the first time or again. Returns by site a set: the digests of the pillar that its hosts see, of
-            those that say it.
+            the first time or again. Returns what ``compare`` takes.
 
         Returns the ``Found`` at the end.
         """
-        doubted, seen, looked, found = set(), {}, False, self._find(())
-        while True:
-            digests = _digests(found)
-            due = [site for site, digest in digests.items() if seen.get(site) != digest]
-            if looked and not due:  # what was compiled is what it was taken for
-                return found
-            reported, looked = look(found, due), True
-            # one that is no site as far as this master knew may be one when pillars have been compiled
-            models = {model["site"] for model in found.models}
-            seen.update({site: digests[site] for site in due if site in models})
-            stale = {
-                minion
-                for site in due
-                if reported.get(site) != {digests[site]}
-                for minion in found.guessed.get(site, ())
-            }
-            if not stale:
-                stale = _of_other_sites(found) - doubted if found.errors else set()
-                if not stale:
-                    return found
-                doubted |= stale
-                found = self._find(doubted)
-                continue
-            # whoever was asked has had its pillar compiled, and this master has kept that
-            found = self._find(doubted)
-            kept = _digests(found)
-            left = {
-                minion
-                for site, minions in found.guessed.items()
-                if reported.get(site) != {kept.get(site)}
-                for minion in minions & stale
-            }
-            if left or kept == digests:
-                doubted |= left or stale
-                found = self._find(doubted)
+        while not self.is_settled:
+            self.compare(look(self.found, self.due))
+        return self.found
+
+    def compare(self, reported: dict[str, set[str]]) -> None:
+        """``reported``: by site, the digests of the pillar that its hosts see, of those that say it."""
+        found, digests = self.found, _digests(self.found)
+        # one that is no site as far as this master knew may be one when pillars have been compiled
+        models = {model["site"] for model in found.models}
+        self._seen.update({site: digests[site] for site in self.due if site in models})
+        stale = {
+            minion
+            for site in self.due
+            if reported.get(site) != {digests[site]}
+            for minion in found.guessed.get(site, ())
+        }
+        strangers = _of_other_sites(found) - self._doubted if found.errors else set()
+        if stale:
+            self._renew(stale, reported)
+        elif strangers:
+            self._doubt(strangers)
+        now = _digests(self.found) if stale or strangers else {}
+        self.due = [site for site, digest in now.items() if self._seen.get(site) != digest]
+        self.is_settled = not self.due
+
+    def _renew(self, stale: set[str], reported: dict[str, set[str]]) -> None:
+        before = _digests(self.found)
+        # whoever was asked has had its pillar compiled, and this master has kept that
+        self.found = self._find(self._doubted)
+        kept = _digests(self.found)
+        left = {
+            minion
+            for site, minions in self.found.guessed.items()
+            if reported.get(site) != {kept.get(site)}
+            for minion in minions & stale
+        }
+        if left or kept == before:
+            self._doubt(left or stale)
+
+    def _doubt(self, minions: set[str]) -> None:
+        self._doubted |= minions
+        self.found = self._find(self._doubted)

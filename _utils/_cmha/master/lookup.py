@@ -325,49 +325,59 @@ def names(known, kind):
     return [node["id"] for pair in pairs for node in pair["nodes"]]
 
 
-def with_reports(opts, only, pair, ask_pairs):
+class PairSearch:
     """
-    How sites are, also those whose pillar is wrong now: as they were known the last time.
+    The pairs that status shows, also those of a site whose pillar is wrong now: as they were known last.
 
     opts, only
         See ``found``.
     pair
         Name of a pair, or ``None`` for all.
-    ask_pairs
-        Asks hosts how their pairs are: ``actions.pair.seen``.
-
-    Returns what is known, see ``cmha_sites.known``; and by site, in it by pair, what ``cmha_status.judge``
-    says.
     """
-    recalled, reports = _recalled(opts, only), {}
 
-    def look(of_search, due):
-        outlines = _known_of(of_search, recalled)["sites"]
-        asked = [
-            (name, site_server.with_servers(each, outlines[name]))
-            for name in outlines
-            if name in due or name not in reports
-            for each in outlines[name]["pairs"]
-            if not pair or each["pair"] == pair
-        ]
-        reports.update({name: {} for name, _ in asked})
-        healths, digests = ask_pairs(opts, asked)
-        for (name, each), report in zip(asked, healths):
-            reports[name][each["pair"]] = report
-        return {
-            name: {
-                digests[node["id"]] for node in cmha_sites.nodes(outline) if node["id"] in digests
-            }
-            for name, outline in outlines.items()
-        }
+    def __init__(self, opts, only, pair):
+        self._opts, self._only, self._pair = opts, only, pair
+        self._recalled, self._reports = _recalled(opts, only), {}
+        self._search = cmha_found.begin(opts, *_defaults(opts), only, _hosts_of(self._recalled))
 
-    of_search = settled(opts, only, _hosts_of(recalled), look)
-    look(
-        of_search, ()
-    )  # one that is shown as it was known has had no look, where its pillar broke just now
-    known = _known_of(of_search, recalled)
-    _remember(opts, known)
-    return known, {name: reports.get(name, {}) for name in known["sites"]}
+    def due_pairs(self) -> list[tuple[str, dict]]:
+        """Each with its site's name: those without a report, or with one by an outdated pillar."""
+        while True:
+            due = [
+                (name, site_server.with_servers(each, outline))
+                for name, outline in self._known()["sites"].items()
+                if name in self._search.due or name not in self._reports
+                for each in outline["pairs"]
+                if not self._pair or each["pair"] == self._pair
+            ]
+            if due or self._search.is_settled:
+                return due
+            self._search.compare({})
+
+    def note(self, pairs: list[tuple[str, dict]], reports: list, digests: dict[str, str]) -> None:
+        """``digests``: by host, that of the pillar which it sees."""
+        self._reports.update({name: {} for name, _ in pairs})
+        for (name, each), report in zip(pairs, reports):
+            self._reports[name][each["pair"]] = report
+        if not self._search.is_settled:
+            self._search.compare(
+                {
+                    name: {digests.get(node["id"]) for node in cmha_sites.nodes(outline)} - {None}
+                    for name, outline in self._known()["sites"].items()
+                }
+            )
+
+    def end(self) -> tuple[dict, dict]:
+        """Remembers and returns what is known, see ``cmha_sites.known``; and the reports by site and pair."""
+        known = self._known()
+        _remember(self._opts, known)
+        return known, {name: self._reports.get(name, {}) for name in known["sites"]}
+
+    def _known(self) -> dict:
+        of_search = self._search.found
+        if self._search.is_settled:
+            of_search = _of_those(self._opts, self._only, of_search)
+        return _known_of(of_search, self._recalled)
 
 
 def _known(opts, only):
