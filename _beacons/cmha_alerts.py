@@ -149,7 +149,7 @@ def _send_journal(settings, opts):
 def _can_go(path):
     """On a file system that lets nobody take the alert away, it would be sent for ever."""
     try:
-        os.utime(path)
+        os.utime(path, follow_symlinks=False)
     except OSError as error:
         log.error("the alert %s isn't sent, for it couldn't be removed: %s", path, error)
         return False

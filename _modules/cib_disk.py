@@ -18,6 +18,7 @@ _cmha.refresh()
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import first_start
+from _cmha.util import limits, private_file, regular_file
 
 _WRITTEN = 3  # seconds within which a change is on the disk
 # The CIB manager, by its name before Pacemaker 2 or since, writes again when it gets this signal
@@ -111,8 +112,9 @@ def begin() -> bool:
             file.write(run(["cibadmin", "--empty"])["stdout"])
         if run(["crm_attribute", *setting], env={"CIB_file": draft})["retcode"] != 0:
             return False
-        owner = os.stat(os.path.dirname(path))
-        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        with private_file.open_directory(os.path.dirname(path)) as place:
+            owner, only_new = os.fstat(place), os.O_WRONLY | os.O_CREAT | os.O_EXCL
+            descriptor = os.open(os.path.basename(path), only_new, 0o600, dir_fd=place)
         with os.fdopen(descriptor, "wb") as file, salt.utils.files.fopen(draft, "rb") as text:
             os.fchown(descriptor, owner.st_uid, owner.st_gid)
             shutil.copyfileobj(text, file)
@@ -143,7 +145,7 @@ def _configuration(cib):
 
 def _on_disk():
     try:
-        with salt.utils.files.fopen(cib_configuration.file()) as cib:
-            return cib_configuration.masked_xml(cib.read())
+        cib = regular_file.read(cib_configuration.file(), limits.CIB.length)
+        return cib_configuration.masked_xml(cib.decode())
     except (OSError, ValueError):  # not there, or no CIB
         return cib_configuration.empty()

@@ -29,6 +29,7 @@ from _cmha.corosync import meaning, nodelist
 from _cmha.corosync import totem as corosync_totem
 from _cmha.pillar import platform as cmha_platform
 from _cmha.released import doors
+from _cmha.util import private_file
 
 # corosync-cmapctl(8) since 2.0; corosync-objctl(8) in 1.x.
 _MAP_READERS = ("corosync-cmapctl", "corosync-objctl")
@@ -561,8 +562,10 @@ def _set_cib_aside(prefix):
     aside = tempfile.mkdtemp(prefix=prefix, dir=os.path.dirname(cib))
     os.rename(cib, aside)
     os.mkdir(cib)
-    os.chown(cib, owner.st_uid, owner.st_gid)
-    os.chmod(cib, stat.S_IMODE(owner.st_mode))
+    # the directory above is hacluster's, who could put a link in its place
+    with private_file.open_directory(cib) as new:
+        os.chown(".", owner.st_uid, owner.st_gid, dir_fd=new)
+        os.chmod(".", stat.S_IMODE(owner.st_mode), dir_fd=new)
     return aside
 
 

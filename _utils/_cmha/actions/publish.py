@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import time
 from typing import Any
@@ -10,7 +11,7 @@ from _cmha.actions import reports, status
 from _cmha.reports import history
 from _cmha.reports import metrics as prometheus
 from _cmha.reports import page as html_page
-from _cmha.util import replaced_file
+from _cmha.util import private_file
 from _cmha.util.findings import ERROR, Finding, lines
 
 # In the master's cache directory, where no path is given
@@ -53,6 +54,8 @@ def _check_path(path: object) -> Finding | None:
     # a device, such as /dev/null, would be replaced by a file
     if path.endswith(os.sep) or (os.path.exists(path) and not os.path.isfile(path)):
         return _not_written(path, "it is no regular file", "name a file")
+    if os.path.islink(path):
+        return _not_written(path, "it is a symlink", "name the file itself, or remove the link")
     directory = os.path.dirname(os.path.realpath(path))
     if not os.path.isdir(directory):
         return _not_written(path, f"there is no directory {directory}", "create it")
@@ -61,11 +64,12 @@ def _check_path(path: object) -> Finding | None:
 
 def _write(kind: str, path: str, text: str, warnings: list[str]) -> reports.Report:
     try:
-        with replaced_file.replaced(path) as new, open(new, "w", encoding="utf-8") as file:
-            file.write(text)
-            os.chmod(new, _MODE)
+        with private_file.writing(path, _MODE) as file:
+            file.write(text.encode())
     except OSError as error:
         advice = "check the directory's free space, and that salt-master's user may write there"
+        if error.errno == errno.ELOOP:
+            advice = "check that link, and name the directory itself"
         return _failure(kind, _not_written(path, error.strerror or str(error), advice))
     return reports.make(kind, 0, errors=[], path=os.path.abspath(path), warnings=warnings)
 

@@ -1,4 +1,4 @@
-"""A path resolved name by name, by descriptor: each link's owner is known, and no name can be swapped later."""
+"""A path resolved name by name, by descriptor: each link's owner is known, and no name can be swapped."""
 
 from __future__ import annotations
 

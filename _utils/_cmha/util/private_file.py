@@ -1,11 +1,16 @@
 """
-Files that hold a secret: nobody else may read them from their first moment on, and they are there whole, or
-not at all.
+The one writer. A file has its mode from its first moment on, and is there whole, or not at all.
+
+Another user may own the directory, so all is done by descriptor. A link at the path is replaced.
 """
 
+import contextlib
+import errno
 import hashlib
 import os
-import tempfile
+import stat
+
+from _cmha.util import path_walk
 
 
 def __virtual__():
@@ -19,12 +24,42 @@ def put(path, content, mode, directory=0o755):
     path, content, mode, directory
         See ``beside``.
     """
-    new = beside(path, content, mode, directory)
-    try:
-        os.replace(new, path)
-    except OSError:
-        os.unlink(new)
-        raise
+    with writing(path, mode, directory) as file:
+        file.write(content)
+
+
+@contextlib.contextmanager
+def writing(path, mode, directory=None):
+    """As ``put``, but gives the open file."""
+    where, name = os.path.split(path)
+    with open_directory(where, directory) as place, _draft(place, name, mode) as file:
+        yield file
+        _finish(file)
+        os.replace(file.name, name, src_dir_fd=place, dst_dir_fd=place)
+
+
+@contextlib.contextmanager
+def open_directory(path, mode=None):
+    """
+    Gives a descriptor for ``dir_fd``. Another user's link may lead only to a directory of that user's.
+    With a ``mode``, a missing directory is made.
+    """
+    if mode is not None and path and not os.path.lexists(path):
+        above, name = os.path.split(path.rstrip("/"))
+        with open_directory(above, 0o755) as parent, contextlib.suppress(FileExistsError):
+            os.mkdir(name, mode, dir_fd=parent)
+    with path_walk.walk(path) as place:
+        if place.name != ".":
+            raise OSError(errno.ENOTDIR, os.strerror(errno.ENOTDIR), path)
+        if others := place.strangers - {os.fstat(place.directory).st_uid}:
+            why = f"a symlink of uid {min(others)} leads to a directory that isn't that user's"
+            raise OSError(errno.ELOOP, why, path)
+        try:
+            yield place.directory
+        except OSError as error:
+            if isinstance(error.filename, str):  # a bare name wouldn't say where
+                error.filename = os.path.join(path, error.filename)
+            raise
 
 
 def digest(path):
@@ -59,16 +94,28 @@ def beside(path, content, mode, directory=0o755):
     its own group to its files.
     """
     where, name = os.path.split(path)
-    os.makedirs(where, mode=directory, exist_ok=True)
-    handle, new = tempfile.mkstemp(dir=where, prefix=f".{name}-")
-    try:
-        with os.fdopen(handle, "wb") as file:
-            os.fchmod(handle, mode)
-            os.fchown(handle, os.geteuid(), os.getegid())
-            file.write(content)
-            file.flush()
-            os.fsync(handle)
-    except BaseException:
-        os.unlink(new)
-        raise
-    return new
+    with open_directory(where, directory) as place, _draft(place, name, mode) as file:
+        file.write(content)
+        _finish(file)
+    return os.path.join(where, file.name)
+
+
+@contextlib.contextmanager
+def _draft(place, name, mode):
+    def create(new, flags):
+        return os.open(new, flags, 0o600, dir_fd=place)
+
+    with open(f".{name}-{os.urandom(4).hex()}", "xb", opener=create) as file:
+        try:
+            if not mode & stat.S_IROTH:  # else the group doesn't matter, and NFS may refuse
+                os.fchown(file.fileno(), os.geteuid(), os.getegid())
+            os.fchmod(file.fileno(), mode)
+            yield file
+        except BaseException:
+            os.unlink(file.name, dir_fd=place)
+            raise
+
+
+def _finish(file):
+    file.flush()
+    os.fsync(file.fileno())

@@ -173,7 +173,7 @@ def test_what_an_operation_becomes(run, spool, master):
 def test_what_can_not_be_removed_is_not_sent_for_ever(run, spool, master, module, monkeypatch):
     """As on a file system that an error has made read-only. What lies behind it is sent."""
 
-    def refuses(path, *_):
+    def refuses(path, *_, **__):
         if path.endswith("1"):
             raise OSError(30, "Read-only file system")
 
@@ -496,3 +496,12 @@ def test_the_master_can_ask_for_alerts_that_still_wait(load_file, spool, default
     (line,) = journal.read()
     assert json.loads(line)["time"] == 1795521263.000089
     assert spool.names() == ["1"]
+
+
+def test_a_link_in_an_alerts_place_touches_no_other_file(load_file, tmp_path):
+    other = tmp_path / "other"
+    other.touch()
+    os.utime(other, (0, 0))
+    (tmp_path / "alert").symlink_to(other)
+    load_file("_beacons/cmha_alerts.py")._can_go(str(tmp_path / "alert"))
+    assert other.stat().st_mtime == 0

@@ -344,7 +344,8 @@ def test_no_one_else_can_read_a_key_at_any_time(keyed, tmp_path, monkeypatch):
     (tmp_path / "key").chmod(0o644)
     seen = []
 
-    def replace(new, path):
+    def replace(*names, src_dir_fd, dst_dir_fd):
+        new, path = (os.path.realpath(f"/proc/self/fd/{dst_dir_fd}/{each}") for each in names)
         if path == keyed.key_file:
             seen.append(
                 (oct(os.stat(new).st_mode), *(Path(each).read_bytes() for each in (new, path)))
@@ -603,7 +604,11 @@ def test_remains_are_set_aside_and_nothing_is_lost(on_disk):
 def test_pacemaker_still_owns_its_directory(on_disk, monkeypatch):
     module, _, key, cib = on_disk
     owner, owned = cib.stat(), []
-    monkeypatch.setattr(module.os, "chown", lambda *arguments: owned.append(arguments))
+
+    def chown(name, *ids, dir_fd):
+        owned.append((os.path.realpath(f"/proc/self/fd/{dir_fd}/{name}"), *ids))
+
+    monkeypatch.setattr(module.os, "chown", chown)
     module.set_aside(str(key))
     assert owned == [(str(cib), owner.st_uid, owner.st_gid)]
 

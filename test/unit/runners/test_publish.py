@@ -93,7 +93,7 @@ def test_a_path_that_is_no_file_is_refused_before_anybody_is_asked(master_of, pa
 
 
 def test_a_full_disk_leaves_the_old_file(runner, path, monkeypatch):
-    def full(*_):
+    def full(*_, **__):
         raise OSError(errno.ENOSPC, "No space left on device")
 
     path.write_text("old")
@@ -102,3 +102,24 @@ def test_a_full_disk_leaves_the_old_file(runner, path, monkeypatch):
     assert (done["retcode"], done["findings"][0]["code"]) == (1, "file-not-written")
     assert done["errors"][0].startswith(f"{path} wasn't written: No space left on device; ")
     assert (path.read_text(), list(path.parent.iterdir())) == ("old", [path])
+
+
+@pytest.mark.parametrize("command", ["metrics", "report"])
+def test_a_link_at_the_path_is_refused(runner, path, tmp_path, command):
+    (tmp_path / "other").write_text("old")
+    path.symlink_to(tmp_path / "other")
+    assert "it is a symlink" in getattr(runner, command)(path=str(path))["errors"][0]
+    assert path.read_text() == "old"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="gives files to another user")
+@pytest.mark.parametrize(("of_link", "of_directory", "retcode"), [(0, 7, 0), (7, 7, 0), (7, 0, 1)])
+def test_a_users_link_leads_only_to_that_users_directory(
+    runner, path, tmp_path, *, of_link, of_directory, retcode
+):
+    path.write_text("old")
+    (tmp_path / "link").symlink_to(path.parent)
+    for each, uid in {tmp_path / "link": of_link, path.parent: of_directory, path: 7}.items():
+        os.lchown(each, uid, -1)
+    assert runner.metrics(path=str(tmp_path / "link" / path.name))["retcode"] == retcode
+    assert (path.read_text() == "old", path.stat().st_uid) == ((True, 7) if retcode else (False, 0))

@@ -44,3 +44,17 @@ def test_what_cannot_be_replaced_leaves_no_secret_beside_it(private_file, tmp_pa
     with pytest.raises(IsADirectoryError):
         private_file.put(str(tmp_path / "key"), b"new", 0o400)
     assert os.listdir(tmp_path) == ["key"]
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="gives files to another user")
+def test_a_tool_changes_a_file_through_no_link_but_an_administrators(pure, tmp_path):
+    file, link, replaced = tmp_path / "file", tmp_path / "link", pure("util.replaced_file").replaced
+    file.write_text("old")
+    file.chmod(0o640)
+    link.symlink_to(file)
+    with replaced(str(link)) as draft, open(draft, "a") as copy:
+        copy.write(", new")
+    assert (file.read_text(), file.stat().st_mode & 0o777) == ("old, new", 0o640)
+    os.lchown(link, 7, -1)
+    with pytest.raises(OSError, match="another user's symlink"), replaced(str(link)):
+        pass
