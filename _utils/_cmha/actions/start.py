@@ -124,7 +124,7 @@ def _take_out(master: Master, pair: Mapping[str, Any], host: str) -> str:
             ]
     except HostError as error:
         return f"Corosync may still run on {host}, and block Pacemaker on {peer}: {error}"
-    return _OUTCOMES[answer["outcome"]].format(host=host, peer=peer, **answer)
+    return _OUTCOMES[answer["outcome"]].format_map({**answer, "host": host, "peer": peer})
 
 
 def _objections(master: Master, host: str, peer: str) -> dict[str, str]:

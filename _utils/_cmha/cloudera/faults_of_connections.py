@@ -14,9 +14,10 @@ _ADMISSION = "admission"
 
 def database_refuses(host: Host) -> Iterator[Fault]:
     if host.admission and host.admission["refusal"]:
-        text = "the database at {to} refuses {host}: {refusal}"
+        to, refusal = host.admission["to"], host.admission["refusal"]
+        text = f"the database at {to} refuses {host.name}: {refusal}"
         advice = f"check {PROPERTIES}, pg_hba.conf and the user's rights"
-        yield Fault(_ADMISSION, text.format(host=host.name, **host.admission), advice)
+        yield Fault(_ADMISSION, text, advice)
 
 
 def other_instance(host: Host, peer: Host) -> Iterator[Fault]:
@@ -53,6 +54,7 @@ def _has_known_cause(host: Host, peer: Host) -> bool:
 
 def _failed_handshake(host: Host) -> Iterator[Fault]:
     if host.admission and host.admission["refusal"]:
-        text = "TLS from {host} to Cloudera Manager Server at {to} fails ({refusal})"
+        to, refusal = host.admission["to"], host.admission["refusal"]
+        text = f"TLS from {host.name} to Cloudera Manager Server at {to} fails ({refusal})"
         advice = f"check the key and the certificates that {CONFIG} names"
-        yield Fault(_ADMISSION, text.format(host=host.name, **host.admission), advice)
+        yield Fault(_ADMISSION, text, advice)
