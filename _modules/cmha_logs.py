@@ -18,7 +18,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.corosync import conf as corosync_conf
-from _cmha.util import daemon_logs
+from _cmha.util import daemon_logs, regular_file
 
 if TYPE_CHECKING:
     __salt__: dict[str, Any]
@@ -149,9 +149,7 @@ def _corosync_logfile() -> list[str]:
 
 
 def _lines_after(path: str, inode: int | None, size: int) -> list[str]:
-    if not os.path.isfile(path):
-        return []
-    with contextlib.suppress(OSError), open(path, "rb") as file:
+    with contextlib.suppress(OSError), regular_file.open_binary(path) as file:
         status = os.fstat(file.fileno())
         is_rotated = status.st_ino != inode or status.st_size < size
         file.seek(0 if is_rotated else size)

@@ -11,7 +11,6 @@ import fcntl
 import os
 import re
 
-import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
 import _cmha
@@ -19,7 +18,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.released import doors
-from _cmha.util import certificates, x509
+from _cmha.util import certificates, regular_file, x509
 
 _DIRECTORY = "/etc/corosync/qnetd/nssdb"
 _NAME = re.compile(r"[A-Za-z0-9._-]+")
@@ -93,7 +92,7 @@ def _alone():
     if not os.path.isdir(_DIRECTORY):  # the tool says what is wrong
         yield
         return
-    directory = os.open(_DIRECTORY, os.O_RDONLY)
+    directory = os.open(_DIRECTORY, os.O_RDONLY | os.O_DIRECTORY)
     try:
         fcntl.flock(directory, fcntl.LOCK_EX)
         yield
@@ -103,8 +102,7 @@ def _alone():
 
 def _read(path):
     try:
-        with salt.utils.files.fopen(path, "rb") as file:
-            return file.read()
+        return regular_file.read(path)
     except OSError as error:
         raise CommandExecutionError(
             f"{__grains__['id']}: no authority of corosync-qnetd here ({path}: {error.strerror}); run "

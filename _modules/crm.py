@@ -14,7 +14,6 @@ import functools
 import os
 import re
 
-import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
@@ -32,6 +31,7 @@ from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
 from _cmha.released import doors
+from _cmha.util import limits, regular_file
 
 # CRM_EX_USAGE, of sysexits.h
 _USAGE = 64
@@ -558,8 +558,13 @@ def _on_disk():
     path = cib_configuration.file()
     if not os.path.exists(path):
         return None
-    with salt.utils.files.fopen(path, errors="replace") as file:
-        text = _within_limits(file.read())
+    try:
+        # with room for characters of several bytes
+        content = regular_file.read(path, 2 * limits.CIB.length)
+    except regular_file.RefusedError as error:
+        line = f"{__grains__['id']}: {path} {error.strerror}; move it away"
+        raise CommandExecutionError(line) from None
+    text = _within_limits(content.decode(errors="replace"))
     try:
         cib_document.nodes(text)
     except ValueError:

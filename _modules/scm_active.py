@@ -3,11 +3,14 @@ What Cloudera Manager Server's log says of its claim on the database. Since 5.7 
 one's fresh claim ends itself, after its init script has said that all is well.
 """
 
-import os
 import re
 import time
 
-import salt.utils.files
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.util import regular_file
 
 _LOG = "/var/log/{0}/{0}.log"
 _END = 65536  # bytes of the log's end that are read
@@ -42,12 +45,10 @@ def owner(service):
         salt cms2 scm_active.owner cloudera-scm-server
     """
     try:
-        with salt.utils.files.fopen(_LOG.format(service), "rb") as log:
-            log.seek(0, os.SEEK_END)
-            log.seek(max(log.tell() - _END, 0))
-            said = list(_OWNED.finditer(log.read().decode(errors="replace")))
+        end = regular_file.read_end(_LOG.format(service), _END)
     except OSError:
         return None
+    said = list(_OWNED.finditer(end.decode(errors="replace")))
     if not said:
         return None
     try:

@@ -2,10 +2,6 @@
 What the settings of Cloudera Manager Server on this host say that matters to a pair.
 """
 
-import contextlib
-
-import salt.utils.files
-
 import _cmha
 
 _cmha.refresh()
@@ -13,6 +9,8 @@ _cmha.refresh()
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import java_options
 from _cmha.cloudera import protection as scm_protection
+from _cmha.cloudera.host_files import HostFiles
+from _cmha.util import java_properties
 from _cmha.util.deadline import call_within
 
 _DIRECTORIES = ("/etc/default", "/etc/sysconfig")
@@ -38,7 +36,10 @@ def own_failover(service):
 
         salt cms1 scm_settings.own_failover cloudera-scm-server
     """
-    found = (java_options.system_properties(_text(f"{each}/{service}")) for each in _DIRECTORIES)
+    found = (
+        java_options.system_properties(HostFiles().settings(f"{each}/{service}"))
+        for each in _DIRECTORIES
+    )
     return any(java_options.is_true(each.get(_OWN_FAILOVER, "")) for each in found)
 
 
@@ -59,7 +60,9 @@ def protection(service):
         salt cms1 scm_settings.protection cloudera-scm-server
     """
     paths = (f"{each}/{service}" for each in _DIRECTORIES)
-    disabling = (path for path in paths if scm_protection.is_disabled_by(_text(path)))
+    disabling = (
+        path for path in paths if scm_protection.is_disabled_by(HostFiles().settings(path))
+    )
     return {
         "loopback": call_within(_LOOKUP_SECONDS, scm_protection.own_loopback_address, None),
         "disabled_in": next(disabling, None),
@@ -76,10 +79,4 @@ def database():
 
         salt cms1 scm_settings.database
     """
-    return scm_database.named(_text(_DATABASE))
-
-
-def _text(path):
-    with contextlib.suppress(OSError), salt.utils.files.fopen(path, "rb") as file:
-        return file.read().decode(errors="replace")
-    return ""
+    return scm_database.named(HostFiles().settings(_DATABASE, java_properties.ENCODING))

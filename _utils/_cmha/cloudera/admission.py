@@ -6,15 +6,16 @@ Each function returns ``None`` where it can't tell.
 
 from __future__ import annotations
 
+import contextlib
 import re
 import socket
 import ssl
 from typing import Any
 from urllib.parse import parse_qsl
 
-from _cmha.cloudera import database, java_options, needs_agent, needs_server
+from _cmha.cloudera import java_options, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import postgresql, tcp
+from _cmha.util import postgresql, regular_file, tcp
 
 # The driver's options that have no part in a login. With any other that cmha doesn't follow, it doesn't try.
 _HARMLESS = re.compile(
@@ -35,7 +36,7 @@ _QUERY = (
 
 def try_login(host: HostFiles, seconds: float) -> dict[str, Any] | None:
     """PostgreSQL only: MySQL blocks a host, and Oracle a user, after some logins that fail."""
-    named = database.named(host.text(needs_server.PROPERTIES))
+    named = needs_server.read_database(host)
     properties = needs_server.read_properties(host)
     user, password = needs_server.find_login(properties)
     if not named or named.get("type") != "postgresql" or not user:
@@ -50,7 +51,7 @@ def try_login(host: HostFiles, seconds: float) -> dict[str, Any] | None:
 
 def _driver_options(host: HostFiles, properties: dict[str, str]) -> list[tuple[str, str]]:
     """Wherever the site may have given them to the driver, in db.properties or as options of Java."""
-    of_java = java_options.system_properties(host.text(needs_server.DEFAULTS))
+    of_java = java_options.system_properties(host.settings(needs_server.DEFAULTS))
     ours = {
         name.removeprefix("com.cloudera.cmf."): value
         for name, value in of_java.items()
@@ -109,7 +110,8 @@ def try_handshake(host: HostFiles, seconds: float) -> dict[str, Any] | None:
         return None
     name, port = needs_agent.find_server(general)
     try:
-        context = _agents_context(host)
+        with contextlib.ExitStack() as files:
+            context = _agents_context(host, files)
     except (OSError, ValueError) as error:
         return _outcome(name, port, f"its key and certificates don't load: {_reason(error)}")
     try:
@@ -125,7 +127,11 @@ def try_handshake(host: HostFiles, seconds: float) -> dict[str, Any] | None:
         return _outcome(name, port, _reason(error))
 
 
-def _agents_context(host: HostFiles) -> ssl.SSLContext:
+def _agents_context(host: HostFiles, files: contextlib.ExitStack) -> ssl.SSLContext:
+    def checked(path: str) -> str:
+        """OpenSSL takes only paths, and would wait at a FIFO."""
+        return f"/proc/self/fd/{files.enter_context(regular_file.open_binary(path)).fileno()}"
+
     security = needs_agent.read_section(host, "Security") or {}
     authorities, directory, certificate, key = (
         host.root + security[name] if security.get(name) else None
@@ -135,12 +141,12 @@ def _agents_context(host: HostFiles) -> ssl.SSLContext:
     # with 1.3 the handshake ends before the server has judged the client's certificate
     context.maximum_version = ssl.TLSVersion.TLSv1_2
     if authorities or directory:
-        context.load_verify_locations(authorities, directory)
+        context.load_verify_locations(authorities and checked(authorities), directory)
     else:
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     if certificate:
-        password = host.text(security.get("client_keypw_file", "")).strip()
-        context.load_cert_chain(certificate, key, password)
+        password = host.settings(security.get("client_keypw_file", "")).strip()
+        context.load_cert_chain(checked(certificate), key and checked(key), password)
     return context
 
 

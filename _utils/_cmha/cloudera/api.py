@@ -19,6 +19,7 @@ import urllib.parse
 from dataclasses import dataclass, field
 from typing import Any
 
+from _cmha.util import regular_file
 from _cmha.util.deadline import call_within
 
 _HOST_ID_FILE = "/var/lib/cloudera-scm-agent/uuid"
@@ -92,8 +93,8 @@ def _ask(client: _Client) -> dict[str, Any]:
 
 
 def _read_host_id() -> str | None:
-    with contextlib.suppress(OSError, ValueError), open(_HOST_ID_FILE, encoding="utf-8") as file:
-        return file.read(256).strip()
+    with contextlib.suppress(OSError, ValueError):
+        return regular_file.read(_HOST_ID_FILE).decode().strip()
     return None
 
 

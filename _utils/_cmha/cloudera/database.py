@@ -15,12 +15,14 @@ _KEYS = ("orm.hibernate.connection.url", "db.host", "db.name", "db.type", "db.se
 _FILE = "/etc/cloudera-scm-server/db.properties"
 _LOCAL = re.compile(r"localhost[46]?(\..*)?|ip6-localhost|127\..*|::1|0(:0){6}:1", re.IGNORECASE)
 # What hosts of every release read alike: a value of one word in one line; a URL with one host
-_ONE_WORD = re.compile(r"^[ \t]*[\w.]+[ \t]*[=: \t][ \t]*(\S+)[ \t\r]*$", re.MULTILINE)
+_ONE_WORD = re.compile(r"^[ \t]*[\w.]+(?:[ \t]*[=:]|[ \t])[ \t]*(\S+)[ \t\r]*$", re.MULTILINE)
 _PLAIN_URL = re.compile(r"jdbc:\w+://(?:[\w.-]+|\[[0-9A-Fa-f:.]+\])(?::\d+)?/[\w$-]+(?:[?;].*)?")
 # In the place of a host, where a URL names none. Older hosts say it of all but plain URLs.
 _BY_URL = "the URL of its connection"
 # The field of a host's answer for a database with ``servers``
 _IN_FULL = "database_in_full"
+# Each gets a thread, and is compared with each of the peer's
+_MOST_SERVERS = 8
 
 
 def __virtual__():
@@ -42,18 +44,33 @@ def named(properties):
     url, host, name, kind, setup = (
         values.get(f"com.cloudera.cmf.{key}", "").strip() for key in _KEYS
     )
+    host, name = _before_options(host).rpartition("@")[2], _before_options(name)
     if url:
         kind, servers, name = jdbc.parse(url)
     elif host and name:
-        kind, servers = jdbc.type_of(kind), re.split(r"\s*,\s*", host)
+        kind, servers = jdbc.type_of(kind), jdbc.servers_of(host)
     elif setup.upper() == "INIT":
         return {"host": "", "name": "", "servers": [], "unprepared": True}
     else:
         return None
+    servers = servers[:_MOST_SERVERS]
     found = {"host": ",".join(servers) or _BY_URL, "name": name, **({"type": kind} if kind else {})}
     words = set(_ONE_WORD.findall(properties.replace("\\", "")))
     is_plain = (url in words and _PLAIN_URL.fullmatch(url)) if url else {host, name} <= words
     return found if is_plain and len(servers) == 1 else {**found, "servers": servers}
+
+
+def _before_options(text):
+    """The server puts host and name into a URL, so the driver's options may follow, and their passwords."""
+    return re.split("[?;&]", text)[0].strip()
+
+
+def without_options(database):
+    """Of what ``named`` returned on an older host, which didn't cut them off."""
+    return database and {
+        **database,
+        **{key: _before_options(database[key]) for key in ("host", "name")},
+    }
 
 
 def as_answer(database):
@@ -67,7 +84,7 @@ def as_answer(database):
 
 def of_answer(answer):
     """The reverse of ``as_answer``."""
-    return answer.get(_IN_FULL) or answer.get("database")
+    return without_options(answer.get(_IN_FULL) or answer.get("database"))
 
 
 def place(database):
@@ -151,7 +168,9 @@ def _servers(database):
     """Each host and its port, which is ``None`` where neither the file nor the type tells it."""
     servers = database.get("servers", [] if database["host"] == _BY_URL else [database["host"]])
     default = jdbc.DEFAULT_PORTS.get(database.get("type"))
-    found = ((re.fullmatch(r"(\[.*\]|[^:]*)(?::(\d+))?", each), each) for each in servers)
+    found = (
+        (re.fullmatch(r"(\[.*\]|[^:]*)(?::(\d+))?", each), each) for each in servers[:_MOST_SERVERS]
+    )
     return [(m[1].strip("[]"), m[2] or default) if m else (each, default) for m, each in found]
 
 

@@ -104,7 +104,7 @@ def other_database(host: Host, peer: Host) -> Iterator[Fault]:
 
 
 def _database(host: Host) -> dict[str, Any] | None:
-    named = host.needs["server"] and host.needs["server"]["database"]
+    named = host.needs["server"] and database.without_options(host.needs["server"]["database"])
     return {**named, "addresses": host.needs["addresses"]} if named else None
 
 
@@ -129,7 +129,8 @@ def _unreachable(host: Host, what: str, setting: str) -> Iterator[Fault]:
 def other_password(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["server"], peer.needs["server"]
     is_one_user = own and other and own["user"] == other["user"]
-    if is_one_user and secret_tags.differ(own["password"], other["password"]):
+    tags = ("password", "password_v2")
+    if is_one_user and any(secret_tags.differ(own.get(each), other.get(each)) for each in tags):
         text = f"the database user {own['user']} has another password on {host.name} than on {peer.name}"
         yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
 

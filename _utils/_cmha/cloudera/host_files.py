@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import Any
 
-from _cmha.util import mounts, x509
+from _cmha.util import mounts, regular_file, x509
 
 USER = "cloudera-scm"
 _MOST_BYTES = 16 * 1024 * 1024
@@ -24,24 +24,24 @@ class HostFiles:
 
     root: str = ""
 
-    def read(self, path: str) -> bytes | None:
+    def read(self, path: str, limit: int = _MOST_BYTES) -> bytes | None:
         try:
-            if not os.path.isfile(self.root + path):
-                return None
-            with open(self.root + path, "rb") as file:
-                return file.read(_MOST_BYTES)
-        except OSError:
+            return regular_file.read(self.root + path, limit)
+        except (OSError, ValueError):
             return None
 
     def text(self, path: str) -> str:
         return (self.read(path) or b"").decode(errors="replace")
+
+    def settings(self, path: str, encoding: str = "utf-8") -> str:
+        return (self.read(path, regular_file.SETTINGS_BYTES) or b"").decode(encoding, "replace")
 
     def resolve(self, path: str) -> str:
         return os.path.realpath(self.root + path).removeprefix(self.root) or "/"
 
     def file(self, path: str, use: str, by_root: bool = False) -> dict[str, Any]:
         """A file that is needed for ``use``: its ``fault`` or ``None``, and its certificates."""
-        fault = self._fault(path, by_root, use == "script")
+        fault = self._fault(path, by_root, use == "script") or self._why_unread(path, use)
         has_certificates = use in ("certificate", "trust") and not fault
         found = x509.read_pem(self.text(path)) if has_certificates else []
         # a chain begins with the host's own; a list of authorities serves until its last one ends
@@ -63,6 +63,14 @@ class HostFiles:
         if not by_root and self._permits(path, _READ) is False:
             return f"can't be read by {USER}"
         return f"isn't executable by {USER}" if is_program and not self.can_run(path) else None
+
+    def _why_unread(self, path: str, use: str) -> str | None:
+        try:
+            if use in ("settings", "variables"):
+                regular_file.read(self.root + path)
+        except OSError as error:
+            return error.strerror if isinstance(error, regular_file.RefusedError) else None
+        return None
 
     def can_run(self, path: str) -> bool:
         return os.access(self.root + path, os.X_OK) and self._permits(path, _RUN) is not False

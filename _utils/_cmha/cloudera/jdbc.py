@@ -39,6 +39,13 @@ def parse(url: str) -> Database:
     return Database(kind, servers, name)
 
 
+def servers_of(hosts: str) -> list[str]:
+    """Of ``db.host``, which becomes the hosts of a URL."""
+    if "=" in hosts:
+        return _addresses(hosts)
+    return [each.strip() for each in hosts.partition("/")[0].split(",")]
+
+
 def type_of(word: str) -> str:
     """One word for the databases that speak one protocol."""
     return {"mariadb": "mysql"}.get(word.lower(), word.lower())
@@ -70,10 +77,9 @@ def _of_oracle(rest: str) -> tuple[list[str], str]:
         return [], place
     hosts, _, name = re.sub(r"^(?i:tcps?:)?//", "", place).partition("/")
     servers, port = [], ""
-    for server in reversed(
-        re.split(r"\s*[,;]\s*", hosts)
-    ):  # a port is that of the hosts before it, too
-        own = re.search(r":[0-9]+$", server)
+    # a port is that of the hosts before it, too
+    for server in map(str.strip, reversed(re.split("[,;]", hosts))):
+        own = re.search(r":[0-9]{1,5}$", server)
         port = own[0] if own else port
         servers.append(server if own else server + port)
     return servers[::-1], re.split("[:/]", name)[0]
@@ -83,7 +89,7 @@ def _addresses(text: str) -> list[str]:
     """Of ``ADDRESS=(HOST=H)(PORT=P)``, and of MySQL's ``(host=H,port=P)``."""
     servers = []
     for address in _ADDRESS.finditer(text):
-        pairs = re.findall(r"(\w+)\s*=\s*([^(),\s]+)", address[1] or address[2])
+        pairs = re.findall(r"\b(\w+)\s*=\s*([^(),\s]+)", address[1] or address[2])
         values = {key.lower(): value for key, value in pairs}
         if "host" in values:
             host = values["host"].strip("[]")

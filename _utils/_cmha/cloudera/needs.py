@@ -52,7 +52,7 @@ def gather(
     # The tag of a password stands in for a login. It stays here where it would add nothing.
     is_decided = found.get("admission") or (found.get("reach") or {}).get("fault")
     if found.get("server") and (is_decided or "database login" in skipped):
-        found["server"] = {**(found["server"] or {}), "password": None}
+        found["server"] = {**(found["server"] or {}), "password": None, "password_v2": None}
     late = f"no answer within {seconds:g} s"
     single = ("java", "user", "server", "agent", "reach", "admission", "listening", "identity")
     return {
@@ -106,8 +106,8 @@ def _java(host: HostFiles, role: str) -> dict[str, Any] | None:
         return None
     homes = [home] if home else _java_homes(host)
     homes = [each for each in homes if host.can_run(f"{each}/bin/java")]
-    releases = "\n".join(host.text(f"{each}/release") for each in homes)
-    majors = re.findall(r'^JAVA_VERSION="(?:1\.)?(\d+)', releases, re.M)
+    releases = "\n".join(host.settings(f"{each}/release") for each in homes)
+    majors = re.findall(r'^JAVA_VERSION="(?:1\.)?(\d{1,4})', releases, re.M)
     return {"home": home, "found": bool(homes), "majors": sorted(set(majors), key=int)}
 
 

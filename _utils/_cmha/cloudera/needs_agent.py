@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import configparser
 import contextlib
+import os
+import re
+import stat
 from typing import Any
 
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import tcp
+from _cmha.util import regular_file, tcp
 
 SETTINGS_DIRECTORY, STATE_DIRECTORY = "/etc/cloudera-scm-agent", "/var/lib/cloudera-scm-agent"
 ROLE_DIRECTORIES = tuple(
@@ -37,10 +40,27 @@ _TLS_FILES = {
     "client_key_file": "key",
     "client_keypw_file": "key",
 }
+_UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
+# Python's parser takes quadratic time to list wrong lines
+_MOST_LINES = 4000
+
+
+class _Parser(configparser.RawConfigParser):
+    # Python's own takes quadratic time for blanks, which the parser strips anyway
+    OPTCRE = re.compile(r"(?P<option>[^=:]*)(?P<vi>[=:])(?P<value>.*)")
 
 
 def read_identity(host: HostFiles) -> dict[str, str | None]:
-    return {path: host.text(path).strip()[:64] or None for path in IDENTITY_FILES}
+    """A file that only root can read counts only with a UUID in it: a secret may have been moved there."""
+    found: dict[str, str | None] = dict.fromkeys(IDENTITY_FILES)
+    for path in IDENTITY_FILES:
+        with contextlib.suppress(OSError), regular_file.open_binary(host.root + path) as file:
+            seen, text = os.fstat(file.fileno()), file.read(256).decode(errors="replace").strip()
+            if seen.st_uid or seen.st_mode & stat.S_IROTH or not text or _UUID.fullmatch(text):
+                found[path] = text[:64] or None
+            else:
+                del found[path]
+    return found
 
 
 def read_settings(host: HostFiles) -> dict[str, str] | None:
@@ -95,8 +115,8 @@ def uses_tls(host: HostFiles) -> bool:
 
 
 def read_section(host: HostFiles, name: str) -> dict[str, str] | None:
-    parser = configparser.RawConfigParser(strict=False, inline_comment_prefixes=(";",))
+    parser = _Parser(strict=False, inline_comment_prefixes=(";",))
     with contextlib.suppress(configparser.Error):
-        parser.read_string(host.text(CONFIG))
+        parser.read_file(host.settings(CONFIG).split("\n")[:_MOST_LINES])
         return dict(parser[name]) if parser.has_section(name) else None
     return None

@@ -12,9 +12,9 @@ from typing import Any
 
 from _cmha.cloudera import database, java_options, jdbc
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import java_properties, shell_variables, tcp
+from _cmha.util import java_properties, regular_file, shell_variables, tcp
 from _cmha.util.deadline import call_all_within
-from _cmha.util.secret_tags import make_tag
+from _cmha.util.secret_tags import make_options_tag, make_tag
 
 DIRECTORY = "/var/lib/cloudera-scm-server"
 PROPERTIES = "/etc/cloudera-scm-server/db.properties"
@@ -25,6 +25,7 @@ URL = "orm.hibernate.connection.url"
 _FILE_IN_URL = re.compile(
     r"[?&](sslrootcert|sslcert|sslkey|serverSslCert|\w+KeyStoreUrl)=(?:file:/*(?=/))?(/[^&\s]+)"
 )
+_MOST_FILES_IN_URL = 16
 _USE_IN_URL = {"sslrootcert": "trust", "serverSslCert": "trust", "sslcert": "certificate"}
 _JAVA_AGENT = re.compile(r"-(?:javaagent|agentpath):(/[^=$`]+)(?:=|$)")
 _OPTIONS_WITH_FILES = (".keyStore", ".trustStore", ".login.config", ".krb5.conf")
@@ -40,15 +41,18 @@ _AUTO_TLS = {
 def read_settings(host: HostFiles, key: bytes | None) -> dict[str, Any]:
     properties, variables = read_properties(host), read_variables(host)
     user, password = find_login(properties)
-    named = database.named(host.text(PROPERTIES))
+    named = read_database(host)
+    tag = make_tag(password, key) if key and user and password is not None else None
     return {
         "database": named,
         "user": user,
-        "password": None if password is None or not user else make_tag(password, key),
+        # older hosts read the file as UTF-8, and so agree only on ASCII
+        "password": tag if (password or "").isascii() else None,
+        "password_v2": tag,
         "driver": _driver(host, named.get("type") if named else None, variables),
         # Cloudera's scripts read no others; options may hold a keystore's password
         "variables": {
-            name: make_tag(" ".join(sorted(value.split())), key)
+            name: make_options_tag(name, value, key)
             for name, value in variables.items()
             if name.startswith("CMF_")
         },
@@ -64,13 +68,13 @@ def find_login(properties: dict[str, str]) -> tuple[str | None, str | None]:
 
 def find_files(host: HostFiles) -> dict[str, Any]:
     properties = read_properties(host)
-    options = java_options.split(host.text(DEFAULTS))
+    options = java_options.split(host.settings(DEFAULTS))
     uses = {PROPERTIES: "settings", DEFAULTS: "variables"}
     uses.update({found[1]: "agent" for found in map(_JAVA_AGENT.match, options) if found})
-    for name, value in java_options.system_properties(host.text(DEFAULTS)).items():
+    for name, value in java_options.system_properties(host.settings(DEFAULTS)).items():
         if name.endswith(_OPTIONS_WITH_FILES) and value.lstrip("=").startswith("/"):
             uses[value.lstrip("=")] = "option"
-    for name, path in _FILE_IN_URL.findall(properties.get(URL, "")):
+    for name, path in _FILE_IN_URL.findall(properties.get(URL, ""))[:_MOST_FILES_IN_URL]:
         uses[path] = _USE_IN_URL.get(name, "key")
     script = properties.get("db.password_script", "").split()
     if script and script[0].startswith("/"):
@@ -83,8 +87,8 @@ def find_files(host: HostFiles) -> dict[str, Any]:
 
 def _fault_of_defaults(host: HostFiles, options: list[str]) -> str | None:
     if bash := shutil.which("bash"):
-        only_parse = [bash, "-n", host.root + DEFAULTS]
-        if subprocess.run(only_parse, capture_output=True, check=False, env={}).returncode:
+        only_parse = partial(subprocess.run, [bash, "-n"], capture_output=True, check=False, env={})
+        if only_parse(input=host.settings(DEFAULTS).encode()).returncode:
             return "has a syntax error"
     sizes = (each for each in options if re.fullmatch(r"-Xm[sx][\w.]+", each))
     wrong = next((each for each in sizes if not re.fullmatch(r"\d+[kmgt]?", each[4:], re.I)), None)
@@ -100,7 +104,7 @@ def find_auto_tls_files(host: HostFiles) -> dict[str, Any]:
 
 def try_database(host: HostFiles, seconds: float) -> dict[str, Any] | None:
     """Of several servers, one is enough."""
-    named = database.named(host.text(PROPERTIES))
+    named = read_database(host)
     tries = {
         f"{name}:{port}": partial(tcp.why_unreachable, name, int(port), seconds)
         for name, port in (list_servers(named) if named else ())
@@ -122,23 +126,30 @@ def list_servers(named: dict[str, Any]) -> list[tuple[str, str | None]]:
 
 
 def resolve_database(host: HostFiles) -> list[str]:
-    named = database.named(host.text(PROPERTIES))
+    named = read_database(host)
     return [
         each for name in (database.places(named) if named else ()) for each in tcp.resolve(name)
     ]
 
 
 def read_variables(host: HostFiles) -> dict[str, str]:
-    return shell_variables.parse(host.text(DEFAULTS))
+    return shell_variables.parse(host.settings(DEFAULTS))
 
 
 def is_computed(host: HostFiles, variable: str) -> bool:
     """Whether its value may come from a command or from the environment, which only a shell would know."""
-    return re.search(rf"^[^#\n]*\b{variable}=.*[$`]", host.text(DEFAULTS), re.M) is not None
+    values = re.findall(rf"^[^#\n]*?\b{variable}=(.*)", host.settings(DEFAULTS), re.M)
+    return any("$" in value or "`" in value for value in values)
+
+
+def read_database(host: HostFiles) -> dict[str, Any] | None:
+    named: dict[str, Any] | None
+    named = database.named(host.settings(PROPERTIES, java_properties.ENCODING))
+    return named
 
 
 def read_properties(host: HostFiles) -> dict[str, str]:
-    values = java_properties.parse(host.text(PROPERTIES))
+    values = java_properties.parse(host.settings(PROPERTIES, java_properties.ENCODING))
     return {name.removeprefix("com.cloudera.cmf."): value for name, value in values.items()}
 
 
@@ -170,7 +181,7 @@ def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> dic
 def _loads(host: HostFiles, path: str, kind: str) -> bool:
     """Whether it is a whole jar, with a driver of this kind."""
     try:
-        with zipfile.ZipFile(host.root + path) as jar:
+        with regular_file.open_binary(host.root + path) as file, zipfile.ZipFile(file) as jar:
             names = jar.namelist()
     except (OSError, ValueError, zipfile.BadZipFile):
         return False

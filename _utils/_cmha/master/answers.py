@@ -122,6 +122,7 @@ _DIRECTORY = {
 _SERVER_SETTINGS = {
     "database": _DATABASE,
     **dict.fromkeys(("user", "password"), OPTIONAL_TEXT),
+    "password_v2": Lately(OPTIONAL_TEXT),
     "driver": ({"path": str, "fault": OPTIONAL_TEXT, "loads": Lately(bool)}, None),
     "variables": EachOf(str),
 }

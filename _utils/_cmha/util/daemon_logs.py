@@ -32,7 +32,7 @@ _CLEAN_ENDS = (": Deactivated successfully.", ": Succeeded.")
 
 # After the time: "HOST PROGRAM[PID]: ", "[PID] HOST PROGRAM " or "HOST PROGRAM [PID] (FUNCTION) "
 _FILE_LINE = re.compile(
-    r".*?\d\d:\d\d:\d\d\S*\s+(?:\[\d+\]\s+)?\S+\s+(?P<program>[\w-]+)"
+    r".{0,80}?\d\d:\d\d:\d\d\S*\s+(?:\[\d+\]\s+)?\S+\s+(?P<program>[\w-]+)"
     r"(?:\s*\[\d+\])?:?\s+(?:\(\S+\)\s+)?(?P<message>.*)"
 )
 _LEVEL = re.compile(r"(emerg|alert|crit|error|warning|notice|info|debug|trace)\b:?\s+")

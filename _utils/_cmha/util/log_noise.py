@@ -11,14 +11,16 @@ _ROUTINE = re.compile(
     r"salt-minion\["
     r"|\[(SERV|QB|WD) *\] (Service engine|Unloading|server name|withdrawing|Watchdog not|no resources"
     r"|resource \w+ missing)"
-    r"|\[KNET *\] (host: .*best link|pmtud:|link: Resetting MTU|common:)"
+    r"|\[KNET *\] (host: .{0,200}best link|pmtud:|link: Resetting MTU|common:)"
     r"|\[QUORUM\] (Sync|Members|Using)|Completed service synchronization|built-in features"
     r"|\[TOTEM *\] (Initializing|Configuring link|adding new)|Waiting for all cluster members"
     r"|systemd\[1\]: (Starting |Stopping |\S+ Deactivated successfully)|Blind faith"
 )
 # Of Pacemaker's notices, those on a signal, a lost node or fencing count
 _NOTICE = re.compile(r"\]: +(notice|info):")
-_NOTABLE = re.compile(r"pacemakerd\[.*(Caught|Shutdown complete)|\blost\b|\bFence |terminated")
+_NOTABLE = re.compile(
+    r"pacemakerd\[.{0,200}(Caught|Shutdown complete)|\blost\b|\bFence |terminated"
+)
 # What differs between the repetitions of a message: the time, the process, the packets that Corosync misses
 _VARYING = re.compile(r"^.*?\d\d:\d\d:\d\d\S*|\[\d+\]|(?<=Retransmit List:).*")
 

@@ -15,6 +15,7 @@ import secrets
 import socket
 import ssl
 import struct
+import unicodedata
 from typing import NamedTuple
 
 from _cmha.util import tcp
@@ -107,7 +108,7 @@ def _authenticate(server: socket.socket, login: Login) -> None:
     if method == _OK:
         return
     # SCRAM normalizes other characters first
-    if login.password is None or not login.password.isascii():
+    if login.password is None or not _is_prepared(login.password):
         raise _UndecidedError
     if method == _MD5:
         inner = _md5((login.password + login.user).encode())
@@ -117,6 +118,12 @@ def _authenticate(server: socket.socket, login: Login) -> None:
     else:
         raise _UndecidedError
     _expect(server, _OK)
+
+
+def _is_prepared(password: str) -> bool:
+    """Whether SASLprep is sure to leave it as it is, so that each driver sends the same."""
+    is_latin = all(each <= "\xff" for each in password) and password.isprintable()
+    return password.isascii() or (is_latin and unicodedata.is_normalized("NFKC", password))
 
 
 def _scram(server: socket.socket, password: str) -> None:

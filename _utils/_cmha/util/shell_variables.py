@@ -26,6 +26,8 @@ _ASSIGNMENT = re.compile(rf"({_NAME})(\+?)=(.*)", re.DOTALL)
 _PARAMETER = re.compile(rf"\$\{{?({_NAME})(:?[-=+]|//?|##?|%%?)?(.*?)\}}?", re.DOTALL)
 _KEYWORDS = ("if", "then", "elif", "else", "do", "{", "!")
 _DECLARATIONS = ("export", "readonly", "declare", "typeset")
+# Each A=$A$A doubles a value
+_LONGEST_VALUE = 16 * 1024
 
 
 def parse(text: str) -> dict[str, str]:
@@ -64,7 +66,10 @@ def _apply(words: list[str], variables: dict[str, str]) -> None:
 def _expand(
     word: str, variables: dict[str, str], special: re.Pattern[str] = _OUTSIDE_QUOTES
 ) -> str:
+    room = _LONGEST_VALUE
+
     def meaning(found: re.Match[str]) -> str:
+        nonlocal room
         part = found[0]
         if part[0] == "\\":
             return part[1].strip("\n")
@@ -73,9 +78,11 @@ def _expand(
         if part[0] == '"':
             return _expand(part[1:-1], variables, _INSIDE_QUOTES)
         parameter = _PARAMETER.fullmatch(part)
-        return _substitute(parameter, variables) if parameter else ""
+        value = _substitute(parameter, variables)[:room] if parameter and room else ""
+        room -= len(value)
+        return value
 
-    return special.sub(meaning, word)
+    return special.sub(meaning, word)[:_LONGEST_VALUE]
 
 
 def _substitute(parameter: re.Match[str], variables: dict[str, str]) -> str:
@@ -91,7 +98,7 @@ def _substitute(parameter: re.Match[str], variables: dict[str, str]) -> str:
         return word
     if operator.startswith("/") and word:
         old, _, new = word.partition("/")
-        return value.replace(old, new, -1 if operator == "//" else 1)
+        return value.replace(old, new, _LONGEST_VALUE // (len(new) + 1) if operator == "//" else 1)
     if operator.startswith("#"):
         return value.removeprefix(word)
     return value.removesuffix(word) if operator.startswith("%") else value

@@ -23,7 +23,6 @@ from cloudera_host import (
 from _cmha.checks import standby
 from _cmha.cloudera import fitness
 from _cmha.util import tcp
-from _cmha.util.secret_tags import make_tag
 
 CHAIN = f"{AGENT_STATE}/agent-cert/cm-auto-host_cert_chain.pem"
 AUTHORITIES = f"{AGENT_STATE}/agent-cert/cm-auto-global_cacerts.pem"
@@ -85,7 +84,6 @@ CERTAIN = {
     "other type": ("server", [on("edit", PROPERTIES, "mysql", "oracle")], "database-mismatch", "oracle", "mysql"),
     "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "reaches db:"),
     "database refuses": ("server", [on("edit", HOSTS, "127.0.0.1 db", "127.0.0.9 db")], "database-unreachable", "refused"),
-    "other password": ("server", [on("edit", PROPERTIES, "hunter2", "hunter3")], "database-login-mismatch"),
     "other password, by the key": ("server", [both("write", "/etc/corosync/authkey", "k" * 256), on("edit", PROPERTIES, "hunter2", "hunter3")], "database-login-mismatch"),
     "no driver": ("server", [on("remove", DRIVER)], "jdbc-driver-missing", DRIVER),
     "empty driver": ("server", [on("write", DRIVER, "")], "jdbc-driver-missing", "is empty"),
@@ -271,12 +269,12 @@ def test_mounts_that_hang_are_waited_for_side_by_side(world):
 @pytest.mark.parametrize("key", ["", "k" * 256], ids=["keyless", "with a key"])
 def test_no_secret_leaves_the_host(world, key):
     options = on("edit", DEFAULTS, "2G", "2G -Djavax.net.ssl.keyStorePassword=hunter2")
-    world.status("server", [both("write", "/etc/corosync/authkey", key), options])
+    password = on("edit", PROPERTIES, "hunter2", "hunter2b")
+    world.status("server", [both("write", "/etc/corosync/authkey", key), options, password])
     assert "hunter2" not in json.dumps(world.needs)
-    tag = world.needs["b"]["server"]["password"]
-    guesses = [f"hunter{number}" for number in range(5000)]
-    fitting = [each for each in guesses if make_tag(each, None) == tag]
-    assert (not fitting) if key else ("hunter2" in fitting and len(fitting) > 5)
+    own, other = (each["server"] for each in world.needs.values())
+    # without a key, nothing in an answer depends on a secret
+    assert (own == other, bool(own["password"])) == (not key, bool(key))
 
 
 def test_the_database_does_not_see_the_connection():

@@ -108,6 +108,7 @@ def database():
 def status_with(world, database, of_standby, **settings):
     def change(*hosts):
         for host in hosts:
+            host.write("/etc/corosync/authkey", "k" * 256)
             host.add(PROPERTIES, "com.cloudera.cmf.db.type=postgresql\n")
             host.edit(PROPERTIES, f"db:{host.port}", f"db:{database.server_address[1]}")
         hosts[1].add(PROPERTIES, f"com.cloudera.cmf.db.{of_standby}\n")
@@ -149,6 +150,7 @@ def test_the_login_goes_by_ipv4_as_javas_does(world, database, monkeypatch):
     def change(*hosts):
         for host in hosts:
             host.write("/etc/hosts", "::1 db\n127.0.0.1 db\n")
+            host.write("/etc/corosync/authkey", "k" * 256)
             host.add(PROPERTIES, "com.cloudera.cmf.db.type=postgresql\n")
             host.edit(PROPERTIES, f"db:{host.port}", f"db:{database.server_address[1]}")
 
@@ -161,7 +163,13 @@ def test_the_login_goes_by_ipv4_as_javas_does(world, database, monkeypatch):
 def test_after_a_login_nothing_of_the_password_leaves_the_host(world, database):
     status_with(world, database, "password=hunter3")
     assert [each["server"]["password"] for each in world.needs.values()] == [None, None]
+    assert [each["server"]["password_v2"] for each in world.needs.values()] == [None, None]
     assert "hunter" not in json.dumps(world.needs)
+
+
+def test_a_password_with_an_umlaut_is_tried(world, database):
+    report = status_with(world, database, r"password=h\u00e4nter2")
+    assert [each["code"] for each in report["findings"]] == ["database-refuses"]
 
 
 def test_pillar_switches_the_login_off(world, database):
@@ -271,6 +279,7 @@ def test_the_login_is_never_weaker_than_the_drivers(world, database, keys, row):
 
     def change(*hosts):
         for host in hosts:
+            host.write("/etc/corosync/authkey", "k" * 256)
             host.add(PROPERTIES, "com.cloudera.cmf.db.type=postgresql\n")
             host.edit(PROPERTIES, f"db:{host.port}", f"db:{port}")
             if setting.startswith("-D"):

@@ -1,5 +1,6 @@
 """Who owned the database, by the log of a server that ended itself for that."""
 
+import os
 import time
 
 import pytest
@@ -48,3 +49,8 @@ def test_what_says_nothing_of_now(module, said):
 
 def test_a_host_without_that_log(module):
     assert module.owner("no-such") is None
+
+
+def test_a_fifo_is_no_log(module):
+    os.mkfifo(module.log)
+    assert module.owner("cm") is None
