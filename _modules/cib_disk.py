@@ -22,7 +22,7 @@ from _cmha.util import limits, private_file, regular_file
 
 _WRITTEN = 3  # seconds within which a change is on the disk
 # The CIB manager, by its name before Pacemaker 2 or since, writes again when it gets this signal
-_WRITE_AGAIN = ("pkill", "-PIPE", "-x", "cib|pacemaker-based")
+_WRITE_AGAIN = ("pkill", "-PIPE", "-U", "root,hacluster", "-x", "cib|pacemaker-based")
 # Only a change of the configuration is written: a property that nobody knows comes, and goes
 _PROPERTY = ("crm_attribute", "--type", "crm_config", "--name", "cmha-saved")
 

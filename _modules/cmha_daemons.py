@@ -20,6 +20,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.released import doors
+from _cmha.util.processes import cluster_pids
 
 # Whom invoke-rc.d(8) asks whether a package may start its daemon, and where somebody else's is meanwhile.
 _POLICY = "/usr/sbin/policy-rc.d"
@@ -303,7 +304,7 @@ def _processes():
 
 def _stats():
     """Name of each process, and what the kernel says of it behind that."""
-    for process in filter(str.isdigit, os.listdir(_PROC)):
+    for process in cluster_pids(_PROC):
         try:
             with salt.utils.files.fopen(f"{_PROC}/{process}/stat", errors="replace") as file:
                 # its name, in brackets, may hold anything

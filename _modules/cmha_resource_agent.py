@@ -14,11 +14,14 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.cloudera.host_files import USER
 from _cmha.released import doors
+from _cmha.util import processes, regular_file
 
 # Pacemaker's OCF_ROOT; the path is the guide's.
 _OCF_ROOT = "/usr/lib/ocf"
 _INIT_SCRIPTS = "/etc/init.d"
+_RUN = "/run"
 _OCF_ANSWERS = {0: "running", 7: "stopped"}
 _OCF_ERR_GENERIC = 1
 # Its failure is that of roles which run without it
@@ -221,9 +224,12 @@ def _frozen(service, unit):
 
 def _main_processes(service, unit):
     found = {unit["pid"]}
-    for note in (f"/run/{service}/{service}.pid", f"/run/{service}.pid"):
-        with contextlib.suppress(OSError, UnicodeError), salt.utils.files.fopen(note) as file:
-            found.add(file.read(20).strip())
+    for note in (f"{_RUN}/{service}/{service}.pid", f"{_RUN}/{service}.pid"):
+        with contextlib.suppress(OSError, ValueError):
+            pid = int(regular_file.read(note, 20))
+            uids = {*processes.uids_with(USER), os.lstat(note).st_uid}
+            if not processes.is_stranger(f"/proc/{pid}", uids, [service]):
+                found.add(str(pid))
     return {pid for pid in found if pid.isdecimal() and pid != "0"}
 
 

@@ -2,7 +2,6 @@
 SBD, which ends its host when the others take that for dead: whether it suits what a cluster shall count on.
 """
 
-import glob
 import os
 import re
 import stat
@@ -20,6 +19,7 @@ from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import values as cib_values
 from _cmha.released import doors
 from _cmha.util import environment_file, shell_variables
+from _cmha.util.processes import cluster_pids
 
 # Where a distribution keeps its settings, and where its process says that it runs
 _SETTINGS = ("/etc/sysconfig/sbd", "/etc/default/sbd")
@@ -320,7 +320,7 @@ def read_disks():
 
 
 def _watchers():
-    titles = (_read([path]) for path in glob.glob(os.path.join(_PROC, "[0-9]*", "cmdline")))
+    titles = (_read([os.path.join(_PROC, pid, "cmdline")]) for pid in cluster_pids(_PROC))
     return filter(None, map(_WATCHER.match, titles))
 
 
@@ -446,7 +446,7 @@ def running():
         salt cms1 cmha_sbd.running
     """
     pid = _first_line(_PID)
-    if not pid.isdigit():
+    if pid not in cluster_pids(_PROC):
         return False
     return _first_line([os.path.join(_PROC, pid, "comm")]) == "sbd"
 

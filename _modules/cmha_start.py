@@ -20,6 +20,7 @@ _cmha.refresh()
 
 from _cmha.pacemaker import crm_mon
 from _cmha.util.daemon_logs import PROGRAMS
+from _cmha.util.processes import cluster_pids
 
 if TYPE_CHECKING:
     __salt__: dict[str, Any]
@@ -170,7 +171,7 @@ def _pids(service: str) -> list[int]:
     names = [name[:_NAME_LENGTH] for name in PROGRAMS[service]]
     namespace = os.readlink(f"{_PROC}/self/ns/pid")
     found = []
-    for pid in filter(str.isdigit, os.listdir(_PROC)):
+    for pid in cluster_pids(_PROC):
         with contextlib.suppress(OSError), open(f"{_PROC}/{pid}/stat", errors="replace") as file:
             before, _, after = file.read().rpartition(") ")
             name = before.partition("(")[2]

@@ -19,6 +19,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.util import private_file
+from _cmha.util.processes import cluster_pids
 
 _PLACE = "/var/run"
 _PROC = "/proc"
@@ -99,7 +100,7 @@ def _processes(daemon):
     """Those that run here, each by this boot, its process id and its start since boot (proc(5))."""
     boot = _content("sys/kernel/random/boot_id")
     found = set()
-    for process in filter(str.isdigit, os.listdir(_PROC)):
+    for process in cluster_pids(_PROC):
         with contextlib.suppress(OSError):  # it has ended meanwhile
             if _content(f"{process}/comm") == daemon:
                 # its name, in brackets, may hold anything

@@ -18,7 +18,8 @@ VARIANTS = ("next_stop_hard", "hard_stop_confirmed", "stop_supervisord")
 # was said), dead (and systemd doesn't know), fails-ACTION (exits like this), end (how roles end: now, later,
 # never, or half: as one whose storage hangs, it has no environment any more; or by-signal: the service's stop
 # leaves them), missing (a unit), generated (the agent's unit is made of its script), units/NAME (a
-# supervisor's ExecStart), state-NAME (of that unit, where it isn't as the agent's), masked (a unit).
+# supervisor's ExecStart), state-NAME (of that unit, where it isn't as the agent's), masked (a unit),
+# main-NAME (that unit's ExecMainPID and NRestarts), user (of the agent's unit).
 PLAY = """\
 cd {play}
 echo "$*" >> calls
@@ -112,6 +113,8 @@ case $1-$2 in
     show---property=ActiveState)
         [ -e "state-$3" ] && state=state-$3 || state=agent
         sed 's/running/active/; s/stopped/inactive/; s/^/ActiveState=/' "$state" ;;
+    show---property=ExecMainPID*) cat "main-$3" 2>/dev/null || echo NRestarts=0 ;;
+    show---property=User) echo "User=$(cat user)" ;;
     reset-failed-*-agent) sed -i s/failed/stopped/ agent ;;
     show---property=LoadState*)
         case $3 in
@@ -165,6 +168,7 @@ class AgentHost(PlayedHost):
         text = jinja2.Template(self._template).render(
             service="cloudera-scm-agent",
             agent_stop=variant,
+            opts={"cachedir": self._directory},
             agent_processes=processes or f"^SUPERVISOR_PROCESS_NAME=[0-9]+-{self._mark}-",
         )
         for path, own in {
@@ -258,6 +262,7 @@ class AgentHost(PlayedHost):
         return PLAY.format(play=self._directory, mark=self._mark, role=self._directory / "bin/role")
 
     def _write_commands(self):
+        self._write_program("bin/cibadmin", "#!/bin/sh\n")  # the other host could take over
         self._write_program("bin/role", ROLE.format(python=sys.executable))
         self._write_program("bin/service", SERVICE.format(play=self._play()))
         self._write_program("bin/systemctl", SYSTEMCTL.format(play=self._play()))

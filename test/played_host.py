@@ -1,6 +1,7 @@
 """What the hosts that play one of Cloudera's services for an OCF agent have in common."""
 
 import os
+import re
 
 
 class PlayedHost:
@@ -11,6 +12,14 @@ class PlayedHost:
 
     def set(self, name, value=""):
         (self._directory / name).write_text(f"{value}\n")
+
+    def assigns(self, **values):
+        """Gives the agent's own variables other values: times that a test can wait for, and ports."""
+        text = self.script.read_text()
+        for name, value in values.items():
+            text, count = re.subn(f"(?m)^{name}=.*", f"{name}={value}", text)
+            assert count == 1, name
+        self.script.write_text(text)
 
     def environment(self):
         return {**os.environ, "PATH": f"{self._directory / 'bin'}:{os.environ['PATH']}"}

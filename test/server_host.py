@@ -2,7 +2,6 @@
 a real one and gives a real page. How the real systemd answers is the lab's to show."""
 
 import os
-import re
 import socket
 import subprocess
 import sys
@@ -118,6 +117,7 @@ case $1 in
                 [ ! -e masked ] && echo LoadState=loaded || echo LoadState=masked
                 [ -e masked ] || [ -e native ] && echo SourcePath= || echo SourcePath=/etc/init.d/x
                 ;;
+            *User) echo "User=$(cat user)" ;;
             *ExecMainPID)
                 echo "ExecMainPID=$(cat pid 2>/dev/null)"
                 [ ! -e restart-count ] || echo "NRestarts=$(cat restart-count)"
@@ -179,14 +179,6 @@ class ServerHost(PlayedHost):
 
     def said(self, name):
         return (self._directory / name).read_text().strip()
-
-    def assigns(self, **values):
-        """Gives the agent's own variables other values: times that a test can wait for, and ports."""
-        text = self.script.read_text()
-        for name, value in values.items():
-            text, count = re.subn(f"(?m)^{name}=.*", f"{name}={value}", text)
-            assert count == 1, name
-        self.script.write_text(text)
 
     def kills_server(self):
         os.kill(int(self.said("pid")), 9)

@@ -109,3 +109,34 @@ def test_its_metadata_is_valid(agent, judged, schema):
 def test_the_servers_metadata_is_valid(server, judged, schema):
     done = judged(schema, server)
     assert (done.returncode, done.stdout) == (0, ""), done.stderr
+
+
+CIB = """<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+<crm_config/><nodes><node id="1" uname="a"/><node id="2" uname="b"><instance_attributes id="n">
+<nvpair id="s" name="standby" value="{}"/></instance_attributes></node></nodes><resources/><constraints/>
+</configuration><status><node_state id="1" uname="a" join="member"/><node_state id="2" uname="b" join="{}">
+<transient_attributes id="2"><instance_attributes id="t">
+<nvpair id="f" name="fail-count-cm#start_0" value="{}"/>
+</instance_attributes></transient_attributes></node_state></status></cib>"""
+
+
+@pytest.mark.parametrize("agent", ["stop_supervisord"], indirect=True)
+@pytest.mark.parametrize(
+    ("peer", "code"),
+    [("off member 0", 1), ("on member 0", 0), ("off down 0", 0), ("off member INFINITY", 0)],
+)
+def test_a_dying_agent_gives_way_only_to_a_peer_that_can_start(agent, tools, directory, peer, code):
+    (directory / "bin/cibadmin").unlink()
+    agent.set("cib.xml", CIB.format(*peer.split()))
+    agent.set("agent", "running")
+    environment = {
+        **agent.environment(),
+        "CIB_file": str(directory / "cib.xml"),
+        "OCF_RESOURCE_INSTANCE": "cm",
+        "OCF_RESKEY_CRM_meta_on_node": "a",
+        "OCF_RESKEY_CRM_meta_interval": "30000",
+    }
+    for restarts in range(3):
+        agent.set("main-cloudera-scm-agent", f"ExecMainPID=1{restarts}\nNRestarts={restarts}")
+        done = tools(environment, agent.script, "monitor")
+    assert done.returncode == code, done.stderr

@@ -1,12 +1,11 @@
-"""Neither resource agent starts on a directory that fstab names and that isn't mounted."""
-
-import re
+"""Neither resource agent starts on a directory that fstab names, that is in use, and that isn't mounted."""
 
 import pytest
 from agent_host import AgentHost
 from server_host import ServerHost
 
-from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera import needs_agent, needs_server, roles
+from _cmha.cloudera.host_files import HostFiles
 
 SUCCESS, INSTALLED = 0, 5
 ROOT = "/dev/sda / ext4 rw 0 0\n"
@@ -21,7 +20,7 @@ def host(request, formula, tmp_path):
     assert tables in text
     host.script.write_text(text.replace(tables, f"FSTAB={tmp_path}/fstab MOUNTS={tmp_path}/mounts"))
     host.shared = (
-        needs_server.DIRECTORY if request.param == "server" else needs_agent.DIRECTORIES[-1]
+        needs_server.DIRECTORY if request.param == "server" else "/var/lib/cloudera-host-monitor"
     )
     yield host
     host.clean()
@@ -35,13 +34,29 @@ def host(request, formula, tmp_path):
         ("nas:/a /var/lib nfs rw 0 0", "", INSTALLED),
         ("nas:/a {} nfs noauto,x-systemd.automount 0 0", "", INSTALLED),
         ("nas:/a {} nfs rw 0 0", "nas:/a {} nfs4 rw 0 0", SUCCESS),
+        ("nas:/a {} nfs nofail 0 0", "", INSTALLED),
+        ("nas:/a /{}/.// nfs rw 0 0", "", INSTALLED),
+        ("nas:/a /var/l\\151b nfs rw 0 0", "", INSTALLED),
+        ("nas:/a {} nfs x-systemd.automount 0 0", "systemd-1 {} autofs rw 0 0", INSTALLED),
+        ("nas:/a {} nfs x-systemd.automount", "s {0} autofs rw\nnas:/a {0} nfs rw", SUCCESS),
+        ("nas:/a {}\\040old nfs rw 0 0", "", SUCCESS),
+        ("nas:/a {}", "", SUCCESS),
         ("nas:/a {} nfs rw,noauto 0 0", "", SUCCESS),
         ("#nas:/a {} nfs rw 0 0\nnas:/b /var/lib/cloudera nfs rw 0 0", "", SUCCESS),
     ],
 )
-def test_a_start(host, fstab, mounts, code):
+def test_a_start_and_status_read_fstab_alike(host, monkeypatch, fstab, mounts, code):
     host.set("fstab", ROOT + fstab.format(host.shared))
     host.set("mounts", ROOT + mounts.format(host.shared))
+    rows = map(str.split, (ROOT + mounts.format(host.shared)).splitlines())
+    tables = {
+        "/etc/fstab": ROOT + fstab.format(host.shared),
+        "/proc/self/mountinfo": "".join(
+            f"2 1 0:9 / {row[1]} rw - {row[2]} {row[0]} rw\n" for row in rows
+        ),
+    }
+    monkeypatch.setattr(HostFiles, "text", lambda _, path: tables[path])
+    assert bool(HostFiles().directory(host.shared)["unmounted"]) == (code == INSTALLED)
     assert host.run("validate-all").returncode == SUCCESS
     done = host.run("start")
     assert done.returncode == code
@@ -49,9 +64,23 @@ def test_a_start(host, fstab, mounts, code):
     assert (host.run("monitor").returncode == SUCCESS) == (code == SUCCESS)
 
 
-def test_the_agents_know_the_directories_that_status_does(formula):
-    for role, known in (("server", [needs_server.DIRECTORY]), ("agent", needs_agent.DIRECTORIES)):
-        text = (formula / f"cmha/files/{role}.jinja").read_text()
-        assert re.search(r"^DIRECTORIES=('[^']*'|\S*)", text, re.M)[1].strip("'").split() == list(
-            known
-        )
+@pytest.mark.parametrize("host", ["agent"], indirect=True)
+@pytest.mark.parametrize(
+    ("in_use", "needed"),
+    [
+        ("", "host-monitor service-monitor eventserver"),
+        ("HOSTMONITOR NAVIGATORMETASERVER", "host-monitor navigator"),
+        ("REPORTSMANAGER ALERTPUBLISHER", "headlamp"),
+    ],
+)
+def test_only_the_directories_of_roles_in_use_count(host, tmp_path, in_use, needed):
+    if in_use:
+        roles.write_note(str(tmp_path / "cmha-roles.json"), dict.fromkeys(in_use.split(), 1))
+    host.set("mounts", ROOT)
+    needs = {"directories": dict.fromkeys(needs_agent.DIRECTORIES)}
+    judged = needs_agent.without_unused_directories(needs, set(in_use.split()))["directories"]
+    for path in needs_agent.DIRECTORIES:
+        is_needed = path.endswith(("agent", *needed.split()))
+        host.set("fstab", f"nas:/a {path} nfs rw 0 0")
+        assert host.run("start").returncode == (INSTALLED if is_needed else SUCCESS), path
+        assert (path in judged) == is_needed

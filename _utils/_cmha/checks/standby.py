@@ -6,9 +6,9 @@ import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import site_server
+from _cmha.checks import roles, site_server
 from _cmha.cloudera import database as scm_database
-from _cmha.cloudera import fitness
+from _cmha.cloudera import fitness, needs_agent
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util.findings import ERROR, WARNING, Finding
 
@@ -145,7 +145,11 @@ def _judge(
     *,
     is_active: bool = False,
 ) -> list[Finding]:
-    needs = {name: each["needs"] for name, each in facts.items() if each.get("needs")}
+    needs = {
+        name: needs_agent.without_unused_directories(each["needs"], roles.known(facts))
+        for name, each in facts.items()
+        if each.get("needs")
+    }
     if host not in needs:
         return []
     other = next((name for name in needs if name != host), None)

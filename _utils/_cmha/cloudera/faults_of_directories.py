@@ -81,10 +81,9 @@ def forbidden(host: Host) -> Iterator[Fault]:
 
 
 def forbidden_on_mount(host: Host) -> Iterator[Fault]:
-    """A service that runs has its files open, and says nothing of the next start. Some roles are optional."""
+    """A service that runs has its files open, and says nothing of the next start."""
     for fault in forbidden(host):
-        is_optional = fault.subject.endswith(("-headlamp", "-navigator"))
-        if host.directories[fault.subject]["source"] and not is_optional:
+        if host.directories[fault.subject]["source"]:
             yield fault
 
 

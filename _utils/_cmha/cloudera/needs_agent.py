@@ -13,16 +13,15 @@ from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import regular_file, tcp
 
 SETTINGS_DIRECTORY, STATE_DIRECTORY = "/etc/cloudera-scm-agent", "/var/lib/cloudera-scm-agent"
-ROLE_DIRECTORIES = tuple(
-    f"/var/lib/cloudera-{name}"
-    for name in (
-        "host-monitor",
-        "service-monitor",
-        "scm-eventserver",
-        "scm-headlamp",
-        "scm-navigator",
-    )
-)
+# By directory, the types of the roles that need it
+ROLE_DIRECTORIES = {
+    "/var/lib/cloudera-host-monitor": {"HOSTMONITOR"},
+    "/var/lib/cloudera-service-monitor": {"SERVICEMONITOR"},
+    "/var/lib/cloudera-scm-eventserver": {"EVENTSERVER"},
+    "/var/lib/cloudera-scm-headlamp": {"REPORTSMANAGER"},
+    "/var/lib/cloudera-scm-navigator": {"NAVIGATOR", "NAVIGATORMETASERVER"},
+}
+_USUAL_ROLES = {"HOSTMONITOR", "SERVICEMONITOR", "EVENTSERVER"}
 DIRECTORIES = (SETTINGS_DIRECTORY, STATE_DIRECTORY, *ROLE_DIRECTORIES)
 CONFIG = f"{SETTINGS_DIRECTORY}/config.ini"
 IDENTITY_FILES = (f"{STATE_DIRECTORY}/uuid", f"{STATE_DIRECTORY}/cm_guid")
@@ -48,6 +47,13 @@ _MOST_LINES = 4000
 class _Parser(configparser.RawConfigParser):
     # Python's own takes quadratic time for blanks, which the parser strips anyway
     OPTCRE = re.compile(r"(?P<option>[^=:]*)(?P<vi>[=:])(?P<value>.*)")
+
+
+def without_unused_directories(needs: dict[str, Any], roles: set[str]) -> dict[str, Any]:
+    """``roles`` are those in use; while none is known, the usual ones count. So too in ``ocf:cm:agent``."""
+    unused = {path for path, its in ROLE_DIRECTORIES.items() if not its & (roles or _USUAL_ROLES)}
+    used = {path: each for path, each in needs["directories"].items() if path not in unused}
+    return {**needs, "directories": used}
 
 
 def read_identity(host: HostFiles) -> dict[str, str | None]:

@@ -10,12 +10,17 @@ import re
 import time
 from collections.abc import Mapping
 
+from _cmha.cloudera.host_files import USER
+from _cmha.util.processes import is_stranger, uids_with
 from _cmha.util.replaced_file import replaced
 
 # The default of agent_processes: the supervisor names a role's process in its environment
 MARK = "^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-"
 # A command's process has more words behind the type
 _ROLE = re.compile(rf"{MARK}(\w+)/?".encode())
+_RUN_DIRECTORY = "/var/run/cloudera-scm-agent"
+_UNITS = ("cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
+# ocf:cm:agent reads the note too
 _NOTE_VERSION = 1
 # In pillar's preflight:skip
 ITEM = "roles"
@@ -24,12 +29,24 @@ ITEM = "roles"
 def find_ages(processes: str) -> dict[str, float]:
     """By the type of each role that has a process in this ``/proc``, the seconds of its oldest one."""
     found: dict[str, float] = {}
+    uids = _uids()
     for path in glob.glob(f"{glob.escape(processes)}/[0-9]*/environ"):
+        if is_stranger(os.path.dirname(path), uids, _UNITS):
+            continue
         with contextlib.suppress(OSError), open(path, "rb") as file:  # it may have ended
             marks = (_ROLE.fullmatch(variable) for variable in file.read().split(b"\0"))
             for role in {mark[2].decode() for mark in marks if mark}:
                 found[role] = max(_age(os.path.dirname(path)), found.get(role, 0))
     return found
+
+
+def _uids() -> set[int]:
+    """Cloudera Manager may give each role a user of its own, who then owns the directory of its process."""
+    uids = uids_with(USER)
+    for path in (_RUN_DIRECTORY, *glob.glob(f"{_RUN_DIRECTORY}/process/*-cloudera-mgmt-*")):
+        with contextlib.suppress(OSError):
+            uids.add(os.lstat(path).st_uid)
+    return uids
 
 
 def _age(process: str) -> float:

@@ -47,7 +47,7 @@ def read_fstab(text: str) -> list[str]:
             continue
         options = "".join(fields[3:4]).split(",")
         if "noauto" not in options or "x-systemd.automount" in options:
-            points.append(str(PurePosixPath(_unescape(fields[1]))))
+            points.append(str(PurePosixPath("/", _unescape(fields[1]).lstrip("/"))))
     return points
 
 

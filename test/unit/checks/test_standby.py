@@ -316,3 +316,14 @@ def test_no_role_starts_without_the_server_which_a_new_site_has_yet_to_start(wor
     facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
     assert {(each.code, each.severity) for each in found} == {("server-unreachable", "warning")}
+
+
+def test_navigators_directory_counts_once_either_host_has_seen_the_role(world):
+    path = "/var/lib/cloudera-scm-navigator"
+    mounted = on_active("add", MOUNTS, f"3 1 0:9 / {path} rw - nfs4 nas:/n rw\n")
+    report = world.status("agent", [both("add", FSTAB, f"nas:/n {path} nfs rw\n"), mounted])
+    assert (report["health"], report["problems"]) == ("good", [])
+    facts = {name: {"needs": needs} for name, needs in world.needs.items()}
+    facts["a"]["roles"] = {"last_seen": {"NAVIGATORMETASERVER": 1}}
+    (found,) = standby.judge_hosts(world.pair, facts)["b"]["findings"]
+    assert (found.code, found.subject) == ("directory-not-mounted", path)
