@@ -19,8 +19,9 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.master import terminal
 from _cmha.reports import time_away
-from _cmha.util import ages, repeated_lines
+from _cmha.util import ages, printable, repeated_lines
 from _cmha.util.findings import to_plain
 
 _COLORS = {"bad": "LIGHT_RED", "unknown": "LIGHT_RED", "poor": "YELLOW", "good": "GREEN"}
@@ -41,7 +42,7 @@ def __virtual__():
 
 def output(data, **_):
     """
-    A report as text.
+    A report as text. Of a command that prints data, all else goes to standard error.
 
     data
         What a function of the runner ``cmha`` returned.
@@ -52,7 +53,12 @@ def output(data, **_):
 
         salt-run cmha.status --out=cmha
     """
-    return "\n".join(_printed(line) for line in lines(data))
+    if not isinstance(data, dict) or data.get("report") not in terminal.DATA_COMMANDS:
+        return "\n".join(_printed(line) for line in lines(data))
+    for line, _ in lines(data):
+        print(printable.without_jinja(_visible(line)), file=sys.stderr)
+    text = data.get("yaml") or data.get("text", "")
+    return printable.without_jinja("\n".join(map(_visible, text.splitlines())))
 
 
 def lines(data):
@@ -63,11 +69,8 @@ def lines(data):
     warnings = repeated_lines.merge(data.get("warnings", []))
     first += [(f"warning: {line}", "poor") for line in warnings]
     first = [(ages.shorten_since(line), health) for line, health in first]
-    if data["report"] == "export" and "yaml" in data:  # all that is printed can be pasted
-        first = [(f"# {line}", health) for line, health in first]
     found = first + _REPORTS[data["report"]](data)
-    is_for_people = "yaml" not in data and "text" not in data
-    is_of_host = is_for_people and any(_OF_A_HOST.search(line) for line, _ in found)
+    is_of_host = any(_OF_A_HOST.search(line) for line, _ in found)
     return found + ([(_WHERE, None)] if is_of_host else [])
 
 
@@ -364,7 +367,6 @@ def _planned_work(data):
 
 
 def _only_errors(data):
-    # a key is printed already, by the runner
     return []
 
 
@@ -390,14 +392,8 @@ def _help(data):
     return [(line, None) for line in [*rows, "", more]]
 
 
-def _yaml(data):
-    return [(line, None) for line in data.get("yaml", "").splitlines()]
-
-
 def _published(data):
-    if "path" in data:
-        return [(f"wrote {data['path']}", None)]
-    return [(line, None) for line in data.get("text", "").splitlines()]
+    return [(f"wrote {data['path']}", None)] if "path" in data else []
 
 
 def _forget(data):
@@ -419,8 +415,8 @@ _REPORTS = {
     "forget": _forget,
     "metrics": _published,
     "report": _published,
-    "adopt": _yaml,
-    "export": _yaml,
+    "adopt": _only_errors,
+    "export": _only_errors,
     "sites": _sites,
     "help": _help,
     "keygen": _only_errors,

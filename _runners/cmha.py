@@ -36,6 +36,7 @@ from _cmha.master import site_cache as cmha_memory
 from _cmha.master import terminal
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
+from _cmha.util import printable
 from _cmha.util.findings import ERROR, Finding, from_line, lines, summarize
 
 log = logging.getLogger(__name__)
@@ -93,14 +94,7 @@ def _typed(function):
         line = line or cmha_typed.mistyped(typed)
         if line:
             return _bad_argument(function.__name__, line)
-        try:
-            return function(**typed)
-        except BaseException as error:
-            if function.__name__ not in _LOOKS or not cmha_fit.is_interrupted(error):
-                raise
-        return _refused(
-            function.__name__, Finding("interrupted", ERROR, "interrupted; nothing was changed")
-        )
+        return _run(function, typed)
 
     # As Salt sees it, all of them can be left out, and there may be others
     every = [
@@ -112,6 +106,22 @@ def _typed(function):
     )
     called.__name__, called.__doc__ = function.__name__, function.__doc__
     return called
+
+
+def _run(function, arguments):
+    name = function.__name__
+    try:
+        with terminal.keep_stdout_clear(__opts__, name):
+            return function(**arguments)
+    except BaseException as error:
+        if name in _LOOKS and cmha_fit.is_interrupted(error):
+            return _refused(name, Finding("interrupted", ERROR, "interrupted; nothing was changed"))
+        if name not in terminal.DATA_COMMANDS or not isinstance(error, Exception):
+            raise
+        # Salt would print the traceback, which may quote a host, in place of the data
+        log.exception("cmha.%s has failed", name)
+        text = f"cmha.{name} ended with {type(error).__name__}"
+        return _refused(name, Finding("internal-error", ERROR, text, "see the master's log"))
 
 
 # --- sites ---------------------------------------------------------------------------------------
@@ -293,7 +303,7 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None):
             exported.setdefault(where, {})[pair["pair"]] = {"pacemaker": answer}
         else:
             why = answer or "its cluster runs on no host"
-            errors.append(f"site {where}, pair {pair['pair']}: {why}")
+            errors.append(printable.without_jinja(f"site {where}, pair {pair['pair']}: {why}"))
     found = {**exported, **({"errors": errors, "retcode": 1} if errors else {})}
     if terminal.is_printed(__opts__, "cmha.export"):
         pillar = terminal.to_pillar(exported)

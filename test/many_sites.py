@@ -241,6 +241,10 @@ class Master:
         """A command of salt-run, with data for its output."""
         return self._ran("salt-run", "--out=json", *command)
 
+    def shown(self, *command):
+        """The same, as a person types it."""
+        return self._ran("salt-run", *command)
+
     def begun(self, *command):
         """The same, as a process that goes on; what it prints is one text."""
         return subprocess.Popen(

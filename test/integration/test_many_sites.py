@@ -218,3 +218,17 @@ def test_who_interrupts_preflight_has_nothing_done(tmp_path_factory):
         assert process.returncode != 0
         assert "interrupted while preflight looked at the hosts; nothing was done" in printed
         assert {function for function, *_ in master.jobs} == {LOOK}
+
+
+def test_standard_output_has_the_data_or_nothing(master, begun):
+    for command, word in (
+        ("adopt", "nobody"),
+        ("export", "nowhere"),
+        ("keygen", "77"),
+        ("metrics", "paht=1"),
+    ):
+        ran = master.shown(f"cmha.{command}", word)
+        assert (ran.returncode, ran.stdout) == (1, "")
+        assert word.removesuffix("=1") in ran.stderr
+    assert json.loads(master.run("cmha.adopt", "nobody").stdout)["errors"]
+    assert master.shown("cmha.keygen").stdout.startswith("cmha:\n")

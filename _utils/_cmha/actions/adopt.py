@@ -6,12 +6,10 @@ import textwrap
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-import yaml
-
 from _cmha.actions import reports
 from _cmha.checks import adoption, takeover
 from _cmha.corosync import conf, nodelist
-from _cmha.master import fileserver
+from _cmha.master import fileserver, terminal
 from _cmha.master.client import HostError, Master
 from _cmha.util import printable, salt_internals
 from _cmha.util.findings import ERROR, Finding
@@ -63,7 +61,7 @@ def _adopt(
     survey = master.need([host], _SURVEY)[host]
     members, others = adoption.find_members(host, survey)
     candidates = [_complete(peer, minions)] if peer else _named_like(members[1].name, minions)
-    notes = list(_find_peer(master, members[1], candidates, survey))
+    notes = list(_find_peer(master, members[1], candidates, survey, is_named=bool(peer)))
     if others:
         notes.append(f"Before you orchestrate: {takeover.extra_nodes(others).line}")
     found = adoption.adopt(survey, members, defaults, names)
@@ -81,14 +79,19 @@ def _complete(name: str, minions: set[str]) -> str:
 
 
 def _find_peer(
-    master: Master, peer: adoption.Member, candidates: list[str], survey: adoption.Survey
+    master: Master,
+    peer: adoption.Member,
+    candidates: list[str],
+    survey: adoption.Survey,
+    is_named: bool,
 ) -> Iterator[str]:
-    """Sets the peer's minion id to the candidate that has its address. Yields notes."""
+    """Sets the peer's minion id to the candidate that has its address. Yields notes, or raises
+    where a person has named the candidate."""
     for minion in candidates:
         try:
             answer = master.need([minion], _SURVEY)[minion]
         except HostError as error:
-            if error.code == "interrupted":
+            if is_named or error.code == "interrupted":
                 raise
             yield f"Not asked: {error}"
             continue
@@ -98,6 +101,9 @@ def _find_peer(
             if differs:
                 yield f"The corosync.conf of {minion} differs, and is replaced too: {', '.join(differs)}."
             return
+    if is_named:
+        text = f"peer={candidates[0]} doesn't have {peer.addresses[0]}, the address of the node {peer.name}"
+        raise HostError.of(Finding("bad-argument", ERROR, text, "name that node's minion"))
     yield (
         f"No minion was found that has {peer.addresses[0]}, so the node's name {peer.name} stands for its "
         "minion id. If that is wrong, run this again with peer=MINION."
@@ -105,12 +111,12 @@ def _find_peer(
 
 
 def _to_yaml(pillar: dict[str, Any], notes: list[str]) -> str:
-    """Without Jinja, so that a value with braces stays text."""
+    """Jinja finds nothing in it, also where it is pasted without its first line."""
     comments = [
         line
         for note in notes
         for line in textwrap.wrap(
-            note,
+            printable.without_jinja(note),
             _WIDTH,
             initial_indent="# - ",
             subsequent_indent="#   ",
@@ -123,5 +129,4 @@ def _to_yaml(pillar: dict[str, Any], notes: list[str]) -> str:
         "# Written by salt-run cmha.adopt. Check it with salt-run cmha.plan.",
         *comments,
     ]
-    data: str = yaml.safe_dump(pillar, sort_keys=False, default_flow_style=False, width=_WIDTH)
-    return "\n".join([*head, data])
+    return "\n".join([*head, terminal.to_yaml(pillar)])

@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 import atexit
+import contextlib
 import gc
 import inspect
 import logging
 import re
+import sys
 import textwrap
 from collections.abc import Callable, Iterable
 from typing import Any
 
 import yaml
 
+from _cmha.util import printable
+
 Opts = dict[str, Any]
+
+# Commands whose standard output people send into a file
+DATA_COMMANDS = ("adopt", "export", "keygen", "metrics")
 
 # Where Salt 3008.4 logs, at its exit, each object that salt-run itself hasn't closed
 _LOGGERS_OF_FINALIZERS = (
@@ -21,7 +28,6 @@ _LOGGERS_OF_FINALIZERS = (
 )  # fmt: skip
 _SUMMARY_WIDTH = 80
 _YAML_WIDTH = 120
-_JINJA = re.compile(r"\{(?=[{%#])")
 
 
 class _WithoutUnclosed(logging.Filter):
@@ -42,6 +48,14 @@ def prepare_exit(opts: Opts) -> None:
         logging.getLogger(name).addFilter(_WITHOUT_UNCLOSED)
 
 
+def keep_stdout_clear(opts: Opts, command: str) -> contextlib.AbstractContextManager[Any]:
+    """Salt's client prints there when it has no such minion. keygen asks none, and prints its key itself."""
+    is_typed = (opts.get("__cli"), opts.get("fun")) == ("salt-run", f"cmha.{command}")
+    if is_typed and command != "keygen":
+        return contextlib.redirect_stdout(sys.stderr)
+    return contextlib.nullcontext()
+
+
 def is_printed(opts: Opts, *functions: str) -> bool:
     """Whether a person has typed one of these functions, and has asked for no format of data."""
     return (
@@ -54,20 +68,22 @@ def is_printed(opts: Opts, *functions: str) -> bool:
 def to_pillar(exported: dict[str, dict[str, Any]]) -> str:
     """What ``cmha.export`` has found, as a YAML document for each site."""
     return "---\n".join(
-        f"# site {site}\n{_to_yaml({'cmha': {'pairs': pairs}})}" for site, pairs in exported.items()
+        f"# site {site}\n{to_yaml({'cmha': {'pairs': pairs}})}" for site, pairs in exported.items()
     )
 
 
-def _to_yaml(data: dict[str, Any]) -> str:
+def to_yaml(data: dict[str, Any]) -> str:
     """Jinja reads a pillar file first. So a brace that it would act on is an escape of YAML's."""
 
     def represent(dumper: Any, text: str) -> Any:
-        style = '"' if _JINJA.search(text) else None
+        style = '"' if printable.JINJA.search(text) else None
         return dumper.represent_scalar("tag:yaml.org,2002:str", text, style)
 
     dumper: Any = type("Dumper", (yaml.SafeDumper,), {"ignore_aliases": lambda *_: True})
     dumper.add_representer(str, represent)
-    return _JINJA.sub(r"\\x7b", yaml.dump(data, Dumper=dumper, sort_keys=False, width=_YAML_WIDTH))
+    return printable.JINJA.sub(
+        r"\\x7b", yaml.dump(data, Dumper=dumper, sort_keys=False, width=_YAML_WIDTH)
+    )
 
 
 def summarize_commands(functions: Iterable[Callable[..., Any]]) -> dict[str, str]:

@@ -3,6 +3,7 @@
 import re
 
 import by_hand
+import jinja2
 import pytest
 import salt.utils.yaml
 from by_hand import GUIDE, KNET, cib
@@ -56,6 +57,23 @@ def test_a_peer_with_another_minion_id(adopt):
     assert "peer=MINION" in report["notes"][0]
     report = adopt(minions=("cms1", "b"), peer="b")
     assert (list(pair_of(report)["nodes"]), report["notes"]) == (["cms1", "b"], [])
+
+
+@pytest.mark.parametrize("peer", ["cms3", "cms2.other.org", "cms1"])
+def test_a_wrong_peer_is_an_error(adopt, peer):
+    report = adopt(peer=peer)
+    assert (report["retcode"], report.get("yaml")) == (1, None)
+    assert peer in report["errors"][0]
+
+
+def test_jinja_finds_nothing_in_values_or_comments(adopt):
+    code = "{{ 1 }} {% x %} {# y"
+    other = {"agent": "ocf:heartbeat:Dummy", "params": {"fake": code}}
+    xml = cib(primitives={**by_hand.GUIDES_CIB["primitives"], "other": other})
+    report = adopt(xml=xml.replace("<nodes>", f'<nodes><node id="3" uname="{code}"/>'))
+    assert code in report["notes"][0] and code in str(report["pillar"])
+    assert jinja2.Template(report["yaml"]).render() == report["yaml"].rstrip()
+    assert salt.utils.yaml.safe_load(report["yaml"]) == report["pillar"]
 
 
 def test_no_secret_is_in_it(adopt):

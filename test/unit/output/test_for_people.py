@@ -126,9 +126,10 @@ EXPORTS = {
 }
 
 
-def test_an_export_can_be_pasted_into_pillar(master_of, printed):
+def test_an_export_can_be_pasted_into_pillar(master_of, printed, capsys):
     lines = printed(master_of(of(SITE), **typed("cmha.export"), **EXPORTS).export())
-    assert lines[:2] == ["# site east, pair mgmt: its cluster runs on no host", "# site east"]
+    assert lines[0] == "# site east"
+    assert capsys.readouterr().err == "site east, pair mgmt: its cluster runs on no host\n"
     pillar = salt.utils.yaml.safe_load(jinja2.Template("\n".join(lines)).render())
     assert pillar == {"cmha": {"pairs": {"cms": {"pacemaker": EXPORTED}}}}
     assert list(pillar["cmha"]["pairs"]["cms"]["pacemaker"]["properties"])[:2] == ["z", "a"]
@@ -141,6 +142,20 @@ def test_programs_get_the_data_alone(master_of, how):
     assert set(master_of(of(SITE), **typed("cmha.sites", **how)).sites()) == {"sites", "errors"}
     found = master_of(of(SITE), **typed("cmha.export", **how), **EXPORTS).export()
     assert set(found) == {"east", "errors", "retcode"}
+
+
+@pytest.mark.parametrize("command", ["adopt", "export"])
+@pytest.mark.parametrize("answer", [lambda _: "ERROR: {{ 1 }}", lambda _: int("{{ 1 }}")])
+def test_neither_a_hosts_error_nor_a_defect_gets_into_the_file(
+    master_of, printed, capsys, command, answer
+):
+    utils = {"util.salt_internals.accepted_minions": lambda opts: {"cms1"}}
+    answers = dict.fromkeys(("cmha_takeover.survey", "crm.running"), answer)
+    runner = master_of(of(SITE), utils=utils, **typed(f"cmha.{command}"), **answers)
+    report = runner.adopt("cms1") if command == "adopt" else runner.export()
+    assert (report["retcode"], printed(report)) == (1, [])
+    said = capsys.readouterr()
+    assert (said.out, bool(said.err), "{{" in said.err) == ("", True, False)
 
 
 def test_help_has_a_whole_line_for_each_command(master_of, printed, formula):

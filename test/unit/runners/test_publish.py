@@ -61,11 +61,12 @@ def test_the_file_is_replaced_in_one_step_and_all_can_read_it(runner, path, comm
     assert list(path.parent.iterdir()) == [path]
 
 
-def test_broken_pillar_is_written_too(master_of, path, printed):
+def test_broken_pillar_is_written_too(master_of, path, printed, capsys):
     done = master_of(of({**SITE, "alerts": "perhaps"})).metrics(path=str(path))
     assert done["retcode"] == 0
     assert 'code="pillar-invalid"' in path.read_text()
-    assert "cmha:alerts" in printed(done)
+    assert printed(done) == ""
+    assert "cmha:alerts" in capsys.readouterr().err
 
 
 def test_the_page_goes_to_the_cache_directory_and_is_named(runner, printed, tmp_path):
