@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import logging
 import os
 import zlib
 from collections.abc import Iterable
@@ -21,6 +22,8 @@ from _cmha.reports import entries, records, store
 from _cmha.reports.entries import Entry
 from _cmha.util import private_file
 from _cmha.util.findings import WARNING, Finding
+
+log = logging.getLogger(__name__)
 
 Opts = dict[str, Any]
 Outline = dict[str, Any]  # a pair, as cmha.sites lists it
@@ -100,6 +103,16 @@ def _hosts(outlines: Iterable[Outline | None]) -> list[str]:
 
 
 def _of_pair(opts: Opts, place: Place, outline: Outline | None, texts: dict[str, str]) -> History:
+    """Whatever one pair's journals say, the other pairs keep their history, and all their status."""
+    try:
+        return _merged(opts, place, outline, texts)
+    except Exception as error:
+        log.exception("site %s, pair %s: its history can't be made", *place)
+        text = f"cmha can't make the history of this pair ({type(error).__name__})"
+        return History(warnings=[Finding("internal-error", WARNING, text, "see the master's log")])
+
+
+def _merged(opts: Opts, place: Place, outline: Outline | None, texts: dict[str, str]) -> History:
     path = store.path_of(opts, *place)
     own = {host: texts[host] for host in _hosts([outline]) if host in texts}
     if not own and not os.path.lexists(path):

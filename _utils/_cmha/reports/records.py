@@ -13,8 +13,8 @@ from _cmha.util import printable
 VERSION = 1
 
 _LONGEST_TEXT = 300
-_LONGEST_LINE = 10_000
-_LATEST_TIME = 1e11
+LONGEST_LINE = 10_000
+_LARGEST_NUMBER = 1e11
 # A host's clock may be ahead by so much. What it dates later would stay the last failover for good.
 _AHEAD_SECONDS = 24 * 3600
 
@@ -96,7 +96,8 @@ _ALLOWED = {
 def to_line(record: Record) -> bytes:
     name = "alert" if isinstance(record, Alert) else "action"
     values = {key: _as_text(value) for key, value in vars(record).items()}
-    return json.dumps({"version": VERSION, "record": name, **values}).encode()
+    # escapes would make a line longer than what is read back
+    return json.dumps({"version": VERSION, "record": name, **values}, ensure_ascii=False).encode()
 
 
 def from_line(line: bytes) -> Record:
@@ -130,7 +131,7 @@ def from_journal(line: str, site: str, pair: dict[str, Any], host: str) -> Alert
 
 def _decoded(line: str | bytes, version: int) -> dict[str, Any]:
     try:
-        values = json.loads(line[:_LONGEST_LINE])
+        values = json.loads(line[:LONGEST_LINE])
     except (ValueError, RecursionError):
         raise ValueError("it is no JSON") from None
     if not isinstance(values, dict) or not isinstance(values.get("version"), int):
@@ -144,8 +145,9 @@ def _checked(kind: type[Record], values: dict[str, Any]) -> dict[str, Any]:
     checked = {}
     for name, types in _ALLOWED[kind].items():
         value = values.get(name)
-        is_seconds = float in types and value is not None
-        if type(value) not in types or (is_seconds and not 0 <= values[name] < _LATEST_TIME):
+        is_number = int in types and value is not None
+        least = 0 if float in types else -_LARGEST_NUMBER
+        if type(value) not in types or (is_number and not least <= values[name] < _LARGEST_NUMBER):
             raise ValueError(f"its {name} is wrong")
         checked[name] = _as_text(value)
     return checked

@@ -1,7 +1,7 @@
 """
 The master's records of a pair: ``cmha-history/SITE/PAIR.jsonl`` in its cachedir.
 
-The file is replaced in one step, under a lock. A line that can't be read stays in it as it is.
+The file is replaced in one step, under a lock. A line that can't be read stays in it, within bounds.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from _cmha.util import private_file
 
 MOST_ACTIONS = 1000  # of a pair
 MOST_ALERTS = 1000  # of a host
+MOST_UNREAD = 5000  # lines: more than a whole file of a newer release
 
 _DIRECTORY = "cmha-history"
 _SUFFIX = ".jsonl"
@@ -97,8 +98,9 @@ class RecordFile:
         try:
             record = records.from_line(line)
         except ValueError as error:
-            self.faults.append((number, error))
-            self._unread.append(line)
+            if len(line) <= records.LONGEST_LINE and len(self._unread) < MOST_UNREAD:
+                self.faults.append((number, error))
+                self._unread.append(line)
         else:
             self._kept[record.key] = record, line
 

@@ -1,5 +1,6 @@
 """How a pair is, as every action with one sees it."""
 
+import json
 import time
 
 import facts
@@ -10,7 +11,9 @@ from salt.exceptions import SaltClientError
 from sites_at_master import of, site_like, west
 
 from _cmha.actions import pair as cmha_pair
+from _cmha.master import client
 from _cmha.pillar import site as cmha_site
+from _cmha.reports import metrics, page
 
 
 def test_health(master, pair, actions):
@@ -112,3 +115,44 @@ def test_a_busy_master_loses_no_answer_that_has_come(master_of):
         assert (cms["health"], cms["service"]["nodes"]) == ("poor", ["cms1"])
         assert list(cms["silent"]) == ["cms2"]
         assert "cms2 can't be asked: this master takes no job" in cms["silent"]["cms2"]
+
+
+def with_more_fields(value, field):
+    """The value once for each mapping in it, with one field more there."""
+    if isinstance(value, dict):
+        yield {**value, **field}
+        for key, inner in value.items():
+            yield from ({**value, key: each} for each in with_more_fields(inner, field))
+    elif isinstance(value, list) and value:
+        yield from ([each, *value[1:]] for each in with_more_fields(value[0], field))
+
+
+@pytest.mark.parametrize("field", [{"host": "x", "findings": [1]}, {b"\xff": b"\xff"}])
+def test_one_field_more_spoils_no_other_site(master_of, load_file, field):
+    pillars, odd = {**of(SITE), **west()}, {}
+    (health,) = health_of(pillars, {"w-cms1": {SERVER}, "w-mgmt1": {AGENT}}).values()
+    answers = {"cmha_host.health": lambda host, known: odd.get(host) or health(host, known)}
+    runner, outputter = master_of(pillars, **SEEN, **answers), load_file("_output/cmha.py", opts={})
+    for answer in with_more_fields(facts.answer("cmha_host.health", pillar=None), field):
+        odd["cms1"] = answer
+        report = json.loads(json.dumps(runner.status(verbose=True), default=repr))
+        assert report["sites"]["west"]["cms"]["health"] == "good"
+        assert "west cms" in outputter.output(report)
+        assert "west cms" in page.render(report, [], [], 0)
+        assert 'site="west"' in metrics.render(report, None, 0)
+
+
+@pytest.mark.parametrize(
+    "function", ["cmha_roles.expect", "cmha_clients.ask", "cmha_journal.read", "cmha_host.digest"]
+)
+def test_no_host_keeps_status_or_history_waiting_for_ever(master_of, monkeypatch, function):
+    """Salt waits as long as a host says that it still works."""
+    utils = {"util.salt_internals.accepted_minions": lambda opts: {"cms1"}}
+    master_of(
+        of(SITE),
+        utils=utils,
+        **{function: lambda host: pytest.fail("it is asked without a deadline")},
+    )
+    late = {"cms1": client.cmha_together.LATE}
+    monkeypatch.setattr(client.cmha_together, "alone", lambda hosts, job, seconds: late)
+    assert client.is_late(client.ask({}, ["cms1"], function)["cms1"])

@@ -155,6 +155,42 @@ def test_it_is_bounded_and_keeps_the_last_good_drill(ask, opts, file, monkeypatc
     assert times == {("east", "cms"): {"last_drill": last, "last_failover": None}}
 
 
+@pytest.mark.parametrize("rc", [1, 10**4000], ids=["long-texts", "long-numbers"])
+def test_the_same_journal_adds_nothing(ask, opts, file, rc):
+    store.add(str(file), drill(1))
+    long = "\N{BOMB}" * 300
+    sent = json.loads(operation(NOW, "cms1", long, long, text=long, rc=rc, target_rc=2 * rc))
+    contents = set()
+    for times in (1, 2, 3):
+        put_into_mine(opts, "h1", [json.dumps(sent, ensure_ascii=False)] * times)
+        ask()
+        contents.add(file.read_bytes())
+    (content,) = contents
+    assert len(store.RecordFile(str(file)).records) == content.count(b"\n") == 1 + (rc == 1)
+
+
+def test_unreadable_lines_are_bounded(ask, file):
+    store.add(str(file), drill(1))
+    good = file.read_bytes()
+    file.write_bytes(b"x" * 11_000 + b"\n" + b"{\n" * 2 * store.MOST_UNREAD + good)
+    assert kinds(ask()) == ["drill"]
+    assert file.stat().st_size == 2 * store.MOST_UNREAD + len(good)
+
+
+def test_a_defect_in_one_pairs_history_leaves_the_others(ask, opts, monkeypatch):
+    of_pair = history.entries.of_pair
+    monkeypatch.setattr(
+        history.entries, "of_pair", lambda site, *rest: {"east": of_pair}[site](site, *rest)
+    )
+    for host in ("h2", "w-h2"):
+        put_into_mine(opts, host, crash(60))
+    report = ask()
+    assert [each["site"] for each in report["entries"]] == ["east"]
+    assert [(each["site"], each["code"]) for each in report["findings"]] == [
+        ("west", "internal-error")
+    ]
+
+
 def add_ten(path, first):
     for number in range(first, first + 10):
         store.add(path, drill(number))
