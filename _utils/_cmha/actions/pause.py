@@ -128,8 +128,15 @@ class _Resume(Stepwise):
             # else its first monitor would fail, which counts against the host
             line = f"tell Pacemaker {'where' if service['seen'] else 'that'} {self.resource} "
             line += "runs" if service["seen"] else "is stopped"
-            probe = partial(self.master.need, [host], "cmha_pause.probe", self.resource)
-            self.take(line, [host], lambda: self._attempt(probe))
+            self.take(line, [host], lambda: self._probe(report, host))
+
+    def _probe(self, report: Report, host: str) -> None:
+        if self._attempt(partial(self.master.need, [host], "cmha_pause.probe", self.resource)):
+            return
+        for node in report["service"]["seen"]:
+            if node not in report["service"]["nodes"] and crm_mon.is_in(report["nodes"][node]):
+                _stop(self, [self.host_of[node]])
+                self.steps.append(f"stop {self.resource} on {node}, where Pacemaker doesn't see it")
 
     def _attempt(self, step: Callable[[], Any]) -> Any:
         """Nothing that fails keeps ``force`` from ending the pause."""

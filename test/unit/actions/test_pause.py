@@ -263,6 +263,19 @@ def test_force_starts_no_second_server(paused, resume, actions):
     assert (paused.pause, paused.services) == (None, {"h1": "running", "h2": "stopped"})
 
 
+@pytest.mark.parametrize("active", ["stopped", "running"])
+def test_force_stops_a_server_that_pacemaker_is_not_told_of(paused, resume, actions, active):
+    paused.services = {"h1": active, "h2": "running"}
+    paused.answers["cmha_pause.probe"] = fails("h1: no")
+    assert "stop cm on cms2, where Pacemaker doesn't see it" in resume(force=True)["steps"]
+    assert actions[:3] == ["cmha_pause.probe h1", "cmha_pause.stop h2", "cmha_pause.end h1"]
+
+
+def test_force_leaves_a_server_running_that_pacemaker_is_told_of(paused, resume):
+    paused.services = {"h1": "stopped", "h2": "running"}
+    assert (resume(force=True)["error"], paused.where) == (None, ["cms2"])
+
+
 def test_nobody_waits_for_an_active_host_that_has_died(paused, resume, master):
     """Pacemaker may wait for cmha.fence, which needs the site's lock."""
     paused.running, paused.silent = {"h2"}, {"h1": "h1 is silent"}
