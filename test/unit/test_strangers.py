@@ -171,3 +171,11 @@ def test_a_pid_file_is_a_regular_file_and_names_no_stranger(spawn, load_file, tm
     assert module.seen("lsb:cm")["frozen_pid"] is None
     os.chown(tmp_path / "cm.pid", NOBODY, -1)
     assert module.seen("lsb:cm")["frozen_pid"] == pid
+
+
+def test_the_note_of_the_roles_is_written_through_no_link(tmp_path):
+    note, other = tmp_path / "cmha-roles.json", tmp_path / "other"
+    other.write_text("kept")
+    note.symlink_to(other)
+    roles.write_note(str(note), {"HOSTMONITOR": 1})
+    assert (other.read_text(), roles.read_note(str(note))) == ("kept", {"HOSTMONITOR": 1})

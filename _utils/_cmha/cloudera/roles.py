@@ -11,8 +11,8 @@ import time
 from collections.abc import Mapping
 
 from _cmha.cloudera.host_files import USER
+from _cmha.util import private_file
 from _cmha.util.processes import is_stranger, uids_with
-from _cmha.util.replaced_file import replaced
 
 # The default of agent_processes: the supervisor names a role's process in its environment
 MARK = "^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-"
@@ -68,9 +68,6 @@ def read_note(path: str) -> dict[str, int]:
 
 def write_note(path: str, last_seen: Mapping[str, int]) -> None:
     """A full disk is no reason to give no status."""
-    with (
-        contextlib.suppress(OSError),
-        replaced(path) as new,
-        open(new, "w", encoding="utf-8") as file,
-    ):
-        json.dump({"version": _NOTE_VERSION, "last_seen": last_seen}, file)
+    note = json.dumps({"version": _NOTE_VERSION, "last_seen": last_seen})
+    with contextlib.suppress(OSError):
+        private_file.put(path, note.encode(), 0o600)
