@@ -108,9 +108,10 @@ def test_a_forced_resume_starts_no_second_server(lab, has_left):
     if has_left:
         assert acted(lab, "leave", peer(here))[:2] == DONE
     assert acted(lab, "pause", "cms", "stop=True")[:2] == DONE
+    # it ends itself until the stopped server's claim on the database has run out
+    start = f"systemctl reset-failed; systemctl start {SERVER}"
+    wait_for(lab, peer(here), f"{start}; ss -ltn | grep -q ':7180 '")
     began = time.monotonic()
-    lab.on(peer(here), "systemctl", "start", SERVER)
-    wait_for(lab, peer(here), "ss -ltn | grep -q ':7180 '")
     assert acted(lab, "resume", "cms")[0] == 1
     assert acted(lab, "resume", "cms", "force=True")[:2] == DONE
     lives = [life.host for life in lab.active(began) if life.service == SERVER]
@@ -125,7 +126,7 @@ def test_a_host_that_is_being_fenced_is_not_started(lab):
         fencing = pool.submit(
             lab.on, here, "stonith_admin", "--reboot", peer(here), "--delay", "30"
         )
-        wait_for(lab, here, f"stonith_admin --history {peer(here)} | grep -q 'wishes to\\|pending'")
+        wait_for(lab, here, "crm_mon -1 | grep -q 'Pending Fencing'")
         assert acted(lab, "rejoin", peer(here))[:2] == (1, ["fencing-pending"])
         fencing.result()
     lab.run("boot", peer(here))
