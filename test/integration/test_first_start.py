@@ -31,3 +31,14 @@ def test_a_host_that_has_had_a_cib_gets_none(disk, salt_modules, name):
     (disk.path.parent / name).write_text("mine")
     assert (salt_modules["cib_disk.is_new"](), salt_modules["cib_disk.begin"]()) == (False, False)
     assert [path.read_text() for path in disk.path.parent.glob("cib*")] == ["mine"]
+
+
+@pytest.mark.parametrize("value", ["2s", "30s"])
+def test_pillars_value_outlasts_a_later_change_of_something_else(disk, salt_modules, value):
+    salt_modules["cib_disk.begin"]()
+    properties = {"stonith-enabled": False, "dc-deadtime": value}
+    salt_modules["crm.apply"](
+        {"properties": properties, "primitives": {"cm": "ocf:pacemaker:Dummy"}}
+    )
+    plan = salt_modules["crm.plan"]({"properties": {"maintenance-mode": True}})
+    assert list(plan["changes"]) == ["properties:maintenance-mode"]

@@ -1,7 +1,8 @@
 """
 The CIB with which a new cluster starts. Without one, each node waits 20 s for a DC that can't exist.
 
-The property's id marks it as cmha's, so that whichever transaction comes first can take it out again.
+The property's id marks it as cmha's, so that whichever transaction comes first can take it out again. Once the
+cluster has a resource, that transaction is over, and a property that is still there is pillar's.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ NAME, VALUE, ID = "dc-deadtime", "2s", "cmha-first-start"
 
 def add_to_absent(xml: str, declared: Any, absent: Any) -> Any:
     """``absent`` with the property, unless that is declared. What is malformed stays, to be refused."""
-    if f'id="{ID}"' not in xml or not isinstance(declared, dict):
+    if f'id="{ID}"' not in xml or "<primitive " in xml or not isinstance(declared, dict):
         return absent
     absent = absent or {}
     listed = absent.get("properties") or [] if isinstance(absent, dict) else None
