@@ -221,7 +221,7 @@ def digest(saltenv=None, pillarenv=None):
 
 def health(known=None, saltenv=None, pillarenv=None):
     """
-    What status has to know about this host and its cluster. Touches nothing, and takes no more than 16
+    What status has to know about this host and its cluster. Touches nothing, and takes no more than 21
     seconds, whatever hangs, and 4 more for the API; on a host that is busy, up to three times as long.
 
     What is seen doesn't depend on what is wanted: a wrong pillar, or a platform that cmha doesn't know, is
@@ -635,9 +635,10 @@ def _needs(pair, cmha, cib, cluster):
     role = _role(pair, cmha)
     declared = cmha["pacemaker"]["primitives"] if cmha else None
     skipped = cmha["preflight"].get("skip", ()) if cmha else _ONLY_WITH_PILLAR
+    units = [pair.get("service"), *(cmha["supervisors"] if cmha else ())]
     try:
         return role and __salt__["cmha_needs.gather"](
-            role, pair["resource"], cib, declared, cluster, skipped=skipped
+            role, pair["resource"], cib, declared, cluster, skipped=skipped, units=units
         )
     except CommandExecutionError:  # that a tool fails is told by who asks it first
         return None

@@ -4,7 +4,9 @@ What this host has of all that Cloudera Manager needs there. Touches nothing, an
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import glob
+import os
+from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Any
 
 import _cmha
@@ -13,14 +15,16 @@ _cmha.refresh()
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies
-from _cmha.cloudera import fitness, needs
+from _cmha.cloudera import fitness, needs, needs_unit
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.util.deadline import call_within
 
 if TYPE_CHECKING:
     __salt__: dict[str, Any]
     __grains__: dict[str, Any]
 
-_LOOK_SECONDS = 2
+# The resolver waits 5 s for a silent name server before it asks the next
+_LOOK_SECONDS = 7
 _HOST = HostFiles()
 _FLOATING_IPS = ("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
 _INTERFACES = "ocf:heartbeat:iface-"
@@ -39,10 +43,11 @@ def gather(
     cluster: dict[str, Any] | None = None,
     *,
     skipped: Collection[str] = (),
+    units: Sequence[str] = (),
 ) -> dict[str, Any] | None:
     """
     The facts by which the master judges whether the service would work here. Mounts, names and connections
-    have two seconds, side by side; more on a busy host.
+    have seven seconds, side by side; more on a busy host.
 
     role
         ``server`` or ``agent``.
@@ -54,11 +59,15 @@ def gather(
     skipped
         The items that pillar switches off. Their logins and validations aren't tried. With all of them
         nothing is looked at, and ``None`` is returned.
+    units
+        What systemd starts for the service.
 
     Returns a mapping: ``packages``, ``java``, ``user``, ``directories`` and ``files``; ``server``, ``agent``
     and ``identity``, from their settings; ``reach``, of the database or the server, and the database's
     ``addresses``; ``admission``, whether that lets this host in; ``listening``; ``cluster_mounts`` and
-    ``cluster_addresses``, which come with the service; ``dependencies``, those that fail their validation.
+    ``cluster_addresses``, which come with the service; ``dependencies``, those that fail their validation;
+    ``running``, the service's Java and the host's listeners; ``javas``; ``descriptors``; the faults of the
+    ``unit`` and of ``likely`` paths; a lookup or a login that is ``late``.
     What is unknown is ``None``.
 
     CLI Example:
@@ -69,7 +78,7 @@ def gather(
     """
     if set(fitness.NAMES) <= set(skipped):
         return None
-    found = __salt__["cmha_bounded.once"](("needs", role), lambda: _of_host(role, skipped))
+    found = __salt__["cmha_bounded.once"](("needs", role), lambda: _of_host(role, skipped, units))
     in_cib = _primitives(cib) if cib else {}
     known = [*in_cib.values(), *(declared or {}).values()]
     return {
@@ -82,8 +91,34 @@ def gather(
     }
 
 
-def _of_host(role: str, skipped: Collection[str]) -> dict[str, Any]:
-    found = needs.gather(role, __salt__["cmha_bounded.stretched"](_LOOK_SECONDS), _HOST, skipped)
+def java(home: str) -> dict[str, str | None] | None:
+    """
+    The Javas that Cloudera Manager's user can run in a directory, and in those beside it.
+
+    home
+        What ``JAVA_HOME`` would be.
+
+    Returns the major version by each one's home, or ``None`` where a mount hangs.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms2 cmha_needs.java /srv/jdk-11
+    """
+    beside = os.path.join(glob.escape(os.path.dirname(home.removesuffix("/jre"))), "*")
+    return call_within(
+        _LOOK_SECONDS, lambda: needs.find_javas(_HOST, glob.escape(home), beside), None
+    )
+
+
+def _of_host(role: str, skipped: Collection[str], units: Sequence[str]) -> dict[str, Any]:
+    asks_systemd = units and __grains__.get("init") == "systemd" and "unit" not in skipped
+    shown = (
+        __salt__["cmha_bounded.run"](needs_unit.command(units))["stdout"] if asks_systemd else ""
+    )
+    seconds = __salt__["cmha_bounded.stretched"](_LOOK_SECONDS)
+    found = needs.gather(role, seconds, _HOST, skipped, shown)
     if __grains__.get("os_family") in ("RedHat", "Suse"):
         query = [
             "rpm",

@@ -1,15 +1,18 @@
 """
 Two hosts with Cloudera Manager, each in a directory. Files and connections are real. A host's names, its user
-and the state of its volumes are played: they come from its own /etc/hosts and /etc/passwd, and from the test.
+with its rights, its processes and the state of its volumes are played: they come from its own /etc and
+/proc, and from the test.
 """
 
 import datetime
 import errno
 import functools
+import ipaddress
 import os
 import pwd
 import shutil
 import socket
+import struct
 import threading
 import zipfile
 from types import SimpleNamespace
@@ -20,6 +23,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from facts import FLAGS, health
 
+from _cmha.actions import second_look
 from _cmha.checks import status
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.master import answers
@@ -47,11 +51,13 @@ def _key(_):
     return ec.generate_private_key(ec.SECP256R1())
 
 
-def certificate(name, days=20000):
+def certificate(name, days=20000, names=()):
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
     now = datetime.datetime.now(datetime.timezone.utc)
     begins, ends = (now + datetime.timedelta(each) for each in (-9, days))
     made = x509.CertificateBuilder(subject, subject, _key(name).public_key(), 1, begins, ends)
+    if names:
+        made = made.add_extension(x509.SubjectAlternativeName(map(x509.DNSName, names)), False)
     return made.sign(_key(name), hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
 
 
@@ -63,6 +69,8 @@ class ClouderaHost:
     def __init__(self, root, role, port):
         self.root, self.port = root, port
         self.volumes, self.declared, self.is_old, self.hangs = {}, {}, False, False
+        self.role, self.unit, self.is_lookup_late = role, "", False
+        self.entries = {".": {"inode": "2", "changed": 1}}
         self.released = threading.Event()
         self.write("/etc/passwd", f"{os.getuid()}:{os.getgid()}")
         self.write("/etc/hosts", "127.0.0.1 db\n127.0.0.1 cms\n127.0.0.1 mgmt\n")
@@ -147,6 +155,42 @@ class ClouderaHost:
     def declare(self, agent, params):
         self.declared[agent] = {"agent": f"ocf:heartbeat:{agent}", "params": params}
 
+    def set(self, **state):
+        vars(self).update(state)
+
+    def show(self, inode="2", changed=1, **files):
+        """What each shared directory has; of a file, when it has changed."""
+        self.entries = {name: {"inode": "9", "changed": when} for name, when in files.items()}
+        self.entries["."] = {"inode": inode, "changed": changed}
+
+    def serve(self, java="/usr/java/jdk"):
+        main = "com.cloudera.server.cmf.Main" if self.role == "server" else "Role"
+        self.write(f"{java}/bin/java", "x", 0o755)
+        self.write("/proc/7/cmdline", f"{java}/bin/java\0{main}\0")
+        self.write("/proc/7/environ", "SUPERVISOR_PROCESS_NAME=1-cloudera-mgmt-HOSTMONITOR\0")
+
+    def listen(self, address, port, is_service=False):
+        table = "/proc/net/tcp6" if ":" in address else "/proc/net/tcp"
+        words = struct.iter_unpack("=I", ipaddress.ip_address(address).packed)
+        local, inode = "".join(f"{each:08X}" for (each,) in words), f"{port}{is_service:d}"
+        row = f"0: {local}:{port:04X} 0:0 0A 0:0 0:0 0 0 0 {inode}\n"
+        self.write(table, (self.text(table) or "heading\n") + row)
+        if is_service:
+            self.serve()
+            self._path("/proc/7/fd").mkdir(exist_ok=True)
+            self._path(f"/proc/7/fd/{port}").symlink_to(f"socket:[{inode}]")
+
+    def permits(self, right, *paths):
+        if not self.text("/etc/passwd"):
+            return [None] * len(paths)
+        shift = 6 if self.getpwnam("cloudera-scm").pw_uid == os.getuid() else 0
+
+        def has(path, bits):
+            return path.exists() and path.stat().st_mode >> shift & bits == bits
+
+        bits = {"r": 4, "w": 2, "x": 1, "e": 0}[right]
+        return [has(each, bits) and has(each.parent, 1) for each in map(self._path, paths)]
+
     def be_old(self):
         self.is_old = True
 
@@ -159,12 +203,14 @@ class ClouderaHost:
         return SimpleNamespace(**{**_ROOMY, **state})
 
     def getpwnam(self, name):
-        if not self.text("/etc/passwd"):
+        if not self.text("/etc/passwd") or name != "cloudera-scm":
             raise KeyError(name)
         uid, gid = map(int, self.text("/etc/passwd").split(":"))
         return SimpleNamespace(pw_uid=uid, pw_gid=gid)
 
     def getaddrinfo(self, name, port=0, *_, **__):
+        if self.is_lookup_late:
+            self.released.wait()
         known = [line.split() for line in self.text("/etc/hosts").splitlines()]
         found = [
             (_family(address), socket.SOCK_STREAM, 0, "", (address, port or 0))
@@ -183,38 +229,60 @@ class World:
         self._directory, self._port = directory, port
         self._load_file, self._monkeypatch = load_file, monkeypatch
         self.hosts, self.needs, self.pair, self.skipped = {}, {}, {}, ()
+        self.asked_again = []
 
     def status(self, role, changes, **settings):
         self.hosts = {name: ClouderaHost(self._directory / name, role, self._port) for name in "ab"}
         self.skipped = settings.get("skipped", ())
         for change in changes:
             change(*self.hosts.values())
-        self.needs = {name: self._gather(role, host) for name, host in self.hosts.items()}
+        self.needs = {
+            name: self._call(
+                host, "gather", role, declared=host.declared, skipped=self.skipped, units=["cm"]
+            )
+            for name, host in self.hosts.items()
+        }
         self.pair = {
             **dict.fromkeys(("pair", "cluster_name", "resource", "service"), "cm"),
             "role": role,
             "start_on_boot": "never",
             "device": None,
             "port": None,
-            "nodes": [{"id": name, "name": name} for name in self.hosts],
+            "nodes": [
+                {"id": name, "name": name, "address": f"127.0.0.{number}"}
+                for number, name in enumerate(self.hosts, 1)
+            ],
             **settings,
         }
-        return to_plain(status.judge(self.pair, {name: self._health(name) for name in "ab"}, {}))
+        facts = {name: self._health(name) for name in "ab"}
+        second_look.seek_java(self, [(self.pair, facts)])
+        if settings.get("knocks"):
+            second_look.try_ports([(self.pair, facts)])
+        return to_plain(status.judge(self.pair, facts, {}))
 
-    def _gather(self, role, host):
+    def ask(self, hosts, function, *arguments):
+        """As the master does."""
+        self.asked_again += hosts
+        name = function.removeprefix("cmha_needs.")
+        return {host: self._call(self.hosts[host], name, *arguments) for host in hosts}
+
+    def _call(self, host, function, *arguments, **options):
         salt = {
             "cmha_bounded.once": lambda _, find: find(),
             "cmha_bounded.stretched": lambda seconds: seconds if host.hangs else 120,
+            "cmha_bounded.run": lambda _: {"stdout": f"Id=cm.service\n{host.unit}"},
         }
         module = self._load_file(
-            "_modules/cmha_needs.py", salt=salt, grains={"os_family": "Debian"}
+            "_modules/cmha_needs.py", salt=salt, grains={"os_family": "Debian", "init": "systemd"}
         )
         module._HOST = HostFiles(str(host.root))
         with self._monkeypatch.context() as patch:
             patch.setattr(os, "statvfs", host.statvfs)
             patch.setattr(pwd, "getpwnam", host.getpwnam)
             patch.setattr(socket, "getaddrinfo", host.getaddrinfo)
-            return module.gather(role, declared=host.declared, skipped=self.skipped)
+            patch.setattr(HostFiles, "permits", host.permits)
+            patch.setattr(HostFiles, "_entries", lambda *_: host.entries)
+            return getattr(module, function)(*arguments, **options)
 
     def _health(self, name):
         resource = {

@@ -212,6 +212,7 @@ _ANSWERS = {
         "corosync": "3.1.7",
     },
     "cmha_clients.ask": {"fault": None},
+    "cmha_needs.java": {"/srv/jdk": "11"},
     "cmha_host.ports": {"ports": {"5404": "heard", "5405": "heard"}},
     "cmha_host.packets": {"packets": [PACKETS]},
     "cmha_logs.try_start": ["corosync-qnetd logged: Can't open NSS DB directory"],

@@ -7,6 +7,7 @@ CMHA_CHANGES=all tries all changes (make survival), else a few.
 # ruff: noqa: E501 (a change is one line)
 
 import os
+import shlex
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
@@ -17,8 +18,8 @@ from day_two import active_node, peer
 pytestmark = pytest.mark.lab(begins="converged", cloudera="7")
 
 # What is typed; the code by which status says that the service won't come back, or None where it does; where it
-# is typed, if not on the standby. $1 is the standby.
-Change = namedtuple("Change", "typed code on", defaults=(None, "standby"))
+# is typed, if not on the standby; "warning" where status only says that it may fail. $1 is the standby.
+Change = namedtuple("Change", "typed code on severity", defaults=(None, "standby", "error"))
 
 PROPERTIES, DEFAULTS = "/etc/cloudera-scm-server/db.properties", "/etc/default/cloudera-scm-server"
 DRIVER, JAVA = "/usr/share/java/postgresql-connector-java.jar", "/usr/java/default/bin/java"
@@ -55,6 +56,51 @@ def hang(path):
     )
 
 
+def undone_by(command):
+    return f"echo {shlex.quote(command)} >>/root/undo"
+
+
+def stranger(script, port):
+    """Another program, until it has that port."""
+    return (
+        f"printf %s {shlex.quote(script)} >/root/{port}.py; systemd-run -u stranger-{port} python3 /root/{port}.py;"
+        f" timeout 60 sh -c 'until ss -lntu | grep -q \":{port} \"; do sleep 0.2; done'"
+    )
+
+
+def listen(port, address=""):
+    """It takes connections, and says nothing."""
+    script = f"import signal, socket; held = socket.create_server({address, port}); signal.pause()"
+    return stranger(script, port)
+
+
+def drop(ports):
+    rule = f"INPUT ! -i lo -p tcp -m multiport --dports {ports} -j DROP"
+    return f"iptables -I {rule}; {undone_by(f'iptables -D {rule}')}"
+
+
+def drop_in(unit, setting):
+    directory = f"/etc/systemd/system/cloudera-scm-{unit}.service.d"
+    return (
+        f"mkdir -p {directory}; printf '[Service]\\n{setting}\\n' >{directory}/site.conf; systemctl daemon-reload;"
+        f" {undone_by(f'rm {directory}/site.conf; systemctl daemon-reload')}"
+    )
+
+
+def move_away(path):
+    return f"mv {path} {path}.away; {undone_by(f'mv -T {path}.away {path}')}"
+
+
+SLOW_LOOKUP = (
+    f"{stranger((whole_site.SCRIPTS / 'name_servers.py').read_text(), 53)}; touch /etc/resolv.conf; {move_away('/etc/resolv.conf')};"
+    " printf 'nameserver 127.0.0.%s\\n' 2 3 >/etc/resolv.conf; sed -i 's/ cms.example.com//' /etc/hosts"
+)
+JAVA_IN_OPT = (
+    "mkdir -p /opt/zulu; cp -a /usr/java/default/. /opt/zulu; echo JAVA_HOME=/opt/zulu >/etc/java.sh;"
+    f' echo . /etc/java.sh >>{DEFAULTS}; if [ "$(hostname)" = "$1" ]; then rm {JAVA};'
+    " else crm_resource --restart --resource cloudera-scm-server; fi"
+)
+
 # fmt: off
 OF_CMS = {
     "harmless: an older patch, another heap, comments": Change(f"dpkg -i /root/7.4.2.deb; sed -i s/Xmx2G/Xmx4G/ {DEFAULTS}; sed -i -e 's/=/ = /' -e '1i # copied' {PROPERTIES}"),
@@ -66,7 +112,7 @@ OF_CMS = {
     "half a driver": Change(f"truncate -s 100 {DRIVER}", "jdbc-driver-missing"),
     "the directory of db.properties is root's": Change("chmod 700 /etc/cloudera-scm-server", "file-unusable"),
     "the shared directory is root's": Change(f"chown root: {STATE}", "directory-unusable"),
-    "a heap that Java refuses": Change(f"sed -i s/Xmx2G/Xmx2GB/ {DEFAULTS}", "file-unusable"),
+    "a heap that Java refuses": Change(f"sed -i s/Xmx2G/Xmx2GB/ {DEFAULTS}", "file-unusable", severity="warning"),
     "another password": Change(database(password="hunter3"), "database-refuses"),
     "harmless: the driver elsewhere, a password script": Change(f"mv {DRIVER} /usr/share/java/pg.jar; echo export CMF_JDBC_DRIVER_JAR=/usr/share/java/pg.jar >>{DEFAULTS}; echo 'com.cloudera.cmf.db.password_script=/bin/echo hunter2' >>{PROPERTIES}; {database(password='')}"),
     "a database host that doesn't resolve": Change(database(host="old-db.invalid"), "database-unreachable"),
@@ -78,6 +124,12 @@ OF_CMS = {
     "another export": Change(f"umount {STATE}; mount --bind {OLD}/cloudera-scm-server {STATE}", "mount-source-mismatch"),
     "no driver": Change(f"rm {DRIVER}", "jdbc-driver-missing"),
     "a firewall before the database": Change(FIREWALL, "database-unreachable"),
+    "harmless: Java by a sourced file, a stray one on the active host": Change(JAVA_IN_OPT, on="both"),
+    "a drop-in names a missing file": Change(drop_in("server", "EnvironmentFile=/etc/cm.env"), "unit-cannot-start"),
+    "its firewall drops the ports": Change(drop("7180,7182"), "port-filtered", severity="warning"),
+    "a database that says nothing": Change(f"{listen(5432, '127.0.0.1')}; {resolve('db.example.com', '127.0.0.1')}", "database-refuses"),
+    "another program has the agents' port": Change(listen(7182), "port-taken"),
+    "the directory of the unit's output is gone": Change(drop_in("server", "StandardOutput=append:/var/log/cm/out"), "unit-cannot-start"),
 }
 OF_MGMT = {
     "harmless: a certificate that ends soon, no cm_guid yet": Change(f"{certificate('expiring')}; rm {AGENT_STATE}/cm_guid"),
@@ -101,6 +153,12 @@ OF_MGMT = {
     "no TLS": Change(agent(use_tls=0), "settings-mismatch"),
     "no uuid": Change(f"rm {AGENT_STATE}/uuid", "agent-identity-mismatch"),
     "a firewall before the server": Change(FIREWALL, "server-unreachable"),
+    "another program has a role's port": Change(listen(9995), "port-taken"),
+    "harmless: the first name server is silent": Change(SLOW_LOOKUP),
+    "harmless: lib_dir, and an old uuid beside it": Change(f"cp -aT {AGENT_STATE} /srv/agent; printf old >{AGENT_STATE}/uuid; sed -i '1a lib_dir=/srv/agent' {CONFIG}"),
+    "its firewall drops a role's port": Change(drop("9995"), "port-filtered", severity="warning"),
+    "harmless: its port at another address, an optional file": Change(f"{listen(9000, '127.0.0.9')}; {drop_in('agent', 'EnvironmentFile=-/etc/cm.env')}"),
+    "its log directory is gone": Change(move_away("/var/log/cloudera-scm-agent"), "file-unusable", severity="warning"),
 }
 # fmt: on
 ROUNDS = list(zip(OF_CMS, OF_MGMT, strict=True))
@@ -113,18 +171,37 @@ def site(lab):
     return lab
 
 
+def status_after(site, changes):
+    """By pair, the active host and the report."""
+    whole_site.wait_until_whole(site)
+    active = {pair: active_node(site, pair) for pair in changes}
+    for pair, change in changes.items():
+        standby = peer(active[pair])
+        hosts = {"standby": [standby], "both": [standby, active[pair]], "master": ["master"]}
+        for host in hosts[change.on]:
+            site.on(host, "sh", "-ec", change.typed, "sh", standby)
+        if change.on == "both":
+            whole_site.wait_until_whole(site)
+            active[pair] = active_node(site, pair)
+    return active, site.runner("cmha.status")[1]["sites"]["lab"]
+
+
+def assert_foreseen(change, report, standby):
+    is_poor = change.code and change.severity == "error"
+    assert report["health"] == ("poor" if is_poor else "good"), report["problems"]
+    if change.code:
+        found = report["fitness"][standby]["findings"]
+        assert (change.code, change.severity) in [
+            (each["code"], each["severity"]) for each in found
+        ]
+
+
 @pytest.mark.parametrize(
     ("of_cms", "of_mgmt"), ROUNDS if os.environ.get("CMHA_CHANGES") == "all" else FEW
 )
 def test_status_says_whether_it_comes_back(site, of_cms, of_mgmt):
     changes = {"mgmt": OF_MGMT[of_mgmt], "cms": OF_CMS[of_cms]}
-    whole_site.wait_until_whole(site)
-    active = {pair: active_node(site, pair) for pair in changes}
-    for pair, change in changes.items():
-        standby = peer(active[pair])
-        host = standby if change.on == "standby" else change.on
-        site.on(host, "sh", "-ec", change.typed, "sh", standby)
-    reports = site.runner("cmha.status")[1]["sites"]["lab"]
+    active, reports = status_after(site, changes)
 
     came_back, troubles, repairs = {}, {}, []
     with ThreadPoolExecutor() as pool:
@@ -141,11 +218,7 @@ def test_status_says_whether_it_comes_back(site, of_cms, of_mgmt):
     print(told)
     assert came_back == {pair: not change.code for pair, change in changes.items()}, told
     for pair, change in changes.items():
-        report = reports[pair]
-        assert report["health"] == ("good" if came_back[pair] else "poor"), told
-        if change.code:
-            found = report["fitness"][peer(active[pair])]["findings"]
-            assert change.code in [each["code"] for each in found if each["severity"] == "error"]
+        assert_foreseen(change, reports[pair], peer(active[pair]))
 
 
 def test_the_claim_is_in_the_database(site):

@@ -66,6 +66,7 @@ def test_a_host_that_would_leave_stays(lab, pair, here):
     assert_served_by(lab, pair, here)
     code, report = status(lab, pair)
     assert (code, set(report["nodes"].values())) == (0, {"online"})
+    assert [each["code"] for each in report["fitness"][peer(here)]["findings"]] == ["port-filtered"]
     entries = lab.runner("cmha.history", f"pair={pair}")[1]["entries"]
     (entry,) = (each for each in entries if each["kind"] == "leave")
     assert (entry["ok"], entry["away_seconds"] > whole_site.LAG_SECONDS) == (False, True)

@@ -32,7 +32,10 @@ _HAS_PORTS = {
     "mgmt": "[ $(ss -ltn | grep -Ec ':(7184|9995) ') = 2 ]",
 }
 _TROUBLES = "/mnt/cm-shared/troubles.$(hostname)"
-_HAS_ENDED = {"cms": "! pgrep -f '[c]mf.Main|[r]un-server'", "mgmt": "! pgrep -f '[c]mf-agent'"}
+_HAS_ENDED = {
+    "cms": "! pgrep -f '[c]mf.Main|[r]un-server'",
+    "mgmt": "! pgrep -f '[c]mf-agent|bin/[c]m agent'",
+}
 _HAS_FAILED = f"grep -qs '^gave up' {_TROUBLES} || [ $(grep -hs . {_TROUBLES} | wc -l) -ge 5 ]"
 # HAProxy needs up to six seconds after a crash
 _BALANCER_SECONDS = 30

@@ -18,8 +18,8 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
     """
     Returns what is still worse on the node after ``timeouts:started``. Adds what the API says to ``lines``.
 
-    ``action`` is an ``actions.pair.Pair``, ``before`` its report from before the drill. An API that doesn't
-    answer isn't asked again and again: failed logins may lock the account.
+    ``action`` is an ``actions.pair.Pair``, ``before`` its report from before the drill. An API that refuses
+    the login isn't asked again and again: failed logins may lock the account.
     """
     first, host = before["service"].get("api"), action.host_of[node]
     if not first:
@@ -32,12 +32,12 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
         while True:
             answer = action.health()["service"].get("api")
             waited = time.monotonic() - began
-            if not answer or answer["fault"]:
+            if not answer or (answer["fault"] and not answer.get("may_pass")):
                 lines += [api.fault_line(host, answer)] if answer else []
                 return []
             worse = _find_worse(action.pair, host, first, answer, waited)
             if not worse or waited > action.pair["timeouts"]["started"]:
-                lines.append(api.summary(host, answer))
+                lines += [] if answer["fault"] else [api.summary(host, answer)]
                 lead = f"after the move to {node}, "
                 return [replace(each, severity=ERROR, text=lead + each.text) for each in worse]
             time.sleep(_PAUSE_SECONDS)
@@ -46,6 +46,9 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
 def _find_worse(
     pair: roles.Pair, host: str, first: api.Answer, answer: api.Answer, waited: float
 ) -> list[Finding]:
+    if answer["fault"]:
+        text = f"the health of the roles isn't known: {answer['fault']}"
+        return [Finding("role-unhealthy", ERROR, text, host=host)]
     worse = []
     # both hosts are one to Cloudera Manager: an older heartbeat may be the other's
     if api.is_heard(first, api.SILENT_SECONDS) and not api.is_heard(answer, waited + 1):

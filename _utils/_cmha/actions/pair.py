@@ -4,7 +4,7 @@ What every action with a pair starts from: who asks its hosts, and how the pair 
 
 import logging
 
-from _cmha.actions import recording, role_notes
+from _cmha.actions import recording, role_notes, second_look
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -58,6 +58,7 @@ def seen(opts, pairs):
     """
     # whoever is asked the same is in one list already: no job waits for others
     answers = _facts(Master(opts, patience=_AT_ONCE), pairs)
+    second_look.try_ports(_by_pair(pairs, answers))
     digests = {
         host: each["pillar"]
         for of_pair in answers.values()
@@ -91,7 +92,12 @@ def _facts(master, pairs):
             ),
         )
         role_notes.pass_on(master, (_of_pair(pair, answers) for _, pair in pairs))
+        second_look.seek_java(master, _by_pair(pairs, answers))
         return answers
+
+
+def _by_pair(pairs, answers):
+    return [(pair, _answered(_of_pair(pair, answers))) for _, pair in pairs]
 
 
 def _of_pair(pair, answers):

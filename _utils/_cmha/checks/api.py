@@ -14,6 +14,8 @@ Answer = Mapping[str, Any]
 SILENT_SECONDS = 60
 # BUSY: a command runs on it
 _STARTED = ("STARTED", "BUSY")
+# DISABLED: somebody has switched its checks off. Without the Service Monitor, no health is known.
+_WELL = ("GOOD", "CONCERNING", "DISABLED")
 
 
 def asking_node(pair: Pair, facts: Facts, service: Mapping[str, Any]) -> Mapping[str, str] | None:
@@ -71,9 +73,10 @@ def find_faults_of_roles(host: str, answer: Answer) -> Iterator[Finding]:
     )
     for role in answer["roles"]:
         is_started = role["state"] in _STARTED
-        if role["in_maintenance"] or (is_started and role["health"] != "BAD"):
+        if role["in_maintenance"] or (is_started and role["health"] in _WELL):
             continue
-        how = f"has bad health{_checks(role)}" if is_started else f"is {role['state'].lower()}"
+        health = "bad" if role["health"] == "BAD" else "no known"
+        how = f"has {health} health{_checks(role)}" if is_started else f"is {role['state'].lower()}"
         text = f"Cloudera Manager says that {role['type']} {how}"
         yield Finding("role-unhealthy", WARNING, text, advice, host, subject=role["type"])
 

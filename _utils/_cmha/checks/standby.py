@@ -28,7 +28,7 @@ def judge_hosts(
     ``active`` has the hosts where the service is."""
     skipped = _skipped(pair, lacks)
     found = {
-        host: [*lacks, *_judge(pair["role"], facts, host, skipped, is_active=host in active)]
+        host: [*lacks, *_judge(pair, facts, host, skipped, is_active=host in active)]
         for host in facts
     }
     return {
@@ -77,7 +77,7 @@ def problems_and_warnings(
 ) -> tuple[list[Finding], list[str]]:
     """What makes a pair poor; and lines on what only may fail, which doesn't."""
     active = active_hosts(pair, report)
-    found = [*lacks, *_of_pair(pair["role"], facts, active, _skipped(pair, lacks))]
+    found = [*lacks, *_of_pair(pair, facts, active, _skipped(pair, lacks))]
     warnings = [
         f"{pair['resource']} may not work on {each.host}: {each.line}"
         for each in found
@@ -98,7 +98,7 @@ def find_for_preflight(pair: Pair, facts: Facts) -> list[Finding]:
     started = {name for each in facts.values() for name in each.get("started", ())}
     active = {node["id"] for node in pair["nodes"] if node["name"] in started}
     active |= {host for host, each in facts.items() if each.get("outside")}
-    found = _of_pair(pair["role"], facts, active, pair["preflight"].get("skip", ()))
+    found = _of_pair(pair, facts, active, pair["preflight"].get("skip", ()))
     # the check `database` compares them
     if all(map(scm_database.of_answer, facts.values())):
         found = [each for each in found if each.code != "database-mismatch"]
@@ -120,14 +120,14 @@ def _skipped(pair: Pair, lacks: Sequence[Finding]) -> list[str]:
 
 
 def _of_pair(
-    role: str, facts: Facts, active: Collection[str], skipped: Collection[str]
+    pair: Pair, facts: Facts, active: Collection[str], skipped: Collection[str]
 ) -> list[Finding]:
     """A difference is told once: as the standby's fault, where there is a standby."""
     found: list[Finding] = []
     for host in sorted(facts, key=lambda each: each in active):
-        own = _judge(role, facts, host, skipped, compare=False)
+        own = _judge(pair, facts, host, skipped, compare=False)
         told = {(each.code, each.subject, each.severity) for each in found}
-        findings = own if host in active else _judge(role, facts, host, skipped)
+        findings = own if host in active else _judge(pair, facts, host, skipped)
         found += [
             each
             for each in findings
@@ -137,7 +137,7 @@ def _of_pair(
 
 
 def _judge(
-    role: str,
+    pair: Pair,
     facts: Facts,
     host: str,
     skipped: Collection[str],
@@ -153,10 +153,10 @@ def _judge(
     if host not in needs:
         return []
     other = next((name for name in needs if name != host), None)
-    now = time.time()
-    here = Host(host, needs[host], needs[other] if other else None, now)
+    now, client_name = time.time(), (pair.get("clients") or {}).get("host")
+    here = Host(host, needs[host], needs[other] if other else None, now, client_name)
     peer = Host(other, needs[other], needs[host], now) if other else None
-    return fitness.judge(role, here, peer, skipped, compare, is_active=is_active)
+    return fitness.judge(pair["role"], here, peer, skipped, compare, is_active=is_active)
 
 
 def _certain(findings: Iterable[Finding]) -> list[Finding]:

@@ -92,10 +92,16 @@ def _log_in(
 ) -> dict[str, Any] | None:
     try:
         row = postgresql.fetch_row((name, int(port or 0)), login, _QUERY, seconds)
+    except socket.timeout:
+        return {**_outcome(name, port, None), "is_silent": True}
     except postgresql.RefusedError as error:
         return _outcome(name, port, str(error))
-    if row is None:
-        return None
+    return _judge_row(name, port, login, row) if row else None
+
+
+def _judge_row(
+    name: str, port: str | None, login: postgresql.Login, row: list[str]
+) -> dict[str, Any]:
     started, read_only, may_update = row
     if read_only == "on":
         return _outcome(name, port, "it is read-only")
@@ -106,7 +112,8 @@ def _log_in(
 
 def try_handshake(host: HostFiles, seconds: float) -> dict[str, Any] | None:
     general = needs_agent.read_section(host, "General")
-    if general is None or not needs_agent.uses_tls(host):
+    needs_command = (needs_agent.read_section(host, "Security") or {}).get("client_keypw_cmd")
+    if general is None or needs_command or not needs_agent.uses_tls(host):
         return None
     name, port = needs_agent.find_server(general)
     try:

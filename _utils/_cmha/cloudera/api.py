@@ -19,10 +19,11 @@ import urllib.parse
 from dataclasses import dataclass, field
 from typing import Any
 
-from _cmha.util import regular_file
+from _cmha.cloudera import needs_agent
+from _cmha.cloudera.host_files import HostFiles
 from _cmha.util.deadline import call_within
 
-_HOST_ID_FILE = "/var/lib/cloudera-scm-agent/uuid"
+_HOST = HostFiles()
 _MOST_BYTES = 2**20
 _WORD = re.compile(r"[A-Z][A-Z0-9_]{0,79}")
 _ORIGIN = re.compile(r"https?://[\w.\[\]:-]{1,260}(?=/|$)", re.ASCII)
@@ -45,12 +46,16 @@ class _Fault(Exception):
     """What is wrong with the API, as the rest of a sentence about it."""
 
 
+class _PassingFault(_Fault):
+    """To ask again may help, and locks no account."""
+
+
 def ask(login: Login, seconds: float) -> dict[str, Any]:
     """
     Takes no more than these seconds. Returns a mapping:
 
     ``fault``
-        A line on why nothing is known, or ``None``.
+        A line on why nothing is known, or ``None``. With one, ``may_pass`` says whether to ask again.
     ``roles``
         A list of mappings: ``type``, ``state``, ``health``, its ``failed_checks``, ``in_maintenance``.
     ``silent_seconds``
@@ -59,9 +64,10 @@ def ask(login: Login, seconds: float) -> dict[str, Any]:
 
     def unknown(why: object) -> dict[str, Any]:
         fault = f"Cloudera Manager's API at {login.url} {why}"
-        return {"fault": fault, "roles": [], "silent_seconds": None}
+        may_pass = isinstance(why, _PassingFault)
+        return {"fault": fault, "may_pass": may_pass, "roles": [], "silent_seconds": None}
 
-    late = unknown(f"doesn't answer within {seconds:g} s")
+    late = unknown(_PassingFault(f"doesn't answer within {seconds:g} s"))
 
     def answer() -> dict[str, Any]:
         try:
@@ -78,7 +84,7 @@ def _ask(client: _Client) -> dict[str, Any]:
     version = client.find_version()
     roles = json.loads(client.get(f"/api/{version}/cm/service/roles")[0]).get("items", [])
     # some roles may be on a host outside the pair
-    own_id = _read_host_id()
+    own_id = _HOST.settings(f"{needs_agent.find_lib_dir(_HOST)}/uuid").strip()
     roles = [each for each in roles if each["hostRef"]["hostId"] == own_id] or roles
     ages = []
     for host_id in {each["hostRef"]["hostId"] for each in roles}:
@@ -92,12 +98,6 @@ def _ask(client: _Client) -> dict[str, Any]:
     }
 
 
-def _read_host_id() -> str | None:
-    with contextlib.suppress(OSError, ValueError):
-        return regular_file.read(_HOST_ID_FILE).decode().strip()
-    return None
-
-
 def _role(said: dict[str, Any]) -> dict[str, Any]:
     checks = [each for each in said.get("healthChecks") or [] if not each.get("suppressed")]
     failed = [each for each in checks if each.get("summary") in ("BAD", "CONCERNING")]
@@ -106,7 +106,8 @@ def _role(said: dict[str, Any]) -> dict[str, Any]:
         "state": _word(said.get("roleState")),
         "health": _word(said.get("healthSummary")),
         "failed_checks": [_word(each.get("name")) for each in failed],
-        "in_maintenance": said.get("maintenanceMode") is True,
+        "in_maintenance": said.get("maintenanceMode") is True
+        or bool(said.get("maintenanceOwners")),
     }
 
 
@@ -126,6 +127,8 @@ def _age(heartbeat: str | None, date: str | None) -> int | None:
 class _Client:
     def __init__(self, login: Login, seconds: float) -> None:
         self._login, self._seconds = login, seconds
+        # with its session's cookie, the audit log gets one login for all requests
+        self._session: dict[str, str] = {}
         self._context = _tls_context(login.ca_file) if login.has_tls else None
 
     def find_version(self) -> str:
@@ -142,8 +145,12 @@ class _Client:
     def get(self, path: str) -> tuple[bytes, str | None]:
         """The body, and the server's time."""
         login = base64.b64encode(f"{self._login.username}:{self._login.password}".encode())
-        response, body = self._request(path, {"Authorization": f"Basic {login.decode()}"})
+        response, body = self._request(
+            path, {"Authorization": f"Basic {login.decode()}", **self._session}
+        )
         self._need_success(response)
+        if cookies := response.headers.get_all("Set-Cookie"):
+            self._session = {"Cookie": "; ".join(each.partition(";")[0] for each in cookies)}
         return body, response.getheader("Date")
 
     def _request(
@@ -168,7 +175,9 @@ class _Client:
         except ssl.SSLError as error:
             raise _Fault(f"fails at TLS ({error.reason}); check api:url in pillar") from None
         except OSError as error:
-            raise _Fault(f"doesn't answer ({(error.strerror or 'no reply').lower()})") from None
+            raise _PassingFault(
+                f"doesn't answer ({(error.strerror or 'no reply').lower()})"
+            ) from None
         except http.client.HTTPException:
             raise _Fault(_NOT_THE_API) from None
 
@@ -188,7 +197,7 @@ class _Client:
             origin = _ORIGIN.match(response.getheader("Location", ""))
             where = f" to {origin[0]}" if origin else ""
             raise _Fault(f"redirects{where}, and cmha doesn't follow; correct api:url in pillar")
-        raise _Fault(f"answers with the status {status}")
+        raise _PassingFault(f"answers with the status {status}")
 
 
 def _tls_context(ca_file: str | None) -> ssl.SSLContext:

@@ -31,7 +31,7 @@ _PORTS = {"http": 80, "https": 443}
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "UNEXPECTED_EOF_WHILE_READING")
 _OF_A_PROXY = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT)
 # Cloudera's defaults beside the address's own: the server's; the agent's and the roles'
-_OTHER_PORTS = {
+USUAL_PORTS = {
     "server": (7180, 7182, 7183),
     "agent": (
         *(5678, 7184, 7185, 7186, 7187, 8083, 8084, 8086, 8087, 8089, 8091, 9000, 9086, 9087, 9091),
@@ -78,7 +78,7 @@ def fault(address: Address, times: int = 1, seconds: float = _ANSWER_SECONDS) ->
 
 def open_ports(address: Address, host: str) -> list[int]:
     """The service's ports that take connections on one of its hosts. A balancer takes them whatever is."""
-    ports = sorted({*_OTHER_PORTS[address.role], address.agent_port or address.port})
+    ports = sorted({*USUAL_PORTS[address.role], address.agent_port or address.port})
     return [port for port, why in _try_ports(host, ports).items() if why is None]
 
 

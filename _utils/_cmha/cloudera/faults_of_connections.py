@@ -1,15 +1,16 @@
-"""The rows of ``fitness.ITEMS`` about what the database and the server have answered to a host."""
+"""The rows of ``fitness.ITEMS`` about ports, and what the database and the server have answered to a host."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
 from _cmha.cloudera import faults_of_settings
-from _cmha.cloudera.inspected_host import Fault, Host
+from _cmha.cloudera.inspected_host import REACH, Fault, Host
 from _cmha.cloudera.needs_agent import CONFIG
 from _cmha.cloudera.needs_server import PROPERTIES
 
 _ADMISSION = "admission"
+_ANY_IPV4, _ANY = "0.0.0.0", "::"
 
 
 def database_refuses(host: Host) -> Iterator[Fault]:
@@ -18,6 +19,40 @@ def database_refuses(host: Host) -> Iterator[Fault]:
         text = f"the database at {to} refuses {host.name}: {refusal}"
         advice = f"check {PROPERTIES}, pg_hba.conf and the user's rights"
         yield Fault(_ADMISSION, text, advice)
+
+
+def database_silent(host: Host) -> Iterator[Fault]:
+    if to := host.late.get("login"):
+        text = f"the database at {to} takes the connection of {host.name}, and doesn't answer its login"
+        yield Fault(_ADMISSION, text, "check the database, and any proxy or firewall before it")
+
+
+def late_lookup(host: Host) -> Iterator[Fault]:
+    if to := host.late.get("lookup"):
+        text = f"whether {host.name} reaches {to} isn't known: its name server is late"
+        yield Fault(REACH, text, "check /etc/resolv.conf there", is_guess=True)
+
+
+def port_taken(host: Host, peer: Host) -> Iterator[Fault]:
+    """The standby's service may be set to another address, and ``::`` may be for IPv6 alone."""
+    own = (host.listening or {}).get("address")
+    beside = peer.running["others"]
+    for used in peer.running["own"]:
+        wanted, port = used["address"], used["port"]
+        for other in (each for each in host.running["others"] if each["port"] == port):
+            taken, is_any = other["address"], wanted in (_ANY_IPV4, _ANY)
+            is_sure = taken in (wanted, own) or (taken == _ANY_IPV4 and (is_any or "." in wanted))
+            if other not in beside and (is_sure or is_any or taken == _ANY):
+                text = f"another program listens on the service's port {port} of {host.name}, at {taken}"
+                advice = f"stop it, or give it another port; ss -ltnp sport = :{port} names it"
+                yield Fault(f"port {port}", text, advice, not is_sure)
+
+
+def ports_filtered(host: Host, peer: Host) -> Iterator[Fault]:
+    """The firewall may let clients in all the same."""
+    if ports := ", ".join(map(str, host.needs.get("filtered", ()))):
+        text = f"the master gets through to port {ports} of {peer.name}, and not of {host.name}"
+        yield Fault("firewall", text, f"check that the firewall of {host.name} lets clients in")
 
 
 def other_instance(host: Host, peer: Host) -> Iterator[Fault]:
@@ -46,8 +81,8 @@ def _has_known_cause(host: Host, peer: Host) -> bool:
     causes = (
         faults_of_settings.unusable_file(host, peer),
         faults_of_settings.no_common_authority(host, peer),
-        faults_of_settings.other_ports(host, peer),
-        faults_of_settings.expired(host),
+        faults_of_settings.other_server_port(host, peer),
+        expired_and_refused(host),
     )
     return any(any(each) for each in causes)
 

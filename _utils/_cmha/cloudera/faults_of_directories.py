@@ -12,6 +12,10 @@ from _cmha.util.ip_addresses import is_address
 
 _MIB = 1024 * 1024
 _FULL_BYTES, _LOW_BYTES = 64 * 1024, 100 * _MIB
+# An NFS client may show an older state for a minute, and clocks differ
+_SETTLED_SECONDS = 300
+# Others may number their files anew on each host
+_WITH_STABLE_INODES = ("nfs", "fuse.glusterfs", "ceph", "gfs2", "ocfs2", "gpfs", "ext", "xfs")
 
 
 def hanging(host: Host) -> Iterator[Fault]:
@@ -34,7 +38,8 @@ def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
             text = (
                 f"{path} is local on {host.name}, and mounted from {_source(other)} on {peer.name}"
             )
-            yield Fault(path, text, f"add that mount to /etc/fstab on {host.name}, and mount it")
+            advice = f"add that mount to /etc/fstab on {host.name}, and mount it"
+            yield Fault(path, text, advice, bool(_show_the_same(own, other, host.now)))
 
 
 def local_on_peer(host: Host, peer: Host) -> Iterator[Fault]:
@@ -43,17 +48,35 @@ def local_on_peer(host: Host, peer: Host) -> Iterator[Fault]:
 
 
 def other_source(host: Host, peer: Host) -> Iterator[Fault]:
+    """One file system may have two names, and two disks one."""
     for path, own, other in _mounted_on_both(host, peer):
         one, two = own["source"], other["source"]
-        if one["path"] != two["path"] or not (_is_same_device(one, two) or _are_disks(one, two)):
-            yield _two_sources(host, peer, path)
+        has_one_name = one["path"] == two["path"] and _is_same_device(one, two)
+        is_same = _show_the_same(own, other, host.now)
+        if is_same or (is_same is None and has_one_name):
+            continue
+        here, there = _source(own), _source(other)
+        text = f"{path} is mounted from {here} on {host.name}, and from {there} on {peer.name}"
+        text += "" if is_same is None else ", and shows other files"
+        yield Fault(path, text, "mount the same source on both", not _are_two(own, other))
 
 
-def other_disk(host: Host, peer: Host) -> Iterator[Fault]:
-    """One shared disk may have another name on each host."""
-    for path, own, other in _mounted_on_both(host, peer):
-        if not _is_same_device(own["source"], other["source"]):
-            yield _two_sources(host, peer, path)
+def _show_the_same(own: Mapping[str, Any], other: Mapping[str, Any], now: float) -> bool | None:
+    """``None`` where all that both show has just changed."""
+    one, two = own.get("entries", {}), other.get("entries", {})
+    times = [(one[name]["changed"], two[name]["changed"]) for name in one.keys() & two.keys()]
+    settled = [each for each in times if max(each) < now - _SETTLED_SECONDS]
+    if _are_two(own, other) or any(abs(first - second) > 1 for first, second in settled):
+        return False
+    return any(each == two.get(name) for name, each in one.items()) or None
+
+
+def _are_two(*directories: Mapping[str, Any]) -> bool:
+    kinds = {(each["source"] or {}).get("kind", "").rstrip("4") for each in directories}
+    inodes = {
+        each["entries"]["."]["inode"] for each in directories if "." in each.get("entries", ())
+    }
+    return len(inodes) > len(kinds) and kinds.pop().startswith(_WITH_STABLE_INODES)
 
 
 def missing(host: Host, peer: Host) -> Iterator[Fault]:
@@ -119,16 +142,6 @@ def _is_same_device(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
     short, long = sorted((one["device"].lower(), other["device"].lower()), key=len)
     is_same_name = long == short or (long.startswith(f"{short}.") and not is_address(long))
     return is_same_name or (one["address"] is not None and one["address"] == other["address"])
-
-
-def _are_disks(*sources: Mapping[str, Any]) -> bool:
-    return all(each["device"].startswith("/dev/") for each in sources)
-
-
-def _two_sources(host: Host, peer: Host, path: str) -> Fault:
-    own, other = (_source(each.directories[path]) for each in (host, peer))
-    text = f"{path} is mounted from {own} on {host.name}, and from {other} on {peer.name}"
-    return Fault(path, text, "mount the same source on both")
 
 
 def _source(directory: Mapping[str, Any]) -> str:

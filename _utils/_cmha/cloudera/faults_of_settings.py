@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import ipaddress
+import os
 import time
 from collections.abc import Iterator
 from typing import Any
 
 from _cmha.cloudera import database
+from _cmha.cloudera.faults_of_software import is_at_least
 from _cmha.cloudera.inspected_host import REACH, Fault, Host
-from _cmha.cloudera.needs_agent import CONFIG, IDENTITY_FILES, STATE_DIRECTORY
+from _cmha.cloudera.needs_agent import CONFIG, STATE_DIRECTORY
 from _cmha.cloudera.needs_server import DEFAULTS, PROPERTIES
 from _cmha.util import secret_tags
 from _cmha.util.ip_addresses import is_address
@@ -18,12 +20,32 @@ _EXPIRY_WARNING_SECONDS = 30 * 24 * 60 * 60
 
 
 def unusable_file(host: Host, peer: Host) -> Iterator[Fault]:
-    return (each for each in _unusable(host, peer) if host.files[each.subject]["use"] != "option")
+    for fault in _unusable(host, peer):
+        path, own = fault.subject, host.files[fault.subject]
+        is_of_shell = own["use"] in ("option", "agent") or (
+            path == DEFAULTS and own["fault"].startswith(("has the invalid", "is empty"))
+        )
+        # before release 7 these are the agent's alone
+        is_unread = _is_auto_tls(host, path) and not (own["use"] == "key" and is_at_least(host, 7))
+        yield fault._replace(is_guess=is_of_shell or is_unread)
 
 
-def unusable_option_file(host: Host, peer: Host) -> Iterator[Fault]:
-    """Java starts without the files that its options name."""
-    return (each for each in _unusable(host, peer) if host.files[each.subject]["use"] == "option")
+def _is_auto_tls(host: Host, path: str) -> bool:
+    return bool(host.needs["server"]) and path.startswith(f"{STATE_DIRECTORY}/")
+
+
+def unusable_likely_path(host: Host, peer: Host) -> Iterator[Fault]:
+    for path, fault in host.likely.items():
+        if fault and path in peer.likely and not peer.likely[path]:
+            text = f"{path} {fault} on {host.name}, and is in order on {peer.name}"
+            yield Fault(path, text, f"provide it as on {peer.name}, with the same owner and mode")
+
+
+def other_descriptors(host: Host, peer: Host) -> Iterator[Fault]:
+    paths = sorted(dict(host.descriptors.items() ^ peer.descriptors.items()))
+    if paths and None not in (each.needs.get("descriptors") for each in (host, peer)):
+        text = f"descriptors of services differ on {host.name} and {peer.name}: {', '.join(paths)}"
+        yield Fault("descriptors", text, "install the same on both")
 
 
 def _unusable(host: Host, peer: Host) -> Iterator[Fault]:
@@ -42,8 +64,7 @@ def _unusable(host: Host, peer: Host) -> Iterator[Fault]:
 
 def _is_only_named_by(host: Host, peer: Host, path: str) -> bool:
     has_settings = any(each["use"] == "settings" for each in peer.files.values())
-    is_auto_tls = host.needs["server"] and path.startswith(f"{STATE_DIRECTORY}/")
-    return has_settings and not is_auto_tls and path not in peer.needs["files"]
+    return has_settings and not _is_auto_tls(host, path) and path not in peer.needs["files"]
 
 
 def expired(host: Host) -> Iterator[Fault]:
@@ -61,11 +82,31 @@ def _ending(host: Host, before: float, verb: str) -> Iterator[Fault]:
             yield Fault(path, f"the certificate {path} on {host.name} {verb} on {day}", "renew it")
 
 
+def lacks_client_name(host: Host, peer: Host) -> Iterator[Fault]:
+    """Where pillar has an address that neither certificate names, clients use some name for it."""
+    name = (host.client_name or "").lower().rstrip(".")
+    fitting = {name, f"*.{name.partition('.')[2]}"}
+    for path, own in host.files.items():
+        is_used = not is_address(name) or name in peer.files.get(path, {}).get("names", ())
+        lacks_it = own.get("names") and fitting.isdisjoint(own["names"])
+        if name and is_used and lacks_it and _is_auto_tls(host, path):
+            text = f"the certificate {path} on {host.name} lacks the name {name}, which clients use"
+            yield Fault(name, text, "have it issued with that name too")
+
+
+def _is_refused(host: Host) -> bool:
+    return bool(host.agent and host.admission and host.admission["refusal"])
+
+
+def _is_admitted(host: Host) -> bool:
+    return bool(host.admission and not host.admission["refusal"])
+
+
 def no_common_authority(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _authorities(host, peer):
         if not own & other:
             text = f"{path} on {host.name} has none of the certificates that it has on {peer.name}"
-            yield Fault(path, text, f"copy it from {peer.name}")
+            yield Fault(path, text, f"copy it from {peer.name}", not _is_refused(host))
 
 
 def fewer_authorities(host: Host, peer: Host) -> Iterator[Fault]:
@@ -100,7 +141,8 @@ def other_database(host: Host, peer: Host) -> Iterator[Fault]:
         yield Fault(PROPERTIES, text, f"copy it from {peer.name}")
     for found in database.different({host.name: own, peer.name: other}):
         if found.host != peer.name:
-            yield Fault(PROPERTIES, found.text, f"make {PROPERTIES} the same on both")
+            is_guess = not (own or {}).get("unprepared")  # one database may have two names
+            yield Fault(PROPERTIES, found.text, f"make {PROPERTIES} the same on both", is_guess)
 
 
 def _database(host: Host) -> dict[str, Any] | None:
@@ -135,11 +177,6 @@ def other_password(host: Host, peer: Host) -> Iterator[Fault]:
         yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
 
 
-def no_login(host: Host, peer: Host) -> Iterator[Fault]:
-    has_user = host.needs["server"] and host.needs["server"]["user"]
-    return iter(()) if has_user else other_login(host, peer)
-
-
 def other_login(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = (each.needs["server"]["user"] if _database(each) else "" for each in (host, peer))
     if "" not in (own, other) and own != other:
@@ -159,12 +196,15 @@ def other_variables(host: Host, peer: Host) -> Iterator[Fault]:
 
 def other_identity(host: Host, peer: Host) -> Iterator[Fault]:
     """An agent makes a missing uuid anew, and is then another host. The server gives it a cm_guid."""
-    uuid, _ = IDENTITY_FILES
+    # an older host doesn't follow lib_dir
+    follow = all("lib_dir" in (each.agent or {}) for each in (host, peer))
+    by_name = {os.path.basename(path): each for path, each in peer.identity.items()}
     for path, own in host.identity.items():
-        other = peer.identity.get(path)
-        if other and own != other and (own or path == uuid):
+        directory, name = os.path.split(path)
+        other = by_name.get(name) if follow else peer.identity.get(path)
+        if other and own != other and (own or name == "uuid"):
             text = f"{path} is {own or 'missing'} on {host.name}, and {other} on {peer.name}"
-            yield Fault(path, text, f"share {STATE_DIRECTORY}, or copy that file from {peer.name}")
+            yield Fault(path, text, f"share {directory}, or copy that file from {peer.name}")
 
 
 def cannot_listen(host: Host) -> Iterator[Fault]:
@@ -192,20 +232,21 @@ def _is_loopback(address: str | None) -> bool:
     return bool(address and is_address(address) and ipaddress.ip_address(address).is_loopback)
 
 
-def other_ports(host: Host, peer: Host) -> Iterator[Fault]:
-    """Of one server's ports, only one takes heartbeats. The balancer knows only one port of the agent."""
-    if not any(_differences(host, peer, "server_host")):
+def other_server_port(host: Host, peer: Host) -> Iterator[Fault]:
+    if _is_refused(host) and _is_admitted(peer):
         yield from _differences(host, peer, "server_port")
-    yield from _differences(host, peer, "listening_port")
 
 
 def other_tls(host: Host, peer: Host) -> Iterator[Fault]:
-    """The server's port for agents speaks either TLS or none."""
-    return _differences(host, peer, "use_tls")
+    """One port speaks either TLS or none, and a handshake has shown which."""
+    is_one_port = not any(_differences(host, peer, "server_host", "server_port"))
+    if _is_refused(host) or (is_one_port and _is_admitted(peer)):
+        yield from _differences(host, peer, "use_tls")
 
 
 def other_agent_settings(host: Host, peer: Host) -> Iterator[Fault]:
-    return _differences(host, peer, "server_host", "listening_hostname")
+    own = ("listening_hostname", "listening_port", "reported_hostname")
+    return _differences(host, peer, "server_host", "server_port", "use_tls", *own)
 
 
 def _differences(host: Host, peer: Host, *names: str) -> Iterator[Fault]:

@@ -1,10 +1,11 @@
-"""The rows of ``fitness.ITEMS`` about what is installed: packages, Java, the user, the driver, resources."""
+"""The rows of ``fitness.ITEMS`` about what is installed: packages, Java, user, driver, units, resources."""
 
 from __future__ import annotations
 
 import operator
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 from _cmha.cloudera import needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
@@ -51,16 +52,46 @@ def _numbers(version: str) -> list[int]:
     return [int(number) for number in numbers + re.findall(r"^[0-9]{1,18}", build)]
 
 
+def is_at_least(host: Host, release: int) -> bool:
+    return any(_numbers(version) >= [release] for version in host.needs["packages"].values())
+
+
+def has_java(needs: Mapping[str, Any], home: str) -> bool:
+    return bool(_taken_javas(needs, home))
+
+
+def _taken_javas(needs: Mapping[str, Any], home: str) -> list[str]:
+    """The one that the host names; or that one; or another update of it, where Cloudera's script searches."""
+    javas, named = needs.get("javas") or {}, (needs["java"] or {}).get("home")
+    if exact := [each for each in (named, home) if each and each in javas]:
+        return exact[:1]
+    stem = re.match(r"/usr/(java|lib/jvm|lib64/jvm)/\D+(1\.)?\d+", home)
+    return [each for each in javas if stem and not named and each.startswith(stem[0])]
+
+
+def lacks_running_java(host: Host, peer: Host) -> Iterator[Fault]:
+    home = peer.running["java"]
+    if home and host.needs.get("sought_java") == home and not has_java(host.needs, home):
+        is_named = (host.needs["java"] or {}).get("home") == home and not host.reads_more
+        may_have_other = bool(host.needs.get("javas")) or host.reads_more > peer.reads_more
+        text = f"{host.name} has no Java in {home}, which the service uses on {peer.name}"
+        yield Fault(
+            "java", text, f"install the Java of {peer.name}", may_have_other and not is_named
+        )
+
+
 def no_java(host: Host, peer: Host) -> Iterator[Fault]:
-    own, other = host.needs["java"], peer.needs["java"]
-    if own and other and other["found"] and not own["found"]:
+    own, other, home = host.needs["java"], peer.needs["java"], peer.running["java"]
+    if not own or own["found"] or (home and not own["home"] and has_java(host.needs, home)):
+        return
+    if other and other["found"]:
         where = f"its JAVA_HOME, {own['home']}" if own["home"] else "/usr/java or /usr/lib/jvm"
         text = f"{host.name} has no Java in {where}, and {peer.name} has one"
         yield Fault("java", text, f"install the Java of {peer.name}")
 
 
 def other_java(host: Host, peer: Host) -> Iterator[Fault]:
-    own, other = _majors(host), _majors(peer)
+    own, other = (_majors(each, peer.running["java"]) for each in (host, peer))
     if own and other and own != other:
         text = (
             f"Java is {' and '.join(own)} on {host.name}, and {' and '.join(other)} on {peer.name}"
@@ -68,14 +99,9 @@ def other_java(host: Host, peer: Host) -> Iterator[Fault]:
         yield Fault("java", text, "install the same on both")
 
 
-def old_java(host: Host, peer: Host) -> Iterator[Fault]:
-    """From Cloudera Manager 6 on, the classes need Java 8."""
-    needs_8 = any(_numbers(version) >= [6] for version in host.needs["packages"].values())
-    if needs_8 and all(_numbers(major) < [8] for major in _majors(host)):
-        yield from other_java(host, peer)
-
-
-def _majors(host: Host) -> list[str]:
+def _majors(host: Host, running: str | None) -> list[str]:
+    if running and (javas := host.needs.get("javas")) is not None:
+        return sorted({javas[each] for each in _taken_javas(host.needs, running) if javas[each]})
     return host.needs["java"]["majors"] if host.needs["java"] else []
 
 
@@ -87,18 +113,13 @@ def no_user(host: Host, peer: Host) -> Iterator[Fault]:
 
 
 def other_owner(host: Host, peer: Host) -> Iterator[Fault]:
-    """The files on a mount belong to the peer's uid, whatever the directory's mode. An ACL may help."""
+    """The files on a mount belong to the peer's uid, and the kernel keeps this host's out."""
     own, other = host.needs["user"], peer.needs["user"]
     if not own or not other or own["uid"] == other["uid"]:
         return
     for path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES):
         each = host.directories.get(path)
-        if (
-            each
-            and each["source"]
-            and each["owner"] == other["uid"]
-            and each["writable"] is not None
-        ):
+        if each and each["source"] and each["owner"] == other["uid"] and each["writable"] is False:
             yield from other_ids(host, peer)
 
 
@@ -115,15 +136,22 @@ def _ids(host: Host) -> str:
 
 def no_driver(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = (each.needs["server"] and each.needs["server"]["driver"] for each in (host, peer))
+    is_guess = bool(own and other and own["path"] != other["path"]) or host.reads_more
     if own and other and own["fault"] and not other["fault"]:
         text = (
             f"the JDBC driver {own['path']} {own['fault']} on {host.name}, and {peer.name} has "
             f"{other['path']}"
         )
-        yield Fault("driver", text, f"install it as on {peer.name}")
+        yield Fault("driver", text, f"install it as on {peer.name}", is_guess)
     elif own and other and own.get("loads") is False and other.get("loads") and not own["fault"]:
         text = f"{own['path']} on {host.name} is damaged, or isn't this database's JDBC driver"
-        yield Fault("driver", text, f"copy {other['path']} from {peer.name}")
+        yield Fault("driver", text, f"copy {other['path']} from {peer.name}", is_guess)
+
+
+def unit_cannot_start(host: Host) -> Iterator[Fault]:
+    for subject, why in host.unit.items():
+        advice = "provide that, or correct the unit; systemctl cat shows its files"
+        yield Fault(subject, f"{why} on {host.name}", advice)
 
 
 def invalid_dependency(host: Host) -> Iterator[Fault]:

@@ -1,6 +1,9 @@
 """
 Whether Cloudera Manager would work on a host: the table of what is looked at. ``needs.py`` has the facts.
 
+Certain is only what the kernel, systemd, the database or a peer has refused, and a needed file that is
+plainly missing. What rests on names, on shell code or on a guess at a path only may fail.
+
 A new item is a row here, and a row in docs/cloudera-manager.md.
 """
 
@@ -49,8 +52,8 @@ ITEMS = (
     Item("packages", _SERVER, _FAILS, code="cloudera-version-mismatch", equal=software.older_release),
     Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.newer_server),
     Item("packages", _BOTH, _MAY, code="cloudera-version-mismatch", equal=software.other_version),
-    Item("java", _BOTH, _FAILS, code="java-missing", equal=software.no_java),
-    Item("java", _BOTH, _FAILS, code="java-mismatch", equal=software.old_java),
+    Item("java", _BOTH, _FAILS, code="java-missing", equal=software.lacks_running_java),
+    Item("java", _BOTH, _MAY, code="java-missing", equal=software.no_java),
     Item("java", _BOTH, _MAY, code="java-mismatch", equal=software.other_java),
     Item("user", _BOTH, _FAILS, code="user-mismatch", equal=software.no_user),
     Item("user", _BOTH, _FAILS, code="user-mismatch", equal=software.other_owner),
@@ -59,7 +62,6 @@ ITEMS = (
     Item("mounts", _BOTH, _FAILS, code="directory-not-mounted", each=directories.unmounted),
     Item("mounts", _BOTH, _FAILS, code="directory-not-mounted", equal=directories.not_shared),
     Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.other_source),
-    Item("mounts", _BOTH, _MAY, code="mount-source-mismatch", equal=directories.other_disk),
     Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.local_on_peer),
     Item("directories", _SERVER, _FAILS, code="directory-unusable", equal=directories.missing),
     Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.read_only),
@@ -68,28 +70,35 @@ ITEMS = (
     Item("room", _BOTH, _FAILS, code="directory-full", each=directories.full),
     Item("room", _BOTH, _MAY, code="directory-full", each=directories.nearly_full),
     Item("files", _BOTH, _FAILS, code="file-unusable", equal=settings.unusable_file),
-    Item("files", _SERVER, _MAY, code="file-unusable", equal=settings.unusable_option_file),
+    Item("files", _BOTH, _MAY, code="file-unusable", equal=settings.unusable_likely_path),
+    Item("unit", _BOTH, _FAILS, code="unit-cannot-start", each=software.unit_cannot_start),
+    Item("ports", _BOTH, _FAILS, code="port-taken", equal=connections.port_taken),
+    Item("ports", _BOTH, _MAY, code="port-filtered", equal=connections.ports_filtered),
     Item("certificates", _AGENT, _FAILS, code="certificate-expires", each=connections.expired_and_refused),
-    Item("certificates", _BOTH, _ALONE, code="certificate-expires", each=settings.expired),
+    Item("certificates", _BOTH, _MAY, code="certificate-expires", each=settings.expired),
     Item("certificates", _BOTH, _MAY, code="certificate-expires", each=settings.expiring),
     Item("certificates", _BOTH, _FAILS, code="certificate-mismatch", equal=settings.no_common_authority),
     Item("certificates", _BOTH, _MAY, code="certificate-mismatch", equal=settings.fewer_authorities),
+    Item("certificates", _SERVER, _MAY, code="certificate-mismatch", equal=settings.lacks_client_name),
     Item("database", _SERVER, _FAILS, code="database-mismatch", equal=settings.other_database),
     Item("database", _SERVER, _FAILS, code="database-mismatch", equal=connections.other_instance),
     Item("database", _SERVER, _FAILS, code="database-unreachable", each=settings.database_unreachable),
+    Item("database", _SERVER, _MAY, code="database-unreachable", each=connections.late_lookup),
     Item("database login", _SERVER, _FAILS, code="database-refuses", each=connections.database_refuses),
-    Item("database login", _SERVER, _FAILS, code="database-login-mismatch", equal=settings.no_login),
-    Item("database login", _SERVER, _FAILS, code="database-login-mismatch", equal=settings.other_password),
+    Item("database login", _SERVER, _ALONE, code="database-refuses", each=connections.database_silent),
+    Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_password),
     Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_login),
     Item("driver", _SERVER, _FAILS, code="jdbc-driver-missing", equal=software.no_driver),
     Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_variables),
+    Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_descriptors),
     Item("uuid", _AGENT, _FAILS, code="agent-identity-mismatch", equal=settings.other_identity),
     Item("server", _AGENT, _FAILS, code="server-unreachable", each=settings.server_unreachable),
+    Item("server", _AGENT, _MAY, code="server-unreachable", each=connections.late_lookup),
     Item("server", _AGENT, _FAILS, code="server-refuses", equal=connections.server_refuses),
     Item("own name", _AGENT, _FAILS, code="listening-address-foreign", each=settings.cannot_listen),
     Item("own name", _AGENT, _FAILS, code="listening-address-foreign", equal=settings.listens_on_loopback),
     Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_tls),
-    Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_ports),
+    Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_server_port),
     Item("settings", _AGENT, _MAY, code="settings-mismatch", equal=settings.other_agent_settings),
     Item("dependencies", _BOTH, _FAILS, code="dependency-cannot-start", each=software.invalid_dependency),
     Item("dependencies", _BOTH, _MAY, code="dependency-cannot-start", each=software.doubtful_dependency),
@@ -128,7 +137,8 @@ def judge(
             found = [
                 (fault, item.outcome in (_FAILS, _STANDBY)) for fault in item.equal(host, peer)
             ]
-        for fault, is_certain in found:
+        for fault, can_be_certain in found:
+            is_certain = can_be_certain and not fault.is_guess
             severity: Severity = ERROR if is_certain else WARNING
             finding = Finding(
                 item.code, severity, fault.text, fault.advice, host.name, subject=fault.subject
@@ -148,7 +158,7 @@ def _of_one_host(
             continue
         is_shared = any(each.subject == fault.subject for each in find(peer))
         is_certain = outcome == _FAILS or (outcome == _ALONE and not is_shared)
-        if fault.subject == REACH and peer.reach and not is_shared:
+        if fault.subject == REACH and peer.reach and not peer.reach["fault"]:
             yield (
                 fault._replace(text=f"{fault.text}, while {peer.name} reaches {peer.reach['to']}"),
                 True,

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import errno
+import hashlib
+import itertools
 import os
 import pwd
 import stat
+import subprocess
 from dataclasses import dataclass
-from pathlib import PurePosixPath
 from typing import Any
 
 from _cmha.util import mounts, regular_file, x509
@@ -15,7 +18,9 @@ from _cmha.util import mounts, regular_file, x509
 USER = "cloudera-scm"
 _MOST_BYTES = 16 * 1024 * 1024
 _LATEST = 10**11  # that the master takes for a time; a certificate may end in the year 9999
-_READ, _RUN, _WRITE_AND_ENTER = 0o4, 0o1, 0o3
+_ACCESS = 'for path; do test "-$0" "$path"; echo $?; done'
+_ACCESS_SECONDS = 30
+_MOST_ENTRIES = 16
 
 
 @dataclass(frozen=True)
@@ -51,18 +56,22 @@ class HostFiles:
             "fault": fault,
             "ends": min(max(0, *(each.ends for each in counted)), _LATEST) if counted else None,
             "keys": sorted({each.key_digest for each in counted}),
+            "names": found[0].names if found and use == "certificate" else [],
         }
 
     def _fault(self, path: str, by_root: bool, is_program: bool) -> str | None:
         try:
             seen = os.stat(self.root + path)
+        except PermissionError:  # a file server may keep root out, and let the user in
+            return None if not by_root and self.permits("r", path)[0] else "can't be read"
         except (OSError, ValueError):
             return "is missing"
         if stat.S_ISREG(seen.st_mode) and not seen.st_size:
             return "is empty"
-        if not by_root and self._permits(path, _READ) is False:
+        if not by_root and self.permits("r", path) == [False]:
             return f"can't be read by {USER}"
-        return f"isn't executable by {USER}" if is_program and not self.can_run(path) else None
+        is_refused = is_program and self.permits("x", path) == [False]
+        return f"isn't executable by {USER}" if is_refused else None
 
     def _why_unread(self, path: str, use: str) -> str | None:
         try:
@@ -72,9 +81,6 @@ class HostFiles:
             return error.strerror if isinstance(error, regular_file.RefusedError) else None
         return None
 
-    def can_run(self, path: str) -> bool:
-        return os.access(self.root + path, os.X_OK) and self._permits(path, _RUN) is not False
-
     def directory(self, path: str) -> dict[str, Any]:
         real = self.resolve(path)
         found = {**unseen_directory(path, None), "real": real}
@@ -83,7 +89,8 @@ class HostFiles:
             room = os.statvfs(self.root + real)
             found.update(
                 owner=os.stat(self.root + real).st_uid,
-                writable=self._permits(real, _WRITE_AND_ENTER),
+                writable=self.permits("w", f"{real}/.")[0],
+                entries=self._entries(real),
                 read_only=bool(room.f_flag & os.ST_RDONLY),
                 free=_free_bytes(room),
             )
@@ -113,33 +120,41 @@ class HostFiles:
             "device": server,
             "path": os.path.normpath(f"/{export}/{mount.root}/{below}").replace("//", "/"),
             "address": mount.address if colon else None,
+            "kind": mount.kind,
         }
         return {"unmounted": max(missing, default=None), "source": source if is_its_own else None}
 
-    def _permits(self, path: str, bits: int) -> bool | None:
-        """By the modes on the way. ``None`` where there is no such user, or an ACL may allow more."""
-        user = find_user()
-        if user is None:
-            return None
-        above = {
-            str(each) for way in (path, self.resolve(path)) for each in PurePosixPath(way).parents
+    def _entries(self, path: str) -> dict[str, Any]:
+        """What shows that two hosts see one directory. Names of files stay on the host."""
+        seen = {".": os.stat(self.root + path)}
+        with contextlib.suppress(OSError), os.scandir(self.root + path) as entries:
+            for each in itertools.islice(entries, _MOST_ENTRIES):
+                name = hashlib.sha256(os.fsencode(each.name)).hexdigest()[:8]
+                seen[name] = each.stat(follow_symlinks=False)
+        return {
+            name: {"inode": str(each.st_ino), "changed": min(max(each.st_ctime, 0), _LATEST)}
+            for name, each in seen.items()
         }
-        answers = [self._mode_permits(user, each, _RUN) for each in above - {"/"}]
-        answers.append(self._mode_permits(user, path, bits))
-        return False if False in answers else None if None in answers else True
 
-    def _mode_permits(self, user: pwd.struct_passwd, path: str, bits: int) -> bool | None:
-        seen = os.stat(self.root + path)
-        if seen.st_uid == user.pw_uid:
-            return (seen.st_mode >> 6) & bits == bits
-        shift = 3 if seen.st_gid in os.getgrouplist(USER, user.pw_gid) else 0
-        if (seen.st_mode >> shift) & bits == bits:
-            return True
-        try:
-            os.getxattr(self.root + path, "system.posix_acl_access")
-        except OSError:
-            return False
-        return None
+    def permits(self, right: str, *paths: str) -> list[bool | None]:
+        """What the kernel answers to the user, for a letter of ``test(1)``: a file server has rules that no
+        mode shows. ``None`` where it can't be asked."""
+        user, said = find_user(), []
+        if user and paths:
+            groups = ",".join(map(str, os.getgrouplist(USER, user.pw_gid)))
+            # subprocess's own user= copies the whole minion, which takes three times as long
+            ids = (f"--reuid={user.pw_uid}", f"--regid={user.pw_gid}", f"--groups={groups}")
+            with contextlib.suppress(OSError, subprocess.SubprocessError):
+                said = subprocess.check_output(
+                    ["setpriv", *ids, "sh", "-c", _ACCESS, right, *(f"./{each}" for each in paths)],
+                    cwd=self.root or "/",
+                    env={},
+                    stdin=subprocess.DEVNULL,
+                    stderr=subprocess.DEVNULL,
+                    start_new_session=True,
+                    timeout=_ACCESS_SECONDS,
+                ).split()
+        return [each == b"0" for each in said] or [None] * len(paths)
 
 
 def unseen_directory(path: str, error: str | None) -> dict[str, Any]:
@@ -147,9 +162,9 @@ def unseen_directory(path: str, error: str | None) -> dict[str, Any]:
     return {"real": path, "error": error, "read_only": False, **dict.fromkeys(unknown)}
 
 
-def find_user() -> pwd.struct_passwd | None:
+def find_user(name: str = USER) -> pwd.struct_passwd | None:
     try:
-        return pwd.getpwnam(USER)
+        return pwd.getpwnam(name)
     except KeyError:
         return None
 

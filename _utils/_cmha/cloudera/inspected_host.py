@@ -13,9 +13,12 @@ REACH = "connection"
 
 
 class Fault(NamedTuple):
+    """``is_guess``: in this case nothing has refused anything, whatever the row of the table says."""
+
     subject: str
     text: str
     advice: str
+    is_guess: bool = False
 
 
 class Host:
@@ -25,9 +28,14 @@ class Host:
     """
 
     def __init__(
-        self, name: str, needs: Mapping[str, Any], peer_needs: Mapping[str, Any] | None, now: float
+        self,
+        name: str,
+        needs: Mapping[str, Any],
+        peer_needs: Mapping[str, Any] | None,
+        now: float,
+        client_name: str | None = None,
     ) -> None:
-        self.name, self.needs, self.now = name, needs, now
+        self.name, self.needs, self.now, self.client_name = name, needs, now, client_name
         both = (needs, peer_needs or needs)
         managed = {path for each in both for path in each["cluster_mounts"]}
         self.floating = {address for each in both for address in each["cluster_addresses"]}
@@ -44,6 +52,12 @@ class Host:
         }
         self.files: dict[str, Any] = self._visible(needs["files"])
         self.identity: dict[str, str | None] = self._visible(needs["identity"] or {})
+        self.unit: dict[str, str] = self._visible(needs.get("unit") or {})
+        self.likely: dict[str, str | None] = self._visible(needs.get("likely") or {})
+        self.descriptors: dict[str, int] = self._visible(needs.get("descriptors") or {})
+        self.running = needs.get("running") or {"java": None, "own": [], "others": []}
+        self.late: dict[str, str] = needs.get("late") or {}
+        self.reads_more = bool((needs["server"] or {}).get("reads_more"))
         sees_config = self._sees(needs_agent.CONFIG)
         self.agent: dict[str, str] | None = needs["agent"] if sees_config else None
         self.listening: dict[str, Any] | None = needs["listening"] if sees_config else None

@@ -14,14 +14,20 @@ from collections.abc import Callable, Collection
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import admission, needs_agent, needs_server
+from _cmha.cloudera import admission, needs_agent, needs_server, needs_unit, running
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
+from _cmha.util import tcp
 from _cmha.util.deadline import call_all_within
 
 Looks = dict[str, Callable[[], Any]]
 
 _KEY_FILE = "/etc/corosync/authkey"
-_JAVA_HOMES = ("/usr/java/*", "/usr/lib/jvm/*", "/usr/lib64/jvm/*", "/usr/jdk64/*", "/usr/lib/j2*")
+_JAVA_HOMES = (
+    *("/usr/java/*", "/usr/lib/jvm/*", "/usr/lib64/jvm/*", "/usr/jdk64/*", "/usr/lib/j2*"),
+    # jdk, jre, java: any other name there may be a mount that hangs
+    *("/opt/*j[adr][kev]*", "/opt/j[adr][kev]*/*", "/usr/local/*j[adr][kev]*"),
+)
+_DESCRIPTORS = "/opt/cloudera/csd/*.jar"
 _DPKG_ENTRY = re.compile(
     r"^Package: (cloudera-manager-\S+)\nStatus: \w+ ok installed\n(?:.+\n)*?Version: (\S+)", re.M
 )
@@ -34,29 +40,42 @@ def packages_of(role: str) -> tuple[str, str]:
 
 
 def gather(
-    role: str, seconds: float, host: HostFiles, skipped: Collection[str] = ()
+    role: str, seconds: float, host: HostFiles, skipped: Collection[str] = (), units: str = ""
 ) -> dict[str, Any]:
-    """The field ``needs`` of a host's answer, as far as its files and sockets say it."""
+    """The field ``needs`` of a host's answer, as far as its files and sockets say it. ``units`` is what
+    ``needs_unit.command`` has printed."""
     directories = (needs_server.DIRECTORY,) if role == "server" else needs_agent.DIRECTORIES
     of_role = _server_looks if role == "server" else _agent_looks
     looks: Looks = {
         "packages": partial(_debian_packages, host, role),
         "java": partial(_java, host, role),
         "user": _user,
+        "running": partial(running.inspect, host, role),
+        "unit": partial(needs_unit.find_faults, host, units),
+        "likely": partial(_likely_paths, host, role),
         **of_role(host, seconds * _SHARE_OF_CONNECTION),
         **{path: partial(host.directory, path) for path in directories},
     }
     if ("database login" if role == "server" else "server") in skipped:
         del looks["admission"]
+    if ("database" if role == "server" else "server") in skipped:
+        del looks["reach"]
     found = call_all_within(seconds, looks)
+    _set_apart_what_is_late(found)
+    lib_dir = (found.get("agent") or {}).get("lib_dir", needs_agent.STATE_DIRECTORY)
+    if lib_dir != needs_agent.STATE_DIRECTORY:
+        directories = (*directories, lib_dir)
+        found.update({lib_dir: found["lib_dir"]} if "lib_dir" in found else {})
     # The tag of a password stands in for a login. It stays here where it would add nothing.
     is_decided = found.get("admission") or (found.get("reach") or {}).get("fault")
     if found.get("server") and (is_decided or "database login" in skipped):
         found["server"] = {**(found["server"] or {}), "password": None, "password_v2": None}
     late = f"no answer within {seconds:g} s"
-    single = ("java", "user", "server", "agent", "reach", "admission", "listening", "identity")
+    single = ("user", "server", "agent", "reach", "admission", "listening", "identity")
     return {
         **{name: found.get(name) for name in single},
+        **{name: found.get(name) for name in ("running", "unit", "likely", "descriptors", "late")},
+        **(found.get("java") or {"java": None}),
         "packages": found.get("packages") or {},
         "addresses": found.get("addresses") or [],
         "files": {**(found.get("auto tls") or {}), **(found.get("files") or {})},
@@ -67,6 +86,16 @@ def gather(
     }
 
 
+def _set_apart_what_is_late(found: dict[str, Any]) -> None:
+    """A master takes each fault in ``reach`` and ``admission`` for certain."""
+    reach, late = found.get("reach"), found.setdefault("late", {})
+    if reach and reach["fault"] == tcp.LATE_LOOKUP:
+        late["lookup"] = found.pop("reach")["to"]
+    if (found.get("admission") or {}).get("is_silent"):
+        to = found.pop("admission")["to"]
+        late.update({"login": to} if reach and not reach["fault"] else {})
+
+
 def _server_looks(host: HostFiles, seconds: float) -> Looks:
     return {
         "server": lambda: needs_server.read_settings(host, host.read(_KEY_FILE)),
@@ -75,6 +104,7 @@ def _server_looks(host: HostFiles, seconds: float) -> Looks:
         "reach": partial(needs_server.try_database, host, seconds),
         "admission": partial(admission.try_login, host, seconds),
         "addresses": partial(needs_server.resolve_database, host),
+        "descriptors": partial(_descriptors, host),
     }
 
 
@@ -84,7 +114,9 @@ def _agent_looks(host: HostFiles, seconds: float) -> Looks:
         "files": partial(needs_agent.find_files, host),
         "identity": partial(needs_agent.read_identity, host),
         "reach": partial(needs_agent.try_server, host, seconds),
-        "admission": partial(admission.try_handshake, host, seconds),
+        "lib_dir": partial(needs_agent.inspect_lib_dir, host),
+        # its silence is no finding, and so needs no patience
+        "admission": partial(admission.try_handshake, host, seconds / 3),
         "listening": partial(needs_agent.try_listening, host),
     }
 
@@ -99,19 +131,47 @@ def _user() -> dict[str, int | None]:
     return {"uid": user.pw_uid if user else None, "gid": user.pw_gid if user else None}
 
 
-def _java(host: HostFiles, role: str) -> dict[str, Any] | None:
-    """By each Java's file ``release``: to start one takes longer than all the rest."""
-    home = needs_server.read_variables(host).get("JAVA_HOME") if role == "server" else None
-    if role == "server" and needs_server.is_computed(host, "JAVA_HOME"):
-        return None
-    homes = [home] if home else _java_homes(host)
-    homes = [each for each in homes if host.can_run(f"{each}/bin/java")]
-    releases = "\n".join(host.settings(f"{each}/release") for each in homes)
-    majors = re.findall(r'^JAVA_VERSION="(?:1\.)?(\d{1,4})', releases, re.M)
-    return {"home": home, "found": bool(homes), "majors": sorted(set(majors), key=int)}
+def _likely_paths(host: HostFiles, role: str) -> dict[str, str | None]:
+    """The fault of each path that the service needs unless the site has set it up otherwise."""
+    logs = f"/var/log/cloudera-scm-{role}"
+    found = {logs: None if os.path.isdir(host.root + logs) else "is missing"}
+    if role == "server" and not found[logs] and host.permits("w", logs) == [False]:
+        found[logs] = "isn't writable"
+    paths = [needs_server.DEFAULTS] if role == "server" else needs_agent.list_drivers(host)
+    return {**found, **{path: host.file(path, "likely")["fault"] for path in paths}}
 
 
-def _java_homes(host: HostFiles) -> list[str]:
-    found = [path for each in _JAVA_HOMES for path in glob.glob(glob.escape(host.root) + each)]
+def _descriptors(host: HostFiles) -> dict[str, int]:
+    return {path: os.path.getsize(host.root + path) for path in _find(host, _DESCRIPTORS)}
+
+
+def _java(host: HostFiles, role: str) -> dict[str, Any]:
+    """``javas`` has all that were found; ``java`` is the guess at what the service would take."""
+    named = needs_server.read_variables(host).get("JAVA_HOME") if role == "server" else None
+    home = os.path.normpath(named) if named else None
     on_path = os.path.dirname(os.path.dirname(host.resolve("/usr/bin/java")))
-    return [*(path.removeprefix(host.root) for path in found), on_path]
+    javas = find_javas(host, *_JAVA_HOMES, *map(glob.escape, {on_path, home or on_path}))
+    if role == "server" and needs_server.is_computed(host, "JAVA_HOME"):
+        return {"javas": javas, "java": None}
+    taken = {major for path, major in javas.items() if home in (None, path)}
+    majors = sorted(filter(None, taken), key=int)
+    return {"javas": javas, "java": {"home": home, "found": bool(taken), "majors": majors}}
+
+
+def find_javas(host: HostFiles, *patterns: str) -> dict[str, str | None]:
+    """By each home, the major version in its file ``release``: to start a Java takes too long."""
+    ends = ("/bin/java", "/jre/bin/java")
+    programs = [path for each in patterns for end in ends for path in _find(host, each + end)]
+    found = {}
+    for program, may_run in zip(programs, host.permits("x", *programs)):
+        home = program.removesuffix("/bin/java")
+        release = host.settings(f"{home.removesuffix('/jre')}/release")
+        major = re.search(r'^JAVA_VERSION="(?:1\.)?(\d{1,4})', release, re.M)
+        if may_run is not False:
+            found[home] = major[1] if major else None
+    return found
+
+
+def _find(host: HostFiles, pattern: str) -> list[str]:
+    paths = filter(os.path.exists, glob.glob(glob.escape(host.root) + pattern))
+    return [path.removeprefix(host.root) for path in paths]

@@ -24,13 +24,13 @@ ROLE_DIRECTORIES = {
 _USUAL_ROLES = {"HOSTMONITOR", "SERVICEMONITOR", "EVENTSERVER"}
 DIRECTORIES = (SETTINGS_DIRECTORY, STATE_DIRECTORY, *ROLE_DIRECTORIES)
 CONFIG = f"{SETTINGS_DIRECTORY}/config.ini"
-IDENTITY_FILES = (f"{STATE_DIRECTORY}/uuid", f"{STATE_DIRECTORY}/cm_guid")
 
 _DEFAULTS = {
     "server_host": "localhost",
     "server_port": "7182",
     "listening_hostname": "",
     "listening_ip": "",
+    "reported_hostname": "",
     "listening_port": "9000",
 }
 _TLS_FILES = {
@@ -56,10 +56,30 @@ def without_unused_directories(needs: dict[str, Any], roles: set[str]) -> dict[s
     return {**needs, "directories": used}
 
 
+def find_lib_dir(host: HostFiles) -> str:
+    named = (read_section(host, "General") or {}).get("lib_dir", "")
+    return os.path.normpath(named) if named.startswith("/") else STATE_DIRECTORY
+
+
+def inspect_lib_dir(host: HostFiles) -> dict[str, Any] | None:
+    path = find_lib_dir(host)
+    return None if path == STATE_DIRECTORY else host.directory(path)
+
+
+def list_drivers(host: HostFiles) -> list[str]:
+    """For the roles that have a database."""
+    named = read_section(host, "JDBC") or {}
+    return [
+        named.get(f"cloudera_{kind}_{word}_jar") or f"/usr/share/java/{kind}-connector-java.jar"
+        for kind, word in (("mysql", "connector"), ("oracle", "connector"), ("postgresql", "jdbc"))
+    ]
+
+
 def read_identity(host: HostFiles) -> dict[str, str | None]:
     """A file that only root can read counts only with a UUID in it: a secret may have been moved there."""
-    found: dict[str, str | None] = dict.fromkeys(IDENTITY_FILES)
-    for path in IDENTITY_FILES:
+    paths = [f"{find_lib_dir(host)}/{name}" for name in ("uuid", "cm_guid")]
+    found: dict[str, str | None] = dict.fromkeys(paths)
+    for path in paths:
         with contextlib.suppress(OSError), regular_file.open_binary(host.root + path) as file:
             seen, text = os.fstat(file.fileno()), file.read(256).decode(errors="replace").strip()
             if seen.st_uid or seen.st_mode & stat.S_IROTH or not text or _UUID.fullmatch(text):
@@ -74,7 +94,7 @@ def read_settings(host: HostFiles) -> dict[str, str] | None:
     if general is None:
         return None
     found = {name: general.get(name, default).lower() for name, default in _DEFAULTS.items()}
-    return {**found, "use_tls": "1" if uses_tls(host) else "0"}
+    return {**found, "use_tls": "1" if uses_tls(host) else "0", "lib_dir": find_lib_dir(host)}
 
 
 def find_files(host: HostFiles) -> dict[str, Any]:

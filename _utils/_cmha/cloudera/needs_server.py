@@ -28,6 +28,7 @@ _FILE_IN_URL = re.compile(
 _MOST_FILES_IN_URL = 16
 _USE_IN_URL = {"sslrootcert": "trust", "serverSslCert": "trust", "sslcert": "certificate"}
 _JAVA_AGENT = re.compile(r"-(?:javaagent|agentpath):(/[^=$`]+)(?:=|$)")
+_SOURCE = re.compile(r"^(?:[^#\n]*[ \t;&])?(?:\.|source)[ \t]", re.M)
 _OPTIONS_WITH_FILES = (".keyStore", ".trustStore", ".login.config", ".krb5.conf")
 # Auto-TLS gives each host its own
 _AUTO_TLS = {
@@ -50,6 +51,7 @@ def read_settings(host: HostFiles, key: bytes | None) -> dict[str, Any]:
         "password": tag if (password or "").isascii() else None,
         "password_v2": tag,
         "driver": _driver(host, named.get("type") if named else None, variables),
+        "reads_more": bool(_SOURCE.search(host.settings(DEFAULTS))),
         # Cloudera's scripts read no others; options may hold a keystore's password
         "variables": {
             name: make_options_tag(name, value, key)
@@ -112,9 +114,10 @@ def try_database(host: HostFiles, seconds: float) -> dict[str, Any] | None:
     }
     if not tries:
         return None
-    faults = call_all_within(seconds, tries)
-    found = [faults.get(server, "no answer") for server in tries]
-    return {"to": ",".join(tries), "fault": found[0] if all(found) else None}
+    faults = call_all_within(seconds + 1, tries, is_enough=lambda fault: fault is None)
+    found = [faults.get(server, tcp.LATE_LOOKUP) for server in tries]
+    fault = tcp.LATE_LOOKUP if tcp.LATE_LOOKUP in found else found[0]
+    return {"to": ",".join(tries), "fault": fault if all(found) else None}
 
 
 def list_servers(named: dict[str, Any]) -> list[tuple[str, str | None]]:

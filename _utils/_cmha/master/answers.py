@@ -117,7 +117,8 @@ _DIRECTORY = {
     **dict.fromkeys(("exists", "writable"), _FLAG),
     **dict.fromkeys(("owner", "free"), _NUMBER),
     "read_only": bool,
-    "source": ({"device": str, "path": str, "address": OPTIONAL_TEXT}, None),
+    "source": ({"device": str, "path": str, "address": OPTIONAL_TEXT, "kind": Lately(str)}, None),
+    "entries": Lately(EachOf({"inode": str, "changed": TIME})),
 }
 _SERVER_SETTINGS = {
     "database": _DATABASE,
@@ -125,13 +126,23 @@ _SERVER_SETTINGS = {
     "password_v2": Lately(OPTIONAL_TEXT),
     "driver": ({"path": str, "fault": OPTIONAL_TEXT, "loads": Lately(bool)}, None),
     "variables": EachOf(str),
+    "reads_more": Lately(bool),
 }
+_FILE = {"use": str, "fault": OPTIONAL_TEXT, "ends": (TIME, None), "keys": _NAMES}
+_LISTENERS = [{"address": str, "port": int}]
 _NEEDS = {
     "packages": EachOf(str),
     "java": ({"home": OPTIONAL_TEXT, "found": bool, "majors": _NAMES}, None),
     "user": ({"uid": _NUMBER, "gid": _NUMBER}, None),
     "directories": EachOf(_DIRECTORY),
-    "files": EachOf({"use": str, "fault": OPTIONAL_TEXT, "ends": (TIME, None), "keys": _NAMES}),
+    "files": EachOf({**_FILE, "names": Lately(_NAMES)}),
+    **dict.fromkeys(("javas", "likely"), Lately((EachOf(OPTIONAL_TEXT), None))),
+    **dict.fromkeys(("unit", "late"), Lately((EachOf(str), None))),
+    "descriptors": Lately((EachOf(int), None)),
+    "running": Lately(
+        ({"java": (Text("/.*"), None), "own": _LISTENERS, "others": _LISTENERS}, None)
+    ),
+    "filtered": Lately([int]),  # the master's own, see actions/second_look.py
     "server": (_SERVER_SETTINGS, None),
     "agent": (dict.fromkeys(("server_host", "listening_hostname", "use_tls"), str), None),
     "identity": (EachOf(OPTIONAL_TEXT), None),
@@ -152,6 +163,7 @@ _API = {
         {"type": str, "state": str, "health": str, "failed_checks": _NAMES, "in_maintenance": bool}
     ],
     "silent_seconds": (int, None),
+    "may_pass": Lately(bool),
 }
 
 SHAPES = {
@@ -268,6 +280,7 @@ SHAPES = {
         "resolves": EachOf(_NAMES),
         "corosync": (Text(r"[0-9]{1,5}\.\S{1,100}"), None),
     },
+    "cmha_needs.java": (EachOf(OPTIONAL_TEXT), None),
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_host.packets": {"packets": _PACKETS},

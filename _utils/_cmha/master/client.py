@@ -52,6 +52,7 @@ _LONGEST_LOOK = {
     "cmha_journal.read": 90,
     "cmha_roles.expect": 90,
     "cmha_host.ports": 90,
+    "cmha_needs.java": 90,
     "cmha_host.packets": 90,
     "cmha_qnetd.authority": 90,
     "cmha_qdevice.trusted": 90,

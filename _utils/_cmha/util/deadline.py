@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import threading
-import time
 from collections.abc import Callable, Mapping
 from typing import TypeVar
 
@@ -24,10 +23,14 @@ def call_within(seconds: float, find: Callable[[], _Value], late: _Late) -> _Val
 
 
 def call_all_within(
-    seconds: float, finders: Mapping[str, Callable[[], _Value]]
+    seconds: float,
+    finders: Mapping[str, Callable[[], _Value]],
+    is_enough: Callable[[_Value | None], bool] = lambda _: False,
 ) -> dict[str, _Value | None]:
-    """What each returns, side by side. One that is late is left out; one that raises has ``None``."""
+    """What each returns, side by side. One that is late is left out; one that raises has ``None``.
+    A value that ``is_enough`` ends the wait."""
     found: dict[str, _Value | None] = {}
+    done = threading.Event()
 
     def find(name: str) -> None:
         try:
@@ -35,11 +38,10 @@ def call_all_within(
         except Exception:
             log.warning("cmha can't look at %s", name, exc_info=True)
             found[name] = None
+        if len(found) == len(finders) or is_enough(found[name]):
+            done.set()
 
-    threads = [threading.Thread(target=find, args=(name,), daemon=True) for name in finders]
-    for thread in threads:
-        thread.start()
-    end = time.monotonic() + seconds
-    for thread in threads:
-        thread.join(max(end - time.monotonic(), 0))
+    for name in finders:
+        threading.Thread(target=find, args=(name,), daemon=True).start()
+    done.wait(seconds if finders else 0)
     return dict(found)

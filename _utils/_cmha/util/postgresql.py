@@ -57,7 +57,8 @@ class _UndecidedError(Exception):
 def fetch_row(
     address: tuple[str, int], login: Login, query: str, seconds: float
 ) -> list[str] | None:
-    """The first row of a query, with "" for NULL. ``None`` where neither that nor a refusal came."""
+    """The first row of a query, with "" for NULL. ``None`` where neither that nor a refusal came.
+    Raises ``socket.timeout`` where the server is silent."""
     try:
         try:
             return _fetch_row(address, login, query, seconds, wants_tls=True)
@@ -65,6 +66,8 @@ def fetch_row(
             if login.sslmode not in _TLS_OPTIONAL:
                 raise
             return _fetch_row(address, login, query, seconds, wants_tls=False)
+    except socket.timeout:
+        raise
     except (_UndecidedError, OSError, ValueError, LookupError, OverflowError, struct.error):
         return None
 

@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 import contextlib
+import errno
+import selectors
 import socket
 import struct
+import time
+from collections.abc import Iterable
 
 from _cmha.util.deadline import call_within
+
+LATE_LOOKUP = "the name server is late"
 
 
 def resolve(name: str) -> list[str]:
@@ -46,18 +52,48 @@ def connect(name: str, port: int, seconds: float) -> socket.socket:
 
 def why_unreachable(name: str, port: int, seconds: float) -> str | None:
     """Why a port takes no connection from this host; ``None`` if it does."""
-    return call_within(seconds, lambda: _try(name, port, seconds), "no answer")
+    end = time.monotonic() + seconds
+    addresses = call_within(seconds, lambda: resolve(name), None)
+    left = end - time.monotonic()
+    if addresses is None or left <= 0:
+        return LATE_LOOKUP
+    why = call_within(left, lambda: _try(addresses, port, left), "no answer")
+    return LATE_LOOKUP if why == "no answer" and left < seconds / 2 else why
 
 
-def _try(name: str, port: int, seconds: float) -> str | None:
+def answering_ports(address: str, ports: Iterable[int], seconds: float) -> set[int]:
+    """Those that take a connection in time, or refuse it."""
+    found, end = set(), time.monotonic() + seconds
+    with contextlib.ExitStack() as probes, selectors.DefaultSelector() as waiting:
+        for port in ports:
+            with contextlib.suppress(OSError, OverflowError):
+                probe = probes.enter_context(_probe(address))
+                probe.setblocking(False)
+                with contextlib.suppress(BlockingIOError):
+                    probe.connect((address, port))
+                waiting.register(probe, selectors.EVENT_WRITE, (probe, port))
+        while waiting.get_map() and (ready := waiting.select(end - time.monotonic())):
+            for probe, port in (key.data for key, _ in ready):
+                waiting.unregister(probe)
+                if probe.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) in (0, errno.ECONNREFUSED):
+                    found.add(port)
+    return found
+
+
+def _probe(address: str) -> socket.socket:
+    """Linux holds back the last packet of its handshake, and resets: the server's program never sees the
+    connection. MySQL blocks a host after 100 that end without a login."""
+    probe = _socket(address)
+    probe.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, 1)
+    probe.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    return probe
+
+
+def _try(addresses: list[str], port: int, seconds: float) -> str | None:
     why = "the name doesn't resolve"
-    for address in resolve(name):
+    for address in addresses:
         try:
-            with _socket(address) as probe:
-                # Linux then holds back the handshake's last packet, and resets: the server's program never
-                # sees the connection. MySQL blocks a host after 100 that end without a login.
-                probe.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, 1)
-                probe.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            with _probe(address) as probe:
                 probe.settimeout(seconds)
                 probe.connect((address, port))
             return None

@@ -1,5 +1,5 @@
 """
-When certificates end, whose keys they hold, and what a request asks for.
+When certificates end, whose keys and names they hold, and what a request asks for.
 Sources: RFC 7468; RFC 5280, 4.1; RFC 2986, 4.
 
 Python's ``ssl`` shows only a peer's certificate or an authority's, and hosts get no other library.
@@ -11,6 +11,7 @@ import base64
 import calendar
 import contextlib
 import hashlib
+import ipaddress
 import re
 import time
 from typing import NamedTuple
@@ -19,11 +20,14 @@ _PEM = re.compile(r"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTI
 _VERSION_TAG, _UTC_TIME_TAG = 0xA0, 0x17
 _UTF8_TAG, _PRINTABLE_TAG = 0x0C, 0x13
 _COMMON_NAME = bytes.fromhex("550403")
+_ALTERNATIVE_NAMES = bytes.fromhex("551d11")
+_EXTENSIONS_TAG, _DNS_TAG, _ADDRESS_TAG = 0xA3, 0x82, 0x87
 
 
 class Certificate(NamedTuple):
     ends: int
     key_digest: str
+    names: list[str]
 
 
 def read_pem(text: str) -> list[Certificate]:
@@ -54,13 +58,32 @@ def requested_name(request: str) -> str | None:
 def _read(der: bytes) -> Certificate:
     certificate = _elements(der)[0][1]
     fields = _elements(_elements(certificate)[0][1])
-    _, _, _, validity, _, key, *_ = (each for tag, each in fields if tag != _VERSION_TAG)
+    _, _, _, validity, subject, key, *_ = (each for tag, each in fields if tag != _VERSION_TAG)
     tag, value = _elements(validity)[1]
     written = value.decode("ascii")
     if tag == _UTC_TIME_TAG:
         written = ("19" if written >= "50" else "20") + written
     ends = calendar.timegm(time.struct_time((*_date(written), 0, 0, 0)))
-    return Certificate(ends, hashlib.sha256(key).hexdigest()[:16])
+    names = _names(subject, dict(fields).get(_EXTENSIONS_TAG, b""))
+    return Certificate(ends, hashlib.sha256(key).hexdigest()[:16], names)
+
+
+def _names(subject: bytes, extensions: bytes) -> list[str]:
+    """The common name counts only without alternative ones."""
+    listed = _by_id(extensions).get(_ALTERNATIVE_NAMES)
+    common = [(_DNS_TAG, _by_id(subject).get(_COMMON_NAME, b""))]
+    return [
+        name.decode(errors="replace").lower()
+        if tag == _DNS_TAG
+        else str(ipaddress.ip_address(name))
+        for tag, name in (_elements(_elements(listed)[0][1]) if listed else common)
+        if tag in (_DNS_TAG, _ADDRESS_TAG)
+    ]
+
+
+def _by_id(der: bytes) -> dict[bytes, bytes]:
+    entries = (_elements(entry) for _, group in _elements(der) for _, entry in _elements(group))
+    return {entry[0][1]: entry[-1][1] for entry in entries}
 
 
 def _date(written: str) -> list[int]:

@@ -15,7 +15,6 @@ import troubles
 
 ASKS_SERVER = os.environ.get("ASKS_SERVER") == "yes"
 CONFIG = Path("/etc/cloudera-scm-agent/config.ini")
-UUID, GUID = (Path("/var/lib/cloudera-scm-agent", name) for name in ("uuid", "cm_guid"))
 # By role, its port and its store
 ROLES = {
     "cloudera-mgmt-eventserver": (7184, Path("/var/lib/cloudera-scm-eventserver/store")),
@@ -70,14 +69,16 @@ def _config() -> configparser.RawConfigParser:
 
 
 def _send_heartbeat() -> None:
-    if not UUID.exists():
-        UUID.write_text(str(uuid.uuid4()))
+    lib_dir = Path(_config()["General"].get("lib_dir", "/var/lib/cloudera-scm-agent"))
+    uuid_file, guid_file = lib_dir / "uuid", lib_dir / "cm_guid"
+    if not uuid_file.exists():
+        uuid_file.write_text(str(uuid.uuid4()))
     with _connect() as server:
-        server.sendall(json.dumps({"uuid": UUID.read_text().strip()}).encode())
+        server.sendall(json.dumps({"uuid": uuid_file.read_text().strip()}).encode())
         answer = json.loads(server.recv(1024))
-    if not GUID.exists():
-        GUID.write_text(answer["guid"])
-    if GUID.read_text().strip() != answer["guid"]:
+    if not guid_file.exists():
+        guid_file.write_text(answer["guid"])
+    if guid_file.read_text().strip() != answer["guid"]:
         raise ValueError("CM server guid updated")
     if not answer["has_roles"]:
         raise ValueError("the server has no roles for this uuid")

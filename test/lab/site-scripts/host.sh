@@ -74,6 +74,11 @@ if [ ! -e /root/fit.tar ]; then
     tar -cPf /root/fit.tar $files /etc/passwd /etc/group /etc/hosts /etc/fstab "/etc/default/cloudera-scm-$role"
 fi
 
+systemctl stop 'stranger-*'
+if [ -e /root/undo ]; then
+    sh /root/undo || true # a crash has undone some of it
+    rm /root/undo
+fi
 ! systemctl -q is-active silent-mount || systemctl stop silent-mount
 ! iptables -C OUTPUT -p tcp -m multiport --dports 5432,7182 -j DROP 2>/dev/null ||
     iptables -D OUTPUT -p tcp -m multiport --dports 5432,7182 -j DROP

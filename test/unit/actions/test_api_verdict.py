@@ -69,7 +69,7 @@ def status(api, said, **of_pair):
     [
         (answer(), "Cloudera Manager hears h1, and says: A good"),
         (answer(health="CONCERNING", failed_checks=["A_SWAP"]), "A concerning (A_SWAP)"),
-        (answer(health="NOT_AVAILABLE"), "A not available"),
+        (answer(health="DISABLED"), "A disabled"),
         (answer(state="STOPPED", in_maintenance=True), "A stopped"),
         (FAULT, "h1: its API doesn't answer"),
     ],
@@ -85,6 +85,7 @@ def test_what_is_only_a_line(api, said, line):
     [
         (answer(health="BAD"), "poor", "role-unhealthy"),
         (answer(state="STOPPED"), "poor", "role-unhealthy"),
+        (answer(health="NOT_AVAILABLE"), "poor", "role-unhealthy"),
         (answer(61), "poor", "host-not-heard"),
         (answer(LONGEST + 1), "bad", "host-not-heard"),
         (answer(None), "bad", "host-not-heard"),
@@ -131,6 +132,7 @@ def test_a_drill_waits_until_the_roles_are_well(api, failover):
     ("on_target", "said"),
     [
         (lambda _: answer(health="BAD"), "says that A has bad health"),
+        (lambda _: answer(health="NOT_AVAILABLE"), "says that A has no known health"),
         (lambda now: answer(now + 10), "has had no heartbeat from h2 for "),
     ],
 )
@@ -147,7 +149,15 @@ def test_what_was_so_before_fails_no_drill(api, failover, said):
     assert (failover(drill=True)["error"], api.now) == (None, 0)
 
 
-def test_an_api_that_stops_answering_is_a_line(api, failover):
+def test_an_api_that_is_not_to_be_asked_again_is_a_line(api, failover):
     api.says = lambda host: FAULT if host == "h2" else answer()
     done = failover(drill=True)
     assert (done["error"], done["outlook"][0], api.now) == (None, "h2: its API doesn't answer", 0)
+
+
+@pytest.mark.parametrize(("until", "fails"), [(20, False), (2 * LONGEST, True)])
+def test_a_drill_waits_for_a_slow_api(api, failover, until, fails):
+    slow = {**FAULT, "may_pass": True}
+    api.says = lambda host: slow if host == "h2" and api.now < until else answer()
+    error = failover(drill=True)["error"]
+    assert (bool(error), "isn't known" in str(error), api.now >= 20) == (fails, fails, True)

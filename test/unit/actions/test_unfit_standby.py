@@ -6,16 +6,16 @@ from masters import PAIR
 
 from _cmha.actions.restart import restart
 
-NO_JAVA = {"java": {"home": None, "found": False, "majors": []}}
-WHY = "h2 has no Java in /usr/java or /usr/lib/jvm, and h1 has one; install the Java of h1"
-SKIP = "preflight:skip: [java] in pillar ends the check"
+NO_USER = {"user": {"uid": None, "gid": None}}
+WHY = "h2 has no user cloudera-scm, which is uid 497, gid 497 on h1; create it with these ids"
+SKIP = "preflight:skip: [user] in pillar ends the check"
 FORCE = f"If cmha is wrong: force=True goes ahead in spite of that, and {SKIP}"
 
 
 @pytest.fixture
 def lacks(pair):
     """By host, what differs in its needs."""
-    differences, health = {"h1": {}, "h2": NO_JAVA}, pair.answers["cmha_host.health"]
+    differences, health = {"h1": {}, "h2": NO_USER}, pair.answers["cmha_host.health"]
     pair.answers["cmha_host.health"] = lambda host, known: {
         **health(host, known),
         "needs": {**NEEDS, **differences[host]},
@@ -31,7 +31,7 @@ def test_a_failover_is_refused(lacks, failover, actions, drill):
 
 
 def test_a_drill_has_to_come_back_and_a_failover_has_not(lacks, failover, actions):
-    lacks.update(h1=NO_JAVA, h2={})
+    lacks.update(h1=NO_USER, h2={})
     assert "it would not work on cms1" in failover(drill=True)["error"]
     assert actions == []
     assert failover()["error"] is None
@@ -68,7 +68,7 @@ def test_force_moves_and_says_what_it_overrides(lacks, failover, leave, pair):
 
 
 def test_force_restarts(lacks, pair, master, actions):
-    lacks.update(h1=NO_JAVA, h2={})
+    lacks.update(h1=NO_USER, h2={})
     pair.answers["cmha_restart.effects"] = [{"action": "Restart", "what": "cm", "where": "cms1"}]
     assert restart({}, "east", PAIR, confirm=True)["error"].endswith(FORCE)
     assert actions == []

@@ -1,6 +1,7 @@
 """From the files and sockets of two hosts to the pair's report: would the service work on the standby?"""
 # ruff: noqa: E501, F811 (a case is one line; the fixture is imported)
 
+import contextlib
 import json
 import os
 import socket
@@ -34,6 +35,11 @@ OWN_CERTIFICATE, OWN_KEY = "/opt/tls/host.pem", "/opt/tls/host.key"
 SCRIPT = "com.cloudera.cmf.db.password_script=/opt/password --quiet\n"
 URL = "com.cloudera.cmf.orm.hibernate.connection.url=jdbc:mysql://db:{port}/scm?serverSslCert=/opt/ca\n"
 SEVERAL = "com.cloudera.cmf.orm.hibernate.connection.url=jdbc:mysql://old:{port},db:{port}/scm\n"
+SOURCED = "[ -r /etc/java.sh ] && . /etc/java.sh\n"
+LIB_DIR = (CONFIG, "[Security]", "lib_dir=/srv/agent/\n[Security]")
+LOGS, CSD = "/var/log/cloudera-scm-server", "/opt/cloudera/csd/KAFKA-1.jar"
+EXEC = "ExecStartPre={ path=/opt/pre ; argv[]=/opt/pre ; ignore_errors=%s ; pid=0 }\n"
+ANY, JUST_NOW = "0.0.0.0", 10**10
 
 
 def on(method, *arguments, **options):
@@ -45,8 +51,8 @@ def both(method, *arguments, **options):
     return lambda *hosts: [getattr(host, method)(*arguments, **options) for host in hosts]
 
 
-def on_active(method, *arguments):
-    return lambda host, _: getattr(host, method)(*arguments)
+def on_active(method, *arguments, **options):
+    return lambda host, _: getattr(host, method)(*arguments, **options)
 
 
 # fmt: off
@@ -56,18 +62,17 @@ CERTAIN = {
     "newer release": ("server", [on("edit", DPKG, "7.4.4", "7.13.1")], "cloudera-version-mismatch", "would upgrade the database"),
     "newer hotfix": ("server", [on("edit", DPKG, "7.4.4", "7.4.4.1400")], "cloudera-version-mismatch"),
     "newer build": ("server", [on("edit", DPKG, "15850731", "24429768")], "cloudera-version-mismatch"),
-    "no java": ("server", [on("remove", JAVA)], "java-missing", "no Java"),
-    "no java for roles": ("agent", [on("remove", JAVA)], "java-missing"),
-    "wrong JAVA_HOME": ("server", [on("add", DEFAULTS, "export JAVA_HOME=/opt/old\n")], "java-missing", "/opt/old"),
+    "no java": ("server", [on_active("serve"), on("remove", JAVA)], "java-missing", "no Java"),
+    "no java for roles": ("agent", [on_active("serve"), on("remove", JAVA)], "java-missing"),
     "no user": ("server", [on("write", PASSWD, "")], "user-mismatch", "has no user"),
     "other uid": ("server", [on("write", PASSWD, "61234:61234")], "user-mismatch", "uid 61234"),
     "other uid of roles": ("agent", [on("write", PASSWD, "61234:61234")], "user-mismatch"),
     "not mounted": ("server", [on("unmount", SERVER_STATE)], "directory-not-mounted", f"on b: mount {SERVER_STATE}"),
     "a role's not mounted": ("agent", [on("unmount", MONITOR)], "directory-not-mounted", MONITOR),
-    "not in fstab either": ("server", [on("unmount", SERVER_STATE), on("write", FSTAB, "")], "directory-not-mounted", "nas:/"),
+    "not in fstab either": ("server", [on("show", "3"), on("unmount", SERVER_STATE), on("write", FSTAB, "")], "directory-not-mounted", "nas:/"),
     "only an automount's place": ("server", [on("edit", MOUNTS, "nfs4", "autofs")], "directory-not-mounted"),
-    "other export": ("server", [on("edit", MOUNTS, "nas:/", "nas:/old/")], "mount-source-mismatch", "nas:/old/var", "nas:/var"),
-    "other file server": ("agent", [on("edit", MOUNTS, "nas:", "nas2:"), on("edit", MOUNTS, ".2.5", ".2.6")], "mount-source-mismatch"),
+    "other export": ("server", [on("show", "3"), on("edit", MOUNTS, "nas:/", "nas:/old/")], "mount-source-mismatch", "nas:/old/var", "nas:/var"),
+    "other file server": ("agent", [on("show", "3"), on("edit", MOUNTS, "nas:", "nas2:"), on("edit", MOUNTS, ".2.5", ".2.6")], "mount-source-mismatch"),
     "mount hangs": ("server", [on("hang", SERVER_STATE)], "mount-hangs", "no answer"),
     "stale mount": ("agent", [on("volume", MONITOR, stale=True)], "mount-hangs", "stale"),
     "read-only": ("server", [on("volume", SERVER_STATE, f_flag=os.ST_RDONLY)], "directory-unusable", "read-only"),
@@ -80,23 +85,17 @@ CERTAIN = {
     "db.properties without a host": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.type=mysql\n")], "database-mismatch", "names no database"),
     "db.properties of the package": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\n")], "database-mismatch", "package's own"),
     "no server of several answers": ("server", [both("add", PROPERTIES, SEVERAL), on("write", HOSTS, "")], "database-unreachable"),
-    "other database": ("server", [on("edit", PROPERTIES, "name=scm", "name=test")], "database-mismatch", "test at", "scm at"),
-    "other type": ("server", [on("edit", PROPERTIES, "mysql", "oracle")], "database-mismatch", "oracle", "mysql"),
     "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "reaches db:"),
     "database refuses": ("server", [on("edit", HOSTS, "127.0.0.1 db", "127.0.0.9 db")], "database-unreachable", "refused"),
-    "other password, by the key": ("server", [both("write", "/etc/corosync/authkey", "k" * 256), on("edit", PROPERTIES, "hunter2", "hunter3")], "database-login-mismatch"),
     "no driver": ("server", [on("remove", DRIVER)], "jdbc-driver-missing", DRIVER),
     "empty driver": ("server", [on("write", DRIVER, "")], "jdbc-driver-missing", "is empty"),
-    "driver looked for elsewhere": ("server", [on("add", DEFAULTS, "CMF_JDBC_DRIVER_JAR=/opt/d.jar\n")], "jdbc-driver-missing", "/opt/d.jar"),
     "no password script": ("server", [both("add", PROPERTIES, SCRIPT), on_active("write", "/opt/password", "x", 0o755)], "file-unusable", "/opt/password"),
     "script not executable": ("server", [both("add", PROPERTIES, SCRIPT), both("write", "/opt/password", "x"), on_active("chmod", "/opt/password", 0o755)], "file-unusable", "executable"),
     "no file of the URL": ("server", [both("add", PROPERTIES, URL), on_active("write", "/opt/ca", "x")], "file-unusable", "/opt/ca"),
     "no keystore": ("server", [on_active("write", KEYSTORE, "x")], "file-unusable", KEYSTORE),
     "no key": ("agent", [on("remove", OWN_KEY)], "file-unusable", OWN_KEY),
     "key that only it names": ("agent", [on("edit", CONFIG, OWN_KEY, "/opt/old.key")], "file-unusable", "/opt/old.key"),
-    "expired": ("agent", [on("write", OWN_CERTIFICATE, certificate("host", -1))], "certificate-expires", "expired on"),
     "other authority": ("agent", [on("write", CA, certificate("other"))], "certificate-mismatch"),
-    "no TLS": ("agent", [on("edit", CONFIG, "use_tls=1", "use_tls=0")], "settings-mismatch", "use_tls"),
     "no config.ini": ("agent", [on("remove", CONFIG)], "file-unusable", CONFIG),
     "other uuid": ("agent", [on("write", UUID, "b-2")], "agent-identity-mismatch", "b-2", "a-1"),
     "no uuid": ("agent", [on("remove", UUID)], "agent-identity-mismatch", "missing"),
@@ -104,23 +103,27 @@ CERTAIN = {
     "server doesn't answer": ("agent", [on("edit", HOSTS, "127.0.0.1 cms", "127.0.0.9 cms")], "server-unreachable"),
     "name of the balancer": ("agent", [on("edit", HOSTS, "127.0.0.1 mgmt", "192.0.2.99 mgmt")], "listening-address-foreign", "192.0.2.99"),
     "name doesn't resolve": ("agent", [on("edit", HOSTS, " mgmt", " typo")], "listening-address-foreign", "resolve"),
-    "local on the active host": ("server", [on_active("unmount", SERVER_STATE), on_active("write", FSTAB, "")], "mount-source-mismatch"),
-    "other uid, open directory": ("server", [on("write", PASSWD, "61234:61234"), both("chmod", SERVER_STATE, 0o777)], "user-mismatch"),
-    "other authority of Auto-TLS": ("server", [on_active("write", AUTHORITIES, certificate("authority")), on("write", AUTHORITIES, certificate("other"))], "certificate-mismatch"),
-    "java 7": ("server", [on("write", "/usr/java/jdk/release", 'JAVA_VERSION="1.7.0_67"')], "java-mismatch", "7 on b"),
-    "java for others": ("server", [on("chmod", JAVA, 0o655)], "java-missing"),
+    "local on the active host": ("server", [on("show", "3"), on_active("unmount", SERVER_STATE), on_active("write", FSTAB, "")], "mount-source-mismatch"),
+    "java for others": ("server", [on_active("serve"), on("chmod", JAVA, 0o655)], "java-missing"),
     "closed directory above a file": ("server", [on("chmod", "/usr/share/java", 0o655)], "jdbc-driver-missing"),
     "damaged driver": ("server", [on("write", DRIVER, "<html>404")], "jdbc-driver-missing", "damaged"),
     "driver of another database": ("server", [on("write_jar", DRIVER, "org/postgresql/Driver.class")], "jdbc-driver-missing", DRIVER),
     "no type of database": ("server", [on("edit", PROPERTIES, "db.type", "db.typ")], "database-mismatch", "no type"),
-    "no database user": ("server", [on("edit", PROPERTIES, "db.user", "db.usr")], "database-login-mismatch", "unset on b"),
     "no defaults": ("server", [on("remove", DEFAULTS)], "file-unusable", DEFAULTS),
     "open quote": ("server", [on("edit", DEFAULTS, '2G"', "2G")], "file-unusable", "syntax error"),
-    "invalid heap": ("server", [on("edit", DEFAULTS, "2G", "2GB")], "file-unusable", "-Xmx2GB"),
-    "no java agent": ("server", [both("edit", DEFAULTS, "2G", "2G -javaagent:/opt/jmx.jar=9010"), on_active("write", "/opt/jmx.jar", "x")], "file-unusable", "/opt/jmx.jar is missing"),
     "damaged config.ini": ("agent", [on("edit", CONFIG, "[General]", "")], "file-unusable", "syntax error"),
-    "other port of the agent": ("agent", [on("edit", CONFIG, "[Security]", "listening_port=9001\n[Security]")], "settings-mismatch", "9001", "9000"),
     "name is loopback": ("agent", [on_active("edit", CONFIG, "=mgmt", "=")], "listening-address-foreign", "loopback"),
+    "the Java that both name": ("server", [both("add", DEFAULTS, "JAVA_HOME=/srv/j/\n"), on_active("serve", "/srv/j")], "java-missing", "/srv/j,"),
+    "one name, two file systems": ("server", [on("show", "3")], "mount-source-mismatch", "shows other files"),
+    "two identities in lib_dir": ("agent", [both("edit", *LIB_DIR), on_active("write", "/srv/agent/uuid", "a"), on("write", "/srv/agent/uuid", "b")], "agent-identity-mismatch", "share /srv/agent,"),
+    "lib_dir isn't mounted": ("agent", [both("edit", *LIB_DIR), on("add", FSTAB, "nas:/a /srv/agent nfs rw 0 0\n")], "directory-not-mounted", "/srv/agent"),
+    "port taken": ("server", [on_active("listen", "::", 7182, True), on("listen", ANY, 7182)], "port-taken", "7182"),
+    "a role's port taken": ("agent", [on_active("listen", "::ffff:192.0.2.1", 12345, True), on("listen", ANY, 12345)], "port-taken", "12345"),
+    "no EnvironmentFile": ("server", [on("set", unit="EnvironmentFiles=/etc/cm env (ignore_errors=no)\nEnvironmentFiles=/etc/hosts (ignore_errors=no)")], "unit-cannot-start", "/etc/cm env, which is missing"),
+    "a command that can't run": ("agent", [on("set", unit=f"\nId=other.service\n{EXEC % 'no'}"), on("write", "/opt/pre", "x")], "unit-cannot-start", "other.service", "executable"),
+    "no working directory": ("server", [on("set", unit="WorkingDirectory=/srv/cm")], "unit-cannot-start", "/srv/cm"),
+    "no user of the unit": ("server", [on("set", unit="User=cm")], "unit-cannot-start", "user cm"),
+    "no directory for its output": ("server", [on("set", unit="StandardOutput=append\nDropInPaths=/etc/a.conf"), on("write", "/etc/a.conf", f"StandardOutput=append:{LOGS}/out\n")], "unit-cannot-start", LOGS),
 }
 
 # The service runs with these, and wouldn't start again
@@ -145,6 +148,35 @@ POSSIBLE = {
     "other heap": ("server", [on("edit", DEFAULTS, "2G", "4G")], "settings-mismatch"),
     "no truststore of an option": ("server", [both("edit", DEFAULTS, "2G", "2G -Djavax.net.ssl.trustStore=/opt/t"), on_active("write", "/opt/t", "x")], "file-unusable"),
     "other name of the server": ("agent", [on("edit", CONFIG, "=cms", "=db")], "settings-mismatch"),
+    "wrong JAVA_HOME": ("server", [on("add", DEFAULTS, "export JAVA_HOME=/opt/old\n")], "java-missing", "/opt/old"),
+    "other database": ("server", [on("edit", PROPERTIES, "name=scm", "name=test")], "database-mismatch", "test at", "scm at"),
+    "other type": ("server", [both("remove", DRIVER), on("edit", PROPERTIES, "mysql", "oracle")], "database-mismatch", "oracle", "mysql"),
+    "other password, by the key": ("server", [both("write", "/etc/corosync/authkey", "k" * 256), on("edit", PROPERTIES, "hunter2", "hunter3")], "database-login-mismatch"),
+    "driver looked for elsewhere": ("server", [both("add", DEFAULTS, "CMF_JDBC_DRIVER_JAR=/opt/d.jar\n"), on_active("write_jar", "/opt/cloudera/cm/lib/mysql-8.jar", "com/mysql/Driver.class")], "jdbc-driver-missing", "/opt/d.jar"),
+    "expired": ("agent", [on("write", OWN_CERTIFICATE, certificate("host", -1))], "certificate-expires", "expired on"),
+    "no TLS": ("agent", [on("edit", CONFIG, "use_tls=1", "use_tls=0")], "settings-mismatch", "use_tls"),
+    "other uid, open directory": ("server", [on("write", PASSWD, "61234:61234"), both("chmod", SERVER_STATE, 0o777)], "user-mismatch"),
+    "other authority of Auto-TLS": ("server", [on_active("write", AUTHORITIES, certificate("authority")), on("write", AUTHORITIES, certificate("other"))], "certificate-mismatch"),
+    "java 7": ("server", [on("write", "/usr/java/jdk/release", 'JAVA_VERSION="1.7.0_67"')], "java-mismatch", "7 on b"),
+    "no database user": ("server", [on("edit", PROPERTIES, "db.user", "db.usr")], "database-login-mismatch", "unset on b"),
+    "invalid heap": ("server", [on("edit", DEFAULTS, "2G", "2GB")], "file-unusable", "-Xmx2GB"),
+    "no java agent": ("server", [both("edit", DEFAULTS, "2G", "2G -javaagent:/opt/jmx.jar=9010"), on_active("write", "/opt/jmx.jar", "x")], "file-unusable", "/opt/jmx.jar is missing"),
+    "other port of the agent": ("agent", [on("edit", CONFIG, "[Security]", "listening_port=9001\n[Security]")], "settings-mismatch", "9001", "9000"),
+    "no java, and none runs": ("server", [on("remove", JAVA)], "java-missing"),
+    "only a Java that Cloudera doesn't look for": ("server", [on_active("serve", "/usr/java/jdk1.8.0_1"), on("write", "/usr/java/zulu8/bin/java", "x", 0o755)], "java-missing", "jdk1.8.0_1"),
+    "a sourced file may name the driver": ("server", [on("add", DEFAULTS, SOURCED), on("remove", DRIVER)], "jdbc-driver-missing"),
+    "Auto-TLS of release 6": ("server", [both("edit", DPKG, "7.4.4", "6.3.1"), on_active("write", KEYSTORE, "x")], "file-unusable"),
+    "two names, and all has just changed": ("server", [on("edit", MOUNTS, "nas:/", "gfs2:/b/"), on("show", changed=JUST_NOW)], "mount-source-mismatch"),
+    "an old clone of the file system": ("server", [on_active("show", store=900), on("show", store=5)], "mount-source-mismatch", "other files"),
+    "two local disks of one name": ("server", [both("edit", MOUNTS, f"nfs4 nas:{SERVER_STATE}", "ext4 /dev/sdb1"), on("show", changed=5)], "mount-source-mismatch"),
+    "inodes of each host's own": ("server", [both("edit", MOUNTS, "nfs4", "cifs"), on("edit", MOUNTS, "nas:/", "nas:/b/"), on("show", "3")], "mount-source-mismatch"),
+    "a late lookup": ("server", [on("set", hangs=True, is_lookup_late=True)], "database-unreachable", "name server is late"),
+    "the port at one address, and the service takes all": ("server", [on_active("listen", ANY, 7180, True), on("listen", "192.0.2.9", 7180)], "port-taken"),
+    "no log directory": ("server", [on_active("write", f"{LOGS}/log", "x")], "file-unusable", LOGS),
+    "defaults for root alone": ("server", [on("chmod", DEFAULTS, 0o200)], "file-unusable", "can't be read"),
+    "no driver for the roles": ("agent", [on_active("write", DRIVER, "x")], "file-unusable", DRIVER),
+    "other descriptors": ("server", [on_active("write", CSD, "x")], "settings-mismatch", CSD),
+    "reported_hostname": ("agent", [on("edit", CONFIG, "[Security]", "reported_hostname=b\n[Security]")], "settings-mismatch"),
 }
 
 HARMLESS = {
@@ -181,6 +213,18 @@ HARMLESS = {
     "one authority more, expired": ("agent", [on("add", CA, certificate("other", -1))]),
     "a release that says nothing": ("server", [on("unmount", SERVER_STATE), on("be_old")]),
     "a peer that says nothing": ("server", [on("remove", DRIVER), on_active("be_old")]),
+    "one file system under two names": ("server", [on("edit", MOUNTS, "nas:/", "gfs2:/b/"), on("edit", MOUNTS, ".2.5", ".2.6")]),
+    "two names, and the service writes": ("server", [on("edit", MOUNTS, "nas:/", "gfs2:/b/"), on("show", old=1), on_active("show", changed=JUST_NOW, old=1, new=JUST_NOW)]),
+    "Java by a sourced file, and a stray one": ("server", [both("add", DEFAULTS, SOURCED), on_active("serve", "/srv/j"), on("write", "/srv/j/bin/java", "x", 0o755), on("remove", JAVA)]),
+    "another update in a directory of its own": ("agent", [on_active("serve", "/usr/java/jdk1.8.0_1"), on("write", "/usr/java/jdk1.8.0_2/bin/java", "x", 0o755)]),
+    "old identities beside lib_dir": ("agent", [both("edit", *LIB_DIR), both("write", "/srv/agent/uuid", "a"), on("write", UUID, "old")]),
+    "an ephemeral port": ("server", [on_active("listen", ANY, 40000, True), on("listen", ANY, 40000)]),
+    "a port on loopback": ("agent", [on_active("listen", "127.0.0.1", 19001, True), on("listen", "127.0.0.1", 19001)]),
+    "a balancer at another address": ("server", [on_active("listen", "192.0.2.1", 7180, True), on("listen", "192.0.2.9", 7180)]),
+    "a port that isn't the service's": ("server", [on_active("serve"), both("listen", ANY, 7183)]),
+    "what a unit can do without": ("server", [on("set", unit=f"{EXEC % 'yes'}EnvironmentFiles=/x (ignore_errors=yes)\nWorkingDirectory=!/x\nReadWritePaths=-/x\nUser=cloudera-scm")]),
+    "what a start brings": ("server", [on("set", unit="EnvironmentFiles=/run/x (ignore_errors=no)\nWorkingDirectory=/var/log/x\nLogsDirectory=x")]),
+    "a unit's file that the cluster mounts": ("server", [on("set", unit="WorkingDirectory=/srv/cm/x"), on("declare", "Filesystem", {"directory": "/srv/cm"})]),
 }
 # fmt: on
 
@@ -208,11 +252,12 @@ def test_a_fault_of_both_hosts_is_one_of_the_standby_too(world, name):
 
 @pytest.mark.parametrize("name", POSSIBLE)
 def test_what_only_may_fail_is_a_warning(world, name):
-    role, changes, code = POSSIBLE[name]
+    role, changes, code, *words = POSSIBLE[name]
     report = world.status(role, changes)
     assert (report["health"], report["problems"]) == ("good", [])
     found = report["fitness"]["b"]["findings"]
     assert [(each["code"], each["severity"]) for each in found] == [(code, "warning")]
+    assert [word for word in words if word not in found[0]["text"]] == []
     assert any(each.startswith("cm may not work on b: ") for each in report["outlook"])
 
 
@@ -233,7 +278,7 @@ def test_the_newer_server_may_restart_where_it_runs(world):
 
 def test_each_code_of_the_table_has_a_case():
     tried = {case[2] for case in (*CERTAIN.values(), *POSSIBLE.values())}
-    elsewhere = {"dependency-cannot-start", "database-refuses", "server-refuses"}
+    elsewhere = {"dependency-cannot-start", "database-refuses", "server-refuses", "port-filtered"}
     assert {item.code for item in fitness.ITEMS} - tried == elsewhere
 
 
@@ -295,7 +340,7 @@ def test_the_database_does_not_see_the_connection():
     ids=["new", "exists", "serves without a cluster"],
 )
 def test_preflight_stops_only_a_new_pair(world, fact, severity):
-    world.status("server", [on("edit", MOUNTS, "nas:/", "nas:/old/")])
+    world.status("server", [on("show", "3")])
     facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
     facts["a"].update(fact)
     found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
@@ -327,3 +372,41 @@ def test_navigators_directory_counts_once_either_host_has_seen_the_role(world):
     facts["a"]["roles"] = {"last_seen": {"NAVIGATORMETASERVER": 1}}
     (found,) = standby.judge_hosts(world.pair, facts)["b"]["findings"]
     assert (found.code, found.subject) == ("directory-not-mounted", path)
+
+
+@pytest.mark.parametrize(("home", "asked"), [("/opt/jdk8/jre", []), ("/srv/j", ["b"])])
+def test_only_a_java_in_an_odd_place_costs_a_job(world, home, asked):
+    changes = [on_active("serve", home), on("write", f"{home}/bin/java", "x", 0o755)]
+    assert (world.status("server", changes)["fitness"], world.asked_again) == ({}, asked)
+
+
+@pytest.mark.parametrize(
+    ("address", "names", "is_told"),
+    [
+        ("CMS.example.com", ["b", "cms.example.com"], False),
+        ("cms.example.com", ["*.example.com"], False),
+        ("cms.example.com", [], False),
+        ("cms.example.com", ["b.example.com"], True),
+        ("192.0.2.9", ["b.example.com"], False),
+    ],
+)
+def test_the_certificate_has_the_name_that_clients_use(world, address, names, is_told):
+    change = on("write", CHAIN, certificate("cms.example.com", names=names))
+    report = world.status("server", [change], clients={"host": address})
+    assert (report["health"], "lacks the name" in report["outlook"][-1]) == ("good", is_told)
+
+
+@pytest.mark.parametrize(("silent", "is_told"), [((), False), ((2,), True), ((1, 2), False)])
+def test_a_port_that_is_silent_on_the_standby_alone(world, silent, is_told):
+    """A listener whose queue is full drops packets, as a firewall does."""
+    with contextlib.ExitStack() as stack:
+        active = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=0))
+        port = active.getsockname()[1]
+        if silent:
+            stack.enter_context(socket.create_server(("127.0.0.2", port), backlog=0))
+        for number in silent:
+            stack.enter_context(socket.create_connection((f"127.0.0.{number}", port)))
+        fixed = on_active("write", "/proc/sys/net/ipv4/ip_local_port_range", "1 2")
+        report = world.status("server", [fixed, on_active("listen", ANY, port, True)], knocks=True)
+    told = f"gets through to port {port} of a, and not of b" in report["outlook"][-1]
+    assert (report["health"], told) == ("good", is_told)

@@ -53,6 +53,8 @@ class Database(socketserver.StreamRequestHandler):
         user = first[4:].split(b"\0")[1].decode()
         if user in self.ERRORS:
             self.send(b"E", self.ERRORS[user].encode())
+        elif user == "mute":
+            self.rfile.read()
         elif user == "babbler":
             self.wfile.write(b"HTTP/1.1 400 Bad Request\r\n")
         elif self.has_password(user):
@@ -112,6 +114,7 @@ def status_with(world, database, of_standby, **settings):
             host.add(PROPERTIES, "com.cloudera.cmf.db.type=postgresql\n")
             host.edit(PROPERTIES, f"db:{host.port}", f"db:{database.server_address[1]}")
         hosts[1].add(PROPERTIES, f"com.cloudera.cmf.db.{of_standby}\n")
+        hosts[1].hangs = of_standby == "user=mute"
 
     return world.status("server", [change], **settings)
 
@@ -123,6 +126,7 @@ def status_with(world, database, of_standby, **settings):
         ("user=stranger", "database-refuses", "no pg_hba.conf entry"),
         ("user=replica", "database-refuses", "read-only"),
         ("user=reader", "database-refuses", "reader may not write"),
+        ("user=mute", "database-refuses", "doesn't answer its login"),
         ("user=copy", "database-mismatch", "isn't that of a"),
     ],
 )
@@ -292,3 +296,8 @@ def test_the_login_is_never_weaker_than_the_drivers(world, database, keys, row):
     assert world.status("server", [change])["health"] == "good"
     assert any(each.startswith(b"md5") for each in database.heard) == logs_in
     assert bool(world.needs["b"]["admission"]) == logs_in
+
+
+def test_a_key_whose_password_a_command_prints_is_not_tried(world):
+    world.status("agent", [lambda _, b: b.add(CONFIG, "client_keypw_cmd=/opt/password\n")])
+    assert [bool(each["admission"]) for each in world.needs.values()] == [True, False]

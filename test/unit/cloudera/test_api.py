@@ -44,7 +44,7 @@ def stand_in(formula, tmp_path, monkeypatch):
     monkeypatch.setattr(pages, "SETTINGS", tmp_path / "settings")
     monkeypatch.setattr(heart, "LOG", tmp_path / "activity.log")
     monkeypatch.setattr(its_api, "SILENT_SECONDS", SECONDS)
-    monkeypatch.setattr(api, "_HOST_ID_FILE", tmp_path / "uuid")
+    monkeypatch.setattr(api, "_HOST", api.HostFiles(str(tmp_path)))
     pages.SETTINGS.write_text(
         (formula / "test/lab/cloudera/defaults/cloudera-scm-server").read_text()
     )
@@ -64,12 +64,12 @@ def serve(stand_in):
     """Starts a server; gives its URL and the logins that it has got. ``answer`` replaces the stand-in's."""
     with contextlib.ExitStack() as stack:
 
-        def served(answer=None, certificate=None):
+        def served(answer=None, certificate=None, noted="Authorization"):
             logins = []
 
             class Pages(stand_in.pages.Pages):
                 def _answer(self, settings):
-                    logins.extend(self.headers.get_all("Authorization", []))
+                    logins.extend(self.headers.get_all(noted, []))
                     return (answer and answer(self.path)) or super()._answer(settings)
 
             server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), Pages))
@@ -144,7 +144,9 @@ def test_a_heartbeat_is_as_old_as_the_servers_clock_says():
 
 
 def test_a_role_on_another_host_is_not_the_pairs(stand_in, serve, tmp_path):
-    (tmp_path / "uuid").write_text(f"{stand_in.api.HOST_ID}\n")
+    (tmp_path / "etc/cloudera-scm-agent").mkdir(parents=True)
+    (tmp_path / "etc/cloudera-scm-agent/config.ini").write_text("[General]\nlib_dir=/etc\n")
+    (tmp_path / "etc/uuid").write_text(f"{stand_in.api.HOST_ID}\n")
     roles = [*stand_in.api._roles()["items"], {"type": "NAVIGATOR", "hostRef": {"hostId": "x"}}]
     url, _ = serve(lambda path: path.endswith("/roles") and (200, json.dumps({"items": roles}), {}))
     assert [each["type"] for each in ask(url)["roles"]] == ["EVENTSERVER", "HOSTMONITOR"]
@@ -212,3 +214,18 @@ def test_a_port_that_is_closed_and_one_that_stays_silent():
         assert fault(url) == "doesn't answer (connection refused)"
         listener.listen()
         assert fault(url, seconds=0.2) == "doesn't answer within 0.2 s"
+
+
+def test_the_sessions_cookie_is_sent_back(serve):
+    first = (200, "v19", {"Set-Cookie": "SESSION=1; Path=/"})
+    url, cookies = serve(lambda path: path == "/api/version" and first, noted="Cookie")
+    assert (ask(url)["fault"], cookies) == (None, ["SESSION=1"] * 2)
+
+
+def test_a_role_inherits_maintenance_mode():
+    assert api._role({"type": "A", "maintenanceOwners": ["HOST"]})["in_maintenance"]
+
+
+@pytest.mark.parametrize(("status", "may_pass"), [(503, True), (401, False), (403, False)])
+def test_only_what_locks_no_account_may_be_asked_again(serve, status, may_pass):
+    assert ask(serve(lambda _: (status, "", {}))[0])["may_pass"] is may_pass

@@ -60,17 +60,15 @@ def test_a_file_of_roots_is_an_identity_only_with_a_uuid(world, text, is_shown):
     assert (text in json.dumps(world.needs)) == is_shown
 
 
-@pytest.mark.parametrize(
-    ("other", "health"), [(rb"\u00e4", "good"), (b"\xf6", "poor"), (b"a", "poor")]
-)
-def test_properties_are_latin_1(world, other, health):
+@pytest.mark.parametrize(("other", "differs"), [(rb"\u00e4", False), (b"\xf6", True), (b"a", True)])
+def test_properties_are_latin_1(world, other, differs):
     def change(*hosts):
         for host, letter in zip(hosts, (b"\xe4", other)):
             host.write("/etc/corosync/authkey", "k" * 256)
             with open(f"{host.root}{PROPERTIES}", "ab") as file:
                 file.write(f"{DB}password=".encode() + letter)
 
-    assert world.status("server", [change])["health"] == health
+    assert ("another password" in world.status("server", [change])["outlook"][-1]) == differs
 
 
 @pytest.mark.parametrize(

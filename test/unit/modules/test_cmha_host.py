@@ -977,7 +977,7 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
 )
 def test_without_a_pillar_that_can_be_read_no_login_is_tried(host, there, pillar, skipped):
     asked = []
-    host.__salt__["cmha_needs.gather"] = lambda *_, skipped: asked.append(set(skipped))
+    host.__salt__["cmha_needs.gather"] = lambda *_, skipped, **__: asked.append(set(skipped))
     there.pillar.update(pillar)
     host.health(dict.fromkeys(("resource", "service"), "cloudera-scm-server"))
     assert asked == [skipped]

@@ -1,0 +1,82 @@
+"""What the kernel says of the running service, and of who else listens. Source: ``proc(5)``."""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import ipaddress
+import itertools
+import os
+import re
+import struct
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from _cmha.cloudera import roles
+from _cmha.cloudera.client_check import USUAL_PORTS
+from _cmha.cloudera.host_files import USER, HostFiles
+from _cmha.util.processes import is_stranger, uids_with
+
+_COMMANDS = {
+    "server": r"\0com\.cloudera\.server\.cmf\.Main\0",
+    "agent": r"(/cm-agent/bin/cm\0agent|/cmf-agent|/src/cmf/agent\.py)\0",
+}
+_UNITS = ("cloudera-scm-server", "cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
+_JAVA = re.compile(r"(/(?!usr/bin/).+)/bin/java")
+_LISTEN = "0A"
+
+
+def inspect(host: HostFiles, role: str) -> dict[str, Any]:
+    """``java``, the home of the service's; ``own``, what it listens on at each start; the ``others``."""
+    listeners, homes, sockets = list(_listeners(host)), [], set()
+    for process, program in _processes(host, role):
+        # the path that the service is started by outlives an update of Java, and its target doesn't
+        java = _JAVA.fullmatch(program) or _JAVA.fullmatch(_target(f"{process}/exe"))
+        homes += [os.path.normpath(java[1])] if java else []
+        sockets |= set(map(_target, glob.glob(f"{glob.escape(process)}/fd/*")))
+    low, high = host.settings("/proc/sys/net/ipv4/ip_local_port_range").split() or (32768, 60999)
+    found: dict[str, Any] = {"java": min(homes, default=None), "own": [], "others": []}
+    for address, port, inode in listeners:
+        is_own = f"socket:[{inode}]" in sockets
+        is_fixed = port in USUAL_PORTS[role] or not int(low) <= port <= int(high)
+        if is_fixed and not (is_own and address.is_loopback):
+            found["own" if is_own else "others"].append({"address": str(address), "port": port})
+    return found
+
+
+def _processes(host: HostFiles, role: str) -> Iterator[tuple[str, str]]:
+    uids = uids_with(USER)
+    for process in glob.glob(f"{glob.escape(host.root)}/proc/[0-9]*"):
+        command = _read(f"{process}/cmdline")
+        program = command.partition("\0")[0]
+        may_be_role = role == "agent" and program.endswith("java")
+        variables = _read(f"{process}/environ").split("\0") if may_be_role else ()
+        is_role = any(re.match(roles.MARK, each) for each in variables)
+        is_like_ours = is_role or re.search(_COMMANDS[role], command)
+        if is_like_ours and not is_stranger(process, uids, _UNITS):
+            yield process, program
+
+
+def _listeners(host: HostFiles) -> Iterator[tuple[Any, int, str]]:
+    for name in ("tcp", "tcp6"):
+        with contextlib.suppress(OSError), open(f"{host.root}/proc/net/{name}") as table:
+            rows = map(str.split, itertools.islice(table, 1, None))
+            # they come before the connections, which may be many thousands
+            for row in itertools.takewhile(lambda row: row[3] == _LISTEN, rows):
+                words, port = row[1].split(":")
+                packed = (struct.pack("=I", int(each, 16)) for each in re.findall(".{8}", words))
+                address = ipaddress.ip_address(b"".join(packed))
+                yield getattr(address, "ipv4_mapped", None) or address, int(port, 16), row[9]
+
+
+def _read(path: str) -> str:
+    with contextlib.suppress(OSError):  # the process may have ended
+        return Path(path).read_bytes().decode(errors="replace")
+    return ""
+
+
+def _target(link: str) -> str:
+    with contextlib.suppress(OSError):
+        return os.readlink(link)
+    return ""
