@@ -261,10 +261,9 @@ def _is_elsewhere(held: meaning.Keys, key: str, major: int) -> bool:
 
 def _find_service(cib: str, defaults: Data, said: str | None) -> tuple[str, str]:
     """The pair's role, and the primitive that runs its service."""
-    agents = {
-        name: configuration.agent(cib, name) or ""
-        for name in configuration.model(cib, ["primitives"])["primitives"]
-    }
+    names = configuration.model(cib, ["primitives"])["primitives"]
+    primitives = configuration.with_templates(cib, [("primitives", name) for name in names])
+    agents = {name: mapping(each).get("agent") or "" for (_, name), each in primitives.items()}
     candidates = {name: agent for name, agent in agents.items() if said in (None, name)}
     for role, settings in defaults["roles"].items():
         runs = re.compile(rf"ocf:cm:{role}|.*:{re.escape(settings['service'])}(\.service)?")

@@ -1,12 +1,15 @@
 """salt-run cmha.adopt, at a master whose hosts have no pillar."""
 
 import re
+from unittest.mock import Mock
 
 import by_hand
 import jinja2
 import pytest
 import salt.utils.yaml
 from by_hand import GUIDE, KNET, cib
+
+from _cmha.cib import configuration
 
 MINIONS = ("cms1.example.com", "cms2.example.com", "cms2.other.org")
 
@@ -215,3 +218,15 @@ def test_resource_overrides_the_agent_that_was_adopted(adopt, pure, defaults):
     check = pure("cib.declaration").check_whole
     (pair,) = pure("pillar.site").site(report["pillar"]["cmha"], defaults, check)["pairs"]
     assert pair["pacemaker"]["primitives"]["cloudera-scm-server"]["agent"] == "ocf:cm:server"
+
+
+def test_more_resources_do_not_have_the_cib_read_more_often(adopt, monkeypatch):
+    def readings(number):
+        others = {f"r{each}": "ocf:heartbeat:Dummy" for each in range(number)}
+        xml = cib(primitives={**by_hand.GUIDES_CIB["primitives"], **others})
+        with monkeypatch.context() as patch:
+            patch.setattr(configuration, "Document", read := Mock(wraps=configuration.Document))
+            assert len(pair_of(adopt(xml=xml))["pacemaker"]["primitives"]) > number
+        return read.call_count
+
+    assert readings(20) == readings(2) > 0
