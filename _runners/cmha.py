@@ -92,6 +92,9 @@ def _typed(function):
             __opts__, function.__name__, known, {**dict(zip(known, positional)), **named}
         )
         line = line or cmha_typed.mistyped(typed)
+        if not line and "site" not in named:
+            unnamed = dict(zip(known, positional))
+            line = cmha_typed.misplaced(unnamed, known, lambda: cmha_memory.recall(__opts__))
         if line:
             return _bad_argument(function.__name__, line)
         return _run(function, typed)
@@ -128,13 +131,13 @@ def _run(function, arguments):
 
 
 @_typed
-def sites(only=None, saltenv=None, pillarenv=None):
+def sites(only=None, saltenv=None, pillarenv=None, site=None):
     """
     Find the sites, check their pillars, and see whether their hosts answer.
 
     Pillars are compiled here on the master, so that nothing of them enters a job's return.
 
-    only
+    site, only
         A list of names of sites, or of globs; or one of them. The default is all.
     saltenv
         The environment of this master that has the formula. The default is the master's own setting of this
@@ -151,9 +154,9 @@ def sites(only=None, saltenv=None, pillarenv=None):
     .. code-block:: bash
 
         salt-run cmha.sites
-        salt-run cmha.sites '[east]'
+        salt-run cmha.sites site=east
     """
-    found = _sites(_opts(saltenv, pillarenv), cmha_typed.names(only))
+    found = _sites(_opts(saltenv, pillarenv), cmha_typed.names(only if site is None else site))
     if terminal.is_printed(__opts__, "cmha.sites"):
         return {**found, "outputter": "cmha", "report": "sites"}
     return found
@@ -270,13 +273,15 @@ def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
 
 
 @_typed
-def export(site=None, secrets=False, saltenv=None, pillarenv=None):
+def export(site=None, secrets=False, saltenv=None, pillarenv=None, pair=None):
     """
     Print the live clusters' configuration as pillar data: what stands, or could stand, under
     ``cmha:pairs:…:pacemaker``.
 
     site
         Name of a site, or a glob; the default is all.
+    pair
+        Name of a pair; the default is all.
     secrets
         Show secrets, and don't mask them. They then go to the master's job cache.
     saltenv, pillarenv
@@ -295,15 +300,22 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None):
     opts = _opts(saltenv, pillarenv)
     found = _now(opts, cmha_typed.names(site))
     outlines = map(cmha_sites.outline, found.models)
-    pairs = [(each["site"], pair) for each in outlines for pair in each["pairs"]]
-    exported, errors = {}, lines(cmha_known.errors(found))
+    meant = cmha_typed.name(pair)
+    pairs = [
+        (outline["site"], each)
+        for outline in outlines
+        for each in outline["pairs"]
+        if meant in (None, each["pair"])
+    ]
+    exported = {}
+    errors = lines(cmha_known.errors(found) + cmha_known.nowhere(meant, found.models))
     answers = cmha_pair.exports(opts, pairs, secrets)
-    for (where, pair), answer in zip(pairs, answers):
+    for (where, each), answer in zip(pairs, answers):
         if isinstance(answer, dict):
-            exported.setdefault(where, {})[pair["pair"]] = {"pacemaker": answer}
+            exported.setdefault(where, {})[each["pair"]] = {"pacemaker": answer}
         else:
             why = answer or "its cluster runs on no host"
-            errors.append(printable.without_jinja(f"site {where}, pair {pair['pair']}: {why}"))
+            errors.append(printable.without_jinja(f"site {where}, pair {each['pair']}: {why}"))
     found = {**exported, **({"errors": errors, "retcode": 1} if errors else {})}
     if terminal.is_printed(__opts__, "cmha.export"):
         pillar = terminal.to_pillar(exported)

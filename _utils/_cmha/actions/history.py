@@ -13,8 +13,17 @@ from _cmha.pillar import site_list
 from _cmha.reports import entries, history
 from _cmha.util.findings import ERROR, Finding, from_line
 
-_UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 7 * 86400, "y": 365 * 86400}
-_DURATION = re.compile(r"([0-9]{1,9})([smhdwy])")
+_DAY = 86400
+_UNIT_SECONDS = {
+    "s|secs?|seconds?": 1,
+    "m|mins?|minutes?": 60,
+    "h|hrs?|hours?": 3600,
+    "d|days?": _DAY,
+    "w|weeks?": 7 * _DAY,
+    "months?": 31 * _DAY,
+    "y|years?": 365 * _DAY,
+}
+_DAYS_AGO = {"today": 0, "yesterday": 1}
 _DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}([T ].+)?")
 
 
@@ -49,8 +58,11 @@ def parse_since(since: object) -> float | None:
     text, now = str(since), time.time()
     if text == "all":
         return None
-    if duration := _DURATION.fullmatch(text):
-        return max(0.0, now - int(duration[1]) * _UNIT_SECONDS[duration[2]])
+    if text.lower() in _DAYS_AGO:
+        return (now // _DAY - _DAYS_AGO[text.lower()]) * _DAY
+    for unit, length in _UNIT_SECONDS.items():
+        if duration := re.fullmatch(rf"([0-9]{{1,9}}) ?(?:{unit})(?: ago)?", text.lower()):
+            return max(0.0, now - int(duration[1]) * length)
     wrong = ValueError(
         f"since is {text[:60]!r}; write a duration (30m, 12h, 7d, 4w, 1y), a date in UTC "
         "(2026-03-01, 2026-03-01T14:30), or all"

@@ -51,6 +51,7 @@ def _check_path(path: object) -> Finding | None:
     """Before the hosts are asked, which may take a minute."""
     if not isinstance(path, str) or not path.isprintable():
         return Finding("bad-argument", ERROR, f"path should name a file, is {path!r}")
+    path = os.path.expanduser(path)
     # a device, such as /dev/null, would be replaced by a file
     if path.endswith(os.sep) or (os.path.exists(path) and not os.path.isfile(path)):
         return _not_written(path, "it is no regular file", "name a file")
@@ -63,6 +64,7 @@ def _check_path(path: object) -> Finding | None:
 
 
 def _write(kind: str, path: str, text: str, warnings: list[str]) -> reports.Report:
+    path = os.path.expanduser(path)
     try:
         with private_file.writing(path, _MODE) as file:
             file.write(text.encode())

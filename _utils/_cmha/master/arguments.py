@@ -4,6 +4,7 @@ type.
 """
 
 import difflib
+from collections.abc import Callable, Container
 
 import salt.utils.args
 
@@ -185,6 +186,17 @@ def mistyped(options):
         ),
         None,
     )
+
+
+def misplaced(unnamed: dict, known: list[str], sites: Callable[[], Container[str]]) -> "str | None":
+    """A line on an argument without a name that was meant for another one, and would be taken as it is."""
+    site = str(unnamed.get("site"))
+    if "path" in known and ("/" in site or site.endswith((".prom", ".html"))):
+        return f"{site} would be the name of a site (did you mean path={site}?); nothing was done"
+    for option in unnamed.keys() & {"reason", "path"}:
+        if "site" not in unnamed and (word := str(unnamed[option])) in sites():
+            return f"{word} is a site: write site={word}, or {option}={word}; nothing was done"
+    return None
 
 
 def misunderstood(function, known, needed, positional, named):
