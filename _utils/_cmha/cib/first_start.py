@@ -1,8 +1,8 @@
 """
 The CIB with which a new cluster starts. Without one, each node waits 20 s for a DC that can't exist.
 
-The property's id marks it as cmha's, so that whichever transaction comes first can take it out again. Once the
-cluster has a resource, that transaction is over, and a property that is still there is pillar's.
+The property's id marks it as cmha's, so that whichever transaction comes first can take it out again. Once
+the cluster has a resource, that transaction is over, and a property that is still there is pillar's.
 """
 
 from __future__ import annotations

@@ -376,12 +376,7 @@ _FRACTION = re.compile(r"\.[0-9]*[1-9]")
 
 
 def _is_duration(value):
-    # Some versions take a blank, or a longer unit; none refuses what is without
-    return (
-        cib_values.is_duration(value)
-        and not re.search(r"\s", value)
-        and not _FRACTION.search(value)
-    )
+    return cib_values.is_duration(value) and not _FRACTION.search(value)
 
 
 _KINDS = {

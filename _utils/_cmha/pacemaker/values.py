@@ -298,6 +298,9 @@ _FALSE = ("false", "off", "no", "n", "0")
 _MILLISECONDS = {
     "": 1000, "s": 1000, "sec": 1000, "ms": 1, "msec": 1, "us": 0.001, "usec": 0.001,
     "m": 60000, "min": 60000, "h": 3600000, "hr": 3600000,
+    # Pacemaker goes by a unit's first letters: it would take months and milliseconds for minutes
+    "secs": 1000, "second": 1000, "seconds": 1000, "mins": 60000, "minute": 60000, "minutes": 60000,
+    "hrs": 3600000, "hour": 3600000, "hours": 3600000,
 }  # fmt: skip
 _PLAIN_DURATION = re.compile(r"(\d{1,15})[\d.]*\s*([A-Za-z]*)", re.ASCII)
 # The first H and S are what Pacemaker takes without a T

@@ -44,6 +44,7 @@ def of_pair(pair: Pair, checked: dict[str, Any]) -> list[Finding]:
         *_of_cluster_name(pair, checked),
         *_of_corosync_times(pair["corosync"], of_corosync),
         *_of_votes(pair, of_corosync),
+        *_of_threshold(pair, paths.of_pacemaker(checked, pair)),
         *_of_operations(pair, paths.of_pacemaker(checked, pair)),
     )
     return [
@@ -112,6 +113,13 @@ def _of_votes(pair: Pair, at: Place) -> Iterator[Doubt]:
         ):
             path = f"cmha:pairs:{pair['pair']}:nodes:{node['id']}:quorum_votes"
             yield path, "has no effect: with two_node, each node has quorum alone", "remove it"
+
+
+def _of_threshold(pair: Pair, at: Place) -> Iterator[Doubt]:
+    keys, seconds = resource_conflicts.gives_up_at_once(pair)
+    if keys:
+        text = f"is 1: after a crash the server may fail its first start, and stay stopped for {seconds} s"
+        yield at(*keys), text, "set 3, or name the agent ocf:cm:server"
 
 
 def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:

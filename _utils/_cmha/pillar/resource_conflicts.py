@@ -170,15 +170,24 @@ def _threshold(pair, at):
     pair
         The pair, with its settings.
     """
-    if pair["role"] != "server" or _asks_for_page(pair):
-        return
-    said, keys = cib_meta.nearest(pair["pacemaker"], pair["resource"], _THRESHOLD)
-    if re.fullmatch(r"[+]?0*1", str(said).strip()):
+    keys, seconds = gives_up_at_once(pair)
+    if keys and not seconds:
         raise SiteError(
             at(*keys),
             "1 leaves Cloudera Manager stopped after a crash: its server ends itself while the database "
             "is claimed by the host that crashed, and that is a failure; leave it out, or say 3",
         )
+
+
+def gives_up_at_once(pair: dict) -> tuple[tuple[str, ...], int]:
+    """The keys at which pillar does what ``_threshold`` describes, if any; and the seconds after which that
+    failure expires, 0 for never."""
+    said, keys = cib_meta.nearest(pair["pacemaker"], pair["resource"], _THRESHOLD)
+    is_one = re.fullmatch(r"[+]?0*1", str(said).strip())
+    if pair["role"] != "server" or _asks_for_page(pair) or not is_one:
+        return (), 0
+    expiry, _ = cib_meta.nearest(pair["pacemaker"], pair["resource"], "failure-timeout")
+    return keys, cib_values.milliseconds(expiry) // 1000
 
 
 def _requires(pair, at):

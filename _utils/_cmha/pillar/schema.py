@@ -431,7 +431,10 @@ _SETTINGS = {
 def _places():
     """By section, the keys that people look for elsewhere."""
     return {
-        "cmha": {"api"},
+        "cmha": _SITE.keys() - _SETTINGS.keys(),
+        "preflight": _SETTINGS["preflight"],
+        "timeouts": _SETTINGS["timeouts"],
+        "fencing:sbd": _SETTINGS["fencing"]["sbd"],
         "corosync:totem": _COROSYNC["totem"],
         "corosync:quorum": {key for key in _COROSYNC["quorum"] if key != "device"},
         "corosync:quorum:device:net": _COROSYNC["quorum"]["device"]["net"],
@@ -446,7 +449,7 @@ def _places():
 
 
 _NODE = {
-    "nodeid": pillar_values.number(1, 2**31 - 1),
+    "nodeid": pillar_values.number(1, 2**32 - 1),
     "address": pillar_values.address,
     "addresses": pillar_values.addresses,
     "name": pillar_values.name,

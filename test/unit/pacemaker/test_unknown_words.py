@@ -96,7 +96,7 @@ WRONG = [
         "did you mean timeout?",
     ),
     (
-        {"op_defaults": {"timeout": "5minutes"}},
+        {"op_defaults": {"timeout": "5months"}},
         "op_defaults:timeout: should be a duration, as 60s",
         "",
     ),
@@ -207,8 +207,8 @@ WRONG = [
         for name, value, says, near in (
             ("pcmk_hostlist", "a", "is no parameter of a fence device", "mean pcmk_host_list?"),
             ("pcmk_host_check", "static", "should be dynamic-list, static-list", "static-list?"),
-            ("pcmk_reboot_timeout", "5minutes", "should be a duration", ""),
-            ("pcmk_delay_max", "15 s", "should be a duration", ""),
+            ("pcmk_reboot_timeout", "5months", "should be a duration", ""),
+            ("pcmk_delay_max", "1 5s", "should be a duration", ""),
             ("pcmk_off_retries", "x", "should be a whole number", ""),
         )
     ),
@@ -238,8 +238,12 @@ WRONG = [
         "node_utilization_sets:cms1:s:values:memory: should be a whole number",
         "",
     ),
-    (operation(timeout="5minutes"), "x:operations:monitor:timeout: should be a duration", ""),
-    (operation(timeout="1 min"), "x:operations:monitor:timeout: should be a duration", ""),
+    (operation(timeout="5months"), "x:operations:monitor:timeout: should be a duration", ""),
+    (
+        operation(timeout="500 milliseconds"),
+        "x:operations:monitor:timeout: should be a duration",
+        "",
+    ),
     (
         operation(**{"on-fail": "blok"}),
         "operations:monitor:on-fail: should be ignore, block",

@@ -54,6 +54,9 @@ WARNED = [
     ("pacemaker:properties:cluster-owner", "dba", OWN, "", "only stores it"),
     ("pacemaker:rsc_defaults:team", "dba", OWN, "", "only stores it"),
     (f"{SERVER}:meta:runbook", "wiki-7", OWN, "", "only stores it"),
+    (f"{SERVER}:meta", {"migration-threshold": 1, "failure-timeout": "2min"}, DOUBTFUL,
+     ":migration-threshold", "stay stopped for 120 s"),
+    (f"{MONITOR}:interval", "15 minutes", DOUBTFUL, "", "is 900 s"),
     (f"{MONITOR}:interval", "15min", DOUBTFUL, "", "is 900 s: for as long nobody may see"),
     (f"{MONITOR}:interval", 30000, DOUBTFUL, "", "a number without a unit is seconds"),
     (f"{MONITOR}:interval", "500ms", DOUBTFUL, "", "without a pause"),
@@ -94,6 +97,8 @@ def test_it_is_taken_with_one_warning(preflighted, case):
     [
         ("site", "east"),
         (DEVICE, NET),
+        ("pairs:cms:nodes:cms2:nodeid", 3232238091),
+        *((f"{MONITOR}:timeout", each) for each in ("60 s", "2 min", "5minutes")),
         ("corosync:totem", {"transport": "knet", "knet_compression_model": "none"}),
         ("corosync:totem:keyfile", "/etc/pki/corosync/authkey"),
         ("corosync:logging:logfile", "/var/adm/corosync.log"),
