@@ -135,7 +135,8 @@ def test_a_host_that_is_being_fenced_is_not_started(lab):
 def test_a_host_that_has_booted_since_its_states_is_not_started(lab):
     host = peer(active_node(lab))
     lab.on(host, "rm", ALERT)
-    rejoin = f"echo $$ >/run/rejoin.pid; exec salt-run --out=json cmha.rejoin {host} confirm=True"
+    # below a shell: nsenter would stop with its own child, and not go on with it
+    rejoin = f"salt-run --out=json cmha.rejoin {host} confirm=True & echo $! >/run/rejoin.pid; wait"
     with ThreadPoolExecutor() as pool:
         typed = pool.submit(lab.on, "master", "sh", "-c", rejoin, check=False)
         wait_for(lab, host, f"test -e {ALERT}")
