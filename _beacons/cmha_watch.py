@@ -2,7 +2,8 @@
 Looks whether the pair's service runs where Pacemaker says, and answers there. What isn't so goes into the
 spool of the alerts, from which the beacon ``cmha_alerts`` sends it: kind ``second``, when this host runs the
 service though Pacemaker has it elsewhere; kind ``silent``, when it should answer here and hasn't for
-a minute, or for ``started`` seconds while it starts.
+a minute, or for ``started`` seconds while it starts. A service that serves here renews the host's note, see
+``cmha_served``.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -121,13 +122,15 @@ def _seen(settings):
     known = __salt__["crm.status"]()["resources"].get(settings["resource"], {})
     where, node = known.get("started", []), __salt__["crm.node"]()
     agent = known.get("agent") or f"service:{settings['service']}"
-    running, answers = None, None
+    running, answers, roles = None, None, None
     if node not in where:
         running = _runs_unknown(agent)
     elif settings.get("port"):
         answers = __salt__["cmha_page.answers"](settings["port"])
     else:  # so that status misses a role that it has never seen
-        __salt__["cmha_roles.seen"]()
+        roles = __salt__["cmha_roles.seen"]()
+    if answers or roles:
+        __salt__["cmha_served.renew"](settings["service"], roles)
     seen = {"node": node, "where": where, "running": running, "answers": answers}
     return {**seen, **_why_silent(agent, settings["port"])} if answers is False else seen
 

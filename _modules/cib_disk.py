@@ -103,6 +103,7 @@ def begin() -> bool:
     """
     if not is_new():
         return False
+    __salt__["cmha_served.begin"]()
     run, path = __salt__["cmha_bounded.run"], cib_configuration.file()
     setting = ["--name", first_start.NAME, "--update", first_start.VALUE, "--id", first_start.ID]
     # not beside its place, which is hacluster's

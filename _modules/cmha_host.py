@@ -266,6 +266,8 @@ def health(known=None, saltenv=None, pillarenv=None):
         See ``cmha_needs.gather``; ``None`` where nobody knows the host's role.
     ``roles``
         See ``cmha_roles.seen``; ``None`` of a server.
+    ``served``
+        See ``cmha_served.seen``. A mount that hangs costs it 2 seconds more.
     ``api``
         See ``scm_api.ask``; ``None`` without a login in pillar, and where the MGMT pair's agent doesn't run.
     ``frozen``, ``frozen_pid``
@@ -319,7 +321,7 @@ def health(known=None, saltenv=None, pillarenv=None):
             here = __salt__["cmha_seen.service"](seen, *of_service, _FOR_EACH)
             compared = _compared(seen, wanted)
             drift = compared["drift"]
-            return {
+            facts = {
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **here,
                 "needs": _needs(given, wanted, seen["cib"], seen["cluster"]),
@@ -331,6 +333,16 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "drift": [finding.line for finding in drift],
                 "findings": seen["findings"] + here["findings"] + host_findings.to_json(drift),
             }
+            return {**facts, "served": _served(given.get("service"), wanted, facts)}
+
+
+def _served(service_, cmha, facts):
+    if not service_:
+        return None
+    if facts["service"]["running"] and facts["answers"] is not False and not facts["frozen"]:
+        needs_roles = not cmha or "roles" not in cmha["preflight"].get("skip", ())
+        __salt__["cmha_served.renew"](service_, facts["roles"] if needs_roles else None)
+    return __salt__["cmha_served.seen"](service_, (facts["needs"] or {}).get("cluster_mounts", ()))
 
 
 @contextlib.contextmanager

@@ -164,6 +164,24 @@ def seen(agent, params=None, service=None):
     }
 
 
+def main_process(service):
+    """
+    The id of a service's main process, by systemd or else by its pid file; or ``None``.
+
+    service
+        The service's name.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms1 cmha_resource_agent.main_process cloudera-scm-server
+    """
+    unit = _unit(service, f"lsb:{service}")
+    alive = [pid for pid in _main_processes(service, unit) if os.path.exists(f"/proc/{pid}")]
+    return int(unit["pid"] if unit["pid"] in alive else min(alive)) if alive else None
+
+
 def fault(agent, params=None):
     """
     Why an agent couldn't start its resource on this host, as ``seen`` has it; ``None`` where nothing shows.

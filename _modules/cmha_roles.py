@@ -35,9 +35,12 @@ def __virtual__() -> bool:
     return True
 
 
-def running() -> list[str] | None:
+def running(steady: bool = False) -> list[str] | None:
     """
     The types of the roles that run here, as ``HOSTMONITOR``; ``None`` where nobody can tell.
+
+    steady
+        Only those whose process has lived for three seconds.
 
     CLI Example:
 
@@ -46,7 +49,7 @@ def running() -> list[str] | None:
         salt mgmt1 cmha_roles.running
     """
     ages = _ages()
-    return None if ages is None else sorted(ages)
+    return None if ages is None else sorted(_steady(ages) if steady else ages)
 
 
 def wait(

@@ -142,6 +142,7 @@ def _status(data):
             found.append((f"      last drill: {_ago(report['last_drill'])}", None))
         if data.get("verbose"):
             found += [(f"      {_host(*each)}", None) for each in report["hosts"].items()]
+            found += [(f"      {line}", None) for line in _changed(report.get("served", {}))]
             found += [(f"      {line}", None) for line in _fencing(report["fencing"])]
     return found
 
@@ -155,6 +156,12 @@ def _host(host, seen):
     facts = [f"up {_since(seen['booted'])}" if seen["booted"] else ""]
     facts += [f"{name} {seen[name.lower()] or 'unknown'}" for name in ("Corosync", "Pacemaker")]
     return f"{host}: {', '.join(filter(None, facts))}"
+
+
+def _changed(served):
+    for node, each in served.items():
+        for kind, names in (each["changed"] or {}).items():
+            yield f"changed on {node}, {kind}: {', '.join(names)}"
 
 
 def _fencing(seen):

@@ -226,6 +226,8 @@ def running(name):
         change = {name: {"old": "stopped", "new": "running"}}
         comment = f"{name} would be started"
         return {"name": name, "result": None, "changes": change, "comment": comment}
+    if name == "pacemaker":
+        __salt__["cmha_served.begin"]()
     __salt__["cmha_logs.watch"](name)
     ret = __states__["service.running"](name)
     if ret["result"] is False and _is_masked(name):

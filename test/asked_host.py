@@ -110,6 +110,8 @@ class Host:
             "cmha_bounded.stretched": lambda seconds: seconds,
             "cmha_needs.gather": NEEDS,
             "cmha_roles.seen": lambda mark: {"running": [mark]},
+            "cmha_served.renew": None,
+            "cmha_served.seen": None,
             "cmha_page.answers": True,
             "scm_active.owner": None,
             "scm_settings.database": DATABASE,

@@ -158,6 +158,7 @@ _ANSWERS = {
         "database_in_full": None,
         "needs": NEEDS,
         "roles": None,
+        "served": None,
         "api": None,
         "frozen": None,
         "frozen_pid": None,

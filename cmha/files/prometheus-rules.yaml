@@ -76,6 +76,15 @@ groups:
           summary: "{{ $labels.site }} {{ $labels.pair }}: no drill went well in the last 90 days"
           command: salt-run cmha.failover {{ $labels.pair }} site={{ $labels.site }} drill=True
 
+      - alert: CmhaStandbyUnproven
+        expr: time() - max by (site, pair, node) (cmha_node_unproven_timestamp_seconds) > 30 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.site }} {{ $labels.pair }}: no start has proven {{ $labels.node }} for 30 days"
+          command: salt-run cmha.failover {{ $labels.pair }} site={{ $labels.site }} drill=True
+
       - alert: CmhaPausedForLong
         expr: >-
           max by (site, pair) (cmha_pair_paused) == 1

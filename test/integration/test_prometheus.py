@@ -16,6 +16,9 @@ ALERTS = [rule["alert"] for rule in yaml.safe_load(RULES.read_text())["groups"][
 # promtool's clock begins in 1970
 DRILLED = {"last_drill": "1970-01-01T00:00:00Z"}
 PAUSED = {"paused": {**PAUSE, "since": "1970-01-01T00:00:00Z"}, **DRILLED}
+_NOTE = {"last": None, "watched_since": "1969-12-02T02:00:00Z", "changed": None}
+_CHANGED = {**_NOTE, "last": _NOTE["watched_since"], "changed": {"unit": ["/etc/init.d/x"]}}
+UNPROVEN = {"served": {"cms1": _CHANGED, "cms2": _CHANGED}}
 MINUTES = 600
 CLOCK = f"0+60x{MINUTES}"
 
@@ -66,7 +69,7 @@ def firing(minute, *alerts):
 
 
 def test_promtool_is_content_with_the_metrics(promtool):
-    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED}
+    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN}
     every = report({each: {"cms": pair(each, **more)} for each in SITUATIONS}, [BROKEN_PILLAR])
     text = metrics.render(every, None, 1)
     assert text.count("# TYPE") == len(metrics.HELP)
@@ -114,6 +117,12 @@ def test_a_failover_fires_for_an_hour(check):
     check(series, promql_expr_test=[firing(59, "CmhaFailedOver"), firing(61)])
 
 
+@pytest.mark.parametrize("note", [_NOTE, _CHANGED], ids=["never served", "served"])
+def test_a_standby_may_be_unproven_for_30_days(check, note):
+    series = scraped(east("good", served={"cms1": note, "cms2": note}, **DRILLED))
+    check(series, promql_expr_test=[firing(170), firing(190, "CmhaStandbyUnproven")])
+
+
 def test_a_drill_counts_for_90_days(check):
     series = scraped(east("good", last_drill="1969-10-03T02:00:00Z"))
     check(series, promql_expr_test=[firing(170), firing(190, "CmhaNoRecentDrill")])
@@ -138,7 +147,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         "down": {"cms": pair("no answer", **DRILLED)},
         "twice": {"cms": pair("started twice", **PAUSED)},
         "gone": {"cms": pair("both silent", **DRILLED)},
-        "east": {"cms": pair("crashed", last_failover="1970-01-01T08:00:00Z")},
+        "east": {"cms": pair("crashed", last_failover="1970-01-01T08:00:00Z", **UNPROVEN)},
     }
     series = scraped(report(sites, [BROKEN_PILLAR.at("west")]), clock=f"0+0x{MINUTES}")
     expected = {
@@ -164,6 +173,10 @@ def test_each_alert_names_its_place_and_the_command(check):
             *("info", "east", "failover cms site=east drill=True"),
             "no drill went well in the last 90 days",
         ),
+        "CmhaStandbyUnproven": (
+            *("warning", "east", "failover cms site=east drill=True"),
+            "no start has proven cms1 for 30 days",
+        ),
         "CmhaPausedForLong": (
             *("warning", "twice", "resume cms site=twice"),
             "paused for more than 8 hours; nothing fails over",
@@ -173,7 +186,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         name: ({"severity": severity, "site": site, "pair": "cms"}, command, f"{site} cms: {text}")
         for name, (severity, site, command, text) in expected.items()
     }
-    alerts["CmhaHostOut"][0]["node"] = "cms1"
+    alerts["CmhaHostOut"][0]["node"] = alerts["CmhaStandbyUnproven"][0]["node"] = "cms1"
     alerts["CmhaSiteProblem"] = (
         {"severity": "warning", "site": "west", "code": "pillar-invalid"},
         "status",

@@ -5,8 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from _cmha.actions import clients, reports
+from _cmha.checks import last_served
 from _cmha.master import lookup
 from _cmha.reports import history
+from _cmha.util import commands
 from _cmha.util.findings import UNKNOWN, WARNING
 
 EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
@@ -38,7 +40,12 @@ def report(
         if outline["pair"] in of_site
     }
     for (site, name), times in history.last_times(opts, outlines).items():
+        last_ran = times.pop("last_ran")
         sites[site][name].update(times)
+        if sites[site][name].get("served"):
+            place = {"site": site} if only or len(known["sites"]) > 1 else {}
+            drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
+            last_served.complete(sites[site][name], last_ran, drill)
     for site, of_site in sites.items():
         for name, of_pair in of_site.items():
             if of_pair.get("findings"):

@@ -44,10 +44,13 @@ def outlook(report):
     return [_foreseen(report, node) for node in _alive(report)] + _of_a_cut(report)
 
 
-def harmless(report):
-    """Of ``outlook``, what isn't ``doomed``."""
-    well = [node for node, each in _alive(report).items() if not _is_doomed(each)]
-    return [_foreseen(report, node) for node in well] + _of_a_cut(report)
+def harmless(report, remarks=None):
+    """Of ``outlook``, what isn't ``doomed``. ``remarks`` end the lines, by the node that takes over."""
+    return [
+        _foreseen(report, node) + (remarks or {}).get(each["takes_over"], "")
+        for node, each in _alive(report).items()
+        if not _is_doomed(each)
+    ] + _of_a_cut(report)
 
 
 def _of_a_cut(report):

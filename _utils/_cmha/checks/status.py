@@ -9,7 +9,7 @@ import operator
 from dataclasses import replace
 
 from _cmha.checks import api as api_checks
-from _cmha.checks import host_findings, standby, takeover
+from _cmha.checks import host_findings, last_served, standby, takeover
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
@@ -78,6 +78,8 @@ def judge(pair, facts, silent, lacks=()):
         ``why``, a list of lines; perhaps ``unfit``, the node where it would be started, and wouldn't work.
     ``fitness``
         By minion id, of a host with ``findings`` by ``fitness.ITEMS``: these, and whether it is ``fit``.
+    ``served``
+        By node whose host answers, see ``last_served.of_host``.
     ``twice``
         The nodes that would both run the service when the network between them is cut, where nothing keeps
         them from that.
@@ -137,6 +139,7 @@ def judge(pair, facts, silent, lacks=()):
         },
         "others": _others(cluster, resource),
         "survival": survival,
+        "served": {name: last_served.of_host(each.get("served")) for name, each in of_node.items()},
         "twice": cmha_outlook.twice(view, survival),
         "depends": [
             Finding("depends-on-standby", WARNING, line, host=host)

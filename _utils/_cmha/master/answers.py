@@ -153,6 +153,14 @@ _NEEDS = {
     "dependencies": [{"resource": str, "fault": str, "is_certain": bool}],
 }
 
+_SERVED = {
+    "last": (TIME, None),
+    "never": bool,
+    "since": TIME,
+    "changed": (EachOf(_NAMES), None),
+    "unchecked": _NAMES,
+}
+
 _PACKETS = [{"link": int, "key": str, "size": int, "largest": _NUMBER, "mtu": _NUMBER}]
 
 # By function. A type stands for itself, a tuple for one of several, [shape] for a list, a mapping for what
@@ -237,6 +245,7 @@ SHAPES = {
         **dict.fromkeys(("database", "database_in_full"), Lately(_DATABASE)),
         "needs": Lately((_NEEDS, None)),
         "roles": Lately(({"running": _NAMES, "last_seen": EachOf(TIME), "time": TIME}, None)),
+        "served": Lately((_SERVED, None)),
         "api": Lately((_API, None)),
         "frozen": OPTIONAL_TEXT,
         "unable": _LINES,

@@ -82,15 +82,24 @@ def of_pairs(opts: Opts, pairs: dict[Place, Outline | None], since: float | None
     return whole
 
 
-def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str, str | None]]:
-    """For status: each pair's ``last_drill`` that went well, and its ``last_failover``. Asks no host."""
+def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str, Any]]:
+    """
+    For status: each pair's ``last_drill`` that went well, its ``last_failover``, and by node when the service
+    ``last_ran`` there. Asks no host.
+    """
     in_mine = journals.from_mine(opts, _hosts(pairs.values()))
     times = {}
     for place, outline in pairs.items():
         newest_first = _of_pair(opts, place, outline, in_mine).entries[::-1]
         drills = (each["time"] for each in newest_first if each["kind"] == "drill" and each["ok"])
         failovers = (each["time"] for each in newest_first if _is_failover(each))
-        times[place] = {"last_drill": next(drills, None), "last_failover": next(failovers, None)}
+        good = (each for each in reversed(newest_first) if each["ok"])
+        ran = {each[end]: each["time"] for each in good for end in ("from", "to") if each[end]}
+        times[place] = {
+            "last_drill": next(drills, None),
+            "last_failover": next(failovers, None),
+            "last_ran": ran,
+        }
     return times
 
 

@@ -28,6 +28,9 @@ HELP = {
     "cmha_pair_last_drill_timestamp_seconds": "When a drill last went well.",
     "cmha_node_active": "1 if the service runs on the node.",
     "cmha_node_online": "1 if the node is a working member of its cluster.",
+    "cmha_node_last_served_timestamp_seconds": "When the service last served on the node.",
+    "cmha_node_unproven_timestamp_seconds": "Since when no start has proven the standby.",
+    "cmha_node_changes": "What has changed on the node since its last start that served, by kind.",
 }
 
 _ESCAPES = str.maketrans({"\\": r"\\", '"': r"\""})
@@ -93,6 +96,18 @@ def _samples_of_pair(pair: Report) -> Iterator[Sample]:
     for node in pair["nodes"]:
         yield "cmha_node_active", {"node": node}, node in running
         yield "cmha_node_online", {"node": node}, pair_state.is_online(pair, node)
+    for node, served in pair["served"].items():
+        yield from _samples_of_note({"node": node}, served, node not in running)
+
+
+def _samples_of_note(labels: dict[str, str], served: Report, is_standby: bool) -> Iterator[Sample]:
+    if (last := _to_seconds(served["last"])) is not None:
+        yield "cmha_node_last_served_timestamp_seconds", labels, last
+    unproven = _to_seconds(served["last"] or served["watched_since"])
+    if is_standby and unproven is not None:
+        yield "cmha_node_unproven_timestamp_seconds", labels, unproven
+    for kind, names in (served["changed"] or {}).items():
+        yield "cmha_node_changes", {**labels, "kind": kind}, len(names)
 
 
 def _to_seconds(moment: object) -> int | None:

@@ -109,10 +109,16 @@ def _line(site: str, name: str, pair: Report) -> Element:
     hosts = [
         _host(node, ".online.active", "active")
         if node in running
-        else _host(node, ".online", "standby")
+        else _host(node, ".online", _standby(pair["served"].get(node, {})))
         for node in pair["nodes"]
     ]
     return element("li", element("h3", f"{site} {name}"), element("ul.hosts", *hosts))
+
+
+def _standby(served: Report) -> str:
+    if served.get("state") == "never":
+        return "standby, never served"
+    return "standby, changed" if served.get("changed") else "standby"
 
 
 def _card(site: str, name: str, pair: Report) -> Element:

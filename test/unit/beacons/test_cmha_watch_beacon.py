@@ -30,6 +30,7 @@ def there():
         "cmha_page.answers": True,
         "cmha_page.fault": None,
         "cmha_roles.seen": None,
+        "cmha_served.renew": None,
     }
 
 
@@ -108,6 +109,24 @@ def test_what_can_not_be_noted_is_not_told_at_each_look(watch, there, settings, 
     there["crm.status"] = {"resources": {"cm": {"started": ["cms2"]}}}
     watch._look(settings)
     assert left(settings) == []
+
+
+@pytest.mark.parametrize(
+    ("says", "port", "noted"),
+    [
+        ({}, 7180, [("cm-service", None)]),
+        ({"cmha_page.answers": False}, 7180, []),
+        ({"crm.node": "cms2"}, 7180, []),
+        ({"cmha_roles.seen": {"running": ["A"]}}, None, [("cm-service", {"running": ["A"]})]),
+        ({}, None, []),
+    ],
+)
+def test_a_service_that_serves_here_is_noted(watch, there, settings, *, says, port, noted):
+    there.update(says)
+    calls = []
+    watch.__salt__["cmha_served.renew"] = lambda *words: calls.append(words)
+    watch._look({**settings, "port": port})
+    assert calls == noted
 
 
 def left(settings):
@@ -216,7 +235,7 @@ def test_no_tool_is_asked_what_nobody_needs(watch, there, settings):
                 asked.append(name) or function(*words)
             )
     watch._seen(settings)
-    assert asked == ["crm.status", "crm.node", "cmha_page.answers"]
+    assert asked == ["crm.status", "crm.node", "cmha_page.answers", "cmha_served.renew"]
     asked.clear()
     there["crm.status"] = {"resources": {"cm": {"started": ["cms2"], "agent": "lsb:cm-service"}}}
     there["cmha_resource_agent.runs"] = {"running": False, "text": "", "left": False}

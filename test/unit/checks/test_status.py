@@ -186,6 +186,16 @@ def test_a_good_pair(judge, facts):
         "others": [],
         "silent": {},
         "outlook": ["if cms1 dies, cm starts on cms2"],
+        "served": {
+            node: {
+                "state": "unknown",
+                "last": None,
+                "watched_since": None,
+                "changed": None,
+                "unchecked": [],
+            }
+            for node in ("cms1", "cms2")
+        },
         "survival": {"cms1": {"takes_over": "cms2", "why": []}},
         "twice": [],
         "depends": [],

@@ -289,6 +289,7 @@ def test_health(host, there, pure):
         "database": DATABASE,
         "database_in_full": None,
         "roles": None,
+        "served": None,
         "api": None,
         "frozen": None,
         "frozen_pid": None,
@@ -384,6 +385,17 @@ def test_a_device_that_starts_at_boot(host, there):
     assert host.health()["at_boot"] == []
     there.pillar["corosync"] = {"quorum": {"device": DEVICE}}
     assert host.health()["at_boot"] == ["corosync-qdevice"]
+
+
+@pytest.mark.parametrize(
+    ("runs", "answers", "is_noted"),
+    [(True, True, True), (True, False, False), (False, True, False)],
+)
+def test_only_a_service_that_runs_and_answers_has_served(host, there, runs, answers, is_noted):
+    there.says["cmha_resource_agent.seen"] = {**TOLD, "running": runs}
+    there.says.update({"cmha_page.answers": answers, "cmha_served.seen": {"last": 7}})
+    assert host.health()["served"] == {"last": 7}
+    assert (("cmha_served.renew", "cloudera-scm-server", None) in there.asked) is is_noted
 
 
 def test_a_service_that_starts_at_boot_is_told_by_its_whole_name(host, there):

@@ -152,7 +152,7 @@ def test_it_is_bounded_and_keeps_the_last_good_drill(ask, opts, file, monkeypatc
     assert len(file.read_text().splitlines()) == 10
     last = time.strftime("%FT%TZ", time.gmtime(drill(3).time))
     times = history.last_times(opts, {("east", "cms"): PAIR})
-    assert times == {("east", "cms"): {"last_drill": last, "last_failover": None}}
+    assert times == {("east", "cms"): {"last_drill": last, "last_failover": None, "last_ran": {}}}
 
 
 @pytest.mark.parametrize("rc", [1, 10**4000], ids=["long-texts", "long-numbers"])

@@ -1,0 +1,90 @@
+"""When the service last served on this host, and what has changed here since."""
+
+from __future__ import annotations
+
+import hmac
+import os
+from collections.abc import Collection
+from typing import TYPE_CHECKING, Any
+
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.host.inventory_files import Files
+from _cmha.host.served_note import Note
+from _cmha.util import regular_file
+
+if TYPE_CHECKING:
+    __salt__: dict[str, Any]
+    __opts__: dict[str, Any]
+
+_LOOK_SECONDS = 2
+
+
+def __virtual__() -> bool:
+    return True
+
+
+def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] | None:
+    """
+    This host's note, compared with the host as it is now.
+
+    service
+        The service's name.
+    cluster_mounts
+        The mount points that come and go with the service.
+
+    Returns a mapping: ``last``, when the service last served here, or ``None``; whether it ``never`` has;
+    ``since`` when the host takes notes; ``changed``, names by kind, or ``None`` if that isn't known;
+    ``unchecked``, the kinds that couldn't be compared. Or ``None`` on a minion without a key.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt cms2 cmha_served.seen cloudera-scm-server
+    """
+    note = _note(service, cluster_mounts)
+    return note.compare() if note else None
+
+
+def renew(service: str, roles: dict[str, Any] | None = None) -> None:
+    """
+    For modules that have seen the service run and answer here: note that it serves.
+
+    service
+        The service's name.
+    roles
+        What ``cmha_roles.seen`` has returned, if the service needs roles. Each has to run steadily.
+
+    CLI Example: none; only a service that was seen serving may be noted.
+    """
+    steady = set(__salt__["cmha_roles.running"](True) or ()) if roles else None
+    has_roles = not roles or (steady and steady >= set(roles["last_seen"]))
+    if has_roles and (note := _note(service)):
+        note.renew(lambda: __salt__["cmha_resource_agent.main_process"](service))
+
+
+def begin() -> None:
+    """
+    For modules and states, before Pacemaker starts: a host that is new in its cluster has never served.
+
+    CLI Example: none; the orchestration calls it.
+    """
+    if __salt__["cib_disk.is_new"]() and (note := _note("")):
+        note.begin(True)
+
+
+def _note(service: str, cluster_mounts: Collection[str] = ()) -> Note | None:
+    """The tags' key comes from the minion's private key, which is in no cache and never leaves the host."""
+    try:
+        private = regular_file.read(os.path.join(__opts__["pki_dir"], "minion.pem"))
+    except OSError:
+        return None
+    key = hmac.digest(b"cmha served", private, "sha256")
+    files = Files(
+        service, lambda text: hmac.digest(key, text.encode(), "sha256")[:12].hex(), cluster_mounts
+    )
+    seconds = __salt__["cmha_bounded.stretched"](_LOOK_SECONDS)
+    return Note(os.path.join(__opts__["cachedir"], "cmha-served"), files, seconds)

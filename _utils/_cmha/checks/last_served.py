@@ -1,0 +1,57 @@
+"""When the service last served on each node, and what has changed there since. It never affects health."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from _cmha.checks import outlook
+from _cmha.util import ages
+
+Served = dict[str, Any]
+
+
+def of_host(note: Mapping[str, Any] | None) -> Served:
+    """A node's entry in the field ``served``, from ``cmha_served.seen``. An older host sends none."""
+    note = note or {}
+    return {
+        "state": "served" if note.get("last") else "never" if note.get("never") else "unknown",
+        "last": _iso(note.get("last")),
+        "watched_since": _iso(note.get("since")),
+        "changed": note.get("changed"),
+        "unchecked": note.get("unchecked", []),
+    }
+
+
+def complete(report: dict[str, Any], last_ran: Mapping[str, str], drill: str) -> None:
+    """Add to a pair's report what the history knows by node, and say it all in the outlook."""
+    remarks = {}
+    for node, served in report["served"].items():
+        if served["state"] == "unknown":
+            served["last"] = last_ran.get(node)
+        remarks[node] = _remark(served) + ("" if served["last"] else f": {drill}")
+    longer = dict(zip(outlook.harmless(report), outlook.harmless(report, remarks)))
+    report["outlook"] = [longer.get(line, line) for line in report["outlook"]]
+
+
+def _remark(served: Served) -> str:
+    if served["state"] == "never":
+        return ", where it has never served"
+    if not served["last"]:
+        return "; whether it has ever served there is not known"
+    age = ages.age(served["last"])
+    when = f"{age} ago" if age else f"at {served['last']}"
+    verb = "it last served" if served["state"] == "served" else "it last ran"
+    parts = [f", where {verb} {when}"]
+    if served["changed"] is None:
+        parts.append("what has changed there since is not known")
+    elif served["changed"]:
+        parts.append(f"changed there since: {', '.join(served['changed'])}")
+    if served["unchecked"]:
+        parts.append(f"not compared: {', '.join(served['unchecked'])}")
+    return "; ".join(parts)
+
+
+def _iso(seconds: float | None) -> str | None:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds)) if seconds else None

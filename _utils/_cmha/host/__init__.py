@@ -1,0 +1,1 @@
+"""What runs on a host: plain functions, which the execution modules call."""
