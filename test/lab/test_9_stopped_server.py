@@ -164,10 +164,10 @@ def test_force_overrides_a_forecast_and_comes_back_if_that_was_right(lab):
 
 
 def test_force_overrides_a_forecast_that_is_wrong(lab):
-    """The stand-in runs whatever version its Java claims."""
+    """The stand-in's schema is the same for all patches of a release."""
     here = active_node(lab)
-    with moved(lab, peer(here), "/usr/java/default/release"):
-        lab.on(peer(here), "sh", "-c", "echo JAVA_VERSION=1.7.0 >/usr/java/default/release")
-        assert acted(lab, "failover", "cms")[:2] == (1, ["java-mismatch"])
-        assert acted(lab, "failover", "cms", "force=True")[:2] == DONE
+    lab.on(here, "dpkg", "--install", "/root/7.4.2.deb")
+    assert acted(lab, "failover", "cms")[:2] == (1, ["cloudera-version-mismatch"])
+    assert acted(lab, "failover", "cms", "force=True")[:2] == DONE
+    lab.on(here, "dpkg", "--install", "/root/7.4.4.deb")
     assert (active_node(lab), is_served(lab, "cms"), lab.faults()) == (peer(here), True, [])

@@ -46,7 +46,7 @@ LAG_SECONDS = 12
 @contextlib.contextmanager
 def with_fencing(name):
     """A lab of its own with Cloudera Manager 7, whose pillar has fencing and the balancer's address."""
-    with booted(own_name(name), "converged", LAB_CM="7", LAB_BMC="yes") as lab:
+    with booted(own_name(name), LAB_CM="7", LAB_BMC="yes") as lab:
         site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
         site = fencing.declared(settings.from_environment(lab.environment), site)
         site = site.replace("site: lab", f"timeouts: {{clients: {LAG_SECONDS}}}\n  site: lab")
@@ -56,6 +56,8 @@ def with_fencing(name):
         lab.write_pillar(site)
         orchestrated(lab)
         build(lab)
+        for host in HOSTS:  # the image has it masked, and a boot would mount nothing
+            lab.on(host, "rm", "/etc/systemd/system-generators/systemd-fstab-generator")
         wait_until_whole(lab)
         yield lab
 
