@@ -6,10 +6,6 @@ authority makes a certificate of it.
 from _cmha.master.client import HostError, Interrupted, Master
 
 
-def __virtual__():
-    return True
-
-
 def certify(opts, site, pair, test=False):
     """
     Give a certificate to each node of a pair that has none of its device's authority.

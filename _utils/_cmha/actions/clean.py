@@ -9,10 +9,6 @@ from _cmha.master.client import HostError
 from _cmha.util.findings import ERROR, Finding
 
 
-def __virtual__():
-    return True
-
-
 def clean(opts, site, pair, keep, confirm=False):
     """
     Take a pair apart: its service goes on, without a cluster, on one host, where it starts at boot again.

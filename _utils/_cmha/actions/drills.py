@@ -14,10 +14,6 @@ from _cmha.master.client import HostError
 from _cmha.util.findings import ERROR, Finding
 
 
-def __virtual__():
-    return True
-
-
 def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1, force=False):  # noqa: PLR0917
     """
     Drill pairs, one after another, or some at once.

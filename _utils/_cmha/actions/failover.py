@@ -9,10 +9,6 @@ from _cmha.master.client import HostError
 from _cmha.util.findings import ERROR, Finding
 
 
-def __virtual__():
-    return True
-
-
 def failover(opts, site, pair, to=None, drill=False, force=False):  # noqa: PLR0917
     """
     Move a pair's service to its other node, and verify that.

@@ -16,10 +16,6 @@ _ONLINE = "online"
 _NOT_FENCED = "refused, nothing was fenced: "
 
 
-def __virtual__():
-    return True
-
-
 def fence(opts, site, pair, host, confirm=False, is_off=False):  # noqa: PLR0917
     """
     Show what it would mean to fence a node, and, confirmed, have Pacemaker do it.

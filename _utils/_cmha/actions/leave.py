@@ -9,10 +9,6 @@ from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.util.findings import ERROR, Finding, join
 
 
-def __virtual__():
-    return True
-
-
 def leave(opts, site, pair, host, confirm=False, force=False):  # noqa: PLR0917
     """
     Take a host out of its cluster while its peer serves; the service moves there first where it has to.

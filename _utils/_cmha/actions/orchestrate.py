@@ -52,10 +52,6 @@ class _Refused(HostError):
     """Nothing was begun at a site, since it can't be worked on any more."""
 
 
-def __virtual__():
-    return True
-
-
 def at_sites(opts, sites, batch=None, fail_fast=None, canary=None, refused=()):  # noqa: PLR0917
     """
     Work at sites side by side. One that fails, or is slow, holds no other up. Each is locked while it is

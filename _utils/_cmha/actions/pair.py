@@ -27,10 +27,6 @@ _IN_THE_CLUSTER = ("online", "standby", "in maintenance")
 _AT_ONCE = 0.001
 
 
-def __virtual__():
-    return True
-
-
 def health(opts, pairs):
     """
     How pairs are, by one look at all their hosts at once.

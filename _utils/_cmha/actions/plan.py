@@ -12,10 +12,6 @@ from _cmha.pillar import site_list
 from _cmha.util.findings import ERROR, Finding, lines
 
 
-def __virtual__():
-    return True
-
-
 def report(opts, only, pair):
     """What the runner's ``plan`` returns: preflight, and ``plans`` of the pairs that it has looked at."""
     checked = preflight.preflighted(opts, only, pair)

@@ -8,10 +8,6 @@ which so hold no other site up; and those whose turn comes so late that what was
 _looks = globals().get("_looks", {})
 
 
-def __virtual__():
-    return True
-
-
 def put_off(site, look):
     """
     Look at a site later, in this process.

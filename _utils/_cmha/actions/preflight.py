@@ -34,10 +34,6 @@ is wrong, and all warnings, two lists of findings; and the names of those that c
 """
 
 
-def __virtual__():
-    return True
-
-
 # Seconds for which several sites wait for the hosts of one, when all others have answered
 _OTHERS_WAIT = 40
 

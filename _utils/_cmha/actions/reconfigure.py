@@ -17,10 +17,6 @@ from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
 
 
-def __virtual__():
-    return True
-
-
 def reconfigure(opts, site, pair, test=False):
     """
     Apply a pair's changes to its running cluster.

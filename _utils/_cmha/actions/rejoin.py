@@ -19,10 +19,6 @@ from _cmha.util import commands as cmha_advice
 from _cmha.util.findings import ERROR, Finding, join
 
 
-def __virtual__():
-    return True
-
-
 def rejoin(opts, site, pair, host, confirm=False):
     """
     Show why a host is out of its cluster, and, confirmed, bring it back.

@@ -21,10 +21,6 @@ from _cmha.util import state_returns
 _AT_DEVICE = 40
 
 
-def __virtual__():
-    return True
-
-
 def of_sites(opts, sites, seen):
     """
     The pairs that have nothing to do.

@@ -18,10 +18,6 @@ _NO_OTHERS_ID = "cmha-without-fencing"
 _KEEPS_STOPPED = ("target-role", "is-managed", "maintenance", "remote-node")
 
 
-def __virtual__():
-    return True
-
-
 def only_ordered(xml):
     """
     The same resources and orders, with nothing else that decides what starts: a resource that runs, or

@@ -83,10 +83,6 @@ _FINDINGS = {
 }
 
 
-def __virtual__():
-    return True
-
-
 def line(state, host, **words):
     """
     What a state of a host means, and what to do.

@@ -54,10 +54,6 @@ _WENT_WELL = ("0", "7", "8", "193", "-1")
 _FAILURE = re.compile(r"(?:fail-count|last-failure)-(?P<resource>[^#]+)(?:#.*)?")
 
 
-def __virtual__():
-    return True
-
-
 class Obstacle:
     """
     Something that can be taken away: the elements that go; or the one whose value becomes harmless; or the

@@ -29,10 +29,6 @@ MAINTENANCE = {
 _ONLY_WATCHES = "pacemakerd"
 
 
-def __virtual__():
-    return True
-
-
 def outlook(report):
     """
     What happens when the active node dies, a line for each node that runs the service; and what a cut network

@@ -25,10 +25,6 @@ _OLDEST_PACEMAKER = "1.1.10"
 _FIRST_WITH_UNITS = "2.1.8"
 
 
-def __virtual__():
-    return True
-
-
 def judge(pair, facts, pillar, asked, answered):
     """
     What is wrong with a pair before anything is touched.

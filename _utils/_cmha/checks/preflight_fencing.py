@@ -10,10 +10,6 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.util.findings import ERROR, WARNING, Finding, from_line, only_host
 
 
-def __virtual__():
-    return True
-
-
 def off(case):
     """What a cut network then does."""
     properties = case.pair["pacemaker"]["properties"]

@@ -11,10 +11,6 @@ from _cmha.cib import document as cib_document
 from _cmha.cib import id_refs as cib_shared
 
 
-def __virtual__():
-    return True
-
-
 def resolved(xml):
     """
     A CIB in which nothing stands for something else: what refers to an element by ``id-ref`` is a copy of it.

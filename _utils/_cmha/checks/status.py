@@ -30,10 +30,6 @@ from _cmha.util.findings import ERROR, UNKNOWN, WARNING, Finding, from_line, lin
 _HEALTH = {ERROR: "bad", UNKNOWN: "unknown", WARNING: "poor"}
 
 
-def __virtual__():
-    return True
-
-
 def judge(pair, facts, silent, lacks=()):
     """
     How a pair is.

@@ -8,10 +8,6 @@ from _cmha.pacemaker import fence_agents
 from _cmha.util.findings import WARNING, Finding, from_line
 
 
-def __virtual__():
-    return True
-
-
 def seen(cluster, facts=()):
     """
     What Pacemaker says of fencing.

@@ -16,10 +16,6 @@ from _cmha.util.findings import ERROR, WARNING, Finding
 _ON_ITS_WAY = ("Starting", "Stopping")
 
 
-def __virtual__():
-    return True
-
-
 def bad(pair, service, found, facts, survival):
     """
     What keeps the service from being served by exactly one host.

@@ -45,10 +45,6 @@ _FREE_TEXTS = ("value", "description", "exit-reason", "options")
 _END = re.compile(r"(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)(?:Z| ?([+-]\d\d:\d\d))")
 
 
-def __virtual__():
-    return True
-
-
 def masked(value, name=""):
     """
     A copy of a value or a mapping in which each secret is masked: by its name, or within a value.

@@ -30,10 +30,6 @@ _MOST = {"hour": 24, "minute": 59, "second": 59, "of_year": 366, "week": 53}
 _SPAN = re.compile(r"(?P<first>\d{1,9})?(?:(?P<to>-)(?P<last>\d{1,9})?)?", re.ASCII)
 
 
-def __virtual__():
-    return True
-
-
 def moment(value, path):
     """A date, a time or both: ``2026-11-27 08:00:00 +01:00``, ``20261127T0800Z``, ``2026-331``."""
     said = cib_values.text(value, path)

@@ -42,10 +42,6 @@ from _cmha.util import limits, masking
 _BY_KEY = {section.key: section for section in SECTIONS}
 
 
-def __virtual__():
-    return True
-
-
 def sections():
     """The names of all sections, in the order in which they are worked on."""
     return list(_BY_KEY)

@@ -29,10 +29,6 @@ _RENAMED_PROPERTIES_SINCE = (3, 20, 5)
 NO_IDS = ("obj_ref", "resource_ref", "role", "node", "acl_target")
 
 
-def __virtual__():
-    return True
-
-
 def older_names(attribute):
     """The names that an attribute has in documents of older versions."""
     return tuple(old for new, old in _OLD_BUNDLE_NAMES.items() if new == attribute)

@@ -17,10 +17,6 @@ _MAY_BE_EMPTY = ("acl_permission", "role")
 _KINDS = {tag: section for section in SECTIONS for tag in getattr(section, "tags", ())}
 
 
-def __virtual__():
-    return True
-
-
 class Edit:
     """Changes to one document, and the account of them."""
 

@@ -32,10 +32,6 @@ LEFT_OUT = "left_out"
 _NODE_ATTRIBUTES = ("id", "uname", "type", "description", "score")
 
 
-def __virtual__():
-    return True
-
-
 def export(document):
     """
     What is worth declaring, by section; under ``allow_unknown`` the names that Pacemaker doesn't know; and

@@ -15,10 +15,6 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
 
 
-def __virtual__():
-    return True
-
-
 class Attribute:
     """One XML attribute of the element."""
 

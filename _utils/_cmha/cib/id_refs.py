@@ -10,10 +10,6 @@ from xml.etree import ElementTree
 from _cmha.cib.document import NO_IDS, Document
 
 
-def __virtual__():
-    return True
-
-
 def copied(element, source, renamed):
     """
     Make an element that stands for another one a copy of that.

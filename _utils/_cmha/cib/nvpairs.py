@@ -10,10 +10,6 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib
 
 
-def __virtual__():
-    return True
-
-
 def is_apart(document, element):
     """
     Whether a rule, or a score, sets a set of values apart.

@@ -20,10 +20,6 @@ from _cmha.pacemaker.values import InvalidCib, at
 _BY_REFERENCE = "id-ref"
 
 
-def __virtual__():
-    return True
-
-
 class Values:
     """Sets of name-value pairs, as one mapping. What isn't declared stays, unless it is purged."""
 

@@ -28,10 +28,6 @@ _FENCES = "stonith:"
 ADMINISTRATORS_OWN = "cli-"
 
 
-def __virtual__():
-    return True
-
-
 class ValueSection:
     """A section that is one set of values: cluster properties, defaults."""
 

@@ -16,11 +16,6 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
 from _cmha.pacemaker.vocabulary import OPERATION, ROLES
 
-
-def __virtual__():
-    return True
-
-
 # What <op> takes as attributes of its own; anything else is an instance attribute of the operation.
 _OP_ATTRIBUTES = (
     "interval", "timeout", "role", "on-fail", "enabled", "start-delay", "interval-origin",

@@ -35,10 +35,6 @@ _LEADS_TO = {
 _GUEST = "remote-node"
 
 
-def __virtual__():
-    return True
-
-
 def ids(value):
     """
     The ids that an object refers to.

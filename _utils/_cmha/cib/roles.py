@@ -18,10 +18,6 @@ _OF_A_ROLE = {
 _PROMOTING = ("promote", "demote")
 
 
-def __virtual__():
-    return True
-
-
 def never(document, declared, only=None):
     """
     What is constrained to be promoted, or to come when something is, and never is.

@@ -74,10 +74,6 @@ _NEEDS = {
 _SUFFIXES = {"expression": "expr"}
 
 
-def __virtual__():
-    return True
-
-
 def check(value, path):
     """Check a rule, and return it in its full form."""
     if isinstance(value, str):

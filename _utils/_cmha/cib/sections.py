@@ -37,11 +37,6 @@ from _cmha.pacemaker.vocabulary import (
 )
 from _cmha.util import posix_regex
 
-
-def __virtual__():
-    return True
-
-
 _ROLE = cib_values.one_of("Promoted", "Unpromoted", "Started", "Stopped")
 _ACTION = cib_values.one_of("start", "stop", "promote", "demote")
 _ORDER_KIND = cib_values.one_of("Mandatory", "Optional", "Serialize")

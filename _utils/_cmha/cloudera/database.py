@@ -25,10 +25,6 @@ _IN_FULL = "database_in_full"
 _MOST_SERVERS = 8
 
 
-def __virtual__():
-    return True
-
-
 def named(properties):
     """
     The database that a ``db.properties`` names.

@@ -13,10 +13,6 @@ import textwrap
 _SIZES = {1: 128, 2: 128, 3: 256}
 
 
-def __virtual__():
-    return True
-
-
 def made(major=3, recipient=None, gnupghome=None):
     """
     Make a key.

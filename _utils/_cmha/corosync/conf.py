@@ -61,10 +61,6 @@ _ADDRESS = re.compile(r"(?:.*\.)?(?:ring\d+_addr|memberaddr|bindnetaddr)")
 _DEEPEST = 128
 
 
-def __virtual__():
-    return True
-
-
 def keys(text):
     """
     What a corosync.conf says, by the keys that it gets in memory.

@@ -11,10 +11,6 @@ from _cmha.corosync import totem as corosync_totem
 from _cmha.util import ip_addresses
 
 
-def __virtual__():
-    return True
-
-
 def rules(pair):
     """
     The packet filter rules that let a pair's Corosync talk.

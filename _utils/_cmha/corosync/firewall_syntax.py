@@ -23,10 +23,6 @@ _ADDRESSES = {"ipv4": "ip", "ipv6": "ip6"}
 _OF_IPTABLES = ("INPUT", "FORWARD", "OUTPUT")
 
 
-def __virtual__():
-    return True
-
-
 def fault(rule):
     """
     What is wrong with a rule that somebody has written, or ``None``.

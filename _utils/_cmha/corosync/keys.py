@@ -236,10 +236,6 @@ INSTEAD = {
 }
 
 
-def __virtual__():
-    return True
-
-
 def unknown(major, section, key, value, version=None):
     """
     What a Corosync doesn't know.

@@ -11,10 +11,6 @@ from _cmha.util.mappings import mapping
 _SYNC = 30_000
 
 
-def __virtual__():
-    return True
-
-
 def declared(settings):
     """
     The quorum device that settings declare (``corosync:quorum:device``), or ``None``.

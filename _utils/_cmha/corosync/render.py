@@ -10,10 +10,6 @@ _MARGIN = "    "
 _DAEMONS = ("# Pacemaker runs as daemons of its own", None)
 
 
-def __virtual__():
-    return True
-
-
 def text(cmha):
     """
     The content of corosync.conf.

@@ -16,10 +16,6 @@ _PORT = 5405
 QNETD_PORT = 5403  # corosync-qnetd(8)
 
 
-def __virtual__():
-    return True
-
-
 def links(pair):
     """
     How the nodes of a pair talk.

@@ -16,10 +16,6 @@ _NUMBER = re.compile(r"[0-9]{1,10}")
 _DEVICE = 0
 
 
-def __virtual__():
-    return True
-
-
 def quorate_without(text, node, tie_breaker="lowest", device=True):
     """
     Whether the other nodes have quorum when one of them is gone.

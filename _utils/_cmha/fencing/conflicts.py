@@ -38,10 +38,6 @@ _IPPORT = "; the port of the network is ipport"
 _TARGETS = ("target", "target-pattern", "target-attribute", "target-value")
 
 
-def __virtual__():
-    return True
-
-
 def params(said, path):
     """
     Refuse names of parameters that are no text: YAML reads ``on`` as true.

@@ -27,10 +27,6 @@ _WITH_DEVICES = {
 }
 
 
-def __virtual__():
-    return True
-
-
 # --- what pillar says in short -------------------------------------------------------------------
 
 

@@ -27,10 +27,6 @@ _OF_FENCING = re.compile(
 _HOLDERS = ("groups", "clones", "tags")
 
 
-def __virtual__():
-    return True
-
-
 def fences(xml, by_tools=None):
     """
     Whether fencing is on: as Pacemaker's tools say, or, where they don't, by what stands in the CIB.

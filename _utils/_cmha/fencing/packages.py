@@ -46,10 +46,6 @@ _CALLS = {"ipmilan": "ipmitool", "external/ipmi": "ipmitool"}
 _SBD = ("sbd", "external/sbd")
 
 
-def __virtual__():
-    return True
-
-
 def knows(agent):
     """
     Whether an agent is one of fence-agents.

@@ -47,10 +47,6 @@ _SAID = {way.param for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
 _READ = {way.reads for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
 
 
-def __virtual__():
-    return True
-
-
 def place():
     """The directory of these files."""
     return _PLACE

@@ -28,10 +28,6 @@ _BY_PRIORITY = "priority-fencing-delay"
 _Runner = namedtuple("_Runner", "node device least most")
 
 
-def __virtual__():
-    return True
-
-
 def at_once(pair, devices, times=None):
     """
     Both hosts are fenced, and nobody is left.

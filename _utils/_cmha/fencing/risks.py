@@ -57,10 +57,6 @@ _ENDS_BOTH = (
 )
 
 
-def __virtual__():
-    return True
-
-
 def lines(pair, devices, at):
     """
     What is doubtful: findings, each with its pillar path.

@@ -30,10 +30,6 @@ MORE = 10
 _MARGIN = 5000
 
 
-def __virtual__():
-    return True
-
-
 device = matching(_DEVICE, "a device, as /dev/watchdog")
 _a_disk = matching(_DEVICE, "a disk, as /dev/disk/by-id/scsi-3600a0b80")
 

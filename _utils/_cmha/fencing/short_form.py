@@ -21,10 +21,6 @@ _WHOM = ("pcmk_host_list", "pcmk_host_map", "pcmk_host_check")
 _OF_A_PAIR = "cmha:pairs:"
 
 
-def __virtual__():
-    return True
-
-
 def layer(settings, nodes, foreign, path):
     """
     What a pair has by default since pillar declares a fence device for each of its nodes.

@@ -10,10 +10,6 @@ import re
 from _cmha.util import printable
 
 
-def __virtual__():
-    return True
-
-
 class EachOf:
     """A mapping of names to values that are all of one shape."""
 

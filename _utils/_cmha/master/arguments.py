@@ -32,10 +32,6 @@ _WORDS = {
 }
 
 
-def __virtual__():
-    return True
-
-
 def names(said):
     """
     Names, or globs, of the sites that somebody means; ``None`` for all.

@@ -37,10 +37,6 @@ _together = contextvars.ContextVar("cmha_together", default=None)
 _of_job = contextvars.ContextVar("cmha_together of a job", default=lambda hosts: None)
 
 
-def __virtual__():
-    return True
-
-
 class NotBegun(KeyboardInterrupt):
     """Who asked was interrupted before the job was sent."""
 

@@ -13,10 +13,6 @@ _LISTEN = 0.05
 _ROUNDS = 2
 
 
-def __virtual__():
-    return True
-
-
 class Listener:
     """
     Listens for a client, in the place of two of its methods.

@@ -64,10 +64,6 @@ _LONGEST_WITHOUT_CHANGE = 300
 _RESTARTS = 30
 
 
-def __virtual__():
-    return True
-
-
 class HostError(Exception):
     """What went wrong on a host, in one line that names the host; in which state it was found; and the
     findings that the line tells."""

@@ -21,10 +21,6 @@ those of its minions whose pillar wasn't compiled, ``guessed``.
 """
 
 
-def __virtual__():
-    return True
-
-
 def search(opts, defaults, wrong=None, only=None, also=(), doubted=None):  # noqa: PLR0917
     """
     Find the sites.

@@ -10,10 +10,6 @@ from _cmha.util import code_digest as cmha_code
 from _cmha.util import salt_internals
 
 
-def __virtual__():
-    return True
-
-
 def defaults(opts, saltenv):
     """
     The formula's defaults.

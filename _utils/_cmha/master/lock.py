@@ -22,10 +22,6 @@ from _cmha.util.findings import ERROR, Finding
 _DIRECTORY = "cmha_locks"  # of the master's cachedir
 
 
-def __virtual__():
-    return True
-
-
 def take(opts, site, action):
     """
     Have a site for oneself until it is given back, or this process ends. Where no lock ``lasts``, it is only

@@ -22,10 +22,6 @@ from _cmha.util.mappings import mapping
 _FEW = 2
 
 
-def __virtual__():
-    return True
-
-
 def meant(opts, said, keys, of_site=()):
     """
     What somebody means by the pillar of an orchestration.

@@ -22,10 +22,6 @@ from _cmha.util import salt_internals
 from _cmha.util.mappings import mapping
 
 
-def __virtual__():
-    return True
-
-
 def read(opts, also=(), only=None, doubted=None):
     """
     Read the pillars of cmha's minions, and of others.

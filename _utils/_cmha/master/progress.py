@@ -38,10 +38,6 @@ _mine = contextvars.ContextVar("cmha_progress", default=None)
 _waiting = contextvars.ContextVar("cmha_waiting", default=None)
 
 
-def __virtual__():
-    return True
-
-
 def tell(opts, site, pair, action, outcome, **data):
     """
     Put an event on the master's bus: ``cmha/SITE/PAIR/ACTION/OUTCOME``.

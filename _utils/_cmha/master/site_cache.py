@@ -26,10 +26,6 @@ _DEFAULTS = {"start_on_boot": "never", "leaves_off": (), "ignored": (), "skipped
 log = logging.getLogger(__name__)
 
 
-def __virtual__():
-    return True
-
-
 def remember(opts, sites):
     """
     Keep what is known of sites.

@@ -22,10 +22,6 @@ _ACTION = re.compile(r"pcmk_[a-z]+_action")
 _NUMBER = re.compile(r"[+-]?\d")
 
 
-def __virtual__():
-    return True
-
-
 def actions(xml):
     """
     The actions of an agent, a list of names; empty when the text is no metadata.

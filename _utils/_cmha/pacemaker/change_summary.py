@@ -10,10 +10,6 @@ from _cmha.pacemaker import crm_simulate
 from _cmha.util import printable
 
 
-def __virtual__():
-    return True
-
-
 def lines(changes, effects):
     """
     What would change, and what the cluster would then do.

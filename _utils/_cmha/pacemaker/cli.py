@@ -12,10 +12,6 @@ _UNKNOWN_OPTION = ("unrecognized option", "invalid option", "Unknown option")
 _OUTCOME = re.compile(r'<status code="[1-9]\d*" message="([^"]*)"')
 
 
-def __virtual__():
-    return True
-
-
 def said(answer):
     """
     What a command says about its failure, without the XML that some show: it may hold secrets.

@@ -15,10 +15,6 @@ _FENCING = ("stonith-enabled", "fencing-enabled")
 _PENDING = ("Starting", "Stopping", "Migrating")
 
 
-def __virtual__():
-    return True
-
-
 def status(xml):
     """
     The cluster's status.

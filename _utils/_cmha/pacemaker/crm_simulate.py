@@ -18,10 +18,6 @@ _SCHEMA_OF_PACEMAKER_2 = re.compile(
 _ENDS_SOMETHING = ("Stop", "Restart", "Move", "Migrate", "Recover", "Demote", "Fence")
 
 
-def __virtual__():
-    return True
-
-
 def effects(text):
     """
     What the cluster would do.

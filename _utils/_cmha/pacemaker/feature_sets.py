@@ -11,10 +11,6 @@ import itertools
 from _cmha.util.findings import WARNING, Finding
 
 
-def __virtual__():
-    return True
-
-
 def may_join(joining, there):
     """
     Whether a Pacemaker may join a cluster whose nodes all have another one.

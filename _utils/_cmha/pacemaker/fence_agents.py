@@ -62,10 +62,6 @@ _COMPILED = re.compile(
 )
 
 
-def __virtual__():
-    return True
-
-
 def is_possible(agent):
     """
     Whether there may be an agent of that name. Pacemaker takes a device with any other one, and never fences

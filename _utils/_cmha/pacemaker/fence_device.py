@@ -46,10 +46,6 @@ _BY_ITSELF = "AUTO"  # the device says its plugs itself
 Target = namedtuple("Target", "name machine kind where")
 
 
-def __virtual__():
-    return True
-
-
 def template(primitive, templates):
     """
     The template of a primitive; an empty mapping where it has none.

@@ -10,10 +10,6 @@ Source: "Pacemaker Explained", "Resource Options".
 from _cmha.util.mappings import mapping
 
 
-def __virtual__():
-    return True
-
-
 def nearest(declared, resource, name, sets=True):
     """
     The meta attribute that a resource has.

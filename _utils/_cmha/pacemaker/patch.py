@@ -11,10 +11,6 @@ from xml.etree import ElementTree
 _VERSIONED = ("diff-removed", "diff-added", "cib")
 
 
-def __virtual__():
-    return True
-
-
 def version(xml):
     """
     The version of a CIB: admin_epoch, epoch and num_updates, of which the last counts the status too.

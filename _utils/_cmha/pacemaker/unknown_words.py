@@ -46,10 +46,6 @@ ALLOW = "allow_unknown"
 _OPERATION_LABEL = re.compile(r"(:operations:[^:\s]+)[^:]*")
 
 
-def __virtual__():
-    return True
-
-
 def check(declared, path):
     """
     Refuse the first word that Pacemaker doesn't know.

@@ -50,10 +50,6 @@ _AGENT = re.compile(
 _NOT_IN_XML = re.compile("[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
 
 
-def __virtual__():
-    return True
-
-
 class InvalidCib(ValueError):
     """What was declared can't be configured; the message begins with the path of the fault."""
 

@@ -9,11 +9,6 @@ each version, and their sources for what these leave out; "Pacemaker Explained".
 
 import re
 
-
-def __virtual__():
-    return True
-
-
 BOOLEAN, DURATION, INTEGER = "true or false", "a duration, as 60s or 5min", "a whole number"
 TIMEOUT = "a duration, as 10s, or -1"
 SPAN = "a duration, as 60s or 5min, and not of ISO 8601"

@@ -16,10 +16,6 @@ from _cmha.util.mappings import mapping
 _MOST_COMMANDS = 32
 
 
-def __virtual__():
-    return True
-
-
 def beside(pillar):
     """
     Refuse settings that stand beside ``cmha`` and not below it, as after a wrong indentation: nobody would

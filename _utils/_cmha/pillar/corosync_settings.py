@@ -31,10 +31,6 @@ _TRIED_BY = {
 _MULTICAST_ONLY = ("mcastaddr", "broadcast", "ttl")
 
 
-def __virtual__():
-    return True
-
-
 def for_version(pair, major, version=None):
     """
     Adapt a pair to a major version of Corosync.

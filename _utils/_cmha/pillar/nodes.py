@@ -9,10 +9,6 @@ from _cmha.pillar.validators import SiteError
 from _cmha.util import ip_addresses
 
 
-def __virtual__():
-    return True
-
-
 def of_pair(nodes, path):
     """
     The two nodes of a pair.

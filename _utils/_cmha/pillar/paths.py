@@ -7,10 +7,6 @@ Pure functions, for the paths in messages.
 from _cmha.pillar import validators as pillar_values
 
 
-def __virtual__():
-    return True
-
-
 def of_fencing(checked, role, name, *keys):
     """
     Where pillar says something below ``fencing``, or would say it.

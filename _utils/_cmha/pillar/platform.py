@@ -7,10 +7,6 @@ Pure functions. Which layers there are, and which one wins, is written at the he
 from _cmha.util.mappings import overlaid
 
 
-def __virtual__():
-    return True
-
-
 def platform(table, grains, unit_only=False, like=None):
     """
     Find a host's platform.

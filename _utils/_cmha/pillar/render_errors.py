@@ -43,10 +43,6 @@ _MEANT = {
 }
 
 
-def __virtual__():
-    return True
-
-
 def in_a_line(error, line=None, read=None):
     """
     What Salt says of a pillar that it couldn't compile: which file, where, and why.

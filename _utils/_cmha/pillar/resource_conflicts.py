@@ -25,10 +25,6 @@ _OF_CMHAS_AGENTS = {"ocf:cm:server": "cloudera-scm-server", "ocf:cm:agent": "clo
 _OF_SERVICES = r"(?:lsb|systemd|service|upstart):(.+?)(?:\.service)?"
 
 
-def __virtual__():
-    return True
-
-
 def refuse(pair, at, of_setting):
     """
     Refuse what doesn't fit the pair's service.

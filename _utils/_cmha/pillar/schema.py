@@ -48,10 +48,6 @@ IGNORABLE_CHECKS = (
 )
 
 
-def __virtual__():
-    return True
-
-
 def checked(pillar):
     """
     Check what a site's pillar says, key by key; what the keys mean together is ``cmha_site.site``'s.

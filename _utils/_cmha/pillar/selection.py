@@ -10,10 +10,6 @@ from _cmha.pillar import site_list as cmha_sites
 from _cmha.pillar.validators import SiteError, nearest
 
 
-def __virtual__():
-    return True
-
-
 def meant(said, keys, of_site=()):
     """
     What the orchestration keeps to.

@@ -32,10 +32,6 @@ from _cmha.util.mappings import mapping, overlaid
 _ALERT = "cmha"
 
 
-def __virtual__():
-    return True
-
-
 def site(pillar, defaults, check_cib):
     """
     Check a site's pillar and complete it with the defaults.

@@ -41,10 +41,6 @@ _DERIVED = {
 OUTLINED = frozenset((*_OUTLINE, *_DERIVED))
 
 
-def __virtual__():
-    return True
-
-
 def read(pillars, defaults, only=None, unread=None):
     """
     Find the sites, and check them.

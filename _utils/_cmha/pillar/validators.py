@@ -40,10 +40,6 @@ _WORD = re.compile(r"[A-Za-z0-9_./:@+,-]+")
 _LONGEST_VALUE = 400
 
 
-def __virtual__():
-    return True
-
-
 def authkey(value, path):
     """
     Corosync's key. What is wrong with it is said without it.

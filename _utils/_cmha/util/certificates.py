@@ -11,10 +11,6 @@ import tempfile
 _BEGIN, _END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
 
 
-def __virtual__():
-    return True
-
-
 def encoded(text):
     """
     A certificate without the lines around it; an empty text when there is none.

@@ -17,10 +17,6 @@ OF_MASTER = ("runners", "utils", "states", "output")
 PACKAGE = "_cmha"
 
 
-def __virtual__():
-    return True
-
-
 def tables():
     """What the formula knows before pillar says anything, and by platform: files below ``salt://``."""
     return ["cmha/defaults.yaml", "cmha/platforms.yaml"]

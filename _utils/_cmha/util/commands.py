@@ -7,10 +7,6 @@ Pure functions.
 import salt.utils.yaml
 
 
-def __virtual__():
-    return True
-
-
 def orchestrate(site, pair):
     """
     The command that orchestrates one pair. A host of another one that is down would keep the site from being

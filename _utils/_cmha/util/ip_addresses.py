@@ -5,10 +5,6 @@ What a text says as an IP address. Pure functions.
 import ipaddress
 
 
-def __virtual__():
-    return True
-
-
 def is_address(text):
     """
     Whether a text is an IP address, and not the name of a host.

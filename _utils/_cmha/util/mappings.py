@@ -5,10 +5,6 @@ What pillar and tables are made of: one mapping over another, or none. Pure func
 import copy
 
 
-def __virtual__():
-    return True
-
-
 def mapping(value):
     """
     What may be a mapping, as one. What isn't is refused elsewhere, where it is checked.

@@ -6,11 +6,6 @@ Pure functions. Source: regex(7).
 
 import re
 
-
-def __virtual__():
-    return True
-
-
 _CLASSES = {
     "alnum": "A-Za-z0-9", "alpha": "A-Za-z", "blank": " \\t", "cntrl": "\\x00-\\x1f", "digit": "0-9",
     "graph": "!-~", "lower": "a-z", "print": " -~", "punct": "!-/:-@\\[-`{-~", "space": "\\s",

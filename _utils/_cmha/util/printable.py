@@ -8,10 +8,6 @@ import re
 JINJA = re.compile(r"\{(?=[{%#])")
 
 
-def __virtual__():
-    return True
-
-
 def line(said, most=500):
     """
     A text for people as one line, in which nothing is that a terminal or YAML would act on.

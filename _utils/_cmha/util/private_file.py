@@ -13,10 +13,6 @@ import stat
 from _cmha.util import path_walk
 
 
-def __virtual__():
-    return True
-
-
 def put(path, content, mode, directory=0o755):
     """
     Write a file, in place of one that may be there.

@@ -12,10 +12,6 @@ import tempfile
 from _cmha.util import path_walk, private_file, regular_file
 
 
-def __virtual__():
-    return True
-
-
 @contextlib.contextmanager
 def replaced(path):
     """

@@ -3,10 +3,6 @@ What a host's return of a run of states says. Pure functions; a return may be an
 """
 
 
-def __virtual__():
-    return True
-
-
 def to_do(states):
     """
     What a test run would do.

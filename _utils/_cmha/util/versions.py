@@ -5,10 +5,6 @@ Which of two versions is the older one. Pure functions.
 import re
 
 
-def __virtual__():
-    return True
-
-
 def is_before(version, other):
     """
     Whether a version is older than another. Its first three numbers count.
