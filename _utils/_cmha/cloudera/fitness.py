@@ -49,7 +49,7 @@ _MAY: Outcome = "may fail"
 # A cause comes before what follows from it: of one subject's faults, the first of the worst counts.
 # fmt: off
 ITEMS = (
-    Item("packages", _SERVER, _FAILS, code="cloudera-version-mismatch", equal=software.older_release),
+    Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.older_release),
     Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.newer_server),
     Item("packages", _BOTH, _MAY, code="cloudera-version-mismatch", equal=software.other_version),
     Item("java", _BOTH, _FAILS, code="java-missing", equal=software.lacks_running_java),

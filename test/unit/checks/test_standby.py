@@ -268,8 +268,9 @@ def test_what_is_harmless_or_unknown_is_not_told(world, name):
     assert report["outlook"] == ["if a dies, cm starts on b"]
 
 
-def test_the_newer_server_may_restart_where_it_runs(world):
-    report = world.status("server", [on_active("edit", DPKG, "7.4.4", "7.13.1")])
+@pytest.mark.parametrize("version", ["7.13.1", "7.1.4"])
+def test_a_server_of_another_release_may_restart_where_it_runs(world, version):
+    report = world.status("server", [on_active("edit", DPKG, "7.4.4", version)])
     assert {host: each["fit"] for host, each in report["fitness"].items()} == {
         "a": True,
         "b": False,
