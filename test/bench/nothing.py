@@ -8,7 +8,8 @@ noop_orchestrate   cmha.orchestrate, against an orchestration of four steps with
 noop_highstate     state.apply cmha on one host, against an empty state file there
 noop_status        cmha.status, against a test.ping to the same hosts
 standby_checks     cmha.status where Cloudera Manager has its database, mounts and certificates, against the
-                   same with the standby's checks switched off. The difference should be at most 0.3 s.
+                   same with the standby's checks and the note of the last serving switched off. The
+                   difference should be at most 0.3 s.
 
 Seconds depend on the machine; the ratio is what counts. They go to bench.json (or $CMHA_BENCH), too.
 """
@@ -29,6 +30,8 @@ from _cmha.cloudera import fitness
 RUNS = 5
 ALL = ("salt", "-L", ",".join(conftest.HOSTS))
 STATUS = ("salt-run", "cmha.status")
+# Pillar has no switch for the note, so a line is added to the hosts' synced module
+SERVED, NO_NOTE = "/var/cache/salt/minion/extmods/modules/cmha_served.py", "_note = lambda *_: None"
 ROWS = {
     "noop_orchestrate": (
         ("salt-run", "state.orch", "cmha.orchestrate"),
@@ -60,19 +63,24 @@ def measure_standby_checks(lab):
     """By turns, as the others."""
     whole_site.build(lab)
     whole_site.wait_until_whole(lab)
+    for pair in ("cms", "mgmt"):  # only a host that has served is compared
+        lab.on("master", "salt-run", "cmha.failover", pair)
     checked = lab.on("master", "cat", "/srv/pillar/cmha.sls")
     unchecked = checked.replace(
         "cmha:\n", f"cmha:\n  preflight: {{skip: {json.dumps(fitness.NAMES)}}}\n", 1
     )
 
     def status_with(pillar):
+        edit = "/^_note = /d" if pillar == checked else f"$a{NO_NOTE}"
+        for host in conftest.HOSTS:
+            lab.on(host, "sed", "-i", edit, SERVED)
         lab.write_pillar(pillar)
         took(lab, STATUS)  # the first one after a change of pillar reads the sites anew
         return took(lab, STATUS)
 
     both = [(status_with(checked), status_with(unchecked)) for _ in range(RUNS)]
     seconds, floor = (statistics.median(each) for each in zip(*both))
-    return figures.row(seconds, "cmha.status with these checks in preflight:skip", floor)
+    return figures.row(seconds, "cmha.status without these checks and the note", floor)
 
 
 def measure(lab):
