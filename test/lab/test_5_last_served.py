@@ -84,6 +84,39 @@ def test_changes_are_named_until_they_are_undone(lab):
     it_is_proven(lab)
 
 
+UNIT, DEFAULTS = f"/etc/systemd/system/{SERVER}.service", f"/etc/default/{SERVER}"
+SLICE, NSSWITCH = "/etc/systemd/system/system.slice.d", "/etc/nsswitch.conf"
+# Made up by a model that hadn't seen the checks. By the name that status has to give: make, undo.
+UNFORESEEN = {
+    UNIT: (f"ln -s /dev/null {UNIT}", f"rm {UNIT}"),
+    "cloudera-scm": (
+        "id -u cloudera-scm >/root/uid; usermod -u 54321 cloudera-scm",
+        "usermod -u $(cat /root/uid) cloudera-scm",
+    ),
+    DEFAULTS: (
+        f"""echo 'export CMF_JAVA_OPTS="$CMF_JAVA_OPTS -Xmx8GB"' >>{DEFAULTS}""",
+        f"sed -i /-Xmx8GB/d {DEFAULTS}",
+    ),
+    f"{SLICE}/cap.conf": (
+        f"mkdir {SLICE}; printf '[Slice]\\nMemoryMax=768M\\n' >{SLICE}/cap.conf",
+        f"rm -r {SLICE}",
+    ),
+    NSSWITCH: (
+        f"sed -i.old 's/^hosts:.*/hosts: ldap/' {NSSWITCH}",
+        f"mv {NSSWITCH}.old {NSSWITCH}",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", UNFORESEEN)
+def test_a_fault_that_nobody_foresaw_is_named_as_a_change(lab, name):
+    standby, (make, undo) = peer(active_node(lab)), UNFORESEEN[name]
+    lab.on(standby, "sh", "-ec", make)
+    changed = status(lab)[1]["served"][standby]["changed"]
+    lab.on(standby, "sh", "-ec", undo)
+    assert any(name in names for names in changed.values()), changed
+
+
 def test_a_crash_a_rejoin_and_a_highstate_are_no_change(lab):
     standby = peer(active_node(lab))
     lab.run("crash", standby)
