@@ -34,7 +34,7 @@ _SYSCTLS = """vm.overcommit_memory vm.max_map_count vm.nr_hugepages kernel.pid_m
     net.ipv4.ip_nonlocal_bind net.ipv6.conf.all.disable_ipv6"""
 # Of the kernel, sessions, containers and Cloudera's agent
 _PASSING_MOUNTS = re.compile(
-    r"/(proc|sys|dev(?!/shm)|(var/)?run|snap|media|var/lib/(docker|container\w+|kubelet|nfs|snapd))/"
+    r"/(proc|sys|dev(?!/shm)|(var/)?(run|snap)|media|var/lib/(docker|container\w+|kubelet|nfs|snapd))/"
 )
 _PASSING_OPTIONS = re.compile(r"(\w*(addr|port|dir)|mountproto|nr_inodes|subvolid)=")
 _MOST_BYTES = 64 * 1024 * 1024
@@ -87,7 +87,8 @@ def _packages(files: Files, before: Items) -> Items:
         installed = max(map(os.path.getmtime, filter(os.path.exists, lists)), default=0)
         rows.append((name, version, installed))
     if any("/rpm/" in path for path in paths):
-        listed = _run("rpm", "-qa", "--qf", "%{NAME} %{VERSION}-%{RELEASE} %{INSTALLTIME}\\n")
+        query = ("rpm", "-qa", "--nodigest", "--nosignature")  # verifying may outlast the look
+        listed = _run(*query, "--qf", "%{NAME} %{VERSION}-%{RELEASE} %{INSTALLTIME}\\n")
         rows += re.findall(r"^(\S+) (\S+) (\d+)$", listed, re.M)
     for name, version, installed in sorted(rows, key=lambda row: row[:2]):
         other = items.get(name, Item(""))  # several kernels have one name

@@ -107,6 +107,7 @@ NO_CHANGES = [
     f"put run/systemd/system/{SERVER}.service.d/50-pacemaker.conf",
     f"sed -i 's/^2/3/; s/sda1/sdb1/; s/shared:1/shared:9/; s/=192.0.2.1/=::1/; s/340k/212k/' {MOUNTS}",
     f"put {MOUNTS} '9 1 0:9 / /run/user/0 rw - tmpfs tmpfs rw'",
+    f"put {MOUNTS} '9 1 0:9 / /var/snap/lxd/common/ns rw - tmpfs tmpfs rw'",
     f"put {MOUNTS} '9 1 0:9 / /home/a rw - nfs filer:/a rw'",
     f"sed -i 's/1:2/7:9/; 3s/-i a/-i b/; 4s/-i b/-i a/; 3i {OWN_RULE}' iptables-save",
     f"printf '*filter\\n:INPUT ACCEPT [0:0]\\n{OWN_RULE}\\n' >ip6tables-save",
@@ -165,6 +166,14 @@ def test_rpm_and_files_are_read_only_when_their_stamps_change(cms, monkeypatch):
     assert (cms.seen()["changed"], cms.seen()["unchecked"]) == ({}, [])
     cms.do("put var/lib/rpm/rpmdb.sqlite-wal")
     assert cms.seen()["changed"] == {"packages": ["kernel 1-1 -> 1-1 2-1"]}
+
+
+def test_rpm_lists_without_verifying_each_package(cms, monkeypatch):
+    asked = {}
+    monkeypatch.setattr(inventory, "_run", lambda tool, *words: asked.update({tool: words}) or "")
+    cms.do("put var/lib/rpm/Packages")
+    cms.serve()
+    assert {"--nodigest", "--nosignature"} <= set(asked["rpm"])
 
 
 def test_a_mount_that_hangs_leaves_its_kind_unchecked(cms, monkeypatch):
