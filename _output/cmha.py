@@ -328,6 +328,28 @@ def _drills(data):
     return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
 
 
+def _patch(data):
+    found = []
+    for site, pair, done in sorted(_pairs(data), key=lambda each: not each[2]["error"]):
+        away = f"; it was away for {done['away_seconds']} s" if done["away_seconds"] else ""
+        line = done["error"] or done["next"] + away
+        found.append((f"{site} {pair}: {line}", "bad" if done["error"] else "good"))
+        found += [
+            (f"  {host}: {_patch_of_host(each)}", None) for host, each in done["hosts"].items()
+        ]
+        found += [(f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)]
+    left = data.get("not_begun")
+    return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
+
+
+def _patch_of_host(host):
+    word, names = (
+        ("waiting", host["waiting"]) if host["packages"] is None else ("changed", host["packages"])
+    )
+    line = f"{len(names)} {word}: {', '.join(names)}" if names else f"no package {word}"
+    return line + ("; a reboot is due" if host["reboot_due"] and not host["rebooted"] else "")
+
+
 def _rejoin(data):
     if "host" not in data:
         return []
@@ -414,6 +436,7 @@ _REPORTS = {
     "plan": _plan,
     "failover": _failover,
     "drills": _drills,
+    "patch": _patch,
     "rejoin": _rejoin,
     "fence": _fence,
     **dict.fromkeys(("pause", "resume", "restart"), _planned_work),

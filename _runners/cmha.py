@@ -22,6 +22,7 @@ from _cmha.actions import fence as cmha_fence
 from _cmha.actions import history as cmha_history
 from _cmha.actions import leave as cmha_leave
 from _cmha.actions import pair as cmha_pair
+from _cmha.actions import patch as cmha_patch
 from _cmha.actions import pause as cmha_pause
 from _cmha.actions import plan as cmha_plan
 from _cmha.actions import preflight as cmha_fit
@@ -652,6 +653,60 @@ def restart(pair, site=None, confirm=False, saltenv=None, pillarenv=None, force=
     """
     opts, work = _opts(saltenv, pillarenv), cmha_restart.restart
     return dispatch.run_on_pair(opts, "restart", work, site, pair, confirm=confirm, force=force)
+
+
+@_typed
+def patch(  # noqa: PLR0917
+    site=None,
+    pair=None,
+    state=None,
+    reboot="auto",
+    back=False,
+    batch=1,
+    fail_fast=1,
+    confirm=False,
+    saltenv=None,
+    pillarenv=None,
+):
+    """
+    Patch and reboot the hosts of each pair, the standby first. The service moves once. After a failure or an
+    interruption, the same command continues.
+
+    site, pair
+        See ``status``.
+    state
+        A state file to apply. The default is ``pkg.upgrade``, without Cloudera's packages and pinned ones.
+    reboot
+        Whether a patched host reboots: ``always``, ``never``, or ``auto``, which asks the distribution.
+    back
+        Move the service back at the end.
+    batch, fail_fast
+        See ``failover``.
+    confirm
+        Do it. Without it only the waiting packages and the steps are listed.
+    saltenv, pillarenv
+        See ``sites``.
+
+    Returns a mapping: ``sites``, by site and pair what docs/commands.md describes; ``not_begun`` and
+    ``errors``, lists of lines; ``retcode`` 1 when something went wrong.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt-run cmha.patch
+        salt-run cmha.patch site=east back=True confirm=True
+    """
+    pace = {"batch": batch, "fail_fast": fail_fast}
+    wrong = cmha_only.wrong_pace(pace)
+    if reboot not in ("auto", "always", "never"):
+        wrong = [f"reboot should be auto, always or never, is {reboot!r}; nothing was done"]
+    if state is not None and not isinstance(state, str):
+        wrong = [f"state should name a state file, is {state!r}; nothing was done"]
+    if wrong:
+        return _bad_argument("patch", " ".join(wrong))
+    opts, options = _opts(saltenv, pillarenv), cmha_patch.Options(state, reboot, back, confirm)
+    return dispatch.run_patches(opts, site, cmha_typed.name(pair), options, pace)
 
 
 @_typed

@@ -19,7 +19,8 @@ cmha START=yes:
     - require:
       - sls: cmha.packages
 {% for daemon in cmha.daemons | reverse %}
-{% set how = 'at boot' if daemon in cmha.at_boot else 'not at boot' %}
+{# cmha.patch has a host reboot outside its cluster: one that came up without a way to its peer would fence that #}
+{% set how = 'at boot' if daemon in cmha.at_boot and not pillar.get('cmha_stay_out') else 'not at boot' %}
 cmha {{ daemon }} {{ how }}:
   {{ cmha.states.daemons }}.{{ how | replace(' ', '_') }}:
     - name: {{ data(daemon) }}

@@ -249,6 +249,9 @@ _ANSWERS = {
         "said": "cms2 was able to reboot node cms1 on behalf of stonith_admin",
     },
     "crm.running": True,
+    "cmha_patch.waiting": {"libc6": "2.36-9"},
+    "cmha_patch.outcome": {"patch": None, "boot_id": "a", "reboot_due": None},
+    "cmha_patch.boot": {"id": "a", "is_complete": True},
 }
 _ANSWERS["cmha_look.everything"] = {
     "fitness": _ANSWERS["cmha_host.fitness"],

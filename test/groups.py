@@ -66,6 +66,7 @@ GROUPS = {
     "next": _lab("9_next"),
     "upgrade": _lab("9_maintenance", "9_upgrade"),
     "pause": _lab("9_pause"),
+    "patch": _lab("patch_*"),
     "commands": _lab("9_unreachable_standby", "9_stopped_server"),
     **{name: [f"test/lab/test_9_platforms.py::*[[]{name}*"] for name in PLATFORMS.split()},
 }

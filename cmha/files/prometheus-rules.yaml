@@ -36,6 +36,7 @@ groups:
           max by (site, pair) (cmha_pair_would_survive) == 0
           and on (site, pair) cmha_pair_serving == 1
           unless on (site, pair) cmha_pair_paused == 1
+          unless on (site, pair) cmha_node_patch_deadline_timestamp_seconds > time()
         for: 15m
         labels:
           severity: warning
@@ -49,6 +50,7 @@ groups:
           max by (site, pair, node) (cmha_node_online) == 0
           and on (site, pair) cmha_node_online == 1
           unless on (site, pair) cmha_pair_paused == 1
+          unless on (site, pair, node) cmha_node_patch_deadline_timestamp_seconds > time()
         for: 1m
         labels:
           severity: warning

@@ -19,6 +19,7 @@ PAUSED = {"paused": {**PAUSE, "since": "1970-01-01T00:00:00Z"}, **DRILLED}
 _NOTE = {"last": None, "watched_since": "1969-12-02T02:00:00Z", "changed": None}
 _CHANGED = {**_NOTE, "last": _NOTE["watched_since"], "changed": {"unit": ["/etc/init.d/x"]}}
 UNPROVEN = {"served": {"cms1": _CHANGED, "cms2": _CHANGED}}
+PATCHING = {"patching": {"node": "cms1", "deadline": "1970-01-01T00:30:00Z"}, **DRILLED}
 MINUTES = 600
 CLOCK = f"0+60x{MINUTES}"
 
@@ -69,7 +70,7 @@ def firing(minute, *alerts):
 
 
 def test_promtool_is_content_with_the_metrics(promtool):
-    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN}
+    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING}
     every = report({each: {"cms": pair(each, **more)} for each in SITUATIONS}, [BROKEN_PILLAR])
     text = metrics.render(every, None, 1)
     assert text.count("# TYPE") == len(metrics.HELP)
@@ -106,6 +107,15 @@ def test_a_short_gap_pages_nobody(check):
 def test_a_pause_is_quiet_until_it_is_forgotten(check, situation):
     tests = [firing(470), firing(490, "CmhaPausedForLong")]
     check(scraped(east(situation, **PAUSED)), promql_expr_test=tests)
+
+
+def test_a_host_that_is_being_patched_is_quiet_until_its_deadline(check):
+    tests = [
+        firing(29),
+        firing(32, "CmhaHostOut"),
+        firing(46, "CmhaHostOut", "CmhaWouldNotSurvive"),
+    ]
+    check(scraped(east("crashed", **PATCHING)), promql_expr_test=tests)
 
 
 def test_two_servers_fire_at_once_also_in_a_pause(check):

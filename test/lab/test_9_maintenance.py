@@ -41,7 +41,7 @@ def patched_and_booted(lab, host):
         lab.on(host, "systemctl", "enable", "corosync", "pacemaker")
 
     with lab.client() as seen:
-        follow(lab, "Patch and reboot a host", host, patch=patch, reboot=partial(boot, lab, host))
+        follow(lab, "Work on one host", host, repair=patch, reboot=partial(boot, lab, host))
     it_is_good(lab)
     assert seen["asked"] > 20
     return seen["missed"]

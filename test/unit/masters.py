@@ -60,6 +60,9 @@ class FakeMaster(Master):
     def ask_once(self, hosts, function, *arguments, **options):
         return self.ask(hosts, function, *arguments, **options)
 
+    def hurried(self):
+        return self
+
     def need_rest(self, hosts):
         self.asked.append(("state.running", *hosts))
 

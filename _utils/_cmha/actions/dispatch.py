@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from _cmha.actions import drills, fence, preflight, recording, reports
+from _cmha.actions import drills, fence, patch, preflight, recording, reports
 from _cmha.actions.reports import Report
 from _cmha.checks.site_server import with_servers
 from _cmha.master import arguments, lock, lookup
@@ -53,7 +53,7 @@ def run_on_pair(
     opts: Opts, kind: str, action: Action, site: object, pair: object, **options: Any
 ) -> Report:
     """As ``run_on_node``, on a pair by its name."""
-    pair = arguments.name(pair)
+    pair = str(pair)
     known, found = lookup.sought(opts, arguments.names(site), "pair", pair)
     if len(found) != 1 or known.get("unsure"):
         return reports.failure(kind, *_why_not_one("pair", pair, known, found))
@@ -72,7 +72,7 @@ def run_drills(
 ) -> Report:
     """Drill the pair of that name at several sites, see ``drills.at_sites``."""
     only = arguments.names(sites)
-    known, found = lookup.sought(opts, only, "pair", pair, several=True)
+    known, found = lookup.sought(opts, only, "pair", str(pair), several=True)
     if not found:
         why = _why_not_one("pair", pair, known, found)
         return reports.make("drills", 1, why, pair=pair, sites={}, not_begun=[], errors=[join(why)])
@@ -91,6 +91,44 @@ def run_drills(
     failed = bool(left) or any(outcome["error"] for outcome in done.values())
     return reports.make(
         "drills", failed, findings, pair=pair, sites=done, not_begun=left, errors=[]
+    )
+
+
+def run_patches(
+    opts: Opts, sites: object, pair: str | None, options: patch.Options, pace: dict[str, Any]
+) -> Report:
+    """Patch the pairs of each site one after the other. Sites take turns as for drills."""
+    only = arguments.names(sites)
+    known, found = lookup.sought(opts, only, "pair", pair, several=True)
+    wrong = dict.fromkeys(site_list.wrong_with(known, name, each["pair"]) for name, each in found)
+    nowhere = lookup.nowhere(pair, known["sites"].values(), only)
+    errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
+    done: dict[str, dict[str, Any]] = {}
+
+    def at(site: str, outline: dict[str, Any]) -> dict[str, Any]:
+        with (
+            lock.held(opts, site, "patch") if options.confirm else contextlib.nullcontext() as busy
+        ):
+            if busy:
+                raise HostError.of(busy)
+            for each in (each for name, each in found if name == site):
+                outcome = patch.patch(opts, site, with_servers(each, outline), options)
+                done.setdefault(site, {})[each["pair"]] = _with_place(outcome, site, each["pair"])
+                if outcome["error"] and options.confirm:
+                    break
+        return {"error": outcome["error"]}
+
+    outlines = {} if errors else {name: known["sites"][name] for name, _ in found}
+    pace = pace if options.confirm else {"batch": "100%", "fail_fast": False}
+    for site, ended in drills.in_turns(opts, outlines, at, **pace).items():
+        errors += [each if each.site else each.at(site) for each in ended.get("findings", ())]
+    left = [
+        f"{name} {each['pair']}" for name, each in found if each["pair"] not in done.get(name, ())
+    ]
+    outcomes = [outcome for pairs in done.values() for outcome in pairs.values()]
+    findings = errors + [finding for outcome in outcomes for finding in outcome["findings"]]
+    return reports.make(
+        "patch", bool(findings or left), findings, sites=done, not_begun=left, errors=errors
     )
 
 

@@ -34,12 +34,23 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1, force=False): 
     Returns by site, of those that were begun, what either of these returns, or only ``error`` and
     ``findings``.
     """
+    return in_turns(
+        opts,
+        pairs,
+        lambda site, pair: _drill(opts, site, pair, by_fencing, force),
+        batch,
+        fail_fast,
+    )
+
+
+def in_turns(opts, sites, work, batch, fail_fast):
+    """As ``at_sites``. ``work`` gets each key and value of ``sites``; what it returns has an ``error``."""
     begun, done = [], {}
 
-    def at(site, pair):
+    def at(site, value):
         begun.append(site)
         try:
-            done[site] = _drill(opts, site, pair, by_fencing, force)
+            done[site] = work(site, value)
         except (Exception, KeyboardInterrupt) as error:
             done[site] = _as_host_error(error).to_report()
         return {"failed": done[site]["error"]}
@@ -50,7 +61,7 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1, force=False): 
 
     # who interrupts it is told by the sites, each of which has ended
     with contextlib.suppress(KeyboardInterrupt, SystemExit):
-        each(opts, "sites done", pairs, at, at_once(batch, len(pairs)), goes_on)
+        each(opts, "sites done", sites, at, at_once(batch, len(sites)), goes_on)
     # who interrupts it twice doesn't wait for them
     still = Finding(
         "interrupted",

@@ -53,8 +53,15 @@ class Recording:
     def is_recent(self) -> bool:
         return time.time() - (self._action.ended or self._action.time) < _NEXT_STEP_SECONDS
 
-    def end(self, error: object) -> None:
-        """Store the outcome so far."""
+    @property
+    def away_seconds(self) -> float:
+        return round(self._action.away_seconds or 0, 1)
+
+    def end(self, error: object, summary: str = "") -> None:
+        """Store the outcome so far. A ``summary`` of what was done stands also beside an error."""
+        if summary:
+            self._cause += f": {summary}"
+            error = error and f"{self._cause}: {error}"
         self.note(ended=time.time())
         if self._steps:
             self.note(ok=not error)

@@ -7,7 +7,7 @@ from typing import Any
 from _cmha.actions import clients, reports
 from _cmha.checks import last_served
 from _cmha.master import lookup
-from _cmha.reports import history
+from _cmha.reports import history, patch_runs
 from _cmha.util import commands
 from _cmha.util.findings import UNKNOWN, WARNING
 
@@ -41,7 +41,7 @@ def report(
     }
     for (site, name), times in history.last_times(opts, outlines).items():
         last_ran = times.pop("last_ran")
-        sites[site][name].update(times)
+        sites[site][name].update(times, **patch_runs.for_status(opts, site, name))
         if sites[site][name].get("served"):
             place = {"site": site} if only or len(known["sites"]) > 1 else {}
             drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"

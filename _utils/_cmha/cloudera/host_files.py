@@ -16,6 +16,7 @@ from typing import Any
 from _cmha.util import mounts, regular_file, x509
 
 USER = "cloudera-scm"
+PACKAGE_PREFIX = "cloudera-"
 _MOST_BYTES = 16 * 1024 * 1024
 _LATEST = 10**11  # that the master takes for a time; a certificate may end in the year 9999
 _ACCESS = 'for path; do test "-$0" "$path"; echo $?; done'

@@ -157,6 +157,13 @@ _SERVED = {
     "unchecked": _NAMES,
 }
 
+_PATCH = {
+    **dict.fromkeys(("sls", "error"), OPTIONAL_TEXT),
+    "boot_id": str,
+    "packages": _NAMES,
+    "has_changed": bool,
+}
+
 _PACKETS = [{"link": int, "key": str, "size": int, "largest": _NUMBER, "mtu": _NUMBER}]
 
 # By function. A type stands for itself, a tuple for one of several, [shape] for a list, a mapping for what
@@ -313,6 +320,9 @@ SHAPES = {
     "cmha_fencing.missing_passwords": _NAMES,
     "cmha_fencing.fence": {"seconds": TIME, "said": str},
     "crm.running": bool,
+    "cmha_patch.waiting": EachOf(str),
+    "cmha_patch.outcome": ({"patch": (_PATCH, None), "boot_id": str, "reboot_due": _FLAG}, None),
+    "cmha_patch.boot": {"id": str, "is_complete": bool},
 }
 SHAPES["cmha_host.plan"] = SHAPES["crm.plan"]
 SHAPES["cmha_look.everything"] = {

@@ -22,6 +22,7 @@ _NAMES = ("site", "only", "pair", "node", "to", "keep")
 _LONGEST_REASON = 10_000
 
 _WORDS = {
+    "back": "True or False",
     "confirm": "True or False",
     "force": "True or False",
     "drill": "True, False or fence",

@@ -115,6 +115,10 @@ class Master:
     def __init__(self, opts, patience=None, longest=None):
         self.opts, self.patience, self.longest = opts, patience, longest
 
+    def hurried(self):
+        """A master that takes a host for silent after three seconds."""
+        return Master({**self.opts, "timeout": 2, "gather_job_timeout": 1}, self.patience)
+
     def ask(self, hosts, function, *arguments, **options):
         """The answers by host. What is no answer is a HostError; it isn't raised. A host that is busy with
         other states is asked again when it has done them."""

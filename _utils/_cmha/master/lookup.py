@@ -241,7 +241,7 @@ def sought(opts, only, kind, name, several=False):
     kind
         ``node`` or ``pair``.
     name
-        The name of a pair; that of a node, or its minion id.
+        The name of a pair, or ``None`` for all; that of a node, or its minion id.
     several
         Whether there may be several.
 
@@ -281,7 +281,7 @@ def _pairs_called(known, name):
         (site, pair)
         for site, outline in known["sites"].items()
         for pair in outline["pairs"]
-        if pair["pair"] == name
+        if name in (None, pair["pair"])
     ]
 
 

@@ -414,7 +414,7 @@ _SETTINGS = {
     "alerts": pillar_values.flag,
     "platform": pillar_values.platform,
     "start_on_boot": pillar_values.one_of("never", "after_clean_shutdown", "always"),
-    "timeouts": {"online": _SECONDS, "started": _SECONDS, "clients": _SECONDS},
+    "timeouts": dict.fromkeys(("online", "started", "clients", "patch", "reboot"), _SECONDS),
     "versions": _versions,
     "qnetd": pillar_values.name,
     "crmsh": {"install": pillar_values.flag, "repository": _repository},

@@ -34,6 +34,7 @@ _DERIVED = {
     "has_fence_devices": cmha_fencing.proves_devices,
     "leaves_off": cmha_fencing.leaves_off,
     "clients": lambda pair: pair.get("clients"),
+    "pinned": lambda pair: sorted(pair.get("versions", ())),
     "ignored": lambda pair: pair["preflight"]["ignore"],
     "skipped": lambda pair: pair["preflight"].get("skip", []),
 }

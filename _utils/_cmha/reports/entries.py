@@ -15,6 +15,7 @@ Entry = dict[str, Any]
 
 # An action whose end isn't stored is under way, or was killed. It is taken to last so long.
 _LONGEST_ACTION_SECONDS = 1800
+_LONGEST_PATCH_SECONDS = 4 * 3600
 # By so much a host's clock may differ from the master's
 _SKEW_SECONDS = 120
 # Their own entry tells of an operation that fails meanwhile
@@ -31,7 +32,8 @@ def of_pair(site: str, pair: str, records: Sequence[Record]) -> list[Entry]:
     actions = [each for each in records if isinstance(each, Action)]
     caused: dict[Action, list[Happening]] = {}
     for action, following in zip(actions, [*actions[1:], None]):
-        end = action.ended or action.time + _LONGEST_ACTION_SECONDS
+        longest = _LONGEST_PATCH_SECONDS if action.kind == "patch" else _LONGEST_ACTION_SECONDS
+        end = action.ended or action.time + longest
         end = min(end, following.time) if following else end
         during = (each for each in left if action.time <= each.time <= end)
         caused[action] = [each for each in during if _has_caused(action, each, end)]
@@ -51,11 +53,16 @@ def _has_caused(action: Action, happening: Happening, end: float) -> bool:
     if happening.kind == "rejoin" or action.kind == "clean":
         return True
     if absence is None:
-        return not happening.has_failures or action.kind in _MOVING
+        is_failed_patch = action.kind == "patch" and action.ok is False
+        return not happening.has_failures or action.kind in _MOVING or is_failed_patch
     if absence.fenced is not None or absence.has_failed_fencing:
         return action.fences and action.node == absence.node
     if action.kind == "orchestration":  # it restarts Corosync
         return not absence.lasts_until(end)
+    if action.kind == "patch":  # either host leaves, but only after the service has
+        return happening.kind == "loss" or (
+            happening.time < absence.since and not happening.has_failures
+        )
     return action.node == absence.node and action.kind != "rejoin"
 
 
@@ -63,12 +70,15 @@ def _expected(action: Action) -> Iterator[tuple[str | None, ...]]:
     """What the hosts have to tell of an action, at whatever time their clocks say."""
     if action.source and action.source != action.target:
         yield "failover", action.source, action.target
-        if action.kind == "drill":
+        if action.kind in ("drill", "patch"):
             yield "failover", action.target, action.source
     if action.ok and action.fences:
         yield "fenced", action.node
     elif action.ok and action.kind in ("leave", "rejoin"):
         yield "loss" if action.kind == "leave" else "rejoin", action.node
+    elif action.ok and action.kind == "patch":
+        yield "loss", action.node
+        yield "rejoin", action.source or action.node
 
 
 def _signature(happening: Happening) -> tuple[str | None, ...] | None:

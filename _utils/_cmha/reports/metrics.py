@@ -31,6 +31,7 @@ HELP = {
     "cmha_node_last_served_timestamp_seconds": "When the service last served on the node.",
     "cmha_node_unproven_timestamp_seconds": "Since when no start has proven the standby.",
     "cmha_node_changes": "What has changed on the node since its last start that served, by kind.",
+    "cmha_node_patch_deadline_timestamp_seconds": "When the step of cmha.patch on the node times out.",
 }
 
 _ESCAPES = str.maketrans({"\\": r"\\", '"': r"\""})
@@ -96,6 +97,9 @@ def _samples_of_pair(pair: Report) -> Iterator[Sample]:
     for node in pair["nodes"]:
         yield "cmha_node_active", {"node": node}, node in running
         yield "cmha_node_online", {"node": node}, pair_state.is_online(pair, node)
+    if patching := pair.get("patching"):
+        deadline = _to_seconds(patching["deadline"]) or 0
+        yield "cmha_node_patch_deadline_timestamp_seconds", {"node": patching["node"]}, deadline
     for node, served in pair["served"].items():
         yield from _samples_of_note({"node": node}, served, node not in running)
 

@@ -58,7 +58,7 @@ def test_a_field_that_has_come_lately_is_checked_where_it_is(answers, wrong, say
 @pytest.mark.parametrize("function", facts.functions())
 def test_each_field_that_is_missing_is_named(answers, function):
     good = facts.answer(function)
-    for field in good if isinstance(good, dict) else ():
+    for field in good if isinstance(answers.SHAPES[function], dict) else ():
         if field in answers.SHAPES[function]:
             less = {key: value for key, value in good.items() if key != field}
             may_be = isinstance(answers.SHAPES[function][field], answers.Lately)

@@ -204,3 +204,17 @@ def test_an_orchestration_that_restarts_corosync_loses_no_host():
     cms2 = [lost(103, "cms1"), member(110, "cms1")]
     found = told([operation(112, "cms1", "monitor", target_rc=7)], cms2, [action("orchestration")])
     assert short(found) == [("orchestration", None, None, None, "typed")]
+
+
+@pytest.mark.parametrize(("skew", "ended"), [(0, 4100), (-30, 4100), (30, 4100), (0, None)])
+def test_a_patch_of_both_hosts_is_one_entry(skew, ended):
+    cms1 = [lost(110, "cms2"), member(2000, "cms2"), operation(2050, "cms1", "stop")]
+    cms2 = [operation(2055, "cms2", "start"), lost(2060, "cms1"), member(4090, "cms1")]
+    moved = {"source": "cms1", "target": "cms2", "node": "cms2"} if ended else {"ok": None}
+    patch = action("patch", 100 + skew, ended=ended and ended + skew, **moved)
+    assert short(told(cms1, cms2, [patch]), "kind from to") == [("patch", "cms1", "cms2")]
+
+
+def test_a_crash_of_the_active_host_during_a_patch_keeps_its_entry():
+    cms2 = [lost(105, "cms1"), operation(110, "cms2", "start")]
+    assert short(told([], cms2, [action("patch")]), "kind") == [("patch",), ("failover",)]

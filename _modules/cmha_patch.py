@@ -1,0 +1,84 @@
+"""A host's part of ``salt-run cmha.patch``."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+from typing import TYPE_CHECKING, Any
+
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.host import patch_job
+
+if TYPE_CHECKING:
+    __salt__: dict[str, Any]
+    __grains__: dict[str, Any]
+    __opts__: dict[str, Any]
+
+
+def __virtual__() -> bool:
+    return True
+
+
+def waiting(pinned: list[str] | None = None) -> dict[str, str]:
+    """
+    Refresh the package index, and return the updates by name, without Cloudera's packages and the ``pinned``.
+
+    CLI Example: ``salt cms1 cmha_patch.waiting '[corosync]'``
+    """
+    return patch_job.list_waiting(__salt__, __grains__["os_family"], pinned or [])
+
+
+def start(order: dict[str, Any]) -> None:
+    """
+    Begin a patch in a process of its own. Refused while Pacemaker runs. ``order`` has ``run``, an id; ``sls``
+    and its ``environment``, or ``None`` for an upgrade; the ``pinned`` packages; and the pair's ``service``.
+
+    CLI Example: none; ``salt-run cmha.patch`` calls it.
+    """
+    program = shutil.which("salt-call", path=os.path.dirname(sys.argv[0])) or "salt-call"
+    settings = ["--config-dir", os.path.dirname(__opts__["conf_file"])]
+    patch_job.start(__salt__, order, [program, *settings, "cmha_patch.work"])
+
+
+def work() -> None:
+    """
+    Do the patch that ``start`` has recorded.
+
+    CLI Example: none; ``start`` calls it.
+    """
+    patch_job.work(__salt__, __grains__["os_family"])
+
+
+def outcome(run: str, seconds: float = 0) -> dict[str, Any] | None:
+    """
+    How the patch with the id ``run`` has ended; ``None`` if any patch still runs after these ``seconds``.
+
+    Returns ``boot_id``; ``reboot_due``, or ``None`` if the host can't tell; and ``patch``: ``None`` if it was
+    never begun, else its ``sls``, ``boot_id`` and ``error``, the changed ``packages``, and ``has_changed``.
+
+    CLI Example: ``salt cms1 cmha_patch.outcome ID``
+    """
+    return patch_job.outcome(__salt__, __grains__["os_family"], run, seconds)
+
+
+def reboot(boot_id: str) -> bool:
+    """
+    Reboot, if the host still has this ``boot_id``. Refused while Pacemaker runs.
+
+    CLI Example: none; ``salt-run cmha.patch`` calls it.
+    """
+    patch_job.reboot(__salt__, boot_id)
+    return True
+
+
+def boot() -> dict[str, Any]:
+    """
+    The kernel's ``id`` of this boot, and whether the boot ``is_complete``.
+
+    CLI Example: ``salt cms1 cmha_patch.boot``
+    """
+    return patch_job.boot(__salt__)

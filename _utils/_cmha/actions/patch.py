@@ -1,0 +1,359 @@
+"""Patch day of a pair: each host leaves, is patched, reboots and rejoins, the standby first."""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from typing import Any
+
+from _cmha.actions import clients, failover, leave, recording, rejoin
+from _cmha.actions.stepwise import Outcome, Report, Stepwise
+from _cmha.cloudera.host_files import PACKAGE_PREFIX
+from _cmha.master.client import HostError, environment, is_silent
+from _cmha.reports import patch_runs
+from _cmha.util import commands, state_returns
+from _cmha.util.findings import ERROR, Finding
+
+_TIMEOUTS = {"patch": 3600, "reboot": 1800}
+# How long a host holds back its answer for the end of its patch
+_POLL_SECONDS = 10
+_UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
+
+
+@dataclass(frozen=True)
+class Options:
+    state: str | None = None
+    reboot: str = "auto"
+    back: bool = False
+    confirm: bool = False
+
+
+def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Options) -> Outcome:
+    """Returns what ``Stepwise`` does, ``hosts`` and ``away_seconds``: see docs/commands.md."""
+    action = _Patch(opts, site, pair, options)
+    with recording.of_action(opts, (site, pair["pair"]), "patch", "cmha.patch") as entry:
+        outcome = action.attempt()
+        counts = {
+            action.name_of[host]: len(each["packages"])
+            for host, each in action.results.items()
+            if each["packages"] is not None
+        }
+        entry.note(node=next(iter(counts), None))
+        summary = ", ".join(f"{node} ({n} package{'s' * (n != 1)})" for node, n in counts.items())
+        entry.end(outcome["error"], summary)
+    return {**outcome, "hosts": action.results, "away_seconds": entry.away_seconds}
+
+
+class _Patch(Stepwise):
+    action = "patch"
+
+    def __init__(self, opts: dict[str, Any], site: str, pair: dict[str, Any], options: Options):
+        super().__init__(opts, site, pair, options.confirm)
+        self.opts, self.options, self.timeouts = opts, options, {**_TIMEOUTS, **pair["timeouts"]}
+        self.path = patch_runs.path_of(opts, site, pair["pair"])
+        self.progress = patch_runs.load(opts, site, pair["pair"])
+        self.results: dict[str, dict[str, Any]] = {}
+        # By host, its last answer to cmha_patch.outcome
+        self.seen: dict[str, Any] = {}
+
+    def attempt(self) -> Outcome:
+        try:
+            return {"next": self._patch_pair(), "steps": self.steps, "error": None}
+        except (KeyboardInterrupt, SystemExit):
+            error = HostError.of(Finding("interrupted", ERROR, "interrupted"))
+        except HostError as failure:
+            error = failure
+        if self.confirm and self.progress.saved:
+            # else a later crash of a host that never left would pass for this run's doing
+            is_in = error.findings[0].code != "interrupted" and not self._out(self.health())
+            self._note(None, node=None if is_in else self.progress.node)
+            error = error.retold(f"{error}. To continue: {self._command()}")
+        return {"next": None, "steps": self.steps, **error.to_report()}
+
+    def _patch_pair(self) -> str:
+        report = self._catch_up() if self.confirm and self.progress.saved else self._status()
+        active, out = self.active_node(report), self._out(report)
+        if not out:
+            self._need_good(
+                report, "refused, the pair isn't good: ", self.hosts if self.progress.saved else []
+            )
+        self._survey([self.host_of[self.peer_of(active)], self.host_of[active]])
+        due = [host for host in self.results if host == out or self._is_due(host)]
+        if not out:
+            self._need_good(report, "refused: ", self._getting_pacemaker(due))
+        origin = self.progress.origin = self.progress.origin or active
+        for number, host in enumerate(due, 1):
+            if self.name_of[host] == active:
+                self._list_move(active, self.peer_of(active))
+                active = self.peer_of(active)
+            self._patch_host(host, is_half_done=bool(out))
+            if self.confirm:
+                report, lead = self._status(), f"{host} is back, but the pair isn't good: "
+                self._need_good(report, lead, self._getting_pacemaker(due[number:]))
+                active = self.active_node(report)
+        if self.options.back and active != origin:
+            self._list_move(active, origin)
+            if self.confirm:
+                self._do(failover.failover, to=origin)
+                self.steps.append(f"move {self.resource} from {active} to {origin}")
+                active = origin
+        if self.confirm:
+            self.path.unlink(missing_ok=True)
+        if not self.steps:
+            return "nothing to do"
+        if not self.confirm:
+            return "nothing was touched; confirm=True does it"
+        return f"the pair is good, and {self.resource} runs on {active}"
+
+    def _patch_host(self, host: str, is_half_done: bool) -> None:
+        if self.confirm:
+            self._note("started", node=self.name_of[host])
+            self.steps += self._do(leave.leave, host, confirm=True)["steps"]
+        elif is_half_done:  # leave would refuse as long as the other host is out
+            self.steps.append(f"take {host} out of its cluster, unless it is out")
+        else:
+            self.steps += self._do(leave.leave, host)["steps"][-1:]
+        if self._needs_patch(host):
+            how = f"apply {self.options.state}" if self.options.state else "upgrade the packages"
+            self.take(f"{how} on {host}", [host], lambda: self._install(host))
+        self.take(f"apply cmha on {host}", [host], lambda: self._apply_cmha(host))
+        if self._needs_reboot(host):
+            self.take(
+                f"reboot {host}", [host], lambda: self._reboot(host, self.seen[host]["boot_id"])
+            )
+            self.results[host]["rebooted"] = self.confirm
+        elif not self.confirm and self.options.reboot != "never":
+            self.steps.append(
+                f"reboot {host}{', if needed' if self.options.reboot == 'auto' else ''}"
+            )
+        if self.confirm:
+            self._note("started")
+            self._do(rejoin.rejoin, host, confirm=True)
+            self._note(None, node=None)
+        self.steps.append(f"rejoin {host}")
+
+    def _catch_up(self) -> Report:
+        """Waits for what an interrupted run has left going on: a reboot, a patch, a start, a stop, a move."""
+        if host := self._out(self.health()):
+            with self.master.printed(f"{self.site} {self.pair['pair']}: wait for {host}"):
+                if self.progress.boot_id:
+                    self._reboot(host, self.progress.boot_id)
+                self._wait_for_patch(host)
+                self.master.need_rest([host])
+        end = time.monotonic() + self.timeouts["online"]
+        while _is_changing(report := self._status()) and time.monotonic() < end:
+            time.sleep(1)
+        self.progress.boot_id = None
+        return report
+
+    def _survey(self, hosts: list[str]) -> None:
+        sls = self.options.state
+        with self.master.printed(f"{self.site} {self.pair['pair']}: look for updates"):
+            self.seen = self.master.need(hosts, "cmha_patch.outcome", self.progress.id)
+            for host in hosts:
+                if not self.seen[host]:
+                    busy = Finding("host-busy", ERROR, "a patch is running", "wait for its end")
+                    raise HostError.of(busy.on(host))
+            if sls:
+                tested = self.master.need(hosts, "state.apply", sls, test=True)
+                waiting = {host: _foreseen(host, states) for host, states in tested.items()}
+            else:
+                waiting = self.master.need(hosts, "cmha_patch.waiting", self.pair["pinned"])
+        for host in hosts:
+            due = self.seen[host]["reboot_due"]
+            self.results[host] = {
+                "waiting": sorted(waiting[host]),
+                "reboot_due": due,
+                "packages": None,
+                "rebooted": False,
+            }
+
+    def _out(self, report: Report) -> str | None:
+        """The host that this run has taken out of its cluster."""
+        node = self.progress.node
+        return None if report["nodes"].get(node) == "online" else self.host_of.get(node)
+
+    def _is_due(self, host: str) -> bool:
+        return self._needs_patch(host) or self._needs_reboot(host)
+
+    def _needs_patch(self, host: str) -> bool:
+        last, sls = self.seen[host]["patch"], self.options.state
+        # a state that runs a command always has something to do
+        is_applied = last and sls and last["sls"] == sls
+        return bool((last and last["error"]) or (self.results[host]["waiting"] and not is_applied))
+
+    def _needs_reboot(self, host: str) -> bool:
+        seen, mode = self.seen[host], self.options.reboot
+        last, due = seen["patch"], seen["reboot_due"]
+        if mode == "never" or (last and last["boot_id"] != seen["boot_id"]):
+            return False
+        return bool(due or (last and (mode == "always" or (due is None and last["has_changed"]))))
+
+    def _getting_pacemaker(self, hosts: list[str]) -> list[str]:
+        return [
+            host
+            for host in hosts
+            if self.options.state or "pacemaker" in self.results[host]["waiting"]
+        ]
+
+    def _need_good(self, report: Report, lead: str, upgraded: list[str]) -> None:
+        """An older Pacemaker is no fault of a host that will rejoin with the newer one."""
+        faults = [
+            each
+            for each in report["findings"]
+            if not (each.code == "pacemaker-too-old-to-join" and each.host in upgraded)
+        ]
+        if faults:
+            raise HostError.of(*faults, lead=lead)
+
+    def _install(self, host: str) -> None:
+        order = {
+            "run": self.progress.id,
+            "sls": self.options.state,
+            "environment": environment(self.opts),
+        }
+        order.update(pinned=self.pair["pinned"], service=self.pair["service"])
+        self.master.need([host], "cmha_patch.start", order)
+        self._wait_for_patch(host)
+
+    def _wait_for_patch(self, host: str) -> None:
+        question = ("cmha_patch.outcome", self.progress.id, _POLL_SECONDS)
+        self.seen[host] = self._poll(
+            "patch", lambda: self.master.ask([host], *question)[host], bool
+        )
+        if not self.seen[host]:
+            raise self._late(host, "patch", "hasn't told the end of its patch")
+
+    def _apply_cmha(self, host: str) -> None:
+        """Also after a patch that has failed: what its packages have enabled mustn't start at a boot."""
+        last = self.seen[host]["patch"] or {"packages": [], "error": None}
+        self.results[host].update(
+            packages=last["packages"], reboot_due=self.seen[host]["reboot_due"]
+        )
+        faults = _changes_cloudera(host, "has changed", last["packages"], ", or undo that change")
+        if last["error"]:
+            faults.append(
+                Finding("patch-failed", ERROR, f"the patch failed: {last['error']}", host=host)
+            )
+        self._note("started")
+        end = time.monotonic() + self.timeouts["online"]
+        while True:
+            try:
+                self.apply([host], "cmha", cmha_stay_out=True)
+            except HostError as error:
+                # a package may have salt-minion restarted after the patch has ended
+                if is_silent(error) and time.monotonic() < end:
+                    continue
+                faults = faults or error.findings
+            break
+        if faults:
+            raise HostError.of(*faults, lead=self._stays_out(host))
+
+    def _reboot(self, host: str, boot_id: str) -> None:
+        # Salt waits 15 s for a host that is down. Every fourth question leaves a slow host that time.
+        masters = itertools.cycle([*[self.master.hurried()] * 3, self.master])
+
+        def ask() -> Any:
+            return next(masters).ask([host], "cmha_patch.boot")[host]
+
+        def request() -> Any:
+            answer = next(masters).ask([host], "cmha_patch.reboot", boot_id)[host]
+            if isinstance(answer, HostError) and not is_silent(answer):
+                raise answer
+            return answer
+
+        self.progress.boot_id = boot_id
+        boot = self._poll("reboot", request, bool) and self._poll(
+            "reboot", ask, lambda now: now["id"] != boot_id
+        )
+        if not boot:
+            raise self._late(host, "reboot", "isn't back from its reboot")
+        # salt-minion may start before the mounts. Some hosts never complete their boot, and work.
+        if not boot["is_complete"]:
+            self._poll("online", ask, lambda now: now["is_complete"])
+        self.progress.boot_id = None
+
+    def _poll(self, timeout: str, ask: Callable[[], Any], is_enough: Callable[[Any], bool]) -> Any:
+        """The answer that is enough, or ``None``. Meanwhile the minion or the master may be restarting."""
+        self._note(timeout)
+        end = time.monotonic() + self.timeouts[timeout]
+        while isinstance(answer := ask(), HostError) or not is_enough(answer):
+            if time.monotonic() > end:
+                return None
+            time.sleep(0.5)
+        return answer
+
+    def _late(self, host: str, timeout: str, what: str) -> HostError:
+        text = f"{host} {what} after {self.timeouts[timeout]:g} s (timeouts:{timeout})"
+        finding = Finding("patch-timed-out", ERROR, text, "look at the host's console", host)
+        error: HostError = HostError.of(finding, lead=self._stays_out(host))
+        return error
+
+    def _stays_out(self, host: str) -> str:
+        return f"{host} stays out of its cluster, and {self.resource} on {self.peer_of(self.name_of[host])}: "
+
+    def _list_move(self, source: str, target: str) -> None:
+        if not self.confirm:
+            self.steps.append(f"move {self.resource} from {source} to {target}: an interruption")
+
+    def _status(self) -> Report:
+        return clients.seen(self.opts, [(self.site, self.pair)])[0][0]
+
+    def _do(self, action: Callable[..., Outcome], *arguments: Any, **options: Any) -> Outcome:
+        done = action(self.opts, self.site, self.pair, *arguments, **options)
+        if done["error"]:
+            raise HostError(done["error"], findings=done["findings"])
+        return done
+
+    def _note(self, timeout: str | None, **fields: Any) -> None:
+        """Store the progress; ``timeout`` names that of the step which begins."""
+        deadline = time.time() + self.timeouts[timeout] if timeout else 0
+        self.progress = replace(self.progress, saved=time.time(), deadline=deadline, **fields)
+        try:
+            patch_runs.save(self.path, self.progress)
+        except OSError as error:
+            if timeout:  # no step begins that couldn't be continued
+                text = f"{self.path} wasn't written: {error.strerror}"
+                raise HostError.of(Finding("file-not-written", ERROR, text)) from None
+
+    def _command(self) -> str:
+        names = {"site": self.site, "pair": self.pair["pair"], **environment(self.opts)}
+        words = [f"{key}={commands.argument(name)}" for key, name in names.items()]
+        words += [
+            f"{key}={each}"
+            for key, each in vars(self.options).items()
+            if each != getattr(Options, key)
+        ]
+        return f"salt-run cmha.patch {' '.join(words)}"
+
+
+def _is_changing(report: Report) -> bool:
+    return bool(report["leftovers"] or {"pending", "shutting down"} & {*report["nodes"].values()})
+
+
+def _foreseen(host: str, states: Any) -> list[str]:
+    """What a test run would change: the names of packages, and the ids of other states."""
+    if not isinstance(states, dict):
+        raise HostError.of(
+            Finding("state-failed", ERROR, state_returns.why_failed(states)).on(host)
+        )
+    found = []
+    for key in state_returns.to_do(states):
+        module, name, *_, function = key.split("_|-")
+        packages = list(states[key].get("changes") or ()) if module == "pkg" else []
+        # pkg.uptodate also foresees what it excludes, or what an earlier state will hold
+        faults = _changes_cloudera(host, "would change", packages)
+        if faults and function in ("installed", "latest"):
+            raise HostError.of(*faults, lead="refused: ")
+        found += packages or [name]
+    return found
+
+
+def _changes_cloudera(
+    host: str, verb: str, packages: Iterable[str], more: str = ""
+) -> list[Finding]:
+    names = ", ".join(name for name in packages if name.startswith(PACKAGE_PREFIX))
+    text = f"the patch {verb} {names} on {host}"
+    return [Finding("patch-changes-cloudera", ERROR, text, _UPGRADE + more, host)] if names else []

@@ -1,0 +1,172 @@
+"""The patch of this host. It runs apart from salt-minion, which it may restart, and records how it ended."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import subprocess
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import IO, Any
+
+from salt.exceptions import CommandExecutionError
+
+from _cmha.cloudera.host_files import PACKAGE_PREFIX
+from _cmha.host import updates
+from _cmha.host.updates import Salt, Versions
+from _cmha.util import state_returns, versioned_json
+
+# Not in /var/lib/cmha, which the state cmha.no_boot removes
+_RECORD = Path("/var/lib/cmha-patch.json")
+_VERSION = 1
+# Held by the patch's process, so it ends with that
+_LOCK = Path("/var/run/cmha-patch.lock")
+_BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
+_UNITS = Path("/run/systemd/system")
+_DAEMONS = ("corosync", "corosync-qdevice", "pacemaker", "sbd")
+_NO_RESULT = "its process ended without a result (see salt-minion's log)"
+
+
+def list_waiting(salt: Salt, family: str, pinned: list[str]) -> Versions:
+    updates.refresh(salt)
+    kept = _kept(salt, pinned)
+    waiting = updates.list_waiting(salt, family, kept)
+    # dnf and zypper also list what a kept package keeps them from installing
+    return {} if _load().get("blocked") == [kept, waiting] else waiting
+
+
+def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
+    """``command`` has to call ``work``. Another attempt of a run counts the changes from its first one."""
+    _need_stopped_cluster(salt)
+    with _locking() as lock:
+        if not lock:
+            raise CommandExecutionError("another patch is still running there")
+        last = _load()
+        before = last["before"] if last.get("run") == order["run"] else salt["pkg.list_pkgs"]()
+        _save({**order, "before": before, "boot_id": _boot_id(), "error": _NO_RESULT})
+        # a scope, since needrestart would restart a service
+        scope = ["systemd-run", "--scope"] if _UNITS.is_dir() else []
+        quiet: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
+        subprocess.Popen(
+            [*scope, *command], pass_fds=[lock.fileno()], start_new_session=True, **quiet
+        )
+
+
+def work(salt: Salt, family: str) -> None:
+    """Do what ``start`` has recorded."""
+    _need_stopped_cluster(salt)
+    record = _load()
+    while salt["state.running"]():
+        time.sleep(1)
+    try:
+        with _kept_from_starting(salt, family, [*_DAEMONS, record["service"]]):
+            if record["sls"]:
+                states = salt["state.apply"](record["sls"], test=False, **record["environment"])
+                record["error"] = state_returns.why_failed(states)
+                record["has_changed"] = bool(state_returns.to_do(states))
+            else:
+                kept = _kept(salt, record["pinned"])
+                updates.install(salt, family, kept)
+                record["error"] = None
+                record["blocked"] = [kept, updates.list_waiting(salt, family, kept)]
+    except CommandExecutionError as error:
+        record["error"] = updates.describe_failure(error)
+    finally:
+        _save(record)
+
+
+def outcome(salt: Salt, family: str, run: str, seconds: float) -> dict[str, Any] | None:
+    """See ``cmha_patch.outcome``."""
+    end = time.monotonic() + seconds
+    while _is_running():
+        if time.monotonic() >= end:
+            return None
+        time.sleep(0.1)
+    record, patch = _load(), None
+    if record.get("run") == run:
+        before, now = record["before"], salt["pkg.list_pkgs"]()
+        changed = sorted(name for name in {*before, *now} if before.get(name) != now.get(name))
+        patch = {key: record[key] for key in ("sls", "boot_id", "error")}
+        patch.update(packages=changed, has_changed=bool(changed or record.get("has_changed")))
+    return {
+        "patch": patch,
+        "boot_id": _boot_id(),
+        "reboot_due": updates.is_reboot_due(salt, family),
+    }
+
+
+def reboot(salt: Salt, boot_id: str) -> None:
+    """Only that boot ends, so the master may ask again when it has had no answer."""
+    if _boot_id() == boot_id:
+        _need_stopped_cluster(salt)
+        salt["system.reboot"]()
+
+
+def boot(salt: Salt) -> dict[str, Any]:
+    state = (
+        _UNITS.is_dir() and salt["cmha_bounded.run"](["systemctl", "is-system-running"])["stdout"]
+    )
+    return {"id": _boot_id(), "is_complete": state not in ("initializing", "starting")}
+
+
+@contextlib.contextmanager
+def _kept_from_starting(salt: Salt, family: str, services: list[str]) -> Iterator[None]:
+    """Debian's packages start their daemons. Unlike a mask, a condition fails no script, and ends with us."""
+    with contextlib.ExitStack() as undo:
+        if _UNITS.is_dir():
+            undo.callback(salt["service.systemctl_reload"])
+            for service in services:
+                path = _UNITS / f"{service}.service.d/cmha-patch.conf"
+                path.parent.mkdir(exist_ok=True)
+                path.write_text(f"[Unit]\nConditionPathExists=!/proc/{os.getpid()}\n")
+                undo.callback(path.unlink)
+            salt["service.systemctl_reload"]()
+        elif family == "Debian":
+            undo.callback(salt["cmha_daemons.release"])
+            salt["cmha_daemons.hold_back"](services)
+        yield
+
+
+def _need_stopped_cluster(salt: Salt) -> None:
+    if salt["crm.running"]():
+        raise CommandExecutionError(
+            "Pacemaker runs there, so the host is neither patched nor rebooted"
+        )
+
+
+def _kept(salt: Salt, pinned: list[str]) -> Versions:
+    installed = salt["pkg.list_pkgs"]().items()
+    return {
+        name: each for name, each in installed if name in pinned or name.startswith(PACKAGE_PREFIX)
+    }
+
+
+@contextlib.contextmanager
+def _locking(kind: int = fcntl.LOCK_EX) -> Iterator[IO[str] | None]:
+    _LOCK.touch(0o600)
+    with _LOCK.open() as file:
+        try:
+            fcntl.flock(file, kind | fcntl.LOCK_NB)
+        except BlockingIOError:
+            yield None
+        else:
+            yield file
+
+
+def _is_running() -> bool:
+    with _locking(fcntl.LOCK_SH) as lock:
+        return not lock
+
+
+def _boot_id() -> str:
+    return _BOOT_ID.read_text().strip()
+
+
+def _load() -> dict[str, Any]:
+    return versioned_json.load(_RECORD, _VERSION)
+
+
+def _save(record: dict[str, Any]) -> None:
+    versioned_json.save(_RECORD, _VERSION, record)

@@ -1,0 +1,51 @@
+"""How far a pair's unfinished ``cmha.patch`` has come. The file lies beside the pair's history."""
+
+from __future__ import annotations
+
+import uuid
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+from _cmha.reports import entries, store
+from _cmha.reports.records import Action
+from _cmha.util import versioned_json
+
+_VERSION = 1
+# Who does one of these takes the pair over: a host that is out afterwards isn't the patch's to bring back
+_BY_HAND = ("rejoin", "leave", "orchestration", "fencing", "clean")
+
+
+@dataclass
+class Run:
+    id: str = field(default_factory=lambda: str(uuid.uuid4()))
+    saved: float = 0
+    origin: str | None = None  # the node that had the service
+    node: str | None = None  # the one that is being patched
+    boot_id: str | None = None  # of that node, while it is to reboot
+    deadline: float = 0  # of the step that is under way
+
+
+def path_of(opts: dict[str, Any], site: str, pair: str) -> Path:
+    return Path(store.path_of(opts, site, pair)).with_suffix(".patch")
+
+
+def save(path: Path, run: Run) -> None:
+    versioned_json.save(path, _VERSION, asdict(run))
+
+
+def load(opts: dict[str, Any], site: str, pair: str) -> Run:
+    """A new run, if there is none to continue."""
+    try:
+        run = Run(**versioned_json.load(path_of(opts, site, pair), _VERSION))
+        records = store.RecordFile(store.path_of(opts, site, pair)).records if run.saved else []
+    except (TypeError, OSError):
+        return Run()
+    later = [each for each in records if isinstance(each, Action) and each.time > run.saved]
+    return Run(saved=run.saved) if any(each.ok and each.kind in _BY_HAND for each in later) else run
+
+
+def for_status(opts: dict[str, Any], site: str, pair: str) -> dict[str, Any]:
+    run = load(opts, site, pair)
+    patching = {"node": run.node, "deadline": entries.format_time(run.deadline)}
+    return {"patching": patching} if run.node and run.deadline else {}

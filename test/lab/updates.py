@@ -1,0 +1,115 @@
+"""Updates in the repositories of lab hosts, and what the tests of cmha.patch ask afterwards."""
+
+import contextlib
+import itertools
+
+import balancer
+from cmhalab import fencing, settings
+from conftest import CMS, HERE, booted_pair
+from day_two import SERVER, orchestrated
+from guide import wait_for
+
+_INDEX = """
+index() { # the tree $1 becomes a package of the repository
+    deb=$(basename "$1").deb
+    dpkg-deb -Znone -b "$1" "$deb" >/dev/null
+    printf '\\n%s\\nFilename: ./%s\\nSize: %s\\nSHA256: %s\\n' "$(dpkg-deb -f "$deb")" "$deb" \\
+        "$(stat -c %s "$deb")" "$(sha256sum "$deb" | cut -d' ' -f1)" >>Packages
+}
+"""
+# Name, version, the script after its installation, what it needs; and whether to install it
+_EMPTY_PACKAGE = """
+tree=$(mktemp -d)
+if cd /opt/rpms 2>/dev/null; then
+    printf '%s\\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: stand-in' 'License: none' \\
+        'BuildArch: noarch' "${4:+Requires: $4}" %description %post "$3" %files >"$tree/spec"
+    rpmbuild -bb --quiet --define "_topdir $tree" --define '_rpmdir /opt/rpms' "$tree/spec"
+    createrepo_c --quiet --update .
+    [ -z "$5" ] || rpm --force-debian --upgrade --nodeps "noarch/$1-$2-1.noarch.rpm"
+else
+    cd /opt/debs
+    mkdir -m 755 "$tree/DEBIAN"
+    printf '%s\\n' "Package: $1" "Version: $2" 'Architecture: all' 'Maintainer: lab' 'Description: none' \\
+        ${4:+"Depends: $4"} >"$tree/DEBIAN/control"
+    printf '#!/bin/sh -e\\n%s\\n' "$3" >"$tree/DEBIAN/postinst"
+    chmod 755 "$tree" "$tree/DEBIAN/postinst"
+    index "$tree"
+    [ -z "$5" ] || dpkg --install "$deb"
+fi
+"""
+# The feature set is a text in Pacemaker's programs and libraries
+_NEXT_FEATURE_SET = """
+cd /opt/debs
+for name in $(dpkg-query -W -f '${source:Package} ${Package}\\n' | sed -n 's/^pacemaker //p'); do
+    tree=$(mktemp -d)
+    dpkg-deb -R "$name"_*.deb "$tree"
+    old=$(dpkg-query -W -f '${Version}' "$name")
+    sed -i "s/$old/&+cmha1/g" "$tree/DEBIAN/control"
+    grep -rlF 3.16.1 "$tree" | LC_ALL=C xargs -r sed -i 's/3\\.16\\.1/3.17.1/g'
+    index "$tree"
+done
+"""
+
+
+@contextlib.contextmanager
+def fenced_pair(name, pillar="", **environment):
+    """A lab of the pair cms with Cloudera Manager 7, fencing and HAProxy. ``pillar``: a line of the site."""
+    with booted_pair(name, LAB_CM="7", LAB_BMC="yes", **environment) as lab:
+        site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+        site = fencing.declared(settings.from_environment(lab.environment), site)
+        site = site.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")  # see whole_site
+        site = site.replace(" role: ", f" client_address: {balancer.ADDRESS}\n      role: ")
+        lab.write_pillar(site.replace("site: lab", f"site: lab\n  {pillar}"))
+        for host in CMS:
+            lab.on(host, "sed", "-i", "s/^CLAIM_AGE=.*/CLAIM_AGE=3/", f"/etc/default/{SERVER}")
+        balancer.install(lab)
+        orchestrated(lab)
+        wait_for(lab, "master", f"curl -sf -m 2 -o /dev/null http://{balancer.ADDRESS}:7180/")
+        yield lab
+
+
+def offer(lab, host, name, version, *, script=":", needs="", installed=False):
+    """An empty package."""
+    words = (name, str(version), script, needs, "yes" if installed else "")
+    lab.on(host, "sh", "-ec", _INDEX + _EMPTY_PACKAGE, "sh", *words)
+
+
+def offer_newer(lab, host, *names):
+    """The next release of real packages."""
+    for name in names:
+        lab.on(host, "sh", "-c", (HERE / "newer-package").read_text(), "sh", name)
+
+
+def offer_next_pacemaker(lab, host):
+    """One that really keeps today's out of its cluster."""
+    lab.on(host, "sh", "-ec", _INDEX + _NEXT_FEATURE_SET)
+
+
+def version(lab, host, name):
+    by_rpm, by_dpkg = "rpm -q --qf '%{VERSION}-%{RELEASE}' $1", "dpkg-query -W -f '${Version}' $1"
+    return lab.on(
+        host, "sh", "-c", f"if [ -d /opt/rpms ]; then {by_rpm}; else {by_dpkg}; fi", "sh", name
+    )
+
+
+def boot_ids(lab):
+    return {lab.on(host, "cat", "/proc/sys/kernel/random/boot_id") for host in lab.hosts_of_pairs}
+
+
+def patch(lab, *arguments):
+    """The exit code, and the outcomes by pair."""
+    code, data = lab.runner("cmha.patch", *arguments)
+    print("cmha.patch", *arguments, data)
+    return code, data["sites"]["lab"]
+
+
+def interruptions(seen):
+    """Of what ``lab.client`` has seen. One slow answer of a busy machine is none."""
+    missed = [each for each in seen["missed"] if "timed out" not in each[-1]]
+    times = [0, *(each[0] for each in missed)]
+    return sum(later - earlier > 10 for earlier, later in itertools.pairwise(times))
+
+
+def assert_nobody_fenced_and_never_two(lab):
+    assert lab.on("cms1", "stonith_admin", "--history", "*") in ("", "0 events found")
+    lab.run("activity.py")

@@ -1,0 +1,328 @@
+"""Patch day of a pair, with the real leave, rejoin and failover."""
+
+import itertools
+import time
+from types import SimpleNamespace
+
+import pytest
+from masters import PAIR
+from pair_at_master import FAILURE, LEFTOVER, fails
+
+from _cmha.actions import patch as module
+from _cmha.checks import host_state
+from _cmha.master.client import HostError
+from _cmha.reports import patch_runs, store
+from _cmha.reports.records import Action
+
+AGAIN = ". To continue: salt-run cmha.patch site=east pair=cms confirm=True"
+NOT_GOOD = "refused, the pair isn't good"
+CLOUDERA = "cloudera-manager-server"
+WORDS = {
+    "cmha_corosync.leave": "leave", "cmha_patch.start": "patch", "cmha": "apply",
+    "cmha_patch.reboot": "reboot", "cmha.start": "rejoin", "cmha_move.move": "move-to",
+}  # fmt: skip
+STANDBY, ACTIVE = (f"leave {h}, patch {h}, apply {h}, reboot {h}, rejoin {h}" for h in ("h2", "h1"))
+ALL = f"{STANDBY}, move-to h2, {ACTIVE}"
+SILENT = HostError("no answer", host_state.SILENT)
+
+
+class Host:
+    def __init__(self):
+        self.updates, self.boots, self.patches = {"libc": "2", "pacemaker": "3"}, 0, {}
+        self.due = self.due_afterwards = self.error = None
+
+    def waiting(self, pinned):
+        return self.updates
+
+    def start(self, order):
+        changed = {"packages": list(self.updates), "has_changed": bool(self.updates)}
+        self.patches[order["run"]] = {
+            **order,
+            **changed,
+            "boot_id": str(self.boots),
+            "error": self.error,
+        }
+        self.updates, self.due = self.updates if self.error else {}, self.due_afterwards
+
+    def outcome(self, run, seconds=0):
+        return {"patch": self.patches.get(run), "boot_id": str(self.boots), "reboot_due": self.due}
+
+    def reboot(self, boot_id):
+        self.boots, self.due = int(boot_id) + 1, self.due and False
+        return True
+
+    def boot(self):
+        return {"id": str(self.boots), "is_complete": True}
+
+
+@pytest.fixture
+def hosts(pair):
+    hosts = {"h1": Host(), "h2": Host()}
+    for name in ("waiting", "start", "outcome", "reboot", "boot"):
+        pair.answers[f"cmha_patch.{name}"] = lambda host, *words, name=name: getattr(
+            hosts[host], name
+        )(*words)
+    pair.answers["cmha.start"] = lambda host, **_: pair.running.add(host)
+    pair.answers["state.apply"] = {"cmd_|-mine_|-true_|-run": {"result": None}}
+    return hosts
+
+
+@pytest.fixture
+def opts(tmp_path):
+    return {"cachedir": str(tmp_path)}
+
+
+@pytest.fixture
+def patch(master, hosts, opts, monkeypatch):
+    """The outcome, with ``did``, what the hosts were made to do, and ``codes``."""
+    clock = SimpleNamespace(
+        time=time.time, monotonic=itertools.count().__next__, sleep=lambda _: None
+    )
+    monkeypatch.setattr(module, "time", clock)
+    monkeypatch.setattr("os.fsync", lambda _: None)  # thousands, in the test of Ctrl-C
+
+    def run(confirm=True, **options):
+        master.actions.clear()
+        done = module.patch(
+            opts, "east", {**PAIR, "pinned": []}, module.Options(confirm=confirm, **options)
+        )
+        actions = (each.rsplit(" ", 1) for each in master.actions)
+        did = ", ".join(f"{WORDS[what]} {host}" for what, host in actions if what in WORDS)
+        return SimpleNamespace(
+            **done, did=did, codes=[each.code for each in done.get("findings", ())]
+        )
+
+    return run
+
+
+def at_first(pair, function, *answers):
+    """These answers come before the usual ones, which ``...`` stands for. Returns those that are left."""
+    usual, left = pair.answers.get(function, lambda *_, **__: None), list(answers)
+
+    def answer(*words, **options):
+        said = left.pop(0) if left else ...
+        return usual(*words, **options) if said is ... else said
+
+    pair.answers[function] = answer
+    return left
+
+
+def test_the_standby_first_one_move_one_entry_and_then_nothing(patch, opts):
+    done = patch()
+    assert (done.did, done.error) == (ALL, None)
+    again = patch(reboot="always", back=True)
+    assert (again.did, again.next) == ("", "nothing to do")
+    (entry,) = store.RecordFile(store.path_of(opts, "east", "cms")).records
+    assert (entry.cause, entry.away_seconds) == (
+        "cmha.patch: cms2 (2 packages), cms1 (2 packages)",
+        1.5,
+    )
+
+
+def test_unconfirmed(patch, tmp_path):
+    done = patch(confirm=False, back=True)
+    assert (done.did, done.hosts["h2"]["waiting"], list(tmp_path.iterdir())) == (
+        "",
+        ["libc", "pacemaker"],
+        [],
+    )
+    assert done.steps[5:] == [
+        "move cm from cms1 to cms2: an interruption",
+        "stop Pacemaker and Corosync on h1",
+        "upgrade the packages on h1",
+        "apply cmha on h1",
+        "reboot h1, if needed",
+        "rejoin h1",
+        "move cm from cms2 to cms1: an interruption",
+    ]
+
+
+def test_a_host_without_updates_is_left_alone_unless_a_reboot_is_due(patch, hosts):
+    hosts["h1"].updates = {}
+    assert patch(back=True).did == STANDBY
+    hosts["h2"].due = True
+    assert patch(reboot="never").did == ""
+    assert patch().did == "leave h2, apply h2, reboot h2, rejoin h2"
+
+
+@pytest.mark.parametrize(
+    ("reboot", "due", "boots"),
+    [
+        ("auto", True, 1),
+        ("auto", False, 0),
+        ("auto", None, 1),
+        ("always", False, 1),
+        ("never", True, 0),
+    ],
+)
+def test_who_reboots(patch, hosts, reboot, due, boots):
+    hosts["h2"].due_afterwards = due
+    assert (patch(reboot=reboot).error, hosts["h2"].boots) == (None, boots)
+
+
+@pytest.mark.parametrize("fault", [{"running": {"h1"}}, {"failures": [FAILURE]}])
+def test_a_pair_that_is_not_good(patch, pair, fault):
+    vars(pair).update(fault)
+    done = patch()
+    assert (done.did, done.error.partition(": ")[0]) == ("", NOT_GOOD)
+
+
+def test_a_patch_that_fails_is_continued(patch, hosts):
+    hosts["h2"].error = "no space"
+    done = patch()
+    assert done.did == "leave h2, patch h2, apply h2"
+    assert (
+        done.error
+        == f"h2 stays out of its cluster, and cm on cms1: the patch failed: no space{AGAIN}"
+    )
+    assert patch(confirm=False).error is None
+    hosts["h2"].error = None
+    assert patch().did == ALL
+
+
+def test_a_host_that_was_rejoined_by_hand_and_is_out_again_is_not_ours(patch, hosts, opts):
+    hosts["h2"].error = "no space"
+    patch()
+    store.add(
+        store.path_of(opts, "east", "cms"), Action("x", "rejoin", "ann", time.time(), "", ok=True)
+    )
+    done = patch()
+    assert (done.did, done.error.partition(": ")[0]) == ("", NOT_GOOD)
+
+
+@pytest.mark.parametrize("answer", [SILENT, {"id": "0", "is_complete": True}])
+def test_only_another_boot_id_counts(patch, pair, hosts, answer):
+    left = at_first(pair, "cmha_patch.boot", *[answer] * 3000)
+    done = patch()
+    assert (done.did, done.codes) == (STANDBY.removesuffix(", rejoin h2"), ["patch-timed-out"])
+    assert "after 1800 s (timeouts:reboot)" in done.error
+    assert (patch().error, left, hosts["h2"].boots) == (None, [], 1)
+
+
+def test_a_host_rejoins_when_its_boot_is_complete(patch, pair, hosts):
+    hosts["h1"].updates = {}
+    left = at_first(pair, "cmha_patch.boot", *[{"id": "1", "is_complete": False}] * 3)
+    assert (patch().error, left) == (None, [])
+
+
+def test_a_minion_that_restarts_during_the_patch(patch, pair):
+    at_first(pair, "cmha_patch.outcome", ..., ..., None, SILENT, HostError("half upgraded"), None)
+    assert patch().did == ALL
+
+
+def test_a_minion_that_restarts_after_the_patch(patch, master):
+    def once(*_, **__):
+        del master.apply
+        raise SILENT
+
+    master.apply = once
+    assert patch().did == ALL
+
+
+def test_a_patch_that_does_not_end(patch, pair):
+    at_first(pair, "cmha_patch.outcome", ..., ..., *[None] * 4000)
+    done = patch()
+    assert (done.did, done.codes) == ("leave h2, patch h2", ["patch-timed-out"])
+    assert patch(confirm=False).codes == ["host-busy"]
+
+
+def test_a_service_that_does_not_work_on_the_patched_host(patch, pair):
+    pair.answers["cmha_move.move"] = fails("h2: nobody answers")
+    done = patch()
+    assert (done.did, done.error.endswith(AGAIN)) == (f"{STANDBY}, move-to h2", True)
+    pair.fence("h2", "cms1")  # and that crash isn't the patch's doing
+    assert patch().error.startswith(NOT_GOOD)
+
+
+def test_a_patched_host_that_leaves_the_pair_poor(patch, pair):
+    pair.answers["cmha"] = lambda host, **_: pair.unable.update(h2=["its unit is masked"])
+    done = patch()
+    assert (done.did, done.error.partition(": ")[0]) == (
+        STANDBY,
+        "h2 is back, but the pair isn't good",
+    )
+
+
+def test_a_state_that_has_changed_cloudera_manager(patch, hosts):
+    hosts["h2"].updates[CLOUDERA] = "8"
+    for did in ("leave h2, patch h2, apply h2", "leave h2, apply h2"):
+        done = patch(state="mine")
+        assert (done.did, done.codes) == (did, ["patch-changes-cloudera"])
+        assert done.error.endswith("pair=cms state=mine confirm=True")
+
+
+@pytest.mark.parametrize(
+    ("tested", "codes"),
+    [
+        ({"pkg_|-a_|-a_|-latest": {"changes": {CLOUDERA: {}}}}, ["patch-changes-cloudera"]),
+        ({"pkg_|-a_|-a_|-uptodate": {"changes": {CLOUDERA: {}}}}, []),
+        (["No matching sls found"], ["state-failed"]),
+    ],
+)
+def test_what_a_test_run_of_the_state_says(patch, pair, tested, codes):
+    pair.answers["state.apply"] = tested
+    done = patch(state="mine")
+    assert (done.codes, done.did) == (codes, "" if codes else ALL)
+
+
+@pytest.mark.parametrize("is_offered", [True, False])
+def test_the_older_pacemaker_leaves_only_for_its_upgrade(patch, pair, hosts, is_offered):
+    def health(host, known):
+        pair.feature_sets[host] = newest = "3.17.0" if hosts[host].patches else "3.16.1"
+        return {**pair.health(host, known), "pacemaker": {"version": newest, "feature_set": newest}}
+
+    pair.answers["cmha_host.health"] = health
+    if is_offered:
+        assert patch().did == ALL
+    else:
+        del hosts["h1"].updates["pacemaker"]
+        assert [patch().did, patch().did, patch().codes] == [
+            STANDBY,
+            "",
+            ["pacemaker-too-old-to-join"],
+        ]
+
+
+@pytest.mark.parametrize("state", [None, "mine"])
+def test_after_ctrl_c_at_any_job_the_same_command_continues(patch, pair, hosts, master, state):
+    usual = master._note
+    for last in itertools.count():
+        jobs = itertools.count()
+
+        def note(*words, jobs=jobs, last=last):
+            if next(jobs) == last:
+                raise SystemExit
+            usual(*words)
+
+        master._note = note
+        hosts.update(h1=Host(), h2=Host())
+        first = patch(state=state, back=True)
+        if not first.error:
+            break
+        second = patch(state=state, back=True)
+        assert (first.codes, second.error, pair.where) == (["interrupted"], None, ["cms1"])
+        assert [(first.did + second.did).count(each) for each in ("patch", "move-to")] == [2, 2]
+        assert ([host.boots for host in hosts.values()], pair.running) == ([1, 1], {"h1", "h2"})
+    assert (last > 40, first.did) == (True, f"{ALL}, move-to h1")
+
+
+def test_a_move_that_is_still_under_way_is_waited_for(patch, pair, opts):
+    patch_runs.save(patch_runs.path_of(opts, "east", "cms"), patch_runs.Run(saved=1))
+    moving = pair.health("h1", {key: PAIR[key] for key in ("resource", "service", "port")})
+    at_first(pair, "cmha_host.health", *[{**moving, "leftovers": [LEFTOVER]}, ...] * 3)
+    assert patch().did == ALL
+
+
+def test_status_knows_of_the_patch_until_it_fails(patch, pair, opts):
+    told = []
+    pair.answers["cmha"] = lambda host, **_: (
+        told.append(patch_runs.for_status(opts, "east", "cms")) or "no"
+    )
+    patch()
+    assert (told[0]["patching"]["node"], patch_runs.for_status(opts, "east", "cms")) == ("cms2", {})
+
+
+def test_nothing_begins_that_could_not_be_continued(patch, tmp_path):
+    (tmp_path / "cmha-history").touch()
+    done = patch()
+    assert (done.did, done.codes) == ("", ["file-not-written"])

@@ -1,0 +1,135 @@
+"""A host's patch: its process, its record, the packages that it keeps, and the need to reboot."""
+
+import os
+from pathlib import Path
+
+import pytest
+from salt.exceptions import CommandExecutionError
+
+from _cmha.host import patch_job, updates
+
+ORDER = {"run": "r", "sls": None, "environment": {}, "pinned": ["corosync"], "service": "cm"}
+
+
+@pytest.fixture
+def installed():
+    return {"libc": "1", "corosync": "3", "cloudera-manager-agent": "7"}
+
+
+@pytest.fixture
+def salt(tmp_path, monkeypatch, installed):
+    for name in ("_RECORD", "_LOCK", "_UNITS"):
+        monkeypatch.setattr(patch_job, name, tmp_path / name)
+    monkeypatch.setattr(updates, "_ROOT", tmp_path)
+    idle = ("crm.running", "state.running", "pkg.refresh_db", "service.systemctl_reload")
+    return {
+        **dict.fromkeys(idle, lambda: None),
+        "pkg.list_pkgs": installed.copy,
+        "pkg.list_upgrades": lambda **_: {"corosync": "4", "corosynclib": "4"},
+        "pkg.upgrade": lambda **_: installed.update(libc="2"),
+    }
+
+
+def ended(salt):
+    return patch_job.outcome(salt, "Debian", "r", 60)["patch"]
+
+
+def attempt(salt):
+    patch_job.start(salt, ORDER, ["true"])
+    patch_job.work(salt, "RedHat")
+    return ended(salt)
+
+
+def write(path, text=""):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+def test_a_patch_runs_as_long_as_its_process(salt, tmp_path):
+    os.mkfifo(tmp_path / "end")
+    patch_job.start(salt, ORDER, ["cat", str(tmp_path / "end")])
+    try:
+        assert patch_job.outcome(salt, "Debian", "r", 0) is None
+        with pytest.raises(CommandExecutionError, match="still running"):
+            patch_job.start(salt, ORDER, ["true"])
+    finally:
+        write(tmp_path / "end")
+    assert "ended without a result" in ended(salt)["error"]
+    assert patch_job.outcome(salt, "Debian", "another", 0)["patch"] is None
+
+
+def test_the_changes_of_a_failed_attempt_count_too(salt, installed):
+    def fails(**_):
+        installed["kernel"] = "6"
+        raise CommandExecutionError(
+            "Problem", info={"result": {"stdout": "Unpacking", "stderr": "E: disk\n full\nbye"}}
+        )
+
+    assert attempt({**salt, "pkg.upgrade": fails})["error"] == "E: disk full"
+    done = attempt(salt)
+    assert (done["error"], done["packages"]) == (None, ["kernel", "libc"])
+
+
+def test_what_a_pin_blocks_waits_again_when_the_pin_goes(salt):
+    assert list(patch_job.list_waiting(salt, "RedHat", ["corosync"])) == ["corosynclib"]
+    attempt(salt)
+    assert patch_job.list_waiting(salt, "RedHat", ["corosync"]) == {}
+    assert len(patch_job.list_waiting(salt, "RedHat", [])) == 2
+
+
+def test_a_broken_repository_does_not_pass_for_no_updates(salt):
+    with pytest.raises(CommandExecutionError, match="repository"):
+        patch_job.list_waiting({**salt, "pkg.refresh_db": lambda: False}, "RedHat", [])
+
+
+def test_only_that_boot_ends_and_none_with_a_cluster(salt):
+    reboots, now = [], patch_job.boot(salt)["id"]
+    salt["system.reboot"] = lambda: reboots.append(now)
+    patch_job.reboot(salt, "earlier")
+    with pytest.raises(CommandExecutionError, match="Pacemaker runs"):
+        patch_job.reboot({**salt, "crm.running": lambda: True}, now)
+    patch_job.reboot(salt, now)
+    assert reboots == [now]
+
+
+@pytest.mark.parametrize(
+    ("family", "variable", "file"),
+    [("Debian", "APT_CONFIG", "etc/apt/preferences"), ("Suse", "ZYPP_CONF", "etc/zypp/locks")],
+)
+def test_the_hosts_own_rules_count_and_stay(salt, tmp_path, family, variable, file):
+    def upgrade(**_):
+        raise CommandExecutionError(Path(os.environ[variable]).with_name("rules").read_text())
+
+    write(tmp_path / file, "mine")
+    with pytest.raises(CommandExecutionError, match="(?s): corosync\n.*\nmine"):
+        updates.install({"pkg.upgrade": upgrade}, family, {"corosync": "3"})
+    assert ((tmp_path / file).read_text(), os.environ.get(variable)) == ("mine", None)
+
+
+@pytest.mark.parametrize(
+    ("file", "due"),
+    [
+        ("run/reboot-required", True),
+        ("etc/kernel/postinst.d/unattended-upgrades", False),
+        ("other", None),
+    ],
+)
+def test_debian_tells_of_a_reboot_by_a_file(salt, tmp_path, file, due):
+    write(tmp_path / file)
+    assert updates.is_reboot_due(salt, "Debian") is due
+
+
+@pytest.mark.parametrize(
+    ("family", "answer", "due"),
+    [
+        ("RedHat", (0, "Reboot should not be necessary.", "a warning"), False),
+        ("RedHat", (1, "Reboot is required to fully utilize these updates.", "a warning"), True),
+        ("RedHat", (1, "", "No such command: needs-restarting."), None),
+        ("Suse", (0, "", ""), False),
+        ("Suse", (102, "", ""), True),
+        ("Suse", (2, "", "Unknown command"), None),
+    ],
+)
+def test_the_others_by_a_tool(family, answer, due):
+    salt = {"cmha_bounded.run": lambda *_: dict(zip(("retcode", "stdout", "stderr"), answer))}
+    assert updates.is_reboot_due(salt, family) is due
