@@ -226,6 +226,10 @@ class _Rejoin(Pair):
                 )
             )
         self._refuse_older(host, peer_host)
+        if elsewhere and not report["paused"]:  # a crash would start a newer server unasked
+            unfit = standby.why_unfit(report, host)
+            other = [each for each in unfit if each.code == "cloudera-version-mismatch"]
+            self.refuse_unless_forced(other, "refused: ")
         planned = self.master.need([peer_host], "cmha_host.pending", planned=True)[peer_host]
         # with cmha's corosync.conf the host would count as taken over
         accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))

@@ -102,3 +102,14 @@ def test_force_leaves_no_second_server_behind(leave, pair, actions):
         "service-runs-twice"
     ]
     assert actions == []
+
+
+@pytest.mark.parametrize(
+    ("version", "joins"), [("7.13.1", False), ("7.11.3", True), ("7.11.1", True)]
+)
+def test_no_host_joins_whose_server_would_upgrade_the_database(lacks, pair, rejoin, version, joins):
+    pair.running = {"h1"}
+    for host, each in (("h1", "7.11.3"), ("h2", version)):
+        lacks[host] = {"packages": {"cloudera-manager-server": each}}
+    codes = [each.code for each in rejoin().get("findings", ())]
+    assert codes == ([] if joins else ["cloudera-version-mismatch"])
