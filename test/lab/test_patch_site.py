@@ -15,19 +15,12 @@ pytestmark = pytest.mark.lab
 
 CLOUDERA = {host: f"cloudera-manager-{'server' if host in CMS else 'agent'}" for host in HOSTS}
 WAITING = ["kernel", "kernel-2", "libqb100", "pacemaker"]
-# The lab's hosts don't read /etc/fstab at boot
-MOUNT_AT_BOOT = r"""
-printf '%s\n' [Service] Type=oneshot 'ExecStart=mount -a' [Install] WantedBy=multi-user.target \
-    >/etc/systemd/system/fstab.service
-systemctl enable fstab
-"""
 
 
 @pytest.fixture(scope="module")
 def lab(ready):
     with whole_site.with_fencing("patch") as lab:
         for host in HOSTS:
-            lab.on(host, "sh", "-ec", MOUNT_AT_BOOT)
             updates.offer_newer(lab, host, "libqb100", "pacemaker", "libknet1")
             lab.on(host, "apt-mark", "hold", "libknet1")
             updates.offer(lab, host, CLOUDERA[host], "7.13.1")

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
-from _cmha.actions import clients, failover, leave, recording, rejoin
+from _cmha.actions import api_verdict, clients, failover, leave, recording, rejoin
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
 from _cmha.cloudera.host_files import PACKAGE_PREFIX
 from _cmha.master.client import HostError, environment, is_silent
@@ -68,7 +68,8 @@ class _Patch(Stepwise):
         if self.confirm and self.progress.saved:
             # else a later crash of a host that never left would pass for this run's doing
             is_in = error.findings[0].code != "interrupted" and not self._out(self.health())
-            self._note(None, node=None if is_in else self.progress.node)
+            # under another id, a state that is mended meanwhile counts as not applied yet
+            self._note(None, **({"node": None, "id": patch_runs.Run().id} if is_in else {}))
             error = error.retold(f"{error}. To continue: {self._command()}")
         return {"next": None, "steps": self.steps, **error.to_report()}
 
@@ -83,10 +84,14 @@ class _Patch(Stepwise):
         due = [host for host in self.results if host == out or self._is_due(host)]
         if not out:
             self._need_good(report, "refused: ", self._getting_pacemaker(due))
+            if self.confirm and len(due) > 1:  # what it would refuse, before the standby is touched
+                self._do(leave.leave, due[-1])
         origin = self.progress.origin = self.progress.origin or active
         for number, host in enumerate(due, 1):
             if self.name_of[host] == active:
                 self._list_move(active, self.peer_of(active))
+                if self.confirm and report["service"].get("api"):
+                    self._move_if_roles_stay_well(report, active)
                 active = self.peer_of(active)
             self._patch_host(host, is_half_done=bool(out))
             if self.confirm:
@@ -106,6 +111,15 @@ class _Patch(Stepwise):
         if not self.confirm:
             return "nothing was touched; confirm=True does it"
         return f"the pair is good, and {self.resource} runs on {active}"
+
+    def _move_if_roles_stay_well(self, before: Report, origin: str) -> None:
+        """As a drill does: only the API knows whether roles that run also work."""
+        target = self.peer_of(origin)
+        self._do(failover.failover, to=target)
+        self.steps.append(f"move {self.resource} from {origin} to {target}")
+        if worse := api_verdict.wait(self, before, target, self.steps):
+            self._do(failover.failover, to=origin)
+            raise HostError.of(*worse, lead=f"{self.resource} runs on {origin} again: ")
 
     def _patch_host(self, host: str, is_half_done: bool) -> None:
         if self.confirm:
@@ -157,6 +171,7 @@ class _Patch(Stepwise):
                     busy = Finding("host-busy", ERROR, "a patch is running", "wait for its end")
                     raise HostError.of(busy.on(host))
             if sls:
+                self.master.ask(hosts, "cmha_patch.waiting", [])  # it refreshes the index
                 tested = self.master.need(hosts, "state.apply", sls, test=True)
                 waiting = {host: _foreseen(host, states) for host, states in tested.items()}
             else:
@@ -246,7 +261,7 @@ class _Patch(Stepwise):
                 # a package may have salt-minion restarted after the patch has ended
                 if is_silent(error) and time.monotonic() < end:
                     continue
-                faults = faults or error.findings
+                faults += error.findings
             break
         if faults:
             raise HostError.of(*faults, lead=self._stays_out(host))

@@ -30,7 +30,7 @@ _NO_RESULT = "its process ended without a result (see salt-minion's log)"
 
 
 def list_waiting(salt: Salt, family: str, pinned: list[str]) -> Versions:
-    updates.refresh(salt)
+    updates.refresh(salt, family)
     kept = _kept(salt, pinned)
     waiting = updates.list_waiting(salt, family, kept)
     # dnf and zypper also list what a kept package keeps them from installing
@@ -115,6 +115,8 @@ def boot(salt: Salt) -> dict[str, Any]:
 def _kept_from_starting(salt: Salt, family: str, services: list[str]) -> Iterator[None]:
     """Debian's packages start their daemons. Unlike a mask, a condition fails no script, and ends with us."""
     with contextlib.ExitStack() as undo:
+        _keep_from_booting(salt, services)
+        undo.callback(_keep_from_booting, salt, services)
         if _UNITS.is_dir():
             undo.callback(salt["service.systemctl_reload"])
             for service in services:
@@ -127,6 +129,14 @@ def _kept_from_starting(salt: Salt, family: str, services: list[str]) -> Iterato
             undo.callback(salt["cmha_daemons.release"])
             salt["cmha_daemons.hold_back"](services)
         yield
+
+
+def _keep_from_booting(salt: Salt, services: list[str]) -> None:
+    """The state cmha does so too, and checks it; but the master may be gone by then."""
+    for service in services:
+        with contextlib.suppress(CommandExecutionError):
+            if salt["service.enabled"](service):
+                salt["service.disable"](service)
 
 
 def _need_stopped_cluster(salt: Salt) -> None:

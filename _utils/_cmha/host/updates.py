@@ -30,9 +30,11 @@ _PIN = "Package: {}\nPin: version {}\nPin-Priority: {}\n\n"
 _LOCK = "type: package\nmatch_type: exact\ncase_sensitive: on\nsolvable_name: {}\n\n"
 
 
-def refresh(salt: Salt) -> None:
+def refresh(salt: Salt, family: str) -> None:
+    with _keeping(family, {}):
+        refreshed = salt["pkg.refresh_db"]()
     # after that failure, Salt's module for dnf would list no updates, and raise nothing
-    if salt["pkg.refresh_db"]() is False:
+    if refreshed is False:
         raise CommandExecutionError("a repository can't be read; yum check-update there says why")
 
 
@@ -79,6 +81,7 @@ def _keeping(family: str, kept: Versions) -> Iterator[None]:
             rules.write_text("".join(pins) + _read("etc/apt/preferences"))
             # a new kernel is a new package; dist-upgrade would also remove packages
             more = f'Dir::Etc::Preferences "{rules}";\nAPT::Get::Upgrade-Allow-New "true";\n'
+            more += 'APT::Update::Error-Mode "any";\n'  # else a dead mirror is only a warning
             settings.write_text(more + _read(own or os.devnull))
         else:
             rules.write_text("".join(map(_LOCK.format, kept)) + _read("etc/zypp/locks"))

@@ -8,11 +8,13 @@ import pytest
 from masters import PAIR
 from pair_at_master import FAILURE, LEFTOVER, fails
 
+from _cmha.actions import api_verdict
 from _cmha.actions import patch as module
 from _cmha.checks import host_state
 from _cmha.master.client import HostError
 from _cmha.reports import patch_runs, store
 from _cmha.reports.records import Action
+from _cmha.util.findings import ERROR, Finding
 
 AGAIN = ". To continue: salt-run cmha.patch site=east pair=cms confirm=True"
 NOT_GOOD = "refused, the pair isn't good"
@@ -326,3 +328,35 @@ def test_nothing_begins_that_could_not_be_continued(patch, tmp_path):
     (tmp_path / "cmha-history").touch()
     done = patch()
     assert (done.did, done.codes) == ("", ["file-not-written"])
+
+
+def test_nothing_begins_if_the_active_host_could_not_leave(patch, pair):
+    pair.answers["crm_forecast.after_move"] = ["cms1"]
+    done = patch()
+    assert (done.did, done.codes) == ("", ["move-would-not-last"])
+
+
+def test_a_mended_state_is_applied_again(patch, pair):
+    usual, pair.answers["cmha_move.move"] = pair.answers["cmha_move.move"], fails("h2: no answer")
+    patch(state="mine")
+    pair.answers["cmha_move.move"] = usual
+    assert patch(state="mine", reboot="always").did == ALL
+
+
+def test_a_state_is_tested_against_a_fresh_index(patch, pair):
+    left = at_first(pair, "cmha_patch.waiting", {}, HostError("a repository that the state mends"))
+    assert (patch(state="mine").did, left) == (ALL, [])
+
+
+@pytest.mark.parametrize("is_well", [True, False])
+def test_the_last_host_is_patched_only_if_the_api_finds_the_roles_well(patch, monkeypatch, is_well):
+    def with_api(action, usual=module._Patch._status):
+        report = usual(action)
+        return {**report, "service": {**report["service"], "api": {"fault": None}}}
+
+    worse = [] if is_well else [Finding("role-unhealthy", ERROR, "HOSTMONITOR is bad")]
+    monkeypatch.setattr(module._Patch, "_status", with_api)
+    monkeypatch.setattr(api_verdict, "wait", lambda *_: worse)
+    done = patch()
+    assert done.did == (ALL if is_well else f"{STANDBY}, move-to h2, move-to h1")
+    assert done.codes == [each.code for each in worse]

@@ -1,6 +1,8 @@
 """A host's patch: its process, its record, the packages that it keeps, and the need to reboot."""
 
 import os
+import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -25,6 +27,7 @@ def salt(tmp_path, monkeypatch, installed):
     return {
         **dict.fromkeys(idle, lambda: None),
         "pkg.list_pkgs": installed.copy,
+        "service.enabled": lambda name: False,
         "pkg.list_upgrades": lambda **_: {"corosync": "4", "corosynclib": "4"},
         "pkg.upgrade": lambda **_: installed.update(libc="2"),
     }
@@ -133,3 +136,30 @@ def test_debian_tells_of_a_reboot_by_a_file(salt, tmp_path, file, due):
 def test_the_others_by_a_tool(family, answer, due):
     salt = {"cmha_bounded.run": lambda *_: dict(zip(("retcode", "stdout", "stderr"), answer))}
     assert updates.is_reboot_due(salt, family) is due
+
+
+def test_nothing_starts_at_a_boot_during_the_patch_or_after_it(salt):
+    enabled, during = {"pacemaker", "sshd"}, []
+
+    def upgrade(**_):
+        during.extend(enabled)
+        enabled.add("cm")
+        raise CommandExecutionError("no luck")
+
+    switches = {"service.enabled": enabled.__contains__, "service.disable": enabled.remove}
+    attempt({**salt, **switches, "pkg.upgrade": upgrade})
+    assert (during, enabled) == (["sshd"], {"sshd"})
+
+
+@pytest.mark.skipif(not shutil.which("apt-get"), reason="needs apt")
+@pytest.mark.parametrize(("source", "code"), [("http://127.0.0.1:1/", 100), ("file:{}", 0)])
+def test_apt_fails_where_it_reaches_no_mirror(salt, tmp_path, source, code):
+    write(tmp_path / "sources.list", f"deb [trusted=yes] {source.format(tmp_path)} ./\n")
+    write(tmp_path / "Packages")
+    (tmp_path / "lists").mkdir()
+    options = [f"Dir::{each}={tmp_path}" for each in ("Etc", "State", "Cache")]
+    options += ["Acquire::Retries=0", "Acquire::http::Proxy=DIRECT"]
+    update, codes = ["apt-get", "update", *(f"-o{each}" for each in options)], []
+    salt["pkg.refresh_db"] = lambda: codes.append(subprocess.call(update))
+    patch_job.list_waiting(salt, "Debian", [])
+    assert codes == [code]
