@@ -63,10 +63,9 @@ def fenced_pair(name, pillar="", **environment):
         for host in CMS:
             lab.on(host, "sed", "-i", "s/^CLAIM_AGE=.*/CLAIM_AGE=3/", f"/etc/default/{SERVER}")
             if lab.code(host, "test", "-d", "/opt/rpms") == 0:
-                # Debian has all agents in one package. The service's ports are the administrator's to open.
+                # Debian has all agents in one package
                 offer(lab, host, "fence-agents-ipmilan", 1, needs="fence-agents ipmitool")
-                for kept in ([], ["--permanent"]):
-                    lab.on(host, "firewall-cmd", *kept, "--add-port=7180-7182/tcp")
+                lab.on(host, "dnf", "--refresh", "list", "fence-agents-ipmilan")
         balancer.install(lab)
         orchestrated(lab)
         wait_for(lab, "master", f"curl -sf -m 2 -o /dev/null http://{balancer.ADDRESS}:7180/")
