@@ -19,7 +19,7 @@ DRILL = "salt-run cmha.failover cms drill=True"
 
 
 @pytest.fixture
-def report(monkeypatch):
+def report(monkeypatch, tmp_path):
     def make(note, past=(), names=("east",)):
         facts = {"cms1.example.com": view(True), "cms2.example.com": view(False, served=note)}
         assert answers.problem("cmha_host.health", facts["cms2.example.com"]) is None
@@ -28,7 +28,7 @@ def report(monkeypatch):
         monkeypatch.setattr(action, "health", lambda *_: (known, sites))
         monkeypatch.setattr(history.journals, "from_mine", lambda *_: {})
         monkeypatch.setattr(history, "_of_pair", lambda *_: history.History(list(past)))
-        return action.report({}, None, None, True)
+        return action.report({"cachedir": str(tmp_path)}, None, None, True)
 
     return make
 
