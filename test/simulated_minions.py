@@ -76,6 +76,15 @@ class Host:
     def _crm_running(self, _):
         return self.runs
 
+    def _cib_disk_is_new(self, _):
+        return not self.runs
+
+    def _cib_disk_begin(self, _):
+        return True
+
+    def _crm_feature_set(self, _):
+        return "3.16.1"
+
     def _crm_export(self, _):
         return {"properties": {"stonith-enabled": "false"}}
 

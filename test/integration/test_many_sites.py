@@ -52,8 +52,9 @@ def test_all_sites_are_worked_at_and_one_job_is_for_all_of_them(begun):
     steps_of = Counter(name.partition(" ")[0] for name in of if name.startswith("s0"))
     assert (len(steps_of), len(set(steps_of.values()))) == (NUMBER, 1)
     assert jobs[0] == (LOOK, NUMBER * 4)
-    # a step of a pair is a job for two hosts of each site, a few of them while others still come
-    assert len(jobs) < 2 * 16
+    # a step of a pair is a job for two hosts of each site, a few of them while others still come.
+    # One site alone needs 25.
+    assert len(jobs) < 2 * 25
 
 
 def test_nothing_to_do_is_one_look_at_each_host(master, begun):
