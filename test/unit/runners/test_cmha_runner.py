@@ -936,7 +936,8 @@ def test_what_somebody_has_mistyped_is_no_yes(master_of, action, line):
         ),
         (
             lambda cmha: cmha.sites(xy=1),
-            "xy is no argument of salt-run cmha.sites; it takes only, saltenv, pillarenv. Nothing was done",
+            "xy is no argument of salt-run cmha.sites; it takes only, saltenv, pillarenv, site. "
+            "Nothing was done",
         ),
         (
             lambda cmha: cmha.failover(),
