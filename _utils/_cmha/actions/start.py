@@ -25,7 +25,7 @@ _OUTCOMES = {
     ),
 }
 
-# By host, when this process began to apply its states: an orchestration's steps are calls of their own
+# By host, when this process began to apply its states
 _prepared: dict[str, float] = {}
 
 
