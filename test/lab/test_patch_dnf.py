@@ -33,11 +33,7 @@ def test_all_is_upgraded_but_cloudera_and_what_pillar_pins(lab):
     with lab.client((balancer.ADDRESS,)) as seen:
         code, done = patch(lab, "back=True", "confirm=True")
     assert (code, updates.interruptions(seen)) == (0, 2)
-    assert [each.host for each in lab.active(began) if each.service == SERVER] == [
-        here,
-        peer(here),
-        here,
-    ]
+    assert updates.hosts_in_turn(lab, SERVER, began) == [here, peer(here), here]
     assert not boots & boot_ids(lab)
     for host in CMS:
         assert done["cms"]["hosts"][host]["packages"] == ["library", "pacemaker"]

@@ -47,7 +47,7 @@ def test_one_command_patches_and_reboots_all_hosts(lab):
     assert updates.interruptions(seen) == 1
     assert not boots & boot_ids(lab)
     for pair, service in SERVICES.items():
-        spells = [each.host for each in lab.active(began) if each.service == service]
+        spells = updates.hosts_in_turn(lab, service, began)
         assert spells == [before[pair], peer(before[pair])]
         assert whole_site.is_served(lab, pair)
     for host in HOSTS:

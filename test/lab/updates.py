@@ -107,6 +107,12 @@ def patch(lab, *arguments):
     return code, data["sites"]["lab"]
 
 
+def hosts_in_turn(lab, service, since):
+    """The host of each process of the service, in the order of their starts."""
+    lives = sorted(lab.active(since), key=lambda life: life.start)
+    return [life.host for life in lives if life.service == service]
+
+
 def interruptions(seen):
     """Of what ``lab.client`` has seen. One slow answer of a busy machine is none."""
     missed = [each for each in seen["missed"] if "timed out" not in each[-1]]
