@@ -56,8 +56,7 @@ def fenced_pair(name, pillar="", **environment):
     """A lab of the pair cms with Cloudera Manager 7, fencing and HAProxy. ``pillar``: a line of the site."""
     with booted_pair(name, LAB_CM="7", LAB_BMC="yes", **environment) as lab:
         site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-        site = fencing.declared(settings.from_environment(lab.environment), site)
-        site = site.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")  # see whole_site
+        site = fencing.for_a_busy_machine(settings.from_environment(lab.environment), site)
         site = site.replace(" role: ", f" client_address: {balancer.ADDRESS}\n      role: ")
         lab.write_pillar(site.replace("site: lab", f"site: lab\n  {pillar}"))
         for host in CMS:

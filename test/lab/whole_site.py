@@ -48,10 +48,8 @@ def with_fencing(name):
     """A lab of its own with Cloudera Manager 7, whose pillar has fencing and the balancer's address."""
     with booted(own_name(name), LAB_CM="7", LAB_BMC="yes") as lab:
         site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-        site = fencing.declared(settings.from_environment(lab.environment), site)
+        site = fencing.for_a_busy_machine(settings.from_environment(lab.environment), site)
         site = site.replace("site: lab", f"timeouts: {{clients: {LAG_SECONDS}}}\n  site: lab")
-        # beside other labs the fence agent is too slow for cmha's own delay, which status rightly says
-        site = site.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
         site = site.replace(" role: ", f" client_address: {balancer.ADDRESS}\n      role: ")
         lab.write_pillar(site)
         orchestrated(lab)

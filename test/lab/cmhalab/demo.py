@@ -127,7 +127,7 @@ def _declare_fencing(lab):
     _title("Fencing in pillar")
     path = "/srv/pillar/cmha.sls"
     before = inside.run(lab, MASTER, "cat", path)
-    site = fencing.declared(lab, before)
+    site = fencing.for_a_busy_machine(lab, before)
     inside.run(lab, MASTER, "sh", "-c", 'printf %s "$1" > "$2"', "sh", site, path)
     inside.run(lab, MASTER, "salt", "*", "saltutil.refresh_pillar", "wait=True")
     print(site[: site.index("site: lab")].rstrip())

@@ -15,3 +15,8 @@ def declared(lab, site, password=BMC_PASSWORD, packages=None):
     nodes:{nodes}
   """
     return site.replace("site: lab", f"{fencing}site: lab", 1)
+
+
+def for_a_busy_machine(lab, site):
+    """There the fence agent is too slow for cmha's own delay, which status rightly says."""
+    return declared(lab, site).replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
