@@ -248,7 +248,7 @@ def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
     Check that the hosts are ready, before anything is touched. The orchestration does it first.
 
     Every host has to answer. The other checks, and which of them pillar may ignore, are in
-    docs/troubleshooting.md. Gives the hosts cmha's modules where theirs are others, and touches nothing else.
+    docs/codes.md. Gives the hosts cmha's modules where theirs are others, and touches nothing else.
 
     site
         Name of a site, or a glob; the default is all.

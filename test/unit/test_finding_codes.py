@@ -1,4 +1,4 @@
-"""Each code that a finding can have is in docs/troubleshooting.md, and no other."""
+"""Each code that a finding can have is in docs/codes.md, and no other."""
 
 import ast
 import re
@@ -47,15 +47,15 @@ def given(nodes):
 
 @pytest.fixture(scope="module")
 def rows(formula):
-    page = (formula / "docs/troubleshooting.md").read_text()
-    section = page.partition("\n## Findings\n")[2].partition("\n## ")[0]
+    page = (formula / "docs/codes.md").read_text()
+    section = page.partition("\n## Preflight checks\n")[0]
     lines = [line for line in section.splitlines() if line.startswith("| `")]
     return [[cell.strip(" `") for cell in re.split(r"(?<!\\)\|", line)[1:-1]] for line in lines]
 
 
 def test_each_code_is_documented(given, rows):
     missing = given - {row[0] for row in rows}
-    assert not missing, "give each a row in docs/troubleshooting.md, Findings"
+    assert not missing, "give each a row in docs/codes.md"
 
 
 def test_no_documented_code_is_stale(given, rows):

@@ -247,11 +247,11 @@ def test_the_checks_of_preflight(pure, docs, formula):
     }
     rows = re.findall(
         r"^\| `([a-z ]+)` \| .* \| (error|error, can be ignored|warning) \|$",
-        docs[formula / "docs/troubleshooting.md"],
+        docs[formula / "docs/codes.md"],
         re.MULTILINE,
     )
     known = {check.name: words[check.weight] for check in preflight._CHECKS}
-    assert dict(rows) == known, "write it into docs/troubleshooting.md, Preflight checks"
+    assert dict(rows) == known, "write it into docs/codes.md, Preflight checks"
     assert len(rows) == len(known)
     checks = set(preflight.ignorable())
     example = (formula / "pillar.example").read_text()
@@ -519,7 +519,7 @@ def test_the_times_of_the_agents(docs, formula, defaults):
 
 QUOTED = [
     (
-        "troubleshooting.md",
+        "codes.md",
         "Pacemaker is {} or later",
         "_utils/_cmha/checks/preflight.py",
         '_OLDEST_PACEMAKER = "(.+)"',

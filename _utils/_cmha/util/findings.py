@@ -1,7 +1,7 @@
 """
 What is wrong, as data. A finding is made where the fault is found, and its line for people is made last.
 
-Each code has a row in docs/troubleshooting.md. Scripts and alerts go by codes, so a code never changes.
+Each code has a row in docs/codes.md. Scripts and alerts go by codes, so a code never changes.
 """
 
 from __future__ import annotations

@@ -75,7 +75,7 @@ def test_a_server_that_no_client_reaches_runs_and_serves_nobody():
 
 def test_the_codes_that_metrics_go_by_exist(formula):
     source = (formula / "_utils/_cmha/reports/pair_state.py").read_text()
-    page = (formula / "docs/troubleshooting.md").read_text()
+    page = (formula / "docs/codes.md").read_text()
     codes = re.findall(r'"([a-z]+(?:-[a-z]+)+)"', source)
     assert codes and [code for code in codes if f"| `{code}` |" not in page] == []
 
