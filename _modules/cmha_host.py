@@ -59,32 +59,8 @@ def fitness(saltenv=None, pillarenv=None):
     saltenv, pillarenv
         The environments of the formula and of pillar; the default is what this minion is set to.
 
-    Returns a mapping: ``pillar`` (a digest of what this host sees of it), ``code`` (of its modules, see
-    ``cmha_code``), ``time`` (seconds of the epoch), ``nodename`` (``uname -n``), ``platform`` and
-    ``treated_as`` (see ``cmha_platform.platform``), ``addresses`` (its own), ``resolves`` (node name to
-    addresses), ``corosync`` and ``pacemaker`` (versions, or ``None``), ``to_come`` (by name, of those
-    that aren't there yet, see ``daemons.to_come``), ``agent`` and ``has_agent``, ``service`` and
-    ``has_service``, ``started`` (the nodes where its cluster has started that), ``outside`` (whether it
-    runs here though no cluster does), ``cluster`` (see ``corosync.cluster``), ``conf`` (whose
-    corosync.conf this is: ``none``, ``cmha``, ``this pair``, ``packaged`` or ``another``), ``takeover``
-    (see ``cmha_takeover.changes``), ``running``,
-    ``members`` (addresses that have joined), ``ports`` (see ``corosync_ports.reaches``; of a link beyond
-    the first, with its number), ``packets`` (see ``corosync_mtu.probe``; tried where a port is heard),
-    ``firewall_open`` and ``firewall`` (whether cmha's rules are there, and
-    the backend), ``corosync_lacks`` (see ``cmha_corosync.missing_features``),
-    ``authenticated`` (whether Corosync will take no stranger's messages), ``own_key`` (see
-    ``corosync_authkey.fingerprint``; ``None`` where pillar has the key, or none is needed), ``own_failover``
-    (whether Cloudera Manager's own is on), ``database`` (see ``scm_settings.database``; with ``addresses``),
-    ``database_in_full`` (see ``scm_database.as_answer``),
-    ``watchdog`` (why SBD here doesn't suit pillar, see ``sbd.problems``), ``device_silent`` (why the quorum
-    device doesn't answer, or ``None``), ``device_is_new`` (see ``qdevice.is_new``), ``certified`` (whether it
-    has what certificate it needs for that), ``fenced`` (whether its cluster fences, see ``fencing.on``),
-    ``fence_devices`` (their names in the CIB), ``open_passwords`` (see ``cmha_fence_passwords.left``),
-    ``no_agent`` (see ``fencing.strangers``), ``misunderstood`` (see ``crm_agents.misunderstood``) and
-    ``in_our_maintenance`` (whether its cluster is in the maintenance mode of an orchestration); ``paused``
-    (see ``pause_mark.in_force``); ``adopts``
-    (the agents that it would take from its peer's CIB, where its own has none) and ``protection`` (see
-    ``scm_settings.protection``); ``needs`` (see ``cmha_needs.gather``).
+    Returns the host's platform, versions, network, cluster and fencing, and what the service needs here.
+    ``Fitness`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
 
     CLI Example:
 
@@ -223,6 +199,7 @@ def health(known=None, saltenv=None, pillarenv=None):
     """
     What status has to know about this host and its cluster. Touches nothing, and takes no more than 21
     seconds, whatever hangs, and 4 more for the API; on a host that is busy, up to three times as long.
+    A mount that hangs costs 2 seconds more.
 
     What is seen doesn't depend on what is wanted: a wrong pillar, or a platform that cmha doesn't know, is
     one line in the answer.
@@ -233,76 +210,8 @@ def health(known=None, saltenv=None, pillarenv=None):
     saltenv, pillarenv
         See ``fitness``.
 
-    Returns a mapping:
-
-    ``hangs``, ``recovers``
-        Lists of lines: daemons that are there and don't answer; of these, those that pacemakerd ends and
-        starts anew by itself.
-    ``corosync``
-        Whether it runs; ``None`` when it hangs.
-    ``cluster``
-        See ``crm.status``; ``None`` where none runs, or none answers.
-    ``leftovers``, ``maintenance``
-        See ``cib.move_constraints`` and ``cib.maintenance``.
-    ``pause``
-        See ``pause_mark.read``.
-    ``since``
-        Seconds of the epoch, by node, for the nodes where the service is started.
-    ``service``
-        What the service's own agent says here, see ``resource_agent.seen``, and ``every``, the seconds after
-        which Pacemaker asks it again, or ``None``; ``owner``, see ``scm_active.owner``.
-    ``answers``
-        Whether the service's port gives a page here; ``None`` without a port.
-    ``broken``
-        Where it doesn't, what is broken behind that port, or ``None``.
-    ``blind_spot``, ``protection``
-        Of a server: its ``agent`` and what that ``misses`` (see ``cmha.blind_spot``), or ``None``; see
-        ``scm_settings.protection``.
-    ``database``
-        See ``scm_settings.database``; ``None`` of a service without a port.
-    ``database_in_full``
-        See ``scm_database.as_answer``.
-    ``needs``
-        See ``cmha_needs.gather``; ``None`` where nobody knows the host's role.
-    ``roles``
-        See ``cmha_roles.seen``; ``None`` of a server.
-    ``served``
-        See ``cmha_served.seen``. A mount that hangs costs it 2 seconds more.
-    ``api``
-        See ``scm_api.ask``; ``None`` without a login in pillar, and where the MGMT pair's agent doesn't run.
-    ``frozen``, ``frozen_pid``
-        How the service's own process hangs, and its id; or ``None``, see ``resource_agent.seen``.
-    ``unable``
-        A list of lines: why this host couldn't start the service.
-    ``survival``, ``unsure``
-        See ``crm_forecast.survival``; and why nobody can tell, or ``None``.
-    ``twice``
-        The nodes that would both run the service when the network between them is cut, a list of names.
-    ``depends``
-        Lines: the service, which runs here, stops when the other node dies, see ``crm_forecast.dependent``.
-    ``unfenced``
-        A list of lines: why this host, where the service is started, couldn't fence the other node, while
-        fencing is on.
-    ``duel``
-        A list of lines: why both hosts would be fenced when the network between them is cut.
-    ``pillar``
-        A digest of what this host sees of it; ``None`` where something hangs, or the master gives none.
-    ``wrong``
-        What is wrong with pillar or platform, or ``None``. Without them nothing is known of the next four.
-    ``drift``
-        A list of lines: what isn't as pillar says, or as the file on disk says.
-    ``at_boot``
-        Daemons that start at boot, or ``None``.
-    ``device``
-        See ``qdevice.status``; ``None`` where there is none, or Corosync doesn't run.
-    ``disks``
-        See ``sbd.disks_found``.
-    ``findings``
-        The finding of each line in ``hangs``, ``recovers``, ``survival`` and ``drift``: a list of mappings
-        with ``code``, ``text``, ``advice`` and ``subject``.
-    ``pacemaker``, ``host``
-        The version of Pacemaker, and its feature set; when the host has booted (seconds of the epoch), and
-        the version of Corosync.
+    Returns the state of daemons, cluster and service, what a failure would lead to, and the drift from
+    pillar. ``Health`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
 
     CLI Example:
 
@@ -441,15 +350,8 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     saltenv, pillarenv
         See ``fitness``.
 
-    Returns a mapping: ``running``, whether this pair's Corosync does; ``pacemaker``, whether Pacemaker does;
-    ``corosync`` and ``way``, the changes of corosync.conf and how they are applied (see
-    ``corosync.pending``); ``refused``, of these the keys that Corosync was started with, and hasn't;
-    ``packages``, ``{name: {'old': version, 'new': version}}``; ``downgrades``, see ``daemons.downgrades``;
-    ``sbd``, see ``sbd.pending``; ``disks``, see ``sbd.disks_found``; ``unwritten``, planned, see
-    ``cmha_highstate.for_orchestration``; ``invalid``, what Corosync says against these, see
-    ``cmha_conf.refused``, or why Pacemaker wouldn't start again; ``takeover``, planned, see
-    ``cmha_takeover.changes``, unless pillar ignores that; ``paused``, where a change waits, see
-    ``pause_mark.in_force``.
+    Returns the waiting changes of corosync.conf, packages and SBD, and what stands against them.
+    ``Pending`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
 
     CLI Example:
 

@@ -609,14 +609,22 @@ def test_what_a_busy_host_and_a_root_beacon_may_do(load_file, pure, docs, formul
     assert f"reads at most {largest} KiB of it" in (formula / "SECURITY.md").read_text()
 
 
+@pytest.mark.parametrize("name", ["Fitness", "Health", "Pending", "ClouderaFacts", "Needs"])
+def test_every_fact_of_a_host_is_described(formula, name):
+    text = (formula / "_utils/_cmha/util/host_facts.py").read_text()
+    fields = text.split(f"class {name}(")[1].partition("\n\n")[0].splitlines()
+    assert [line for line in fields if re.match(r"    \w+: [^#]*$", line)] == []
+
+
 def test_every_answer_of_a_host_is_described(pure, formula):
-    """Each field, where people look for it: ``salt '*' sys.doc cmha_host``."""
+    """Its type or each field, where people look for it: ``salt '*' sys.doc cmha_host``."""
     tree = ast.parse((formula / "_modules/cmha_host.py").read_text())
     described = {each.name: ast.get_docstring(each) for each in tree.body if hasattr(each, "args")}
     for function, shape in pure("master.answers").SHAPES.items():
         module, _, name = function.partition(".")
         if module == "cmha_host" and name != "plan":
-            missing = [field for field in shape if f"``{field}``" not in described[name]]
+            words = [name.title()] if hasattr(pure("util.host_facts"), name.title()) else shape
+            missing = [word for word in words if f"``{word}``" not in described[name]]
             assert not missing, f"write into the docstring of {function}"
 
 

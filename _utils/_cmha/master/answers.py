@@ -5,9 +5,11 @@ Pure functions. A host's modules may be older or newer than the master's, and a 
 what it likes. So an answer is checked once, where it comes in, and nobody behind that door has to ask again.
 """
 
+import functools
 import re
+from typing import Annotated, Any, Union, get_args, get_origin
 
-from _cmha.util import printable
+from _cmha.util import host_facts, printable
 
 
 class EachOf:
@@ -37,126 +39,26 @@ class Seconds:
     MOST = 1e11
 
 
+@functools.cache
+def _shape(hint):
+    """The shape of a type in ``host_facts``."""
+    origin, parts = get_origin(hint), get_args(hint)
+    if origin is host_facts.Lately:
+        return Lately(_shape(parts[0]))
+    if origin is Annotated:
+        return TIME if hint == host_facts.Time else Text(parts[1])
+    if origin is Union:
+        return tuple(None if each is type(None) else _shape(each) for each in parts)
+    if origin in (list, dict) and Any not in parts:
+        return [_shape(parts[0])] if origin is list else EachOf(_shape(parts[1]))
+    if (origin or hint) in (str, int, float, bool, list, dict):
+        return origin or hint
+    return {field: _shape(each) for field, each in hint.__annotations__.items()}
+
+
 TIME = Seconds()
-OPTIONAL_TEXT = (str, None)
-FEATURE_SET = Text(r"[0-9]{1,5}\.[0-9]{1,5}(\.[0-9]{1,5})?")
+OPTIONAL_TEXT, _FLAG = (str, None), (bool, None)
 _NAMES, _LINES = [str], [str]
-_CHANGES = EachOf(
-    {
-        "old": (str, int, float, bool, None, dict, list),
-        "new": (str, int, float, bool, None, dict, list),
-    }
-)
-_PROTECTION = ({"loopback": OPTIONAL_TEXT, "disabled_in": OPTIONAL_TEXT}, None)
-
-_PAUSE = (dict.fromkeys(("by", "since", "reason"), OPTIONAL_TEXT), None)
-
-_CLUSTER = {
-    "dc": OPTIONAL_TEXT,
-    "with_quorum": (bool, None),
-    "nodes": EachOf(
-        dict.fromkeys(("online", "standby", "maintenance", "pending", "unclean", "shutdown"), bool)
-    ),
-    "resources": EachOf(
-        {
-            **dict.fromkeys(("started", "nodes"), _NAMES),
-            **dict.fromkeys(("failed", "blocked", "managed"), bool),
-            **dict.fromkeys(("agent", "target_role"), Lately(OPTIONAL_TEXT)),
-            "roles": Lately(EachOf(OPTIONAL_TEXT)),
-        }
-    ),
-    "failures": [
-        {
-            "resource": OPTIONAL_TEXT,
-            "task": OPTIONAL_TEXT,
-            "node": OPTIONAL_TEXT,
-            "rc": int,
-            "status": OPTIONAL_TEXT,
-            "reason": OPTIONAL_TEXT,
-            "when": OPTIONAL_TEXT,
-        }
-    ],
-    "fencing": Lately((bool, None)),
-    "goes_on": Lately(bool),
-    "fencings": Lately(
-        [
-            {
-                "node": str,
-                **dict.fromkeys(
-                    ("action", "status", "by", "asked_by", "reason", "when"), OPTIONAL_TEXT
-                ),
-            }
-        ]
-    ),
-}
-
-_FINDING = {
-    "code": Text(r"[a-z0-9-]{1,64}"),
-    "text": str,
-    **dict.fromkeys(("advice", "subject"), OPTIONAL_TEXT),
-}
-
-_DATABASE = (
-    {
-        **dict.fromkeys(("host", "name"), str),
-        **dict.fromkeys(("addresses", "servers"), Lately(_NAMES)),
-        "type": Lately(str),
-        "unprepared": Lately(bool),
-    },
-    None,
-)
-
-_NUMBER, _FLAG = (int, None), (bool, None)
-_DIRECTORY = {
-    "real": str,
-    **dict.fromkeys(("error", "unmounted"), OPTIONAL_TEXT),
-    **dict.fromkeys(("exists", "writable"), _FLAG),
-    **dict.fromkeys(("owner", "free"), _NUMBER),
-    "read_only": bool,
-    "source": ({"device": str, "path": str, "address": OPTIONAL_TEXT, "kind": Lately(str)}, None),
-    "entries": Lately(EachOf({"inode": str, "changed": TIME})),
-}
-_SERVER_SETTINGS = {
-    "database": _DATABASE,
-    **dict.fromkeys(("user", "password"), OPTIONAL_TEXT),
-    "password_v2": Lately(OPTIONAL_TEXT),
-    "driver": ({"path": str, "fault": OPTIONAL_TEXT, "loads": Lately(bool)}, None),
-    "variables": EachOf(str),
-    "reads_more": Lately(bool),
-}
-_FILE = {"use": str, "fault": OPTIONAL_TEXT, "ends": (TIME, None), "keys": _NAMES}
-_LISTENERS = [{"address": str, "port": int}]
-_NEEDS = {
-    "packages": EachOf(str),
-    "java": ({"home": OPTIONAL_TEXT, "found": bool, "majors": _NAMES}, None),
-    "user": ({"uid": _NUMBER, "gid": _NUMBER}, None),
-    "directories": EachOf(_DIRECTORY),
-    "files": EachOf({**_FILE, "names": Lately(_NAMES)}),
-    **dict.fromkeys(("javas", "likely"), Lately((EachOf(OPTIONAL_TEXT), None))),
-    **dict.fromkeys(("unit", "late"), Lately((EachOf(str), None))),
-    "descriptors": Lately((EachOf(int), None)),
-    "running": Lately(
-        ({"java": (Text("/.*"), None), "own": _LISTENERS, "others": _LISTENERS}, None)
-    ),
-    "filtered": Lately([int]),  # the master's own, see actions/second_look.py
-    "server": (_SERVER_SETTINGS, None),
-    "agent": (dict.fromkeys(("server_host", "listening_hostname", "use_tls"), str), None),
-    "identity": (EachOf(OPTIONAL_TEXT), None),
-    "reach": ({"to": str, "fault": OPTIONAL_TEXT}, None),
-    "admission": Lately(({"to": str, "refusal": OPTIONAL_TEXT, "instance": OPTIONAL_TEXT}, None)),
-    "listening": ({"name": str, "address": OPTIONAL_TEXT, "is_own": bool}, None),
-    **dict.fromkeys(("addresses", "cluster_mounts", "cluster_addresses"), _NAMES),
-    "dependencies": [{"resource": str, "fault": str, "is_certain": bool}],
-}
-
-_SERVED = {
-    "last": (TIME, None),
-    "never": bool,
-    "since": TIME,
-    "changed": (EachOf(_NAMES), None),
-    "unchecked": _NAMES,
-}
-
 _PATCH = {
     **dict.fromkeys(("sls", "error"), OPTIONAL_TEXT),
     "boot_id": str,
@@ -164,126 +66,12 @@ _PATCH = {
     "has_changed": bool,
 }
 
-_PACKETS = [{"link": int, "key": str, "size": int, "largest": _NUMBER, "mtu": _NUMBER}]
-
 # By function. A type stands for itself, a tuple for one of several, [shape] for a list, a mapping for what
 # has at least these fields: a newer host may say more.
-_API = {
-    "fault": OPTIONAL_TEXT,
-    "roles": [
-        {"type": str, "state": str, "health": str, "failed_checks": _NAMES, "in_maintenance": bool}
-    ],
-    "silent_seconds": (int, None),
-    "may_pass": Lately(bool),
-}
-
 SHAPES = {
-    "cmha_host.fitness": {
-        "pillar": str,
-        "time": TIME,
-        "code": str,
-        "nodename": str,
-        "platform": str,
-        "treated_as": Lately(OPTIONAL_TEXT),
-        "addresses": _NAMES,
-        "resolves": EachOf(_NAMES),
-        "corosync": OPTIONAL_TEXT,
-        "pacemaker": OPTIONAL_TEXT,
-        "to_come": Lately(EachOf(OPTIONAL_TEXT)),
-        "agent": str,
-        "has_agent": bool,
-        "service": str,
-        "has_service": bool,
-        "started": Lately(_NAMES),
-        "outside": Lately(bool),
-        "cluster": {"is": str, "runs": str, "seen": str, "extra": Lately(_NAMES)},
-        "takeover": Lately(EachOf(_LINES)),
-        "conf": str,
-        "running": bool,
-        "members": _NAMES,
-        "ports": EachOf(str),
-        "packets": Lately(_PACKETS),
-        "firewall_open": bool,
-        "firewall": OPTIONAL_TEXT,
-        "authenticated": bool,
-        "own_key": Lately(OPTIONAL_TEXT),
-        "corosync_lacks": Lately(_NAMES),
-        "device_silent": OPTIONAL_TEXT,
-        "device_is_new": Lately(bool),
-        "own_failover": bool,
-        "adopts": Lately(_NAMES),
-        "protection": Lately(_PROTECTION),
-        **dict.fromkeys(("database", "database_in_full"), Lately(_DATABASE)),
-        "needs": Lately((_NEEDS, None)),
-        "watchdog": Lately(_LINES),
-        "certified": bool,
-        "fenced": Lately(bool),
-        "fence_devices": Lately(_NAMES),
-        "open_passwords": Lately(_LINES),
-        "no_agent": Lately(_LINES),
-        "misunderstood": Lately(_LINES),
-        "in_our_maintenance": Lately(bool),
-        "paused": Lately(_PAUSE),
-    },
-    "cmha_host.health": {
-        "hangs": _LINES,
-        "recovers": _LINES,
-        "corosync": (bool, None),
-        "cluster": (_CLUSTER, None),
-        "leftovers": [{"id": str, "resource": OPTIONAL_TEXT, "node": OPTIONAL_TEXT}],
-        "maintenance": ({"on": bool, "ours": bool}, None),
-        "pause": Lately(_PAUSE),
-        "since": EachOf((TIME, None)),
-        "service": {
-            "running": (bool, None),
-            "text": str,
-            **dict.fromkeys(("left", "unfit"), Lately(bool)),
-            "every": (TIME, None),
-            "owner": OPTIONAL_TEXT,
-        },
-        "answers": (bool, None),
-        "broken": Lately(OPTIONAL_TEXT),
-        "blind_spot": Lately(({"agent": str, "misses": str}, None)),
-        "protection": Lately(_PROTECTION),
-        **dict.fromkeys(("database", "database_in_full"), Lately(_DATABASE)),
-        "needs": Lately((_NEEDS, None)),
-        "roles": Lately(({"running": _NAMES, "last_seen": EachOf(TIME), "time": TIME}, None)),
-        "served": Lately((_SERVED, None)),
-        "api": Lately((_API, None)),
-        "frozen": OPTIONAL_TEXT,
-        "unable": _LINES,
-        "survival": EachOf({"takes_over": OPTIONAL_TEXT, "why": _LINES}),
-        "twice": Lately(_NAMES),
-        "depends": Lately(_LINES),
-        "unfenced": Lately(_LINES),
-        "duel": Lately(_LINES),
-        "unsure": OPTIONAL_TEXT,
-        "pillar": Lately(OPTIONAL_TEXT),
-        "wrong": OPTIONAL_TEXT,
-        "drift": _LINES,
-        "at_boot": (_NAMES, None),
-        "device": ({"state": str, "tls": bool, "votes": bool}, None),
-        "disks": Lately(EachOf(OPTIONAL_TEXT)),
-        "pacemaker": Lately(({"version": str, "feature_set": FEATURE_SET}, None)),
-        "findings": Lately([_FINDING]),
-        "frozen_pid": Lately((int, None)),
-        "host": Lately({"booted": TIME, "corosync": OPTIONAL_TEXT}),
-    },
-    "cmha_host.pending": {
-        "running": bool,
-        "pacemaker": bool,
-        "corosync": _CHANGES,
-        "way": OPTIONAL_TEXT,
-        "refused": _NAMES,
-        "packages": _CHANGES,
-        "sbd": Lately(_CHANGES),
-        "disks": Lately(EachOf(OPTIONAL_TEXT)),
-        "unwritten": Lately(_NAMES),
-        "downgrades": Lately(_NAMES),
-        "invalid": Lately(OPTIONAL_TEXT),
-        "paused": Lately(_PAUSE),
-        "takeover": Lately(EachOf(_LINES)),
-    },
+    "cmha_host.fitness": _shape(host_facts.Fitness),
+    "cmha_host.health": _shape(host_facts.Health),
+    "cmha_host.pending": _shape(host_facts.Pending),
     "cmha_takeover.survey": {
         **dict.fromkeys(("conf", "members"), EachOf(str)),
         **dict.fromkeys(("cib", "nodename"), str),
@@ -295,7 +83,7 @@ SHAPES = {
     "cmha_needs.java": (EachOf(OPTIONAL_TEXT), None),
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),
     "cmha_host.ports": {"ports": EachOf(str)},
-    "cmha_host.packets": {"packets": _PACKETS},
+    "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},
     "cmha_logs.try_start": _LINES,
     "cmha_start.take_out": {
         "outcome": Text("out|stopped|killed|kept|hangs"),
@@ -312,7 +100,7 @@ SHAPES = {
     },
     "cmha_restart.effects": [{"action": str, "what": str, "where": str}],
     "crm_resource.check": {"running": bool, "rc": int, "text": str},
-    "crm.feature_set": (FEATURE_SET, None),
+    "crm.feature_set": (_shape(host_facts.FeatureSet), None),
     "crm.started": _NAMES,
     "crm_forecast.after_move": _NAMES,
     "crm_forecast.after_return": _NAMES,

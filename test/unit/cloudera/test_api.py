@@ -15,6 +15,7 @@ from types import SimpleNamespace
 
 import cm_client
 import pytest
+from facts import health
 
 from _cmha.cloudera import api
 from _cmha.master import answers
@@ -95,7 +96,7 @@ def certificate(tmp_path):
 def ask(url, password=PASSWORD, ca_file=None, seconds=SECONDS):
     answer = api.ask(api.Login(url, "reader", password, ca_file), seconds)
     assert password not in repr(answer)
-    assert answers._problem(answer, answers._API, "api") is None
+    assert answers.problem("cmha_host.health", health(None, api=answer)) is None
     return answer
 
 

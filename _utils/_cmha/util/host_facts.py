@@ -1,0 +1,324 @@
+"""
+What a host answers to preflight (``Fitness``), status (``Health``) and the orchestration (``Pending``).
+
+``master/answers.py`` checks each answer against these types, so Python 3.9 has to evaluate them: no ``|``.
+A new field is ``Lately``: a host that isn't synced yet lacks it, so read it with ``get``.
+"""
+
+# ruff: noqa: UP013  (a small part is one line)
+from types import GenericAlias
+from typing import TYPE_CHECKING, Annotated, Any, Optional, TypedDict, Union
+
+if TYPE_CHECKING:
+    from typing_extensions import NotRequired as Lately
+else:  # Python 3.9 has no NotRequired
+    Lately = type("Lately", (), {"__class_getitem__": classmethod(GenericAlias)})
+
+Time = Annotated[float, "seconds"]  # since the epoch, or a span
+FeatureSet = Annotated[str, r"[0-9]{1,5}\.[0-9]{1,5}(\.[0-9]{1,5})?"]  # a text that has to match
+Setting = Union[str, int, float, bool, None, dict[Any, Any], list[Any]]
+
+
+class Database(TypedDict):
+    host: str
+    name: str
+    addresses: Lately[list[str]]
+    servers: Lately[list[str]]
+    type: Lately[str]
+    unprepared: Lately[bool]
+
+
+Mount = TypedDict(
+    "Mount", {"device": str, "path": str, "address": Optional[str], "kind": Lately[str]}
+)
+Entry = TypedDict("Entry", {"inode": str, "changed": Time})
+Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Lately[bool]})
+Java = TypedDict("Java", {"home": Optional[str], "found": bool, "majors": list[str]})
+User = TypedDict("User", {"uid": Optional[int], "gid": Optional[int]})
+Listener = TypedDict("Listener", {"address": str, "port": int})
+Agent = TypedDict("Agent", {"server_host": str, "listening_hostname": str, "use_tls": str})
+Reach = TypedDict("Reach", {"to": str, "fault": Optional[str]})
+Admission = TypedDict("Admission", {"to": str, "refusal": Optional[str], "instance": Optional[str]})
+Listening = TypedDict("Listening", {"name": str, "address": Optional[str], "is_own": bool})
+Dependency = TypedDict("Dependency", {"resource": str, "fault": str, "is_certain": bool})
+Protection = TypedDict("Protection", {"loopback": Optional[str], "disabled_in": Optional[str]})
+
+
+class Directory(TypedDict):
+    real: str
+    error: Optional[str]
+    unmounted: Optional[str]
+    exists: Optional[bool]
+    writable: Optional[bool]
+    owner: Optional[int]
+    free: Optional[int]
+    read_only: bool
+    source: Optional[Mount]
+    entries: Lately[dict[str, Entry]]
+
+
+class File(TypedDict):
+    use: str
+    fault: Optional[str]
+    ends: Optional[Time]
+    keys: list[str]
+    names: Lately[list[str]]
+
+
+class Server(TypedDict):
+    database: Optional[Database]
+    user: Optional[str]
+    password: Optional[str]  # a tag to compare, never the password
+    password_v2: Lately[Optional[str]]
+    driver: Optional[Driver]
+    variables: dict[str, str]
+    reads_more: Lately[bool]
+
+
+class Running(TypedDict):
+    java: Optional[Annotated[str, "/.*"]]
+    own: list[Listener]
+    others: list[Listener]
+
+
+class Needs(TypedDict):
+    packages: dict[str, str]  # Cloudera's, with their versions
+    java: Optional[Java]  # the one that the service would take
+    user: Optional[User]  # cloudera-scm
+    directories: dict[str, Directory]  # by path
+    files: dict[str, File]  # by path
+    javas: Lately[Optional[dict[str, Optional[str]]]]  # the major version by home
+    likely: Lately[Optional[dict[str, Optional[str]]]]  # the faults of paths that most sites need
+    unit: Lately[Optional[dict[str, str]]]  # the faults of paths in systemd's units
+    late: Lately[Optional[dict[str, str]]]  # a lookup or a login that hasn't ended in time
+    descriptors: Lately[Optional[dict[str, int]]]  # the size of each CSD
+    running: Lately[Optional[Running]]  # the service's Java, and the host's listeners
+    filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
+    sought_java: Lately[str]  # the master's own too
+    server: Optional[Server]  # the server's settings
+    agent: Optional[Agent]  # the agent's settings
+    identity: Optional[dict[str, Optional[str]]]  # the agent's uuid and cm_guid, by path
+    reach: Optional[Reach]  # a connection to the database, or to the server
+    admission: Lately[Optional[Admission]]  # whether that lets this host in
+    listening: Optional[Listening]  # where the agent would listen
+    addresses: list[str]  # the database's
+    cluster_mounts: list[str]  # directories that come with the service
+    cluster_addresses: list[str]  # addresses that come with the service
+    dependencies: list[Dependency]  # resources that fail their validation
+
+
+class ClouderaFacts(TypedDict):
+    protection: Lately[Optional[Protection]]  # of a server, see scm_settings.protection
+    database: Lately[Optional[Database]]  # of a server, see scm_settings.database
+    database_in_full: Lately[Optional[Database]]  # see cloudera.database.as_answer
+    needs: Lately[Optional[Needs]]  # None where the host's role is unknown
+
+
+Pause = TypedDict("Pause", {"by": Optional[str], "since": Optional[str], "reason": Optional[str]})
+Owner = TypedDict("Owner", {"is": str, "runs": str, "seen": str, "extra": Lately[list[str]]})
+
+
+class Probe(TypedDict):
+    link: int
+    key: str
+    size: int
+    largest: Optional[int]
+    mtu: Optional[int]
+
+
+class Fitness(ClouderaFacts):
+    pillar: str  # a digest of the pillar that this host sees
+    time: Time  # the host's clock
+    code: str  # a digest of the host's modules
+    nodename: str  # uname -n
+    platform: str  # see pillar.platform.platform
+    treated_as: Lately[Optional[str]]  # the known platform that stands in for this one
+    addresses: list[str]  # the host's own
+    resolves: dict[str, list[str]]  # addresses by node name
+    corosync: Optional[str]  # the installed version
+    pacemaker: Optional[str]  # the installed version
+    to_come: Lately[dict[str, Optional[str]]]  # the versions that an installation would bring
+    agent: str  # the service's resource agent
+    has_agent: bool  # that agent is installed, or comes with cmha
+    service: str  # the service's name in the init system
+    has_service: bool  # the init system knows that service
+    started: Lately[list[str]]  # the nodes where the cluster has started the service
+    outside: Lately[bool]  # the service runs here though no cluster does
+    cluster: Owner  # whose cluster this host has, see cmha_corosync.cluster
+    takeover: Lately[dict[str, list[str]]]  # see cmha_takeover.changes
+    conf: str  # whose corosync.conf: none, cmha, this pair, packaged or another
+    running: bool  # Corosync runs
+    members: list[str]  # the addresses that have joined
+    ports: dict[str, str]  # see corosync_ports.reaches; a further link's have its number
+    packets: Lately[list[Probe]]  # see corosync_mtu.probe; tried where a port is heard
+    firewall_open: bool  # cmha's rules are there
+    firewall: Optional[str]  # the backend
+    authenticated: bool  # Corosync will take no stranger's messages
+    own_key: Lately[Optional[str]]  # the fingerprint of a key that is needed, and not in pillar
+    corosync_lacks: Lately[list[str]]  # see cmha_corosync.missing_features
+    device_silent: Optional[str]  # why the quorum device doesn't answer
+    device_is_new: Lately[bool]  # see cmha_qdevice.is_new
+    own_failover: bool  # Cloudera Manager's own failover is on
+    adopts: Lately[list[str]]  # the agents that a new host would take from its peer's CIB
+    watchdog: Lately[list[str]]  # why SBD here doesn't suit pillar
+    certified: bool  # the host has its certificate for the quorum device, or needs none
+    fenced: Lately[bool]  # the cluster fences
+    fence_devices: Lately[list[str]]  # their names in the CIB
+    open_passwords: Lately[list[str]]  # see fencing.passwords.left
+    no_agent: Lately[list[str]]  # see cmha_fencing.strangers
+    misunderstood: Lately[list[str]]  # see crm_agents.misunderstood
+    in_our_maintenance: Lately[bool]  # the cluster is in an orchestration's maintenance mode
+    paused: Lately[Optional[Pause]]  # see cib.pause_mark.in_force
+
+
+class Node(TypedDict):
+    online: bool
+    standby: bool
+    maintenance: bool
+    pending: bool
+    unclean: bool
+    shutdown: bool
+
+
+class Resource(TypedDict):
+    started: list[str]
+    nodes: list[str]
+    failed: bool
+    blocked: bool
+    managed: bool
+    agent: Lately[Optional[str]]
+    target_role: Lately[Optional[str]]
+    roles: Lately[dict[str, Optional[str]]]
+
+
+class Failure(TypedDict):
+    resource: Optional[str]
+    task: Optional[str]
+    node: Optional[str]
+    rc: int
+    status: Optional[str]
+    reason: Optional[str]
+    when: Optional[str]
+
+
+class Fencing(TypedDict):
+    node: str
+    action: Optional[str]
+    status: Optional[str]
+    by: Optional[str]
+    asked_by: Optional[str]
+    reason: Optional[str]
+    when: Optional[str]
+
+
+class Cluster(TypedDict):
+    dc: Optional[str]
+    with_quorum: Optional[bool]
+    nodes: dict[str, Node]
+    resources: dict[str, Resource]
+    failures: list[Failure]
+    fencing: Lately[Optional[bool]]
+    goes_on: Lately[bool]
+    fencings: Lately[list[Fencing]]
+
+
+class Service(TypedDict):
+    running: Optional[bool]
+    text: str
+    left: Lately[bool]
+    unfit: Lately[bool]
+    every: Optional[Time]  # the interval of Pacemaker's monitor
+    owner: Optional[str]  # see scm_active.owner
+
+
+class LastServed(TypedDict):
+    last: Optional[Time]
+    never: bool
+    since: Time
+    changed: Optional[dict[str, list[str]]]
+    unchecked: list[str]
+
+
+class ApiRole(TypedDict):
+    type: str
+    state: str
+    health: str
+    failed_checks: list[str]
+    in_maintenance: bool
+
+
+class ApiAnswer(TypedDict):
+    fault: Optional[str]  # why nothing is known
+    roles: list[ApiRole]
+    silent_seconds: Optional[int]  # the age of the host's last heartbeat, by the server's clock
+    may_pass: Lately[bool]  # to ask again may end the fault
+
+
+class SentFinding(TypedDict):
+    code: Annotated[str, "[a-z0-9-]{1,64}"]
+    text: str
+    advice: Optional[str]
+    subject: Optional[str]
+
+
+Leftover = TypedDict("Leftover", {"id": str, "resource": Optional[str], "node": Optional[str]})
+Maintenance = TypedDict("Maintenance", {"on": bool, "ours": bool})
+BlindSpot = TypedDict("BlindSpot", {"agent": str, "misses": str})
+Roles = TypedDict("Roles", {"running": list[str], "last_seen": dict[str, Time], "time": Time})
+Survival = TypedDict("Survival", {"takes_over": Optional[str], "why": list[str]})
+QuorumDevice = TypedDict("QuorumDevice", {"state": str, "tls": bool, "votes": bool})
+Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
+System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
+Change = TypedDict("Change", {"old": Setting, "new": Setting})
+
+
+class Health(ClouderaFacts):
+    hangs: list[str]  # lines on daemons that are there and don't answer
+    recovers: list[str]  # lines on those that pacemakerd restarts by itself
+    corosync: Optional[bool]  # Corosync runs; None when it hangs
+    cluster: Optional[Cluster]  # see crm.status; None where none runs, or none answers
+    leftovers: list[Leftover]  # the constraints that a move has left
+    maintenance: Optional[Maintenance]  # see cib.configuration.maintenance
+    pause: Lately[Optional[Pause]]  # see cib.pause_mark.read
+    since: dict[str, Optional[Time]]  # when the service started, by the nodes where it is
+    service: Service  # what the service's own agent says here, see cmha_resource_agent.seen
+    answers: Optional[bool]  # the service's port gives a page here; None without a port
+    broken: Lately[Optional[str]]  # what is broken behind a port that gives no page
+    blind_spot: Lately[Optional[BlindSpot]]  # what a server's agent misses, see cmha.blind_spot
+    roles: Lately[Optional[Roles]]  # see cmha_roles.seen; None of a server
+    served: Lately[Optional[LastServed]]  # see cmha_served.seen
+    api: Lately[Optional[ApiAnswer]]  # only of the active MGMT host, with a login in pillar
+    frozen: Optional[str]  # how the service's own process hangs
+    frozen_pid: Lately[Optional[int]]  # the id of that process
+    unable: list[str]  # why this host couldn't start the service
+    survival: dict[str, Survival]  # see crm_forecast.survival
+    twice: Lately[list[str]]  # the nodes that would both run the service when the network is cut
+    depends: Lately[list[str]]  # why the service here stops when the other node dies
+    unfenced: Lately[list[str]]  # why the active host couldn't fence its peer, though fencing is on
+    duel: Lately[list[str]]  # why both hosts would be fenced when the network is cut
+    unsure: Optional[str]  # why survival can't be foreseen
+    pillar: Lately[Optional[str]]  # a digest; None where something hangs, or no pillar comes
+    wrong: Optional[str]  # what is wrong with pillar or platform, which the next four need
+    drift: list[str]  # what isn't as pillar says, or as the file on disk says
+    at_boot: Optional[list[str]]  # the daemons that start at boot
+    device: Optional[QuorumDevice]  # see cmha_qdevice.status; None too where Corosync is down
+    disks: Lately[dict[str, Optional[str]]]  # see cmha_sbd.disks_found
+    pacemaker: Lately[Optional[Pacemaker]]  # the installed one
+    findings: Lately[list[SentFinding]]  # of each line in hangs, recovers, survival and drift
+    host: Lately[System]  # the last boot, and Corosync's version
+
+
+class Pending(TypedDict):
+    running: bool  # this pair's Corosync runs
+    pacemaker: bool  # Pacemaker runs
+    corosync: dict[str, Change]  # by key of corosync.conf
+    way: Optional[str]  # how these changes are applied, see cmha_corosync.pending
+    refused: list[str]  # those keys that Corosync was started with, and hasn't taken
+    packages: dict[str, Change]  # versions by name
+    sbd: Lately[dict[str, Change]]  # see cmha_sbd.pending
+    disks: Lately[dict[str, Optional[str]]]  # see cmha_sbd.disks_found
+    unwritten: Lately[list[str]]  # if planned, see cmha_highstate.for_orchestration
+    downgrades: Lately[list[str]]  # see cmha_daemons.downgrades
+    invalid: Lately[Optional[str]]  # why Corosync refuses the plan, or Pacemaker wouldn't restart
+    paused: Lately[Optional[Pause]]  # where a change waits, see cib.pause_mark.in_force
+    takeover: Lately[dict[str, list[str]]]  # if planned and not ignored, see cmha_takeover.changes
