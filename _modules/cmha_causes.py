@@ -13,6 +13,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.cib import configuration
 from _cmha.util import log_noise
 
 _UPTIME = "/proc/uptime"
@@ -42,7 +43,7 @@ def causes(lines=10, saltenv=None, pillarenv=None):
 
     Returns a mapping: ``booted`` (seconds of the epoch), ``logs`` (name to lines: the end of the boot before
     this one, what the cluster's daemons said last), ``service`` (``running``, ``stopped``, or why nobody can
-    tell).
+    tell), ``cib_written`` (when Pacemaker last saved its CIB here, as it does at each start, or ``None``).
 
     Source: ``journalctl(1)``; on a host without it, or whose journal is in memory, syslog's files.
 
@@ -52,8 +53,10 @@ def causes(lines=10, saltenv=None, pillarenv=None):
 
         salt cms1 cmha_causes.causes
     """
+    cib = configuration.file()
     return {
         "booted": booted(),
+        "cib_written": int(os.path.getmtime(cib)) if os.path.exists(cib) else None,
         "logs": _logs(int(lines)),
         "service": __salt__["cmha_host.service"](saltenv, pillarenv),
     }

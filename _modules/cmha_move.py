@@ -65,9 +65,10 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
         seen_by = "Pacemaker's status"
         client = _Client(lambda: bool(__salt__["crm.started"](resource)))
     else:
-        seen_by = f"the page on port {port}"
+        seen_by = f"HTTP on port {port}"
         client = _Client(lambda: any(_answers(address, port) for address in addresses))
     failed_before, served, late = _failed(resource, node), client.ask(), []
+    began = time.time()
 
     def answered():
         try:
@@ -87,7 +88,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
             raise late[0]
         client.ask_until_answered(timeout)  # where it was there already
     except CommandExecutionError as error:
-        owner = service and __salt__["scm_active.owner"](service)
+        owner = service and __salt__["scm_active.owner"](service, began)
         if owner and owner not in str(error):
             raise CommandExecutionError(
                 f"{error}; its log says: the database is owned by {owner}"

@@ -124,13 +124,15 @@ def service(seen, resource, service, port, seconds):
     in_time = __salt__["cmha_bounded.stretched"](seconds)
     answers = __salt__["cmha_page.answers"](port, seconds=in_time) if port else None
     is_server = bool(port) and service != "cloudera-scm-agent"
+    since = {node: cib_configuration.since(cib, resource, node) for node in here}
+    started = min(filter(None, since.values()), default=None)
     return {
-        "since": {node: cib_configuration.since(cib, resource, node) for node in here},
+        "since": since,
         "service": {
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
             "every": every,
-            "owner": __salt__["scm_active.owner"](service) if port else None,
+            "owner": __salt__["scm_active.owner"](service, started) if port else None,
         },
         "answers": answers,
         "broken": _broken(port) if answers is False and here else None,

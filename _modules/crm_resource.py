@@ -14,6 +14,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.pacemaker import cli as crm_commands
+from _cmha.pacemaker import crm_mon
 
 # Seconds for which a cluster rests that won't do anything more
 _PATIENCE = 10
@@ -352,7 +353,8 @@ def _is_where(resource, seen):
 
 
 def _failure_line(failure):
-    return f"{failure['task']} on {failure['node']}: {failure['reason']}"
+    logs = crm_mon.logs(failure["resource"])
+    return f"{failure['task']} on {failure['node']}: {failure['reason']}, see {logs}"
 
 
 def _failed_since(before, seen):
@@ -365,18 +367,18 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
     if (failure["task"], failure["node"]) == ("stop", node):
         raise _MoveFailed(  # whatever started there, has to be ended there, and not where it was
             f"{__grains__['id']}: {resource} neither starts on {node} nor stops there: {failure['reason']}; "
-            f"see that it is stopped there, then crm_resource --cleanup --resource {resource}"
+            f"{crm_mon.how_to_mend(failure)}"
         )
     if failure["task"] == "stop":
         raise CommandExecutionError(
             f"{__grains__['id']}: {resource} doesn't stop on {failure['node']}: {failure['reason']}; "
             f"Pacemaker leaves it as it is. End it there, with all processes that it has started, "
-            f"then crm_resource --cleanup --resource {resource}"
+            f"see {crm_mon.logs(resource)}, then crm_resource --cleanup --resource {resource}"
         )
     if (failure["task"], failure["node"]) == ("start", node):
         raise _MoveFailed(
-            f"{__grains__['id']}: {resource} doesn't start on {node}: {failure['reason']}; when that is "
-            f"mended: crm_resource --cleanup --resource {resource}"
+            f"{__grains__['id']}: {resource} doesn't start on {node}: {failure['reason']}; "
+            f"{crm_mon.how_to_mend(failure)}"
         )
 
 

@@ -540,7 +540,7 @@ def _fault_of_the_resource(name, nodes, port):
 
 def _failures(name, seen):
     said = [crm_mon.failure(each) for each in seen["failures"] if each["resource"] == name]
-    return f" ({'; '.join(said)})" if said else ""
+    return f" ({'; '.join(said)}; see {crm_mon.logs(name)})" if said else ""
 
 
 def _fault_here(name, is_here, port):

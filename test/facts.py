@@ -225,12 +225,13 @@ _ANSWERS = {
     "cmha_causes.why_fenced": "peer is no longer part of the cluster",
     "cmha_causes.causes": {
         "booted": 1_700_000_000,
+        "cib_written": 1_699_999_000,
         "logs": {"syslog": ["a"]},
         "service": "stopped",
     },
     "cmha_move.move": {
         "away": 2.5,
-        "seen_by": "the page on port 7180",
+        "seen_by": "HTTP on port 7180",
         "started": ["cms2"],
         "overcome": [],
     },

@@ -64,7 +64,7 @@ start() {{
     done
     if [ "$tries" -le "$(cat claims)" ]; then
         mkdir -p var/log/cloudera-scm-server
-        echo "ScmActive: The database is owned by cms1" >> var/log/cloudera-scm-server/cloudera-scm-server.log
+        echo "The database is owned by cms1\x1b[2J" >> var/log/cloudera-scm-server/cloudera-scm-server.log
     fi
     ./java server.py {play} {main} >/dev/null 2>&1 &
     echo $! | tee -a pids > pid

@@ -170,15 +170,21 @@ def test_a_server_that_ends_itself_is_started_until_it_stays(host):
     assert (done.returncode, host.said("tries")) == (SUCCESS, "3")
 
 
+def test_an_old_claim_is_not_why_a_start_fails(host):
+    host.logs("The database is owned by cms1")
+    said = host.run("start", seconds=5).stderr.strip()
+    assert ("owned" in said, said.endswith("/cloudera-scm-server.log")) == (False, True)
+
+
 def test_a_server_that_goes_on_ending_itself_says_why(host):
     host.set("page", "refused")
     host.set("lives", "0.3")
-    host.logs("ERROR x", "ScmActive at bootup: The database is owned by cms1.example.com\x1b[2J")
+    host.set("claims", 9)
     done = host.run("start", seconds=8)
     assert done.returncode == GENERIC
     assert done.stderr.strip() == (
-        f"ocf-exit-reason:no page on port {host.port} within 8 s, cloudera-scm-server is stopped "
-        "database is owned by cms1.example.com[2J"
+        f"ocf-exit-reason:no page on port {host.port} within 8 s, cloudera-scm-server is stopped; "
+        "database is owned by cms1[2J"
     )
     assert done.took < 8
 

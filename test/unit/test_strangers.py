@@ -140,7 +140,9 @@ def test_no_log_holds_the_servers_agent_up(server, tmp_path, kind):
             file.seek(2**40)
             file.write(b"\nThe database is owned by cms1\n")
     assert server.run("stop").returncode == SUCCESS
-    assert ("owned by cms1" in server.run("start", seconds=5).stderr) == (kind == "huge")
+    (note,) = tmp_path.rglob("*.deaths")  # its last word stands for the claim that was read
+    assert (note.read_text().split()[-1] != "none") == (kind == "huge")
+    assert "owned by cms1" not in server.run("start", seconds=5).stderr
     assert server.run("start").returncode == SUCCESS
     log.unlink()
 

@@ -90,7 +90,12 @@ SHAPES = {
         **dict.fromkeys(("daemons", "why"), OPTIONAL_TEXT),
     },
     "cmha_causes.why_fenced": OPTIONAL_TEXT,
-    "cmha_causes.causes": {"booted": TIME, "logs": EachOf(_LINES), "service": str},
+    "cmha_causes.causes": {
+        "booted": TIME,
+        "cib_written": Lately(_NUMBER),
+        "logs": EachOf(_LINES),
+        "service": str,
+    },
     "cmha_move.move": {"away": TIME, "seen_by": str, "started": _NAMES, "overcome": _LINES},
     "crm.plan": {
         "changes": dict,

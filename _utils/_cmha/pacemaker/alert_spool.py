@@ -14,6 +14,7 @@ LARGEST = 65536  # bytes of an alert
 
 # Pacemaker's, and those of the beacon cmha_watch
 _KINDS = ("node", "fencing", "resource", "second", "silent")
+_CANCELLED = "1"  # the status of a monitor that Pacemaker has ended; it repeats its last result
 
 # What a field of an alert may be. None of it means anything to YAML, to a shell or to a terminal.
 _FORMS = {
@@ -56,5 +57,5 @@ def read(path: str) -> dict[str, str]:
 def is_news(alert: dict[str, str]) -> bool:
     """A monitor that finds what was expected is no news; every other operation is. Raises KeyError."""
     if alert["kind"] == "resource" and alert.get("task") == "monitor":
-        return alert["rc"] != alert["target_rc"]
+        return alert["rc"] != alert["target_rc"] and alert.get("status") != _CANCELLED
     return alert["kind"] in _KINDS

@@ -4,6 +4,7 @@ What ``crm_mon`` says, as data.
 Pure functions: text in, mappings out. Source: ``crm_mon(8)``; ``/usr/share/pacemaker/api/*.rng``.
 """
 
+import html
 import re
 from xml.etree import ElementTree
 
@@ -124,6 +125,20 @@ def failure(each):
     return f"{each['task']} failed on {each['node']}: {each['reason']}"
 
 
+def logs(resource: str) -> str:
+    """Where a host tells why a resource has failed. Pacemaker's own reason is often just "error"."""
+    if resource.startswith("cloudera-scm-"):
+        return f"/var/log/{resource}/ and journalctl -u {resource}"
+    return "journalctl -u pacemaker"
+
+
+def how_to_mend(each: dict) -> str:
+    """The advice for one of ``status``' failures. After a cleanup, Pacemaker may start it elsewhere."""
+    resource = str(each["resource"])
+    first = f"make sure that {resource} is stopped" if each["task"] == "stop" else "fix the cause"
+    return f"see {logs(resource)} there, {first}, then run crm_resource --cleanup --resource {resource}"
+
+
 def _attributes(element):
     return {} if element is None else element.attrib
 
@@ -145,7 +160,7 @@ def _fencing_event(element):
         "status": element.get("status"),
         "by": element.get("delegate"),
         "asked_by": " on ".join(filter(None, asked_by)) or None,
-        "reason": element.get("exit-reason"),
+        "reason": html.unescape(element.get("exit-reason", "")) or None,
         "when": element.get("completed"),
     }
 
@@ -213,12 +228,14 @@ def _count_instance(known, instance):
 def _failure(element):
     key = element.get("op_key") or ""
     resource, _, _ = key.rpartition("_")[0].rpartition("_")
+    is_late = element.get("status", "").lower() == "timed out"
+    reason = html.unescape(element.get("exitreason", ""))  # crm_mon escapes it twice
     return {
         "resource": resource or element.get("id"),
         "task": element.get("task"),
         "node": element.get("node"),
         "rc": _number(element, "exitcode"),
         "status": element.get("status"),
-        "reason": element.get("exitreason") or element.get("exitstatus"),
+        "reason": reason or ("timed out" if is_late else element.get("exitstatus")),
         "when": element.get("last-rc-change"),
     }

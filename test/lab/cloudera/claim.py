@@ -8,6 +8,7 @@ CLAIM_AGE=0: a server of before 5.7, which knows no claim. CLAIM_GIVEN_BACK: whe
 A server whose host's name resolves to loopback never checks, and one with killOnError=false goes on.
 """
 
+import contextlib
 import os
 import socket
 import sys
@@ -47,6 +48,9 @@ ROW = database.ClaimRow() if database.IS_USED else FileRow()
 
 def begin():
     """Claims the database, for as long as this process lives; ends it where another owns that."""
+    with contextlib.suppress(OSError):
+        if LOG.is_file():
+            _log("INFO", "Starting SCM Server.")
     if ADDRESS.startswith("127."):
         _log("ERROR", "ScmActive was not able to access CM identity to validate it")
     elif AGE:

@@ -213,6 +213,7 @@ def test_what_fencing_becomes(run, spool, master):
         ({"task": "stop"}, True),
         ({"task": "promote"}, True),
         ({"task": "start", "rc": "1"}, True),
+        ({"task": "monitor", "rc": "7", "status": "1", "desc": "Cancelled"}, False),
         ({"kind": "attribute"}, False),
     ],
 )

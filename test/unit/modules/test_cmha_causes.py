@@ -44,6 +44,15 @@ def test_causes(logs):
     assert sum("--boot=-1" in each for each in commands) == 2
 
 
+def test_causes_say_when_the_cib_was_written(logs, monkeypatch, tmp_path):
+    (causes, _), cib = logs, tmp_path / "cib.xml"
+    monkeypatch.setattr("_cmha.cib.configuration.file", lambda: cib)
+    assert causes(journal=True)["cib_written"] is None
+    cib.touch()
+    os.utime(cib, (5, 7))
+    assert causes(journal=True)["cib_written"] == 7
+
+
 def test_causes_leave_out_salts_own_chatter(logs):
     causes, _ = logs
     said = "sshd[1]: x\nsalt-minion[2]: y\ncorosync[3]: z\nsalt-minion[2]: y"

@@ -399,7 +399,8 @@ def test_what_has_to_be_where_it_is_fails_and_is_held(crm_resource, cluster):
 
     cluster._crm_resource = move
     said = (
-        r"cm didn't start on cms2, since this failed: fs \(stop on cms2: no database\); "
+        r"cm didn't start on cms2, since this failed: fs \(stop on cms2: no database, "
+        r"see journalctl -u pacemaker\); "
         "the cluster has nothing left to do, and it is started on: nowhere; it runs on cms1 again$"
     )
     with pytest.raises(CommandExecutionError, match=said):

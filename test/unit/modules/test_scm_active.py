@@ -54,3 +54,12 @@ def test_a_host_without_that_log(module):
 def test_a_fifo_is_no_log(module):
     os.mkfifo(module.log)
     assert module.owner("cm") is None
+
+
+def test_the_claim_of_an_earlier_run_is_no_news(module):
+    begins = "2026-11-27 10:00:00,1 INFO main:com.cloudera.server.cmf.Main: Starting SCM Server.\n"
+    module.log.write_text(begins + line("cms1", 60))
+    assert module.owner("cm", since=time.time() - 120) == "cms1"
+    assert module.owner("cm", since=time.time()) is None
+    module.log.write_text(line("cms1", 60) + begins)
+    assert module.owner("cm") is None

@@ -237,7 +237,7 @@ MOVE = {
     "from": "cms1",
     "to": "cms2",
     "away": 3.1,
-    "seen_by": "the page on port 7180",
+    "seen_by": "HTTP on port 7180",
     "overcome": [],
 }
 
@@ -253,7 +253,7 @@ MOVE = {
 def test_a_move_as_clients_saw_it(cmha, answers, away, end):
     move = {**MOVE, "clients": {"address": "cm:7180", "answers": answers, "away": away}}
     data = report("failover", resource="cm", moves=[move], cleared=[], outlook=[], error=None)
-    assert cmha.output(data).endswith(f"3.1 s, by the page on port 7180{end}")
+    assert cmha.output(data).endswith(f"3.1 s, by HTTP on port 7180{end}")
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,7 @@ def test_a_move_as_clients_saw_it(cmha, answers, away, end):
             [
                 ("cleared cli-ban-cm, which an earlier move had left", None),
                 (
-                    "cm moved from cms1 to cms2; it was away for 3.1 s, by the page on port 7180",
+                    "cm moved from cms1 to cms2; it was away for 3.1 s, by HTTP on port 7180",
                     "good",
                 ),
                 ("if cms2 dies, so", None),
@@ -285,7 +285,7 @@ def test_a_move_as_clients_saw_it(cmha, answers, away, end):
             [
                 ("no way back", "bad"),
                 (
-                    "cm moved from cms1 to cms2; it was away for 3.1 s, by the page on port 7180",
+                    "cm moved from cms1 to cms2; it was away for 3.1 s, by HTTP on port 7180",
                     "good",
                 ),
             ],

@@ -186,3 +186,21 @@ def test_how_a_node_is(crm_mon, flags, word, is_in):
     names = ("online", "standby", "maintenance", "pending", "unclean", "shutdown")
     assert crm_mon.condition({name: name in flags for name in names}) == word
     assert crm_mon.is_in(word) is is_in
+
+
+@pytest.mark.parametrize(
+    ("reason", "status", "told"),
+    [
+        ("/x isn&amp;apos;t &amp;lt;up&amp;gt;", "complete", "/x isn't <up>"),
+        ("a &amp; b", "Timed Out", "a & b"),
+        ("", "Timed Out", "timed out"),
+    ],
+)
+def test_the_reason_of_a_failure(crm_mon, reason, status, told):
+    xml = MON.replace('exitreason=""', f'exitreason="{reason}"').replace("complete", status)
+    assert crm_mon.status(xml)["failures"][0]["reason"] == told
+
+
+def test_a_failure_of_clouderas_service_names_its_logs(crm_mon):
+    advice = crm_mon.how_to_mend({"resource": "cloudera-scm-agent", "task": "start"})
+    assert "/var/log/cloudera-scm-agent/ and journalctl -u cloudera-scm-agent" in advice

@@ -305,7 +305,10 @@ def test_started_nowhere_with_the_reason(state, cluster):
     result = state.started("cm", NODES, timeout=3)
     assert result["result"] is False
     assert "within 3 s: cm is started on no host" in result["comment"]
-    assert "started on no host, not on one (start failed on cms1: no disk)" in result["comment"]
+    assert (
+        "started on no host, not on one (start failed on cms1: no disk; see journalctl -u pacemaker)"
+        in result["comment"]
+    )
 
 
 def test_no_waiting_for_what_the_cluster_has_given_up(state, cluster):
