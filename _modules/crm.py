@@ -30,6 +30,7 @@ from _cmha.pacemaker import change_summary as crm_summary
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
+from _cmha.pillar import tolerated
 from _cmha.released import doors
 from _cmha.util import limits, regular_file
 
@@ -354,13 +355,14 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     xml, live = _query()
     if live:
         _require_nodes(xml, nodes)
+    declared, own_names = tolerated.allow_own_names(declared)
     declared, absent, purge = _wanted(declared, absent, purge)
     wanted = _difference(xml, declared, absent, purge)
     warnings = __salt__["crm_refusals.of_plan"](xml, wanted, declared, serves) if live else []
     effects = __salt__["crm_scheduler.effects"](wanted["xml"]) if live and wanted["xml"] else []
     return {
         "summary": crm_summary.lines(wanted["changes"], effects),
-        "warnings": warnings,
+        "warnings": own_names + warnings,
         "changes": wanted["changes"],
         "effects": effects,
     }
@@ -608,15 +610,12 @@ def _wanted(declared, absent, purge):
         declared = dict(declared)
         said = declared.pop("absent", None), declared.pop("purge", None)
         absent, purge = absent or said[0], purge or said[1]
-    _refuse_unknown_words(declared)
-    return declared, absent, purge
-
-
-def _refuse_unknown_words(declared):
+    declared, _ = tolerated.allow_own_names(declared)
     try:
         cib_declared.check_words(declared)
     except ValueError as error:
         raise CommandExecutionError(f"{__grains__['id']}: {error}") from None
+    return declared, absent, purge
 
 
 def _difference(xml, declared, absent, purge):

@@ -17,6 +17,7 @@ _cmha.refresh()
 
 from _cmha.cib import pause_mark
 from _cmha.pacemaker import crm_mon
+from _cmha.pillar import tolerated
 
 # Seconds between two looks; and where both hosts stand still until it has come, in each first run
 _PAUSE, _SHORT_PAUSE = 1, 0.4
@@ -239,7 +240,8 @@ def configured(name, absent=None, purge=None, nodes=None, serves=None, **section
         Mapping of id to the list of ids.
     allow_unknown
         List of names (properties, meta attributes, operations and their options) that Pacemaker doesn't know,
-        and that are meant: newer ones, or those of an agent of your own.
+        and that are meant: newer ones, or those of an agent of your own. Unlisted, a property or a meta
+        attribute is a warning, or an error if it looks misspelt.
     absent
         What shall not be there: mapping of section to a list of names.
     purge
@@ -419,9 +421,12 @@ def primitive_absent(name):
 
 
 def _converged(name, declared, absent=None, purge=None, nodes=None, serves=None):  # noqa: PLR0917
+    declared, warnings = tolerated.allow_own_names(declared)
+    warned = {"warnings": warnings} if warnings else {}
     try:
         if __opts__["test"]:
-            return _predicted(name, __salt__["crm.plan"](declared, absent, purge, serves, nodes))
+            plan = __salt__["crm.plan"](declared, absent, purge, serves, nodes)
+            return _predicted(name, plan) | warned
         with __salt__["cmha_bounded.unchanged"](__running__):
             differs = __salt__["crm.differences"](declared, absent, purge, nodes)
         changes = (
@@ -432,7 +437,7 @@ def _converged(name, declared, absent=None, purge=None, nodes=None, serves=None)
     except CommandExecutionError as error:
         return _result(name, False, str(error))
     comment = f"changed: {', '.join(changes)}" if changes else "already as declared"
-    return _result(name, True, comment, changes)
+    return _result(name, True, comment, changes) | warned
 
 
 def _predicted(name, plan):

@@ -309,7 +309,7 @@ _CUT_NO_POWER = {*FENCING_ACTIONS, "list-status", "diag"} - {"reboot", "off"}
 _PLACES = ((PROPERTIES, "properties"), (RESOURCE_META, "rsc_defaults"), (OPERATION, "op_defaults"))
 
 
-_WRITTEN_BY_ITSELF = ("cluster-infrastructure", "dc-version", "have-watchdog")
+WRITTEN_BY_ITSELF = ("cluster-infrastructure", "dc-version", "have-watchdog")
 # Whoever says this may mean a node, or maintenance-mode; as a default it would leave every resource alone
 _OF_SEVERAL = ("maintenance",)
 
@@ -323,7 +323,7 @@ def place(name):
 
     Returns ``None`` where it is no word of Pacemaker's, belongs to several, or is for nobody to say.
     """
-    if name in _WRITTEN_BY_ITSELF or name in _OF_SEVERAL:
+    if name in WRITTEN_BY_ITSELF or name in _OF_SEVERAL:
         return None
     return next((section for known, section in _PLACES[:2] if name in known), None)
 
@@ -340,7 +340,7 @@ def _unknown(name, words, what):
 def _fault(name, value, words, what):
     if name not in words:
         return _unknown(name, words, what)
-    if words is PROPERTIES and name in _WRITTEN_BY_ITSELF:
+    if words is PROPERTIES and name in WRITTEN_BY_ITSELF:
         return "is what Pacemaker writes itself; leave it out"
     kind = words[name]
     if isinstance(kind, tuple):

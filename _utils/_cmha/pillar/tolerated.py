@@ -12,7 +12,7 @@ from typing import Any
 from _cmha.cib.objects import MAINTENANCE
 from _cmha.corosync.keys import SUBSYSTEMS
 from _cmha.pacemaker import unknown_words, vocabulary
-from _cmha.util import masking
+from _cmha.util import masking, printable
 from _cmha.util.errors import in_pillar, nearest
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.mappings import mapping
@@ -20,8 +20,6 @@ from _cmha.util.mappings import mapping
 # From this likeness on a name is another one misspelt, and stays refused
 _MISSPELT, _MISSPELT_SHORT = 0.85, 0.8
 _OFF = ("false", "no", "off", "n", "0")
-# They come along when pillar is made of what crm configure show prints
-_WRITTEN_BY_PACEMAKER = ("cluster-infrastructure", "dc-version", "have-watchdog")
 _WITH_META = ("primitives", "templates", "groups", "clones", "bundles")
 _PACEMAKERS = (*vocabulary.PROPERTIES, *vocabulary.CLONE_META, *vocabulary.OPERATION)
 
@@ -50,7 +48,7 @@ def put_right(pillar: Any) -> tuple[Any, dict[str, list[Finding]]]:
             *_drop_idle_keys(corosync, f"{path}:corosync"),
             *_drop_maintenance(pacemaker, f"{path}:pacemaker"),
             *_drop_pacemakers_own(pacemaker, f"{path}:pacemaker"),
-            *_allow_own_names(pacemaker, f"{path}:pacemaker"),
+            *(in_pillar(*each) for each in _allow_own_names(pacemaker, f"{path}:pacemaker:")),
         ]
     return pillar, warnings
 
@@ -110,12 +108,20 @@ def _drop_maintenance(pacemaker: Layer, path: str) -> Iterator[Finding]:
 
 def _drop_pacemakers_own(pacemaker: Layer, path: str) -> Iterator[Finding]:
     properties = mapping(pacemaker.get("properties"))
-    for name in _WRITTEN_BY_PACEMAKER:
+    # they come along when pillar is made of what crm configure show prints
+    for name in unknown_words.WRITTEN_BY_ITSELF:
         if properties.pop(name, None) is not None:
             yield _ignored(f"{path}:properties:{name}", "Pacemaker writes it itself")
 
 
-def _allow_own_names(pacemaker: Layer, path: str) -> Iterator[Finding]:
+def allow_own_names(declared: Any) -> tuple[Any, list[str]]:
+    """What a state or a command declares, with names of one's own allowed; and a warning for each."""
+    declared = copy.copy(declared)
+    found = _allow_own_names(mapping(declared), "")
+    return declared, [printable.line(f"{path}: {finding}") for path, finding in found]
+
+
+def _allow_own_names(pacemaker: Layer, prefix: str) -> Iterator[tuple[str, Finding]]:
     allowed = pacemaker.get(unknown_words.ALLOW) or []
     if not isinstance(allowed, list):
         return
@@ -125,9 +131,8 @@ def _allow_own_names(pacemaker: Layer, path: str) -> Iterator[Finding]:
                 pacemaker[unknown_words.ALLOW] = [*(pacemaker.get(unknown_words.ALLOW) or ()), name]
                 text = "Pacemaker doesn't know this name, and only stores it"
                 meant = nearest(name, _PACEMAKERS)
-                advice = f"if it is your own, add it to {path}:{unknown_words.ALLOW}{meant}"
-                finding = Finding("pillar-own-name", WARNING, text, advice)
-                yield in_pillar(f"{path}:{place}:{name}", finding)
+                advice = f"if it is your own, add it to {prefix}{unknown_words.ALLOW}{meant}"
+                yield f"{prefix}{place}:{name}", Finding("pillar-own-name", WARNING, text, advice)
 
 
 def _values_by_name(pacemaker: Layer) -> Iterator[tuple[str, Layer]]:
@@ -141,4 +146,5 @@ def _values_by_name(pacemaker: Layer) -> Iterator[tuple[str, Layer]]:
 def _is_own(name: str, place: str) -> bool:
     if name == "description":  # Pacemaker has it for operations only
         return place != "op_defaults"
-    return not (vocabulary.AGENTS_OWN.search(name) or _is_misspelt(name, _PACEMAKERS))
+    is_known = name in _PACEMAKERS or vocabulary.AGENTS_OWN.search(name)
+    return not (is_known or _is_misspelt(name, _PACEMAKERS))

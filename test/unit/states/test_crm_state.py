@@ -394,3 +394,30 @@ def test_other_nodes_are_refused_in_a_prediction_too(state, cluster):
 
 def test_a_section_that_there_is_not(state):
     assert "primitives" in state.configured("cms", primitive={"x": "lsb:x"})["comment"]
+
+
+@pytest.mark.parametrize(
+    "declared",
+    [
+        {"properties": {"site-owner": "dba"}},
+        {"rsc_defaults": {"site-owner": "dba"}},
+        {"primitives": {"cm": {"agent": "lsb:cm", "meta": {"site-owner": "dba"}}}},
+    ],
+)
+def test_a_name_of_ones_own_is_taken_with_a_warning(state, crm, cluster, declared):
+    assert "site-owner: Pacemaker doesn't know" in crm.plan(declared)["warnings"][0]
+    for test, result in ((True, None), (False, True)):
+        state.opts["test"] = test
+        done = state.configured("cms", **declared)
+        assert done["result"] is result
+        (warning,) = done["warnings"]
+        assert "site-owner: Pacemaker doesn't know" in warning
+    assert 'name="site-owner"' in cluster.cib
+    assert crm.apply(declared) == {"changes": {}}
+    assert "warnings" not in state.configured("cms", **declared, allow_unknown=["site-owner"])
+
+
+def test_a_misspelt_property_is_none_of_ones_own(state):
+    done = state.property_present("stonith-enabld", True)
+    assert done["result"] is False
+    assert "did you mean stonith-enabled?" in done["comment"]
