@@ -52,6 +52,16 @@ def running(steady: bool = False) -> list[str] | None:
     return None if ages is None else sorted(_steady(ages) if steady else ages)
 
 
+def started() -> dict[str, float]:
+    """
+    By each role that has lived for three seconds, when it started, in seconds of the epoch.
+
+    CLI Example: none; the beacon ``cmha_watch`` calls it.
+    """
+    ages = _ages() or {}
+    return {role: time.time() - ages[role] for role in _steady(ages)}
+
+
 def wait(
     expected: list[str], timeout: float = 600, watch: Callable[[], object] | None = None
 ) -> list[str]:

@@ -88,6 +88,12 @@ def test_status_names_the_roles(look):
     assert (report["health"], report["service"]["roles"]) == ("good", {"a": BOTH, "b": []})
 
 
+@pytest.mark.parametrize(("age", "starts"), [(500, {"EVENTSERVER": STARTED + 400}), (-60, {})])
+def test_when_the_steady_roles_started(look, hosts, age, starts):
+    look(900, BOTH[:1], age=age)
+    assert hosts["a"].started() == pytest.approx(starts, abs=60)
+
+
 def test_no_role_is_bad_after_the_time_of_a_start(look):
     report = look(599, [])
     assert (report["health"], report["outlook"][-1]) == (
