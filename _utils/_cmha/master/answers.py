@@ -92,7 +92,7 @@ SHAPES = {
     "cmha_causes.why_fenced": OPTIONAL_TEXT,
     "cmha_causes.causes": {
         "booted": TIME,
-        "cib_written": Lately(_NUMBER),
+        "cib_written": Lately((int, None)),
         "logs": EachOf(_LINES),
         "service": str,
     },
