@@ -9,6 +9,7 @@ from typing import Any
 
 from _cmha.checks import api, roles
 from _cmha.util.findings import ERROR, Finding
+from _cmha.util.host_facts import ApiAnswer
 
 # Each look is a login, and the agent's heartbeats come every 15 s
 _PAUSE_SECONDS = 5
@@ -44,7 +45,7 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
 
 
 def _find_worse(
-    pair: roles.Pair, host: str, first: api.Answer, answer: api.Answer, waited: float
+    pair: roles.Pair, host: str, first: ApiAnswer, answer: ApiAnswer, waited: float
 ) -> list[Finding]:
     if answer["fault"]:
         text = f"the health of the roles isn't known: {answer['fault']}"

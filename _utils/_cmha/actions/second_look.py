@@ -8,9 +8,10 @@ from typing import Any
 
 from _cmha.cloudera.faults_of_software import has_java
 from _cmha.util import tcp
+from _cmha.util.host_facts import Health, Needs, Running
 
 # Each pair, with its hosts' ``cmha_host.health`` by minion id. What is found is added to their ``needs``.
-Answers = Iterable[tuple[Mapping[str, Any], Mapping[str, Any]]]
+Answers = Iterable[tuple[Mapping[str, Any], Mapping[str, Health]]]
 
 # Each status waits that long where the master is no client; a standby gets time for a second packet
 _ACTIVE_SECONDS, _STANDBY_SECONDS = 0.08, 1.5
@@ -20,20 +21,21 @@ _MOST_PORTS, _MOST_THREADS = 24, 24
 
 def seek_java(master: Any, answers: Answers) -> None:
     """Only a Java that the standby hasn't found by itself costs a job."""
-    lacking: dict[str, dict[str, Any]] = {}
+    lacking: dict[str, dict[str, Needs]] = {}
     for _, used, standby, needs in _standbys(answers, "java"):
         if used["java"] and needs.get("javas") is not None and not has_java(needs, used["java"]):
             lacking.setdefault(used["java"], {})[standby["id"]] = needs
     for home, hosts in lacking.items():
         for host, found in master.ask(list(hosts), "cmha_needs.java", home).items():
             if isinstance(found, dict):
-                hosts[host].update(javas={**hosts[host]["javas"], **found}, sought_java=home)
+                hosts[host]["javas"] = {**(hosts[host]["javas"] or {}), **found}
+                hosts[host]["sought_java"] = home
 
 
 def try_ports(answers: Answers) -> None:
     """A refusal comes from behind the firewall, and silence doesn't."""
 
-    def knock(active: Any, used: Any, standby: Any, needs: Any) -> None:
+    def knock(active: Any, used: Running, standby: Any, needs: Needs) -> None:
         ports = sorted({each["port"] for each in used["own"]})[:_MOST_PORTS]
         passing = tcp.answering_ports(active["address"], ports, _ACTIVE_SECONDS)
         passed = tcp.answering_ports(standby["address"], passing, _STANDBY_SECONDS)
@@ -43,10 +45,12 @@ def try_ports(answers: Answers) -> None:
         list(pool.map(lambda each: knock(*each), _standbys(answers, "ports")))
 
 
-def _standbys(answers: Answers, item: str) -> Iterator[tuple[Any, Any, Any, Any]]:
+def _standbys(answers: Answers, item: str) -> Iterator[tuple[Any, Running, Any, Needs]]:
     """The active node and what the service uses there; the other node and its needs."""
     for pair, facts in answers:
+        needs = {host: each.get("needs") for host, each in facts.items()}
         for active, standby in zip(pair["nodes"], reversed(pair["nodes"])):
-            own, other = (facts.get(each["id"], {}).get("needs") for each in (active, standby))
-            if own and other and own.get("running") and item not in pair.get("skipped", ()):
-                yield active, own["running"], standby, other
+            own, other = (needs.get(each["id"]) for each in (active, standby))
+            used = own and own.get("running")
+            if used and other and item not in pair.get("skipped", ()):
+                yield active, used, standby, other

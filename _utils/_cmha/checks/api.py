@@ -7,8 +7,7 @@ from typing import Any
 
 from _cmha.checks.roles import Facts, Pair, are_expected
 from _cmha.util.findings import ERROR, WARNING, Finding, Severity
-
-Answer = Mapping[str, Any]
+from _cmha.util.host_facts import ApiAnswer, ApiRole, Health
 
 # Four of the agent's heartbeats
 SILENT_SECONDS = 60
@@ -21,17 +20,19 @@ _WELL = ("GOOD", "CONCERNING", "DISABLED")
 def asking_node(pair: Pair, facts: Facts, service: Mapping[str, Any]) -> Mapping[str, str] | None:
     """The active node, if it has asked."""
     active = [node for node in pair["nodes"] if [node["name"]] == service["nodes"]]
-    return next((node for node in active if facts.get(node["id"], {}).get("api")), None)
+    return next(
+        (node for node in active if node["id"] in facts and facts[node["id"]].get("api")), None
+    )
 
 
 def judge(
-    pair: Pair, node: Mapping[str, str], fact: Mapping[str, Any], told: Sequence[Finding]
+    pair: Pair, node: Mapping[str, str], fact: Health, told: Sequence[Finding]
 ) -> tuple[list[Finding], list[str]]:
     """Findings, and lines that change no verdict. What is bad of the host anyway, ``told``, says more."""
     answer = fact["api"]
-    if answer["fault"]:
+    if answer and answer["fault"]:
         return [], [fault_line(node["id"], answer)]
-    if any(each.host == node["id"] for each in told):
+    if not answer or any(each.host == node["id"] for each in told):
         return [], []
     longest = pair["timeouts"]["started"]
     found = []
@@ -42,19 +43,19 @@ def judge(
         found += find_faults_of_roles(node["id"], answer)
     if not found:
         return [], [summary(node["id"], answer)]
-    started, now = fact["since"].get(node["name"]), (fact.get("roles") or {}).get("time")
-    if started and now and now - started < longest:
+    started, roles = fact["since"].get(node["name"]), fact.get("roles")
+    if started and roles and (now := roles["time"]) and now - started < longest:
         return [], [
             f"{each.text}; a start may take {started + longest - now} s more" for each in found
         ]
     return found, []
 
 
-def is_heard(answer: Answer, within_seconds: float) -> bool:
+def is_heard(answer: ApiAnswer, within_seconds: float) -> bool:
     return answer["silent_seconds"] is not None and answer["silent_seconds"] <= within_seconds
 
 
-def not_heard(host: str, answer: Answer) -> Finding:
+def not_heard(host: str, answer: ApiAnswer) -> Finding:
     seconds = answer["silent_seconds"]
     since = "" if seconds is None else f" for {seconds} s"
     return Finding(
@@ -66,7 +67,7 @@ def not_heard(host: str, answer: Answer) -> Finding:
     )
 
 
-def find_faults_of_roles(host: str, answer: Answer) -> Iterator[Finding]:
+def find_faults_of_roles(host: str, answer: ApiAnswer) -> Iterator[Finding]:
     """Maintenance mode is how one tells Cloudera Manager that a role's state is meant."""
     advice = (
         "see it there. If that is on purpose, put the role in Cloudera Manager's maintenance mode"
@@ -81,11 +82,11 @@ def find_faults_of_roles(host: str, answer: Answer) -> Iterator[Finding]:
         yield Finding("role-unhealthy", WARNING, text, advice, host, subject=role["type"])
 
 
-def fault_line(host: str, answer: Answer) -> str:
+def fault_line(host: str, answer: ApiAnswer) -> str:
     return f"{host}: {answer['fault']}"
 
 
-def summary(host: str, answer: Answer) -> str:
+def summary(host: str, answer: ApiAnswer) -> str:
     if not answer["roles"]:
         return "Cloudera Manager knows no role of the Management Service"
     roles = ", ".join(f"{role['type']} {_condition(role)}" for role in answer["roles"])
@@ -93,10 +94,10 @@ def summary(host: str, answer: Answer) -> str:
     return f"Cloudera Manager {hears} {host}, and says: {roles}"
 
 
-def _condition(role: Mapping[str, Any]) -> str:
+def _condition(role: ApiRole) -> str:
     word = role["health"] if role["state"] in _STARTED else role["state"]
     return f"{word.lower().replace('_', ' ')}{_checks(role)}"
 
 
-def _checks(role: Mapping[str, Any]) -> str:
+def _checks(role: ApiRole) -> str:
     return f" ({', '.join(role['failed_checks'])})" if role["failed_checks"] else ""

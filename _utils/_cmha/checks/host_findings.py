@@ -15,6 +15,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import lines_without_code
 from _cmha.util.findings import WARNING, Finding, from_line
+from _cmha.util.host_facts import SentFinding
 
 
 def read(
@@ -34,7 +35,7 @@ def to_json(findings: Iterable[Finding]) -> list[dict[str, str | None]]:
     return [finding.to_json() for finding in findings]
 
 
-def from_json(sent: Iterable[Mapping[str, Any]]) -> list[Finding]:
+def from_json(sent: Iterable[SentFinding]) -> list[Finding]:
     """A host decides neither how bad something is, nor which host, pair or site it is about."""
     return [
         Finding(each["code"], WARNING, each["text"], each["advice"], subject=each["subject"])

@@ -8,19 +8,20 @@ from typing import Any
 
 from _cmha.checks import outlook
 from _cmha.util import ages
+from _cmha.util.host_facts import LastServed
 
 Served = dict[str, Any]
 
 
-def of_host(note: Mapping[str, Any] | None) -> Served:
+def of_host(note: LastServed | None) -> Served:
     """A node's entry in the field ``served``, from ``cmha_served.seen``. An older host sends none."""
-    note = note or {}
+    note = note or {"last": None, "never": False, "since": 0, "changed": None, "unchecked": []}
     return {
-        "state": "served" if note.get("last") else "never" if note.get("never") else "unknown",
-        "last": _iso(note.get("last")),
-        "watched_since": _iso(note.get("since")),
-        "changed": note.get("changed"),
-        "unchecked": note.get("unchecked", []),
+        "state": "served" if note["last"] else "never" if note["never"] else "unknown",
+        "last": _iso(note["last"]),
+        "watched_since": _iso(note["since"]),
+        "changed": note["changed"],
+        "unchecked": note["unchecked"],
     }
 
 

@@ -6,17 +6,17 @@ both hosts at its first long message.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from _cmha.corosync.mtu import LEAST
 from _cmha.util.findings import ERROR, Finding, only_host
+from _cmha.util.host_facts import Fitness, Probe
 
 CHECK = "mtu"  # its name in preflight:ignore
 
 
-def find_lost_packets(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[Finding]:
+def find_lost_packets(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     """``facts`` has by host a mapping with ``packets``, see ``corosync_mtu.probe``."""
-    by_link: dict[int, dict[str, Any]] = {}
+    by_link: dict[int, dict[str, Probe]] = {}
     for host, answer in facts.items():
         for probed in answer.get("packets", ()):
             by_link.setdefault(probed["link"], {})[host] = probed
@@ -26,13 +26,13 @@ def find_lost_packets(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[Findin
             yield _finding(ends, losing, f" on link {number}" if number else "")
 
 
-def _has_lost(end: Mapping[str, Any]) -> bool:
-    return end["largest"] is not None and bool(end["largest"] < end["size"])
+def _has_lost(end: Probe) -> bool:
+    return end["largest"] is not None and end["largest"] < end["size"]
 
 
-def _finding(ends: Mapping[str, Any], losing: list[str], on_link: str) -> Finding:
+def _finding(ends: Mapping[str, Probe], losing: list[str], on_link: str) -> Finding:
     key, size = ends[losing[0]]["key"], ends[losing[0]]["size"]
-    largest = min(ends[host]["largest"] for host in losing)
+    largest = min(ends[host]["largest"] or 0 for host in losing)
     mtus = {host: end["mtu"] for host, end in ends.items() if end["mtu"]}
     small = [host for host, mtu in mtus.items() if mtu < size]
     # an interface may take a few bytes more than its MTU

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from _cmha.cib.pause_mark import Pause
 from _cmha.util import commands, printable
 from _cmha.util.findings import ERROR, WARNING, Finding, Severity, from_line
+from _cmha.util.host_facts import Health, Pause
 
 Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
@@ -23,7 +23,7 @@ _BEYOND_PACEMAKER = ("roles-missing", "host-not-heard")
 _DANGEROUS = ("service-state-unknown", "split-brain", "sbd-unfit")
 
 
-def of_view(view: Mapping[str, Any] | None) -> Pause | None:
+def of_view(view: Health | None) -> Pause | None:
     """The pause that is in force, by a host's answer."""
     mode = view and view["maintenance"]
     return view.get("pause") if view and mode and mode["on"] and not mode["ours"] else None
@@ -51,9 +51,9 @@ def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Findin
     )
 
 
-def note_leftover(pair: Pair, view: Mapping[str, Any] | None) -> list[str]:
+def note_leftover(pair: Pair, view: Health | None) -> list[str]:
     """A line on a mark without its maintenance mode. It would explain the next one that is set by hand."""
-    if not view or not view.get("pause") or view["maintenance"]["on"]:
+    if not view or not view.get("pause") or not view["maintenance"] or view["maintenance"]["on"]:
         return []
     command = commands.on_pair("resume", pair)
     return [f"somebody has ended a pause by hand; {command} confirm=True removes its mark"]

@@ -9,6 +9,7 @@ from typing import Any
 
 from _cmha.corosync.build import UNENCRYPTED
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
+from _cmha.util.host_facts import Fitness
 
 _USE_KNET = "set corosync:totem:transport: knet"
 _ENCRYPT = (
@@ -20,6 +21,7 @@ _ENCRYPT = (
 def find_missing_features(case: Any) -> Iterator[Finding]:
     """Nobody may ignore it: such a Corosync refuses its corosync.conf."""
     hosts_by_missing: dict[tuple[str, ...], list[str]] = {}
+    facts: Fitness
     for host, facts in case.facts.items():
         if facts.get("corosync_lacks"):
             hosts_by_missing.setdefault(tuple(facts["corosync_lacks"]), []).append(host)

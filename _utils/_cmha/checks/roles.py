@@ -7,10 +7,10 @@ from typing import Any
 
 from _cmha.cloudera.roles import ITEM
 from _cmha.util.findings import ERROR, WARNING, Finding
+from _cmha.util.host_facts import Health, Roles
 
 Pair = Mapping[str, Any]
-# By minion id, what ``cmha_host.health`` has returned
-Facts = Mapping[str, Mapping[str, Any]]
+Facts = Mapping[str, Health]  # by minion id
 
 _SEE_THERE = "see Cloudera Manager, and /var/log/cloudera-scm-agent there"
 _SKIP = f"add {ITEM} to preflight:skip in pillar"
@@ -18,7 +18,7 @@ _SKIP = f"add {ITEM} to preflight:skip in pillar"
 
 def by_node(pair: Pair, facts: Facts) -> dict[str, list[str]]:
     """The roles that run, on the nodes that can tell."""
-    seen = {node["name"]: facts.get(node["id"], {}).get("roles") for node in pair["nodes"]}
+    seen = {node["name"]: _seen(facts, node["id"]) for node in pair["nodes"]}
     return {name: each["running"] for name, each in seen.items() if each}
 
 
@@ -28,7 +28,7 @@ def are_expected(pair: Pair) -> bool:
 
 def known(facts: Facts) -> set[str]:
     """The roles that either host has seen."""
-    return {role for each in facts.values() for role in _last_seen(each)}
+    return {role for host in facts if (seen := _seen(facts, host)) for role in seen["last_seen"]}
 
 
 def judge(
@@ -58,21 +58,21 @@ def _find_faults(
         return
     for node in pair["nodes"]:
         host, name = node["id"], node["name"]
-        seen = facts.get(host, {}).get("roles")
+        seen = _seen(facts, host)
         if not seen or any(each.host == host for each in told):
             continue
         if name in service["nodes"]:
             if are_expected(pair):
-                yield from _missing(pair, facts, host, name)
+                yield from _missing(pair, facts, host, name, seen)
         elif seen["running"]:
             text = f"roles run on {name}, the standby: {', '.join(seen['running'])}"
             advice = "end them there: /usr/lib/ocf/resource.d/cm/agent stop"
             yield Finding("stray-process", ERROR, text, advice, host)
 
 
-def _missing(pair: Pair, facts: Facts, host: str, name: str) -> Iterator[Finding]:
+def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Iterator[Finding]:
     """Roles come minutes after their agent, and the supervisor starts one again that has died."""
-    seen, started = facts[host]["roles"], facts[host]["since"].get(name) or 0
+    started = facts[host]["since"].get(name) or 0
     # a role that dies at each start has a process now and then
     steady = {
         role for role in seen["running"] if seen["last_seen"].get(role) in (seen["time"], None)
@@ -83,7 +83,7 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str) -> Iterator[Finding
 
     def seconds_left(role: str | None) -> int:
         # only by this host's clock: on the peer, a role ran before the agent started here
-        since = max(started, seen["last_seen"].get(role, 0))
+        since = max(started, seen["last_seen"].get(role, 0) if role else 0)
         return int(since + pair["timeouts"]["started"] - seen["time"])
 
     left = min(map(seconds_left, gone), default=seconds_left(None))
@@ -102,5 +102,5 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str) -> Iterator[Finding
         yield Finding("roles-missing", ERROR, text, advice, host)
 
 
-def _last_seen(fact: Mapping[str, Any]) -> Mapping[str, int]:
-    return fact["roles"]["last_seen"] if fact.get("roles") else {}
+def _seen(facts: Facts, host: str) -> Roles | None:
+    return facts[host].get("roles") if host in facts else None

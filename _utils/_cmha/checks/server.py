@@ -7,13 +7,12 @@ from typing import Any
 
 from _cmha.cloudera import server_agent
 from _cmha.util.findings import WARNING, Finding, only_host
+from _cmha.util.host_facts import ClouderaFacts, Fitness, Health
 
 Pair = Mapping[str, Any]
-# By minion id, what ``cmha_host.fitness`` or ``cmha_host.health`` has returned
-Facts = Mapping[str, Mapping[str, Any]]
 
 
-def agree_on_agent(facts: Facts) -> bool:
+def agree_on_agent(facts: Mapping[str, Fitness]) -> bool:
     """Whether the hosts come to one resource agent. A new host takes its peer's when it joins."""
     agents = {each["agent"] for each in facts.values()}
     settled = {each["agent"] for each in facts.values() if not each.get("adopts")}
@@ -21,7 +20,7 @@ def agree_on_agent(facts: Facts) -> bool:
     return len(agents) <= 1 or (bool(settled) and all(adopted))
 
 
-def find_unprotected(facts: Facts) -> Iterator[Finding]:
+def find_unprotected(facts: Mapping[str, ClouderaFacts]) -> Iterator[Finding]:
     """The hosts whose server would run on beside another one."""
     for host, each in facts.items():
         protection = each.get("protection")
@@ -46,7 +45,7 @@ def find_unprotected(facts: Facts) -> Iterator[Finding]:
             )
 
 
-def find_unseen_death(pair: Pair, facts: Facts) -> Iterator[Finding]:
+def find_unseen_death(pair: Pair, facts: Mapping[str, Health]) -> Iterator[Finding]:
     """That Pacemaker wouldn't start a dead server again."""
     for agent, hosts in _hosts_by_agent(facts, server_agent.DEATH).items():
         yield Finding(
@@ -61,7 +60,7 @@ def find_unseen_death(pair: Pair, facts: Facts) -> Iterator[Finding]:
         )
 
 
-def outlook(pair: Pair, facts: Facts) -> list[str]:
+def outlook(pair: Pair, facts: Mapping[str, Health]) -> list[str]:
     """What a person should know, and the pair is good all the same."""
     missed = [
         f"if {pair['resource']} hangs, or systemd restarts it after each crash, {agent} doesn't notice and "
@@ -71,7 +70,7 @@ def outlook(pair: Pair, facts: Facts) -> list[str]:
     return missed + [finding.line for finding in find_unprotected(facts)]
 
 
-def _hosts_by_agent(facts: Facts, misses: str) -> dict[str, list[str]]:
+def _hosts_by_agent(facts: Mapping[str, Health], misses: str) -> dict[str, list[str]]:
     hosts: dict[str, list[str]] = {}
     for host, each in facts.items():
         spot = each.get("blind_spot")

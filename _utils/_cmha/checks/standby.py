@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 from _cmha.checks import roles, site_server
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import fitness, needs_agent
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util.findings import ERROR, WARNING, Finding
+from _cmha.util.host_facts import ClouderaFacts, Fitness
 
 Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
-# By minion id, what ``cmha_host.fitness`` or ``cmha_host.health`` has returned
-Facts = Mapping[str, Mapping[str, Any]]
+Facts = Mapping[str, ClouderaFacts]  # by minion id
 
 # By a finding's code, the word in preflight:skip that ends its check
 _ITEMS = {**{item.code: item.name for item in fitness.ITEMS}, "server-down": site_server.ITEM}
@@ -89,11 +89,11 @@ def problems_and_warnings(
 def compares_databases(facts: Facts) -> bool:
     """A host of the last release says only which database it has."""
     return len(facts) > 1 and all(
-        (each.get("needs") or {}).get("server") for each in facts.values()
+        (needs := each.get("needs")) and needs["server"] for each in facts.values()
     )
 
 
-def find_for_preflight(pair: Pair, facts: Facts) -> list[Finding]:
+def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding]:
     """A fault stops only a new pair. One that exists needs its orchestration, whatever its standby lacks."""
     started = {name for each in facts.values() for name in each.get("started", ())}
     active = {node["id"] for node in pair["nodes"] if node["name"] in started}
@@ -145,10 +145,11 @@ def _judge(
     *,
     is_active: bool = False,
 ) -> list[Finding]:
+    in_use = roles.known(cast(roles.Facts, facts))  # none in preflight, as with older hosts
     needs = {
-        name: needs_agent.without_unused_directories(each["needs"], roles.known(facts))
+        name: needs_agent.without_unused_directories(own, in_use)
         for name, each in facts.items()
-        if each.get("needs")
+        if (own := each.get("needs"))
     }
     if host not in needs:
         return []

@@ -18,6 +18,7 @@ from _cmha.corosync.meaning import Keys
 from _cmha.pacemaker import fence_agents, values
 from _cmha.util import commands, masking
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
+from _cmha.util.host_facts import Fitness, Owner
 from _cmha.util.mappings import mapping
 
 Pair = Mapping[str, Any]
@@ -153,7 +154,7 @@ def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -
 
 
 def find_accidents(
-    facts_by_host: Mapping[str, Any], kinds: Sequence[str] = BEFORE
+    facts_by_host: Mapping[str, Fitness], kinds: Sequence[str] = BEFORE
 ) -> Iterator[Finding]:
     """Preflight's check."""
     for kind in kinds:
@@ -162,11 +163,11 @@ def find_accidents(
             changes = facts.get("takeover", {}).get(kind)
             if changes and facts["cluster"]["is"] != "another":  # that has a line of its own
                 hosts_by_changes.setdefault(tuple(changes), []).append(host)
-        for changes, hosts in hosts_by_changes.items():
-            yield from to_findings({kind: changes}, hosts)
+        for lines, hosts in hosts_by_changes.items():
+            yield from to_findings({kind: lines}, hosts)
 
 
-def foreign(host: str, cluster: Mapping[str, Any]) -> Finding:
+def foreign(host: str, cluster: Owner) -> Finding:
     """A host whose cluster (``cmha_corosync.cluster``), or else whose corosync.conf, isn't the pair's."""
     if cluster.get("extra"):
         return extra_nodes(cluster["extra"], host)

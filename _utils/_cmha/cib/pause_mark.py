@@ -9,14 +9,11 @@ from __future__ import annotations
 
 import re
 import urllib.parse
-from typing import Optional
 
 from _cmha.cib import configuration
 from _cmha.cib.objects import MAINTENANCE
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
-
-# ``by``, ``since`` and ``reason``
-Pause = dict[str, Optional[str]]
+from _cmha.util.host_facts import Pause
 
 # What a resume removes
 PROPERTIES = (MAINTENANCE, PAUSE_MARK, MAINTENANCE_MARK)

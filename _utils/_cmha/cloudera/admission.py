@@ -10,12 +10,13 @@ import contextlib
 import re
 import socket
 import ssl
-from typing import Any
+from collections.abc import Mapping
 from urllib.parse import parse_qsl
 
 from _cmha.cloudera import java_options, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import postgresql, regular_file, tcp
+from _cmha.util.host_facts import Admission
 
 # The driver's options that have no part in a login. With any other that cmha doesn't follow, it doesn't try.
 _HARMLESS = re.compile(
@@ -34,7 +35,7 @@ _QUERY = (
 )
 
 
-def try_login(host: HostFiles, seconds: float) -> dict[str, Any] | None:
+def try_login(host: HostFiles, seconds: float) -> Mapping[str, object] | None:
     """PostgreSQL only: MySQL blocks a host, and Oracle a user, after some logins that fail."""
     named = needs_server.read_database(host)
     properties = needs_server.read_properties(host)
@@ -89,7 +90,7 @@ def _tls(host: HostFiles, options: list[tuple[str, str]]) -> tuple[str, str] | N
 
 def _log_in(
     name: str, port: str | None, login: postgresql.Login, seconds: float
-) -> dict[str, Any] | None:
+) -> Mapping[str, object] | None:
     try:
         row = postgresql.fetch_row((name, int(port or 0)), login, _QUERY, seconds)
     except socket.timeout:
@@ -99,9 +100,7 @@ def _log_in(
     return _judge_row(name, port, login, row) if row else None
 
 
-def _judge_row(
-    name: str, port: str | None, login: postgresql.Login, row: list[str]
-) -> dict[str, Any]:
+def _judge_row(name: str, port: str | None, login: postgresql.Login, row: list[str]) -> Admission:
     started, read_only, may_update = row
     if read_only == "on":
         return _outcome(name, port, "it is read-only")
@@ -110,7 +109,7 @@ def _judge_row(
     return {**_outcome(name, port, None), "instance": f"{login.database} {started}"}
 
 
-def try_handshake(host: HostFiles, seconds: float) -> dict[str, Any] | None:
+def try_handshake(host: HostFiles, seconds: float) -> Admission | None:
     general = needs_agent.read_section(host, "General")
     needs_command = (needs_agent.read_section(host, "Security") or {}).get("client_keypw_cmd")
     if general is None or needs_command or not needs_agent.uses_tls(host):
@@ -162,5 +161,5 @@ def _reason(error: Exception) -> str:
     return str(next(filter(None, said), "no reason")).lower().replace("_", " ")
 
 
-def _outcome(name: str, port: str | None, refusal: str | None) -> dict[str, Any]:
+def _outcome(name: str, port: str | None, refusal: str | None) -> Admission:
     return {"to": f"{name}:{port}", "refusal": refusal, "instance": None}

@@ -22,6 +22,7 @@ from typing import Any
 from _cmha.cloudera import needs_agent
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util.deadline import call_within
+from _cmha.util.host_facts import ApiAnswer, ApiRole
 
 _HOST = HostFiles()
 _MOST_BYTES = 2**20
@@ -50,26 +51,17 @@ class _PassingFault(_Fault):
     """To ask again may help, and locks no account."""
 
 
-def ask(login: Login, seconds: float) -> dict[str, Any]:
-    """
-    Takes no more than these seconds. Returns a mapping:
+def ask(login: Login, seconds: float) -> ApiAnswer:
+    """Takes no more than these seconds."""
 
-    ``fault``
-        A line on why nothing is known, or ``None``. With one, ``may_pass`` says whether to ask again.
-    ``roles``
-        A list of mappings: ``type``, ``state``, ``health``, its ``failed_checks``, ``in_maintenance``.
-    ``silent_seconds``
-        How old the last heartbeat of the roles' host is, by the server's clock; ``None`` without any.
-    """
-
-    def unknown(why: object) -> dict[str, Any]:
+    def unknown(why: object) -> ApiAnswer:
         fault = f"Cloudera Manager's API at {login.url} {why}"
         may_pass = isinstance(why, _PassingFault)
         return {"fault": fault, "may_pass": may_pass, "roles": [], "silent_seconds": None}
 
     late = unknown(_PassingFault(f"doesn't answer within {seconds:g} s"))
 
-    def answer() -> dict[str, Any]:
+    def answer() -> ApiAnswer:
         try:
             return _ask(_Client(login, seconds + 1))
         except _Fault as fault:
@@ -80,7 +72,7 @@ def ask(login: Login, seconds: float) -> dict[str, Any]:
     return call_within(seconds, answer, late)
 
 
-def _ask(client: _Client) -> dict[str, Any]:
+def _ask(client: _Client) -> ApiAnswer:
     version = client.find_version()
     roles = json.loads(client.get(f"/api/{version}/cm/service/roles")[0]).get("items", [])
     # some roles may be on a host outside the pair
@@ -98,7 +90,7 @@ def _ask(client: _Client) -> dict[str, Any]:
     }
 
 
-def _role(said: dict[str, Any]) -> dict[str, Any]:
+def _role(said: dict[str, Any]) -> ApiRole:
     checks = [each for each in said.get("healthChecks") or [] if not each.get("suppressed")]
     failed = [each for each in checks if each.get("summary") in ("BAD", "CONCERNING")]
     return {

@@ -35,7 +35,7 @@ def late_lookup(host: Host) -> Iterator[Fault]:
 
 def port_taken(host: Host, peer: Host) -> Iterator[Fault]:
     """The standby's service may be set to another address, and ``::`` may be for IPv6 alone."""
-    own = (host.listening or {}).get("address")
+    own = host.listening and host.listening["address"]
     beside = peer.running["others"]
     for used in peer.running["own"]:
         wanted, port = used["address"], used["port"]
@@ -58,7 +58,7 @@ def ports_filtered(host: Host, peer: Host) -> Iterator[Fault]:
 def other_instance(host: Host, peer: Host) -> Iterator[Fault]:
     if None not in (host.instance, peer.instance) and host.instance != peer.instance:
         own, other = (
-            f"{(each.admission or {})['to']} ({', '.join(each.needs['addresses'])})"
+            f"{each.admission and each.admission['to']} ({', '.join(each.needs['addresses'])})"
             for each in (host, peer)
         )
         text = f"the database that {host.name} finds at {own} isn't that of {peer.name} at {other}"

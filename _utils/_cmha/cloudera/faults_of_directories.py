@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from _cmha.cloudera import needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
+from _cmha.util.host_facts import Directory, Mount
 from _cmha.util.ip_addresses import is_address
 
 _MIB = 1024 * 1024
@@ -34,9 +34,9 @@ def unmounted(host: Host) -> Iterator[Fault]:
 
 def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _on_both(host, peer):
-        if other["source"] and not (own["source"] or own["unmounted"] or own["error"]):
+        if (mount := other["source"]) and not (own["source"] or own["unmounted"] or own["error"]):
             text = (
-                f"{path} is local on {host.name}, and mounted from {_source(other)} on {peer.name}"
+                f"{path} is local on {host.name}, and mounted from {_source(mount)} on {peer.name}"
             )
             advice = f"add that mount to /etc/fstab on {host.name}, and mount it"
             yield Fault(path, text, advice, bool(_show_the_same(own, other, host.now)))
@@ -49,19 +49,21 @@ def local_on_peer(host: Host, peer: Host) -> Iterator[Fault]:
 
 def other_source(host: Host, peer: Host) -> Iterator[Fault]:
     """One file system may have two names, and two disks one."""
-    for path, own, other in _mounted_on_both(host, peer):
+    for path, own, other in _on_both(host, peer):
         one, two = own["source"], other["source"]
+        if not one or not two:
+            continue
         has_one_name = one["path"] == two["path"] and _is_same_device(one, two)
         is_same = _show_the_same(own, other, host.now)
         if is_same or (is_same is None and has_one_name):
             continue
-        here, there = _source(own), _source(other)
+        here, there = _source(one), _source(two)
         text = f"{path} is mounted from {here} on {host.name}, and from {there} on {peer.name}"
         text += "" if is_same is None else ", and shows other files"
         yield Fault(path, text, "mount the same source on both", not _are_two(own, other))
 
 
-def _show_the_same(own: Mapping[str, Any], other: Mapping[str, Any], now: float) -> bool | None:
+def _show_the_same(own: Directory, other: Directory, now: float) -> bool | None:
     """``None`` where all that both show has just changed."""
     one, two = own.get("entries", {}), other.get("entries", {})
     times = [(one[name]["changed"], two[name]["changed"]) for name in one.keys() & two.keys()]
@@ -71,8 +73,9 @@ def _show_the_same(own: Mapping[str, Any], other: Mapping[str, Any], now: float)
     return any(each == two.get(name) for name, each in one.items()) or None
 
 
-def _are_two(*directories: Mapping[str, Any]) -> bool:
-    kinds = {(each["source"] or {}).get("kind", "").rstrip("4") for each in directories}
+def _are_two(*directories: Directory) -> bool:
+    mounts = (each["source"] for each in directories)
+    kinds = {each.get("kind", "").rstrip("4") if each else "" for each in mounts}
     inodes = {
         each["entries"]["."]["inode"] for each in directories if "." in each.get("entries", ())
     }
@@ -123,26 +126,22 @@ def nearly_full(host: Host) -> Iterator[Fault]:
             yield Fault(path, text, "free space there")
 
 
-def _written(host: Host) -> dict[str, Any]:
+def _written(host: Host) -> dict[str, Directory]:
     usable = host.usable_directories()
     return {path: each for path, each in usable.items() if path != needs_agent.SETTINGS_DIRECTORY}
 
 
-def _on_both(host: Host, peer: Host) -> list[tuple[str, Any, Any]]:
+def _on_both(host: Host, peer: Host) -> list[tuple[str, Directory, Directory]]:
     others = peer.directories
     return [(path, own, others[path]) for path, own in host.directories.items() if path in others]
 
 
-def _mounted_on_both(host: Host, peer: Host) -> list[tuple[str, Any, Any]]:
-    return [each for each in _on_both(host, peer) if each[1]["source"] and each[2]["source"]]
-
-
-def _is_same_device(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+def _is_same_device(one: Mount, other: Mount) -> bool:
     """A file server may have several names, and several addresses behind one name."""
     short, long = sorted((one["device"].lower(), other["device"].lower()), key=len)
     is_same_name = long == short or (long.startswith(f"{short}.") and not is_address(long))
     return is_same_name or (one["address"] is not None and one["address"] == other["address"])
 
 
-def _source(directory: Mapping[str, Any]) -> str:
-    return f"{directory['source']['device']}:{directory['source']['path']}"
+def _source(mount: Mount) -> str:
+    return f"{mount['device']}:{mount['path']}"

@@ -23,7 +23,7 @@ def unusable_file(host: Host, peer: Host) -> Iterator[Fault]:
     for fault in _unusable(host, peer):
         path, own = fault.subject, host.files[fault.subject]
         is_of_shell = own["use"] in ("option", "agent") or (
-            path == DEFAULTS and own["fault"].startswith(("has the invalid", "is empty"))
+            path == DEFAULTS and (own["fault"] or "").startswith(("has the invalid", "is empty"))
         )
         # before release 7 these are the agent's alone
         is_unread = _is_auto_tls(host, path) and not (own["use"] == "key" and is_at_least(host, 7))
@@ -87,7 +87,8 @@ def lacks_client_name(host: Host, peer: Host) -> Iterator[Fault]:
     name = (host.client_name or "").lower().rstrip(".")
     fitting = {name, f"*.{name.partition('.')[2]}"}
     for path, own in host.files.items():
-        is_used = not is_address(name) or name in peer.files.get(path, {}).get("names", ())
+        other = peer.files.get(path)
+        is_used = not is_address(name) or (other and name in other.get("names", ()))
         lacks_it = own.get("names") and fitting.isdisjoint(own["names"])
         if name and is_used and lacks_it and _is_auto_tls(host, path):
             text = f"the certificate {path} on {host.name} lacks the name {name}, which clients use"
@@ -170,15 +171,17 @@ def _unreachable(host: Host, what: str, setting: str) -> Iterator[Fault]:
 
 def other_password(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["server"], peer.needs["server"]
-    is_one_user = own and other and own["user"] == other["user"]
-    tags = ("password", "password_v2")
-    if is_one_user and any(secret_tags.differ(own.get(each), other.get(each)) for each in tags):
+    if not own or not other or own["user"] != other["user"]:
+        return
+    tags = ((each["password"], each.get("password_v2")) for each in (own, other))
+    if any(map(secret_tags.differ, *tags)):
         text = f"the database user {own['user']} has another password on {host.name} than on {peer.name}"
         yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
 
 
 def other_login(host: Host, peer: Host) -> Iterator[Fault]:
-    own, other = (each.needs["server"]["user"] if _database(each) else "" for each in (host, peer))
+    servers = (each.needs["server"] if _database(each) else None for each in (host, peer))
+    own, other = (each["user"] if each else "" for each in servers)
     if "" not in (own, other) and own != other:
         text = f"the database user is {own or 'unset'} on {host.name}, and {other or 'unset'} on {peer.name}"
         yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
@@ -187,7 +190,7 @@ def other_login(host: Host, peer: Host) -> Iterator[Fault]:
 def other_variables(host: Host, peer: Host) -> Iterator[Fault]:
     if not host.needs["server"] or not peer.needs["server"]:
         return
-    own, other = (each.needs["server"]["variables"] for each in (host, peer))
+    own, other = host.needs["server"]["variables"], peer.needs["server"]["variables"]
     changed = {name for name in own if secret_tags.differ(own[name], other.get(name))}
     if names := sorted(changed | (own.keys() ^ other.keys())):
         text = f"{DEFAULTS} sets {' and '.join(names)} differently on {host.name} and {peer.name}"
@@ -250,8 +253,8 @@ def other_agent_settings(host: Host, peer: Host) -> Iterator[Fault]:
 
 
 def _differences(host: Host, peer: Host, *names: str) -> Iterator[Fault]:
-    for name in names if host.agent and peer.agent else ():
-        own, other = ((each.agent or {}).get(name) for each in (host, peer))
+    for name in names:
+        own, other = (each.agent and each.agent.get(name) for each in (host, peer))
         if own != other and None not in (own, other):
             text = (
                 f"{name} is {own or 'unset'} on {host.name}, and {other or 'unset'} on {peer.name}"

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import operator
 import re
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from collections.abc import Callable, Iterator
 
 from _cmha.cloudera import needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
+from _cmha.util.host_facts import Needs, User
 
 # More numbers than a version of Cloudera's has
 _PLACES = 8
@@ -56,13 +56,13 @@ def is_at_least(host: Host, release: int) -> bool:
     return any(_numbers(version) >= [release] for version in host.needs["packages"].values())
 
 
-def has_java(needs: Mapping[str, Any], home: str) -> bool:
+def has_java(needs: Needs, home: str) -> bool:
     return bool(_taken_javas(needs, home))
 
 
-def _taken_javas(needs: Mapping[str, Any], home: str) -> list[str]:
+def _taken_javas(needs: Needs, home: str) -> list[str]:
     """The one that the host names; or that one; or another update of it, where Cloudera's script searches."""
-    javas, named = needs.get("javas") or {}, (needs["java"] or {}).get("home")
+    javas, named = needs.get("javas") or {}, needs["java"] and needs["java"]["home"]
     if exact := [each for each in (named, home) if each and each in javas]:
         return exact[:1]
     stem = re.match(r"/usr/(java|lib/jvm|lib64/jvm)/\D+(1\.)?\d+", home)
@@ -72,7 +72,7 @@ def _taken_javas(needs: Mapping[str, Any], home: str) -> list[str]:
 def lacks_running_java(host: Host, peer: Host) -> Iterator[Fault]:
     home = peer.running["java"]
     if home and host.needs.get("sought_java") == home and not has_java(host.needs, home):
-        is_named = (host.needs["java"] or {}).get("home") == home and not host.reads_more
+        is_named = host.needs["java"] and host.needs["java"]["home"] == home and not host.reads_more
         may_have_other = bool(host.needs.get("javas")) or host.reads_more > peer.reads_more
         text = f"{host.name} has no Java in {home}, which the service uses on {peer.name}"
         yield Fault(
@@ -101,14 +101,14 @@ def other_java(host: Host, peer: Host) -> Iterator[Fault]:
 
 def _majors(host: Host, running: str | None) -> list[str]:
     if running and (javas := host.needs.get("javas")) is not None:
-        return sorted({javas[each] for each in _taken_javas(host.needs, running) if javas[each]})
+        return sorted(filter(None, {javas[each] for each in _taken_javas(host.needs, running)}))
     return host.needs["java"]["majors"] if host.needs["java"] else []
 
 
 def no_user(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["user"], peer.needs["user"]
     if own and other and own["uid"] is None and other["uid"] is not None:
-        text = f"{host.name} has no user {USER}, which is {_ids(peer)} on {peer.name}"
+        text = f"{host.name} has no user {USER}, which is {_ids(other)} on {peer.name}"
         yield Fault(USER, text, "create it with these ids")
 
 
@@ -126,12 +126,12 @@ def other_owner(host: Host, peer: Host) -> Iterator[Fault]:
 def other_ids(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["user"], peer.needs["user"]
     if own and other and own != other and None not in (own["uid"], other["uid"]):
-        text = f"{USER} is {_ids(host)} on {host.name}, and {_ids(peer)} on {peer.name}"
+        text = f"{USER} is {_ids(own)} on {host.name}, and {_ids(other)} on {peer.name}"
         yield Fault(USER, text, "give it the same ids on both, and its local files too")
 
 
-def _ids(host: Host) -> str:
-    return f"uid {host.needs['user']['uid']}, gid {host.needs['user']['gid']}"
+def _ids(user: User) -> str:
+    return f"uid {user['uid']}, gid {user['gid']}"
 
 
 def no_driver(host: Host, peer: Host) -> Iterator[Fault]:

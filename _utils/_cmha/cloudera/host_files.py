@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from _cmha.util import mounts, regular_file, x509
+from _cmha.util.host_facts import Entry, File
 
 USER = "cloudera-scm"
 PACKAGE_PREFIX = "cloudera-"
@@ -45,7 +46,7 @@ class HostFiles:
     def resolve(self, path: str) -> str:
         return os.path.realpath(self.root + path).removeprefix(self.root) or "/"
 
-    def file(self, path: str, use: str, by_root: bool = False) -> dict[str, Any]:
+    def file(self, path: str, use: str, by_root: bool = False) -> File:
         """A file that is needed for ``use``: its ``fault`` or ``None``, and its certificates."""
         fault = self._fault(path, by_root, use == "script") or self._why_unread(path, use)
         has_certificates = use in ("certificate", "trust") and not fault
@@ -125,7 +126,7 @@ class HostFiles:
         }
         return {"unmounted": max(missing, default=None), "source": source if is_its_own else None}
 
-    def _entries(self, path: str) -> dict[str, Any]:
+    def _entries(self, path: str) -> dict[str, Entry]:
         """What shows that two hosts see one directory. Names of files stay on the host."""
         seen = {".": os.stat(self.root + path)}
         with contextlib.suppress(OSError), os.scandir(self.root + path) as entries:

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple
 
 from _cmha.cloudera import needs_agent
+from _cmha.util.host_facts import Directory, File, Needs
 from _cmha.util.mounts import is_within
 
 # The subject of a fault in the connection that the service makes: to its database, or to its server
@@ -30,8 +31,8 @@ class Host:
     def __init__(
         self,
         name: str,
-        needs: Mapping[str, Any],
-        peer_needs: Mapping[str, Any] | None,
+        needs: Needs,
+        peer_needs: Needs | None,
         now: float,
         client_name: str | None = None,
     ) -> None:
@@ -40,7 +41,7 @@ class Host:
         managed = {path for each in both for path in each["cluster_mounts"]}
         self.floating = {address for each in both for address in each["cluster_addresses"]}
         self._managed = managed
-        self.directories: dict[str, Any] = {
+        self.directories = {
             path: each
             for path, each in needs["directories"].items()
             if each["source"] or each["error"] or not _is_below({path, each["real"]}, managed)
@@ -50,26 +51,24 @@ class Host:
             for path, each in needs["directories"].items()
             if path not in self.directories or each["error"] or each["unmounted"]
         }
-        self.files: dict[str, Any] = self._visible(needs["files"])
+        self.files: dict[str, File] = self._visible(needs["files"])
         self.identity: dict[str, str | None] = self._visible(needs["identity"] or {})
         self.unit: dict[str, str] = self._visible(needs.get("unit") or {})
         self.likely: dict[str, str | None] = self._visible(needs.get("likely") or {})
         self.descriptors: dict[str, int] = self._visible(needs.get("descriptors") or {})
         self.running = needs.get("running") or {"java": None, "own": [], "others": []}
         self.late: dict[str, str] = needs.get("late") or {}
-        self.reads_more = bool((needs["server"] or {}).get("reads_more"))
+        self.reads_more = bool(needs["server"] and needs["server"].get("reads_more"))
         sees_config = self._sees(needs_agent.CONFIG)
-        self.agent: dict[str, str] | None = needs["agent"] if sees_config else None
-        self.listening: dict[str, Any] | None = needs["listening"] if sees_config else None
-        self.reach: dict[str, Any] | None = needs["reach"] if sees_config else None
+        self.agent = needs["agent"] if sees_config else None
+        self.listening = needs["listening"] if sees_config else None
+        self.reach = needs["reach"] if sees_config else None
         sees_all = sees_config and len(self.files) == len(needs["files"])
         is_of_database = needs["server"] is not None
-        self.admission: dict[str, Any] | None = (
-            needs.get("admission") if sees_all or is_of_database else None
-        )
+        self.admission = needs.get("admission") if sees_all or is_of_database else None
         self.instance: str | None = self.admission["instance"] if self.admission else None
 
-    def usable_directories(self) -> dict[str, Any]:
+    def usable_directories(self) -> dict[str, Directory]:
         """Those that the service would get as they are now."""
         return {path: each for path, each in self.directories.items() if path not in self._blind}
 

@@ -18,6 +18,7 @@ from _cmha.cloudera import admission, needs_agent, needs_server, needs_unit, run
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
 from _cmha.util import tcp
 from _cmha.util.deadline import call_all_within
+from _cmha.util.host_facts import User
 
 Looks = dict[str, Callable[[], Any]]
 
@@ -126,7 +127,7 @@ def _debian_packages(host: HostFiles, role: str) -> dict[str, str]:
     return {name: version for name, version in found if name in packages_of(role)}
 
 
-def _user() -> dict[str, int | None]:
+def _user() -> User:
     user = find_user()
     return {"uid": user.pw_uid if user else None, "gid": user.pw_gid if user else None}
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import regular_file, tcp
+from _cmha.util.host_facts import File, Listening, Needs, Reach
 
 SETTINGS_DIRECTORY, STATE_DIRECTORY = "/etc/cloudera-scm-agent", "/var/lib/cloudera-scm-agent"
 # By directory, the types of the roles that need it
@@ -49,7 +50,7 @@ class _Parser(configparser.RawConfigParser):
     OPTCRE = re.compile(r"(?P<option>[^=:]*)(?P<vi>[=:])(?P<value>.*)")
 
 
-def without_unused_directories(needs: dict[str, Any], roles: set[str]) -> dict[str, Any]:
+def without_unused_directories(needs: Needs, roles: set[str]) -> Needs:
     """``roles`` are those in use; while none is known, the usual ones count. So too in ``ocf:cm:agent``."""
     unused = {path for path, its in ROLE_DIRECTORIES.items() if not its & (roles or _USUAL_ROLES)}
     used = {path: each for path, each in needs["directories"].items() if path not in unused}
@@ -97,7 +98,7 @@ def read_settings(host: HostFiles) -> dict[str, str] | None:
     return {**found, "use_tls": "1" if uses_tls(host) else "0", "lib_dir": find_lib_dir(host)}
 
 
-def find_files(host: HostFiles) -> dict[str, Any]:
+def find_files(host: HostFiles) -> dict[str, File]:
     security = (read_section(host, "Security") or {}) if uses_tls(host) else {}
     uses = {security.get(name, ""): use for name, use in _TLS_FILES.items()}
     uses = {CONFIG: "settings", **{path: use for path, use in uses.items() if path.startswith("/")}}
@@ -112,7 +113,7 @@ def find_server(general: dict[str, str]) -> tuple[str, str]:
     return settings["server_host"], settings["server_port"]
 
 
-def try_server(host: HostFiles, seconds: float) -> dict[str, Any] | None:
+def try_server(host: HostFiles, seconds: float) -> Reach | None:
     general = read_section(host, "General")
     if general is None:
         return None
@@ -121,7 +122,7 @@ def try_server(host: HostFiles, seconds: float) -> dict[str, Any] | None:
     return {"to": f"{name}:{port}", "fault": fault}
 
 
-def try_listening(host: HostFiles) -> dict[str, Any] | None:
+def try_listening(host: HostFiles) -> Listening | None:
     """The agent listens on ``listening_ip``, or else on the address of ``listening_hostname``."""
     general = read_section(host, "General") or {}
     name = general.get("listening_ip") or general.get("listening_hostname")

@@ -8,12 +8,12 @@ import shutil
 import subprocess
 import zipfile
 from functools import partial
-from typing import Any
 
 from _cmha.cloudera import database, java_options, jdbc
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import java_properties, regular_file, shell_variables, tcp
 from _cmha.util.deadline import call_all_within
+from _cmha.util.host_facts import Database, Driver, File, Reach, Server
 from _cmha.util.secret_tags import make_options_tag, make_tag
 
 DIRECTORY = "/var/lib/cloudera-scm-server"
@@ -39,7 +39,7 @@ _AUTO_TLS = {
 }
 
 
-def read_settings(host: HostFiles, key: bytes | None) -> dict[str, Any]:
+def read_settings(host: HostFiles, key: bytes | None) -> Server:
     properties, variables = read_properties(host), read_variables(host)
     user, password = find_login(properties)
     named = read_database(host)
@@ -68,7 +68,7 @@ def find_login(properties: dict[str, str]) -> tuple[str | None, str | None]:
     return user, None if properties.get("db.password_script") else password or ""
 
 
-def find_files(host: HostFiles) -> dict[str, Any]:
+def find_files(host: HostFiles) -> dict[str, File]:
     properties = read_properties(host)
     options = java_options.split(host.settings(DEFAULTS))
     uses = {PROPERTIES: "settings", DEFAULTS: "variables"}
@@ -97,14 +97,14 @@ def _fault_of_defaults(host: HostFiles, options: list[str]) -> str | None:
     return f"has the invalid option {wrong}" if wrong else None
 
 
-def find_auto_tls_files(host: HostFiles) -> dict[str, Any]:
+def find_auto_tls_files(host: HostFiles) -> dict[str, File]:
     paths = {
         f"/var/lib/cloudera-scm-agent/agent-cert/{name}": use for name, use in _AUTO_TLS.items()
     }
     return {path: host.file(path, use) for path, use in paths.items()}
 
 
-def try_database(host: HostFiles, seconds: float) -> dict[str, Any] | None:
+def try_database(host: HostFiles, seconds: float) -> Reach | None:
     """Of several servers, one is enough."""
     named = read_database(host)
     tries = {
@@ -120,7 +120,7 @@ def try_database(host: HostFiles, seconds: float) -> dict[str, Any] | None:
     return {"to": ",".join(tries), "fault": fault if all(found) else None}
 
 
-def list_servers(named: dict[str, Any]) -> list[tuple[str, str | None]]:
+def list_servers(named: Database) -> list[tuple[str, str | None]]:
     written = (re.search(r":(\d+)$", each) for each in named.get("servers", [named["host"]]))
     default = jdbc.DEFAULT_PORTS.get(named.get("type", ""))
     return [
@@ -145,8 +145,8 @@ def is_computed(host: HostFiles, variable: str) -> bool:
     return any("$" in value or "`" in value for value in values)
 
 
-def read_database(host: HostFiles) -> dict[str, Any] | None:
-    named: dict[str, Any] | None
+def read_database(host: HostFiles) -> Database | None:
+    named: Database | None
     named = database.named(host.settings(PROPERTIES, java_properties.ENCODING))
     return named
 
@@ -156,7 +156,7 @@ def read_properties(host: HostFiles) -> dict[str, str]:
     return {name.removeprefix("com.cloudera.cmf."): value for name, value in values.items()}
 
 
-def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> dict[str, Any] | None:
+def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> Driver | None:
     """The first place where the server finds a driver; else the first where it looks, with its fault."""
     if kind not in jdbc.DEFAULT_PORTS or is_computed(host, "CMF_JDBC_DRIVER_JAR"):
         return None
@@ -169,7 +169,7 @@ def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> dic
     for pattern in _BUNDLED_DRIVERS:
         bundled = glob.glob(glob.escape(host.root) + pattern.format(kind))
         paths += [path.removeprefix(host.root) for path in bundled]
-    found: list[dict[str, Any]] = [
+    found: list[Driver] = [
         {
             "path": path,
             "fault": host.file(path, "driver")["fault"],
@@ -177,7 +177,7 @@ def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> dic
         }
         for path in paths
     ]
-    nowhere = {"path": usual, "fault": f"isn't in CMF_JDBC_DRIVER_JAR of {DEFAULTS}"}
+    nowhere: Driver = {"path": usual, "fault": f"isn't in CMF_JDBC_DRIVER_JAR of {DEFAULTS}"}
     return min(found, key=lambda each: (bool(each["fault"]), not each["loads"]), default=nowhere)
 
 

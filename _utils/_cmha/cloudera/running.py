@@ -16,6 +16,7 @@ from typing import Any
 from _cmha.cloudera import roles
 from _cmha.cloudera.client_check import USUAL_PORTS
 from _cmha.cloudera.host_files import USER, HostFiles
+from _cmha.util.host_facts import Running
 from _cmha.util.processes import is_stranger, uids_with
 
 _COMMANDS = {
@@ -27,7 +28,7 @@ _JAVA = re.compile(r"(/(?!usr/bin/).+)/bin/java")
 _LISTEN = "0A"
 
 
-def inspect(host: HostFiles, role: str) -> dict[str, Any]:
+def inspect(host: HostFiles, role: str) -> Running:
     """``java``, the home of the service's; ``own``, what it listens on at each start; the ``others``."""
     listeners, homes, sockets = list(_listeners(host)), [], set()
     for process, program in _processes(host, role):
@@ -36,7 +37,7 @@ def inspect(host: HostFiles, role: str) -> dict[str, Any]:
         homes += [os.path.normpath(java[1])] if java else []
         sockets |= set(map(_target, glob.glob(f"{glob.escape(process)}/fd/*")))
     low, high = host.settings("/proc/sys/net/ipv4/ip_local_port_range").split() or (32768, 60999)
-    found: dict[str, Any] = {"java": min(homes, default=None), "own": [], "others": []}
+    found: Running = {"java": min(homes, default=None), "own": [], "others": []}
     for address, port, inode in listeners:
         is_own = f"socket:[{inode}]" in sockets
         is_fixed = port in USUAL_PORTS[role] or not int(low) <= port <= int(high)

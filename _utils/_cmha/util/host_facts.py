@@ -36,7 +36,6 @@ Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Late
 Java = TypedDict("Java", {"home": Optional[str], "found": bool, "majors": list[str]})
 User = TypedDict("User", {"uid": Optional[int], "gid": Optional[int]})
 Listener = TypedDict("Listener", {"address": str, "port": int})
-Agent = TypedDict("Agent", {"server_host": str, "listening_hostname": str, "use_tls": str})
 Reach = TypedDict("Reach", {"to": str, "fault": Optional[str]})
 Admission = TypedDict("Admission", {"to": str, "refusal": Optional[str], "instance": Optional[str]})
 Listening = TypedDict("Listening", {"name": str, "address": Optional[str], "is_own": bool})
@@ -73,6 +72,17 @@ class Server(TypedDict):
     driver: Optional[Driver]
     variables: dict[str, str]
     reads_more: Lately[bool]
+
+
+class Agent(TypedDict):
+    server_host: str
+    listening_hostname: str
+    use_tls: str
+    server_port: Lately[str]
+    listening_ip: Lately[str]
+    listening_port: Lately[str]
+    reported_hostname: Lately[str]
+    lib_dir: Lately[str]
 
 
 class Running(TypedDict):
