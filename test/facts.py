@@ -1,4 +1,8 @@
-"""What a good host answers to the master's questions, by function: see ``_utils/_cmha/master/answers.py``."""
+"""
+What a good host answers to the master's questions, by function: see ``_utils/_cmha/master/answers.py``.
+
+A new field needs no value here: it is ``Lately``, and the master has to do without it.
+"""
 
 import copy
 

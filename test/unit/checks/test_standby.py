@@ -8,6 +8,7 @@ import socket
 import threading
 
 import pytest
+import shapes
 from cloudera_host import (
     AGENT_STATE,
     CA,
@@ -411,3 +412,11 @@ def test_a_port_that_is_silent_on_the_standby_alone(world, silent, is_told):
         report = world.status("server", [fixed, on_active("listen", ANY, port, True)], knocks=True)
     told = f"gets through to port {port} of a, and not of b" in report["outlook"][-1]
     assert (report["health"], told) == ("good", is_told)
+
+
+@pytest.mark.parametrize("role", ["server", "agent"])
+def test_needs_has_the_declared_fields_and_no_others(world, role):
+    world.status(role, [])
+    needs, of_master = world.needs["a"], {"filtered", "sought_java"}
+    assert shapes.NEEDS.keys() - needs.keys() == of_master, "fill it in cloudera/needs.py"
+    assert shapes.undeclared(needs, shapes.NEEDS) == set(), "declare it in util/host_facts.py"

@@ -4,9 +4,11 @@ import copy
 
 import facts
 import pytest
+import shapes
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from pillars import SITE
+from shapes import SHAPES
 
 JUNK = st.one_of(
     st.none(), st.booleans(), st.integers(), st.floats(), st.text(max_size=5),
@@ -26,10 +28,11 @@ def test_what_a_good_host_says_comes_in(answers, function):
 
 def test_every_shape_has_a_good_answer(answers):
     assert sorted(facts.functions()) == sorted(answers.SHAPES)
-    for function, shape in answers.SHAPES.items():
-        if isinstance(shape, dict):
-            missing = sorted(shape.keys() - facts.answer(function).keys())
-            assert not missing, f"write into test/facts.py, {function}"
+
+
+@pytest.mark.parametrize("function", ["cmha_host.fitness", "cmha_host.health", "cmha_host.pending"])
+def test_an_answer_with_every_declared_field_comes_in(answers, function):
+    assert answers.problem(function, shapes.example(SHAPES[function])) is None
 
 
 def test_a_newer_host_may_say_more(answers):
@@ -106,8 +109,15 @@ def places(value, path=()):
         yield from places(each, (*path, key))
 
 
+def complete(function):
+    """With the fields that ``facts`` has no value for."""
+    good = facts.answer(function)
+    new = {field: each for field, each in SHAPES[function].items() if field not in good}
+    return {**good, **shapes.example(new)}
+
+
 def spoilt(function, place, junk, drop):
-    answer = {"it": facts.answer(function)}
+    answer = {"it": complete(function)}
     *parents, last = ("it", *place)
     target = answer
     for key in parents:
@@ -120,7 +130,7 @@ def spoilt(function, place, junk, drop):
 
 
 def an_answer(function):
-    where = st.sampled_from(list(places(facts.answer(function))))
+    where = st.sampled_from(list(places(complete(function))))
     return st.builds(spoilt, st.just(function), where, JUNK, st.booleans())
 
 

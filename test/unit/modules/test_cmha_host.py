@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import salt.utils.systemd
+import shapes
 from asked_host import (
     DATABASE,
     FENCE,
@@ -237,13 +238,15 @@ def test_whose_corosync_conf(host, there, text, whose):
     assert host.fitness()["conf"] == whose
 
 
-def test_each_answer_has_the_fields_that_the_door_asks_for(host, there, pure):
-    """A field that the door misses would make each host one with another version of cmha."""
-    there.says["crm.query"] = CIB
-    shapes = pure("master.answers").SHAPES
-    for function in ("fitness", "health", "pending"):
-        said, asked = set(getattr(host, function)()), set(shapes[f"cmha_host.{function}"])
-        assert said == asked, f"cmha_host.{function} and cmha_answers.SHAPES differ"
+@pytest.mark.parametrize("function", ["fitness", "health", "pending"])
+def test_an_answer_has_the_declared_fields_and_no_others(host, there, function):
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True})
+    said, declared = getattr(host, function)(), shapes.SHAPES[f"cmha_host.{function}"]
+    assert declared.keys() - said.keys() == set(), f"fill it in cmha_host.{function}"
+    # these are passed on whole from functions that serve others too
+    whole = ("cluster:", "maintenance:") if function == "health" else ()
+    extra = [path for path in shapes.undeclared(said, declared) if not path.startswith(whole)]
+    assert extra == [], "declare it in util/host_facts.py"
 
 
 # --- health --------------------------------------------------------------------------------------
