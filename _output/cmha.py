@@ -5,7 +5,6 @@ Every other format (``--out=json``) gets the data as they are.
 """
 
 import os
-import re
 import sys
 
 import salt.utils.color
@@ -20,20 +19,14 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.master import terminal
+from _cmha.pacemaker import crm_mon
 from _cmha.reports import time_away
 from _cmha.util import ages, printable, repeated_lines
 from _cmha.util.findings import to_plain
 
 _COLORS = {"bad": "LIGHT_RED", "unknown": "LIGHT_RED", "poor": "YELLOW", "good": "GREEN"}
 _ORDER = ("bad", "unknown", "poor", "good")
-
-# Pacemaker's tools, which a master hasn't got
-_OF_A_HOST = re.compile(
-    r"\b(crm_(attribute|node|resource|simulate|ticket)|cibadmin|stonith_admin) -"
-)
-_WHERE = (
-    "crm_…, cibadmin and stonith_admin: on a host of that pair; all else that names no host: here"
-)
+_LOG_LINES = 10  # that rejoin shows without verbose
 
 
 def __virtual__():
@@ -69,9 +62,7 @@ def lines(data):
     warnings = repeated_lines.merge(data.get("warnings", []))
     first += [(f"warning: {line}", "poor") for line in warnings]
     first = [(ages.shorten_since(line), health) for line, health in first]
-    found = first + _REPORTS[data["report"]](data)
-    is_of_host = any(_OF_A_HOST.search(line) for line, _ in found)
-    return found + ([(_WHERE, None)] if is_of_host else [])
+    return first + _REPORTS[data["report"]](data)
 
 
 def _printed(line):
@@ -290,8 +281,8 @@ def _failover(data):
     found += [(line, "poor") for line in data.get("overridden", ())]
     found += [
         (
-            f"{data['resource']} moved from {move['from']} to {move['to']}; it was away for "
-            f"{move['away']} s, by {move['seen_by']}{_for_clients(move.get('clients'))}",
+            f"{data['resource']} moved from {move['from']} to {move['to']}; outage "
+            f"{move['away']} s, measured by {move['seen_by']}{_for_clients(move.get('clients'))}",
             "good" if move.get("clients", {}).get("answers", True) else "bad",
         )
         for move in data["moves"]
@@ -314,7 +305,7 @@ def _for_clients(seen):
         return ", and clients didn't reach it there"
     if seen["away"] is None:
         return f"; not measured at {seen['address']}, where the master had no answer"
-    return f", and for {seen['away']} s at {seen['address']}"
+    return f"; {seen['away']} s at {seen['address']}"
 
 
 def _drills(data):
@@ -331,7 +322,7 @@ def _drills(data):
 def _patch(data):
     found = []
     for site, pair, done in sorted(_pairs(data), key=lambda each: not each[2]["error"]):
-        away = f"; it was away for {done['away_seconds']} s" if done["away_seconds"] else ""
+        away = f"; outage {done['away_seconds']} s" if done["away_seconds"] else ""
         line = done["error"] or done["next"] + away
         found.append((f"{site} {pair}: {line}", "bad" if done["error"] else "good"))
         found += [
@@ -353,18 +344,28 @@ def _patch_of_host(host):
 def _rejoin(data):
     if "host" not in data:
         return []
-    found = [_where(data["service"])]
-    found += [
-        (f"{each['resource']}: {each['task']} failed on {each['node']}: {each['reason']}", "poor")
-        for each in data["failures"]
-    ]
+    found = [(data["next"], None)] if data["next"] else []
+    if data["done"] and not data["error"]:
+        found.append((f"{data['host']} is in its cluster", "good"))
+    found += [(line, "good") for line in data["done"]] or [_where(data["service"])]
+    for each in data["failures"]:
+        logs = crm_mon.logs(each["resource"])
+        found.append((f"{each['resource']}: {crm_mon.failure(each)}; see {logs} there", "poor"))
     found += [(data["fenced"], "poor")] if data["fenced"] else []
     logs = data["causes"]["logs"] if data["causes"] and not data["done"] else {}
-    for name, log in logs.items():
+    shown = logs if data.get("verbose") else _ends(logs)
+    for name in filter(shown.get, shown):
         found.append((f"{data['host']}, {name}:", None))
-        found += [(f"    {line}", None) for line in log or ["nothing"]]
-    found += [(line, "good") for line in data["done"]]
-    return found + ([(data["next"], None)] if data["next"] else [])
+        found += [(f"    {line}", None) for line in shown[name]]
+    return found + ([("verbose=True shows more of these logs", None)] if shown != logs else [])
+
+
+def _ends(logs):
+    """The last lines of some logs, which share ``_LOG_LINES`` evenly."""
+    ends = {name: list(log) for name, log in logs.items()}
+    while sum(map(len, ends.values())) > _LOG_LINES:
+        max(ends.values(), key=len).pop(0)
+    return ends
 
 
 def _where(service):
@@ -380,8 +381,7 @@ def _where(service):
 def _fence(data):
     if not data.get("host"):
         return []
-    found = [] if data["done"] else [_where(data["service"])]
-    found += [(line, "good") for line in data["done"]]
+    found = [(line, "good") for line in data["done"]] or [_where(data["service"])]
     return found + ([(data["next"], None)] if data["next"] else [])
 
 

@@ -745,7 +745,7 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None, force=Fa
 
 
 @_typed
-def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None):
+def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None, verbose=False):  # noqa: PLR0917
     """
     Bring a host back into its cluster. Shows whether the failover succeeded and what is known about the
     cause. Confirmed, it starts Corosync and Pacemaker on the host, waits until both nodes are online, and
@@ -759,6 +759,8 @@ def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         Start it. Without it nothing is touched: the guide wants a person to look first.
     saltenv, pillarenv
         See ``sites``.
+    verbose
+        Print ten lines of each of the host's logs, not ten in all.
 
     Returns a mapping: ``site``, ``pair``, what ``cmha_rejoin.rejoin`` describes, and ``retcode`` 1 when
     something is wrong.
@@ -770,10 +772,9 @@ def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None):
         salt-run cmha.rejoin cms2
         salt-run cmha.rejoin cms2 confirm=True
     """
-    work = cmha_rejoin.rejoin
-    return dispatch.run_on_node(
-        _opts(saltenv, pillarenv), "rejoin", work, site, node, confirm=confirm
-    )
+    opts = _opts(saltenv, pillarenv)
+    done = dispatch.run_on_node(opts, "rejoin", cmha_rejoin.rejoin, site, node, confirm=confirm)
+    return {**done, "verbose": True} if verbose else done
 
 
 @_typed
@@ -782,7 +783,7 @@ def fence(  # noqa: PLR0917
 ):
     """
     Have Pacemaker fence a node, or confirm that it is off. It is the proof that fencing works, and the end
-    of a host that hangs. Its power is taken away, without a shutdown, and given back.
+    of a host that hangs. The host is power-cycled without a shutdown.
 
     It is refused when no device that answers could fence the node, or its peer wouldn't take the service
     over.

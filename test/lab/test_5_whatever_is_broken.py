@@ -100,8 +100,9 @@ def test_one_that_was_killed_a_moment_ago(lab, here):
         code, report = asked(lab)
     assert (code, report["health"], report["service"]["seen"]) == (2, "bad", [])
     assert report["problems"][0] == (
-        f"{SERVER} doesn't run on {here}, where Pacemaker has it started; Pacemaker doesn't manage it now, "
-        f"and leaves it as it is; before it does again, crm_resource --refresh --resource {SERVER} tells it"
+        f"{SERVER} doesn't run on {here}, though Pacemaker lists it as started; Pacemaker doesn't manage it "
+        f"now, and leaves it as it is; before it does again, crm_resource --refresh --resource {SERVER} "
+        f"tells it; see /var/log/{SERVER}/ and journalctl -u {SERVER} there"
     )
     # where Pacemaker starts it again is its own choice: the failure is noted between its stop and its start,
     # and what is stopped sticks to no node

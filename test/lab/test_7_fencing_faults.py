@@ -39,6 +39,14 @@ def test_a_person_has_the_active_host_fenced(lab):
     assert boots(lab, victim) == before + 1
 
 
+def test_an_old_fencing_is_not_why_a_host_is_out(lab):
+    host = peer(active_node(lab))
+    assert lab.runner("cmha.leave", host, "confirm=True")[0] == 0
+    assert host in status(lab)[1]["fencing"]["last"]
+    code, data = lab.runner("cmha.rejoin", host, "confirm=True")
+    assert (code, data["fenced"]) == (0, None)
+
+
 def was_fenced(lab, host):
     """Status and rejoin know it, and by whom."""
     last = status(lab)[1]["fencing"]["last"]

@@ -75,6 +75,8 @@ def test_a_host_that_would_leave_stays(lab, pair, here):
 def test_a_forced_failover_comes_back(lab, pair, here):
     code, codes, data = acted(lab, "failover", pair, "force=True")
     assert (code, codes) == UNSERVED
+    assert f"check the firewall of {peer(here)}" in data["error"]
+    assert "balancer" not in data["error"]
     assert [(move["to"], move["clients"]["answers"]) for move in data["moves"]] == [
         (peer(here), False),
         (here, True),

@@ -3,7 +3,7 @@ The end of a pair: its service goes on without a cluster.
 """
 
 from _cmha.actions import proof
-from _cmha.actions.pair import Pair, in_our_maintenance
+from _cmha.actions.pair import Pair, in_our_maintenance, refusal
 from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
 from _cmha.util.findings import ERROR, Finding
@@ -42,27 +42,19 @@ class _Clean(Pair):
             is_begun = report["maintenance"] == "cmha" and states <= {"stopped", *_IN_MAINTENANCE}
             if states not in ({"online"}, {"stopped"}) and not is_begun:
                 seen = ", ".join(f"{node} is {state}" for node, state in report["nodes"].items())
-                raise HostError.of(
-                    Finding(
-                        "node-not-online",
-                        ERROR,
-                        seen,
-                        "both hosts have to be online in their cluster, or both stopped",
-                    ),
-                    lead="refused: ",
+                raise refusal(
+                    "node-not-online",
+                    seen,
+                    "both hosts have to be online in their cluster, or both stopped",
                 )
             active = self.active_node(report) if states == {"online"} else None
             seen = report["service"]["seen"]
             if active and seen != [active]:
-                raise HostError.of(
-                    Finding(
-                        "service-misplaced",
-                        ERROR,
-                        f"Pacemaker has {self.resource} on {active}, and it runs on "
-                        f"{' and '.join(seen) or 'no host'}",
-                        "see salt-run cmha.status",
-                    ),
-                    lead="refused: ",
+                raise refusal(
+                    "service-misplaced",
+                    f"Pacemaker has {self.resource} on {active}, and it runs on "
+                    f"{' and '.join(seen) or 'no host'}",
+                    "see salt-run cmha.status",
                 )
             if active is None:
                 self._refuse_second(name, seen)

@@ -48,21 +48,26 @@ def seen(opts: dict[str, Any], asked: Sequence[tuple[str, Pair]]) -> tuple[list[
         if checks.is_worth_asking(by_key[key])
     }
 
+    blocked: dict[tuple[str, str], list[int]] = {}
+
     def ask_again(site: str, pair: Pair) -> checks.Faults:
         master, report = Master(opts), by_key[site, pair["pair"]]
         hosts = [node["id"] for node in pair["nodes"] if node["id"] not in report["silent"]]
         try:
             with master.printed(f"{site} {pair['pair']}: wait for {address_of(pair)}"):
-                return _wait_until_served(master, pair, hosts, _possible_lag(pair, report))
+                met = _wait_until_served(master, pair, hosts, _possible_lag(pair, report))
         except Interrupted:
             return faults[site, pair["pair"]]
+        if not checks.is_served(met):
+            blocked[site, pair["pair"]] = _blocked(pair, report["service"]["nodes"][0])
+        return met
 
     again = [key for key in faults if not checks.is_served(faults[key])]
     if again:
         doubted = [(key[0], named[key]) for key in again]
         faults.update(zip(again, pairs.side_by_side(opts, doubted, ask_again)))
     for key, pair in named.items():
-        by_key[key] = checks.judge(pair, by_key[key], faults.get(key, {}))
+        by_key[key] = checks.judge(pair, by_key[key], faults.get(key, {}), blocked.get(key, ()))
     return list(by_key.values()), digests
 
 
@@ -99,13 +104,29 @@ def address_of(pair: Pair) -> Address:
     return Address(**pair["clients"])
 
 
+def _address_of(pair: Pair, node: str) -> str:
+    return str(next(each["address"] for each in pair["nodes"] if each["name"] == node))
+
+
+def _blocked(pair: Pair, node: str, open_before: Collection[int] = ()) -> list[int]:
+    """The ports that the active node shuts, and its peer doesn't. Both may keep only the master out."""
+    address = address_of(pair)
+    ports = sorted(filter(None, {pair["port"] or address.port, address.agent_port}))
+    shut = client_check.blocked_ports(_address_of(pair, node), ports, address.role == "server")
+    peer = next(each["address"] for each in pair["nodes"] if each["name"] != node)
+    on_both = client_check.blocked_ports(peer, shut, listens=False)
+    return [port for port in shut if port in open_before or port not in on_both]
+
+
 def find_unserved(action: pairs.Pair, report: Report) -> list[Finding]:
     """Why clients don't reach the service where it runs now, as status would find."""
     if not action.pair.get("clients") or not checks.is_worth_asking(report):
         return []
     faults = _ask(action, report["silent"], _possible_lag(action.pair, report))
     (node,) = report["service"]["nodes"]
-    return [] if checks.is_served(faults) else [checks.find_unserved(action.pair, node, faults)]
+    if checks.is_served(faults):
+        return []
+    return [checks.find_unserved(action.pair, node, faults, _blocked(action.pair, node))]
 
 
 def _ask(action: pairs.Pair, silent: Collection[str], seconds: float) -> checks.Faults:
@@ -128,7 +149,7 @@ class Watch:
         if not self._address:
             return
         if origin:
-            self._ports = client_check.open_ports(self._address, self._address_of(origin))
+            self._ports = client_check.open_ports(self._address, _address_of(action.pair, origin))
         self._outage = _Outage(self._address)
         self.were_served = self._outage.has_baseline or checks.is_served(_ask(action, silent, 0))
 
@@ -178,17 +199,14 @@ class Watch:
         else:
             faults = _ask(self._action, silent, 0)
         if not checks.is_served(faults):
-            if_slow = f". If it needs more than {_lag(pair):g} s for that, raise timeouts:clients"
-            return [checks.find_unserved(pair, node, faults).followed_by(if_slow)]
+            blocked = _blocked(pair, node, self._ports)
+            unserved = checks.find_unserved(pair, node, faults, blocked)
+            if_slow = f". If the balancer needs more than {_lag(pair):g} s, raise timeouts:clients"
+            return [unserved if blocked else unserved.followed_by(if_slow)]
         if node == self._origin:
             return []
-        closed = client_check.filtered_ports(address, self._address_of(node), self._ports)
+        closed = client_check.filtered_ports(address, _address_of(pair, node), self._ports)
         return [checks.find_filtered(pair, node, str(self._origin), closed)] if closed else []
-
-    def _address_of(self, node: str) -> str:
-        return str(
-            next(each["address"] for each in self._action.pair["nodes"] if each["name"] == node)
-        )
 
 
 class _Outage:

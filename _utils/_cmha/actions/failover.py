@@ -3,10 +3,9 @@ The guide's test of the failover: the service moves to the other node, watched a
 """
 
 from _cmha.actions import api_verdict, proof
-from _cmha.actions.pair import Pair
+from _cmha.actions.pair import Pair, refusal
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
-from _cmha.util.findings import ERROR, Finding
 
 
 def failover(opts, site, pair, to=None, drill=False, force=False):  # noqa: PLR0917
@@ -42,14 +41,10 @@ class _Failover(Pair):
             active = self.active_node(report)
             target = self.node(to) if to else self.peer_of(active)
             if active == target and drill:
-                raise HostError.of(
-                    Finding(
-                        "bad-argument",
-                        ERROR,
-                        f"{self.resource} is on {target} already, and a drill moves it elsewhere first",
-                        "leave out to",
-                    ),
-                    lead="refused: ",
+                raise refusal(
+                    "bad-argument",
+                    f"{self.resource} is on {target} already, and a drill moves it elsewhere first",
+                    "leave out to=, or name the other node",
                 )
             if active != target:
                 # a drill comes back, and has to be able to

@@ -5,7 +5,7 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 import time
 
 from _cmha.actions import proof, recording
-from _cmha.actions.pair import Pair, not_online
+from _cmha.actions.pair import Pair, not_online, refusal
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import standby
 from _cmha.checks.host_state import SILENT
@@ -78,37 +78,25 @@ class _Fence(Pair):
             self._refuse_without(report, peer)
             self._refuse_unless_silent(host)
             if name in report["fencing"]["to_be_ended"]:
-                raise HostError.of(
-                    Finding(
-                        "host-is-on",
-                        ERROR,
-                        f"{peer} still hears {name} in the cluster, so it is on",
-                        "take its power away first",
-                        host,
-                    ),
-                    lead="refused: ",
+                raise refusal(
+                    "host-is-on",
+                    f"{peer} still hears {name} in the cluster, so it is on",
+                    "power it off first",
+                    host,
                 )
             if report["quorum"] is False and self.pair["device"]:
-                raise HostError.of(
-                    Finding(
-                        "qdevice-no-vote",
-                        ERROR,
-                        f"{peer} has no quorum, as the quorum device doesn't vote",
-                        "mend that first",
-                    ),
-                    lead="refused: ",
+                raise refusal(
+                    "qdevice-no-vote",
+                    f"{peer} has no quorum, as the quorum device doesn't vote",
+                    "mend that first",
                 )
             # without quorum it may wait for the node, and not say so
             if name not in report["fencing"]["unclean"] and report["quorum"] is not False:
-                raise HostError.of(
-                    Finding(
-                        "nothing-to-confirm",
-                        ERROR,
-                        f"Pacemaker isn't waiting for {name} to be fenced",
-                        "see salt-run cmha.status",
-                        host,
-                    ),
-                    lead="refused: ",
+                raise refusal(
+                    "nothing-to-confirm",
+                    f"Pacemaker isn't waiting for {name} to be fenced",
+                    "see salt-run cmha.status",
+                    host,
                 )
             if not confirm:
                 done["next"] = (
@@ -138,10 +126,7 @@ class _Fence(Pair):
         for silent that couldn't be asked."""
         answer = self.master.ask([host], "test.ping")[host]
         if not is_silent(answer):
-            raise HostError.of(
-                Finding("host-is-on", ERROR, f"{host} answers this master, so it is on", host=host),
-                lead="refused: ",
-            )
+            raise refusal("host-is-on", f"{host} answers this master, so it is on", host=host)
         if answer.state != SILENT:
             raise HostError.of(
                 *answer.findings, lead=f"refused, since nobody can tell whether {host} is on: "
@@ -156,12 +141,10 @@ class _Fence(Pair):
             if not confirm:
                 then = f", and {self.resource} starts on {peer}" if runs_here else ""
                 if not where:
-                    then = f". {self.resource} runs on no host now; nobody can foresee whether it starts then"
-                back = "leaves it off" if name in self.pair["leaves_off"] else "gives it back"
-                done["next"] = (
-                    f"salt-run cmha.fence node={host} confirm=True takes its power away, without a shutdown, "
-                    f"and {back}{then}"
-                )
+                    then = f". {self.resource} runs on no host now, and may not start afterwards"
+                does = "powers off" if name in self.pair["leaves_off"] else "power-cycles"
+                command = f"salt-run cmha.fence node={host} confirm=True"
+                done["next"] = f"{command} {does} {host} without a shutdown{then}"
                 return done
             with proof.watching(self, report) as proven:
                 began = time.monotonic()
@@ -179,14 +162,14 @@ class _Fence(Pair):
 
     def _way_back(self, host, name):
         first = (
-            f"switch {host} on, which stays off as pillar has it. "
+            f"switch {host} on by hand (pillar leaves a fenced host off). "
             if name in self.pair["leaves_off"]
             else ""
         )
         if self.pair["start_on_boot"] == "always":
             return f"{first}{host} boots, and joins its cluster by itself (start_on_boot: always)"
         return (
-            f"{first}when {host} has booted, and you have looked: salt-run cmha.rejoin node={host} "
+            f"{first}when {host} has booted and you have checked it, run: salt-run cmha.rejoin node={host} "
             "confirm=True"
         )
 
@@ -199,7 +182,7 @@ class _Fence(Pair):
                 Finding(
                     "fence-wrong-target",
                     ERROR,
-                    f"{host} was never off, though Pacemaker takes it for fenced: its fence device switches "
+                    f"{host} was never off, though Pacemaker counts it as fenced: its fence device switches "
                     f"another host, or nothing. {self.resource} may run on both hosts now, see salt-run "
                     "cmha.status",
                     "correct the device in pillar, and run the orchestration",
@@ -280,5 +263,5 @@ class _Fence(Pair):
         done["done"] += proven.lines
         done.update(proven.clients.summary())
         if seen := done.get("clients"):
-            after = f"; it was away for {seen['away']} s" if seen["away"] else ""
+            after = f"; outage {seen['away']} s" if seen["away"] else ""
             done["done"].append(f"{self.resource} answers at {seen['address']}{after}")

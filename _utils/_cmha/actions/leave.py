@@ -3,7 +3,7 @@ A host leaves its cluster in order, for patches, a repair or a boot; ``cmha_rejo
 """
 
 from _cmha.actions import clients, proof
-from _cmha.actions.pair import Pair, in_maintenance, not_online
+from _cmha.actions.pair import Pair, in_maintenance, not_online, refusal
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.util.findings import ERROR, Finding, join
@@ -40,7 +40,9 @@ class _Leave(Pair):
             report = self.health()
             if report["nodes"][name] == "stopped":
                 self._see_that_it_is_out(report, host, confirm)
-                done["next"] = f"nothing: {name} is out of its cluster already. Back: {way_back}"
+                done["next"] = (
+                    f"nothing to do: {name} is out of its cluster already. To rejoin: {way_back}"
+                )
                 return done
             active = self.active_node(report)
             self._refuse(report, host, active)
@@ -75,15 +77,11 @@ class _Leave(Pair):
     def _see_that_it_is_out(self, report, host, confirm):
         """Something may be left, as Corosync after a leave that was interrupted."""
         if self.name_of[host] in report["service"]["seen"]:
-            raise HostError.of(
-                Finding(
-                    "service-outside-cluster",
-                    ERROR,
-                    f"{self.resource} runs on {host}, outside the cluster",
-                    "the orchestration takes it in",
-                    host,
-                ),
-                lead="refused: ",
+            raise refusal(
+                "service-outside-cluster",
+                f"{self.resource} runs on {host}, outside the cluster",
+                "the orchestration takes it in",
+                host,
             )
         if confirm:
             self.master.need([host], "cmha_corosync.leave")
@@ -94,10 +92,7 @@ class _Leave(Pair):
         faults = [report["silent"][host]] if host in report["silent"] else []
         faults += [finding.on(host) for finding in report["hangs"].get(host, [])]
         if report["maintenance"] != "off":
-            text = (
-                f"the cluster is in maintenance mode: {self.resource} would run on where it is, and nobody "
-                "would see it"
-            )
+            text = f"the cluster is in maintenance mode: {self.resource} would keep running, unmonitored"
             faults.append(in_maintenance(text, report))
         if active == peer:
             faults += self._why_not_served(report, peer)
@@ -119,12 +114,12 @@ class _Leave(Pair):
             yield report["silent"][host]
         elif report["nodes"][peer] != "online":
             state = report["nodes"][peer]
-            yield not_online(f"{peer}, where {self.resource} is, is {state}", state, host)
+            yield not_online(f"the active node {peer} is {state}", state, host)
         elif peer not in report["service"]["seen"]:
             yield Finding(
                 "service-dead",
                 ERROR,
-                f"{self.resource} doesn't run on {peer}, where Pacemaker has it started",
+                f"{self.resource} doesn't run on {peer}, though Pacemaker lists it as started",
                 host=host,
             )
         yield from (finding.on(host) for finding in report["hangs"].get(host, []))
@@ -137,7 +132,7 @@ class _Leave(Pair):
             yield Finding(
                 "service-not-answering",
                 ERROR,
-                f"{self.resource} gives no page on {peer}, and may need {self.peer_of(peer)} soon",
+                f"{self.resource} fails its HTTP check on {peer}, and may need {self.peer_of(peer)} soon",
                 host=host,
             )
         if host in report["unsure"]:
@@ -155,8 +150,8 @@ class _Leave(Pair):
             yield Finding(
                 "sbd-needs-qdevice",
                 ERROR,
-                f"the watchdog of {host} ends it as soon as it is alone (SBD without a disk)",
-                "a quorum device that votes lets it go on",
+                f"the watchdog of {host} resets it as soon as it is alone (SBD without a disk)",
+                "a working quorum device prevents that",
                 host,
             )
 

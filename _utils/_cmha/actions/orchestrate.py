@@ -357,7 +357,7 @@ def _guarded(opts, pair, ret):
         is_lost = answers.get(host) is False
         seen = {} if is_lost else _applied(opts, ret["name"], [host], ["cmha.sbd_guard"])
         if is_lost or seen["result"] is False:
-            said.append(f"Whether fencing would end {host} isn't seen; see salt-run cmha.status")
+            said.append(f"Whether fencing would stop {host} is unknown; see salt-run cmha.status")
         if seen.get("interrupted"):
             break
     return {**ret, "comment": ". ".join(said)}

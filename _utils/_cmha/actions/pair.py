@@ -259,13 +259,9 @@ class Pair:
         if len(where) != 1:
             raise HostError.of(report["findings"][0], lead="refused: ")
         if where[0] not in self.host_of:
-            raise HostError.of(
-                Finding(
-                    "service-on-foreign-node",
-                    ERROR,
-                    f"{self.resource} runs on {where[0]}, which is no node of this pair",
-                ),
-                lead="refused: ",
+            raise refusal(
+                "service-on-foreign-node",
+                f"{self.resource} runs on {where[0]}, which is no node of this pair",
             )
         return where[0]
 
@@ -332,7 +328,7 @@ class Pair:
             there = " and ".join(after) or "no node"
             why = f"a move to {target} wouldn't last. Pacemaker would then start it on {there}"
             if active == target:
-                why = f"only what an earlier move left holds it there, and not on {there}"
+                why = f"without an earlier move's constraint, Pacemaker would move it to {there}"
             raise HostError.of(
                 Finding(
                     "move-would-not-last",
@@ -363,13 +359,9 @@ class Pair:
             self.host_of[name] for each in _IN_THE_CLUSTER for name in seen if seen[name] == each
         ]
         if not live:
-            raise HostError.of(
-                Finding(
-                    "cluster-stopped",
-                    ERROR,
-                    "no host is in its cluster, and can clear what a move has left",
-                ),
-                lead="refused: ",
+            raise refusal(
+                "cluster-stopped",
+                "an earlier move's constraint can't be cleared: no host is in its cluster",
             )
         return live[0]
 
@@ -406,10 +398,15 @@ def _why_not_ready(report, resource, target, host):
                 "resource-failed",
                 ERROR,
                 f"{crm_mon.failure(each)} ({each['when']})",
-                f"when that is mended: crm_resource --cleanup --resource {resource}",
+                crm_mon.how_to_mend(each),
                 host,
                 subject=resource,
             )
+
+
+def refusal(code, text, advice=None, host=None):
+    """The error of an action that one finding keeps from beginning."""
+    return HostError.of(Finding(code, ERROR, text, advice, host), lead="refused: ")
 
 
 def not_online(text, state, host):

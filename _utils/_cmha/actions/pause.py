@@ -55,7 +55,7 @@ class _Pause(Stepwise):
         way_back = f"When the work is done: {commands.on_pair('resume', self.place)} confirm=True"
         if report["paused"] and not stop:
             said = pause_checks.describe(report["paused"])
-            return f"nothing: the pair is already {said}. {way_back}"
+            return f"nothing to do: the pair is already {said}. {way_back}"
         host = self.member(report)
         # each half of a split cluster has its own CIB
         faults = [each for each in report["findings"] if each.code in ("split-brain", "no-dc")]
@@ -69,7 +69,7 @@ class _Pause(Stepwise):
         hosts = [each for each in self.hosts if each not in report["silent"]]
         line = f"enter maintenance mode: Pacemaker leaves {self.resource} as it is, and nothing fails over"
         if report["maintenance"] == "somebody":
-            line = "make a pause of the maintenance mode that somebody has set by hand"
+            line = "turn the maintenance mode that somebody has set by hand into a pause"
         if not report["paused"]:
             self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
         if stop:
@@ -96,7 +96,7 @@ class _Resume(Stepwise):
         if report["maintenance"] == "off":
             if self.confirm and self.master.need([host], "cmha_pause.end")[host]:
                 self.steps.append("remove the mark of a pause that somebody has ended by hand")
-            return "nothing: the pair isn't paused"
+            return "nothing to do: the pair isn't paused"
         service, effects = report["service"], self._foresee(host)
         obstacles = self._obstacles(report, host, effects)
         self.refuse_unless_forced(obstacles, "refused, the pair stays in maintenance mode: ")
@@ -159,7 +159,7 @@ class _Resume(Stepwise):
         found += pause_checks.find_obstacles_to_resume(self.place, report)
         # a scheduler that fails names no effects either
         if host in report["unsure"] and report["service"]["seen"]:
-            text = f"nobody can tell whether {self.resource} would run on: {report['unsure'][host]}"
+            text = f"nobody can tell whether {self.resource} would keep running: {report['unsure'][host]}"
             found.append(Finding("forecast-failed", ERROR, text, host=host))
         ends = [each for each in crm_simulate.disruptive(effects) if each["what"] == self.resource]
         if ends and report["service"]["seen"]:
@@ -187,7 +187,7 @@ class _Resume(Stepwise):
                 else f"Pacemaker starts {self.resource}"
             )
         others = [crm_simulate.described(each) for each in effects if each["what"] != self.resource]
-        return f"{own}. Beside that: {', '.join(others)}" if others else own
+        return f"{own}. Also: {', '.join(others)}" if others else own
 
     def _verify(self, proven: Any, host: str) -> None:
         before = proven.report["service"]["seen"]

@@ -145,8 +145,8 @@ class _Reconfiguration(Pair):
                     "restart-would-move-service",
                     ERROR,
                     f"{self.resource} would move from {active} to {' and '.join(then) or 'no host'} as soon "
-                    f"as {back} is started: a constraint draws it there; nothing was started",
-                    f"Take that away first; what a move has left: crm_resource --clear --resource "
+                    f"as {back} is started: a constraint prefers that node; nothing was started",
+                    f"Remove it first; if a move has left it: crm_resource --clear --resource "
                     f"{self.resource}",
                     separator=". ",
                 )
@@ -212,9 +212,9 @@ class _Reconfiguration(Pair):
                 Finding(
                     "restart-would-move-service",
                     ERROR,
-                    f"{self.resource} has failed on {peer}, and a constraint draws it there: after a restart "
-                    f"Pacemaker would move it from {active} to {' and '.join(then) or 'no host'}; nothing "
-                    "was restarted",
+                    f"{self.resource} has failed on {peer}, and a constraint prefers that node: after a "
+                    f"restart Pacemaker would move it from {active} to {' and '.join(then) or 'no host'}; "
+                    "nothing was restarted",
                     f"Mend what failed on {peer}, then salt-run cmha.failover moves it there; or take the "
                     "constraint away",
                     separator=". ",

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from _cmha.actions import proof
 from _cmha.actions import start as cmha_start
-from _cmha.actions.pair import Pair
+from _cmha.actions.pair import Pair, refusal
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import standby, takeover
 from _cmha.checks import status_fencing as cmha_fenced
@@ -31,7 +31,7 @@ def rejoin(opts, site, pair, host, confirm=False):
         Start its cluster. Without it nothing is touched.
 
     Returns a mapping: ``host``; ``service`` (see ``cmha_status.judge``); ``failures``; ``fenced``, a line on
-    the last time that Pacemaker fenced it, or ``None``; ``causes`` (see ``cmha_causes.causes``); ``done``,
+    the fencing that has put it out, or ``None``; ``causes`` (see ``cmha_causes.causes``); ``done``,
     lines on what was done; ``next``, a line on what to do now, or ``None``; ``error``, a line, or ``None``,
     and with it ``findings``.
     """
@@ -42,7 +42,7 @@ def rejoin(opts, site, pair, host, confirm=False):
 _ON_ITS_WAY = {
     "pending": (
         "is joining its cluster",
-        "try again in a minute. If it goes on joining, see there: journalctl --unit=pacemaker",
+        "try again in a minute. If it is still joining then, run there: journalctl --unit=pacemaker",
     ),
     "shutting down": ("is leaving its cluster", "try again when that has ended"),
 }
@@ -57,7 +57,8 @@ class _Rejoin(Pair):
         done = {"host": host, "done": [], "next": None, "error": None, "causes": None}
         report = self.health()
         failures = [each for each in report["failures"] if each["node"] == name]
-        fenced = report["fencing"]["last"].get(name)
+        state = report["nodes"][name]
+        fenced = None if crm_mon.is_in(state) else report["fencing"]["last"].get(name)
         done["fenced"] = self._how_fenced(name, peer, fenced) if fenced else None
         done.update(service=report["service"], failures=failures)
         try:
@@ -65,14 +66,13 @@ class _Rejoin(Pair):
                 raise HostError.of(report["silent"][host])
             if host in report["hangs"]:
                 raise _hanging(host, report["hangs"][host])
-            state = report["nodes"][name]
             if state in ("offline", "unclean"):
                 raise HostError.of(
                     Finding(
                         "split-brain",
                         ERROR,
                         f"{host}: its cluster runs, and is {state} for {peer}: they don't hear each other",
-                        "see the network and the firewalls between them",
+                        "check the network and the firewalls between them",
                         host,
                     )
                 )
@@ -86,6 +86,8 @@ class _Rejoin(Pair):
                 done["next"] = self._nothing(report, name)
                 return done
             done["causes"] = self.master.need([host], "cmha_causes.causes")[host]
+            if fenced and cmha_fenced.is_history(fenced, done["causes"].get("cib_written")):
+                done["fenced"] = None
             self._refuse(report, name, peer, done["causes"]["service"])
             left = self._drawn_back(report, name) if out else []
             moves = self._moves_back(report, name, peer, left)
@@ -94,8 +96,7 @@ class _Rejoin(Pair):
                 self.refuse_if_unfit(report, name, lead)
             if not confirm:
                 self._refuse_small_mtu(report, name)
-                what = "starts its cluster" if out else "cleans up"
-                done["next"] = self._what_it_does(host, peer, what, left, moves)
+                done["next"] = self._what_it_does(host, peer, out, left, moves)
                 done["next"] = ". ".join([done["next"], *self._why_unfit(report, name)])
             else:
                 if left:
@@ -104,9 +105,7 @@ class _Rejoin(Pair):
                 self._take_in(report, host, out, done["done"])
         except HostError as error:
             done.update(error.to_report())
-            if (
-                self._has_tried_start
-            ):  # the error has what was logged since; older lines would mislead
+            if self._has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
         return done
 
@@ -116,19 +115,22 @@ class _Rejoin(Pair):
         if state == "online" and not report["service"]["nodes"]:
             why = [f"but {self.resource} runs on no host, see salt-run cmha.status"]
         why = why or self._why_unfit(report, name)
-        return join([f"nothing: {name} is in the cluster ({state})", *why])
+        return join([f"nothing to do: {name} is in the cluster ({state})", *why])
 
     def _why_unfit(self, report, name):
         is_active = name in report["service"]["seen"]
         why = [] if is_active else standby.why_unfit(report, self.host_of[name])
         return [f"{self.resource} would not work on {name}: {join(why)}"] if why else []
 
-    def _what_it_does(self, host, peer, what, left, moves):
-        line = f"when you know why: salt-run cmha.rejoin node={host} confirm=True, which {what}"
+    def _what_it_does(self, host, peer, out, left, moves):
+        command = f"salt-run cmha.rejoin node={host} confirm=True"
+        line = f"{host} can rejoin; once you know why it went down, run: {command}"
+        if not out:
+            line = f"{host} is in its cluster, with failures; to clean them up, run: {command}"
         if left:
             line += (
-                f", and first clears {' and '.join(left)}: that is left of a move, and would take "
-                f"{self.resource} away from {peer}"
+                f", which first clears {' and '.join(left)}: an earlier move left that constraint, and it "
+                f"would take {self.resource} away from {peer}"
             )
         return f"{line}. {moves}" if moves else line
 
@@ -161,8 +163,8 @@ class _Rejoin(Pair):
         if then == [peer]:
             return None
         return (
-            f"Pacemaker then moves {self.resource} from {peer} to {' and '.join(then) or 'no host'}, and it "
-            "is away meanwhile: a constraint draws it there, with a higher score than resource-stickiness"
+            f"Pacemaker then moves {self.resource} from {peer} to {' and '.join(then) or 'no host'}, with an "
+            "outage: a constraint prefers that node, with a higher score than resource-stickiness"
         )
 
     def _clear(self, name, peer, left, done):
@@ -186,7 +188,7 @@ class _Rejoin(Pair):
                     "cluster-stopped",
                     ERROR,
                     f"the cluster doesn't run on {peer} either, so nothing has failed over",
-                    f"When you know why: {then or start}",
+                    f"Once you know why both went down: {then or start}",
                     separator=". ",
                 )
             )
@@ -235,39 +237,22 @@ class _Rejoin(Pair):
         accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))
         if accidents:
             raise HostError.of(*accidents)
-        if planned["corosync"]:
-            keys = ", ".join(planned["corosync"])
-            raise HostError.of(
-                Finding(
-                    "pillar-drift",
-                    ERROR,
-                    f"pillar has other values than the running Corosync of {peer} for {keys}: {name} might "
-                    "not find it",
-                    f"run the orchestration, which starts {name} and changes both",
-                    peer_host,
-                )
-            )
-        if planned.get("sbd"):
-            raise HostError.of(
-                Finding(
-                    "pillar-drift",
-                    ERROR,
-                    f"pillar has other values than the SBD of {peer} for {', '.join(planned['sbd'])}: "
-                    f"{name} might run on when it is fenced",
-                    f"run the orchestration, which starts {name} and changes both",
-                    peer_host,
-                )
-            )
+        risks = {
+            "Corosync": f"{name} might not find {peer}",
+            "SBD": f"fencing might not stop {name}",
+        }
+        for daemon, risk in risks.items():
+            if keys := ", ".join(planned.get(daemon.lower()) or ()):
+                text = f"{daemon} on {peer} differs from pillar in {keys}, so {risk}"
+                advice = f"run the orchestration, which starts {name} and changes both hosts"
+                raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
 
     def _refuse_if_being_fenced(self, report, name):
         """A fence agent that has timed out is run again, though the host has booted."""
         event, host = report["fencing"]["last"].get(name), self.host_of[name]
         if event and event["status"] == "pending":
             advice = f"rejoin when that has ended, and {host} has booted"
-            raise HostError.of(
-                Finding("fencing-pending", ERROR, cmha_fenced.line(name, event), advice, host),
-                lead="refused: ",
-            )
+            raise refusal("fencing-pending", cmha_fenced.line(name, event), advice, host)
 
     def _refuse_small_mtu(self, report, name):
         """A confirmed rejoin tries that later, when the host has its firewall rules."""
@@ -371,7 +356,7 @@ class _Rejoin(Pair):
         if not failures or report["service"]["nodes"] != [peer]:
             return
         host = self.host_of[peer]
-        with self.step(f"clean up what {self.resource} failed in on {peer}", [host]):
+        with self.step(f"clean up the failures of {self.resource} on {peer}", [host]):
             self._clean_up(host, self.resource, node=peer)
         done += [
             f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"

@@ -52,7 +52,7 @@ class _Restart(Stepwise):
         others = self._foresee(host, active)
         self.steps += self.overridden
         line = f"restart {self.resource} on {active}"
-        line += f": with it, {', '.join(others)}" if others else ""
+        line += f": this also causes {', '.join(others)}" if others else ""
         seconds = self.pair["timeouts"]["started"]
         with self.watching(report) as proven:
             self.take(

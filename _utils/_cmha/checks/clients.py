@@ -20,19 +20,24 @@ def is_served(faults: Faults) -> bool:
     return None in faults.values()
 
 
-def find_unserved(pair: Mapping[str, Any], node: str, faults: Faults) -> Finding:
-    """That nobody gets through to the node that runs the service."""
+def find_unserved(
+    pair: Mapping[str, Any], node: str, faults: Faults, blocked: Sequence[int] = ()
+) -> Finding:
+    """That nobody gets through to the node that runs the service, which keeps ``blocked`` ports shut."""
     askers: dict[str | None, list[str]] = {}
     for asker, fault in faults.items():
         askers.setdefault(fault, []).append(asker)
     met = ", ".join(f"{fault} (from {' and '.join(each)})" for fault, each in askers.items())
     address = Address(**pair["clients"])
+    advice = f"check that the firewall of {node} lets clients in, and that the load balancer or floating IP "
+    advice += "leads there; see docs/recipes.md"
+    if blocked:
+        advice = f"{_ports(blocked)} of {node} can't be reached directly either: check the firewall of {node}"
     return Finding(
         "client-address-not-served",
         ERROR,
         f"clients of {address} don't reach {pair['resource']} on {node}: {met}",
-        f"make the load balancer or the floating IP lead to {node}, and check the firewall there; see "
-        "docs/recipes.md",
+        advice,
         path=f"cmha:pairs:{pair['pair']}:client_address",
         subject=str(address),
     )
@@ -40,10 +45,13 @@ def find_unserved(pair: Mapping[str, Any], node: str, faults: Faults) -> Finding
 
 def find_filtered(pair: Mapping[str, Any], node: str, origin: str, ports: Sequence[int]) -> Finding:
     """That the node serves some clients, and keeps out others whom the old one let in."""
-    listed = f"port{'s' if len(ports) > 1 else ''} {', '.join(map(str, ports))}"
-    text = f"clients don't reach {pair['resource']} on {listed} of {node}, as they did on {origin}"
+    text = f"clients don't reach {pair['resource']} on {_ports(ports)} of {node}, as they did on {origin}"
     advice = f"check the firewall of {node}"
     return Finding("client-address-not-served", ERROR, text, advice, subject=node)
+
+
+def _ports(ports: Sequence[int]) -> str:
+    return f"port{'s' if len(ports) > 1 else ''} {', '.join(map(str, ports))}"
 
 
 def is_worth_asking(report: Mapping[str, Any]) -> bool:
@@ -51,12 +59,15 @@ def is_worth_asking(report: Mapping[str, Any]) -> bool:
     return report["health"] in ("good", "poor") and len(report["service"]["nodes"]) == 1
 
 
-def judge(pair: Mapping[str, Any], report: Mapping[str, Any], faults: Faults) -> dict[str, Any]:
+def judge(
+    pair: Mapping[str, Any], report: Mapping[str, Any], faults: Faults, blocked: Sequence[int] = ()
+) -> dict[str, Any]:
     """A pair's report with ``clients``. Without ``faults``, nobody has asked."""
     answers = is_served(faults) if faults else None
     seen = {"address": str(Address(**pair["clients"])), "answers": answers, "faults": dict(faults)}
     if answers is not False:
         return {**report, "clients": seen}
-    findings = [find_unserved(pair, report["service"]["nodes"][0], faults), *report["findings"]]
+    findings = [find_unserved(pair, report["service"]["nodes"][0], faults, blocked)]
+    findings += report["findings"]
     bad = {"health": "bad", "findings": findings, "problems": lines(findings)}
     return {**report, **bad, "clients": seen}

@@ -21,7 +21,7 @@ MAINTENANCE = {
         "maintenance-mode",
         WARNING,
         "maintenance mode is on, and not by cmha: nothing fails over",
-        "ask who works there. When that is done: ",
+        "ask who set it. When that work is done: ",
     ),
 }
 
@@ -31,17 +31,16 @@ _ONLY_WATCHES = "pacemakerd"
 
 def outlook(report):
     """
-    What happens when the active node dies, a line for each node that runs the service; and what a cut network
-    does, where nothing keeps the service from running twice then.
+    What happens when the active node dies, a line for each node that runs the service.
 
     report
         What ``cmha_status.judge`` returned.
     """
-    return [_foreseen(report, node) for node in _alive(report)] + _of_a_cut(report)
+    return [_foreseen(report, node) for node in _alive(report)]
 
 
 def harmless(report, remarks=None):
-    """Of ``outlook``, what isn't ``doomed``. ``remarks`` end the lines, by the node that takes over."""
+    """What isn't ``doomed``, and what a cut network does. ``remarks`` end the lines, by who takes over."""
     return [
         _foreseen(report, node) + (remarks or {}).get(each["takes_over"], "")
         for node, each in _alive(report).items()
@@ -203,9 +202,7 @@ def survival_of(pair, view, facts):
         if maintenance != "off":
             why = [maintenance_finding(pair, view)]
         if host and not there:
-            unasked = Finding(
-                "standby-not-asked", WARNING, f"{host} can't be asked whether it could", host=host
-            )
+            unasked = Finding("standby-not-asked", WARNING, f"{host} can't be checked", host=host)
             foreseen = {**foreseen, "why": [*foreseen["why"], unasked]}
         survival[node] = {"takes_over": None, "why": why} if why else foreseen
     return survival

@@ -299,7 +299,7 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
     if len(alive) != 1 and (alive or not where) and not cmha_service.on_its_way(found):
         both = len(set(where) & set(report["service"]["seen"])) > 1
         stop = f"stop it on one of them: {cmha_service.how_to_stop(pair)}" if both else None
-        text = f"{resource} runs on {' and '.join(alive) or 'no host'}, not on one"
+        text = f"{resource} runs on {' and '.join(alive) or 'no host'}"
         findings.append(
             Finding("service-runs-twice" if alive else "service-stopped", ERROR, text, stop)
         )
@@ -308,7 +308,7 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
         Finding(
             "service-on-foreign-node",
             ERROR,
-            f"{resource} runs on {node}, which is no node of this pair; nobody sees how it is there",
+            f"{resource} runs on {node}, which is no node of this pair; cmha can't check it there",
             subject=node,
         )
         for node in where
@@ -403,7 +403,9 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
     if report["quorum"] is False and _goes_on(view):
         found.append(
             Finding(
-                "no-quorum", WARNING, "the cluster has no quorum, and goes on (no-quorum-policy)"
+                "no-quorum",
+                WARNING,
+                "the cluster has no quorum, but keeps running (no-quorum-policy)",
             )
         )
     # both hosts say the same
@@ -423,8 +425,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
             "resource-failed",
             WARNING,
             f"{each['resource']}: {crm_mon.failure(each)} ({each['when']})",
-            f"{_when_stopped(each)}crm_resource --cleanup --resource {each['resource']}"
-            f"{_may_move(report, each)}",
+            crm_mon.how_to_mend(each) + _may_move(report, each),
             host_of.get(each["node"]),
             subject=each["resource"],
         )
@@ -552,13 +553,6 @@ def _drift(report, names):
 _BY_PLAN = "salt-run cmha.plan says what an orchestration would change"
 
 
-def _when_stopped(failure):
-    """A cleanup makes Pacemaker start it elsewhere, too."""
-    if failure["task"] != "stop":
-        return ""
-    return f"see that it is stopped on {failure['node']}, and only then "
-
-
 def _may_move(report, failure):
     """What failed there may be what keeps it from there."""
     service = report["service"]
@@ -617,4 +611,4 @@ def _start(pair):
     command = "salt-run state.orch cmha.orchestrate"
     if "site" in pair:
         command = cmha_advice.orchestrate(pair["site"], pair["pair"])
-    return f"{command} starts it, when you know why it is down"
+    return f"{command} starts it, once you know why it went down"

@@ -4,8 +4,13 @@ What is seen of a cluster's fencing: its devices, and who was fenced.
 Pure functions. The facts are ``crm.status``'s.
 """
 
+import datetime
+import re
+
 from _cmha.pacemaker import fence_agents
 from _cmha.util.findings import WARNING, Finding, from_line
+
+_CLOCK_SKEW_SECONDS = 5
 
 
 def seen(cluster, facts=()):
@@ -26,15 +31,7 @@ def seen(cluster, facts=()):
     by minion id why the host, where the service is, couldn't fence the other, a list of lines.
     """
     if not cluster:
-        return {
-            "on": None,
-            "devices": {},
-            "stopped": [],
-            "last": {},
-            "unclean": [],
-            "to_be_ended": [],
-            "unable": {},
-        }
+        cluster, facts = {"resources": {}, "nodes": {}}, ()
     of_them = {
         name: each
         for name, each in cluster["resources"].items()
@@ -127,7 +124,7 @@ def problems(fencing, nodes, host_of, maintenance=False):
 
 
 def _not_running(device, is_stopped):
-    text = f"the fence device {device} runs on no node: nobody watches whether it works"
+    text = f"the fence device {device} runs on no node: Pacemaker doesn't monitor it"
     if is_stopped:
         start = f"crm_resource --resource {device} --meta --delete-parameter target-role"
         return Finding("fence-device-stopped", WARNING, text, start, subject=device)
@@ -159,6 +156,16 @@ def unable(fencing):
     ]
 
 
+def is_history(event: dict, cib_written) -> bool:
+    """Whether the node's Pacemaker has run since that fencing. ``cib_written``: see ``cmha_causes``."""
+    moment = re.sub(r"\.\d+| ", "", event["when"] or "")
+    try:
+        fenced = datetime.datetime.strptime(moment, "%Y-%m-%d%H:%M:%S%z").timestamp()
+    except ValueError:
+        return False
+    return (cib_written or 0) > fenced + _CLOCK_SKEW_SECONDS
+
+
 def line(node, event):
     """
     What is known of a fencing, a line.
@@ -171,7 +178,7 @@ def line(node, event):
     when = f" at {event['when']}" if event["when"] else ""
     by = f" by {event['by']}" if event["by"] else ""
     asked = f", as {event['asked_by']} asked" if event["asked_by"] else ""
-    why = f": {event['reason']}" if event["reason"] else ""
+    why = f": {event['reason']}" if event["reason"] else "; see journalctl -u pacemaker"
     if event["status"] == "pending":
         return f"{node} is being fenced ({event['action']}){asked}"
     if event["status"] == "failed":

@@ -9,6 +9,7 @@ import time
 from functools import partial
 
 from _cmha.checks import lines_without_code
+from _cmha.pacemaker import crm_mon
 from _cmha.util import commands as cmha_advice
 from _cmha.util.findings import ERROR, WARNING, Finding
 
@@ -50,6 +51,7 @@ def bad(pair, service, found, facts, survival):
             "service-in-transition",
             ERROR,
             f"Pacemaker is {role.lower()} {pair['resource']} on {node}",
+            f"if that takes long, see {crm_mon.logs(pair['service'])} there",
             host=host_of(pair, node),
         )
         for node, role in moving.items()
@@ -160,8 +162,7 @@ def unwatched(pair, service, maintenance, facts):
         Finding(
             "no-monitor",
             WARNING,
-            f"when {resource} itself dies, Pacemaker doesn't start it again: no monitor that is on "
-            "leads to that (on-fail)",
+            f"if {resource} dies, Pacemaker won't restart it: no enabled monitor does that (on-fail)",
             f"see its operations: crm_resource --resource {resource} --query-xml",
         )
     ]
@@ -194,6 +195,7 @@ def _is_half_there(fact):
 def _elsewhere(pair, where, running, found, to_tell):
     """Who runs it though the cluster doesn't know. Of two that run it, one has to be stopped at once."""
     resource, too = pair["resource"], " too" if where else ""
+    code = "service-runs-twice" if where else "service-outside-cluster"
     for node, fact in running.items():
         host = host_of(pair, node)
         stop = f"stop it on {node}: {how_to_stop(pair)}" if where else None
@@ -201,23 +203,11 @@ def _elsewhere(pair, where, running, found, to_tell):
             # it may be the one that runs it, as long as nobody else's Pacemaker has it elsewhere
             if found:
                 text = f"{resource} runs on {node}{too}, whose cluster doesn't answer"
-                yield Finding(
-                    "service-runs-twice" if where else "service-outside-cluster",
-                    ERROR,
-                    text,
-                    stop,
-                    host,
-                )
+                yield Finding(code, ERROR, text, stop, host)
         elif fact["cluster"] is None:
             also = f", and on {' and '.join(where)}" if where else ""
             text = f"{resource} runs on {node}, outside the cluster{also}"
-            yield Finding(
-                "service-runs-twice" if where else "service-outside-cluster",
-                ERROR,
-                text,
-                stop,
-                host,
-            )
+            yield Finding(code, ERROR, text, stop, host)
         elif node in fact["cluster"]["resources"].get(resource, {}).get("started", ()):
             # the network is cut, and neither Pacemaker sees what the other does
             ends = "mend the network"
@@ -294,7 +284,7 @@ def _unseen(pair, node, fact):
         yield Finding(
             "stray-process",
             ERROR,
-            f"port {pair['port']} of {node} gives a page, where {resource} shouldn't run and its own script "
+            f"port {pair['port']} of {node} answers HTTP, where {resource} shouldn't run and its own script "
             "says that it doesn't",
             "see what listens there (ss -ltnp), and end a second server",
             host,
@@ -313,9 +303,9 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
         mend = f"salt-run cmha.failover {pair['pair']}{where}"
     every = here["every"]
     looks = (
-        f"Pacemaker looks in at most {every:g} s"
+        f"Pacemaker notices within {every:g} s"
         if every
-        else "Pacemaker looks never: no monitor that is on leads to a start"
+        else "Pacemaker won't restart it: no enabled monitor does that"
     )
     if not is_managed:
         looks = (
@@ -326,40 +316,30 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
         looks = f"the cluster of {node} is stopped"
     starts_again = bool(every) and is_managed
     host = host_of(pair, node)
+    look_there = f"{looks}; see {crm_mon.logs(pair['service'])} there"
     if here["running"] is False:
-        text = f"{resource} doesn't run on {node}, where Pacemaker has it started"
+        text = f"{resource} doesn't run on {node}, though Pacemaker lists it as started"
         if here["owner"]:
             why = f"{looks}; its log says: the database is owned by {here['owner']}"
             return [Finding("database-owned", ERROR, text, why, host)]
-        return [Finding("service-dead", ERROR, text, looks, host)]
+        return [Finding("service-dead", ERROR, text, look_there, host)]
     if fact["frozen"]:
-        return [
-            Finding(
-                "service-frozen",
-                ERROR,
-                f"{resource} hangs on {node}: {fact['frozen']}",
-                _wake(pair, node, fact, mend, starts_again),
-                host,
-            )
-        ]
+        text = f"{resource} hangs on {node}: {fact['frozen']}"
+        advice = _wake(pair, node, fact, mend, starts_again)
+        return [Finding("service-frozen", ERROR, text, advice, host)]
     if _is_half_there(fact):
-        return [
-            Finding(
-                "service-dead",
-                ERROR,
-                f"{resource} has failed on {node}, where Pacemaker has it started: {here['text']}",
-                looks,
-                host,
-            )
-        ]
+        text = (
+            f"{resource} has failed on {node}, though Pacemaker lists it as started: {here['text']}"
+        )
+        return [Finding("service-dead", ERROR, text, look_there, host)]
     if fact["answers"] is False:
-        began = f", since {since}," if since else ""
+        began = f" since {since}" if since else ""
         silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
         if fact.get("broken"):
             text, advice = f"{silent}: {fact['broken']}", mend
         else:
-            text = f"{silent}, where it is started{began} and may still be starting"
-            advice = f"else: {mend}"
+            text = f"{silent}, where it has run{began} and may still be starting"
+            advice = f"see {crm_mon.logs(pair['service'])} there; if it hangs: {mend}"
         return [Finding("service-not-answering", ERROR, text, advice, host)]
     return []
 
@@ -391,11 +371,10 @@ def _failed(pair, found, facts):
         text = f"{failed}, and Pacemaker waits until that is fenced"
         return Finding("fencing-pending", ERROR, text, host=host)
     if any(node in facts and facts[node]["service"]["every"] is None for node in nodes):
-        text = f"{failed}, and Pacemaker doesn't start it again: its monitor doesn't lead to that (on-fail)"
+        text = f"{failed}, and Pacemaker won't restart it: no enabled monitor does that (on-fail)"
         return Finding("no-monitor", ERROR, text, f"when that is mended: {clean_up}", host)
-    return Finding(
-        "service-in-transition", ERROR, f"{failed}; Pacemaker is recovering it", host=host
-    )
+    text, logs = f"{failed}; Pacemaker is recovering it", crm_mon.logs(pair["service"])
+    return Finding("service-in-transition", ERROR, text, f"see {logs} there", host)
 
 
 def _waits_for_fencing(node, facts):

@@ -84,10 +84,15 @@ def open_ports(address: Address, host: str) -> list[int]:
 
 def filtered_ports(address: Address, host: str, ports: Sequence[int]) -> list[int]:
     """Of ``open_ports`` of the other host. A role opens its own minutes after its start."""
-    is_passed = (None, "connection refused") if address.role == "agent" else (None,)
-    closed = [port for port, why in _try_ports(host, ports).items() if why not in is_passed]
+    closed = blocked_ports(host, ports, listens=address.role != "agent")
     # who gets through to none may only be no client of this host's
     return closed if len(closed) < len(ports) else []
+
+
+def blocked_ports(host: str, ports: Sequence[int], listens: bool) -> list[int]:
+    """Those that a firewall shuts. A refusal is a firewall's only where the service surely ``listens``."""
+    is_passed = (None,) if listens else (None, "connection refused")
+    return [port for port, why in _try_ports(host, ports).items() if why not in is_passed]
 
 
 def _try_ports(host: str, ports: Sequence[int]) -> dict[int, str | None]:

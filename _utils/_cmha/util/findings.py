@@ -6,6 +6,7 @@ Each code has a row in docs/codes.md. Scripts and alerts go by codes, so a code 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final, Literal
@@ -18,6 +19,11 @@ UNKNOWN: Final = "unknown"
 WARNING: Final = "warning"
 
 _JSON_KEYS = ("code", "severity", "site", "pair", "host", "path", "subject", "text", "advice")
+# A line may join several faults, or quote a tool. Only an order or a command after "; " is advice.
+_BEFORE_ADVICE = re.compile(
+    r"; (?=(?:add|check|did you mean|fix|give|if|install|leave|let|make|mend|name|once|remove|run|say|see"
+    r"|set|use|when|write|salt(?:-run)?|systemctl|(?:crm_\w+|cibadmin|stonith_admin)(?= -)) )"
+)
 
 
 @dataclass(frozen=True)
@@ -85,8 +91,8 @@ def from_line(code: str, severity: Severity, line: str, host: str | None = None)
     A finding of a fault that comes as a finished line, as execution functions return them. The caller knows
     the code from what it has asked. The finding's line is the given one, wherever its advice begins.
     """
-    text, separator, advice = line.partition("; ")
-    return Finding(code, severity, text, advice if separator else None, host)
+    text, *advice = _BEFORE_ADVICE.split(line, maxsplit=1)
+    return Finding(code, severity, text, advice[0] if advice else None, host)
 
 
 def only_host(hosts: Sequence[str]) -> str | None:

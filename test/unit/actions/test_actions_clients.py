@@ -73,8 +73,8 @@ def test_a_pair_that_nobody_reaches_is_bad(balancer, pair, clock):
     assert (report["health"], report["clients"]["answers"]) == ("bad", False)
     assert report["problems"] == [
         "clients of cm.example.com:7180 don't reach cm on cms1: connection refused (from the master and "
-        "h2), no connection (from h1); make the load balancer or the floating IP lead to cms1, and check the "
-        "firewall there; see docs/recipes.md"
+        "h2), no connection (from h1); check that the firewall of cms1 lets clients in, and that the load "
+        "balancer or floating IP leads there; see docs/recipes.md"
     ]
     assert clock.monotonic() == 10_000, "long after a start, no balancer lags"
 
@@ -143,9 +143,27 @@ def test_a_move_comes_back_from_where_clients_do_not_follow(cut_off, pair, drill
     assert pair.where == ["cms1"]
     assert done["error"].startswith("clients of cm.example.com:7180 don't reach cm on cms2: ")
     assert done["error"].endswith(
-        "If it needs more than 30 s for that, raise timeouts:clients. cm runs on cms1 again, and clients "
+        "If the balancer needs more than 30 s, raise timeouts:clients. cm runs on cms1 again, and clients "
         "reach it"
     )
+
+
+@pytest.mark.parametrize(
+    ("active", "standby", "is_firewall"),
+    [("no answer", REFUSED, True), (REFUSED, REFUSED, True), ("no answer", "no answer", False)],
+)
+def test_status_tells_a_firewall_from_the_balancer(balancer, pair, active, standby, is_firewall):
+    balancer["all"] = lambda: "HTTP status 503"
+    pair.closed = {("192.0.2.11", 7180): active, ("192.0.2.12", 7180): standby}
+    (line,) = status()["problems"]
+    assert ("port 7180 of cms1" in line, "balancer" in line) == (is_firewall, not is_firewall)
+
+
+def test_a_move_does_not_blame_the_balancer_for_a_firewall(cut_off, pair):
+    pair.closed = {("192.0.2.12", port): "no answer" for port in (7180, 7182, 7183)}
+    error = cmha_failover.failover({}, "east", BEHIND)["error"]
+    assert "ports 7180, 7182 of cms2 can't be reached directly either: check the firewall" in error
+    assert "balancer" not in error
 
 
 def test_a_host_that_is_served_makes_up_for_no_master_that_was(cut_off, pair):

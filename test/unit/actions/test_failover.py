@@ -57,7 +57,9 @@ def test_a_service_on_a_node_that_is_not_the_pairs(failover, pair, actions):
 def test_a_constraint_that_no_host_can_clear(failover, pair, actions):
     pair.leftovers = [LEFTOVER]
     pair.unfit = {name: {"pending": True} for name in ("cms1", "cms2")}
-    assert failover(to="cms1")["error"].startswith("refused: no host is in its cluster")
+    assert failover(to="cms1")["error"].startswith(
+        "refused: an earlier move's constraint can't be cleared: no host is in its cluster"
+    )
     assert actions == []
 
 
@@ -122,10 +124,10 @@ def test_what_is_left_of_another_resources_move_stays(failover, pair, actions, t
 @pytest.mark.parametrize(
     ("state", "error"),
     [
-        ({"where": []}, "refused: cm runs on no host, not on one"),
+        ({"where": []}, "refused: cm runs on no host"),
         (
             {"where": ["cms1", "cms2"]},
-            "refused: cm doesn't run on cms2, where Pacemaker has it started",
+            "refused: cm doesn't run on cms2, though Pacemaker lists it as started",
         ),
         ({"running": set()}, "refused: the cluster cmf runs on no host"),
         ({"silent": {"h1": "h1 is mute", "h2": "h2 is mute"}}, "refused: h1"),
@@ -147,8 +149,8 @@ def test_what_is_left_of_another_resources_move_stays(failover, pair, actions, t
         ),
         (
             {"failures": [FAILURE]},
-            f"{STAYS}start failed on cms2: timed out (today); when that is mended: "
-            "crm_resource --cleanup --resource cm",
+            f"{STAYS}start failed on cms2: timed out (today); see journalctl -u pacemaker there, "
+            "fix the cause, then run crm_resource --cleanup --resource cm",
         ),
         (
             {"foreseen": []},
@@ -252,7 +254,7 @@ def test_a_move_that_nobody_can_verify_is_in_the_report(failover, pair):
 def test_what_alone_holds_it_there_is_not_cleared(failover, pair, actions):
     pair.leftovers, pair.drawn_to = [LEFTOVER], "cms2"
     assert failover(to="cms1")["error"].startswith(
-        f"{STAYS}only what an earlier move left holds it there, and not on cms2"
+        f"{STAYS}without an earlier move's constraint, Pacemaker would move it to cms2"
     )
     assert actions == []
 

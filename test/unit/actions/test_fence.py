@@ -13,17 +13,18 @@ def test_fence_unconfirmed_says_what_it_means(fence, actions):
     done = fence()
     assert (done["error"], done["done"], actions) == (None, [], [])
     assert done["next"] == (
-        "salt-run cmha.fence node=h1 confirm=True takes its power away, without a shutdown, and gives it "
-        "back, and cm starts on cms2"
+        "salt-run cmha.fence node=h1 confirm=True power-cycles h1 without a shutdown, and cm starts on cms2"
     )
 
 
 def test_a_host_that_stays_off_is_switched_on_by_somebody(fence, monkeypatch):
     """As with pcmk_reboot_action: 'off'."""
     monkeypatch.setitem(PAIR, "leaves_off", ["cms1"])
-    assert "and leaves it off, and cm starts on cms2" in fence()["next"]
-    assert "and gives it back" in fence("h2")["next"]
-    assert fence(confirm=True)["next"].startswith("switch h1 on, which stays off as pillar has it")
+    assert "powers off h1 without a shutdown, and cm starts on cms2" in fence()["next"]
+    assert "power-cycles h2 without a shutdown" in fence("h2")["next"]
+    assert fence(confirm=True)["next"].startswith(
+        "switch h1 on by hand (pillar leaves a fenced host off)"
+    )
 
 
 def test_the_active_host_is_fenced(fence, actions):
@@ -42,7 +43,7 @@ def test_a_device_that_switches_another_host_off_is_told(fence, pair, host):
     """It says that it has done what it was told, and Pacemaker believes it."""
     pair.boots_when_fenced = False
     done = fence(host, confirm=True)
-    assert done["error"].startswith(f"{host} was never off, though Pacemaker takes it for fenced")
+    assert done["error"].startswith(f"{host} was never off, though Pacemaker counts it as fenced")
     assert done["done"][0].startswith("cms")
 
 
@@ -193,7 +194,7 @@ def test_what_is_not_known_to_be_off_is_not_said_to_be(  # noqa: PLR0917
 def test_where_the_service_ran_nowhere_that_is_told(fence, pair):
     """It may hang while it is stopped, or be stopped on purpose."""
     pair.where, pair.services = [], {"h1": "stopped", "h2": "stopped"}
-    assert "nobody can foresee whether it starts then" in fence()["next"]
+    assert "and may not start afterwards" in fence()["next"]
     done = fence(confirm=True)
     assert (done["error"], done["done"][-1]) == (None, "cm runs on no host, as before")
     pair.boots_when_fenced, pair.up = False, {"h1": 99}

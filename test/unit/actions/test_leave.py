@@ -31,7 +31,7 @@ def test_a_host_that_would_be_ended_alone_is_not_left_alone(leave, pair, actions
     pair.answers["crm_forecast.ended_alone"] = lambda host: host == "h1"
     for confirm in (False, True):
         assert (
-            "the watchdog of h1 ends it as soon as it is alone"
+            "the watchdog of h1 resets it as soon as it is alone"
             in leave("h2", confirm=confirm)["error"]
         )
     assert leave("h1")["error"] is None  # h2 has another watchdog
@@ -45,7 +45,7 @@ def test_a_host_that_would_be_ended_alone_is_not_left_alone(leave, pair, actions
             {"unsure": "corosync-quorumtool doesn't answer"},
             "nobody can tell whether cm goes on alone",
         ),
-        ({"answers": False}, "cm gives no page on cms1"),
+        ({"answers": False}, "cm fails its HTTP check on cms1"),
     ],
 )
 def test_a_host_that_may_not_serve_alone_keeps_the_other(leave, pair, actions, said, why):
@@ -81,7 +81,7 @@ def test_the_active_host_gives_its_service_away_first(leave, actions, pair):
 def test_who_is_out_is_told_the_way_back(leave, actions, pair):
     pair.running = {"h1"}
     done = leave("h2", confirm=True)
-    assert done["next"].startswith("nothing: cms2 is out of its cluster already")
+    assert done["next"].startswith("nothing to do: cms2 is out of its cluster already")
     # an interrupted one may have left something
     assert (done["error"], actions) == (None, ["cmha_corosync.leave h2"])
 
@@ -105,11 +105,11 @@ def test_a_host_that_starts_by_itself_is_told_so(leave, monkeypatch):
         ({"silent": {"h2": "h2 says nothing"}}, "h1", f"{STAYS}h2 says nothing"),
         ({"running": {"h1"}}, "h1", f"{STAYS}cms2 is stopped"),
         ({"silent": {"h1": "h1 says nothing"}}, "h2", "refused: h1 says nothing"),
-        ({"running": {"h2"}}, "h2", "refused: cms1, where cm is, is stopped"),
+        ({"running": {"h2"}}, "h2", "refused: the active node cms1 is stopped"),
         (
             {"services": {"h1": "stopped", "h2": "stopped"}},
             "h2",
-            "refused: cm doesn't run on cms1, where Pacemaker has it started",
+            "refused: cm doesn't run on cms1, though Pacemaker lists it as started",
         ),
         ({"depends": ["if cms2 dies, cm stops"]}, "h2", "refused: if cms2 dies, cm stops"),
         ({"hangs": ["corosync hangs"]}, "h2", "refused: h2: corosync hangs"),
@@ -117,7 +117,7 @@ def test_a_host_that_starts_by_itself_is_told_so(leave, monkeypatch):
         (
             {"maintenance": {"on": True, "ours": False}},
             "h2",
-            "refused: the cluster is in maintenance mode: cm would run on where it is",
+            "refused: the cluster is in maintenance mode: cm would keep running, unmonitored",
         ),
         ({"failures": [FAILURE]}, "h1", STAYS),
         ({"drawn_to": "cms1"}, "h1", f"{STAYS}a move to cms2 wouldn't last"),

@@ -188,8 +188,8 @@ def test_so_does_a_host_that_was_busy_when_its_peer_was_lost(orchestration, then
     pair, sls = {**CMS, "has_fence_devices": True}, ["cmha.sbd_guard", "cmha.fencing"]
     ret = orchestration.apply(OPTS, "c", "east", pair, ["h1", "h2"], sls)
     assert orchestration.asked[1:] == [(["h2"], "state.apply", ("cmha.sbd_guard",), {})] * 2
-    assert ("Whether fencing would end h2 isn't seen" in ret["comment"]) is (then is BAD)
-    assert "Whether fencing would end h1 isn't seen" in ret["comment"]
+    assert ("Whether fencing would stop h2 is unknown" in ret["comment"]) is (then is BAD)
+    assert "Whether fencing would stop h1 is unknown" in ret["comment"]
 
 
 def test_who_interrupts_the_last_look_has_nothing_more_begun(orchestration, monkeypatch):

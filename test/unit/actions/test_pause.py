@@ -114,7 +114,7 @@ def test_a_pause(pair, pause, master):
 
 
 def test_a_second_pause_keeps_the_first(paused, pause, actions):
-    assert pause()["next"].startswith("nothing: the pair is already paused by ann")
+    assert pause()["next"].startswith("nothing to do: the pair is already paused by ann")
     assert actions == []
 
 

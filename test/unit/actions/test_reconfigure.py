@@ -345,7 +345,7 @@ def test_a_service_that_would_move_when_its_failures_are_forgotten(on, waits):
     run, actions = on(pair)
     comment = run()["comment"]
     assert comment.startswith(
-        "cm has failed on cms2, and a constraint draws it there: after a restart"
+        "cm has failed on cms2, and a constraint prefers that node: after a restart"
     )
     assert "from cms1 to cms2; nothing was restarted" in comment
     assert (asked, actions) == ([("h1", "cm", "cms2")], [])

@@ -32,7 +32,7 @@ def test_rejoin_unconfirmed_shows_and_touches_nothing(rejoin, out, actions):
     assert done["service"]["nodes"] == ["cms1"]
     assert (done["failures"], done["causes"]["service"]) == ([FAILURE], "stopped")
     assert done["next"] == (
-        "when you know why: salt-run cmha.rejoin node=h2 confirm=True, which starts its cluster"
+        "h2 can rejoin; once you know why it went down, run: salt-run cmha.rejoin node=h2 confirm=True"
     )
     assert (done["done"], done["error"], actions) == ([], None, [])
 
@@ -114,7 +114,7 @@ def test_a_host_whose_daemon_hangs_joins_nothing(rejoin, out, actions):
 @pytest.mark.parametrize("confirm", [False, True])
 def test_a_host_that_is_in_its_cluster(rejoin, actions, confirm):
     done = rejoin(confirm=confirm)
-    assert (done["next"], done["done"]) == ("nothing: cms2 is in the cluster (online)", [])
+    assert (done["next"], done["done"]) == ("nothing to do: cms2 is in the cluster (online)", [])
     assert actions == []
 
 
@@ -134,7 +134,7 @@ def test_a_host_in_standby_is_told_what_ends_that(rejoin, pair):
         ["cms2 has the attribute standby=on; crm_attribute"],
     )
     assert rejoin(confirm=True)["next"] == (
-        "nothing: cms2 is in the cluster (standby); cms2 has the attribute standby=on; crm_attribute"
+        "nothing to do: cms2 is in the cluster (standby); cms2 has the attribute standby=on; crm_attribute"
     )
 
 
@@ -147,13 +147,18 @@ def test_a_host_with_failures_is_cleaned_up_and_not_started(
     pair.failures = [FAILURE]
     done = rejoin(confirm=confirm)
     assert actions == expected
-    assert (done["next"] or "which cleans up").endswith("which cleans up")
+    assert (
+        done["next"] or "to clean them up, run: salt-run cmha.rejoin node=h2 confirm=True"
+    ).endswith("to clean them up, run: salt-run cmha.rejoin node=h2 confirm=True")
 
 
 def test_a_host_that_is_in_its_cluster_needs_no_peer_to_be_cleaned_up(rejoin, out):
     out.failures = [{**FAILURE, "node": "cms1"}]
     done = rejoin("h1")
-    assert (done["error"], done["next"].endswith("which cleans up")) == (None, True)
+    assert (
+        done["error"],
+        done["next"].endswith("to clean them up, run: salt-run cmha.rejoin node=h1 confirm=True"),
+    ) == (None, True)
 
 
 def test_only_the_hosts_own_failures_are_cleaned_up(rejoin, out):
@@ -170,7 +175,7 @@ def test_only_the_hosts_own_failures_are_cleaned_up(rejoin, out):
         ({"silent": {"h2": "h2 is mute"}}, "h2 is mute"),
         (
             {"running": set()},
-            "the cluster doesn't run on cms1 either, so nothing has failed over. When",
+            "the cluster doesn't run on cms1 either, so nothing has failed over. Once",
         ),
         (
             {"running": {"h1"}, "silent": {"h1": "h1 is mute"}},
@@ -186,12 +191,11 @@ def test_only_the_hosts_own_failures_are_cleaned_up(rejoin, out):
         ),
         (
             {"running": {"h1"}, "planned": {"totem.transport": {}, "totem.secauth": {}}},
-            "pillar has other values than the running Corosync of cms1 for totem.transport, totem.secauth: "
-            "cms2",
+            "Corosync on cms1 differs from pillar in totem.transport, totem.secauth, so cms2",
         ),
         (
             {"running": {"h1"}, "planned_sbd": {"SBD_DEVICE": {}}},
-            "pillar has other values than the SBD of cms1 for SBD_DEVICE: cms2 might run on",
+            "SBD on cms1 differs from pillar in SBD_DEVICE, so fencing might not stop cms2",
         ),
     ],
 )
@@ -278,14 +282,14 @@ def test_a_later_failure_is_reported_with_what_was_done(rejoin, out):
 @pytest.mark.parametrize("confirm", [False, True])
 def test_the_other_hosts_failures_are_not_this_ones(rejoin, pair, actions, confirm):
     pair.failures = [{**FAILURE, "node": "cms1"}]
-    assert rejoin("h2", confirm=confirm)["next"] == "nothing: cms2 is in the cluster (online)"
+    assert rejoin("h2", confirm=confirm)["next"] == "nothing to do: cms2 is in the cluster (online)"
     assert actions == []
 
 
 def test_a_service_that_would_leave_the_peer_is_told(rejoin, pair, actions):
     """A constraint prefers the host that comes back, or the group that has the service."""
     pair.running, pair.then = {"h1"}, ["cms2"]
-    assert "Pacemaker then moves cm from cms1 to cms2, and it is away meanwhile" in rejoin()["next"]
+    assert "Pacemaker then moves cm from cms1 to cms2, with an outage" in rejoin()["next"]
     assert actions == []
 
 
@@ -332,6 +336,27 @@ def test_the_reason_of_an_earlier_fencing_is_not_a_persons(rejoin, out, asked_by
     out.answers["cmha_host.health"] = health
     out.answers["cmha_causes.why_fenced"] = lambda host, node: "it is lost"
     assert rejoin("h2")["fenced"].endswith("; why: it is lost") is has_reason
+
+
+@pytest.mark.parametrize("when", ["1970-01-01 00:10:00.123456Z", "1970-01-01 01:10:00 +01:00"])
+@pytest.mark.parametrize(
+    ("running", "written", "is_news"),
+    [({"h1"}, 601, True), ({"h1"}, None, True), ({"h1"}, 700, False), ({"h1", "h2"}, None, False)],
+)
+def test_a_fencing_is_news_until_the_host_was_back(
+    rejoin, pair, *, when, running, written, is_news
+):
+    event = {"node": "cms2", "action": "reboot", "status": "success", "asked_by": "stonith_admin"}
+
+    def health(host, known):
+        said = pair.health(host, known)
+        if said["cluster"]:
+            said["cluster"]["fencings"] = [{**event, "by": None, "reason": None, "when": when}]
+        return said
+
+    pair.running, pair.answers["cmha_host.health"] = running, health
+    pair.answers["cmha_causes.causes"] = {"logs": {}, "service": "stopped", "cib_written": written}
+    assert bool(rejoin("h2")["fenced"]) == is_news
 
 
 def test_rejoin_takes_no_pair_over_by_accident(rejoin, pair, actions):

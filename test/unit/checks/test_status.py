@@ -8,6 +8,7 @@ from facts import FAILURE as MONITOR_FAILED
 from facts import FLAGS as NODE
 from facts import answer, health
 
+from _cmha.checks.outlook import outlook as after_a_command
 from _cmha.util.findings import to_plain
 
 PAIR = {
@@ -121,10 +122,10 @@ def test_a_service_that_nobody_would_start_again(judge, facts):
     report = judge(facts)
     assert report["health"] == "poor"
     assert report["problems"][0].startswith(
-        "when cm itself dies, Pacemaker doesn't start it again: no monitor"
+        "if cm dies, Pacemaker won't restart it: no enabled monitor"
     )
     see(facts, resources={"cm": run_by()})
-    assert not any("itself dies" in line for line in judge(facts)["problems"])
+    assert not any("if cm dies" in line for line in judge(facts)["problems"])
 
 
 def test_a_service_that_needs_the_standby(judge, facts):
@@ -244,7 +245,7 @@ def test_a_service_that_does_not_run_once(judge, facts, resources, where):
     stop = "; stop it on one of them: service cm-service stop" if "and" in where else ""
     assert (report["health"], report["problems"]) == (
         "bad",
-        [f"cm runs on {where}, not on one{stop}"],
+        [f"cm runs on {where}{stop}"],
     )
     assert report["service"]["since"] is None
 
@@ -268,7 +269,7 @@ def test_a_pair_that_goes_on_without_quorum_is_poor(judge, facts):
     report = judge(facts)
     assert (report["health"], report["problems"]) == (
         "poor",
-        ["the cluster has no quorum, and goes on (no-quorum-policy)"],
+        ["the cluster has no quorum, but keeps running (no-quorum-policy)"],
     )
 
 
@@ -356,7 +357,7 @@ def test_a_stopped_host_that_says_when_it_has_booted(judge, facts):
     }
 
 
-NOBODY_ASKED = f"if cms1 dies, cm starts on cms2, but {CMS2} can't be asked whether it could"
+NOBODY_ASKED = f"if cms1 dies, cm starts on cms2, but {CMS2} can't be checked"
 
 
 def test_a_silent_host(judge, facts):
@@ -439,10 +440,10 @@ def test_a_service_on_a_third_node(judge, facts):
 @pytest.mark.parametrize(
     ("fact", "says"),
     [
-        ({"answers": True}, "port 7180 of cms2 gives a page, where cm shouldn't run"),
+        ({"answers": True}, "port 7180 of cms2 answers HTTP, where cm shouldn't run"),
         (
             {"answers": True, "service": None, "unable": ["no /etc/init.d/cm"]},
-            "port 7180 of cms2 gives a page",
+            "port 7180 of cms2 answers HTTP",
         ),
         (
             {"frozen": "its process 5 is stopped", "service": None},
@@ -484,7 +485,7 @@ def test_maintenance_mode_that_began_after_the_forecast(judge, facts):
         (
             {"maintenance": {"on": True, "ours": False, "before": None}},
             "if cms1 dies, nobody takes cm over: maintenance mode is on, and not by cmha: nothing fails over",
-            "When that is done: salt-run cmha.resume cms",
+            "When that work is done: salt-run cmha.resume cms",
         ),
         ({"drift": ["package x is 1"]}, f"{CMS1}: package x is 1;", "salt-run cmha.plan"),
         ({"at_boot": ["corosync"]}, f"{CMS1}: corosync starts at boot;", "highstate"),
@@ -521,8 +522,8 @@ def test_a_failure(judge, facts):
     report = judge(facts)
     assert (report["health"], report["failures"]) == ("poor", [FAILURE])
     assert report["problems"] == [
-        "cm: monitor failed on cms2: not running (2026-11-24); crm_resource --cleanup --resource cm, after "
-        "which it may move back to cms2 at once"
+        "cm: monitor failed on cms2: not running (2026-11-24); see journalctl -u pacemaker there, fix the "
+        "cause, then run crm_resource --cleanup --resource cm, after which it may move back to cms2 at once"
     ]
 
 
@@ -668,23 +669,23 @@ def test_a_silent_host_is_told_beside_a_cluster_without_a_dc(judge, facts):
         (
             {"service": service(False)},
             {},
-            "cm doesn't run on cms1, where Pacemaker has it started; Pacemaker looks in at most 30 s",
+            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker notices within 30 s",
         ),
         (
             {"service": service(False, every=None)},
             {},
-            "cm doesn't run on cms1, where Pacemaker has it started; Pacemaker looks never",
+            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker won't restart it",
         ),
         (
             {"service": service(False, owner="cms9")},
             {},
-            "cm doesn't run on cms1, where Pacemaker has it started; Pacemaker looks in at most 30 s; its "
-            "log says: the database is owned by cms9",
+            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker notices within 30 s; "
+            "its log says: the database is owned by cms9",
         ),
         (
             {"answers": False},
             {},
-            "cm doesn't answer on port 7180 of cms1, where it is started, since 2023-11-14T22:13:20Z, and",
+            "cm doesn't answer on port 7180 of cms1, where it has run since 2023-11-14T22:13:20Z and",
         ),
         (
             {"frozen": "its process 7 is stopped"},
@@ -854,7 +855,8 @@ def test_it_has_failed_and_pacemaker_has_not_looked(judge, facts):
     report = judge(facts)
     assert report["health"] == "bad"
     assert report["problems"] == [
-        f"cm has failed on cms1, where Pacemaker has it started: {LEFT}; Pacemaker looks in at most 30 s"
+        f"cm has failed on cms1, though Pacemaker lists it as started: {LEFT}; Pacemaker notices within "
+        "30 s; see journalctl -u pacemaker there"
     ]
 
 
@@ -999,18 +1001,20 @@ def test_the_host_that_is_left_is_the_one_that_acts(judge, facts):
 # --- fencing -------------------------------------------------------------------------------------
 
 
+LOG = "see journalctl -u pacemaker there"
 TWICE = (
     "if the network between cms1 and cms2 is cut, cm runs on both: neither is fenced first, and no quorum "
     "device decides"
 )
 
 
-def test_a_cut_that_leaves_two_is_said_each_time(judge, facts):
+def test_a_cut_that_leaves_two_is_said_by_status_alone(judge, facts):
     for each in facts.values():
         each["twice"] = ["cms1", "cms2"]
     report = judge(facts)
     assert (report["health"], report["twice"]) == ("good", ["cms1", "cms2"])
     assert report["outlook"] == ["if cms1 dies, cm starts on cms2", TWICE]
+    assert after_a_command(report) == ["if cms1 dies, cm starts on cms2"]
 
 
 def test_where_nobody_takes_over_nothing_runs_twice(judge, facts):
@@ -1080,7 +1084,9 @@ def test_a_fencing_that_failed_or_goes_on(judge, facts, changes, said):
 def test_a_device_that_runs_nowhere(judge, facts):
     see(facts, resources={"cm": run_by("cms1"), "fence-cms1": fenced_by()}, fencing=True)
     (problem,) = judge(facts)["problems"]
-    assert problem.startswith("the fence device fence-cms1 runs on no node: nobody watches")
+    assert problem.startswith(
+        "the fence device fence-cms1 runs on no node: Pacemaker doesn't monitor"
+    )
     see(facts, fencing=False)
     assert judge(facts)["problems"] == []
     # in maintenance mode it can't be started
@@ -1186,15 +1192,17 @@ def test_a_service_that_nobody_manages_is_not_recovered(judge, facts):
     facts[CMS1]["service"] = service(False)
     assert judge(facts)["problems"][0].endswith(
         "Pacemaker doesn't manage it now, and leaves it as it is; before it does again, crm_resource "
-        "--refresh --resource cm tells it"
+        "--refresh --resource cm tells it; see journalctl -u pacemaker there"
     )
 
 
 def test_one_of_two_that_pacemaker_knows_has_been_stopped_by_hand(judge, facts):
     see(facts, resources={"cm": run_by("cms1", "cms2", managed=False)})
     first, *others = judge(facts)["problems"]
-    assert first.startswith("cm doesn't run on cms2, where Pacemaker has it started; ")
-    assert not any("not on one" in line for line in others)
+    assert first.startswith("cm doesn't run on cms2, though Pacemaker lists it as started; ")
+    assert not any(
+        line.startswith(("cm runs on cms1 and", "cm runs on no host")) for line in others
+    )
 
 
 def test_what_nobody_manages_is_restarted_by_hand(judge, facts):
@@ -1211,7 +1219,7 @@ def test_a_service_that_is_on_its_way(judge, facts, role):
     for each in facts.values():
         each["survival"] = {}
     problems = judge(facts)["problems"]
-    assert f"Pacemaker is {role.lower()} cm on cms1" in problems
+    assert f"Pacemaker is {role.lower()} cm on cms1; if that takes long, {LOG}" in problems
     assert not any("--refresh" in line for line in problems)
 
 
@@ -1322,7 +1330,7 @@ def test_a_node_where_a_stop_has_failed_is_not_lost(judge, facts):
     said = " ".join(report["problems"])
     assert "cm has failed on cms1, and Pacemaker waits until that is fenced" in said
     assert (
-        "see that it is stopped on cms1, and only then crm_resource --cleanup --resource cm" in said
+        "there, make sure that cm is stopped, then run crm_resource --cleanup --resource cm" in said
     )
     assert "is_off=True" not in said
 
@@ -1332,7 +1340,7 @@ def test_a_service_on_its_way_needs_nobody(judge, facts, node, role):
     """An agent says meanwhile that something is left, or that nothing is there."""
     facts[CMS1]["service"] = service(None, "exit code 1, nothing", left=True)
     see(facts, resources={"cm": run_by(roles={node: role})})
-    said = [f"Pacemaker is {role.lower()} cm on {node}"]
+    said = [f"Pacemaker is {role.lower()} cm on {node}; if that takes long, {LOG}"]
     assert judge(facts)["problems"][:1] == said
     if node == "cms1":
         assert judge(facts)["problems"] == said
@@ -1355,10 +1363,10 @@ def test_a_host_that_was_lost_and_has_booted_is_no_host_without_power(judge, fac
 
 def test_a_hanging_server_goes_elsewhere_only_if_it_can(judge, facts):
     facts[CMS1]["answers"] = False
-    assert "else: salt-run cmha.failover cms" in judge(facts)["problems"][0]
+    assert "if it hangs: salt-run cmha.failover cms" in judge(facts)["problems"][0]
     for each in facts.values():
         each["survival"] = {"cms1": {"takes_over": None, "why": ["cms2 is offline"]}}
-    assert "else: salt-run cmha.restart cms confirm=True" in judge(facts)["problems"][0]
+    assert "if it hangs: salt-run cmha.restart cms confirm=True" in judge(facts)["problems"][0]
 
 
 def test_who_ends_a_server_by_hand_is_told_who_starts_it(judge, facts):
@@ -1370,10 +1378,11 @@ def test_who_ends_a_server_by_hand_is_told_who_starts_it(judge, facts):
 
 def test_a_failure_that_leads_to_no_start(judge, facts):
     see(facts, resources={"cm": run_by("cms1", failed=True)})
-    assert "cm has failed on cms1; Pacemaker is recovering it" in judge(facts)["problems"]
+    assert f"cm has failed on cms1; Pacemaker is recovering it; {LOG}" in judge(facts)["problems"]
     facts[CMS1]["service"] = service(True, every=None)
     assert any(
-        "Pacemaker doesn't start it again: its monitor" in line for line in judge(facts)["problems"]
+        "Pacemaker won't restart it: no enabled monitor" in line
+        for line in judge(facts)["problems"]
     )
 
 

@@ -52,7 +52,7 @@ def test_drills_at_several_sites(cmha):
     )
     assert cmha.output(data).splitlines() == [
         "b cms: refused: no",
-        "a cms: cm moved from cms1 to cms2; it was away for 3.1 s, by the page",
+        "a cms: cm moved from cms1 to cms2; outage 3.1 s, measured by the page",
         "a cms: if x",
         "not begun: c, d",
     ]
@@ -245,7 +245,7 @@ MOVE = {
 @pytest.mark.parametrize(
     ("answers", "away", "end"),
     [
-        (True, 4.2, ", and for 4.2 s at cm:7180"),
+        (True, 4.2, "; 4.2 s at cm:7180"),
         (True, None, "; not measured at cm:7180, where the master had no answer"),
         (False, None, ", and clients didn't reach it there"),
     ],
@@ -253,7 +253,7 @@ MOVE = {
 def test_a_move_as_clients_saw_it(cmha, answers, away, end):
     move = {**MOVE, "clients": {"address": "cm:7180", "answers": answers, "away": away}}
     data = report("failover", resource="cm", moves=[move], cleared=[], outlook=[], error=None)
-    assert cmha.output(data).endswith(f"3.1 s, by HTTP on port 7180{end}")
+    assert cmha.output(data).endswith(f"3.1 s, measured by HTTP on port 7180{end}")
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,7 @@ def test_a_move_as_clients_saw_it(cmha, answers, away, end):
             [
                 ("cleared cli-ban-cm, which an earlier move had left", None),
                 (
-                    "cm moved from cms1 to cms2; it was away for 3.1 s, by HTTP on port 7180",
+                    "cm moved from cms1 to cms2; outage 3.1 s, measured by HTTP on port 7180",
                     "good",
                 ),
                 ("if cms2 dies, so", None),
@@ -285,7 +285,7 @@ def test_a_move_as_clients_saw_it(cmha, answers, away, end):
             [
                 ("no way back", "bad"),
                 (
-                    "cm moved from cms1 to cms2; it was away for 3.1 s, by HTTP on port 7180",
+                    "cm moved from cms1 to cms2; outage 3.1 s, measured by HTTP on port 7180",
                     "good",
                 ),
             ],
@@ -312,25 +312,31 @@ REJOIN = report(
 def test_rejoin_unconfirmed(cmha, monkeypatch):
     monkeypatch.setattr("time.time", lambda: 1795532400)
     assert cmha.output(REJOIN).splitlines() == [
+        "when you know why",
         "cm runs on cms1 for 3 h",
-        "cm: start failed on cms2: timed out",
+        "cm: start failed on cms2: timed out; see journalctl -u pacemaker there",
         "cms2, before:",
         "    x",
         "    y",
-        "cms2, since:",
-        "    nothing",
-        "when you know why",
     ]
+
+
+def test_rejoin_shows_ten_log_lines_unless_verbose(cmha):
+    logs = {"a": list("0123456789"), "b": ["x", "y"], "c": list("ABCDEFGHIJ")}
+    for verbose, shown in ((False, "6789xyGHIJ"), (True, "0123456789xyABCDEFGHIJ")):
+        lines = cmha.output({**REJOIN, "causes": {"logs": logs}, "verbose": verbose}).splitlines()
+        assert "".join(line.strip() for line in lines if line.startswith(" ")) == shown
+        assert ("verbose=True" in lines[-1]) != verbose
 
 
 def test_rejoin_of_a_host_that_was_fenced(cmha):
     lines = cmha.lines({**REJOIN, "fenced": "cms2 was fenced"})
-    assert lines[2] == ("cms2 was fenced", "poor")
+    assert lines[3] == ("cms2 was fenced", "poor")
 
 
 def test_rejoin_done(cmha):
     text = cmha.output({**REJOIN, "done": ["runs", "cleaned"], "next": None})
-    assert text.splitlines()[2:] == ["runs", "cleaned"]
+    assert text.splitlines()[:-1] == ["cms2 is in its cluster", "runs", "cleaned"]
 
 
 def test_rejoin_of_a_silent_host(cmha):
@@ -368,7 +374,7 @@ def test_fence(cmha, data, lines):
 @pytest.mark.parametrize("kind", ["fence", "rejoin"])
 def test_a_service_whose_host_is_lost_serves_nobody(cmha, kind):
     lost = {"resource": "cm", "nodes": ["cms2"], "since": None, "lost": ["cms2"]}
-    said = cmha.lines({**REJOIN, "report": kind, "service": lost})
+    said = cmha.lines({**REJOIN, "report": kind, "service": lost, "next": None})
     assert said[0] == ("cm ran on cms2, which is lost: nobody is served", "bad")
 
 
@@ -408,13 +414,7 @@ def test_no_line_holds_a_command_to_a_terminal(cmha, forged):
         assert not any(line.startswith("good") for line in printed.split("\n"))
 
 
-def test_where_pacemakers_tools_are_typed(cmha):
-    """The page is read at the master, which hasn't got them."""
+def test_no_footer_follows_a_command_of_pacemaker(cmha):
     line = "a failure; crm_resource --cleanup --resource cm"
     data = report("status", errors=[], sites={"a": {"cms": pair("poor", problems=[line])}})
-    assert cmha.output(data).splitlines()[-2:] == [
-        f"      {line}",
-        "crm_…, cibadmin and stonith_admin: on a host of that pair; all else that names no host: here",
-    ]
-    data = report("status", errors=[], sites={"a": {"cms": pair("poor", problems=["salt-run x"])}})
-    assert "crm_…" not in cmha.output(data)
+    assert cmha.output(data).splitlines()[-1] == f"      {line}"

@@ -75,3 +75,9 @@ def test_sites_takes_site(runner):
 def test_export_takes_pair(runner):
     assert runner.export(pair="cms") == {"east": {"cms": {"pacemaker": {}}}}
     assert runner.export(pair="cmx")["errors"] == ["no site has a pair cmx; there is cms, mgmt"]
+
+
+def test_rejoin_takes_verbose(runner, monkeypatch):
+    monkeypatch.setattr(runner.dispatch, "run_on_node", lambda *_, **__: {"retcode": 0})
+    assert runner.rejoin("cms1", verbose=True)["verbose"] is True
+    assert "verbose" not in runner.rejoin("cms1")

@@ -42,6 +42,20 @@ def test_a_finished_line_stays_as_it_is(line):
     assert from_line("check-failed", WARNING, line).line == line
 
 
+@pytest.mark.parametrize(
+    ("line", "advice"),
+    [
+        ("error A; error B", None),
+        ("error A; crm_mon failed", None),
+        ("error A; error B; see its log; then wait", "see its log; then wait"),
+        ("cm is masked; systemctl unmask cm", "systemctl unmask cm"),
+    ],
+)
+def test_a_second_fault_is_no_advice(line, advice):
+    finding = from_line("check-failed", WARNING, line)
+    assert (finding.advice, finding.line) == (advice, line)
+
+
 def test_a_summary_has_the_first_code_and_tells_all_causes():
     busy = Finding("host-busy", ERROR, "it is busy", "wait")
     summary = summarize("nothing was done: ", [SKEW, busy])
