@@ -75,6 +75,7 @@ SITUATIONS = {
     "crashed": (None, _ALONE),
     "booted again": (_STOPPED, _ALONE),
     "active minion silent": (None, view(False)),
+    "a copy answers": (_STOPPED, view(False)),
     "standby minion silent": (view(True), None),
     "maintenance": (view(True, maintenance=_MAINTENANCE), view(False, maintenance=_MAINTENANCE)),
     "depends on the standby": (view(True, depends=["no quorum without cms2"]), view(False)),

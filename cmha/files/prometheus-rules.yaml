@@ -58,6 +58,20 @@ groups:
           summary: "{{ $labels.site }} {{ $labels.pair }}: {{ $labels.node }} is out of its cluster"
           command: salt-run cmha.rejoin {{ $labels.node }} site={{ $labels.site }}
 
+      # What CmhaWouldNotSurvive leaves, such as a dead minion.
+      - alert: CmhaPoor
+        expr: >-
+          max by (site, pair) (cmha_pair_health{health="poor"}) == 1
+          unless on (site, pair) cmha_pair_would_survive == 0
+          unless on (site, pair) cmha_pair_paused == 1
+          unless on (site, pair) cmha_node_patch_deadline_timestamp_seconds > time()
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.site }} {{ $labels.pair }}: health has been poor for 30 minutes"
+          command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
+
       - alert: CmhaFailedOver
         expr: time() - max by (site, pair) (cmha_pair_last_failover_timestamp_seconds) < 3600
         labels:

@@ -82,7 +82,8 @@ def test_promtool_is_content_with_the_metrics(promtool):
     ("situation", "alerts"),
     [
         ("good", []),
-        ("active minion silent", []),
+        ("active minion silent", ["CmhaPoor"]),
+        ("a copy answers", ["CmhaPoor"]),
         ("crashed", ["CmhaHostOut", "CmhaWouldNotSurvive"]),
         ("maintenance", ["CmhaWouldNotSurvive"]),
         ("no answer", ["CmhaNotServing"]),
@@ -97,13 +98,19 @@ def test_what_fires_once_though_two_masters_tell(check, situation, alerts):
     check(series, promql_expr_test=[firing(70, *alerts)])
 
 
+@pytest.mark.parametrize(("more", "quiet"), [(DRILLED, 29), (PATCHING, 59)])
+def test_poor_health_has_half_an_hour_after_planned_work(check, more, quiet):
+    tests = [firing(quiet), firing(quiet + 2, "CmhaPoor")]
+    check(scraped(east("active minion silent", **more)), promql_expr_test=tests)
+
+
 def test_a_short_gap_pages_nobody(check):
     series = scraped(east("good", **DRILLED))
     series['cmha_pair_serving{instance="a",site="east",pair="cms"}'] = "1 0 0 0 0 1+0x9"
     check(series, promql_expr_test=[firing(minute) for minute in range(10)])
 
 
-@pytest.mark.parametrize("situation", ["runs nowhere", "booted again"])
+@pytest.mark.parametrize("situation", ["runs nowhere", "booted again", "active minion silent"])
 def test_a_pause_is_quiet_until_it_is_forgotten(check, situation):
     tests = [firing(470), firing(490, "CmhaPausedForLong")]
     check(scraped(east(situation, **PAUSED)), promql_expr_test=tests)
@@ -156,6 +163,7 @@ def test_each_alert_names_its_place_and_the_command(check):
     sites = {
         "down": {"cms": pair("no answer", **DRILLED)},
         "twice": {"cms": pair("started twice", **PAUSED)},
+        "mute": {"cms": pair("active minion silent", **DRILLED)},
         "gone": {"cms": pair("both silent", **DRILLED)},
         "east": {"cms": pair("crashed", last_failover="1970-01-01T08:00:00Z", **UNPROVEN)},
     }
@@ -175,6 +183,10 @@ def test_each_alert_names_its_place_and_the_command(check):
             "the service wouldn't survive the loss of a host",
         ),
         "CmhaHostOut": ("warning", "east", "rejoin cms1 site=east", "cms1 is out of its cluster"),
+        "CmhaPoor": (
+            *("warning", "mute", "status site=mute pair=cms"),
+            "health has been poor for 30 minutes",
+        ),
         "CmhaFailedOver": (
             *("warning", "east", "history site=east pair=cms"),
             "the service failed over in the last hour",

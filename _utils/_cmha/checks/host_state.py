@@ -6,13 +6,14 @@ Pure functions. What is seen of a host by its peer makes of silence something th
 
 from dataclasses import replace
 
+from _cmha.pacemaker import crm_mon
 from _cmha.util import findings
 from _cmha.util.findings import Finding
 
 SILENT, SEEN, OFF, ALONE = "silent", "seen by its peer", "off", "silent as its peer"
 NO_KEY, NO_MASTER, LATE = "no key", "no master", "late"
 ERROR, WITHOUT_MODULES, ANOTHER_VERSION = "error", "without modules", "another version"
-OLD_PYTHON = "old Python"
+OLD_PYTHON, COPY = "old Python", "a copy"
 
 # Text and advice are templates
 _FINDINGS = {
@@ -28,6 +29,13 @@ _FINDINGS = {
         "{host} doesn't answer this master, but {peer} sees it online: its cluster runs",
         "restart salt-minion there, and if that doesn't help, salt-master here; a full disk does that, too: "
         "see df there",
+    ),
+    COPY: Finding(
+        "minion-id-shared",
+        findings.ERROR,
+        "{host} reports no cluster, but {peer} sees it online: another machine, such as a copy of the VM, "
+        "may answer with this minion id",
+        "if that lasts, find the machine with salt {host} network.ip_addrs, and stop its salt-minion",
     ),
     OFF: Finding(
         "host-down",
@@ -130,6 +138,21 @@ def foreign_cluster(host, seen):
         host,
         separator=". ",
     )
+
+
+def copies(pair, facts):
+    """By minion id, the finding of a machine without Corosync whose node is a member all the same."""
+    found = {}
+    for node, other in zip(pair["nodes"], reversed(pair["nodes"])):
+        own, peer = facts.get(node["id"]), facts.get(other["id"])
+        if not own or own["corosync"] is not False or own["cluster"] or own["hangs"]:
+            continue
+        # a Pacemaker that hangs, or has no DC, may not have noticed a loss
+        if peer and peer["cluster"] and peer["cluster"]["dc"] and not peer["hangs"]:
+            seen = peer["cluster"]["nodes"].get(node["name"])
+            if seen and crm_mon.is_in(crm_mon.condition(seen)):
+                found[node["id"]] = finding(COPY, node["id"], peer=other["id"])
+    return found
 
 
 def seen_by_peer(host, peer, online):

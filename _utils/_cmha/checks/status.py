@@ -107,10 +107,15 @@ def judge(pair, facts, silent, lacks=()):
         By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
     """
+    copies = cmha_presence.copies(pair, facts)
+    # of a copy, only a second service counts
+    facts = {
+        host: its for host, its in facts.items() if host not in copies or its["service"]["running"]
+    }
     views = {host: each for host, each in facts.items() if each["cluster"]}
     view = _best(views)
     cluster = view["cluster"] if view else None
-    silent = _with_what_peers_see(pair, silent, cluster)
+    silent = {**_with_what_peers_see(pair, silent, cluster), **copies}
     resource = pair["resource"]
     found = cluster["resources"].get(resource) if cluster else None
     where = found["started"] if found else []
@@ -502,7 +507,7 @@ def _nodes_that_are_out(report, host_of, of_node):
                 host,
                 subject=node,
             )
-        elif state == "stopped" and is_running:
+        elif state == "stopped" and is_running and host not in report["silent"]:
             booted = report["hosts"][host]["booted"]
             since = f", which has booted at {booted}" if booted else ""
             yield Finding(

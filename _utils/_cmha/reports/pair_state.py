@@ -92,7 +92,8 @@ def would_survive(pair: Report) -> bool:
 def is_online(pair: Report, node: str) -> bool:
     """Whether a node is a working member of its cluster. It may be one while its minion is silent."""
     return pair["nodes"][node] in ("online", "in maintenance") or any(
-        each["code"] == "minion-silent" and _node_of(pair, each["host"]) == node
+        each["code"] in ("minion-silent", "minion-id-shared")
+        and _node_of(pair, each["host"]) == node
         for each in pair["findings"]
     )
 

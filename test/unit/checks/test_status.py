@@ -334,6 +334,29 @@ def test_a_stopped_host(judge, facts):
     )
 
 
+@pytest.mark.parametrize(
+    ("host", "runs", "health"), [(CMS1, False, "poor"), (CMS2, False, "poor"), (CMS2, True, "bad")]
+)
+def test_a_copy_of_a_host_is_not_told_to_rejoin(judge, facts, host, runs, health):
+    facts[host] = {**STOPPED, "service": service(runs)}
+    report = judge(facts)
+    assert report["health"] == health
+    assert "may answer with this minion id" in report["silent"][host]
+    assert report["silent"][host] in report["problems"]
+    assert "rejoin" not in str(report["problems"])
+
+
+@pytest.mark.parametrize(
+    ("node", "dc"), [({"unclean": True}, "cms1"), ({"shutdown": True}, "cms1"), ({}, None)]
+)
+def test_a_host_whose_peer_is_about_to_miss_it_is_no_copy(judge, facts, node, dc):
+    facts[CMS2] = STOPPED
+    facts[CMS1]["cluster"]["nodes"]["cms2"].update(node)
+    facts[CMS1]["cluster"]["dc"] = dc
+    report = judge(facts)
+    assert (report["nodes"]["cms2"], report["silent"]) == ("stopped", {})
+
+
 def test_a_host_where_only_corosync_runs_is_not_called_stopped(judge, facts):
     facts[CMS2] = {**STOPPED, "corosync": True}
     (line,) = judge(facts)["problems"]
@@ -343,6 +366,7 @@ def test_a_host_where_only_corosync_runs_is_not_called_stopped(judge, facts):
 
 
 def test_a_stopped_host_that_says_when_it_has_booted(judge, facts):
+    facts[CMS1]["cluster"]["nodes"]["cms2"]["online"] = False
     facts[CMS2] = {**STOPPED, "host": {"booted": 1_700_000_000, "corosync": "3.1.7"}}
     report = judge(facts)
     (line,) = report["problems"]
@@ -604,6 +628,7 @@ def test_what_to_do_about_drift_is_said_once_for_a_host(judge, facts):
 
 
 def test_a_stopped_host_drifts_too(judge, facts):
+    facts[CMS1]["cluster"]["nodes"]["cms2"]["online"] = False
     facts[CMS2] = {**STOPPED, "drift": ["x"]}
     assert f"{CMS2}: x" in judge(facts)["problems"]
 

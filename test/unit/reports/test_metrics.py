@@ -17,6 +17,7 @@ EXPECTED = {
     "crashed": (1, 1, 0, "cms2", "cms2"),
     "booted again": (1, 1, 0, "cms2", "cms2"),
     "active minion silent": (1, 1, 1, "cms1", "cms1 cms2"),
+    "a copy answers": (1, 1, 1, "cms1", "cms1 cms2"),
     "standby minion silent": (1, 1, 0, "cms1", "cms1 cms2"),
     "maintenance": (1, 1, 0, "cms1", "cms1 cms2"),
     "depends on the standby": (1, 1, 0, "cms1", "cms1 cms2"),
