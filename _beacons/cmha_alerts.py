@@ -37,7 +37,7 @@ try:
     _cmha.refresh()
 
     from _cmha.pacemaker import alert_journal, alert_spool
-    from _cmha.util import salt_internals
+    from _cmha.util import printable, salt_internals
 finally:
     sys.path.remove(_LIBRARY)
 
@@ -175,21 +175,12 @@ def _data(alert):
     text = {"kind": "kind", "node": "node", "resource": "rsc", "task": "task", "text": "desc"}
     numbers = ("rc", "status")
     if "desc" in alert:
-        alert = {**alert, "desc": _printable(alert["desc"])}
+        alert = {**alert, "desc": printable.line(alert["desc"], _LONGEST_TEXT)}
     return {
         **{name: alert[key] for name, key in text.items() if key in alert},
         **{name: int(alert[name]) for name in numbers if name in alert},
         "time": _time(alert),
     }
-
-
-def _printable(text):
-    """A text of somebody's, which no terminal takes for a command."""
-    shown = (
-        character if character.isprintable() else ascii(character)[1:-1]
-        for character in text[:_LONGEST_TEXT]
-    )
-    return "".join(shown)
 
 
 def _time(alert):

@@ -3,7 +3,7 @@ Looks whether the pair's service runs where Pacemaker says, and answers there. W
 spool of the alerts, from which the beacon ``cmha_alerts`` sends it: kind ``second``, when this host runs the
 service though Pacemaker has it elsewhere; kind ``silent``, when it should answer here and hasn't for
 a minute, or for ``started`` seconds while it starts. A service that serves here renews the host's note, see
-``cmha_served``.
+``cmha_served``. Kind ``back``, when it serves again, is only for the history.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -99,6 +99,7 @@ def beacon(config):
 
 
 def _look(settings):
+    before, now = _notes(), time.time()
     try:
         with __salt__["cmha_bounded.hurry"](_FOR_EACH, _FOR_ALL):
             if not __salt__["crm.running"]():
@@ -107,9 +108,13 @@ def _look(settings):
     except CommandExecutionError as error:
         log.info("nobody can tell where %s runs: %s", settings["resource"], error)
         return
-    reports, notes = news(seen, _notes(), time.monotonic(), settings.get("started", _START_SECONDS))
+    reports, notes = news(seen, before, time.monotonic(), settings.get("started", _START_SECONDS))
+    outage, looks = _ended_outage(seen, {key: each["since"] for key, each in before.items()}, now)
+    notes.update({key: {"since": when, "told": False} for key, when in looks.items()})
     if not _note(notes):
         return  # else it would be told at each look
+    if outage:
+        _leave("back", seen["node"], "the service is back", settings, **outage)
     for kind, is_over in reports:
         text = _TEXTS[kind].format(node=seen["node"], **settings)
         if kind == "silent" and seen.get("detail"):
@@ -132,6 +137,9 @@ def _seen(settings):
     if answers or roles:
         __salt__["cmha_served.renew"](settings["service"], roles)
     seen = {"node": node, "where": where, "running": running, "answers": answers}
+    if roles:
+        starts = seen["starts"] = __salt__["cmha_roles.started"]()
+        seen["serves"] = bool(starts) and set(starts) >= set(roles["last_seen"])
     return {**seen, **_why_silent(agent, settings["port"])} if answers is False else seen
 
 
@@ -189,10 +197,24 @@ def news(seen, notes, now, start_seconds=_START_SECONDS):
         starts = kind == "silent" and (seen.get("starting") or was.get("starting"))
         after = max(start_seconds if starts else 0, _REPORTED_AFTER[kind])
         is_due = was.get("told") or now - since >= after
-        if is_due and not (before and before["told"]):
+        if is_due and not was.get("told"):
             reports.append((kind, False))
         kept[kind] = {"since": since, "told": is_due, "starting": bool(starts)}
     return reports, kept
+
+
+def _ended_outage(seen, looks, now):
+    """The outage that has ended since the last look, if any; and the times of looks, for the next one."""
+    if (serves := seen.get("serves", seen["answers"])) is None:
+        return None, {}
+    served, missed = looks.get("served", 0), looks.get("first_missed", now)
+    if not serves:
+        return None, {"served": served, "first_missed": missed, "last_missed": now}
+    starts = seen.get("starts", {}).values()
+    until = max(starts, default=looks.get("last_missed", 0))
+    # one slow answer, or one role that dies again and again, must not fill the journal
+    is_news = min(starts) > served if starts else until > missed
+    return {"since": min(missed, until), "until": until} if is_news else None, {"served": now}
 
 
 def _notes():
@@ -223,7 +245,7 @@ def _note(notes):
     return True
 
 
-def _leave(kind, node, text, settings):
+def _leave(kind, node, text, settings, **more):
     """An alert in the spool, as Pacemaker's agent leaves them."""
     now = time.time()
     fields = {
@@ -233,6 +255,7 @@ def _leave(kind, node, text, settings):
         "desc": text,
         "timestamp_epoch": int(now),
         "timestamp_usec": int(now % 1 * 1e6),
+        **more,
     }
     name = f"{int(now):010}.{int(now % 1 * 1e6):010}-0000000000-{os.getpid()}"
     hidden = os.path.join(settings["spool"], f".{name}")

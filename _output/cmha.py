@@ -204,17 +204,10 @@ def _history_row(entry):
         where = f"{source} -> {target}"
     if entry["ok"] is None:
         kind += " (not ended)"
-    elif not entry["ok"] and kind not in ("loss", "outage"):
+    elif not entry["ok"] and kind not in ("loss", "outage", "duplicate"):
         kind += " (failed)"
     place = f"{entry['site']} {entry['pair']}"
-    return (
-        entry["time"],
-        place,
-        kind,
-        where,
-        f"away {away}" if away else "",
-        f"by {entry['by']}",
-    )
+    return entry["time"], place, kind, where, away or "", f"by {entry['by']}"
 
 
 def _plan(data):

@@ -49,7 +49,7 @@ GROUPS = {
     "survival": _lab("5_would_it_work"),
     "changes": _lab("5_*"),
     "alerts": _lab("6_alerts"),
-    "history": _lab("6_history"),
+    "history": _lab("6_history", "6_history_causes"),
     "monitoring": _lab("6_monitoring"),
     "campaign": _lab("7_campaign"),
     "fencing": _lab("7_fencing", "7_fencing_faults", "7_fencing_limits"),

@@ -34,6 +34,15 @@ def fenced(time, node, rc=0):
     return line(time, "fencing", node, task="reboot", rc=rc)
 
 
+def back(time, node, since=None):
+    return line(time, "back", node, resource="cm", since=since or time)
+
+
+def second(time, node, prefix=""):
+    text = f"{prefix}cm runs on {node} too, which Pacemaker doesn't know"
+    return line(time, "second", node, resource="cm", text=text)
+
+
 def put_into_mine(opts, host, lines):
     """As salt-master keeps what the host's beacon sends."""
     entry = salt.utils.mine.wrap_acl_structure("\n".join(lines), [host], "list")

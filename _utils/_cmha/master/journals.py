@@ -8,15 +8,14 @@ takes no job.
 from __future__ import annotations
 
 import contextlib
-import json
-import os
 import time
 from collections.abc import Collection
+from pathlib import Path
 from typing import Any
 
 from _cmha.master import client
 from _cmha.pacemaker import alert_journal
-from _cmha.util import private_file, salt_internals
+from _cmha.util import salt_internals, versioned_json
 
 Opts = dict[str, Any]
 
@@ -41,10 +40,13 @@ def ask_if_behind(opts: Opts, hosts: Collection[str]) -> tuple[dict[str, str], l
     """
     has_mine = opts.get("minion_data_cache", True) or opts.get("enforce_mine_cache")
     heard: set[str] = set()
+    path = Path(opts["cachedir"], _HEARD)
     if has_mine and not client.is_master_down(opts):
         if _uptime(opts) > _RECONNECT_SECONDS:
             return {}, []
-        heard = _heard(opts)
+        note = versioned_json.load(path, 1)
+        if note.get("started") == salt_internals.master_start_time(opts):
+            heard = set(note.get("hosts") or ())
     unheard = sorted(set(hosts) - heard)
     if not unheard:
         return {}, []
@@ -56,26 +58,12 @@ def ask_if_behind(opts: Opts, hosts: Collection[str]) -> tuple[dict[str, str], l
             break
         time.sleep(1)
     started = salt_internals.master_start_time(opts)
-    note = {"version": 1, "started": started, "hosts": sorted({*heard, *unheard} - set(silent))}
+    note = {"started": started, "hosts": sorted({*heard, *unheard} - set(silent))}
     with contextlib.suppress(OSError):  # then they are asked again
-        private_file.put(_heard_path(opts), json.dumps(note).encode(), 0o600)
+        versioned_json.save(path, 1, note)
     lists = {host: lines for host, lines in answers.items() if isinstance(lines, list)}
     return {host: "\n".join(map(str, lines)) for host, lines in lists.items()}, silent
 
 
 def _uptime(opts: Opts) -> float:
     return abs(time.time() - salt_internals.master_start_time(opts))
-
-
-def _heard_path(opts: Opts) -> str:
-    return os.path.join(opts["cachedir"], _HEARD)
-
-
-def _heard(opts: Opts) -> set[str]:
-    try:
-        with open(_heard_path(opts), encoding="utf-8") as file:
-            note = json.load(file)
-        is_current = note["started"] == salt_internals.master_start_time(opts)
-        return set(note["hosts"]) if is_current else set()
-    except (OSError, ValueError, KeyError, TypeError):
-        return set()

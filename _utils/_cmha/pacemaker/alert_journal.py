@@ -19,7 +19,7 @@ VERSION = 1
 MOST_LINES = 500
 MINE_FUNCTION = "cmha_journal.read"  # the name under which the master keeps it
 
-_KINDS = ("node", "fencing", "resource")
+_KINDS = ("node", "fencing", "resource", "second", "back")
 _LONGEST_TEXT = 200
 # A master may have lost its cache
 _RESEND_SECONDS = 3600
@@ -33,7 +33,7 @@ def read(spool: str, place: dict[str, str]) -> list[str]:
     """The journal's lines, with the alerts that still wait. ``place``: site and pair, for these."""
     # the spool first: an alert enters the journal before it leaves the spool
     waiting = _waiting_lines(spool, place)
-    return _joined(_stored_lines(spool), waiting)
+    return list(dict.fromkeys([*_stored_lines(spool), *waiting[-MOST_LINES:]]))[-MOST_LINES:]
 
 
 def write(spool: str, lines: list[str]) -> bool:
@@ -67,17 +67,13 @@ def _stored_lines(spool: str) -> list[str]:
         return []
 
 
-def _joined(stored: list[str], new: list[str]) -> list[str]:
-    return list(dict.fromkeys([*stored, *new[-MOST_LINES:]]))[-MOST_LINES:]
-
-
 def _waiting_lines(spool: str, place: dict[str, str]) -> list[str]:
     lines = []
     for path in alert_spool.waiting(spool):
         # the beacon logs an alert that can't be read, when it drops it
         with contextlib.suppress(KeyError, ValueError, OSError):
             alert = alert_spool.read(path)
-            if alert["kind"] in _KINDS and alert_spool.is_news(alert):
+            if alert["kind"] in _KINDS and (alert["kind"] == "back" or alert_spool.is_news(alert)):
                 lines.append(_line(alert, place))
     return lines
 
@@ -95,4 +91,6 @@ def _line(alert: dict[str, str], place: dict[str, str]) -> str:
         "target_rc": int(alert.get("target_rc", 0)),
         "text": printable.line(alert.get("desc", ""), _LONGEST_TEXT),
     }
+    if alert["kind"] == "back":
+        fields.update(since=float(alert["since"]), time=float(alert["until"]))
     return json.dumps(fields, separators=(",", ":"))

@@ -24,6 +24,7 @@ _FORMS = {
     "task": re.compile(r"[A-Za-z][A-Za-z0-9_-]{0,63}"),
     **dict.fromkeys(("rc", "target_rc", "status"), re.compile(r"-?[0-9]{1,9}")),
     **dict.fromkeys(("timestamp_epoch", "timestamp_usec"), re.compile(r"[0-9]{1,15}")),
+    **dict.fromkeys(("since", "until"), re.compile(r"[0-9]{1,11}(\.[0-9]+)?")),
 }
 
 

@@ -16,7 +16,7 @@ _FENCING_SECONDS = 600
 
 @dataclass(eq=False)
 class Absence:
-    """``is_mutual``: the node has lost its peer, too, so the network was cut."""
+    """``lost_peer``: when the node has lost its peer, too: the network was cut, or the node stood still."""
 
     node: str
     peer: str
@@ -25,7 +25,7 @@ class Absence:
     fenced: float | None = None
     has_failed_fencing: bool = False
     back: float | None = None
-    is_mutual: bool = False
+    lost_peer: float | None = None
 
     @property
     def cause(self) -> str:
@@ -33,7 +33,7 @@ class Absence:
             return f"{self.node} was fenced"
         if self.lost is None:
             return f"fencing {self.node} failed"
-        if self.is_mutual:
+        if self.lost_peer:
             lost = f"{self.node} and {self.peer} lost each other"
             fenced = f"{lost}, and {self.node} was fenced"
         else:
@@ -73,15 +73,17 @@ def find(alerts: Iterable[Alert]) -> list[Absence]:
     echoes = set()
     for first, second in zip(found, found[1:]):
         if are_twins(first, second):
-            first.is_mutual = second.is_mutual = True
+            first.lost_peer, second.lost_peer = second.lost, first.lost
             spared = [each for each in (first, second) if each.fenced is None]
             echoes.update(spared if len(spared) == 1 else [])
     return [each for each in found if each not in echoes]
 
 
 def are_twins(one: Absence, other: Absence) -> bool:
-    """Whether each node has lost the other at the same time."""
-    apart = abs((one.lost or math.inf) - (other.lost or -math.inf))
+    """Whether each node has lost the other at the same time. One that stood still says so when it wakes."""
+    apart = min(
+        abs((each or math.inf) - (other.lost or -math.inf)) for each in (one.lost, one.back)
+    )
     return one.node != other.node and apart <= SAME_TIME_SECONDS and one.back == other.back
 
 

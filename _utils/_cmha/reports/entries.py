@@ -26,9 +26,11 @@ def format_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def of_pair(site: str, pair: str, records: Sequence[Record]) -> list[Entry]:
+def of_pair(
+    site: str, pair: str, records: Sequence[Record], has_roles: bool = False
+) -> list[Entry]:
     """Of records in their order; the oldest first."""
-    left = happenings.find([each for each in records if isinstance(each, Alert)])
+    left = happenings.find([each for each in records if isinstance(each, Alert)], has_roles)
     actions = [each for each in records if isinstance(each, Action)]
     caused: dict[Action, list[Happening]] = {}
     for action, following in zip(actions, [*actions[1:], None]):
@@ -43,7 +45,7 @@ def of_pair(site: str, pair: str, records: Sequence[Record]) -> list[Entry]:
         for expected in _expected(action):
             if not any(_signature(each) == expected for each in caused[action]):
                 caused[action] += _take_nearest(left, action, expected)
-    told = [*(_completed(each, caused[each]) for each in actions), *map(_as_action, left)]
+    told: list[Action | Happening] = [*(_completed(each, caused[each]) for each in actions), *left]
     return [_entry(site, pair, each) for each in sorted(told, key=lambda each: each.time)]
 
 
@@ -53,8 +55,8 @@ def _has_caused(action: Action, happening: Happening, end: float) -> bool:
     if happening.kind == "rejoin" or action.kind == "clean":
         return True
     if absence is None:
-        is_failed_patch = action.kind == "patch" and action.ok is False
-        return not happening.has_failures or action.kind in _MOVING or is_failed_patch
+        tells_failures = action.kind in _MOVING or (action.kind == "patch" and action.ok is False)
+        return happening.kind != "duplicate" and (tells_failures or not happening.has_failures)
     if absence.fenced is not None or absence.has_failed_fencing:
         return action.fences and action.node == absence.node
     if action.kind == "orchestration":  # it restarts Corosync
@@ -111,28 +113,14 @@ def _completed(action: Action, caused: list[Happening]) -> Action:
     if not starts or action.away_seconds is not None:
         return action
     away = [each.away_seconds for each in starts if each.away_seconds is not None]
-    target = starts[0 if action.kind == "drill" else -1].target
+    last = starts[0 if action.kind == "drill" else -1]
+    target = last.target if last.ok else last.source
     return replace(
         action, source=starts[0].source, target=target, away_seconds=sum(away) if away else None
     )
 
 
-def _as_action(happening: Happening) -> Action:
-    return Action(
-        id="",
-        kind=happening.kind,
-        by="pacemaker",
-        time=happening.time,
-        cause=happening.cause,
-        ok=happening.ok,
-        node=happening.absence.node if happening.absence else None,
-        source=happening.source,
-        target=happening.target,
-        away_seconds=happening.away_seconds,
-    )
-
-
-def _entry(site: str, pair: str, action: Action) -> Entry:
+def _entry(site: str, pair: str, action: Action | Happening) -> Entry:
     return {
         "time": format_time(action.time),
         "site": site,

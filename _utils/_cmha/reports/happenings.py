@@ -9,11 +9,14 @@ from dataclasses import dataclass, field
 from _cmha.reports import absences
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
 from _cmha.reports.records import Alert
+from _cmha.util import ages
 
 # A stop and a start that lie further apart, without a fault, are two things
 _MOVE_SECONDS = 900
 _MOST_FAILURES = 3  # that a cause names
-_ON_REQUEST = "Pacemaker was told to, or a constraint made it"
+# A node that is lost later than this after a move hasn't caused the move
+_LEAVE_SECONDS = 15
+_ON_BOTH = "the service ran on both hosts"
 
 
 @dataclass(eq=False)
@@ -29,6 +32,11 @@ class Happening:
     away_seconds: float | None = None
     absence: Absence | None = None
     has_failures: bool = False
+    node: str | None = None
+    by = "pacemaker"
+
+    def __post_init__(self) -> None:
+        self.node = self.absence.node if self.absence else self.node
 
 
 @dataclass
@@ -37,19 +45,30 @@ class _Gap:
     The time between two starts of the service: ``after`` is the first, ``start`` the second.
 
     ``source`` is where it ran, and ``since`` when it failed or stopped there, if a host has said so.
+    ``elsewhere``: what the other node has said of the service. ``next_end``: when the next gap opened.
     """
 
     after: float = -math.inf
     source: str | None = None
     since: float | None = None
-    failures: list[str] = field(default_factory=list)
+    failures: list[Alert] = field(default_factory=list)
     start: Alert | None = None
+    elsewhere: list[Alert] = field(default_factory=list)
+    next_end: float = math.inf
 
 
-def find(alerts: Sequence[Alert]) -> list[Happening]:
-    """Of alerts in their order."""
+def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
+    """Of alerts in their order. A service that ``has_roles`` is back only when these are."""
     everyone = absences.find(alerts)
-    found = [each for gap in _gaps(alerts) for each in _of_gap(gap, everyone)]
+    gaps, found = list(_gaps(alerts)), list[Happening]()
+    for gap, following in zip(gaps, gaps[1:]):
+        gap.next_end = following.since or (following.start.time if following.start else math.inf)
+    backs = [each for each in alerts if each.kind == "back"]
+    for before, gap in zip([_Gap(), *gaps], gaps):
+        both = list(_duplicates(before, gap, everyone))
+        stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
+        is_recovery = bool(both and stop and gap.since and gap.since - stop < _MOVE_SECONDS)
+        found += [*both, *_of_gap(gap, everyone, is_recovery, _served(gap, backs, has_roles))]
     told = {each.absence for each in found}
     twins = [pair for pair in zip(everyone, everyone[1:]) if absences.are_twins(*pair)]
     echoes = {first if second in told else second for first, second in twins}
@@ -70,6 +89,8 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
     gap = _Gap()
     of_others = None  # the last failure of another resource, which the service may depend on
     for alert in alerts:
+        if alert.of_service and alert.peer == gap.source:
+            gap.elsewhere.append(alert)
         if alert.kind != "resource":
             continue
         is_found_running = alert.task == "monitor" and alert.rc == 0
@@ -87,39 +108,80 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
                 gap.since = alert.time
                 gap.source = gap.source or (None if alert.task == "start" else alert.node)
                 if of_others and of_others.time > max(gap.after, alert.time - _MOVE_SECONDS):
-                    gap.failures.append(_failure(of_others))
-            gap.failures += [_failure(alert)] if has_failed else []
+                    gap.failures.append(of_others)
+            gap.failures += [alert] if has_failed else []
     yield gap
+
+
+def _served(gap: _Gap, backs: list[Alert], has_roles: bool) -> float:
+    """When the service served again, or 0. A host that didn't look soon after the start can't tell."""
+    start = gap.start
+    for back in (each for each in backs if (gap.since or gap.after) < each.time < gap.next_end):
+        if start and back.node == start.node and (back.since or 0) < start.time + SAME_TIME_SECONDS:
+            return back.time if has_roles else max(back.time, start.time)
+    return start.time if start and not has_roles else 0
+
+
+def _duplicates(before: _Gap, gap: _Gap, everyone: list[Absence]) -> Iterator[Happening]:
+    """The service on both hosts: by the standby's watch, after a host was taken for dead, or by a probe."""
+    seen = [each for each in gap.elsewhere if each.kind == "second" and "over: " not in each.text]
+    lost, stop = _absence_in(before, everyone), _stop_elsewhere(gap)
+    if lost and lost.node != gap.source and not lost.fenced and not before.since:
+        since = max(gap.after, lost.lost_peer or lost.back or math.inf)
+        seconds = min(stop, gap.since or stop) - since
+        if seconds > 0 or (lost.lost_peer and not stop):
+            length = f" for {ages.duration(seconds)}" if stop else ""
+            cause = f"{_ON_BOTH}{length}: {lost.node} was lost, and not fenced"
+            yield Happening(since, "duplicate", cause, False, node=lost.node)
+            return
+    probes = [each for each in gap.elsewhere if stop and each.task == "monitor" and each.rc == 0]
+    for each in seen or ([] if gap.failures else probes[:1]):
+        cause = f"{_ON_BOTH}: it was started on {each.node} outside Pacemaker"
+        yield Happening(each.time, "duplicate", cause, False, node=each.node)
+
+
+def _stop_elsewhere(gap: _Gap) -> float:
+    """When Pacemaker stopped the service on the other node, or 0. A stop after a failure only cleans up."""
+    ends = [each for each in gap.elsewhere if each.task == "stop" or each.rc]
+    return ends[0].time if ends and ends[0].task == "stop" else 0
 
 
 def _failure(alert: Alert) -> str:
     return f"{alert.task} of {alert.resource} failed on {alert.node} ({alert.text})"
 
 
-def _of_gap(gap: _Gap, everyone: list[Absence]) -> Iterator[Happening]:
-    absence = _absence_in(gap, everyone)
-    source = absence.node if absence else gap.source
-    causes = list(dict.fromkeys(gap.failures))[:_MOST_FAILURES]
-    since, is_fault = gap.since, bool(causes)
+def _of_gap(
+    gap: _Gap, everyone: list[Absence], is_duplicate: bool, served: float
+) -> Iterator[Happening]:
+    absence = None if is_duplicate else _absence_in(gap, everyone)
+    source, start = absence.node if absence else gap.source, gap.start
+    causes = list(dict.fromkeys(map(_failure, gap.failures)))[:_MOST_FAILURES]
+    causes += [_ON_BOTH] if is_duplicate else []
+    since, is_fault, has_failures = gap.since, bool(causes), bool(causes)
+    should_move = any(each.task == "start" and each.node != source for each in gap.failures)
     if absence and _has_left_in_order(gap, absence):
         causes.append(f"{absence.node} left its cluster")
     elif absence:
         since, is_fault = min(absence.since, since or math.inf), True
-        causes.append(absence.cause)
-    cause, start, has_failures = "; ".join(causes) or _ON_REQUEST, gap.start, bool(gap.failures)
+        causes.insert(0 if since == absence.since else len(causes), absence.cause)
+        should_move = should_move or not absence.lost_peer
+    cause = "; ".join(causes) or "cause unknown: no failure was reported"
+    away = served - since if since and served >= since else None
     if since is not None and start and (is_fault or start.time - since <= _MOVE_SECONDS):
-        kind = "restart" if source in (None, start.node) else "failover"
-        away = start.time - since if start.time >= since else None
-        yield Happening(since, kind, cause, True, source, start.node, away, absence, has_failures)
+        source = start.node if is_duplicate else source  # both have stopped
+        ok = not (should_move and source == start.node)
+        target = start.node if ok else start.peer
+        kind = "restart" if source in (None, target) else "failover"
+        cause += "" if ok else f"; the service came back on {source}"
+        yield Happening(since, kind, cause, ok, source, target, away, absence, has_failures)
         return
     if since is not None:
         kind = "outage" if is_fault else "stop"
         yield Happening(since, kind, cause, not is_fault, source, None, None, absence, has_failures)
     if start and since is None and source not in (None, start.node):
-        cause = f"{source} hasn't said why it ended there"
+        cause = f"cause unknown: {source} reported no stop"
         yield Happening(start.time, "failover", cause, True, source, start.node)
     elif start:
-        away = None if since is None else start.time - since
         yield Happening(start.time, "start", "Pacemaker started it", True, None, start.node, away)
 
 
@@ -127,23 +189,24 @@ def _absence_in(gap: _Gap, everyone: list[Absence]) -> Absence | None:
     """That of the node where the service ran, if it has to do with the service's end there."""
     start = gap.start
     source = gap.source or (start.peer if start else None)
+    until = start.time if start else math.inf
     # a node that leaves in order does so after its stop, and its peer may be quicker
-    until = start.time + (0 if gap.since is None else SAME_TIME_SECONDS) if start else math.inf
+    if start and start.node != source and gap.since is not None:
+        until = min(until + _LEAVE_SECONDS, gap.next_end)
     needed = gap.since or (start.time - SAME_TIME_SECONDS if start else math.inf)
     for absence in everyone:
         if absence.node != source or not gap.after < absence.since <= until:
             continue
-        is_after_start = start is not None and absence.since > start.time
-        if is_after_start and not _has_left_in_order(gap, absence):
+        if start and absence.since > start.time and not _has_left_in_order(gap, absence):
             continue
         # where the network is cut, the service goes on unless somebody says otherwise
-        goes_on = absence.is_mutual and absence.fenced is None and not start and gap.since is None
+        goes_on = absence.lost_peer and absence.fenced is None and not start and gap.since is None
         if absence.lasts_until(needed) and not goes_on:
             return absence
     return None
 
 
 def _has_left_in_order(gap: _Gap, absence: Absence) -> bool:
-    is_unclean = absence.fenced is not None or absence.has_failed_fencing or absence.is_mutual
+    is_unclean = absence.fenced is not None or absence.has_failed_fencing or absence.lost_peer
     is_after_stop = gap.since is not None and gap.since <= absence.since
     return is_after_stop and not is_unclean and not gap.failures

@@ -7,20 +7,22 @@ Beside a pair's records lies a cache of its entries, which counts until the reco
 from __future__ import annotations
 
 import contextlib
-import json
 import logging
 import os
 import zlib
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
+from _cmha.checks import roles
 from _cmha.master import journals, site_cache
 from _cmha.pacemaker import alert_journal
 from _cmha.pillar import site_list
 from _cmha.reports import entries, records, store
 from _cmha.reports.entries import Entry
-from _cmha.util import private_file
+from _cmha.reports.records import Alert, Record
+from _cmha.util import versioned_json
 from _cmha.util.findings import WARNING, Finding
 
 log = logging.getLogger(__name__)
@@ -30,7 +32,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 1
+_CACHE_VERSION = 2
 _NAMED_HOSTS = 10
 
 
@@ -130,34 +132,36 @@ def _merged(opts: Opts, place: Place, outline: Outline | None, texts: dict[str, 
     if cached is not None:
         return History(cached)
     alerts, warnings = _parse_journals(place[0], outline, own) if outline else ([], [])
+    has_roles = bool(outline and outline["role"] == "agent" and roles.are_expected(outline))
     try:
         with store.locked(path):
             file = store.RecordFile(path)
             file.add(alerts)
             file.save()
-            found = entries.of_pair(*place, file.records)
+            found = entries.of_pair(*place, file.records, has_roles)
             if not warnings and not file.faults:
                 _cache(path, own, found)
     except OSError as error:
-        return _without_writing(place, path, alerts, error)
+        known, warning = _without_writing(path, alerts, error)
+        return History(entries.of_pair(*place, known, has_roles), [warning])
     return History(found, [*warnings, *_unreadable(path, file.faults)])
 
 
-def _without_writing(place: Place, path: str, alerts: list[records.Alert], why: OSError) -> History:
-    known: list[records.Record] = sorted(alerts, key=lambda each: each.time)
+def _without_writing(path: str, alerts: list[Alert], why: OSError) -> tuple[list[Record], Finding]:
+    known: list[Record] = sorted(alerts, key=lambda each: each.time)
     verb = "read"
     with contextlib.suppress(OSError):
         file = store.RecordFile(path)
         file.add(alerts)
         known, verb = file.records, "written"
     text = f"{path} can't be {verb} ({why.strerror or why}), so entries may be missing"
-    warning = Finding("history-not-stored", WARNING, text, "check its owner, and the free space")
-    return History(entries.of_pair(*place, known), [warning])
+    advice = "check its owner, and the free space"
+    return known, Finding("history-not-stored", WARNING, text, advice)
 
 
 def _parse_journals(
     site: str, outline: Outline, texts: dict[str, str]
-) -> tuple[list[records.Alert], list[Finding]]:
+) -> tuple[list[Alert], list[Finding]]:
     alerts, warnings = [], []
     for host, text in texts.items():
         faults = []
@@ -191,19 +195,18 @@ def _unheard(hosts: list[str]) -> Finding:
 def _stamp(path: str, texts: dict[str, str]) -> list[int]:
     about = os.stat(path)
     sums = [zlib.crc32(text.encode(errors="replace")) for text in texts.values()]
-    return [_CACHE_VERSION, about.st_ino, about.st_size, about.st_mtime_ns, *sums]
+    return [about.st_ino, about.st_size, about.st_mtime_ns, *sums]
 
 
 def _cached(path: str, texts: dict[str, str]) -> list[Entry] | None:
     try:
-        with open(f"{path}.cache", "rb") as file:
-            cache = json.load(file)
+        cache = versioned_json.load(Path(f"{path}.cache"), _CACHE_VERSION)
         return list(cache["entries"]) if cache["stamp"] == _stamp(path, texts) else None
-    except (OSError, ValueError, KeyError, TypeError):
+    except (OSError, KeyError, TypeError):
         return None
 
 
 def _cache(path: str, texts: dict[str, str], found: list[Entry]) -> None:
     with contextlib.suppress(OSError):  # then the entries are made anew
-        content = json.dumps({"stamp": _stamp(path, texts), "entries": found})
-        private_file.put(f"{path}.cache", content.encode(), 0o600)
+        cache = {"stamp": _stamp(path, texts), "entries": found}
+        versioned_json.save(Path(f"{path}.cache"), _CACHE_VERSION, cache)

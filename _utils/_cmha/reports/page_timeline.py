@@ -13,7 +13,7 @@ from _cmha.reports.pair_state import Report
 MOST_ENTRIES = 100
 
 # Kinds that are failures by their name
-_FAULTS = ("loss", "outage")
+_FAULTS = ("loss", "outage", "duplicate")
 # Kinds that stand out
 _INCIDENTS = ("failover", "fencing", *_FAULTS)
 
@@ -37,7 +37,8 @@ def _item(entry: Report) -> Element:
     ending = element("b", outcome) if outcome and entry["kind"] not in _FAULTS else None
     is_marked = entry["kind"] in _INCIDENTS or entry["ok"] is False
     place = " ".join(filter(None, [entry["site"], entry["pair"]]))
-    details = "; ".join(_details(entry))
+    who = entry["by"] and f"by {entry['by']}"
+    details = "; ".join(filter(None, [time_away.in_words(entry), who, entry["cause"]]))
     body = element(
         "div.marked" if is_marked else "div",
         element("p", f"{place}: ", element("b", entry["kind"]), _nodes(entry), ending),
@@ -56,13 +57,3 @@ def _nodes(entry: Report) -> str:
     if entry["node"] and entry["kind"] not in ("failover", "outage"):
         return f" of {entry['node']}{', service' if way else ''}{way}"
     return f", service{way}" if way and entry["kind"] == "orchestration" else way
-
-
-def _details(entry: Report) -> Iterator[str]:
-    away = time_away.in_words(entry)
-    if away:
-        yield f"away for {away}"
-    if entry["by"]:
-        yield f"by {entry['by']}"
-    if entry["cause"]:
-        yield entry["cause"]

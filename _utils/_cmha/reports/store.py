@@ -59,21 +59,16 @@ def locked(path: str) -> Iterator[None]:
     lock = os.open(os.path.join(folder, ".lock"), os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     try:
         end = time.monotonic() + _LOCK_SECONDS
-        while not _try_lock(lock):
+        while True:
+            with contextlib.suppress(BlockingIOError):
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                break
             if time.monotonic() > end:
                 raise TimeoutError(f"another salt-run has kept it locked for {_LOCK_SECONDS} s")
             time.sleep(0.01)
         yield
     finally:
         os.close(lock)
-
-
-def _try_lock(file: int) -> bool:
-    try:
-        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
 
 
 class RecordFile:
@@ -130,9 +125,8 @@ def _surplus(oldest_first: list[Record]) -> Iterator[Record]:
     alerts = [each for each in oldest_first if isinstance(each, Alert)]
     drills = [each for each in actions if each.kind == "drill" and each.ok]
     yield from (each for each in actions[:-MOST_ACTIONS] if each not in drills[-1:])
-    if (
-        len(actions) >= MOST_ACTIONS
-    ):  # without its action, an alert would pass for Pacemaker's own doing
+    # without its action, an alert would pass for Pacemaker's own doing
+    if len(actions) >= MOST_ACTIONS:
         yield from (each for each in alerts if each.time < actions[-MOST_ACTIONS].time)
     for teller in {each.teller for each in alerts}:
         yield from [each for each in alerts if each.teller == teller][:-MOST_ALERTS]

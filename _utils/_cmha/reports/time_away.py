@@ -11,6 +11,6 @@ from _cmha.util import ages
 def in_words(entry: Mapping[str, Any]) -> str | None:
     """Pacemaker counts from when it noticed a fault, which clients met some seconds before."""
     if entry["away_seconds"] is None:
-        return None
+        return "outage unknown" if entry["from"] and entry["to"] else None
     duration = ages.duration(entry["away_seconds"])
-    return f"at least {duration}" if entry["by"] == "pacemaker" else duration
+    return f"outage at least {duration}" if entry["by"] == "pacemaker" else f"outage {duration}"

@@ -1,10 +1,13 @@
 """The beacon that looks at what Pacemaker doesn't know: what is news, when, and how it is left to be sent."""
 
 import contextlib
+import json
 import os
 
 import pytest
 from salt.exceptions import CommandExecutionError
+
+from _cmha.pacemaker import alert_journal, alert_spool
 
 CONFIG = [
     {"resource": "cm"},
@@ -30,6 +33,7 @@ def there():
         "cmha_page.answers": True,
         "cmha_page.fault": None,
         "cmha_roles.seen": None,
+        "cmha_roles.started": {},
         "cmha_served.renew": None,
     }
 
@@ -136,6 +140,35 @@ def left(settings):
     ]
 
 
+ROLES = {"A": 1005, "B": 1030.5}
+
+
+@pytest.mark.parametrize(
+    ("port", "looks", "outages"),
+    [
+        (None, [{}, {"A": 1005}, ROLES, ROLES], [(1000, 1030.5)]),
+        (None, [{"A": 1, "B": 2}, {"A": 1010, "B": 1011}], [(2, 2), (1011, 1011)]),
+        (None, [{"A": 1, "B": 2}, {"A": 1}, {"A": 1, "B": 1030}], [(2, 2)]),
+        (7180, [False, False, False, True, True], [(1000, 1040)]),
+        (7180, [True, False, True], []),
+    ],
+    ids=["slow roles", "a quick restart", "one role dies", "a slow server", "one slow answer"],
+)
+def test_the_journal_has_when_the_service_was_back(
+    watch, there, settings, clock, *, port, looks, outages
+):
+    watch.time = clock
+    there["cmha_roles.seen"] = {"last_seen": ROLES}
+    for number, seen in enumerate(looks):
+        clock.time = lambda number=number: 1000.0 + 20 * number
+        there["cmha_page.answers" if port else "cmha_roles.started"] = seen
+        watch._look({**settings, "port": port})
+    lines = map(json.loads, alert_journal.read(settings["spool"], {}))
+    assert [(each["since"], each["time"]) for each in lines] == outages
+    waiting = map(alert_spool.read, alert_spool.waiting(settings["spool"]))
+    assert not any(map(alert_spool.is_news, waiting)), "it would become an event"
+
+
 CLOSED = {"detail": None, "may_be_starting": True}
 HUNG = {"detail": None, "may_be_starting": False}
 
@@ -203,6 +236,7 @@ def test_what_is_told_lies_in_the_spool_as_an_alert(watch, there, settings, cloc
     assert (kind, node, resource) == ("kind second", "node cms1", "rsc cm")
     assert text == "desc cm runs on cms1 too, which Pacemaker doesn't know"
     assert (seconds, micro) == ("timestamp_epoch 1795521283", "timestamp_usec 250000")
+    assert json.loads(*alert_journal.read(settings["spool"], {}))["kind"] == "second"
     # and the other beacon takes it
     alerts = load_file("_beacons/cmha_alerts.py")
     (path,) = alerts.alert_spool.waiting(settings["spool"])

@@ -37,11 +37,11 @@ def test_an_entry_is_a_line_and_bad_news_is_in_words(output):
         (line.removeprefix(f"{ENTRY['time']}  east cms  "), health) for line, health in lines
     ] == [
         (
-            "failover           cms1 -> cms2  away at least 7.5 s  by pacemaker: cms1 was lost and fenced",
+            "failover           cms1 -> cms2  outage at least 7.5 s  by pacemaker: cms1 was lost and fenced",
             None,
         ),
-        ("rejoin (failed)    cms1                               by ann: cms1 is silent", "bad"),
-        ("drill (not ended)                                     by ann: typed", None),
+        ("rejoin (failed)    cms1                                 by ann: cms1 is silent", "bad"),
+        ("drill (not ended)                                       by ann: typed", None),
     ]
 
 
@@ -71,6 +71,13 @@ def test_status_shows_the_last_drill(output):
     assert lines[-1] == ("      last drill: 12 d ago", None)
 
 
+def test_an_unknown_outage_is_called_so_and_a_duplicate_has_none(output):
+    both = {**NO_MOVE, "kind": "duplicate", "ok": False}
+    (first, _), (second, health) = output.lines(report({**ENTRY, "away_seconds": None}, both))
+    assert "  outage unknown  " in first
+    assert (second.split()[3:6], health) == (["duplicate", "cms1", "by"], "bad")
+
+
 def test_a_long_outage_is_told_in_hours(output):
     ((line, _),) = output.lines(report({**ENTRY, "by": "ann", "away_seconds": 9000.0}))
-    assert "  away 2.5 h  " in line
+    assert "  outage 2.5 h  " in line

@@ -1,7 +1,7 @@
 """One entry for one happening, whatever the two hosts and the master say of it."""
 
 import pytest
-from journals import fenced, lost, member, operation
+from journals import back, fenced, lost, member, operation, second
 from masters import PAIR
 
 from _cmha.reports import entries, records
@@ -9,9 +9,11 @@ from _cmha.reports.records import Action
 
 RUNS = operation(1, "cms1", "start")
 FAILED = {"rc": 7, "text": "not running"}
+UNKNOWN = "cause unknown: no failure was reported"
+BOTH = "the service ran on both hosts"
 
 
-def told(cms1=(), cms2=(), actions=(), begun=True):
+def told(cms1=(), cms2=(), actions=(), begun=True, has_roles=False):
     """The entries after the service's first start on cms1."""
     journals = {"h1": [RUNS, *cms1] if begun else cms1, "h2": cms2}
     alerts = [
@@ -20,7 +22,7 @@ def told(cms1=(), cms2=(), actions=(), begun=True):
         for line in lines
     ]
     in_order = sorted([*filter(None, alerts), *actions], key=lambda each: each.time)
-    return entries.of_pair("east", "cms", in_order)[begun:]
+    return entries.of_pair("east", "cms", in_order, has_roles)[begun:]
 
 
 def short(found, keys="kind from to away_seconds cause"):
@@ -90,7 +92,10 @@ SCENES = {
     "the network is cut without fencing": (
         [lost(100, "cms2")],
         [lost(101, "cms1"), operation(105, "cms2", "start")],
-        [("failover", "cms1", "cms2", 4, "cms1 and cms2 lost each other")],
+        [
+            ("failover", "cms1", "cms2", 4, "cms1 and cms2 lost each other"),
+            ("duplicate", None, None, None, f"{BOTH}: cms1 was lost, and not fenced"),
+        ],
     ),
     "the network is cut, and the active host keeps the quorum": (
         [lost(100, "cms2")],
@@ -120,7 +125,7 @@ SCENES = {
         [operation(100, "cms1", "stop")],
         [operation(86500, "cms2", "start")],
         [
-            ("stop", "cms1", None, None, "Pacemaker was told to, or a constraint made it"),
+            ("stop", "cms1", None, None, UNKNOWN),
             ("start", None, "cms2", 86400, "Pacemaker started it"),
         ],
     ),
@@ -218,3 +223,141 @@ def test_a_patch_of_both_hosts_is_one_entry(skew, ended):
 def test_a_crash_of_the_active_host_during_a_patch_keeps_its_entry():
     cms2 = [lost(105, "cms1"), operation(110, "cms2", "start")]
     assert short(told([], cms2, [action("patch")]), "kind") == [("patch",), ("failover",)]
+
+
+def stop(time, node):
+    return operation(time, node, "stop")
+
+
+def start(time, node, **fields):
+    return operation(time, node, "start", **fields)
+
+
+def probe(time, node, **fields):
+    return operation(time, node, "monitor", target_rc=7, **fields)
+
+
+@pytest.mark.parametrize("winner", ["cms1", "cms2"])
+@pytest.mark.parametrize("notices", [True, False])
+@pytest.mark.parametrize("woke", [112, 700])
+def test_a_host_that_stood_still_has_kept_the_service(woke, notices, winner):
+    journals = {
+        "cms1": [
+            *[lost(woke, "cms2"), member(woke + 0.01, "cms2")] * notices,
+            stop(woke + 5, "cms1"),
+        ],
+        "cms2": [
+            lost(100, "cms1"),
+            start(102, "cms2"),
+            member(woke + 0.02, "cms1"),
+            stop(woke + 6, "cms2"),
+        ],
+    }
+    journals[winner].append(start(woke + 8, winner))
+    found = [each for each in told(**journals) if each["kind"] != "rejoin"]
+    assert short(found[:1], "kind from to") == [("failover", "cms1", "cms2")]
+    assert short(found[1:]) == [
+        ("duplicate", None, None, None, f"{BOTH} for 5.0 s: cms1 was lost, and not fenced"),
+        ("restart", winner, winner, 2, BOTH),
+    ]
+
+
+@pytest.mark.parametrize("watched", [[], [second(60, "cms2"), second(120, "cms2", "over: ")]])
+def test_a_second_service_that_a_probe_finds_is_the_cause_of_the_restart(watched):
+    found = told(
+        [stop(102, "cms1"), start(105, "cms1")], [*watched, probe(100, "cms2"), stop(103, "cms2")]
+    )
+    assert short(found, "kind node cause") == [
+        ("duplicate", "cms2", f"{BOTH}: it was started on cms2 outside Pacemaker"),
+        ("restart", None, BOTH),
+    ]
+
+
+def test_a_second_service_keeps_its_entry_during_an_action_and_causes_no_later_move():
+    cms2 = [second(105, "cms2"), second(125, "cms2", "over: "), start(205, "cms2")]
+    found = told([stop(200, "cms1")], cms2, [action("orchestration")])
+    assert [each["kind"] for each in found] == ["orchestration", "duplicate", "failover"]
+    assert found[-1]["cause"] == UNKNOWN
+
+
+TAKEN_OVER = [lost(100, "cms1"), start(104, "cms2"), member(300, "cms1")]
+ONLY_ONE = {
+    "a move, by clocks that differ": ([stop(110, "cms1")], [start(104, "cms2"), stop(200, "cms2")]),
+    "a shutdown, by clocks that differ": ([stop(110, "cms1")], TAKEN_OVER),
+    "a pid file is left of the crash": ([probe(302, "cms1", rc=1), stop(303, "cms1")], TAKEN_OVER),
+    "the way back fails": (
+        [start(402, "cms1", rc=1), stop(403, "cms1")],
+        [*TAKEN_OVER, stop(400, "cms2")],
+    ),
+    "without quorum it stops in time": ([lost(100, "cms2"), stop(102, "cms1")], TAKEN_OVER),
+    "it was moved by hand in a pause": (
+        [operation(101, "cms1", "monitor", **FAILED), stop(102, "cms1")],
+        [probe(100, "cms2"), stop(102, "cms2")],
+    ),
+}
+
+
+@pytest.mark.parametrize("scene", ONLY_ONE)
+def test_what_is_no_duplicate(scene):
+    assert BOTH not in str(told(*ONLY_ONE[scene]))
+
+
+@pytest.mark.parametrize("crashed", [122, 160])
+@pytest.mark.parametrize(
+    ("kind", "journals"),
+    [("restart", ([stop(112, "cms1"), start(115, "cms1")], [])), ("drill", drill_told(5))],
+)
+def test_a_crash_soon_after_an_action_is_one_failover(kind, journals, crashed):
+    cms1, cms2 = journals
+    found = told(cms1, [*cms2, lost(crashed, "cms1"), start(crashed + 3, "cms2")], [action(kind)])
+    assert short(found, "kind cause") == [(kind, "typed"), ("failover", "cms1 was lost")]
+
+
+def test_a_crash_of_the_new_standby_soon_after_a_move_is_a_loss():
+    moved = action("failover", source="cms1", target="cms2")
+    found = told([stop(102, "cms1")], [start(104, "cms2"), lost(150, "cms1")], [moved])
+    assert short(found, "kind cause") == [("failover", "typed"), ("loss", "cms1 was lost")]
+
+
+@pytest.mark.parametrize(
+    ("attempt", "why"),
+    [
+        (
+            [start(103, "cms2", rc=1, text="error"), stop(104, "cms2")],
+            "; start of cm failed on cms2 (error)",
+        ),
+        ([fenced(110, "cms1", rc=1)], ", and fencing cms1 failed"),
+        ([], ""),
+    ],
+)
+def test_a_takeover_that_fails_until_the_old_host_is_back(attempt, why):
+    found = told([start(410, "cms1")], [lost(100, "cms1"), *attempt, member(400, "cms1")])
+    cause = f"cms1 was lost{why}; the service came back on cms1"
+    assert short(found[:1]) == [("failover", "cms1", "cms2", 310, cause)]
+    assert short(found, "kind ok") == [("failover", False), ("rejoin", True)]
+
+
+def test_a_move_that_comes_back_has_failed():
+    journals = (
+        [stop(102, "cms1"), start(108, "cms1")],
+        [start(104, "cms2", rc=1), stop(105, "cms2")],
+    )
+    assert short(told(*journals), "kind to ok") == [("failover", "cms2", False)]
+    assert short(told(*journals, [action("leave", ok=False)]), "kind to") == [("leave", "cms1")]
+
+
+@pytest.mark.parametrize(
+    ("has_roles", "later", "seconds"),
+    [
+        (True, [back(218, "cms2", since=115)], 118),
+        (True, [back(103, "cms2"), back(140, "cms2")], 3),
+        (True, [], None),
+        (True, [back(9000, "cms2", since=8950)], None),
+        (True, [stop(120, "cms2"), start(122, "cms2"), back(125, "cms2", since=115)], None),
+        (False, [back(275, "cms2", since=115)], 175),
+        (False, [back(9000, "cms2", since=8950)], 1.8),
+    ],
+)
+def test_an_outage_lasts_until_the_service_serves(has_roles, later, seconds):
+    found = told([], [lost(100, "cms1"), start(101.8, "cms2"), *later], has_roles=has_roles)
+    assert found[0]["away_seconds"] == seconds

@@ -83,11 +83,11 @@ def test_the_time_line_has_the_newest_first():
         "Warning: a line is damaged",
         "2026-12-26",
         *("10:00", "east cms: failover from cms1 to cms2"),
-        "away for at least 12.5 s; by pacemaker; cms1 was lost",
+        "outage at least 12.5 s; by pacemaker; cms1 was lost",
         *("09:00", "east cms: rejoin of cms1 (failed)", "by alice"),
         "2026-12-24",
         *("08:00", "east cms: failover from cms1 to cms2"),
-        "away for at least 10 min; by pacemaker; cms1 was lost",
+        "outage at least 10 min; by pacemaker; cms1 was lost",
     ]
 
 

@@ -67,6 +67,17 @@ def test_what_a_host_has_told_stays_when_its_journal_is_gone(ask, opts):
     assert ask(site="east")["entries"] == [entry]
 
 
+@pytest.mark.parametrize(("skipped", "seconds"), [([], None), (["roles"], 5)])
+def test_an_agent_alone_ends_an_outage_only_where_no_roles_are_expected(
+    ask, opts, skipped, seconds
+):
+    site_cache.remember(
+        opts, [{"site": "east", "pairs": [{**PAIR, "role": "agent", "skipped": skipped}]}]
+    )
+    put_into_mine(opts, "h2", crash(60))
+    assert [each["away_seconds"] for each in ask()["entries"]] == [seconds]
+
+
 def test_what_a_host_tells_later_completes_the_entry(ask, opts):
     put_into_mine(opts, "h2", crash(60)[1:])
     assert kinds(ask()) == ["start"]
