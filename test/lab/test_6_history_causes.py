@@ -4,17 +4,22 @@ import time
 from contextlib import contextmanager
 
 import pytest
-from conftest import MGMT
-from day_two import AGENT, acted, active_node, at_rest, peer, rejoined
+from conftest import MGMT, booted, own_name
+from day_two import AGENT, acted, active_node, at_rest, orchestrated, peer, rejoined
 from guide import AGENT_FILE, wait_for
 from mgmt_hosts import wait_for_roles
-
-pytestmark = pytest.mark.lab(begins="converged mgmt", cloudera="7")
 
 SPOOL = "/var/spool/cmha/alerts"
 JOURNAL = f"{SPOOL}.journal"
 DEFAULTS = f"/etc/default/{AGENT}"
 ROLES_DELAY = 70
+
+
+@pytest.fixture(scope="module")
+def lab(ready):
+    with booted(own_name("causes"), LAB_HOSTS=" ".join(MGMT), LAB_CM="7") as lab:
+        orchestrated(lab)
+        yield lab
 
 
 def settled(lab):
