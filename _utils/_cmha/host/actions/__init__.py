@@ -1,0 +1,1 @@
+"""What the master has a host do."""

@@ -1,0 +1,1 @@
+"""What the master and the state files ask of a host."""

@@ -1,0 +1,1 @@
+"""Cloudera's service on this host."""

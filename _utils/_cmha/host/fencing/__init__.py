@@ -1,0 +1,1 @@
+"""Fence devices, and how long the cluster waits for a watchdog."""

@@ -1,0 +1,1 @@
+"""Pacemaker on this host: its status, its scheduler, resources and their agents."""

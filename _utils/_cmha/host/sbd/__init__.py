@@ -1,0 +1,1 @@
+"""The SBD daemon, its watchdog and its disks."""

@@ -1,0 +1,1 @@
+"""Tools with a deadline, services, processes and packages."""
