@@ -20,6 +20,14 @@ import salt.utils.beacons
 import salt.utils.process
 from salt.exceptions import CommandExecutionError
 
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.host.cloudera import cmha_page, cmha_roles, cmha_served
+from _cmha.host.pacemaker import cmha_resource_agent, crm
+from _cmha.host.system import cmha_bounded
+
 log = logging.getLogger(__name__)
 
 # The name of the process that works on while the minion does
@@ -101,8 +109,8 @@ def beacon(config):
 def _look(settings):
     before, now = _notes(), time.time()
     try:
-        with __salt__["cmha_bounded.hurry"](_FOR_EACH, _FOR_ALL):
-            if not __salt__["crm.running"]():
+        with cmha_bounded.hurry(_FOR_EACH, _FOR_ALL):
+            if not crm.running():
                 return  # nobody says where it should run: what was so stays as it was
             seen = _seen(settings)
     except CommandExecutionError as error:
@@ -124,18 +132,18 @@ def _look(settings):
 
 def _seen(settings):
     """What is so on this host. Each host asks that three times a minute: so no more than what counts here."""
-    known = __salt__["crm.status"]()["resources"].get(settings["resource"], {})
-    where, node = known.get("started", []), __salt__["crm.node"]()
+    known = crm.status()["resources"].get(settings["resource"], {})
+    where, node = known.get("started", []), crm.node()
     agent = known.get("agent") or f"service:{settings['service']}"
     running, answers, roles = None, None, None
     if node not in where:
         running = _runs_unknown(agent)
     elif settings.get("port"):
-        answers = __salt__["cmha_page.answers"](settings["port"])
+        answers = cmha_page.answers(settings["port"])
     else:  # so that status misses a role that it has never seen
-        roles = __salt__["cmha_roles.seen"]()
+        roles = cmha_roles.seen()
     if answers or roles:
-        __salt__["cmha_served.renew"](settings["service"], roles)
+        cmha_served.renew(settings["service"], roles)
     seen = {"node": node, "where": where, "running": running, "answers": answers}
     if roles:
         starts = seen["starts"] = __salt__["cmha_roles.started"]()
@@ -145,19 +153,19 @@ def _seen(settings):
 
 def _why_silent(agent, port):
     """A server that starts runs, and takes no connections yet. That shows at once."""
-    fault = __salt__["cmha_page.fault"](port, "127.0.0.1", 1) or {}
+    fault = cmha_page.fault(port, "127.0.0.1", 1) or {}
     may_be = fault.get("may_be_starting", False)
-    starting = may_be and __salt__["cmha_resource_agent.runs"](agent)["running"] is not False
+    starting = may_be and cmha_resource_agent.runs(agent)["running"] is not False
     return {"starting": starting, "detail": fault.get("detail")}
 
 
 def _runs_unknown(agent):
     """Whether the service, or something of it, runs where Pacemaker doesn't have it; ``None`` when that may
     be on its way."""
-    said = __salt__["cmha_resource_agent.runs"](agent)
+    said = cmha_resource_agent.runs(agent)
     running = said["left"] or said["running"]
     # while the cluster moves it, it may end here and begin there
-    return None if running and not __salt__["crm.settled"]() else running
+    return None if running and not crm.settled() else running
 
 
 def news(seen, notes, now, start_seconds=_START_SECONDS):

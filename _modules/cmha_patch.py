@@ -11,7 +11,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host import patch_job
+from _cmha.host.actions import patch_job
 
 if TYPE_CHECKING:
     __salt__: dict[str, Any]
@@ -81,4 +81,4 @@ def boot() -> dict[str, Any]:
 
     CLI Example: ``salt cms1 cmha_patch.boot``
     """
-    return patch_job.boot(__salt__)
+    return patch_job.boot()

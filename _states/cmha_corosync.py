@@ -10,6 +10,8 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.checks import takeover
+from _cmha.host.corosync import cmha_conf, cmha_corosync, corosync_authkey
+from _cmha.host.system import cmha_bounded
 from _cmha.released import doors
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
@@ -39,9 +41,9 @@ def no_other_cluster(name, nodes):
     """
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        with __salt__["cmha_bounded.unchanged"](__running__):
-            found = __salt__["cmha_corosync.cluster"](nodes)
-            is_foreign = found["is"] == "another" or __salt__["cmha_conf.whose"](nodes) == "another"
+        with cmha_bounded.unchanged(__running__):
+            found = cmha_corosync.cluster(nodes)
+            is_foreign = found["is"] == "another" or cmha_conf.whose(nodes) == "another"
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if not is_foreign:
@@ -70,7 +72,7 @@ def packaged_cluster_absent(name, nodes):
     """
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        found = __salt__["cmha_corosync.cluster"](nodes)
+        found = cmha_corosync.cluster(nodes)
         if found["is"] == "another":
             return no_other_cluster(name, nodes)
         if found["is"] != "packaged":
@@ -79,7 +81,7 @@ def packaged_cluster_absent(name, nodes):
         if __opts__["test"]:
             comment = "the packages' own cluster would be stopped, its CIB set aside"
             return {**ret, "result": None, "changes": change, "comment": comment}
-        aside = __salt__["cmha_corosync.remove_packaged_cluster"]()
+        aside = cmha_corosync.remove_packaged_cluster()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     comment = f"the packages' own cluster was stopped; its CIB is in {aside}"
@@ -105,7 +107,7 @@ def authkey(name, needed=False):
     """
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        found = __salt__["corosync_authkey.compared"](name)
+        found = corosync_authkey.compared(name)
         if not found["in_pillar"]:
             return {**ret, **_without_key_in_pillar(name, found["there"], needed)}
         if not found["changes"]:
@@ -113,7 +115,7 @@ def authkey(name, needed=False):
         if __opts__["test"]:
             comment = f"{name} would be changed"
             return {**ret, "result": None, "changes": found["changes"], "comment": comment}
-        changes = __salt__["corosync_authkey.place"](name)
+        changes = corosync_authkey.place(name)
     except (CommandExecutionError, OSError) as error:
         return {**ret, "result": False, "comment": str(error)}
     return {**ret, "changes": changes, "comment": f"{name} is the key that pillar has now"}
@@ -146,7 +148,7 @@ def stopped(name):
           corosync.stopped
     """
     ret = {"name": name, "changes": {}}
-    if not __salt__["cmha_corosync.running"]():
+    if not cmha_corosync.running():
         return {**ret, "result": True, "comment": "Corosync doesn't run here"}
     return {
         **ret,
@@ -172,13 +174,13 @@ def forgotten(name, key_file):
             - key_file: /etc/corosync/authkey
     """
     ret = {"name": name, "result": True, "changes": {}}
-    present = __salt__["cmha_corosync.remains"](key_file)
+    present = cmha_corosync.remains(key_file)
     if not present:
         return {**ret, "comment": "nothing of a cluster is here"}
     if __opts__["test"]:
         change = {path: {"old": "there", "new": "set aside"} for path in present}
         return {**ret, "result": None, "changes": change, "comment": "would be set aside"}
-    change = __salt__["cmha_corosync.set_aside"](key_file)
+    change = cmha_corosync.set_aside(key_file)
     return {**ret, "changes": change, "comment": f"set aside: {', '.join(change)}"}
 
 
@@ -199,7 +201,7 @@ def applied(name):
     try:
         if __opts__["test"]:
             return {**ret, "comment": "is looked at when it has started"}
-        left = __salt__["cmha_corosync.note_refused"]()
+        left = cmha_corosync.note_refused()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if not left:

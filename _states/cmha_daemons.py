@@ -13,6 +13,9 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.cloudera import cmha_served
+from _cmha.host.corosync import cmha_logs
+from _cmha.host.system import cmha_daemons, cmha_services
 from _cmha.released import doors
 from _cmha.util import replaced_file
 
@@ -52,12 +55,12 @@ def installed(name, pkgs, daemons, command=None, versions=None):
             - command: crm
     """
     versions = versions or {}
-    other = __salt__["cmha_daemons.other_versions"](versions)
-    new = [daemon for daemon in daemons if not __salt__["cmha_services.there"](daemon)]
+    other = cmha_daemons.other_versions(versions)
+    new = [daemon for daemon in daemons if not cmha_services.there(daemon)]
     # an installation starts what is stopped, also one that only finishes what was begun before
     is_any = other or any(not __salt__["pkg.version"](each) for each in pkgs)
     old = [daemon for daemon in daemons if daemon not in new] if is_any else []
-    stopped = [daemon for daemon in old if not __salt__["cmha_services.seen"](daemon)["active"]]
+    stopped = [daemon for daemon in old if not cmha_services.seen(daemon)["active"]]
     kept = other if len(stopped) < len(old) else {}
     wanted = [
         {each: versions[each]} if each in versions and each not in kept else each
@@ -220,15 +223,15 @@ def running(name):
         corosync:
           daemons.running
     """
-    if __salt__["cmha_services.seen"](name)["active"]:
+    if cmha_services.seen(name)["active"]:
         return {"name": name, "result": True, "changes": {}, "comment": f"{name} runs already"}
     if __opts__["test"]:
         change = {name: {"old": "stopped", "new": "running"}}
         comment = f"{name} would be started"
         return {"name": name, "result": None, "changes": change, "comment": comment}
     if name == "pacemaker":
-        __salt__["cmha_served.begin"]()
-    __salt__["cmha_logs.watch"](name)
+        cmha_served.begin()
+    cmha_logs.watch(name)
     ret = __states__["service.running"](name)
     if ret["result"] is False and _is_masked(name):
         comment = (
@@ -236,7 +239,7 @@ def running(name):
             f"leaves it. If nobody else masked it: systemctl unmask --runtime {name}"
         )
         return {**ret, "comment": comment}
-    logged = __salt__["cmha_logs.errors"]() if ret["result"] is False else []
+    logged = cmha_logs.errors() if ret["result"] is False else []
     return {**ret, "comment": "; ".join([f"{name} didn't start", *logged])} if logged else ret
 
 
@@ -244,7 +247,7 @@ def _switched(name, to, from_package, may_be_missing=False):
     on, words = to == "on", {True: "starts at boot", False: "does not start at boot"}
     ret = {"name": name, "result": True, "changes": {}, "comment": f"{name} {words[on]}"}
     change = {name: {"old": words[not on], "new": words[on]}}
-    before = __salt__["cmha_services.at_boot"](name)
+    before = cmha_services.at_boot(name)
     if before is on:
         return ret
     if before is None and not (on and _may_come(from_package)):
@@ -253,10 +256,10 @@ def _switched(name, to, from_package, may_be_missing=False):
         comment = f"{name} would be switched {to} at boot"
         return {**ret, "result": None, "changes": change, "comment": comment}
     reason = __states__["service.enabled" if on else "service.disabled"](name)["comment"]
-    is_switched = __salt__["cmha_services.at_boot"](name) is on
+    is_switched = cmha_services.at_boot(name) is on
     if not is_switched and _has_unit(name):
-        reason = __salt__["cmha_services.switch_unit"](name, on)
-        is_switched = __salt__["cmha_services.at_boot"](name) is on
+        reason = cmha_services.switch_unit(name, on)
+        is_switched = cmha_services.at_boot(name) is on
     if not is_switched:
         still = "does not start" if on else "still starts"
         comment = f"{name} {still} at boot on {__grains__['id']}: {reason}"
@@ -269,7 +272,7 @@ def _switched(name, to, from_package, may_be_missing=False):
 
 
 def _has_unit(name):
-    return __grains__.get("init") == "systemd" and __salt__["cmha_services.has_unit"](name)
+    return __grains__.get("init") == "systemd" and cmha_services.has_unit(name)
 
 
 def _may_come(from_package):
@@ -292,7 +295,7 @@ def _is_masked(name):
 
 
 def _is_out_of_date(name):
-    return __salt__["cmha_services.seen"](name).get("stale", False)
+    return cmha_services.seen(name).get("stale", False)
 
 
 def _with_kept(ret, kept):
@@ -328,21 +331,21 @@ def _masked(daemons):
 
 @contextlib.contextmanager
 def _held_back(daemons):
-    __salt__["cmha_daemons.hold_back"](daemons)
+    cmha_daemons.hold_back(daemons)
     try:
         yield
     finally:
-        __salt__["cmha_daemons.release"]()
+        cmha_daemons.release()
 
 
 def _at_boot_off(daemons):
     problems = []
     for daemon in daemons:
-        if not __salt__["cmha_services.seen"](daemon)["there"]:
+        if not cmha_services.seen(daemon)["there"]:
             problems.append(_not_brought(daemon))
             continue
         __salt__["service.disable"](daemon)
-        if __salt__["cmha_services.at_boot"](daemon):
+        if cmha_services.at_boot(daemon):
             problems.append(f"{daemon} still starts at boot on {__grains__['id']}")
         problems += _started([daemon])
     return problems
@@ -356,12 +359,12 @@ def _started(daemons):
     return [
         f"{daemon} was started by its package on {__grains__['id']}; stop it"
         for daemon in daemons
-        if __salt__["cmha_services.seen"](daemon)["active"]
+        if cmha_services.seen(daemon)["active"]
     ]
 
 
 def _doesnt_run(command):
-    fault = command and __salt__["cmha_daemons.doesnt_run"](command)
+    fault = command and cmha_daemons.doesnt_run(command)
     return [fault] if fault else []
 
 

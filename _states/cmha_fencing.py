@@ -9,7 +9,11 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cib import configuration as cib_configuration
-from _cmha.fencing import devices as cmha_fencing
+from _cmha.fencing import devices as fencing_devices
+from _cmha.host.configuration import crm_change
+from _cmha.host.fencing import cmha_fencing
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import sbd_devices
 from _cmha.pacemaker import fence_device
 from _cmha.released import doors
 
@@ -51,18 +55,18 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
                   short: true
     """
     ret = {"name": name, "result": True, "changes": {}}
-    if __opts__["test"] and not __salt__["crm.running"]():
+    if __opts__["test"] and not crm.running():
         return {**ret, "comment": f"they would be asked whether they work: {', '.join(devices)}"}
     try:
-        devices = devices or __salt__["cmha_fencing.there"](nodes)
+        devices = devices or cmha_fencing.there(nodes)
         devices = {each: device for each, device in devices.items() if each not in absent}
-        left = _left_lines(__salt__["cmha_fencing.undeclared"](devices))
-        left += __salt__["cmha_fencing.unknown"](devices)
-        new = __salt__["cmha_fencing.unproven"](devices)
+        left = _left_lines(cmha_fencing.undeclared(devices))
+        left += cmha_fencing.unknown(devices)
+        new = cmha_fencing.unproven(devices)
         if __opts__["test"]:
             return {**ret, **_would(devices, left, new)}
         answers = {
-            each: __salt__["cmha_fencing.ask"](
+            each: cmha_fencing.ask(
                 devices[each]["agent"],
                 devices[each]["params"],
                 devices[each]["target"],
@@ -74,7 +78,7 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
         }
         wrong = left + _wrong_lines(devices, answers)
         # as on a pair that was stopped when SBD got other disks
-        unsafe = __salt__["sbd_devices.missing"](__salt__["crm.query"]()) if wrong else []
+        unsafe = sbd_devices.missing(crm.query()) if wrong else []
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if wrong:
@@ -121,12 +125,12 @@ def delayed(name, delays, nodes):
     }
     try:
         sections = ["primitives", "templates", "locations", "fencing_levels"]
-        there = cib_configuration.model(__salt__["crm.query"](), sections)
+        there = cib_configuration.model(crm.query(), sections)
         had = {section: _had(there[section], each) for section, each in delays.items()}
         # a priority decides only while its resource runs
         by_devices = {**there, "properties": {}}
-        if any(had.values()) and cmha_fencing.duel(by_devices, nodes):
-            change = __salt__["crm.plan" if __opts__["test"] else "crm.apply"]
+        if any(had.values()) and fencing_devices.duel(by_devices, nodes):
+            change = crm_change.plan if __opts__["test"] else crm_change.apply
             ret["changes"] = change(had)["changes"]
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
@@ -149,10 +153,8 @@ def passwords_kept(name):
     """
     ret = {"name": name, "result": True, "changes": {}, "comment": "they are kept here"}
     try:
-        if __opts__["test"]:
-            changed = __salt__["cmha_fencing.unkept_passwords"]()
-        else:
-            changed = __salt__["cmha_fencing.keep_passwords"]()
+        is_test = __opts__["test"]
+        changed = cmha_fencing.unkept_passwords() if is_test else cmha_fencing.keep_passwords()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if changed:
@@ -196,8 +198,8 @@ def _wrong_lines(devices, answers):
 def _why_useless(device, has_answered):
     """Of an old one, too: SBD may have other disks by now, or this host another name."""
     agent, params = device["agent"], device["params"]
-    why = has_answered and __salt__["sbd_devices.useless"](agent, params, device["time"])
-    return why or __salt__["sbd_devices.misses"](agent, params)
+    why = has_answered and sbd_devices.useless(agent, params, device["time"])
+    return why or sbd_devices.misses(agent, params)
 
 
 def _left_lines(left):

@@ -10,6 +10,10 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.actions import cmha_maintenance
+from _cmha.host.fencing import cmha_fencing
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import sbd_devices
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.released import doors
 
@@ -80,14 +84,14 @@ def entered_for_sbd(name):
           maintenance.entered_for_sbd: []
     """
     ret = {"name": name, "result": True, "changes": {}, "comment": "nothing to enter it for"}
-    if __opts__["test"] and not __salt__["crm.running"]():
+    if __opts__["test"] and not crm.running():
         return {**ret, "comment": "that is seen when the cluster has started"}
     try:
         unsafe = _unsafe()
-        if not unsafe or __salt__["cmha_maintenance.status"]()["on"]:
+        if not unsafe or cmha_maintenance.status()["on"]:
             return ret
         if not __opts__["test"]:
-            __salt__["cmha_maintenance.enter"]()
+            cmha_maintenance.enter()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     return {
@@ -99,14 +103,14 @@ def entered_for_sbd(name):
 
 
 def _unsafe():
-    xml = __salt__["crm.query"]()
-    return __salt__["sbd_devices.missing"](xml) if __salt__["cmha_fencing.on"](xml) else []
+    xml = crm.query()
+    return sbd_devices.missing(xml) if cmha_fencing.on(xml) else []
 
 
 def _left(name, why_not, with_sbd):
     ret = {"name": name, "result": True, "changes": {}}
     try:
-        seen = __salt__["cmha_maintenance.status"]()
+        seen = cmha_maintenance.status()
         if not seen["ours"]:
             whose = (
                 "somebody else's maintenance mode stays" if seen["on"] else "no maintenance mode"
@@ -126,7 +130,7 @@ def _left(name, why_not, with_sbd):
         unsafe = seen["on"] and with_sbd and _unsafe()
         if unsafe:
             return {**ret, "comment": f"it stays until fencing suits SBD: {'; '.join(unsafe)}"}
-        changes = __salt__["cmha_maintenance.leave"]()
+        changes = cmha_maintenance.leave()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     return {**ret, "changes": changes, "comment": f"the cluster manages {name} again"}
@@ -144,9 +148,9 @@ def _wait_until_well(resource, nodes, timeout):
 
 def _fault(resource, nodes):
     try:
-        seen = __salt__["crm.status"]()
+        seen = crm.status()
         where = seen["resources"].get(resource, {}).get("started")
-        settled = __salt__["crm.settled"]()
+        settled = crm.settled()
     except CommandExecutionError as error:
         return str(error)
     away = [node for node in nodes if not seen["nodes"].get(node, {}).get("online")]
@@ -164,7 +168,7 @@ def _fault(resource, nodes):
 
 def _why_it_would_end(resource):
     try:
-        ends = __salt__["cmha_maintenance.ends"](resource)
+        ends = cmha_maintenance.ends(resource)
     except CommandExecutionError as error:
         return str(error)
     return f"out of maintenance mode Pacemaker would {ends[0]}" if ends else None

@@ -15,6 +15,8 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.configuration import formula_map
+from _cmha.host.system import cmha_bounded
 from _cmha.released import doors
 
 # In __context__: the running minion's beacons, and the file client of the run of states in which it was asked
@@ -40,7 +42,7 @@ def present(name, settings):
           minion_beacon.present:
             - settings: {site: east, pair: cms, spool: /var/spool/cmha/alerts, interval: 2}
     """
-    if __salt__["cmha.by_ssh"]():
+    if formula_map.by_ssh():
         return _without_minion(name)
     wanted = [{key: value} for key, value in settings.items()]
     beacons = {**_of_main_file(), name: wanted}
@@ -61,7 +63,7 @@ def absent(name):
         cmha_alerts:
           minion_beacon.absent
     """
-    if __salt__["cmha.by_ssh"]():
+    if formula_map.by_ssh():
         return _without_minion(name)
     ret = __states__["file.absent"](_file(name))
     return _applied_to_minion(ret, name, None, lambda: __salt__["beacons.delete"](name))
@@ -119,9 +121,7 @@ def _applied_to_minion(ret, name, wanted, tell):
 
 def _running():
     """The running minion's beacons. It takes its time to answer."""
-    return __salt__["cmha_bounded.once_a_run"](
-        _RUNNING, lambda: __salt__["beacons.list"](return_yaml=False)
-    )
+    return cmha_bounded.once_a_run(_RUNNING, lambda: __salt__["beacons.list"](return_yaml=False))
 
 
 def _add(name, wanted):

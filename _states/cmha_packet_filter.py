@@ -15,6 +15,8 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.corosync import cmha_packet_filter
+from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.released import doors
 from _cmha.util import replaced_file
 
@@ -152,8 +154,8 @@ def not_kept(name, backend, rules, save, saved):
 def _converged(name, backend, rule, wanted):
     ret = {"name": name, "result": True, "changes": {}, "comment": ""}
     try:
-        with __salt__["cmha_bounded.unchanged"](__running__):
-            before = __salt__["cmha_packet_filter.lines"](backend, rule)
+        with cmha_bounded.unchanged(__running__):
+            before = cmha_packet_filter.lines(backend, rule)
         other = _other(before, wanted)
         if not before:
             way = "comes in" if rule["chain"] == "INPUT" else "goes out"
@@ -164,9 +166,9 @@ def _converged(name, backend, rule, wanted):
         if __opts__["test"]:
             comment = f"would be {_WORDS[wanted]}: {'; '.join(other)}"
             return {**ret, "result": None, "changes": changes, "comment": comment}
-        change = __salt__["cmha_packet_filter.allow" if wanted else "cmha_packet_filter.withdraw"]
+        change = cmha_packet_filter.allow if wanted else cmha_packet_filter.withdraw
         change(backend, rule)
-        still = _other(__salt__["cmha_packet_filter.lines"](backend, rule), wanted)
+        still = _other(cmha_packet_filter.lines(backend, rule), wanted)
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if still:
@@ -183,11 +185,11 @@ def _other(lines, wanted):
 
 
 def _kept_by_nftables(ret, rules):
-    if not __salt__["cmha_services.at_boot"]("nftables"):
+    if not cmha_services.at_boot("nftables"):
         comment = f"no nftables.service starts at boot on {__grains__['id']}: each run adds the rules again"
         return {**ret, "comment": comment}
     try:
-        script = __salt__["cmha_packet_filter.nft_script"](rules, _script_now())
+        script = cmha_packet_filter.nft_script(rules, _script_now())
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     unit = _UNIT.format(script=_SCRIPT)
@@ -207,7 +209,7 @@ def _script_now():
 
 
 def _loader(saved):
-    return next(filter(__salt__["cmha_services.at_boot"], saved["loaded_by"]), None)
+    return next(filter(cmha_services.at_boot, saved["loaded_by"]), None)
 
 
 def _have_systemd_read(ret):
@@ -228,11 +230,11 @@ def _both(ret, each):
 
 
 def _lacks(path, rules):
-    return __salt__["cmha_packet_filter.saved"](path, rules) != rules
+    return cmha_packet_filter.saved(path, rules) != rules
 
 
 def _has(path, rules):
-    return bool(__salt__["cmha_packet_filter.saved"](path, rules))
+    return bool(cmha_packet_filter.saved(path, rules))
 
 
 def _saved(ret, rules, saved, is_outdated):

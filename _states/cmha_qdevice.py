@@ -8,6 +8,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.corosync import cmha_qdevice
 from _cmha.released import doors
 
 
@@ -32,7 +33,7 @@ def certified(name, made=False):
             - made: true
     """
     ret = {"name": name, "result": True, "changes": {}}
-    if __salt__["cmha_qdevice.certified"](name):
+    if cmha_qdevice.certified(name):
         return {**ret, "comment": f"there is a certificate for {name}"}
     if __opts__["test"] and made:
         # in the orchestration it would be there by now
@@ -68,14 +69,14 @@ def reached(name, port, timeout=10):
     """
     ret = {"name": name, "result": True, "changes": {}}
     timeout = 0 if __opts__["test"] else timeout
-    why = _asked_until(lambda answer: answer is None, timeout, "cmha_qdevice.reaches", name, port)
+    why = _asked_until(lambda answer: answer is None, timeout, cmha_qdevice.reaches, name, port)
     if why is None:
         return {**ret, "comment": f"the quorum device {name} answers"}
     if __opts__["test"]:
         return {**ret, "result": None, "comment": f"it would have to answer ({why})"}
     line = f"{__grains__['id']} doesn't reach the quorum device {name} on TCP port {port} ({why}). "
     then = "see the firewall there, and the network between them"
-    if not __salt__["cmha_qdevice.is_new"](name, port):
+    if not cmha_qdevice.is_new(name, port):
         return {**ret, "comment": f"{line}Its cluster does without that vote; {then}"}
     return {**ret, "result": False, "comment": f"{line}Its cluster goes on as it was; {then}"}
 
@@ -100,12 +101,12 @@ def votes(name, port=None, timeout=120):
             - timeout: 120
     """
     ret = {"name": name, "result": True, "changes": {}}
-    why = port and __salt__["cmha_qdevice.reaches"](name, port)
+    why = port and cmha_qdevice.reaches(name, port)
     if why and not __opts__["test"]:
         line = f"the quorum device {name} doesn't answer ({why}), and the cluster does without its vote"
         return {**ret, "comment": line, "warnings": [line]}
     timeout = 0 if __opts__["test"] else timeout
-    status = _asked_until(lambda answer: answer["votes"], timeout, "cmha_qdevice.status")
+    status = _asked_until(lambda answer: answer["votes"], timeout, cmha_qdevice.status)
     if status["votes"]:
         return {**ret, "comment": f"the quorum device {name} votes"}
     if __opts__["test"]:
@@ -123,7 +124,7 @@ def votes(name, port=None, timeout=120):
 def _asked_until(is_good, timeout, function, *arguments):
     """What a function answers last: something good, or what it says when the time is over."""
     end = time.monotonic() + timeout
-    while not is_good(answer := __salt__[function](*arguments)) and time.monotonic() < end:
+    while not is_good(answer := function(*arguments)) and time.monotonic() < end:
         time.sleep(1)
     return answer
 

@@ -8,6 +8,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.pacemaker import cmha_resource_agent
 from _cmha.released import doors
 
 
@@ -33,7 +34,7 @@ def answers(name, params=None):
     """
     ret = {"name": name, "result": True, "changes": {}, "comment": ""}
     try:
-        seen = __salt__["cmha_resource_agent.monitor"](name, params)
+        seen = cmha_resource_agent.monitor(name, params)
     except CommandExecutionError as error:
         if __opts__["test"] and name.startswith("ocf:"):
             # Its file may come with this run.

@@ -8,6 +8,8 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.fencing import watchdog_timeout
+from _cmha.host.sbd import cmha_sbd, sbd_disk
 from _cmha.released import doors
 
 
@@ -30,7 +32,7 @@ def can_run(name, wanted):
           sbd.can_run:
             - wanted: {settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}
     """
-    wrong = __salt__["cmha_sbd.unfit"](wanted)
+    wrong = cmha_sbd.unfit(wanted)
     return {
         "name": name,
         "result": not wrong,
@@ -58,7 +60,7 @@ def configured(name, settings):
     """
     how = {"key_values": settings, "separator": "=", "uncomment": "#", "append_if_not_found": True}
     try:
-        if not __salt__["cmha_sbd.gives_time"](settings, test=__opts__["test"]):
+        if not watchdog_timeout.gives_time(settings, test=__opts__["test"]):
             said = "the cluster doesn't run, and has to wait longer before its watchdogs do: later"
             return {"name": name, "result": True, "changes": {}, "comment": said}
     except CommandExecutionError as error:
@@ -66,7 +68,7 @@ def configured(name, settings):
     if __opts__["test"]:
         # its package may be yet to come
         return __states__["file.keyvalue"](name, ignore_if_missing=True, **how)
-    __salt__["cmha_sbd.remember"]()
+    cmha_sbd.remember()
     if __salt__["file.file_exists"](name):
         # nothing but an end of its last line, which what is new would join
         __salt__["file.append"](name)
@@ -104,17 +106,17 @@ def disks_prepared(name, disks, watchdog=None, here=True):
         "comment": f"{' and '.join(disks)}: prepared",
     }
     try:
-        wrong = [why for disk in disks if (why := __salt__["sbd_disk.unfit"](disk, watchdog))]
+        wrong = [why for disk in disks if (why := sbd_disk.unfit(disk, watchdog))]
         if wrong:
             return {**ret, "result": False, "comment": "; ".join(wrong)}
-        new = [disk for disk in disks if __salt__["sbd_disk.head"](disk) is None]
+        new = [disk for disk in disks if sbd_disk.head(disk) is None]
         if not new:
             return ret
         if not here:
             return {**ret, "comment": f"the other host prepares {' and '.join(new)}"}
         if not __opts__["test"]:
             for disk in new:
-                __salt__["sbd_disk.create"](disk, watchdog)
+                sbd_disk.create(disk, watchdog)
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     return {

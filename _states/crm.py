@@ -16,6 +16,11 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.cib import pause_mark
+from _cmha.host.cloudera import cmha_page
+from _cmha.host.configuration import crm_change
+from _cmha.host.corosync import cmha_corosync, cmha_logs
+from _cmha.host.pacemaker import crm, crm_resource
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon
 from _cmha.pillar import tolerated
 
@@ -58,14 +63,14 @@ def joined(name, nodes, timeout=120):
     nodes = _by_name(nodes)
     end = time.monotonic() + timeout
     try:
-        if __salt__["crm.running"]():
+        if crm.running():
             return _result(name, True, "Pacemaker runs already")
         if __opts__["test"]:
             return _result(name, None, "would wait for the members, and then start Pacemaker")
-        while faults := _missing_members(nodes, __salt__["cmha_corosync.members"]()):
+        while faults := _missing_members(nodes, cmha_corosync.members()):
             if time.monotonic() >= end:
                 # before the stop, which may log errors of its own
-                logged = "; ".join(__salt__["cmha_logs.errors"]())
+                logged = "; ".join(cmha_logs.errors())
                 return _result(
                     name,
                     False,
@@ -75,13 +80,13 @@ def joined(name, nodes, timeout=120):
                 )
             time.sleep(_SHORT_PAUSE)
     except CommandExecutionError as error:
-        return _result(name, False, "; ".join([str(error), *__salt__["cmha_logs.errors"]()]))
+        return _result(name, False, "; ".join([str(error), *cmha_logs.errors()]))
     return _result(name, True, f"joined: {', '.join(nodes)}")
 
 
 def _stop_corosync():
     try:
-        __salt__["cmha_corosync.leave"]()
+        cmha_corosync.leave()
     except CommandExecutionError as error:
         return str(error)
     return "Corosync is stopped again"
@@ -114,7 +119,7 @@ def online(name, nodes, timeout=120):
                 cms2.example.com: {nodeid: 2, address: 10.1.0.12}
             - timeout: 120
     """
-    if __opts__["test"] and not __salt__["crm.running"]():
+    if __opts__["test"] and not crm.running():
         return _result(name, None, "would wait for the cluster, which doesn't run yet")
     nodes = _by_name(nodes)
     end = time.monotonic() + timeout
@@ -122,12 +127,12 @@ def online(name, nodes, timeout=120):
         is_last = __opts__["test"] or time.monotonic() >= end
         faults = _faults_of_the_cluster(nodes, every=is_last)
         if not faults:
-            __salt__["cmha_logs.forget"]()
-            return _result(name, True, f"online: {', '.join(nodes)}; DC {__salt__['crm.dc']()}")
+            cmha_logs.forget()
+            return _result(name, True, f"online: {', '.join(nodes)}; DC {crm.dc()}")
         if __opts__["test"]:
             return _result(name, None, f"would wait for: {'; '.join(faults)}")
         if is_last:
-            faults += __salt__["cmha_logs.errors"]()
+            faults += cmha_logs.errors()
             return _result(name, False, f"not online within {timeout} s: {'; '.join(faults)}")
         time.sleep(_SHORT_PAUSE)
 
@@ -135,12 +140,12 @@ def online(name, nodes, timeout=120):
 def _faults_of_the_cluster(nodes, every):
     """Unless ``every`` one is wanted, Corosync isn't asked while Pacemaker misses a node."""
     try:
-        faults = _missing_nodes(nodes, __salt__["crm.status"]()["nodes"])
+        faults = _missing_nodes(nodes, crm.status()["nodes"])
         if every or not faults:
-            faults = _missing_members(nodes, __salt__["cmha_corosync.members"]()) + faults
+            faults = _missing_members(nodes, cmha_corosync.members()) + faults
     except CommandExecutionError as error:
         return [str(error)]
-    if not faults and __salt__["crm.dc"]() is None:
+    if not faults and crm.dc() is None:
         faults = ["no designated controller (DC) is elected yet"]
     return faults
 
@@ -425,14 +430,12 @@ def _converged(name, declared, absent=None, purge=None, nodes=None, serves=None)
     warned = {"warnings": warnings} if warnings else {}
     try:
         if __opts__["test"]:
-            plan = __salt__["crm.plan"](declared, absent, purge, serves, nodes)
+            plan = crm_change.plan(declared, absent, purge, serves, nodes)
             return _predicted(name, plan) | warned
-        with __salt__["cmha_bounded.unchanged"](__running__):
-            differs = __salt__["crm.differences"](declared, absent, purge, nodes)
+        with cmha_bounded.unchanged(__running__):
+            differs = crm_change.differences(declared, absent, purge, nodes)
         changes = (
-            __salt__["crm.apply"](declared, absent, purge, nodes, serves)["changes"]
-            if differs
-            else {}
+            crm_change.apply(declared, absent, purge, nodes, serves)["changes"] if differs else {}
         )
     except CommandExecutionError as error:
         return _result(name, False, str(error))
@@ -477,7 +480,7 @@ def started(name, nodes=None, port=None, timeout=600):
             - port: 7180
             - timeout: 600
     """
-    if __opts__["test"] and not __salt__["crm.running"]():
+    if __opts__["test"] and not crm.running():
         return _result(name, None, "would wait for the resource; the cluster doesn't run yet")
     end, rests, is_first_look = time.monotonic() + timeout, 0, True
     while True:
@@ -491,7 +494,7 @@ def started(name, nodes=None, port=None, timeout=600):
         if why := _why_nothing_will_happen(name, is_first_look):
             return _result(name, False, f"{fault}; {why}")
         is_first_look = False
-        rests = rests + 1 if not isinstance(fault, _MayYetCome) and _says("crm.settled") else 0
+        rests = rests + 1 if not isinstance(fault, _MayYetCome) and _says(crm.settled) else 0
         if rests > _PATIENCE:
             return _result(
                 name,
@@ -503,18 +506,18 @@ def started(name, nodes=None, port=None, timeout=600):
 
 
 def _why_nothing_will_happen(name, is_first_look):
-    if is_first_look and pause_mark.in_force(_says("crm.query") or ""):
+    if is_first_look and pause_mark.in_force(_says(crm.query) or ""):
         return (
             "the pair is paused, so Pacemaker changes nothing about that until salt-run cmha.resume"
         )
-    if _says("crm.given_up", name):
+    if _says(crm.given_up, name):
         return f"{_TRIES_NO_MORE} crm_resource --cleanup --resource {name}"
     return None
 
 
 def _says(function, *arguments):
     try:
-        return __salt__[function](*arguments)
+        return function(*arguments)
     except CommandExecutionError:
         return False  # the cluster doesn't answer at the moment: that is worth waiting for
 
@@ -528,8 +531,8 @@ class _MayYetCome(str):
 def _fault_of_the_resource(name, nodes, port):
     """Where the resource is, and what is wrong about it."""
     try:
-        seen = __salt__["crm.status"]()
-        where = __salt__["crm.started"](name, seen)
+        seen = crm.status()
+        where = crm.started(name, seen)
         if len(where) != 1:
             somewhere = ", ".join(where) or "no host"
             return None, f"{name} is started on {somewhere}, not on one{_failures(name, seen)}"
@@ -538,7 +541,7 @@ def _fault_of_the_resource(name, nodes, port):
             return None, f"{name} has failed on {where[0]}{_failures(name, seen)}"
         if nodes is not None and where[0] not in nodes:
             return None, f"{name} is started on {where[0]}, which isn't one of {', '.join(nodes)}"
-        return where[0], _fault_here(name, where[0] == __salt__["crm.node"](), port)
+        return where[0], _fault_here(name, where[0] == crm.node(), port)
     except CommandExecutionError as error:
         return None, str(error)
 
@@ -553,7 +556,7 @@ def _fault_here(name, is_here, port):
         if _answers(port):
             return None
         return _MayYetCome(f"{name} is started here, but nothing answers on port {port}")
-    here = __salt__["crm_resource.check"](name)
+    here = crm_resource.check(name)
     if here["running"] is is_here:
         return None
     said = f"(rc {here['rc']}: {here['text']})"
@@ -563,7 +566,7 @@ def _fault_here(name, is_here, port):
 
 
 def _answers(port):
-    return __salt__["cmha_page.answers"](port)
+    return cmha_page.answers(port)
 
 
 # --- results -------------------------------------------------------------------------------------

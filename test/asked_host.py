@@ -68,11 +68,11 @@ class Host:
             "corosync_mtu.probe": lambda cmha, seconds=10: [],
             "cmha_corosync.running": False,
             "cmha_corosync.version": "3.1.7",
-            "cmha_causes.booted": 1_700_000_000,
+            "uptime.booted": 1_700_000_000,
             "cp.cache_files": self.files,
-            "crm.differences": {},
-            "crm.disrupted": lambda *_: [],
-            "crm.plan": lambda *_, **__: {"changes": {}, "effects": []},
+            "crm_change.differences": {},
+            "crm_change.disrupted": lambda *_: [],
+            "crm_change.plan": lambda *_, **__: {"changes": {}, "effects": []},
             "crm.query": EMPTY,
             "crm.running": True,
             "crm.started": [],
@@ -90,7 +90,7 @@ class Host:
             "cmha_fencing.unkept_passwords": [],
             "cmha_fencing.strangers": [],
             "cmha_fencing.unconfigured": [],
-            "cmha.by_ssh": False,
+            "formula_map.by_ssh": False,
             "cmha_sbd.problems": [],
             "cmha_sbd.in_the_way": [],
             "sbd_devices.missing": [],
@@ -180,7 +180,7 @@ def there(formula):
 
 
 @pytest.fixture
-def host(load_file, there, monkeypatch):
+def host(load_file, host_file, there, monkeypatch):
     """The module cmha_host on cms1."""
     utils = {"util.code_digest.synced": lambda directory: f"code of {directory}"}
     grains = {
@@ -191,15 +191,12 @@ def host(load_file, there, monkeypatch):
         "init": "systemd",
     }
     salt = there.salt()
-    cmha = load_file("_modules/cmha.py", salt=salt, utils=utils, grains=grains, pillar={}, opts={})
-    salt.update({"cmha.mapping": cmha.mapping, "cmha.tables": cmha.tables})
-    salt["cmha.blind_spot"] = cmha.blind_spot
     opts = {"extension_modules": "/ext"}
 
     def beside(name):
         """A module, which the others may call from now on."""
         module = load_file(
-            f"_modules/{name}.py", salt=salt, utils=utils, grains=grains, opts=opts, pillar={}
+            host_file(name), salt=salt, utils=utils, grains=grains, opts=opts, pillar={}
         )
         for function, value in vars(module).items():
             called = f"{name}.{function}"
@@ -207,6 +204,7 @@ def host(load_file, there, monkeypatch):
                 salt[called] = value
         return module
 
+    beside("formula_map")
     beside("cmha_bounded")
     there.conf_text = beside("cmha_conf").text
     beside("cmha_seen")

@@ -53,7 +53,7 @@ def module_on(load_file, host, conf, xml, version="3.1.7", pillar=None, sbd=None
     """The module cmha_takeover on a host whose cluster runs."""
     members = {number: {"address": each} for number, each in enumerate(ADDRESSES.values(), 1)}
     return load_file(
-        "_modules/cmha_takeover.py",
+        "host/answers/cmha_takeover.py",
         utils={"corosync.nodelist.resolve": resolve},
         grains={"id": host, "init": "systemd"},
         pillar={"cmha": pillar},

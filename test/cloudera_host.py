@@ -273,7 +273,9 @@ class World:
             "cmha_bounded.run": lambda _: {"stdout": f"Id=cm.service\n{host.unit}"},
         }
         module = self._load_file(
-            "_modules/cmha_needs.py", salt=salt, grains={"os_family": "Debian", "init": "systemd"}
+            "host/cloudera/cmha_needs.py",
+            salt=salt,
+            grains={"os_family": "Debian", "init": "systemd"},
         )
         module._HOST = HostFiles(str(host.root))
         with self._monkeypatch.context() as patch:

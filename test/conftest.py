@@ -11,6 +11,7 @@ import served
 import yaml
 
 FORMULA = Path(__file__).resolve().parent.parent
+LIBRARY = FORMULA / "_utils/_cmha"
 
 pytest_plugins = ["asked_host", "groups", "loader", "results", "times"]
 
@@ -55,8 +56,26 @@ class Replaced:
         return self._functions[key] if key in self._functions else getattr(self._module, name)
 
 
+class Played:
+    """A module of the host's side as one file sees it. It has only what a test has put into that file's
+    ``salt``, as ``"crm.status"``, so that no test reaches this machine by accident."""
+
+    def __init__(self, module, caller):
+        self._name, self._caller = module.__name__.rpartition(".")[2], caller
+
+    def __getattr__(self, name):
+        return self._caller.__salt__[f"{self._name}.{name}"]
+
+
+def host_file(name):
+    """The path of a module of the host's side, for ``load``."""
+    (path,) = LIBRARY.glob(f"host/*/{name}.py")
+    return str(path.relative_to(LIBRARY))
+
+
 def load(path, utils=None, **dunders):
-    """A file of the formula as a module, with what Salt's loader would give it (``salt={...}``).
+    """A file of the formula as a module, with what Salt's loader would give it (``salt={...}``). A path
+    that begins with ``host/`` is the library's.
 
     ``utils`` replaces functions of the library for this module alone: ``{"cib.configuration.file": …}``.
     The module keeps that mapping as ``library``.
@@ -76,15 +95,18 @@ def load(path, utils=None, **dunders):
             dunders["salt"].setdefault(name, function)
     dunders.setdefault("context", {})
     name = Path(path).stem
-    spec = importlib.util.spec_from_file_location(name, FORMULA / path)
+    top = LIBRARY if path.startswith("host/") else FORMULA
+    spec = importlib.util.spec_from_file_location(name, top / path)
     module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
     for dunder, value in dunders.items():
         setattr(module, f"__{dunder}__", value)
-    spec.loader.exec_module(module)
     if not path.startswith("_utils/"):
         module.library = {} if utils is None else utils
         for alias, each in list(vars(module).items()):
-            if inspect.ismodule(each) and each.__name__.startswith("_cmha."):
+            if inspect.ismodule(each) and each.__name__.startswith("_cmha.host."):
+                setattr(module, alias, Played(each, module))
+            elif inspect.ismodule(each) and each.__name__.startswith("_cmha."):
                 setattr(module, alias, Replaced(each, module.library))
     return module
 
@@ -93,12 +115,11 @@ def _beside(module, *names):
     """Gives a module other ones of the formula, by what it has itself. Returns them by name."""
     others = {}
     for name in names:
-        others[name] = other = load(
-            f"_modules/{name}.py",
-            salt=module.__salt__,
-            utils=module.library,
-            grains=module.__grains__,
-        )
+        dunders = {
+            each: getattr(module, f"__{each}__", {})
+            for each in ("salt", "grains", "pillar", "opts", "context")
+        }
+        others[name] = other = load(host_file(name), utils=module.library, **dunders)
         for function in vars(other).values():
             if getattr(function, "__module__", None) == name and not function.__name__.startswith(
                 "_"
@@ -141,6 +162,28 @@ def _as_salt_says(salt):
 @pytest.fixture(scope="session")
 def load_file():
     return load
+
+
+@pytest.fixture(scope="session", name="host_file")
+def _host_file():
+    return host_file
+
+
+@pytest.fixture(scope="session")
+def whole_crm():
+    """Gives the host's ``crm`` the modules that change the CIB, and their functions, as in Salt's."""
+
+    def complete(crm):
+        for name, function in list(vars(crm).items()):
+            if inspect.isfunction(function):
+                # as a test may have put something in its place
+                crm.__salt__[f"crm.{name}"] = lambda *words, name=name: getattr(crm, name)(*words)
+        others = _beside(crm, "crm_change", "crm_refusals", "crm_scheduler", "crm_transaction")
+        for name in ("apply", "differences", "disrupted", "plan"):
+            setattr(crm, name, getattr(others["crm_change"], name))
+        return others
+
+    return complete
 
 
 @pytest.fixture(scope="session")

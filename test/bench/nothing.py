@@ -31,7 +31,8 @@ RUNS = 5
 ALL = ("salt", "-L", ",".join(conftest.HOSTS))
 STATUS = ("salt-run", "cmha.status")
 # Pillar has no switch for the note, so a line is added to the hosts' synced module
-SERVED, NO_NOTE = "/var/cache/salt/minion/extmods/modules/cmha_served.py", "_note = lambda *_: None"
+SERVED = "/var/cache/salt/minion/extmods/utils/_cmha/host/cloudera/cmha_served.py"
+NO_NOTE = "_note = lambda *_: None"
 ROWS = {
     "noop_orchestrate": (
         ("salt-run", "state.orch", "cmha.orchestrate"),

@@ -140,13 +140,13 @@ def salt_modules(minion_opts, salt_utils):
 
 
 @pytest.fixture
-def replaced(salt_modules, monkeypatch):
-    """Puts another function in the place of one, for all modules. In Salt 3008 they have their own loader."""
-    loader = salt_modules.pack.get("__salt__", salt_modules)
+def replaced(host_file, monkeypatch):
+    """Puts another function in the place of one of the host's side, as ``crm.status``."""
 
     def replace(name, function):
-        assert loader[name]
-        monkeypatch.setitem(loader._dict, name, function)
+        module, _, name = name.partition(".")
+        place = host_file(module).removesuffix(".py").replace("/", ".")
+        monkeypatch.setattr(f"_cmha.{place}.{name}", function)
 
     return replace
 

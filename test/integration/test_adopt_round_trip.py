@@ -53,7 +53,7 @@ def round_trip(load_file, pure, site_model, defaults):
         assert module.changes(cmha, pillar) == {"silent": [], "identity": []}
 
         corosync = load_file(
-            "_modules/cmha_corosync.py",
+            "host/corosync/cmha_corosync.py",
             utils={"corosync.nodelist.resolve": by_hand.resolve},
             salt={"corosync_authkey.is_held": lambda *_: True},
         )

@@ -468,7 +468,7 @@ def topology(*levels):
     ],
 )
 def test_what_a_topology_lacks(load_file, levels, why):
-    lacking = load_file("_modules/crm_forecast.py")._lacking
+    lacking = load_file("host/answers/crm_forecast.py")._lacking
     said = lacking("cms1", levels, {"fd"}, {"ping"})
     assert [line.partition(": ")[2].partition(";")[0] for line in said] == why
 
@@ -496,7 +496,7 @@ def unfenced(load_file):
             return next(asked)
 
         module = load_file(
-            "_modules/crm_forecast.py",
+            "host/answers/crm_forecast.py",
             salt={
                 "crm.node": lambda: "cms2",
                 "crm.status": lambda: {"failures": [{"resource": name} for name in failed]},
@@ -557,7 +557,7 @@ def test_a_device_that_pacemaker_would_give_up_fences_nobody(unfenced):
 @pytest.mark.parametrize("two_node", [True, False])
 def test_sbd_without_a_disk_ends_the_host_that_is_left(load_file, two_node):
     module = load_file(
-        "_modules/crm_forecast.py",
+        "host/answers/crm_forecast.py",
         salt={
             "crm.node": lambda: "cms2",
             "crm.version": lambda: "2.1.5",
@@ -591,7 +591,7 @@ def test_who_ends_itself_when_the_other_one_is_stopped(  # noqa: PLR0917
     }
     seen["cms1"]["online"] = nodes == 2
     module = load_file(
-        "_modules/crm_forecast.py",
+        "host/answers/crm_forecast.py",
         salt={
             "cmha_sbd.goes_by_quorum": lambda: alone,
             "crm.node": lambda: "cms2",
@@ -608,7 +608,7 @@ def test_who_ends_itself_when_the_other_one_is_stopped(  # noqa: PLR0917
 @pytest.mark.parametrize(("version", "late"), [("2.1.7", True), ("2.1.8", False)])
 def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, version, late):
     module = load_file(
-        "_modules/crm_forecast.py",
+        "host/answers/crm_forecast.py",
         salt={
             "crm.node": lambda: "cms2",
             "crm.version": lambda: version,
@@ -760,7 +760,7 @@ MAJORITY = TWO_NODE.replace("Quorum: 1", "Quorum: 2")
 def test_of_two_nodes_the_one_that_is_left_has_quorum(load_file, gone, joined, quorate):
     """Corosync's tool for votes needs 18 ms to say the same."""
     module = load_file(
-        "_modules/crm_forecast.py",
+        "host/answers/crm_forecast.py",
         salt={
             "cmha_corosync.two_node": lambda: True,
             "cmha_corosync.members": lambda: {
@@ -841,7 +841,7 @@ def test_what_does_not_wait_for_fencing_runs_twice_until_then(
 
 
 def test_a_node_that_only_the_configuration_knows_has_to_be_fenced_first(load_file, monkeypatch):
-    module = load_file("_modules/crm_forecast.py")
+    module = load_file("host/answers/crm_forecast.py")
     monkeypatch.setattr(module, "_is_up", lambda node: not node["unclean"])
     monkeypatch.setattr(
         module, "_unfenced", lambda name, *_, **__: [f"nobody fences {name}"] * (name == "old")
@@ -867,7 +867,7 @@ def test_a_fencer_that_takes_its_time_is_waited_for(load_file):
         return {"retcode": 1, "stdout": "", "stderr": "0 fence devices found\n", **late}
 
     module = load_file(
-        "_modules/crm_forecast.py",
+        "host/answers/crm_forecast.py",
         salt={
             "crm.node": lambda: "cms2",
             "cmha_bounded.run": run,

@@ -29,7 +29,7 @@ def crm(salt_modules, cib_file):
 
 
 @pytest.fixture
-def spied(load_file, beside, salt_modules, cib_file):
+def spied(load_file, whole_crm, salt_modules, cib_file):
     """The module with the real `cmd.run_all`, whose calls can be seen and interrupted."""
 
     class Spy:
@@ -48,12 +48,11 @@ def spied(load_file, beside, salt_modules, cib_file):
 
     spy = Spy()
     spy.crm = load_file(
-        "_modules/crm.py",
+        "host/pacemaker/crm.py",
         salt={"cmd.run_all": spy.run_all},
         grains={"id": "cms1"},
     )
-    spy.crm.__salt__["crm.installed"] = spy.crm.installed
-    spy.rooms = beside(spy.crm, "crm_refusals", "crm_scheduler", "crm_transaction")
+    spy.rooms = whole_crm(spy.crm)
     return spy
 
 

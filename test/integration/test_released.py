@@ -141,9 +141,8 @@ def test_for_both_has_what_the_hosts_must_get_together(
     assert salt_modules["cmha_host.for_both"]({"nodes": []}) == keys
 
 
-def test_the_vote_of_a_device_is_awaited_without_a_port(salt_modules, salt_states, monkeypatch):
-    assert salt_modules["cmha_qdevice.status"]
-    monkeypatch.setitem(salt_modules._dict, "cmha_qdevice.status", lambda: {"votes": True})
+def test_the_vote_of_a_device_is_awaited_without_a_port(salt_states, replaced):
+    replaced("cmha_qdevice.status", lambda: {"votes": True})
     assert (
         salt_states["qdevice.votes"]("192.0.2.2", timeout=1)["comment"]
         == "the quorum device 192.0.2.2 votes"

@@ -211,11 +211,11 @@ def cluster():
 
 
 @pytest.fixture
-def crm(load_file, beside, cluster, clock, monkeypatch):
+def crm(load_file, whole_crm, cluster, clock, monkeypatch):
     """The module, on a cluster in memory, with a clock that doesn't make one wait."""
     utils = {"cib.configuration.file": lambda: "/nonexistent/cib.xml"}
     module = load_file(
-        "_modules/crm.py",
+        "host/pacemaker/crm.py",
         salt={
             "cmd.run_all": cluster.run_all,
             "cmha_resource_agent.installed": cluster.has_agent,
@@ -228,10 +228,7 @@ def crm(load_file, beside, cluster, clock, monkeypatch):
     )
     monkeypatch.setattr(module.salt.utils.path, "which", lambda name: f"/usr/sbin/{name}")
     monkeypatch.delenv("CIB_file", raising=False)
-    beside(module, "crm_refusals", "crm_scheduler", "crm_transaction")
-    for name in "agent dc installed running settled started status version".split():
-        # as a test may have put something in its place
-        module.__salt__[f"crm.{name}"] = lambda *words, name=name: getattr(module, name)(*words)
+    whole_crm(module)
     return module
 
 
@@ -287,10 +284,9 @@ def left():
 @pytest.fixture
 def state(load_file, crm, crm_resource, members, clock, left):  # noqa: PLR0917
     """The state, on the module, on the cluster in memory. ``state.opts["test"]`` may be set."""
-    functions = (
-        "apply dc differences given_up node plan query running settled started status".split()
-    )
+    functions = "dc given_up node query running settled started status".split()
     salt = {f"crm.{name}": getattr(crm, name) for name in functions}
+    salt |= {f"crm_change.{name}": getattr(crm, name) for name in ("apply", "differences", "plan")}
     salt["crm_resource.check"] = crm_resource.check
     salt["cmha_corosync.members"] = lambda: members
     salt["cmha_corosync.leave"] = lambda: left.append("cmha_corosync.leave")

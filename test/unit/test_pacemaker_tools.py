@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-MODULES = Path(__file__).resolve().parents[2] / "_modules"
+MODULES = Path(__file__).resolve().parents[2] / "_utils/_cmha/host"
 OLDEST = "1.1.10"
 
 # Versions at which a tool learned something, and what came before
@@ -34,7 +34,7 @@ def options(words):
 
 def used(tools):
     """Each option in a function that starts a tool, or hands it to the helper which does."""
-    for path in sorted(MODULES.glob("*.py")):
+    for path in sorted(MODULES.rglob("*.py")):
         for function in ast.walk(ast.parse(path.read_text())):
             if isinstance(function, ast.FunctionDef):
                 texts = {

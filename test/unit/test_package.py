@@ -44,6 +44,31 @@ def test_nothing_of_the_formula_uses_a_forwarder(formula, generator, doors):
         assert "__utils__[" not in path.read_text(), path
 
 
+def test_the_hosts_side_calls_itself_by_imports(formula):
+    """The check of layers can't see a call through Salt's loader."""
+    own = "|".join(path.stem for path in formula.glob("_modules/*.py"))
+    for pattern in ("_utils/_cmha/host/*/*.py", "_states/*.py", "_beacons/*.py", "_modules/*.py"):
+        for path in formula.glob(pattern):
+            assert not re.findall(rf"""salt_*\[\s*f?["']({own})\.""", path.read_text()), path
+
+
+def test_what_the_master_and_templates_call_is_a_documented_function(formula):
+    def functions(path):
+        body = ast.parse(path.read_text()).body
+        return {f"{path.stem}.{it.name}": it for it in body if isinstance(it, ast.FunctionDef)}
+
+    offered = {
+        name: it for path in formula.glob("_modules/*.py") for name, it in functions(path).items()
+    }
+    own = {name for path in formula.glob("_utils/_cmha/host/*/*.py") for name in functions(path)}
+    patterns = ("_utils/_cmha/actions/*.py", "_utils/_cmha/master/*.py", "cmha/*.sls")
+    text = "".join(path.read_text() for each in patterns for path in formula.glob(each))
+    called = own & set(re.findall(r"""["'](\w+\.\w+)["']""", text))
+    assert "cmha_host.health" in called
+    assert not called - set(offered), "write a thin function into _modules/"
+    assert all("CLI Example" in ast.get_docstring(offered[name]) for name in called)
+
+
 def test_each_door_refreshes_the_package_before_it_imports_from_it(doors):
     importing = [path for path in doors if re.search(r"^ *from _cmha", path.read_text(), re.M)]
     assert len(importing) > 30

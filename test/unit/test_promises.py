@@ -324,7 +324,7 @@ def test_every_function_and_file_that_is_named_is_there(formula, docs):
     """In the documentation, in docstrings and in comments."""
     sources = [path for folder in FOLDERS for path in (formula / folder).glob("*.py")]
     rooms_ = {}
-    for path in sources:
+    for path in [*sources, *formula.glob("_utils/_cmha/host/*/*.py")]:
         rooms_.setdefault(path.stem, set()).update(names_in(path))
     texts = {
         path: path.read_text()
@@ -448,7 +448,7 @@ def test_the_lab_waits_for_what_can_be_said(formula):
 
 
 def test_the_attempts_that_a_transaction_makes(load_file, docs, formula):
-    attempts = load_file("_modules/crm_transaction.py")._ATTEMPTS
+    attempts = load_file("host/configuration/crm_transaction.py")._ATTEMPTS
     assert f"{attempts} times at most" in docs[formula / "docs/cib.md"]
 
 
@@ -488,7 +488,7 @@ def test_the_times_of_fencing_and_of_the_servers_own_agent(
     assert f"retried after {short._META['failure-timeout'].removesuffix('min')} min" in fencing
     recheck = pure("fencing.devices")._WITH_DEVICES["cluster-recheck-interval"]
     assert f"`cluster-recheck-interval: {recheck}`" in fencing
-    device = load_file("_modules/crm_forecast.py")._FOR_A_DEVICE
+    device = load_file("host/answers/crm_forecast.py")._FOR_A_DEVICE
     assert f"Up to {device} s more" in page
     started = defaults["agents"]["ocf:cm:server"]["timeouts"]["started"]
     assert f"`timeouts:started` defaults to {started}" in docs[formula / "docs/cloudera-manager.md"]
@@ -533,19 +533,19 @@ QUOTED = [
     (
         "fencing.md",
         "from {} on, and a value for each",
-        "_modules/cmha_fencing.py",
+        "_utils/_cmha/host/fencing/cmha_fencing.py",
         '_TAKES_PLUG = "([^"]+)',
     ),
     (
         "fencing.md",
         "`cms1:5s;cms2:0s`) from {} on",
-        "_modules/cmha_fencing.py",
+        "_utils/_cmha/host/fencing/cmha_fencing.py",
         '_TAKES_PLUG = "[^"]+", "([^"]+)',
     ),
     (
         "fencing.md",
         "(`port`; from {} on `plug`)",
-        "_modules/cmha_fencing.py",
+        "_utils/_cmha/host/fencing/cmha_fencing.py",
         '_TAKES_PLUG = .*"(.+)"',
     ),
     (
@@ -560,7 +560,12 @@ QUOTED = [
         "_utils/_cmha/pacemaker/fence_agents.py",
         r'^_LATER, .* "(\d+)s"$',
     ),
-    ("guide.md", "Pacemaker before {} has no", "_modules/cmha.py", '_FIRST_WITH_ALERTS = "(.+)"'),
+    (
+        "guide.md",
+        "Pacemaker before {} has no",
+        "_utils/_cmha/host/configuration/formula_map.py",
+        '_FIRST_WITH_ALERTS = "(.+)"',
+    ),
     (
         "cloudera-manager.md",
         "`starting` seconds (default {})",
@@ -601,9 +606,10 @@ def test_what_a_busy_host_and_a_root_beacon_may_do(load_file, pure, docs, formul
     page = docs[formula / "docs/commands.md"]
     words = {3: "three", 10: "ten"}
     assert (
-        f"gets up to {words[load_file('_modules/cmha_bounded.py')._BUSIEST]} times as long" in page
+        f"gets up to {words[load_file('host/system/cmha_bounded.py')._BUSIEST]} times as long"
+        in page
     )
-    often = round(1 / load_file("_modules/cmha_move.py")._PAUSE)
+    often = round(1 / load_file("host/actions/cmha_move.py")._PAUSE)
     assert f"{words[often]} times a second" in page
     largest = pure("pacemaker.alert_spool").LARGEST // 1024
     assert f"reads at most {largest} KiB of it" in (formula / "SECURITY.md").read_text()
@@ -618,7 +624,7 @@ def test_every_fact_of_a_host_is_described(formula, name):
 
 def test_every_answer_of_a_host_is_described(pure, formula):
     """Its type or each field, where people look for it: ``salt '*' sys.doc cmha_host``."""
-    tree = ast.parse((formula / "_modules/cmha_host.py").read_text())
+    tree = ast.parse((formula / "host/answers/cmha_host.py").read_text())
     described = {each.name: ast.get_docstring(each) for each in tree.body if hasattr(each, "args")}
     for function, shape in pure("master.answers").SHAPES.items():
         module, _, name = function.partition(".")

@@ -102,7 +102,7 @@ def freeze(process):
 
 
 def test_only_the_clusters_users_run_its_daemons(spawn, load_file, tmp_path, monkeypatch):
-    module = load_file("_modules/cmha_daemons.py")
+    module = load_file("host/system/cmha_daemons.py")
     module._PROC = str(tmp_path)
     freeze(spawn("corosync"))
     assert module.hanging() == []
@@ -164,7 +164,7 @@ def test_the_agents_script_hangs_on_its_pid_file(agent, tmp_path):
 
 
 def test_a_pid_file_is_a_regular_file_and_names_no_stranger(spawn, load_file, tmp_path):
-    module = load_file("_modules/cmha_resource_agent.py", grains={"init": "sysvinit"})
+    module = load_file("host/pacemaker/cmha_resource_agent.py", grains={"init": "sysvinit"})
     module._RUN = str(tmp_path)
     (tmp_path / "cm").mkdir()
     os.mkfifo(tmp_path / "cm/cm.pid")

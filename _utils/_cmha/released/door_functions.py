@@ -1,7 +1,9 @@
-"""Functions of execution modules and states that a release offered, and that have another name today."""
+"""Functions of execution modules and states that a release offered, and that are elsewhere today."""
 
 from __future__ import annotations
 
+import functools
+import importlib
 import logging
 from collections.abc import Callable
 from typing import Any
@@ -12,6 +14,55 @@ log = logging.getLogger(__name__)
 
 Door = dict[str, Any]
 Function = Callable[..., Any]
+
+# The execution module, the module below _cmha.host, and the functions that only cmha itself needs
+INTERNAL = (
+    ("cib_disk", "pacemaker.cib_disk", "outdated"),
+    ("cmha_bounded", "system.cmha_bounded",
+        "run look rendering unchanged once_a_run once hurry patience stretched hurried"),
+    ("cmha_causes", "system.uptime", "booted"),
+    ("cmha_conf", "corosync.cmha_conf", "whose declared refused drift"),
+    ("cmha_corosync", "corosync.cmha_corosync",
+        "version missing_features major running cmap two_node refused note_refused conf broken_links "
+        "cluster remove_packaged_cluster remains set_aside"),
+    ("cmha_daemons", "system.cmha_daemons",
+        "other_versions downgrades to_come doesnt_run missing lasts hanging stop hold_back release"),
+    ("cmha_fencing", "fencing.cmha_fencing",
+        "unproven there undeclared unconfigured unknown ask strangers keep_passwords unkept_passwords"),
+    ("cmha_highstate", "answers.cmha_highstate", "sbd_waits other_agent fencing_waits"),
+    ("cmha_logs", "corosync.cmha_logs", "watch forget errors"),
+    ("cmha_maintenance", "actions.cmha_maintenance", "leave ends"),
+    ("cmha_needs", "cloudera.cmha_needs", "gather"),
+    ("cmha_packet_filter", "corosync.cmha_packet_filter", "active lines allow withdraw nft_script saved"),
+    ("cmha_page", "cloudera.cmha_page", "answers fault"),
+    ("cmha_qdevice", "corosync.cmha_qdevice", "is_new reaches"),
+    ("cmha_resource_agent", "pacemaker.cmha_resource_agent", "monitor installed runs seen fault"),
+    ("cmha_roles", "cloudera.cmha_roles", "running seen"),
+    ("cmha_sbd", "sbd.cmha_sbd",
+        "problems unfit pending disks_found remember too_quick settings watched environment read_disks "
+        "slot slot_taken in_the_way timeout running goes_by_quorum"),
+    ("cmha_sbd", "fencing.watchdog_timeout", "gives_time"),
+    ("cmha_seen", "answers.cmha_seen", "cluster service as_lines"),
+    ("cmha_services", "system.cmha_services",
+        "there seen at_boot has_unit has_script exec_start switch_unit hides_death unit"),
+    ("cmha_takeover", "answers.cmha_takeover", "changes"),
+    ("corosync_authkey", "corosync.corosync_authkey", "compared fingerprint place is_held"),
+    ("corosync_mtu", "corosync.corosync_mtu", "probe"),
+    ("corosync_ports", "corosync.corosync_ports", "reaches"),
+    ("crm_agents", "pacemaker.crm_agents", "faults misunderstood parameters actions"),
+    ("crm_forecast", "answers.crm_forecast", "survival dependent restarts hindered stays"),
+    ("crm_options", "pacemaker.crm_options", "known"),
+    ("crm_refusals", "pacemaker.crm", "without_pacemaker without_cluster without_dc"),
+    ("crm_refusals", "configuration.crm_refusals", "of_plan of_apply"),
+    ("crm_scheduler", "pacemaker.crm_scheduler",
+        "effects disrupted waits_for_itself starts what_keeps workspace"),
+    ("crm_transaction", "configuration.crm_transaction", "carried_out"),
+    ("sbd_devices", "sbd.sbd_devices", "useless misses unwatched too_slow left_behind foreseen missing"),
+    ("sbd_disk", "sbd.sbd_disk", "head is_empty unfit create"),
+    ("scm_active", "cloudera.scm_active", "owner"),
+    ("scm_settings", "cloudera.scm_settings", "own_failover protection database"),
+    ("started_with", "system.started_with", "note digest"),
+)  # fmt: skip
 
 # By execution module, the old name and today's function
 _RENAMED = {
@@ -37,11 +88,25 @@ def of(kind: str, name: str, door: Door) -> dict[str, Function]:
     functions = {
         old: _forwarder(door, name, old, new) for old, new in _RENAMED.get(name, {}).items()
     }
+    for module, place, names in INTERNAL:
+        if module == name:
+            functions.update({each: _internal(place, each) for each in names.split()})
     if name == "cmha_host":
         functions["for_both"] = _for_both(door)
     for function in functions.values():
         function.__module__ = door["__name__"]  # Salt's loader passes over what was imported
     return functions
+
+
+def _internal(place: str, name: str) -> Function:
+    module = importlib.import_module(f"_cmha.host.{place}")
+
+    @functools.wraps(getattr(module, name))
+    def forward(*arguments: Any, **named: Any) -> Any:
+        return getattr(module, name)(*arguments, **salt.utils.args.clean_kwargs(**named))
+
+    forward.__doc__ = "Internal to cmha. The name stays for programs that call it."
+    return forward
 
 
 def _forwarder(door: Door, module: str, old: str, new: str) -> Function:

@@ -490,7 +490,7 @@ def test_a_journal_that_cannot_be_written_holds_nothing_up(run, spool, master, m
 
 
 def test_the_master_can_ask_for_alerts_that_still_wait(load_file, spool, defaults):
-    journal = load_file("_modules/cmha_journal.py")
+    journal = load_file("host/answers/cmha_journal.py")
     assert list(defaults["pacemaker"]["alerts"]["cmha"]["recipients"].values()) == [journal._SPOOL]
     journal._SPOOL = str(spool.path)
     spool.put("1", START)

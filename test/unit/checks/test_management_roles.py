@@ -37,7 +37,7 @@ def hosts(load_file, tmp_path):
         (tmp_path / name).mkdir()
         salt = {"cmha_bounded.stretched": lambda _: 60}
         found[name] = load_file(
-            "_modules/cmha_roles.py", salt=salt, opts={"cachedir": str(tmp_path / name)}
+            "host/cloudera/cmha_roles.py", salt=salt, opts={"cachedir": str(tmp_path / name)}
         )
     return found
 

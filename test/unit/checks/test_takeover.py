@@ -231,7 +231,7 @@ def test_preflight_says_it_once_for_both_hosts(errors):
 
 def test_a_third_node_is_named_with_the_command_that_removes_it(errors, load_file):
     xml = cib().replace("<nodes>", '<nodes><node id="3" uname="old"/>')
-    module = load_file("_modules/cmha_corosync.py", salt={"crm.query": lambda: xml})
+    module = load_file("host/corosync/cmha_corosync.py", salt={"crm.query": lambda: xml})
     module._map = lambda: "runtime.members.1.ip (str) = r(0) ip(192.0.2.11)"
     nodes = [{"name": name, "address": each} for name, each in by_hand.ADDRESSES.items()]
     found = errors(cluster=module.cluster(nodes), takeover={"identity": ["nodes:old"]})

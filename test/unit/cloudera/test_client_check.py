@@ -126,7 +126,7 @@ def test_a_name_that_does_not_resolve(monkeypatch):
 
 
 def test_a_host_does_not_ask_itself(load_file, monkeypatch):
-    module = load_file("_modules/cmha_clients.py")
+    module = load_file("host/cloudera/cmha_clients.py")
     with serving(503) as port:
         assert module.ask("127.0.0.1", port) is None
         monkeypatch.setattr(module.tcp, "can_listen", lambda _: False)

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from salt.exceptions import CommandExecutionError
 
-from _cmha.host import patch_job, updates
+from _cmha.host.actions import patch_job
+from _cmha.host.system import updates
 
 ORDER = {"run": "r", "sls": None, "environment": {}, "pinned": ["corosync"], "service": "cm"}
 
@@ -23,7 +24,8 @@ def salt(tmp_path, monkeypatch, installed):
     for name in ("_RECORD", "_LOCK", "_UNITS"):
         monkeypatch.setattr(patch_job, name, tmp_path / name)
     monkeypatch.setattr(updates, "_ROOT", tmp_path)
-    idle = ("crm.running", "state.running", "pkg.refresh_db", "service.systemctl_reload")
+    monkeypatch.setattr(patch_job.crm, "running", lambda: False)
+    idle = ("state.running", "pkg.refresh_db", "service.systemctl_reload")
     return {
         **dict.fromkeys(idle, lambda: None),
         "pkg.list_pkgs": installed.copy,
@@ -85,13 +87,14 @@ def test_a_broken_repository_does_not_pass_for_no_updates(salt):
         patch_job.list_waiting({**salt, "pkg.refresh_db": lambda: False}, "RedHat", [])
 
 
-def test_only_that_boot_ends_and_none_with_a_cluster(salt):
-    reboots, now = [], patch_job.boot(salt)["id"]
+def test_only_that_boot_ends_and_none_with_a_cluster(salt, monkeypatch):
+    reboots, now = [], patch_job.boot()["id"]
     salt["system.reboot"] = lambda: reboots.append(now)
     patch_job.reboot(salt, "earlier")
-    with pytest.raises(CommandExecutionError, match="Pacemaker runs"):
-        patch_job.reboot({**salt, "crm.running": lambda: True}, now)
     patch_job.reboot(salt, now)
+    monkeypatch.setattr(patch_job.crm, "running", lambda: True)
+    with pytest.raises(CommandExecutionError, match="Pacemaker runs"):
+        patch_job.reboot(salt, now)
     assert reboots == [now]
 
 
@@ -119,7 +122,7 @@ def test_the_hosts_own_rules_count_and_stay(salt, tmp_path, family, variable, fi
 )
 def test_debian_tells_of_a_reboot_by_a_file(salt, tmp_path, file, due):
     write(tmp_path / file)
-    assert updates.is_reboot_due(salt, "Debian") is due
+    assert updates.is_reboot_due("Debian") is due
 
 
 @pytest.mark.parametrize(
@@ -133,9 +136,10 @@ def test_debian_tells_of_a_reboot_by_a_file(salt, tmp_path, file, due):
         ("Suse", (2, "", "Unknown command"), None),
     ],
 )
-def test_the_others_by_a_tool(family, answer, due):
-    salt = {"cmha_bounded.run": lambda *_: dict(zip(("retcode", "stdout", "stderr"), answer))}
-    assert updates.is_reboot_due(salt, family) is due
+def test_the_others_by_a_tool(family, answer, due, monkeypatch):
+    said = dict(zip(("retcode", "stdout", "stderr"), answer))
+    monkeypatch.setattr(updates.cmha_bounded, "run", lambda *_: said)
+    assert updates.is_reboot_due(family) is due
 
 
 def test_nothing_starts_at_a_boot_during_the_patch_or_after_it(salt):

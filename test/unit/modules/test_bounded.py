@@ -21,7 +21,7 @@ def run_all(command, stdin=None, env=None, rstrip=True, **_):
 @pytest.fixture
 def bounded(load_file, tmp_path):
     return load_file(
-        "_modules/cmha_bounded.py",
+        "host/system/cmha_bounded.py",
         salt={"cmd.run_all": run_all},
         grains={"id": "cms1"},
         opts={"cachedir": str(tmp_path)},
@@ -67,7 +67,7 @@ def test_salts_words_on_a_failed_fork_are_not_passed_on(load_file):
             raise CommandExecutionError(f"Unable to run {command} with {options}: {error}")  # noqa: B904
 
     module = load_file(
-        "_modules/cmha_bounded.py", salt={"cmd.run_all": as_salt_3006}, grains={"id": "cms1"}
+        "host/system/cmha_bounded.py", salt={"cmd.run_all": as_salt_3006}, grains={"id": "cms1"}
     )
     secret = "hunter2"
     with pytest.raises(CommandExecutionError) as raised:
@@ -100,7 +100,7 @@ def test_a_hurry_ends_with_an_error_too(bounded):
 def paced(load_file, monkeypatch):
     """The module; ``paced.takes`` is how many seconds the next tool takes, where it has them."""
     now = [0.0]
-    module = load_file("_modules/cmha_bounded.py", grains={"id": "cms1"})
+    module = load_file("host/system/cmha_bounded.py", grains={"id": "cms1"})
 
     def ran(command, **_):
         limit = float(command[2])
@@ -272,7 +272,7 @@ def test_a_run_of_states_in_a_look_has_modules_of_its_own(bounded, asked, load_f
     with bounded.look():
         bounded.run(MON)
         of_states = load_file(
-            "_modules/cmha_bounded.py",
+            "host/system/cmha_bounded.py",
             salt={"cmd.run_all": run_all},
             grains={"id": "cms1"},
             context=dict(bounded.__context__),

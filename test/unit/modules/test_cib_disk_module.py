@@ -28,7 +28,7 @@ def disk(load_file, tmp_path, monkeypatch):
             return {"retcode": next(codes_, 0), "stdout": "", "stderr": "no cluster"}
 
         module = load_file(
-            "_modules/cib_disk.py",
+            "host/pacemaker/cib_disk.py",
             salt={"cmha_bounded.run": run, "crm.query": lambda: live},
             utils={"cib.configuration.file": lambda: str(file)},
             grains={"id": "cms1"},

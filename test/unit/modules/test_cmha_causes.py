@@ -7,19 +7,20 @@ import pytest
 
 
 @pytest.fixture
-def logs(load_file, clock, monkeypatch, tmp_path):
+def logs(load_file, beside, clock, monkeypatch, tmp_path):
     """``causes``, where every command prints the same; and the commands."""
     commands = []
     host = load_file(
-        "_modules/cmha_causes.py", salt={"cmha_host.service": lambda *environments: "running"}
+        "host/answers/cmha_causes.py", salt={"cmha_host.service": lambda *environments: "running"}
     )
-    host._UPTIME = tmp_path / "uptime"
-    host._UPTIME.write_text("400.17 790.33\n")
-    host._FIRST_PROCESS = tmp_path / "stat"
+    uptime = beside(host, "uptime")["uptime"]
+    uptime._UPTIME = tmp_path / "uptime"
+    uptime._UPTIME.write_text("400.17 790.33\n")
+    uptime._FIRST_PROCESS = tmp_path / "stat"
     ticks = 40 * os.sysconf("SC_CLK_TCK")
-    host._FIRST_PROCESS.write_text(f"1 (a) b) S {' '.join(['0'] * 18)} {ticks} 7 8\n")
+    uptime._FIRST_PROCESS.write_text(f"1 (a) b) S {' '.join(['0'] * 18)} {ticks} 7 8\n")
     clock.time = lambda: 1000.0
-    host.time = clock
+    host.time = uptime.time = clock
 
     def run_all(command, **_):
         commands.append(command)
@@ -103,7 +104,7 @@ def in_memory(load_file, monkeypatch, tmp_path):
         }
 
     host = load_file(
-        "_modules/cmha_causes.py",
+        "host/answers/cmha_causes.py",
         salt={"cmha_bounded.run": run, "cmha_host.service": lambda *environments: "stopped"},
     )
     host._SYSLOGS = (str(tmp_path / "syslog"), str(tmp_path / "messages"))
@@ -171,7 +172,7 @@ def test_a_syslog_that_does_not_show_the_boot(in_memory):
 )
 def test_why_the_peer_was_fenced(load_file, monkeypatch, journal, said, why):
     host = load_file(
-        "_modules/cmha_causes.py", salt={"cmha_bounded.run": lambda command: {"stdout": said}}
+        "host/answers/cmha_causes.py", salt={"cmha_bounded.run": lambda command: {"stdout": said}}
     )
     monkeypatch.setattr(host.salt.utils.path, "which", lambda name: journal or None)
     assert host.why_fenced("cms1") == why

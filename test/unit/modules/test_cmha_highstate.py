@@ -160,7 +160,7 @@ def test_whatever_fencing_depends_on_is_for_the_orchestration(highstate, there, 
 
     bare = cib_texts.xml(nodes='<node id="1" uname="cms1"/><node id="2" uname="cms2"/>')
     there.says["crm.query"] = xml = cib.difference(bare, FENCED)["xml"]
-    highstate.__salt__["crm.differences"] = differences
+    highstate.__salt__["crm_change.differences"] = differences
     pacemaker = overlaid({"properties": {"stonith-enabled": "true"}}, change)
     said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
     assert said == (named and f"pillar changes {named}, on which fencing depends")
@@ -248,7 +248,7 @@ def test_a_quorum_device_comes_by_the_orchestration(highstate, there):
     # where no master is, a highstate is all that there is
     highstate.__opts__["file_client"] = "local"
     assert highstate.course(there.mapping())["corosync"] == "cmha.corosync"
-    there.says["cmha.by_ssh"] = True  # who types that may have one
+    there.says["formula_map.by_ssh"] = True  # who types that may have one
     assert highstate.course(there.mapping())["corosync"] == "cmha.waiting"
 
 
@@ -348,7 +348,7 @@ def test_a_highstate_neither_restarts_nor_moves_the_service(highstate, there, en
     there.says.update({"cmha_corosync.cluster": cluster, "crm.query": with_fencing("false")})
     highstate.__salt__["crm.agent"] = lambda resource: "lsb:cloudera-scm-server"
     highstate.__salt__["cmha_fencing.unproven"] = lambda devices: []
-    highstate.__salt__["crm.disrupted"] = ends if callable(ends) else lambda *_: ends
+    highstate.__salt__["crm_change.disrupted"] = ends if callable(ends) else lambda *_: ends
     said = highstate.course(there.mapping())["waits"]
     assert said == waits or said.startswith(waits)
     highstate.__opts__["file_client"] = "local"

@@ -47,9 +47,11 @@ def test_pillar_is_compiled_for_each_answer_or_once_for_several(host, there):
     assert len(there.pillar_of) == 6
 
 
-def test_a_look_goes_by_the_pillar_of_the_states_that_it_has_tested(host, there, cmha_site):
+def test_a_look_goes_by_the_pillar_of_the_states_that_it_has_tested(
+    host, there, cmha_site, load_file
+):
     of_states = {**there.pillar, "site": "west"}
-    cmha = there.beside("cmha")
+    cmha = load_file("_modules/cmha.py", salt=host.__salt__, pillar={}, opts={})
     cmha.__pillar__["cmha"] = of_states
     with host.__salt__["cmha_bounded.look"]():
         cmha.mapped()
@@ -415,7 +417,7 @@ def test_a_supervisor_that_starts_at_boot(host, there):
 
 def test_health_of_a_stopped_host(host, there):
     there.says["crm.running"] = False
-    for name in ("crm.status", "crm.plan"):
+    for name in ("crm.status", "crm_change.plan"):
         there.says[name] = lambda *_: pytest.fail("no cluster runs here")
     found = host.health()
     assert (found["cluster"], found["maintenance"]) == (None, None)
@@ -430,7 +432,7 @@ def test_drift_of_the_file_of_memory_of_packages_and_of_the_cib(host, there):
             "crm.query": CIB,
             "cmha_corosync.pending": {"changes": {"totem.token": change}, "way": "reload"},
             "cmha_daemons.other_versions": {"corosync": change},
-            "crm.plan": lambda *_: {"changes": {"properties:x": change}},
+            "crm_change.plan": lambda *_: {"changes": {"properties:x": change}},
         }
     )
     assert host.health()["drift"] == [
@@ -445,7 +447,7 @@ def test_a_cib_that_can_not_be_compared_is_drift_too(host, there):
     def refuses(*_):
         raise CommandExecutionError("cms1: the id is taken")
 
-    there.says.update({"crm.query": CIB, "crm.plan": refuses})
+    there.says.update({"crm.query": CIB, "crm_change.plan": refuses})
     assert host.health()["drift"] == ["cms1: the id is taken"]
 
 
@@ -637,7 +639,7 @@ def test_a_plan_is_made_with_the_key_to_come_and_does_not_show_it(host, there):
 def test_a_plan_is_made_from_what_is_declared(host, there):
     there.pillar["pacemaker"] = {"absent": {"primitives": ["old"]}, "purge": ["tags"]}
     host.plan()
-    ((_, declared, *_, serves),) = (each for each in there.asked if each[0] == "crm.plan")
+    ((_, declared, *_, serves),) = (each for each in there.asked if each[0] == "crm_change.plan")
     assert serves == "cloudera-scm-server"
     assert (declared["absent"], declared["purge"]) == ({"primitives": ["old"]}, ["tags"])
     assert declared["primitives"]["fence"]["params"]["secret_key"] == PASSWORD
@@ -646,7 +648,7 @@ def test_a_plan_is_made_from_what_is_declared(host, there):
 def test_whoever_ignores_the_failover_may_keep_the_service_from_starting(host, there):
     there.pillar["preflight"] = {"ignore": ["failover"]}
     host.plan()
-    ((*_, serves),) = (each for each in there.asked if each[0] == "crm.plan")
+    ((*_, serves),) = (each for each in there.asked if each[0] == "crm_change.plan")
     assert serves is None
 
 
@@ -724,7 +726,7 @@ def test_no_answer_holds_a_secret(host, there):
 
 
 def test_a_name_that_resolves_and_one_that_does_not(load_file, monkeypatch):
-    module = load_file("_modules/cmha_host.py")
+    module = load_file("host/answers/cmha_host.py")
     assert module._resolved("127.0.0.1") == ["127.0.0.1"]
 
     def unknown(*_, **__):
@@ -927,8 +929,8 @@ def test_all_is_read_in_the_environment_that_is_meant(host, there, function):
 
 def test_a_look_tells_which_tables_the_master_has(host, there):
     there.conf = "x"
-    asked, tables = [], host.__salt__["cmha.tables"]
-    host.__salt__["cmha.tables"] = lambda *words: asked.append(words) or tables()
+    asked, tables = [], host.__salt__["formula_map.tables"]
+    host.__salt__["formula_map.tables"] = lambda *words: asked.append(words) or tables()
     host.health({"resource": "cloudera-scm-server", "tables": "a digest"}, saltenv="prod")
     assert asked == [("prod", "a digest")]
 

@@ -23,7 +23,7 @@ def host(load_file, monkeypatch, tmp_path):
         "cmha_bounded.run": journalctl,
         "cmha_corosync.conf": lambda: f"logging {{\n  logfile: {there.logfile}\n}}\n",
     }
-    there.logs = load_file("_modules/cmha_logs.py", salt=salt)
+    there.logs = load_file("host/corosync/cmha_logs.py", salt=salt)
     there.logs._FILES = (str(there.syslog),)
     monkeypatch.setattr("salt.utils.path.which", lambda name: there.has_journal)
     return there

@@ -26,7 +26,7 @@ def look(load_file):
             "cmha_host.health": "health",
         }
         module = load_file(
-            "_modules/cmha_look.py",
+            "host/answers/cmha_look.py",
             salt={
                 "cmha_corosync.running": lambda: running,
                 **{name: function(name, answer) for name, answer in answers.items()},

@@ -11,7 +11,7 @@ EMPTY = "<cib><configuration><resources/></configuration></cib>"
 
 
 @pytest.fixture
-def cmha(load_file, formula):
+def cmha(beside, load_file, formula):
     """The module on a minion with this pillar and this id."""
 
     def cached(names, saltenv):
@@ -27,9 +27,9 @@ def cmha(load_file, formula):
         cib=EMPTY,
         only=None,
         corosync=None,
-        beside=None,
+        other_keys=None,
     ):
-        return load_file(
+        module = load_file(
             "_modules/cmha.py",
             salt={
                 "cp.cache_files": cached,
@@ -41,11 +41,13 @@ def cmha(load_file, formula):
                 "cmha_packet_filter.active": lambda: active,
                 "crm.query": lambda: cib,
             },
-            pillar={"cmha": pillar, **({"cmha_only": only} if only else {}), **(beside or {})},
+            pillar={"cmha": pillar, **({"cmha_only": only} if only else {}), **(other_keys or {})},
             grains={"id": minion, "os_family": "Debian", "osmajorrelease": 12},
             context={},
             opts={},
         )
+        beside(module, "formula_map")
+        return module
 
     return on
 
@@ -133,13 +135,13 @@ DEVICE = {"model": "net", "net": {"host": "192.0.2.9", "algorithm": "ffsplit"}}
     ],
 )
 def test_what_is_indented_too_little_is_refused(cmha, defaults, formula_yaml, key, value):
-    minion = cmha("cms1", SITE, beside={key: value})
+    minion = cmha("cms1", SITE, other_keys={key: value})
     error = minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))["error"]
     assert error.startswith(f"pillar {key}: stands beside cmha, where nothing reads it")
 
 
 @pytest.mark.parametrize(
-    ("pillar", "beside"),
+    ("pillar", "other_keys"),
     [
         (SITE, {"fencing": {"height": "2 m"}}),
         (SITE, {"fencing": "wood"}),
@@ -150,9 +152,9 @@ def test_what_is_indented_too_little_is_refused(cmha, defaults, formula_yaml, ke
         (with_(OF_CMS, IPMI), {"fencing": IPMI}),
     ],
 )
-def test_what_is_for_others_is_theirs(cmha, defaults, formula_yaml, pillar, beside):
+def test_what_is_for_others_is_theirs(cmha, defaults, formula_yaml, pillar, other_keys):
     """Of another formula, or one that YAML's anchors repeat below cmha."""
-    minion = cmha("cms1", pillar, beside=beside)
+    minion = cmha("cms1", pillar, other_keys=other_keys)
     assert "error" not in minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))
 
 
@@ -516,7 +518,7 @@ def test_a_run_of_states_makes_one_mapping(cmha, load_file):
     module = cmha("cms1", SITE)
     asked = []
     module.__salt__["cmha_corosync.version"] = lambda: asked.append(1)
-    bounded = load_file("_modules/cmha_bounded.py", context=module.__context__)
+    bounded = load_file("host/system/cmha_bounded.py", context=module.__context__)
     module.__salt__["cmha_bounded.once_a_run"] = bounded.once_a_run
     for runs, file_client in enumerate((None, None, "one", "one", "another", "another"), 1):
         module.__context__["fileclient"] = file_client

@@ -7,7 +7,7 @@ from salt.exceptions import CommandExecutionError
 @pytest.fixture
 def host(load_file, clock):
     """The module cmha_move on cms1."""
-    module = load_file("_modules/cmha_move.py", salt={}, grains={"id": "cms1"})
+    module = load_file("host/actions/cmha_move.py", salt={}, grains={"id": "cms1"})
     module.time = clock
     return module
 

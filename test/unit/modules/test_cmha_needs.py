@@ -44,7 +44,7 @@ def module(load_file, tmp_path):
         "cmha_resource_agent.installed": lambda _: True,
         "crm.node": lambda: "cms2",
     }
-    loaded = load_file("_modules/cmha_needs.py", salt=salt, grains={})
+    loaded = load_file("host/cloudera/cmha_needs.py", salt=salt, grains={})
     loaded._HOST = HostFiles(str(tmp_path))
     return loaded
 

@@ -21,7 +21,9 @@ def host(load_file, tmp_path):
         "cmha_bounded.run": run,
         "cmha_resource_agent.runs": lambda agent, params: {"running": module.afterwards},
     }
-    module = load_file("_modules/cmha_pause.py", salt=salt, grains={"id": "h1", "init": "systemd"})
+    module = load_file(
+        "host/actions/cmha_pause.py", salt=salt, grains={"id": "h1", "init": "systemd"}
+    )
     module._AGENTS, module.ran, module.afterwards = str(tmp_path), ran, False
     (tmp_path / "agent").touch(0o755)
     return module

@@ -27,7 +27,7 @@ def host(load_file, monkeypatch):
         return {"retcode": 0, "stdout": ElementTree.tostring(root, encoding="unicode")}
 
     salt = {"cmha_bounded.run": cibadmin, "crm.node": lambda: "cms2", "crm.settled": lambda: True}
-    module = load_file("_modules/cmha_restart.py", salt=salt, grains={"id": "h2"})
+    module = load_file("host/actions/cmha_restart.py", salt=salt, grains={"id": "h2"})
     module.root, module.written = root, written
     return module
 

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from _cmha.host import inventory, inventory_files
+from _cmha.host.cloudera import inventory, inventory_files
 
 SERVER = "cloudera-scm-server"
 PROPERTIES, UNIT = f"etc/{SERVER}/db.properties", f"usr/lib/systemd/system/{SERVER}.service"
@@ -47,7 +47,7 @@ class Host:
             "cib_disk.is_new": lambda: self.is_new,
         }
         opts = {"pki_dir": f"{root}/pki", "cachedir": f"{root}/cache"}
-        self.module = load_file("_modules/cmha_served.py", salt=salt, opts=opts)
+        self.module = load_file("host/cloudera/cmha_served.py", salt=salt, opts=opts)
         self.module.Files = functools.partial(self.module.Files, root=str(root))
 
     def do(self, script):

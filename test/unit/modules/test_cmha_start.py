@@ -59,7 +59,7 @@ def host(load_file, monkeypatch, tmp_path, clock, request):
         "crm.status": lambda: there.cluster,
         "crm.node": lambda: "cms2",
     }
-    module = load_file("_modules/cmha_start.py", salt=salt)
+    module = load_file("host/actions/cmha_start.py", salt=salt)
     module._PROC, module.time = str(tmp_path), clock
     module.os = SimpleNamespace(**{**vars(os), "kill": kill})
     monkeypatch.setattr("salt.utils.systemd.booted", lambda: request.param == "systemd")

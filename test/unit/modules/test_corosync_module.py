@@ -43,7 +43,7 @@ def corosync(load_file, monkeypatch):
 
     def with_answers(says, retcode=0, cib_nodes=(), resources=()):
         module = load_file(
-            "_modules/cmha_corosync.py",
+            "host/corosync/cmha_corosync.py",
             grains={"id": "cms1"},
             salt={
                 "cmd.run_all": lambda *_, **__: {
@@ -182,7 +182,7 @@ def running(load_file, monkeypatch, tmp_path, clock):
             return {"retcode": int(text is None), "stdout": text or "", "stderr": ""}
 
         module = load_file(
-            "_modules/cmha_corosync.py",
+            "host/corosync/cmha_corosync.py",
             grains={"id": "cms1"},
             salt={
                 "cmd.run_all": run_all,
@@ -296,7 +296,7 @@ def keyed(running, load_file, tmp_path):
     )
     module = running(f"{SECURE}\ntotem.keyfile (str) = {tmp_path}/key")
     module.keys = keys = load_file(
-        "_modules/corosync_authkey.py",
+        "host/corosync/corosync_authkey.py",
         salt={},
         grains={"id": "cms1"},
         utils={
@@ -305,7 +305,7 @@ def keyed(running, load_file, tmp_path):
         pillar={"cmha": {"key": None}},
     )
     module.__salt__["corosync_authkey.is_held"] = keys.is_held
-    notes = load_file("_modules/started_with.py")
+    notes = load_file("host/system/started_with.py")
     notes._PLACE, notes._PROC = str(tmp_path / "run"), str(tmp_path / "proc")
     for name in ("note", "digest"):
         keys.__salt__[f"started_with.{name}"] = getattr(notes, name)
@@ -683,5 +683,5 @@ def test_a_link_that_does_not_work(load_file, monkeypatch, map_, said, broken):
         text = map_ if command[0] != "corosync-cfgtool" else said
         return {"retcode": 0, "stdout": text, "stderr": ""}
 
-    module = load_file("_modules/cmha_corosync.py", salt={"cmd.run_all": run_all})
+    module = load_file("host/corosync/cmha_corosync.py", salt={"cmd.run_all": run_all})
     assert module.broken_links() == broken

@@ -30,7 +30,7 @@ def ports():
 
 @pytest.fixture
 def reaches(load_file):
-    return load_file("_modules/corosync_ports.py", grains={"id": "cms1"}).reaches
+    return load_file("host/corosync/corosync_ports.py", grains={"id": "cms1"}).reaches
 
 
 def every(ports, outcome):

@@ -111,7 +111,7 @@ def module(load_file):
         return {"retcode": 0 if command[-1] in (IP, FENCE) else 1, "stdout": METADATA}
 
     module = load_file(
-        "_modules/crm_agents.py",
+        "host/pacemaker/crm_agents.py",
         salt={"cmha_bounded.run": run},
     )
     module.asked = asked

@@ -318,14 +318,10 @@ def test_the_wrong_nodes_are_refused(crm, cluster, nodes, message):
     assert cluster.writes() == []
 
 
-def test_a_dc_that_is_busy_is_asked_again(load_file):
+def test_a_dc_that_is_busy_is_asked_again(crm):
     answers = [None, None, "cms1"]
-    refusals = load_file(
-        "_modules/crm_refusals.py",
-        salt={"crm.dc": lambda: answers.pop(0)},
-        utils={"pacemaker.cli.on_a_file": lambda: False},
-    )
-    refusals.without_dc()
+    crm.dc = lambda: answers.pop(0)
+    crm.without_dc()
     assert answers == []
 
 
@@ -425,7 +421,7 @@ def test_a_stopped_cluster_has_no_effects(crm, cluster):
 
 def test_without_arguments_it_is_pillars(crm, cluster):
     pillar = {**DECLARED, "absent": {}, "purge": []}
-    crm.__salt__["cmha.declared"] = lambda secrets: pillar if secrets else {}
+    crm.__salt__["formula_map.declared"] = lambda secrets: pillar if secrets else {}
     assert list(crm.plan()["changes"]) == ["properties:no-quorum-policy", "primitives:cm"]
     crm.apply()
     assert crm.plan()["changes"] == {}
@@ -559,13 +555,13 @@ def same(one, other):
 
 def test_what_only_tells_is_asked_once_in_a_look(crm, cluster, load_file):
     """``bounded`` knows these commands word by word."""
-    bounded = load_file("_modules/cmha_bounded.py")
+    bounded = load_file("host/system/cmha_bounded.py")
     for ask in (crm.status, crm.query, crm.running, crm.node, crm.dc, crm.version, crm.feature_set):
         cluster.commands.clear()
         ask()
         assert cluster.commands
         unknown = [each for each in cluster.commands if not bounded._only_tells(each)]
-        assert not unknown, "write into _TELL of _modules/cmha_bounded.py"
+        assert not unknown, "write into _TELL of host/system/cmha_bounded.py"
 
 
 def test_query_of_a_live_cluster(crm, cluster):
@@ -714,8 +710,9 @@ def test_pacemaker_is_not_told_to_count_on_a_watchdog_that_is_not_there(crm, clu
     assert crm.apply(DECLARED)["changes"]
 
 
-def test_what_is_crm_resources_now_is_still_found(crm, crm_resource, caplog):
+def test_what_is_crm_resources_now_is_still_found(load_file, crm_resource, caplog):
     """Somebody's own states and scripts may call it by its old name."""
+    crm = load_file("_modules/crm.py", salt=crm_resource.__salt__)
     words = ["cm", {"node": "cms2", "__kwarg__": True}]
     arguments, named = salt.minion.load_args_and_kwargs(
         crm.move, words, {"jid": "1", "fun": "crm.move"}
@@ -769,6 +766,7 @@ def test_in_a_look_its_own_name_is_known_by_its_number(crm, cluster, number, nam
     nodes = '<node id="1" uname="cms1"/><node id="2" uname="cms2"/>'
     cluster.cib = cluster.cib.replace("<nodes/>", f"<nodes>{nodes}</nodes>")
     said = f"runtime.votequorum.this_node_id (u32) = {number}\n" if number else ""
-    crm.__salt__.update({"cmha_bounded.hurried": lambda: True, "cmha_corosync.cmap": lambda: said})
+    crm.__salt__.update({"cmha_bounded.hurried": lambda: True})
+    setattr(cluster, "_corosync-cmapctl", lambda *_: (0, said))
     assert crm.node() == name
     assert ("crm_node" in first_words(cluster)) is asked

@@ -28,7 +28,7 @@ def module(load_file, place, monkeypatch):
         assert action == "metadata"
         return {"retcode": 0, "stdout": open(path).read()}
 
-    module = load_file("_modules/crm_options.py", salt={"cmha_bounded.run": run})
+    module = load_file("host/pacemaker/crm_options.py", salt={"cmha_bounded.run": run})
     monkeypatch.setattr(module, "_PLACES", ("/nonexistent", str(place)))
     return module
 

@@ -15,7 +15,7 @@ def daemons(load_file):
     def on(installed=None, repositories=None):
         installed, repositories, calls = installed or {}, repositories or {}, []
         module = load_file(
-            "_modules/cmha_daemons.py",
+            "host/system/cmha_daemons.py",
             salt={
                 "pkg.version": lambda name: installed.get(name, ""),
                 "pkg.refresh_db": lambda: calls.append("refresh"),
@@ -180,7 +180,7 @@ def test_a_release_without_more_touches_nothing(policy):
 
 
 def test_daemons_that_are_stopped(load_file, tmp_path, monkeypatch):
-    module = load_file("_modules/cmha_daemons.py")
+    module = load_file("host/system/cmha_daemons.py")
     monkeypatch.setattr(module, "_PROC", str(tmp_path))
     processes = {
         "1": "1 (systemd) T 0",
@@ -215,7 +215,7 @@ def running(load_file, tmp_path, monkeypatch, clock):
     """The module on a host with processes of these names, as the kernel cuts them; ``later`` start in 2 s."""
 
     def runs(*names, later=()):
-        module = load_file("_modules/cmha_daemons.py")
+        module = load_file("host/system/cmha_daemons.py")
 
         def start(name):
             number = str(len(list(tmp_path.iterdir())) + 1)
@@ -278,7 +278,7 @@ def stopping(load_file, monkeypatch, clock):
     def through(*states, systemd=True, runs=True, stops=True):
         asked, left = [], list(states)
         module = load_file(
-            "_modules/cmha_daemons.py",
+            "host/system/cmha_daemons.py",
             grains={"id": "cms1"},
             salt={
                 "service.show": lambda name: {"ActiveState": left.pop(0) if left[1:] else left[0]},
@@ -338,7 +338,7 @@ def command(load_file, tmp_path, monkeypatch):
         return {"retcode": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
     module = load_file(
-        "_modules/cmha_daemons.py",
+        "host/system/cmha_daemons.py",
         salt={"cmha_bounded.run": run, "pkg.list_pkgs": lambda: packages},
         opts={"cachedir": str(tmp_path)},
         grains={"id": "cms1"},
@@ -386,7 +386,7 @@ def test_a_command_that_is_not_there(command, monkeypatch):
 def test_a_daemon_that_is_there_for_good(  # noqa: PLR0917
     load_file, tmp_path, monkeypatch, name, age, state, lasts
 ):
-    module = load_file("_modules/cmha_daemons.py")
+    module = load_file("host/system/cmha_daemons.py")
     monkeypatch.setattr(module, "_PROC", str(tmp_path))
     monkeypatch.setattr(module, "_ENDS", 0.1)
     began = (1000 - age) * os.sysconf("SC_CLK_TCK")

@@ -47,10 +47,10 @@ def module(load_file, pure, tmp_path, monkeypatch):
 
         place = str(tmp_path / "fencing")
         module = load_file(
-            "_modules/cmha_fencing.py",
+            "host/fencing/cmha_fencing.py",
             salt={
                 "cmha_bounded.run": run,
-                "crm.plan": lambda declared: {"changes": dict.fromkeys(changes)},
+                "crm_change.plan": lambda declared: {"changes": dict.fromkeys(changes)},
                 "crm.query": lambda: pure("cib.configuration").masked_xml(cib or EMPTY_CIB),
                 "crm.export": lambda secrets: pure("cib.configuration").export(cib, secrets),
                 "crm.version": lambda: "2.1.5",
@@ -397,7 +397,7 @@ def test_a_device_is_compared_as_it_is_declared(module):
         asked.append(declared)
         return {"changes": {"templates:bmc:params:zip": None}}
 
-    host.__salt__["crm.plan"] = plan
+    host.__salt__["crm_change.plan"] = plan
     assert host.unproven({"fence": fence, "other": DEVICES["fence-cms1"]}) == ["fence"]
     assert asked[0]["primitives"]["fence"] == primitive
     assert (asked[0]["templates"], asked[0]["allow_unknown"]) == (template, ["zip"])
@@ -587,7 +587,7 @@ def unknown(load_file):
 
     def found(version, devices):
         salt = {"crm.version": lambda: version}
-        return load_file("_modules/cmha_fencing.py", salt=salt).unknown(devices)
+        return load_file("host/fencing/cmha_fencing.py", salt=salt).unknown(devices)
 
     return found
 

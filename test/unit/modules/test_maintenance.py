@@ -126,10 +126,9 @@ def test_what_somebody_does_for_now_is_nothing_to_declare(cib, values):
 
 @pytest.fixture
 def maintenance(load_file, crm, crm_resource, cib, cluster):
-    functions = "apply query status".split()
-    salt = {f"crm.{name}": getattr(crm, name) for name in functions}
+    salt = {"crm_change.apply": crm.apply, "crm.query": crm.query, "crm.status": crm.status}
     return load_file(
-        "_modules/cmha_maintenance.py",
+        "host/actions/cmha_maintenance.py",
         salt={**salt, "crm_resource.wait": crm_resource.wait},
         grains={"id": "cms1"},
     )
@@ -271,8 +270,8 @@ def test_what_pacemaker_would_do_then(load_file, pure):
         for action, what in (("Recover", "cm"), ("Move", "cm"), ("Stop", "other"), ("Start", "cm"))
     ]
     module = load_file(
-        "_modules/cmha_maintenance.py",
-        salt={"crm.query": lambda: xml(**OURS), "crm.plan": lambda *_: {"effects": effects}},
+        "host/actions/cmha_maintenance.py",
+        salt={"crm.query": lambda: xml(**OURS), "crm_change.plan": lambda *_: {"effects": effects}},
         utils={
             "cib.configuration.maintenance": pure("cib.configuration").maintenance,
             "cib.configuration.out_of_maintenance": pure("cib.configuration").out_of_maintenance,

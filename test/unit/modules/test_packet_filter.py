@@ -151,7 +151,7 @@ def module(load_file, pure, there, monkeypatch):
     rooms = pure("corosync.firewall_syntax")
     utils = {f"corosync.firewall_syntax.{name}": getattr(rooms, name) for name in vars(rooms)}
     module = load_file(
-        "_modules/cmha_packet_filter.py", salt=there.salt(), utils=utils, grains={"id": "cms1"}
+        "host/corosync/cmha_packet_filter.py", salt=there.salt(), utils=utils, grains={"id": "cms1"}
     )
     monkeypatch.setattr(module, "_UFW_CONF", str(there.conf))
     monkeypatch.setattr(module.salt.utils.path, "which", lambda name: name in there.programs)

@@ -15,7 +15,7 @@ from pillars import SITE
 @pytest.fixture
 def page(load_file, monkeypatch):
     monkeypatch.setattr(socket, "getfqdn", lambda name: login_pages.NAME)
-    return load_file("_modules/cmha_page.py", pillar={}, opts={"id": "cms1"})
+    return load_file("host/cloudera/cmha_page.py", pillar={}, opts={"id": "cms1"})
 
 
 @contextlib.contextmanager

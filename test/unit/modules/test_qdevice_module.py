@@ -60,7 +60,7 @@ def node(load_file, tmp_path, monkeypatch):
         return service["restarts"]
 
     module = load_file(
-        "_modules/cmha_qdevice.py",
+        "host/corosync/cmha_qdevice.py",
         salt={
             "cmd.run_all": run,
             "cmha_services.seen": lambda daemon: {"active": service["runs"]},

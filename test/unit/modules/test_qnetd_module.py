@@ -54,7 +54,7 @@ def qnetd(load_file, tmp_path, ran):
             (tmp_path / f"cluster-{name}.crt").write_bytes(made)
         return {"retcode": 0, "stdout": "", "stderr": ""}
 
-    module = load_file("_modules/cmha_qnetd.py", salt={"cmd.run_all": run}, grains={"id": "q"})
+    module = load_file("host/corosync/cmha_qnetd.py", salt={"cmd.run_all": run}, grains={"id": "q"})
     module._DIRECTORY = str(tmp_path)
     return module
 

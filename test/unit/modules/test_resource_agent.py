@@ -20,7 +20,7 @@ def run_all(command, env=None, **_):
 @pytest.fixture
 def module(load_file, beside, tmp_path, monkeypatch):
     module = load_file(
-        "_modules/cmha_resource_agent.py",
+        "host/pacemaker/cmha_resource_agent.py",
         grains={"id": "mgmt1"},
         salt={
             "cmd.run_all": run_all,
@@ -367,7 +367,7 @@ def test_an_invalid_resource_is_told_by_its_agents_first_error(load_file, tmp_pa
     script.chmod(0o755)
     said = "Dec 26 19:50:23 ERROR: Invalid interface name [front0]\nocf-exit-reason:[findif] failed"
     salt = {"cmha_bounded.run": lambda *_, env: {"retcode": 6, "stdout": "", "stderr": said}}
-    module = load_file("_modules/cmha_resource_agent.py", salt=salt, grains={})
+    module = load_file("host/pacemaker/cmha_resource_agent.py", salt=salt, grains={})
     module._OCF_ROOT = str(tmp_path)
     fault = module.fault("ocf:heartbeat:IPaddr2", {"nic": "front0"})
     assert fault.endswith("exit code 6, Invalid interface name [front0]")

@@ -38,7 +38,7 @@ def sbd_disk(load_file, monkeypatch):
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         return {"retcode": done.returncode, "stdout": done.stdout, "stderr": done.stderr}
 
-    module = load_file("_modules/sbd_disk.py", salt={"cmha_bounded.run": run})
+    module = load_file("host/sbd/sbd_disk.py", salt={"cmha_bounded.run": run})
     module.creates, module.ran = head(), []
     monkeypatch.setattr(module, "stat", SimpleNamespace(S_ISBLK=lambda mode: mode & DISK))
     return module

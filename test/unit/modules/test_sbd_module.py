@@ -22,7 +22,7 @@ class Disks(dict):
 def sbd(load_file, tmp_path):
     """The module on a host where SBD runs."""
     module = load_file(
-        "_modules/cmha_sbd.py",
+        "host/sbd/cmha_sbd.py",
         salt={
             "cmha_services.at_boot": lambda name: name == "sbd" and module.enabled,
             "cmha_bounded.run": lambda command: {"stdout": module.units[" ".join(command)]},
@@ -44,6 +44,12 @@ def sbd(load_file, tmp_path):
 
 
 @pytest.fixture
+def gives_time(load_file, sbd):
+    sbd.__salt__["cmha_sbd.timeout"] = sbd.timeout
+    return load_file("host/fencing/watchdog_timeout.py", salt=sbd.__salt__).gives_time
+
+
+@pytest.fixture
 def devices(load_file, sbd):
     """The module for fence devices on that host."""
     sbd.__salt__.update(
@@ -53,7 +59,7 @@ def devices(load_file, sbd):
         }
     )
     sbd.__salt__["crm.node"] = lambda: NODE
-    return load_file("_modules/sbd_devices.py", salt=sbd.__salt__)
+    return load_file("host/sbd/sbd_devices.py", salt=sbd.__salt__)
 
 
 @pytest.mark.parametrize("properties", [{}, {STONITH: "0"}, {FENCING: "0s"}])
@@ -300,17 +306,17 @@ ON_DISK = """<primitive id="f" class="stonith" type="fence_sbd"><instance_attrib
 )
 @pytest.mark.parametrize("test", [False, True])
 def test_the_cluster_waits_longer_before_its_watchdogs_do(  # noqa: PLR0917
-    sbd, waits, needs, runs, can, told, test
+    sbd, gives_time, waits, needs, runs, can, told, test
 ):
     applied = []
     sbd.__salt__.update(
         {
             "crm.query": lambda: CIB.format(waits, ""),
             "crm.running": lambda: runs,
-            "crm.apply": applied.append,
+            "crm_change.apply": applied.append,
         }
     )
-    assert sbd.gives_time({"SBD_WATCHDOG_TIMEOUT": needs}, test=test) == can
+    assert gives_time({"SBD_WATCHDOG_TIMEOUT": needs}, test=test) == can
     changed = [{"properties": {STONITH: told}}] if told and not test else []
     assert applied == changed
 
@@ -334,11 +340,11 @@ def test_a_device_whose_disk_nobody_watches(devices, tmp_path, watches, told):
     ] == [True] * told
 
 
-def test_a_fencing_is_not_given_up_before_watchdogs_have_had_their_longer_time(sbd):
+def test_a_fencing_is_not_given_up_before_watchdogs_have_had_their_longer_time(sbd, gives_time):
     applied = []
     sbd.__salt__["crm.query"] = lambda: CIB.format("70s", "")
-    sbd.__salt__.update({"crm.running": lambda: True, "crm.apply": applied.append})
-    assert sbd.gives_time({"SBD_WATCHDOG_TIMEOUT": "90"})
+    sbd.__salt__.update({"crm.running": lambda: True, "crm_change.apply": applied.append})
+    assert gives_time({"SBD_WATCHDOG_TIMEOUT": "90"})
     assert applied == [{"properties": {STONITH: "180s", "stonith-timeout": "180s"}}]
 
 

@@ -8,7 +8,7 @@ import pytest
 
 @pytest.fixture
 def module(load_file, tmp_path, monkeypatch):
-    module = load_file("_modules/scm_active.py")
+    module = load_file("host/cloudera/scm_active.py")
     monkeypatch.setattr(module, "_LOG", str(tmp_path / "{0}.log"))
     module.log = tmp_path / "cm.log"
     return module

@@ -8,7 +8,7 @@ import pytest
 @pytest.fixture
 def module(load_file, pure, tmp_path, monkeypatch):
     module = load_file(
-        "_modules/scm_settings.py",
+        "host/cloudera/scm_settings.py",
         utils={"cloudera.database.named": pure("cloudera.database").named},
     )
     monkeypatch.setattr(module, "_DIRECTORIES", (str(tmp_path / "no"), str(tmp_path)))

@@ -16,7 +16,7 @@ def services(load_file, tmp_path, monkeypatch):
         return {"retcode": 0, "stdout": "", "stderr": "", **module.says.get(command[1], {})}
 
     module = load_file(
-        "_modules/cmha_services.py",
+        "host/system/cmha_services.py",
         grains={"init": "systemd"},
         salt={
             "cmha_bounded.run": run,

@@ -8,7 +8,7 @@ FILE = ("sbd", "sbd")
 
 @pytest.fixture
 def notes(load_file, tmp_path):
-    module = load_file("_modules/started_with.py")
+    module = load_file("host/system/started_with.py")
     module._PLACE, module._PROC = str(tmp_path / "run"), str(tmp_path / "proc")
     processes = Processes(tmp_path / "proc")
     module.starts = lambda pid, name="sbd": processes.start(pid, 7 * pid, name)

@@ -143,6 +143,6 @@ def test_the_secrets_of_a_role_are_found_however_it_is_spelt(cmha_site, load_fil
         "server": {"fencing": IPMI, "corosync": {"authkey": base64.b64encode(key).decode()}}
     }
     assert cmha_site.authkey(pillar, "cms1") == key
-    fencing = load_file("_modules/cmha_fencing.py")
+    fencing = load_file("host/fencing/cmha_fencing.py")
     fencing.__pillar__, fencing.__grains__ = {"cmha": pillar}, {"id": "cms1"}
     assert PASSWORD in str(fencing._passwords())

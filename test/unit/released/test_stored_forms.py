@@ -71,7 +71,7 @@ def test_a_lock_keeps_todays_actions_out(opts, tmp_path, monkeypatch, text, hold
 @pytest.fixture
 def key_of_corosync(load_file, tmp_path):
     """Given the text of the note: the digest that the running Corosync is said to have."""
-    module = load_file("_modules/started_with.py")
+    module = load_file("host/system/started_with.py")
     module._PLACE, module._PROC = str(tmp_path), str(tmp_path / "proc")
     Processes(tmp_path / "proc")
 

@@ -196,7 +196,7 @@ def delayed(load_file, pure):
         xml = cib.difference(cib.empty(), {"primitives": primitives, "fencing_levels": first})[
             "xml"
         ]
-        salt = {"crm.query": lambda: xml, "crm.plan" if test else "crm.apply": change}
+        salt = {"crm.query": lambda: xml, "crm_change.plan" if test else "crm_change.apply": change}
         utils = {
             "cib.configuration.model": cib.model,
             "fencing.devices.duel": pure("fencing.devices").duel,

@@ -23,7 +23,7 @@ class Minion:
 
     def salt(self):
         return {
-            "cmha.by_ssh": lambda: self.by_ssh,
+            "formula_map.by_ssh": lambda: self.by_ssh,
             "beacons.list": self.list,
             "beacons.add": self.add,
             "beacons.modify": self.modify,
@@ -84,7 +84,7 @@ def minion():
 @pytest.fixture
 def state(load_file, minion):
     opts = {"config_dir": "/etc/salt", "default_include": "minion.d/*.conf", "test": False}
-    bounded = load_file("_modules/cmha_bounded.py", context=minion.context)
+    bounded = load_file("host/system/cmha_bounded.py", context=minion.context)
     module = load_file(
         "_states/cmha_minion_beacon.py",
         salt={**minion.salt(), "cmha_bounded.once_a_run": bounded.once_a_run},

@@ -29,7 +29,7 @@ def sbd(load_file):
         salt={
             "cmha_sbd.unfit": lambda wanted: wanted["wrong"],
             "cmha_sbd.remember": lambda: module.calls.append("remembered"),
-            "cmha_sbd.gives_time": lambda settings, test: module.waits,
+            "watchdog_timeout.gives_time": lambda settings, test: module.waits,
             "file.file_exists": lambda path: False,
             "sbd_disk.unfit": lambda disk, watchdog: module.wrong.get(disk),
             "sbd_disk.head": lambda disk: module.disks[disk],

@@ -13,58 +13,29 @@ Source: "Pacemaker Explained", cluster options.
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
+from _cmha.host.configuration import crm_change
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.pacemaker import crm_simulate
-from _cmha.released import doors
-
-
-def __virtual__():
-    return True
 
 
 def status():
-    """
-    Whether the cluster is in maintenance mode.
-
-    Returns a mapping, see ``cib.maintenance``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_maintenance.status
-    """
-    return cib_configuration.maintenance(__salt__["crm.query"]())
+    """Whether the cluster is in maintenance mode."""
+    return cib_configuration.maintenance(crm.query())
 
 
 def enter():
-    """
-    Put the cluster in maintenance mode, marked as ours, and wait until it has nothing left to do.
-
-    Where it is in maintenance mode already, nothing is changed: it is then somebody else's, or ours from a
-    run that didn't come to its end.
-
-    Returns the status that it leaves, see ``status``. Raises CommandExecutionError.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_maintenance.enter
-    """
-    xml = __salt__["crm.query"]()  # once: the other host may enter it at the same time
+    """Put the cluster in maintenance mode, marked as ours, and wait until it has nothing left to do."""
+    xml = crm.query()  # once: the other host may enter it at the same time
     seen = cib_configuration.maintenance(xml)
     if not seen["on"]:
         there = cib_configuration.model(xml, ["properties"])["properties"]
         before = there.get("maintenance-mode")
-        __salt__["crm.apply"](cib_configuration.into_maintenance(before))
-        __salt__["crm_resource.wait"](60)
+        crm_change.apply(cib_configuration.into_maintenance(before))
+        crm_resource.wait(60)
         seen = status()
-        if not seen["on"] or not __salt__["crm.status"]()["maintenance"]:
+        if not seen["on"] or not crm.status()["maintenance"]:
             raise CommandExecutionError(
                 f"{__grains__['id']}: the cluster didn't go into maintenance mode"
             )
@@ -78,17 +49,11 @@ def leave():
 
     Returns the changes to the configuration, ``{path: {'old': …, 'new': …}}``. Raises
     CommandExecutionError.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_maintenance.leave
     """
     seen = status()
     if not seen["ours"]:
         return {}
-    return __salt__["crm.apply"](*cib_configuration.out_of_maintenance(seen))["changes"]
+    return crm_change.apply(*cib_configuration.out_of_maintenance(seen))["changes"]
 
 
 def ends(resource):
@@ -100,19 +65,10 @@ def ends(resource):
         Its id.
 
     Returns a list of lines.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_maintenance.ends cloudera-scm-server
     """
-    then = __salt__["crm.plan"](*cib_configuration.out_of_maintenance(status()))["effects"]
+    then = crm_change.plan(*cib_configuration.out_of_maintenance(status()))["effects"]
     return [
         crm_simulate.described(each)
         for each in crm_simulate.disruptive(then)
         if each["what"] == resource and each["action"] != "Recover"
     ]
-
-
-doors.add_old_names(globals())

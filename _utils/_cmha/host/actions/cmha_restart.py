@@ -8,65 +8,31 @@ if this job or this host dies, and the resource can fail over at every moment.
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Any
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import last_operation
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import crm, crm_scheduler
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli
-
-if TYPE_CHECKING:
-    __salt__: dict[str, Any]
-    __grains__: dict[str, Any]
 
 _PAUSE_SECONDS = 0.5
 # Looks in a row at a cluster that rests, after which it won't act any more
 _PATIENCE = 20
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def effects(resource: str) -> list[dict[str, str]]:
-    """
-    What Pacemaker would do at ``restart``. Touches nothing.
-
-    resource
-        Id of a primitive that runs here.
-
-    Returns a list, as ``effects`` of ``crm.plan``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_restart.effects cloudera-scm-server
-    """
+    """What Pacemaker would do at ``restart``."""
     # crm.query masks secrets, and each resource that has one would look changed
-    xml = last_operation.outdate(_cibadmin("--query"), resource, __salt__["crm.node"]())
-    found: list[dict[str, str]] = __salt__["crm_scheduler.effects"](xml)
+    xml = last_operation.outdate(_cibadmin("--query"), resource, crm.node())
+    found: list[dict[str, str]] = crm_scheduler.effects(xml)
     return found
 
 
 def restart(resource: str, timeout: int = 600) -> bool:
-    """
-    Have Pacemaker restart a resource, and wait until it has begun. ``crm_resource.wait`` waits for the rest.
-
-    resource
-        Id of a primitive that runs here.
-    timeout
-        Seconds to wait.
-
-    Returns ``True``. Raises ``CommandExecutionError`` where Pacemaker doesn't begin; it won't later either.
-
-    CLI Example: none; ``salt-run cmha.restart`` is what a person types.
-    """
-    node = __salt__["crm.node"]()
+    """Have Pacemaker restart a resource, and wait until it has begun."""
+    node = crm.node()
     before = _digests(resource, node)
     if not before:
         raise CommandExecutionError(f"{__grains__['id']}: Pacemaker hasn't started {resource} here")
@@ -74,7 +40,7 @@ def restart(resource: str, timeout: int = 600) -> bool:
     _record(resource, node, outdated)
     end, rests = time.monotonic() + timeout, 0
     while _digests(resource, node) == outdated:
-        rests = rests + 1 if __salt__["crm.settled"]() else 0
+        rests = rests + 1 if crm.settled() else 0
         if rests > _PATIENCE or time.monotonic() > end:
             _record(resource, node, before)
             raise CommandExecutionError(
@@ -94,7 +60,7 @@ def _record(resource: str, node: str, digests: dict[str, str]) -> None:
 
 
 def _cibadmin(*options: str, stdin: str | None = None) -> str:
-    answer = __salt__["cmha_bounded.run"](["cibadmin", *options], stdin=stdin)
+    answer = cmha_bounded.run(["cibadmin", *options], stdin=stdin)
     if answer["retcode"] != 0:
         raise CommandExecutionError(f"{__grains__['id']}: cibadmin failed: {cli.said(answer)}")
     return str(answer["stdout"])

@@ -9,21 +9,18 @@ import contextlib
 import os
 import signal
 import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
+from _cmha.host.answers import cmha_host
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import cmha_sbd
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon
 from _cmha.util.daemon_logs import PROGRAMS
 from _cmha.util.processes import cluster_pids
-
-if TYPE_CHECKING:
-    __salt__: dict[str, Any]
 
 _SERVICES = ("pacemaker", "corosync-qdevice", "corosync")  # in the order in which they stop
 _PROC = "/proc"
@@ -33,10 +30,6 @@ _END_SECONDS = 5
 _LOOK_SECONDS = 5, 15  # for each tool, and for all
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def take_out(
     resource: str,
     keep: str | None = None,
@@ -44,24 +37,7 @@ def take_out(
     saltenv: str | None = None,
     pillarenv: str | None = None,
 ) -> dict[str, str | None]:
-    """
-    Stop Pacemaker and Corosync on this host, and kill what doesn't stop.
-
-    Nothing is stopped where the service runs or may run, or where both nodes are online. Nothing is killed
-    where SBD runs or Pacemaker has resources, nor is Pacemaker in a cluster that fences.
-
-    resource
-        The service's name in Pacemaker.
-    keep, spare
-        What the other host has against a stop, and against killing Pacemaker.
-    saltenv, pillarenv
-        See ``cmha_host.fitness``.
-
-    Returns a mapping: ``outcome``, which is ``out`` (nothing ran), ``stopped``, ``killed``, ``kept`` or
-    ``hangs``; ``daemons``, those that were killed, or the one that hangs; ``why`` it was kept, or not killed.
-
-    CLI Example: none; only the master knows what the other host has against it.
-    """
+    """Stop Pacemaker and Corosync on this host, and kill what doesn't stop."""
     environment = saltenv, pillarenv
     was_running = any(map(_pids, _SERVICES))
     why = (keep or _why_keep(resource, environment)) if was_running else None
@@ -102,7 +78,7 @@ def _why_serving(
     resource: str, resources: list[str], environment: tuple[str | None, ...]
 ) -> str | None:
     try:
-        state = __salt__["cmha_host.service"](*environment)
+        state = cmha_host.service(*environment)
     except CommandExecutionError as error:
         state = str(error)
     if state == "running" or resource in resources:
@@ -114,7 +90,7 @@ def _why_spare(
     service: str, resource: str, spare: str | None, environment: tuple[str | None, ...]
 ) -> str | None:
     """Asks anew: Pacemaker may have started something meanwhile."""
-    if __salt__["cmha_sbd.running"]():
+    if cmha_sbd.running():
         return "SBD would reboot the host"
     if service != "pacemaker":
         return None
@@ -127,9 +103,9 @@ def _why_spare(
 
 def _ask_pacemaker() -> tuple[dict[str, Any], list[str]]:
     """The cluster's status, and the resources on this node; both empty where Pacemaker doesn't answer."""
-    with contextlib.suppress(CommandExecutionError), __salt__["cmha_bounded.hurry"](*_LOOK_SECONDS):
-        if __salt__["crm.running"]():
-            cluster = __salt__["crm.status"]()
+    with contextlib.suppress(CommandExecutionError), cmha_bounded.hurry(*_LOOK_SECONDS):
+        if crm.running():
+            cluster = crm.status()
             here = _node_name()
             return cluster, [
                 name for name, each in cluster["resources"].items() if here in each["nodes"]
@@ -139,7 +115,7 @@ def _ask_pacemaker() -> tuple[dict[str, Any], list[str]]:
 
 def _node_name() -> str:
     try:
-        return str(__salt__["crm.node"]())
+        return str(crm.node())
     except CommandExecutionError:  # the controller tells it, and may be what hangs
         return os.uname().nodename
 
@@ -150,7 +126,7 @@ def _stop(service: str) -> bool:
         command = ["systemctl", "stop", f"{service}.service"]
     else:
         command = ["service", service, "stop"]
-    __salt__["cmha_bounded.run"](command, _STOP_SECONDS)
+    cmha_bounded.run(command, _STOP_SECONDS)
     end = time.monotonic() + _END_SECONDS
     while _pids(service):
         if time.monotonic() > end:

@@ -14,8 +14,9 @@ from typing import IO, Any
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cloudera.host_files import PACKAGE_PREFIX
-from _cmha.host import updates
-from _cmha.host.updates import Salt, Versions
+from _cmha.host.pacemaker import crm
+from _cmha.host.system import cmha_bounded, cmha_daemons, updates
+from _cmha.host.system.updates import Salt, Versions
 from _cmha.util import state_returns, versioned_json
 
 # Not in /var/lib/cmha, which the state cmha.no_boot removes
@@ -39,7 +40,7 @@ def list_waiting(salt: Salt, family: str, pinned: list[str]) -> Versions:
 
 def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
     """``command`` has to call ``work``. Another attempt of a run counts the changes from its first one."""
-    _need_stopped_cluster(salt)
+    _need_stopped_cluster()
     with _locking() as lock:
         if not lock:
             raise CommandExecutionError("another patch is still running there")
@@ -56,7 +57,7 @@ def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
 
 def work(salt: Salt, family: str) -> None:
     """Do what ``start`` has recorded."""
-    _need_stopped_cluster(salt)
+    _need_stopped_cluster()
     record = _load()
     while salt["state.running"]():
         time.sleep(1)
@@ -93,21 +94,19 @@ def outcome(salt: Salt, family: str, run: str, seconds: float) -> dict[str, Any]
     return {
         "patch": patch,
         "boot_id": _boot_id(),
-        "reboot_due": updates.is_reboot_due(salt, family),
+        "reboot_due": updates.is_reboot_due(family),
     }
 
 
 def reboot(salt: Salt, boot_id: str) -> None:
     """Only that boot ends, so the master may ask again when it has had no answer."""
     if _boot_id() == boot_id:
-        _need_stopped_cluster(salt)
+        _need_stopped_cluster()
         salt["system.reboot"]()
 
 
-def boot(salt: Salt) -> dict[str, Any]:
-    state = (
-        _UNITS.is_dir() and salt["cmha_bounded.run"](["systemctl", "is-system-running"])["stdout"]
-    )
+def boot() -> dict[str, Any]:
+    state = _UNITS.is_dir() and cmha_bounded.run(["systemctl", "is-system-running"])["stdout"]
     return {"id": _boot_id(), "is_complete": state not in ("initializing", "starting")}
 
 
@@ -126,8 +125,8 @@ def _kept_from_starting(salt: Salt, family: str, services: list[str]) -> Iterato
                 undo.callback(path.unlink)
             salt["service.systemctl_reload"]()
         elif family == "Debian":
-            undo.callback(salt["cmha_daemons.release"])
-            salt["cmha_daemons.hold_back"](services)
+            undo.callback(cmha_daemons.release)
+            cmha_daemons.hold_back(services)
         yield
 
 
@@ -139,8 +138,8 @@ def _keep_from_booting(salt: Salt, services: list[str]) -> None:
                 salt["service.disable"](service)
 
 
-def _need_stopped_cluster(salt: Salt) -> None:
-    if salt["crm.running"]():
+def _need_stopped_cluster() -> None:
+    if crm.running():
         raise CommandExecutionError(
             "Pacemaker runs there, so the host is neither patched nor rebooted"
         )

@@ -4,20 +4,15 @@ What a host knows about why it, or its cluster, went down.
 
 import os
 import re
-import time
 
 import salt.utils.files
 import salt.utils.path
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration
+from _cmha.host.answers import cmha_host
+from _cmha.host.system import cmha_bounded, uptime
 from _cmha.util import log_noise
 
-_UPTIME = "/proc/uptime"
-_FIRST_PROCESS = "/proc/1/stat"
 _SYSLOGS = ("/var/log/syslog", "/var/log/messages")
 _WARNINGS = 2000  # lines in which one is looked for
 # The kernel's line at a boot; Python and grep read it alike
@@ -28,55 +23,25 @@ _NOT_IN_THE_JOURNAL = (
 )
 
 
-def __virtual__():
-    return True
-
-
 def causes(lines=10, saltenv=None, pillarenv=None):
-    """
-    What this host knows about why it, or its cluster, went down.
-
-    lines
-        How many lines of each log, at most.
-    saltenv, pillarenv
-        See ``cmha_host.fitness``.
-
-    Returns a mapping: ``booted`` (seconds of the epoch), ``logs`` (name to lines: the end of the boot before
-    this one, what the cluster's daemons said last), ``service`` (``running``, ``stopped``, or why nobody can
-    tell), ``cib_written`` (when Pacemaker last saved its CIB here, as it does at each start, or ``None``).
+    """What this host knows about why it, or its cluster, went down.
 
     Source: ``journalctl(1)``; on a host without it, or whose journal is in memory, syslog's files.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_causes.causes
     """
     cib = configuration.file()
     return {
-        "booted": booted(),
+        "booted": uptime.booted(),
         "cib_written": int(os.path.getmtime(cib)) if os.path.exists(cib) else None,
         "logs": _logs(int(lines)),
-        "service": __salt__["cmha_host.service"](saltenv, pillarenv),
+        "service": cmha_host.service(saltenv, pillarenv),
     }
 
 
 def why_fenced(node):
-    """
-    Why this host's Pacemaker wanted to have another node fenced the last time, in Pacemaker's words; ``None``
-    where it says nothing of that. A fencing that a person wanted doesn't count.
-
-    node
-        Its name.
+    """Why this host's Pacemaker wanted to have another node fenced the last time, in Pacemaker's words;
+    ``None`` where it says nothing of that.
 
     Source: the scheduler's warnings, in Pacemaker's lib/pengine/unpack.c.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_causes.why_fenced cms1
     """
     if salt.utils.path.which("journalctl"):
         show = ("journalctl", "--no-pager", "--quiet", "--output=cat", "--unit=pacemaker")
@@ -87,40 +52,6 @@ def why_fenced(node):
         rf"(?m)\b[Nn]ode {re.escape(node)} will be fenced:? (.+)$", "\n".join(said)
     )
     return reasons[-1] if reasons else None
-
-
-def booted():
-    """
-    When this host has booted, in seconds of the epoch, by its own clock.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_causes.booted
-    """
-    return int(time.time() - up())
-
-
-def up():
-    """
-    For how many seconds this host has been up: since its first process began, since in a container the rest
-    is the machine's.
-
-    Source: ``proc(5)``. Salt's ``status.uptime`` would count the users who are logged in, too.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_causes.up
-    """
-    with salt.utils.files.fopen(_UPTIME) as file:
-        of_machine = float(file.read().split()[0])
-    with salt.utils.files.fopen(_FIRST_PROCESS) as file:
-        # after the name, which may have spaces; in clock ticks since the machine has booted
-        ticks = int(file.read().rpartition(")")[2].split()[19])
-    return of_machine - ticks / os.sysconf("SC_CLK_TCK")
 
 
 def _logs(lines):
@@ -186,5 +117,5 @@ def _of_daemons(said):
 
 
 def _said(*command):
-    answer = __salt__["cmha_bounded.run"](list(command))
+    answer = cmha_bounded.run(list(command))
     return answer["stdout"].splitlines() if answer["stdout"] else []

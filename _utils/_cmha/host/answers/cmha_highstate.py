@@ -5,12 +5,16 @@ on any host, on both at once or on one alone.
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.host.answers import cmha_takeover
+from _cmha.host.configuration import crm_change, formula_map
+from _cmha.host.corosync import cmha_conf, cmha_corosync
+from _cmha.host.dunders import __opts__, __pillar__
+from _cmha.host.fencing import cmha_fencing
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import cmha_sbd
+from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 
@@ -18,32 +22,11 @@ from _cmha.pacemaker import values as cib_values
 _FOR_BOTH_SBDS = {"SBD_DEVICE", "SBD_WATCHDOG_DEV"}
 
 
-def __virtual__():
-    return True
-
-
 def course(cmha):
-    """
-    What a highstate does here with Corosync's files, and with the cluster's configuration.
-
-    cmha
-        What the map gives this host, see ``cmha.mapping``.
-
-    Returns a mapping: ``runs``, whether this pair's cluster does; ``another``, whether one does that isn't
-    this pair's, or has other addresses than pillar; ``corosync``, see ``corosync_files``;
-    ``waits``, a line on why the configuration of a cluster that runs stays as it is, or ``None``;
-    ``sbd_waits``, the same of SBD. Where the cluster hangs, ``hangs`` alone, a line: an error that came out
-    of a template would end the highstate of the whole host.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_highstate.course "$(cat mapping.json)"
-    """
+    """What a highstate does here with Corosync's files, and with the cluster's configuration."""
     try:
-        with __salt__["cmha_bounded.rendering"]():
-            whose = __salt__["cmha_corosync.cluster"](cmha["nodes"])["runs"]
+        with cmha_bounded.rendering():
+            whose = cmha_corosync.cluster(cmha["nodes"])["runs"]
             runs = whose == "this pair"
             return {
                 "runs": runs,
@@ -57,7 +40,7 @@ def course(cmha):
 
 
 def _why_it_waits(cmha):
-    if __salt__["cmha_takeover.refusal"](cmha):
+    if cmha_takeover.refusal(cmha):
         return "pillar first has to describe the pair as it is"
     if _may_replace_agent(cmha):
         return (
@@ -77,35 +60,21 @@ def _may_replace_agent(cmha):
     if not cmha["agent_is_new"] or not _has_master():
         return False
     agent = cmha["pacemaker"]["primitives"][cmha["resource"]]["agent"]
-    return agent.startswith("ocf:") and not __salt__["crm.dc"]()
+    return agent.startswith("ocf:") and not crm.dc()
 
 
 def _why_it_would_stop(cmha):
     """Where pillar changes the parameters of the pair's service, or where it may run, Pacemaker restarts or
     moves it: that is for who is there and has seen the plan."""
     try:
-        ends = __salt__["crm.disrupted"](cmha["resource"], cmha["pacemaker"])
+        ends = crm_change.disrupted(cmha["resource"], cmha["pacemaker"])
     except CommandExecutionError as error:
         return f"nobody can tell what pillar's changes would do to {cmha['resource']}: {error}"
     return f"with pillar's changes Pacemaker would {ends[0]}" if ends else None
 
 
 def corosync_files(cmha):
-    """
-    The state file for corosync.conf and the key, where nobody has stopped the pair's cluster for them.
-
-    cmha
-        What the map gives this host, see ``cmha.mapping``.
-
-    Returns its name: ``cmha.corosync``, which writes them, or ``cmha.waiting``, see ``for_orchestration``
-    and ``cmha_takeover.refusal``. Where the cluster hangs, it is the one whose state says so, and fails.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_highstate.corosync_files "$(cat mapping.json)"
-    """
+    """The state file for corosync.conf and the key, where nobody has stopped the pair's cluster for them."""
     try:
         return _corosync_files(cmha)
     except (CommandExecutionError, ValueError):
@@ -113,30 +82,12 @@ def corosync_files(cmha):
 
 
 def _corosync_files(cmha):
-    waits = for_orchestration(cmha) or __salt__["cmha_takeover.refusal"](cmha)
+    waits = for_orchestration(cmha) or cmha_takeover.refusal(cmha)
     return "cmha.waiting" if waits else "cmha.corosync"
 
 
 def for_orchestration(cmha, text=None, key=None):
-    """
-    Where pillar has other values than the pair's running Corosync, and only a restart applies them. A host
-    that boots with them alone may not find its peer, or go by another quorum, and start a second server. So
-    each host gets them while its cluster is stopped by the orchestration.
-
-    cmha
-        What the map gives this host, see ``cmha.mapping``.
-    text, key
-        What pillar declares, see ``corosync.pending``; the default is what the minion's own pillar does.
-
-    Returns a list of keys, as in cmap_keys(7); empty where there is nothing of that kind, or no pair yet.
-    Without a master nobody else would write what hosts may have one after the other: that isn't in it.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_highstate.for_orchestration "$(cat mapping.json)"
-    """
+    """Where pillar has other values than the pair's running Corosync, and only a restart applies them."""
     found = _pending(cmha, text, key)
     waits = ("one by one", "together") if _has_master() else ("together",)
     return sorted(found["changes"]) if found["way"] in waits else []
@@ -144,19 +95,19 @@ def for_orchestration(cmha, text=None, key=None):
 
 def _has_master():
     """Without one there is no orchestration that would do it. Whoever uses salt-ssh may have one."""
-    return __opts__.get("file_client") != "local" or __salt__["cmha.by_ssh"]()
+    return __opts__.get("file_client") != "local" or formula_map.by_ssh()
 
 
 def _pending(cmha, text=None, key=None):
-    with __salt__["cmha_bounded.rendering"]():
-        runs = __salt__["cmha_corosync.cluster"](cmha["nodes"])["runs"]
+    with cmha_bounded.rendering():
+        runs = cmha_corosync.cluster(cmha["nodes"])["runs"]
         is_pair = runs == "this pair" or (
-            runs == "none" and __salt__["cmha_conf.whose"](cmha["nodes"]) in ("cmha", "this pair")
+            runs == "none" and cmha_conf.whose(cmha["nodes"]) in ("cmha", "this pair")
         )
         if not is_pair:
             return {"changes": {}, "way": None}
-        declared = (text, key) if text else __salt__["cmha_conf.declared"](cmha, __pillar__["cmha"])
-        return __salt__["cmha_corosync.pending"](*declared, at_rest=True)
+        declared = (text, key) if text else cmha_conf.declared(cmha, __pillar__["cmha"])
+        return cmha_corosync.pending(*declared, at_rest=True)
 
 
 def sbd_waits(cmha):
@@ -169,19 +120,13 @@ def sbd_waits(cmha):
         What the map gives this host, see ``cmha.mapping``.
 
     Returns a line, or ``None``; that, too, where there is no master to orchestrate.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_highstate.sbd_waits "$(cat mapping.json)"
     """
     wanted = cmha["fencing"]["sbd"]
     if not wanted or not _has_master():
         return None
-    if not __salt__["cmha_services.at_boot"]("sbd"):
+    if not cmha_services.at_boot("sbd"):
         return "both hosts first have to show that it can run there"
-    pending = set(__salt__["cmha_sbd.pending"](wanted))
+    pending = set(cmha_sbd.pending(wanted))
     other = sorted(_FOR_BOTH_SBDS & pending)
     if other:
         return f"pillar has another {' and '.join(other)}, which both hosts have to find"
@@ -200,14 +145,8 @@ def other_agent(cmha):
         What the map gives this host, see ``cmha.mapping``.
 
     Returns its name, or ``None``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_highstate.other_agent "$(cat mapping.json)"
     """
-    there = __salt__["crm.agent"](cmha["resource"])
+    there = crm.agent(cmha["resource"])
     declared = cmha["pacemaker"]["primitives"][cmha["resource"]]["agent"]
     return there if there != declared else None
 
@@ -223,12 +162,6 @@ def fencing_waits(cmha):
         What the map gives this host, see ``cmha.mapping``.
 
     Returns a line, or ``None``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_highstate.fencing_waits "$(cat mapping.json)"
     """
     try:
         return _fencing_waits(cmha)
@@ -239,16 +172,16 @@ def fencing_waits(cmha):
 
 def _fencing_waits(cmha):
     devices = cmha["fence_devices"]
-    unproven = __salt__["cmha_fencing.unproven"](devices) if devices else []
+    unproven = cmha_fencing.unproven(devices) if devices else []
     if unproven:
         return f"both hosts first have to test {' and '.join(unproven)}"
-    xml, declared = __salt__["crm.query"](), cmha["pacemaker"]["properties"]
+    xml, declared = crm.query(), cmha["pacemaker"]["properties"]
     there = cib_configuration.model(xml, ["properties"])["properties"]
-    watchdog = __salt__["cmha_sbd.timeout"](declared)
-    if watchdog and watchdog != __salt__["cmha_sbd.timeout"](there):
+    watchdog = cmha_sbd.timeout(declared)
+    if watchdog and watchdog != cmha_sbd.timeout(there):
         return "both hosts have to check their SBD before the cluster relies on a watchdog"
     is_true = cib_values.is_true
-    was_on = is_true(there.get("stonith-enabled", "false")) or __salt__["cmha_fencing.on"](xml)
+    was_on = is_true(there.get("stonith-enabled", "false")) or cmha_fencing.on(xml)
     if not was_on:
         by_hand = is_true(declared["stonith-enabled"]) and not devices
         return "both hosts first have to test the cluster's fence devices" if by_hand else None
@@ -264,7 +197,7 @@ def _fencing_waits(cmha):
 
 def _changes_of_fencing(xml, declared):
     try:
-        changes = __salt__["crm.differences"](declared)
+        changes = crm_change.differences(declared)
     except CommandExecutionError:  # the cluster's own state fails for that, and says it
         return None
     named = " and ".join(cib_fencing.concerned(xml, declared, changes))

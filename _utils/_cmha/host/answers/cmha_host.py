@@ -13,10 +13,6 @@ import time
 import salt.utils.network
 from salt.exceptions import CommandExecutionError, SaltException
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import host_findings, takeover
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import pause_mark
@@ -26,10 +22,26 @@ from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.host.answers import cmha_highstate, cmha_seen, cmha_takeover
+from _cmha.host.cloudera import cmha_needs, cmha_roles, cmha_served, scm_settings
+from _cmha.host.configuration import crm_change, formula_map
+from _cmha.host.corosync import (
+    cmha_conf,
+    cmha_corosync,
+    cmha_packet_filter,
+    cmha_qdevice,
+    corosync_authkey,
+    corosync_mtu,
+    corosync_ports,
+)
+from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
+from _cmha.host.fencing import cmha_fencing
+from _cmha.host.pacemaker import cib_disk, cmha_resource_agent, crm, crm_agents
+from _cmha.host.sbd import cmha_sbd, sbd_devices
+from _cmha.host.system import cmha_bounded, cmha_daemons, cmha_services
 from _cmha.pillar import api_login, spelling
 from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
-from _cmha.released import doors
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
 from _cmha.util import salt_internals
@@ -44,45 +56,26 @@ _NO_ANSWER = ("cib", "waits")
 _ONLY_WITH_PILLAR = ("database", "database login", "server", "dependencies")
 
 
-def __virtual__():
-    return True
-
-
 # --- facts ---------------------------------------------------------------------------------------
 
 
 def fitness(saltenv=None, pillarenv=None):
-    """
-    What preflight has to know about this host. Touches nothing; sends a few packets to the peer, see
-    ``corosync_ports.reaches``, for which the peer has to be asked at the same time.
-
-    saltenv, pillarenv
-        The environments of the formula and of pillar; the default is what this minion is set to.
-
-    Returns the host's platform, versions, network, cluster and fencing, and what the service needs here.
-    ``Fitness`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt -L cms1,cms2 cmha_host.fitness
-    """
+    """What preflight has to know about this host."""
     now = time.time()
     pillar = _pillar(saltenv, pillarenv, whole=True)
     cmha = _mapping(pillar, saltenv)
     agent = cmha["pacemaker"]["primitives"][cmha["resource"]]["agent"]
     is_server = cmha["role"] == "server"
-    running = __salt__["cmha_corosync.running"]()
-    members = __salt__["cmha_corosync.members"]().values()
+    running = cmha_corosync.running()
+    members = cmha_corosync.members().values()
     # before a package manager is asked, which may take its time: the peer tries at the same time
     heard = {} if running else _ports(cmha)
-    probed = __salt__["corosync_mtu.probe"](cmha, 2) if "heard" in heard.values() else []
-    cib = __salt__["crm.query"]()
+    probed = corosync_mtu.probe(cmha, 2) if "heard" in heard.values() else []
+    cib = crm.query()
     maintenance = cib_configuration.maintenance(cib)
     versions = {
-        "corosync": __salt__["cmha_corosync.version"](),
-        "pacemaker": __salt__["crm.version"](),
+        "corosync": cmha_corosync.version(),
+        "pacemaker": crm.version(),
     }
     return {
         "pillar": cmha_site.digest(pillar),
@@ -95,21 +88,20 @@ def fitness(saltenv=None, pillarenv=None):
         "resolves": {node["name"]: _resolved(node["name"]) for node in cmha["nodes"]},
         **versions,
         "to_come": {
-            name: __salt__["cmha_daemons.to_come"](name, cmha["versions"].get(name))
+            name: cmha_daemons.to_come(name, cmha["versions"].get(name))
             for name, version in versions.items()
             if not version
         },
         "agent": agent,
         "adopts": _agents_to_adopt(cmha),
-        "has_agent": agent.startswith("ocf:cm:")
-        or __salt__["cmha_resource_agent.installed"](agent),
+        "has_agent": agent.startswith("ocf:cm:") or cmha_resource_agent.installed(agent),
         "service": cmha["service"],
-        "has_service": __salt__["cmha_services.there"](cmha["service"]),
+        "has_service": cmha_services.there(cmha["service"]),
         "started": _started(cmha) if running else [],
-        "outside": not __salt__["crm.running"]() and _said_by_agent(cmha) == "running",
-        "cluster": __salt__["cmha_corosync.cluster"](cmha["nodes"]),
-        "conf": __salt__["cmha_conf.whose"](cmha["nodes"]),
-        "takeover": __salt__["cmha_takeover.changes"](cmha, pillar),
+        "outside": not crm.running() and _said_by_agent(cmha) == "running",
+        "cluster": cmha_corosync.cluster(cmha["nodes"]),
+        "conf": cmha_conf.whose(cmha["nodes"]),
+        "takeover": cmha_takeover.changes(cmha, pillar),
         "running": running,
         "members": [each["address"] for each in members if each["status"] == "joined"],
         "ports": heard,
@@ -120,17 +112,16 @@ def fitness(saltenv=None, pillarenv=None):
         "firewall": cmha["firewall"]["backend"],
         "authenticated": cmha["authenticated"],
         "own_key": _own_key(cmha),
-        "corosync_lacks": __salt__["cmha_corosync.missing_features"](cmha["corosync"]["totem"]),
-        "device_silent": _of_device(cmha, "cmha_qdevice.reaches"),
-        "device_is_new": bool(_of_device(cmha, "cmha_qdevice.is_new")),
-        "own_failover": is_server and __salt__["scm_settings.own_failover"](cmha["service"]),
-        "protection": __salt__["scm_settings.protection"](cmha["service"]) if is_server else None,
+        "corosync_lacks": cmha_corosync.missing_features(cmha["corosync"]["totem"]),
+        "device_silent": _of_device(cmha, cmha_qdevice.reaches),
+        "device_is_new": bool(_of_device(cmha, cmha_qdevice.is_new)),
+        "own_failover": is_server and scm_settings.own_failover(cmha["service"]),
+        "protection": scm_settings.protection(cmha["service"]) if is_server else None,
         **scm_database.as_answer(_database() if is_server else None),
         "needs": _needs(cmha, cmha, cib, _cluster() if running else None),
         "watchdog": _sbd_unfit(cmha, running, cib),
-        "certified": not cmha["wants_certificate"]
-        or __salt__["cmha_qdevice.certified"](cmha["cluster_name"]),
-        "fenced": __salt__["cmha_fencing.on"](cib),
+        "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
+        "fenced": cmha_fencing.on(cib),
         "fence_devices": cib_fencing.devices(cib),
         "open_passwords": cmha_fence_passwords.left(
             cib_configuration.model(cib, ["primitives"])["primitives"]
@@ -138,96 +129,41 @@ def fitness(saltenv=None, pillarenv=None):
         # who names a package has it installed
         "no_agent": []
         if cmha["fencing"]["packages"]
-        else __salt__["cmha_fencing.strangers"](cmha["fence_devices"], bool(cmha["fence_plugins"])),
-        "misunderstood": __salt__["crm_agents.misunderstood"](cmha["pacemaker"], cib),
+        else cmha_fencing.strangers(cmha["fence_devices"], bool(cmha["fence_plugins"])),
+        "misunderstood": crm_agents.misunderstood(cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
     }
 
 
 def ports(saltenv=None, pillarenv=None):
-    """
-    Try whether this host hears its peer. Returns a mapping with ``ports`` alone, see ``fitness``.
-
-    saltenv, pillarenv
-        See ``fitness``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt -L cms1,cms2 cmha_host.ports
-    """
+    """Try whether this host hears its peer."""
     return {"ports": _ports(_mapping(_pillar(saltenv, pillarenv), saltenv))}
 
 
 def packets(saltenv=None, pillarenv=None):
-    """
-    Try whether packets of Corosync's full size arrive from the peer, which has to be asked at the same time.
-    Returns a mapping with ``packets`` alone, see ``corosync_mtu.probe``.
-
-    saltenv, pillarenv
-        See ``fitness``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt -L cms1,cms2 cmha_host.packets
-    """
+    """Try whether packets of Corosync's full size arrive from the peer, which has to be asked at the same
+    time."""
     cmha = _mapping(_of_this_host(_pillar(saltenv, pillarenv)), saltenv)
-    return {"packets": __salt__["corosync_mtu.probe"](cmha)}
+    return {"packets": corosync_mtu.probe(cmha)}
 
 
 def digest(saltenv=None, pillarenv=None):
-    """
-    A digest of the pillar that this host sees, see ``cmha_site.digest``.
-
-    saltenv, pillarenv
-        See ``fitness``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_host.digest
-    """
+    """A digest of the pillar that this host sees, see ``cmha_site.digest``."""
     return cmha_site.digest(_pillar(saltenv, pillarenv))
 
 
 def health(known=None, saltenv=None, pillarenv=None):
-    """
-    What status has to know about this host and its cluster. Touches nothing, and takes no more than 21
-    seconds, whatever hangs, and 4 more for the API; on a host that is busy, up to three times as long.
-    A mount that hangs costs 2 seconds more.
-
-    What is seen doesn't depend on what is wanted: a wrong pillar, or a platform that cmha doesn't know, is
-    one line in the answer.
-
-    known
-        What the master knows of this host's pair: a mapping with ``resource``, ``service`` and ``port``; the
-        default is what pillar says. It may have ``tables``, their digest, see ``cmha.tables``.
-    saltenv, pillarenv
-        See ``fitness``.
-
-    Returns the state of daemons, cluster and service, what a failure would lead to, and the drift from
-    pillar. ``Health`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_host.health
-    """
-    with __salt__["cmha_bounded.hurry"](_FOR_EACH, _FOR_ALL):
-        seen = __salt__["cmha_seen.cluster"]()
+    """What status has to know about this host and its cluster."""
+    with cmha_bounded.hurry(_FOR_EACH, _FOR_ALL):
+        seen = cmha_seen.cluster()
         pillar, wanted, wrong = None, None, None
         if not seen["waits"]:
             pillar, wanted, wrong = _declared(saltenv, pillarenv, (known or {}).get("tables"))
         given = known or wanted or {}
         of_service = map(given.get, ("resource", "service", "port"))
         with _in_memory(pillar):
-            here = __salt__["cmha_seen.service"](seen, *of_service, _FOR_EACH)
+            here = cmha_seen.service(seen, *of_service, _FOR_EACH)
             compared = _compared(seen, wanted)
             drift = compared["drift"]
             facts = {
@@ -250,8 +186,8 @@ def _served(service_, cmha, facts):
         return None
     if facts["service"]["running"] and facts["answers"] is not False and not facts["frozen"]:
         needs_roles = not cmha or "roles" not in cmha["preflight"].get("skip", ())
-        __salt__["cmha_served.renew"](service_, facts["roles"] if needs_roles else None)
-    return __salt__["cmha_served.seen"](service_, (facts["needs"] or {}).get("cluster_mounts", ()))
+        cmha_served.renew(service_, facts["roles"] if needs_roles else None)
+    return cmha_served.seen(service_, (facts["needs"] or {}).get("cluster_mounts", ()))
 
 
 @contextlib.contextmanager
@@ -296,7 +232,7 @@ def _compared(seen, cmha):
     with host_findings.catch(drift, __grains__["id"]):
         at_boot = _at_boot(cmha)
     with host_findings.catch(drift, __grains__["id"]):
-        drift += host_findings.from_json(__salt__["cmha_conf.drift"](cmha, True))
+        drift += host_findings.from_json(cmha_conf.drift(cmha, True))
         if cmha["fence_devices"]:
             drift += [
                 Finding(
@@ -306,17 +242,15 @@ def _compared(seen, cmha):
                     "the orchestration tries it from both hosts",
                     subject=name,
                 )
-                for name in __salt__["cmha_fencing.unkept_passwords"]()
+                for name in cmha_fencing.unkept_passwords()
             ]
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with host_findings.catch(drift, __grains__["id"]):
             drift += _unconfigured_devices(seen["cib"])
-            drift += map(_of_sbd, __salt__["sbd_devices.missing"](seen["cib"]))
+            drift += map(_of_sbd, sbd_devices.missing(seen["cib"]))
             properties = _properties(seen["cib"])
-            drift += map(_of_sbd, __salt__["cmha_sbd.problems"](properties, starts=True))
-            quick = device and __salt__["cmha_sbd.too_quick"](
-                properties, quorum_device.sync_timeout(device)
-            )
+            drift += map(_of_sbd, cmha_sbd.problems(properties, starts=True))
+            quick = device and cmha_sbd.too_quick(properties, quorum_device.sync_timeout(device))
             drift += [from_line("watchdog-timeout-too-short", WARNING, quick)] if quick else []
     if seen["corosync"]:
         with host_findings.catch(drift, __grains__["id"]):
@@ -327,13 +261,13 @@ def _compared(seen, cmha):
                     f"SBD: {name} is {change['old']}, pillar says {change['new']}",
                     "the orchestration restarts the cluster for that, and the service runs on",
                 )
-                for name, change in __salt__["cmha_sbd.pending"](cmha["fencing"]["sbd"]).items()
+                for name, change in cmha_sbd.pending(cmha["fencing"]["sbd"]).items()
             ]
     return {
         "drift": drift + (_cib_drift(cmha) if seen["cluster"] else []),
         "at_boot": at_boot,
-        "device": __salt__["cmha_qdevice.status"]() if device else None,
-        "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
+        "device": cmha_qdevice.status() if device else None,
+        "disks": cmha_sbd.disks_found(cmha["fencing"]["sbd"]),
     }
 
 
@@ -342,43 +276,27 @@ def _of_sbd(line):
 
 
 def pending(planned=False, saltenv=None, pillarenv=None):
-    """
-    What only a reload or a restart applies to the running cluster of this host.
-
-    planned
-        Whether to compare with what pillar declares, and not with the corosync.conf that is there.
-    saltenv, pillarenv
-        See ``fitness``.
-
-    Returns the waiting changes of corosync.conf, packages and SBD, and what stands against them.
-    ``Pending`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_host.pending
-    """
+    """What only a reload or a restart applies to the running cluster of this host."""
     pillar = _pillar(saltenv, pillarenv)
     cmha = _mapping(_of_this_host(pillar), saltenv)
     # the one-node cluster that Debian's packages start is taken away, and not changed
-    running = __salt__["cmha_corosync.cluster"](cmha["nodes"])["runs"] == "this pair"
-    declared = __salt__["cmha_conf.declared"](cmha, pillar) if planned else ()
+    running = cmha_corosync.cluster(cmha["nodes"])["runs"] == "this pair"
+    declared = cmha_conf.declared(cmha, pillar) if planned else ()
     found = {"changes": {}, "way": None}
     if running:
-        found = __salt__["cmha_corosync.pending"](*declared)
-    unwritten = __salt__["cmha_highstate.for_orchestration"](cmha, *declared) if planned else []
-    packages = __salt__["cmha_daemons.other_versions"](cmha["versions"]) if running else {}
-    noted = __salt__["cmha_corosync.refused"]() if found["changes"] else {}
-    invalid = __salt__["cmha_conf.refused"](cmha, pillar) if unwritten else None
+        found = cmha_corosync.pending(*declared)
+    unwritten = cmha_highstate.for_orchestration(cmha, *declared) if planned else []
+    packages = cmha_daemons.other_versions(cmha["versions"]) if running else {}
+    noted = cmha_corosync.refused() if found["changes"] else {}
+    invalid = cmha_conf.refused(cmha, pillar) if unwritten else None
     if not invalid and (found["way"] not in (None, "reload") or packages):
         invalid = _no_restart(cmha)
-    sbd = __salt__["cmha_sbd.pending"](cmha["fencing"]["sbd"]) if running else {}
+    sbd = cmha_sbd.pending(cmha["fencing"]["sbd"]) if running else {}
     waits = found["changes"] or packages or sbd
-    accidents = __salt__["cmha_takeover.changes"](cmha, pillar) if planned else {}
+    accidents = cmha_takeover.changes(cmha, pillar) if planned else {}
     return {
         "running": running,
-        "pacemaker": __salt__["crm.running"](),
+        "pacemaker": crm.running(),
         "corosync": found["changes"],
         "way": found["way"],
         "refused": [
@@ -387,10 +305,10 @@ def pending(planned=False, saltenv=None, pillarenv=None):
             if key in noted and noted[key] == change["new"]
         ],
         "packages": packages,
-        "downgrades": __salt__["cmha_daemons.downgrades"](packages),
+        "downgrades": cmha_daemons.downgrades(packages),
         "sbd": sbd,
-        "paused": pause_mark.in_force(__salt__["crm.query"]()) if waits else None,
-        "disks": __salt__["cmha_sbd.disks_found"](cmha["fencing"]["sbd"]),
+        "paused": pause_mark.in_force(crm.query()) if waits else None,
+        "disks": cmha_sbd.disks_found(cmha["fencing"]["sbd"]),
         "unwritten": unwritten,
         "invalid": invalid,
         "takeover": takeover.unless_ignored(cmha, accidents),
@@ -398,36 +316,15 @@ def pending(planned=False, saltenv=None, pillarenv=None):
 
 
 def plan(saltenv=None, pillarenv=None):
-    """
-    What pillar would change in this host's cluster, and what the cluster would do then; see ``crm.plan``.
-
-    saltenv, pillarenv
-        See ``fitness``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_host.plan
-    """
+    """What pillar would change in this host's cluster, and what the cluster would do then; see
+    ``crm.plan``."""
     cmha = _mapping(_of_this_host(_pillar(saltenv, pillarenv)), saltenv)
     return _plan(cmha, cmha["serves"])
 
 
 def service(saltenv=None, pillarenv=None):
-    """
-    What the service's own agent says on this host, whatever the cluster believes: ``running``, ``stopped``,
-    or why nobody can tell.
-
-    saltenv, pillarenv
-        See ``fitness``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_host.service
-    """
+    """What the service's own agent says on this host, whatever the cluster believes: ``running``,
+    ``stopped``, or why nobody can tell."""
     return _said_by_agent(_mapping(_of_this_host(_pillar(saltenv, pillarenv)), saltenv))
 
 
@@ -439,7 +336,7 @@ def _pillar(saltenv, pillarenv, whole=False):
     Salt would apply no states."""
     said = {"saltenv": saltenv, "pillarenv": pillarenv}
     environment = {key: value for key, value in said.items() if value}
-    found = __salt__["cmha_bounded.once"](
+    found = cmha_bounded.once(
         ("pillar", saltenv, pillarenv), lambda: _of_tested_states() or _compiled(**environment)
     )
     if whole and found.get("_errors"):
@@ -452,7 +349,7 @@ def _pillar(saltenv, pillarenv, whole=False):
 
 def _of_tested_states():
     """What was compiled for states that were tested in this look, if any: that is most of a master's work."""
-    found = __salt__["cmha_bounded.once"](("pillar of states",), dict)
+    found = cmha_bounded.once(("pillar of states",), dict)
     return {key: salt_internals.unmask(each) for key, each in found.items()}
 
 
@@ -469,10 +366,10 @@ def _of_this_host(pillar):
 
 def _mapping(pillar, saltenv, digest_=None):
     saltenv = saltenv or __opts__.get("saltenv") or "base"
-    tables = __salt__["cmha.tables"](saltenv, digest_)
-    cmha = __salt__["cmha_bounded.once"](
+    tables = formula_map.tables(saltenv, digest_)
+    cmha = cmha_bounded.once(
         ("mapping", saltenv, repr(pillar)),
-        lambda: __salt__["cmha.mapping"](*tables, pillar=pillar),
+        lambda: formula_map.mapping(*tables, pillar=pillar),
     )
     if "error" in cmha:
         raise CommandExecutionError(cmha["error"])
@@ -502,7 +399,7 @@ def _agents_to_adopt(cmha):
         return []
     service = cmha["service"]
     has = {
-        "lsb": __salt__["cmha_services.has_script"](service),
+        "lsb": cmha_services.has_script(service),
         "systemd": __grains__.get("init") == "systemd",
         "service": True,
     }
@@ -512,12 +409,12 @@ def _agents_to_adopt(cmha):
 def _own_key(cmha):
     if not cmha["authenticated"] or cmha["key_size"]:
         return None
-    return __salt__["corosync_authkey.fingerprint"](cmha["key_file"])
+    return corosync_authkey.fingerprint(cmha["key_file"])
 
 
 def _database():
     """Of two names, nobody else can tell whether they are one host's."""
-    found = __salt__["scm_settings.database"]()
+    found = scm_settings.database()
     hosts = scm_database.places(found) if found else []
     addresses = [address for host in hosts for address in _resolved(host)]
     return {**found, "addresses": addresses} if hosts else found
@@ -533,16 +430,16 @@ def _roles(pair, cmha):
     if _role(pair, cmha) != "agent":
         return None
     if not cmha:
-        return __salt__["cmha_roles.seen"](None)
+        return cmha_roles.seen(None)
     params = cmha["pacemaker"]["primitives"][cmha["resource"]].get("params") or {}
-    return __salt__["cmha_roles.seen"](params.get("processes", cmha["agent_processes"]))
+    return cmha_roles.seen(params.get("processes", cmha["agent_processes"]))
 
 
 def _api(pillar, cmha):
     if not cmha or cmha["role"] != "agent":
         return None
     login = api_login.read(spelling.normalize(pillar))
-    return login and scm_api.ask(login, __salt__["cmha_bounded.stretched"](_API_SECONDS))
+    return login and scm_api.ask(login, cmha_bounded.stretched(_API_SECONDS))
 
 
 def _needs(pair, cmha, cib, cluster):
@@ -551,7 +448,7 @@ def _needs(pair, cmha, cib, cluster):
     skipped = cmha["preflight"].get("skip", ()) if cmha else _ONLY_WITH_PILLAR
     units = [pair.get("service"), *(cmha["supervisors"] if cmha else ())]
     try:
-        return role and __salt__["cmha_needs.gather"](
+        return role and cmha_needs.gather(
             role, pair["resource"], cib, declared, cluster, skipped=skipped, units=units
         )
     except CommandExecutionError:  # that a tool fails is told by who asks it first
@@ -560,33 +457,33 @@ def _needs(pair, cmha, cib, cluster):
 
 def _cluster():
     with contextlib.suppress(CommandExecutionError):
-        return __salt__["crm.status"]() if __salt__["crm.running"]() else None
+        return crm.status() if crm.running() else None
     return None
 
 
 def _sbd_unfit(cmha, running, cib):
     """Of one that pillar sets up it doesn't matter whether it is there yet."""
     wanted, declared = cmha["fencing"]["sbd"], cmha["pacemaker"]
-    unsafe = __salt__["sbd_devices.foreseen"](cib, wanted, declared, cmha["node"]["name"])
+    unsafe = sbd_devices.foreseen(cib, wanted, declared, cmha["node"]["name"])
     if unsafe:
         return unsafe
-    left = __salt__["sbd_devices.left_behind"](cib, wanted, declared)
+    left = sbd_devices.left_behind(cib, wanted, declared)
     if wanted:
-        return __salt__["cmha_sbd.unfit"](wanted) + left
+        return cmha_sbd.unfit(wanted) + left
     if left:
         return left
     # a cluster that starts does so with what it has, whatever pillar says
-    lines = [] if running else __salt__["cmha_sbd.problems"](_properties(cib), starts=True)
-    lines = lines or __salt__["cmha_sbd.problems"](declared["properties"], starts=not running)
+    lines = [] if running else cmha_sbd.problems(_properties(cib), starts=True)
+    lines = lines or cmha_sbd.problems(declared["properties"], starts=not running)
     has_device = bool(quorum_device.declared(cmha))
-    return lines or __salt__["cmha_sbd.in_the_way"](declared["properties"], has_device)
+    return lines or cmha_sbd.in_the_way(declared["properties"], has_device)
 
 
 def _no_restart(cmha):
     """Why Pacemaker wouldn't come back from one: it starts with the properties that it has now."""
     if cmha["fencing"]["sbd"]:
         return None
-    lines = __salt__["cmha_sbd.problems"](_properties(__salt__["crm.query"]()), starts=True)
+    lines = cmha_sbd.problems(_properties(crm.query()), starts=True)
     return (
         "; ".join([*lines, "orchestrate that first, without what needs a restart"])
         if lines
@@ -600,7 +497,7 @@ def _properties(cib):
 
 def _started(cmha):
     try:
-        return __salt__["crm.started"](cmha["resource"])
+        return crm.started(cmha["resource"])
     except CommandExecutionError:  # no such resource yet, or nobody who would know
         return []
 
@@ -610,10 +507,10 @@ def _said_by_agent(cmha):
     primitive = cmha["pacemaker"]["primitives"][cmha["resource"]]
     agent = primitive["agent"]
     # an agent of cmha's comes with the first preparation; before that whoever starts the service tells
-    if agent.startswith("ocf:cm:") and not __salt__["cmha_resource_agent.installed"](agent):
+    if agent.startswith("ocf:cm:") and not cmha_resource_agent.installed(agent):
         agent = f"service:{cmha['service']}"
     try:
-        return __salt__["cmha_resource_agent.monitor"](agent, primitive.get("params"))
+        return cmha_resource_agent.monitor(agent, primitive.get("params"))
     except CommandExecutionError as error:
         return str(error)
 
@@ -626,7 +523,7 @@ def _ports(cmha):
         number = link["number"]
         own, other = here["addresses"][number], peer["addresses"][number]
         if link["proto"] == "udp":  # the other, sctp, can't be tried with packets
-            found = __salt__["corosync_ports.reaches"](own, other, link["ports"])
+            found = corosync_ports.reaches(own, other, link["ports"])
             at = f" (link {number})" if number else ""
             seen.update({f"{port}{at}": outcome for port, outcome in found.items()})
     return seen
@@ -638,7 +535,7 @@ def _at_boot(cmha):
     return [
         daemon
         for daemon in (*daemons, "cmha-boot", cmha["service"], *cmha["supervisors"])
-        if __salt__["cmha_services.at_boot"](cmha_platform.service(daemon, __grains__.get("init")))
+        if cmha_services.at_boot(cmha_platform.service(daemon, __grains__.get("init")))
     ]
 
 
@@ -646,16 +543,16 @@ def _of_device(cmha, question):
     device = quorum_device.declared(cmha)
     if not device:
         return None
-    return __salt__[question](device["net"]["host"], cmha["device_port"])
+    return question(device["net"]["host"], cmha["device_port"])
 
 
 def _is_there(rule, backend):
-    return all(__salt__["cmha_packet_filter.lines"](backend, rule).values())
+    return all(cmha_packet_filter.lines(backend, rule).values())
 
 
 def _unsaved(xml):
     """What would be gone when all hosts of the cluster have been down."""
-    versions = __salt__["cib_disk.outdated"](xml)
+    versions = cib_disk.outdated(xml)
     if not versions:
         return []
     return [
@@ -681,7 +578,7 @@ def _unconfigured_devices(xml):
             "pacemaker-fence, which Pacemaker starts again)",
             subject=name,
         )
-        for name in __salt__["cmha_fencing.unconfigured"](xml)
+        for name in cmha_fencing.unconfigured(xml)
     ]
 
 
@@ -696,7 +593,4 @@ def _cib_drift(cmha):
 
 
 def _plan(cmha, serves=None):
-    return __salt__["crm.plan"](cmha["pacemaker"], None, None, serves)
-
-
-doors.add_old_names(globals())
+    return crm_change.plan(cmha["pacemaker"], None, None, serves)

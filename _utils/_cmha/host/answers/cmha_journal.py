@@ -4,10 +4,6 @@ from __future__ import annotations
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.pacemaker import alert_journal
 
 _SPOOL = (
@@ -15,22 +11,8 @@ _SPOOL = (
 )
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def read() -> list[str]:
-    """
-    The host's journal, with the alerts that still wait for the master.
-
-    Returns a list of lines, each an alert in JSON, the oldest first.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_journal.read
-    """
+    """The host's journal, with the alerts that still wait for the master."""
     try:
         return alert_journal.read(_SPOOL, {})
     except OSError as error:

@@ -9,16 +9,19 @@ import contextlib
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import host_findings
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import pause_mark
 from _cmha.cloudera import database as scm_database
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.host.answers import crm_forecast
+from _cmha.host.cloudera import cmha_page, scm_active, scm_settings
+from _cmha.host.configuration import formula_map
+from _cmha.host.corosync import cmha_corosync
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import cmha_resource_agent, crm
+from _cmha.host.system import cmha_bounded, cmha_daemons, uptime
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import versions as version_order
 from _cmha.util.findings import WARNING, Finding
@@ -29,10 +32,6 @@ _REPLACED = ("pacemaker-execd", "pacemaker-sched", "pacemaker-attrd", "pacemaker
 _ASKED = ("corosync", "pacemakerd", "pacemaker-based", "cib")
 
 
-def __virtual__():
-    return True
-
-
 def cluster():
     """
     What Corosync and Pacemaker say here, and which of their daemons hang.
@@ -40,14 +39,8 @@ def cluster():
     Returns a mapping: ``hangs``, ``recovers``, ``corosync``, ``cluster``, ``leftovers``, ``maintenance``,
     ``pause``, ``pacemaker``, ``host`` and ``findings`` (see ``cmha_host.health``); ``cib``, its text with
     secrets masked, or ``None``; ``waits``, whether a tool would have to wait for something that hangs.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_seen.cluster
     """
-    stopped = __salt__["cmha_daemons.hanging"]()
+    stopped = cmha_daemons.hanging()
     replaced = [name for name in stopped if _is_replaced(name)]
     hangs = [
         Finding("daemon-stopped", WARNING, f"{name} hangs: it is stopped", subject=name)
@@ -78,8 +71,8 @@ def cluster():
         "pause": pause_mark.read(seen["cib"]) if seen["cib"] else None,
         "pacemaker": _pacemaker(),
         "host": {
-            "booted": __salt__["cmha_causes.booted"](),
-            "corosync": __salt__["cmha_corosync.version"](),
+            "booted": uptime.booted(),
+            "corosync": cmha_corosync.version(),
         },
     }
 
@@ -99,8 +92,6 @@ def service(seen, resource, service, port, seconds):
     Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``frozen_pid``,
     ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure``, ``broken``,
     ``blind_spot``, ``protection`` and ``findings``, see ``cmha_host.health``.
-
-    CLI Example: none; it takes what another function returned.
     """
     cib, cluster = seen["cib"], seen["cluster"]
     known = cib_configuration.primitive(cib, resource) if cib else None
@@ -111,18 +102,18 @@ def service(seen, resource, service, port, seconds):
     survival, twice, hindered, depends, unsure = {}, [], [], [], None
     if cluster:
         try:
-            survival = __salt__["crm_forecast.survival"](resource, True)
+            survival = crm_forecast.survival(resource, True)
             # maintenance mode has a line of its own
             if not here and not seen["maintenance"]["on"]:
-                hindered = __salt__["crm_forecast.hindered"](resource)
-            depends = __salt__["crm_forecast.dependent"](resource) if here else []
+                hindered = crm_forecast.hindered(resource)
+            depends = crm_forecast.dependent(resource) if here else []
             twice = _twice(survival, resource)
             every = every if _is_restarted(resource, every, here, cluster) else None
         except CommandExecutionError as error:
             unsure = str(error)
-    agent_says = __salt__["cmha_resource_agent.seen"](agent, params, service)
-    in_time = __salt__["cmha_bounded.stretched"](seconds)
-    answers = __salt__["cmha_page.answers"](port, seconds=in_time) if port else None
+    agent_says = cmha_resource_agent.seen(agent, params, service)
+    in_time = cmha_bounded.stretched(seconds)
+    answers = cmha_page.answers(port, seconds=in_time) if port else None
     is_server = bool(port) and service != "cloudera-scm-agent"
     since = {node: cib_configuration.since(cib, resource, node) for node in here}
     started = min(filter(None, since.values()), default=None)
@@ -132,13 +123,13 @@ def service(seen, resource, service, port, seconds):
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
             "every": every,
-            "owner": __salt__["scm_active.owner"](service, started) if port else None,
+            "owner": scm_active.owner(service, started) if port else None,
         },
         "answers": answers,
         "broken": _broken(port) if answers is False and here else None,
         "blind_spot": _blind_spot(agent, service) if is_server and known else None,
-        "protection": __salt__["scm_settings.protection"](service) if is_server else None,
-        **scm_database.as_answer(__salt__["scm_settings.database"]() if port else None),
+        "protection": scm_settings.protection(service) if is_server else None,
+        **scm_database.as_answer(scm_settings.database() if port else None),
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
         "unable": [*([agent_says["fault"]] if known and agent_says["fault"] else []), *hindered],
@@ -163,8 +154,6 @@ def as_lines(lines):
 
     lines
         The list that gets it.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     try:
         yield
@@ -176,11 +165,11 @@ def as_lines(lines):
 
 def _broken(port):
     """What shows at once: to wait for a server that hangs again would take the time of the look."""
-    return (__salt__["cmha_page.fault"](port, seconds=1) or {}).get("detail")
+    return (cmha_page.fault(port, seconds=1) or {}).get("detail")
 
 
 def _blind_spot(agent, service):
-    misses = __salt__["cmha.blind_spot"](agent, service)
+    misses = formula_map.blind_spot(agent, service)
     return misses and {"agent": agent, "misses": misses}
 
 
@@ -193,7 +182,7 @@ def _watched_every(cib, known):
 
 def _given_up():
     """What pacemakerd doesn't start again, as a process of its own that takes its place would."""
-    gone = __salt__["cmha_daemons.missing"]()
+    gone = cmha_daemons.missing()
     if not gone:
         return []
     then = "" if salt.utils.systemd.booted() else ", then service pacemaker start"
@@ -210,7 +199,7 @@ def _given_up():
 
 
 def _pacemaker():
-    found = __salt__["crm.version"](), __salt__["crm.feature_set"]()
+    found = crm.version(), crm.feature_set()
     return dict(zip(("version", "feature_set"), found)) if all(found) else None
 
 
@@ -219,15 +208,15 @@ def _of_cluster(hangs):
     seen = {"corosync": None, "cluster": None, "cib": None}
     with host_findings.catch(hangs, __grains__["id"]):
         if not _hangs("corosync", hangs):
-            seen["corosync"] = __salt__["cmha_corosync.running"]()
+            seen["corosync"] = cmha_corosync.running()
             if not seen["corosync"]:
                 hangs += _deaf("corosync")
     # its tools would wait for these
     if not any(_hangs(name, hangs) for name in _ASKED):
         with host_findings.catch(hangs, __grains__["id"]):
-            if __salt__["crm.running"]():
-                seen["cib"] = __salt__["crm.query"]()
-                cluster = __salt__["crm.status"]()
+            if crm.running():
+                seen["cib"] = crm.query()
+                cluster = crm.status()
                 seen["cluster"] = {
                     **cluster,
                     "fencing": cib_fencing.fences(seen["cib"], cluster["fencing"]),
@@ -249,7 +238,7 @@ def _deaf(*names):
             subject=name,
         )
         for name in names
-        if __salt__["cmha_daemons.lasts"](name)
+        if cmha_daemons.lasts(name)
     ]
 
 
@@ -260,7 +249,7 @@ def _is_replaced(daemon):
     """
     if not daemon.startswith(_REPLACED):
         return False
-    return not version_order.is_before(__salt__["crm.version"](), "2.1.3")
+    return not version_order.is_before(crm.version(), "2.1.3")
 
 
 def _hangs(name, hangs):
@@ -270,13 +259,9 @@ def _hangs(name, hangs):
 def _is_restarted(resource, every, here, cluster):
     """Whether Pacemaker acts when a monitor finds the service dead, as far as this host can tell. A pair in
     maintenance mode has a line of its own."""
-    if (
-        not every
-        or here != [__salt__["crm.node"]()]
-        or not cluster["resources"][resource].get("managed", True)
-    ):
+    if not every or here != [crm.node()] or not cluster["resources"][resource].get("managed", True):
         return True
-    return __salt__["crm_forecast.restarts"](resource, every)
+    return crm_forecast.restarts(resource, every)
 
 
 def _twice(survival, resource):
@@ -284,7 +269,7 @@ def _twice(survival, resource):
     return [
         name
         for node, each in survival.items()
-        if each["takes_over"] and __salt__["crm_forecast.stays"](node, resource)
+        if each["takes_over"] and crm_forecast.stays(node, resource)
         for name in sorted([node, each["takes_over"]])
     ]
 
@@ -294,11 +279,11 @@ def _unfenced(cluster, here):
     BMC of a node that is off has nothing to say."""
     lines = []
     with as_lines(lines):
-        if not cluster["fencing"] or __salt__["crm.node"]() not in here:
+        if not cluster["fencing"] or crm.node() not in here:
             return []
         for name, node in cluster["nodes"].items():
             if name not in here and node["online"] and not node["remote"]:
-                lines += __salt__["crm_forecast.unfenced"](name)
+                lines += crm_forecast.unfenced(name)
     return lines
 
 
@@ -310,7 +295,7 @@ def _duel(cluster, cib):
     configuration = cib_configuration.model(cib)
     policy = cib_values.quorum_policy(configuration["properties"])
     with contextlib.suppress(CommandExecutionError):  # that Corosync hangs is said already
-        if policy == "ignore" or __salt__["cmha_corosync.two_node"]():
+        if policy == "ignore" or cmha_corosync.two_node():
             times = cib_fencing.times(cib)
             return cmha_fencing.duel(configuration, nodes, times)
     return []

@@ -9,23 +9,15 @@ from typing import Any
 
 import salt.utils.network
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import takeover
 from _cmha.corosync import conf, nodelist, render
+from _cmha.host.corosync import cmha_corosync
+from _cmha.host.dunders import __grains__, __pillar__
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import cmha_sbd
+from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.pillar import platform
 from _cmha.util import findings, masking
-
-# Salt's loader sets them
-__salt__: dict[str, Any]
-__grains__: dict[str, Any]
-__pillar__: dict[str, Any]
-
-
-def __virtual__() -> bool:
-    return True
 
 
 def changes(cmha: dict[str, Any], pillar: dict[str, Any]) -> dict[str, list[str]]:
@@ -40,68 +32,40 @@ def changes(cmha: dict[str, Any], pillar: dict[str, Any]) -> dict[str, list[str]
     Returns lists of texts: ``silent``, the settings that pillar doesn't mention; ``identity``, where it
     describes the cluster or its nodes differently. Once cmha has written corosync.conf: ``encryption`` and
     ``quorum``, what pillar has lost of these; ``nodes``, their other ids and names.
-
-    CLI Example: none; the pillar would be in the job's arguments.
     """
-    text = __salt__["cmha_corosync.conf"]()
+    text = cmha_corosync.conf()
     whose = nodelist.whose(text, cmha["nodes"], nodelist.resolve)
     if whose not in ("this pair", "cmha"):
         return {}
     confs = conf.keys(text), conf.keys(render.text(cmha))
     found = {}
     if whose == "this pair":
-        found = takeover.find_changes(
-            cmha, pillar, confs, __salt__["crm.query"](), nodelist.resolve
-        )
+        found = takeover.find_changes(cmha, pillar, confs, crm.query(), nodelist.resolve)
     elif confs[0] != confs[1]:
-        found = takeover.find_losses(cmha, pillar, confs, __salt__["crm.query"]())
+        found = takeover.find_losses(cmha, pillar, confs, crm.query())
     return {kind: list(map(str, each)) for kind, each in found.items()}
 
 
 def refusal(cmha: dict[str, Any]) -> str | None:
-    """
-    Why a highstate leaves corosync.conf and the CIB alone, see ``changes``: a line, or ``None``.
-
-    cmha
-        What the map gives this host, see ``cmha.mapping``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_takeover.refusal "$(cat mapping.json)"
-    """
-    with __salt__["cmha_bounded.rendering"]():
+    """Why a highstate leaves corosync.conf and the CIB alone, see ``changes``: a line, or ``None``."""
+    with cmha_bounded.rendering():
         found = takeover.unless_ignored(cmha, changes(cmha, __pillar__.get("cmha", {})))
     return findings.join(takeover.to_findings(found, [__grains__["id"]])) or None
 
 
 def survey() -> dict[str, Any]:
-    """
-    What ``salt-run cmha.adopt`` has to know about this host. Needs no pillar, and touches nothing.
-
-    Returns a mapping, secrets masked: ``conf`` (the keys of corosync.conf), ``resolves`` (the addresses of
-    each host that it names), ``corosync`` (its version, or ``None``), ``members`` (the address by node id),
-    ``cib``, ``nodename``, ``addresses`` (this host's), ``at_boot`` (which of corosync, pacemaker and sbd
-    start at boot), and ``sbd`` (see ``cmha_sbd.settings``).
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_takeover.survey
-    """
-    text = __salt__["cmha_corosync.conf"]()
+    """What ``salt-run cmha.adopt`` has to know about this host."""
+    text = cmha_corosync.conf()
     keys = conf.keys(text)
     interfaces = salt.utils.network.interfaces()
-    members = __salt__["cmha_corosync.members"]()
+    members = cmha_corosync.members()
     return {
         "conf": {key: masking.MASK if key == "totem.key" else keys[key] for key in keys},
         "resolves": {host: nodelist.resolve(host) for host in nodelist.hosts(text)},
-        "corosync": __salt__["cmha_corosync.version"](),
+        "corosync": cmha_corosync.version(),
         "members": {str(nodeid): each["address"] for nodeid, each in members.items()},
-        "cib": __salt__["crm.query"](),
-        "sbd": __salt__["cmha_sbd.settings"](),
+        "cib": crm.query(),
+        "sbd": cmha_sbd.settings(),
         "nodename": os.uname().nodename,
         "addresses": [
             *salt.utils.network.ip_addrs(interface_data=interfaces),
@@ -110,6 +74,6 @@ def survey() -> dict[str, Any]:
         "at_boot": [
             daemon
             for daemon in ("corosync", "pacemaker", "sbd")
-            if __salt__["cmha_services.at_boot"](platform.service(daemon, __grains__.get("init")))
+            if cmha_services.at_boot(platform.service(daemon, __grains__.get("init")))
         ],
     }

@@ -9,16 +9,18 @@ import re
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import host_findings
 from _cmha.checks import obstacles as cib_obstacles
 from _cmha.checks import scenarios as cib_cases
 from _cmha.cib import configuration as cib_configuration
 from _cmha.corosync import votes as corosync_votes
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.host.corosync import cmha_corosync
+from _cmha.host.dunders import __grains__
+from _cmha.host.fencing import cmha_fencing
+from _cmha.host.pacemaker import crm, crm_scheduler
+from _cmha.host.sbd import cmha_sbd, sbd_devices
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon, crm_simulate, fence_agents
 from _cmha.util import versions as version_order
@@ -50,10 +52,6 @@ _MAY_STAY_DEAD = re.compile(
 _IN_PARTS = re.compile("invalid transition", re.IGNORECASE)
 
 
-def __virtual__():
-    return True
-
-
 def survival(resource, with_findings=False):
     """
     For each node where a resource is started: where it goes when that node dies now, or why nowhere.
@@ -71,14 +69,8 @@ def survival(resource, with_findings=False):
     Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``crm_simulate(8)``, ``corosync-quorumtool(8)``, ``stonith_admin(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.survival cloudera-scm-server
     """
-    seen = __salt__["crm.status"]()
+    seen = crm.status()
     where = seen["resources"].get(resource, {}).get("started", [])
     if not where:
         return {}
@@ -103,17 +95,11 @@ def dependent(resource):
     Returns a list of lines. Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``crm_simulate(8)``, ``corosync-quorumtool(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.dependent cloudera-scm-server
     """
-    seen = __salt__["crm.status"]()
+    seen = crm.status()
     xml = _resolved()
     goes_on = cib_fencing.goes_on_without_quorum(xml)
-    here, nodes = __salt__["crm.node"](), seen["nodes"]
+    here, nodes = crm.node(), seen["nodes"]
     if seen["resources"].get(resource, {}).get("started") != [here]:
         return []
     belongs = cib_cases.belongs(xml, resource)
@@ -152,17 +138,11 @@ def restarts(resource, every):
     Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``crm_simulate(8)``, "--op-inject"; OCF's exit code 7, not running.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.restarts cloudera-scm-server 30
     """
     xml = _resolved()
     if not _MAY_STAY_DEAD.search(xml) and not cib_cases.belongs(xml, resource):
         return True
-    died = f"{resource}_monitor_{round(every * 1000)}@{__salt__['crm.node']()}=7"
+    died = f"{resource}_monitor_{round(every * 1000)}@{crm.node()}=7"
     then = _after(xml, None, "--op-inject", died)
     # one that is left as it is counts as started, and as failed
     return bool(_started(then, resource)) and not then[resource]["failed"]
@@ -178,18 +158,12 @@ def hindered(resource):
     Returns a list of lines. Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.hindered cloudera-scm-server
     """
-    seen = __salt__["crm.status"]()
+    seen = crm.status()
     known = seen["resources"].get(resource)
     if not known or known["nodes"] or seen["dc"] is None:
         return []
-    node = __salt__["crm.node"]()
+    node = crm.node()
     xml = _resolved()
 
     def starts(cib):
@@ -200,48 +174,18 @@ def hindered(resource):
 
 
 def after_move(resource, node):
-    """
-    Where a resource is when it has been moved to a node, and nothing holds it there any more.
-
-    resource
-        Id of a resource.
-    node
-        Name of a node.
-
-    Returns a list of nodes. Raises ``CommandExecutionError`` when no cluster answers here.
+    """Where a resource is when it has been moved to a node, and nothing holds it there any more.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.after_move cloudera-scm-server cms2
     """
     held = cib_cases.held(_cib(), resource, node)
     return _started_after(held, resource, then=cib_cases.released)
 
 
 def after_return(resource, node, cleared=()):
-    """
-    Where a resource is when a node is there again, and what failed on it doesn't count any more.
-
-    resource
-        Id of a resource.
-    node
-        Name of the node.
-    cleared
-        Ids of constraints that are gone by then.
-
-    Returns a list of nodes. Raises ``CommandExecutionError`` when no cluster answers here.
+    """Where a resource is when a node is there again, and what failed on it doesn't count any more.
 
     Source: ``crm_simulate(8)``, "--node-up".
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.after_return cloudera-scm-server cms2
     """
     forgiven = cib_obstacles.forgiven(_resolved(), node, cleared)
     return _started(_after(forgiven, None, "--node-up", node), resource)
@@ -260,14 +204,8 @@ def stays(node, resource=None):
     Raises ``CommandExecutionError`` when no cluster answers here.
 
     Source: ``pacemaker-schedulerd(7)``, "no-quorum-policy"; ``corosync-quorumtool(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.stays cms1 cloudera-scm-server
     """
-    seen = __salt__["crm.status"]()
+    seen = crm.status()
     xml = _resolved()
     nodes = seen["nodes"]
     others = _others(nodes, node)
@@ -287,52 +225,30 @@ def stays(node, resource=None):
 
 
 def ended_alone():
-    """
-    Whether this host ends itself when the other node's cluster is stopped, even in order, and in maintenance
-    mode: SBD without a disk goes by quorum alone.
-
-    Raises ``CommandExecutionError`` when no cluster answers here.
+    """Whether this host ends itself when the other node's cluster is stopped, even in order, and in
+    maintenance mode: SBD without a disk goes by quorum alone.
 
     Source: ``sbd(8)``; ``corosync-quorumtool(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.ended_alone
     """
-    if not __salt__["cmha_sbd.goes_by_quorum"]():
+    if not cmha_sbd.goes_by_quorum():
         return False
-    others = _others(__salt__["crm.status"]()["nodes"], __salt__["crm.node"]())
+    others = _others(crm.status()["nodes"], crm.node())
     # with two_node the one that is left has quorum, and SBD doesn't believe it
     return bool(others) and (
-        __salt__["cmha_corosync.two_node"]() or any(not _quorate_without(each) for each in others)
+        cmha_corosync.two_node() or any(not _quorate_without(each) for each in others)
     )
 
 
 def unfenced(node):
-    """
-    Why a node wouldn't be fenced from here.
-
-    node
-        Its name.
-
-    Returns a list of lines; empty when a device that answers can. Raises ``CommandExecutionError`` when no
-    cluster answers here.
+    """Why a node wouldn't be fenced from here.
 
     Source: ``stonith_admin(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_forecast.unfenced cms2
     """
-    seen = __salt__["crm.status"]()
+    seen = crm.status()
     xml = _resolved()
     if not _fences(seen, xml):
         return ["fencing is off (stonith-enabled)"]
-    return _unfenced(node, xml, [__salt__["crm.node"]()], _is_up(seen["nodes"].get(node)))
+    return _unfenced(node, xml, [crm.node()], _is_up(seen["nodes"].get(node)))
 
 
 def _is_up(node):
@@ -407,7 +323,7 @@ def _waits_for_fencing(xml, resource, dead, left):
         said = None  # what is started before it may wait
     if said is not None or not left:
         return said is not False
-    with __salt__["crm_scheduler.workspace"]() as directory:
+    with crm_scheduler.workspace() as directory:
         cib = cib_cases.without_node(xml, dead, left[0], True)
         graph = os.path.join(directory, "graph")
         _simulated(directory, cib, "--save-dotfile", graph)
@@ -434,22 +350,20 @@ def _unfenced(dead, xml, others, online=True):
     fence with it; only the fencer knows for whom it is, and only the device whether it answers. Both are
     asked on a host that is left.
     """
-    if __salt__["crm.node"]() not in others:
+    if crm.node() not in others:
         return []
     # whatever else fences
-    if __salt__["cmha_sbd.goes_by_quorum"]() and __salt__["cmha_corosync.two_node"]():
+    if cmha_sbd.goes_by_quorum() and cmha_corosync.two_node():
         return [_LEFT_ALONE]
     if cib_fencing.has_watchdog(xml):
         # a host whose cluster it has lost ends itself; nobody has a device for another one
         is_late = cib_fencing.gives_watchdog_up(xml)
-        old = version_order.is_before(__salt__["crm.version"](), _WAITS_FOR_WATCHDOGS)
+        old = version_order.is_before(crm.version(), _WAITS_FOR_WATCHDOGS)
         return [_GIVES_UP] if is_late and old else []
-    answer = __salt__["cmha_bounded.run"](["stonith_admin", "--list", dead])
+    answer = cmha_bounded.run(["stonith_admin", "--list", dead])
     if answer.get("late"):  # it asks the devices themselves, and some take their time
-        with __salt__["cmha_bounded.patience"]():
-            answer = __salt__["cmha_bounded.run"](
-                ["stonith_admin", "--list", dead], seconds=_FOR_A_DEVICE
-            )
+        with cmha_bounded.patience():
+            answer = cmha_bounded.run(["stonith_admin", "--list", dead], seconds=_FOR_A_DEVICE)
     said = answer["stdout"] + answer["stderr"]
     if answer.get("late"):
         return []
@@ -489,8 +403,8 @@ def _silent(dead, devices, xml, online):
             continue
         if device.get("params_sets"):
             continue
-        with __salt__["cmha_bounded.patience"]():
-            answer = __salt__["cmha_fencing.ask"](
+        with cmha_bounded.patience():
+            answer = cmha_fencing.ask(
                 device["agent"],
                 device.get("params", {}),
                 dead,
@@ -503,14 +417,14 @@ def _silent(dead, devices, xml, online):
             continue
         params = device.get("params", {})
         time = fence_agents.time_for(params, properties)
-        useless = __salt__["sbd_devices.useless"](device["agent"], params, time)
+        useless = sbd_devices.useless(device["agent"], params, time)
         if useless:
             silent[name] = f"{name}: {useless}"
     return silent
 
 
 def _has_failed(name):
-    return any(each["resource"] == name for each in __salt__["crm.status"]()["failures"])
+    return any(each["resource"] == name for each in crm.status()["failures"])
 
 
 def _lacking(dead, levels, running, helps=frozenset()):
@@ -563,13 +477,13 @@ def _after(cib, then=None, *options):
     What ``crm.status`` says of resources when the cluster has done what it would do; and when it has, after
     that, done what it would with what ``then`` makes of its CIB.
     """
-    with __salt__["crm_scheduler.workspace"]() as directory:
+    with crm_scheduler.workspace() as directory:
         said, after = _simulated(directory, cib, *options)
         if then:
             with salt.utils.files.fopen(after) as file:
                 said, after = _simulated(directory, then(file.read()))
         found = crm_mon.after_simulation(said)
-        return __salt__["crm.status"](after)["resources"] if found is None else found
+        return crm.status(after)["resources"] if found is None else found
 
 
 def _simulated(directory, cib, *options):
@@ -577,12 +491,12 @@ def _simulated(directory, cib, *options):
     done what it would do with it."""
     before, after = os.path.join(directory, "before"), os.path.join(directory, "after")
     with salt.utils.files.fopen(before, "w") as file:
-        file.write(crm_simulate.unvalidated(cib, __salt__["crm.version"]()))
+        file.write(crm_simulate.unvalidated(cib, crm.version()))
     command = ["crm_simulate", "--simulate", "--xml-file", before, "--save-output", after, *options]
     env = {"CIB_shadow_dir": directory}
-    answer = __salt__["cmha_bounded.run"]([*command, "--output-as=xml"], env=env)
+    answer = cmha_bounded.run([*command, "--output-as=xml"], env=env)
     if crm_commands.is_unknown(answer):  # before Pacemaker 2.1
-        answer = __salt__["cmha_bounded.run"](command, env=env)
+        answer = cmha_bounded.run(command, env=env)
     # where another resource is in the way of itself, the rest is done all the same
     is_done = answer["retcode"] == 0 or _IN_PARTS.search(answer["stdout"] + answer["stderr"])
     if not is_done or not os.path.exists(after):
@@ -601,14 +515,14 @@ def _others(nodes, node):
 
 
 def _quorate_without(nodeid, device=True):
-    if __salt__["cmha_corosync.two_node"]():  # whoever is left has quorum alone
+    if cmha_corosync.two_node():  # whoever is left has quorum alone
         return any(str(member) != str(nodeid) for member in _joined())
-    answer = __salt__["cmha_bounded.run"](["corosync-quorumtool", "-s"])
+    answer = cmha_bounded.run(["corosync-quorumtool", "-s"])
     if answer.get("late"):
         raise CommandExecutionError(f"{__grains__['id']}: {answer['stderr']}")
     ties = re.search(
         r"^quorum\.auto_tie_breaker_node \(str\) = (.*)$",
-        __salt__["cmha_corosync.cmap"](),
+        cmha_corosync.cmap(),
         re.MULTILINE,
     )
     return corosync_votes.quorate_without(
@@ -617,16 +531,16 @@ def _quorate_without(nodeid, device=True):
 
 
 def _joined():
-    members = __salt__["cmha_corosync.members"]()
+    members = cmha_corosync.members()
     return [member for member, said in members.items() if said["status"] == "joined"]
 
 
 def _resolved():
-    return __salt__["cmha_bounded.once"](("resolved CIB",), lambda: cib_cases.resolved(_cib()))
+    return cmha_bounded.once(("resolved CIB",), lambda: cib_cases.resolved(_cib()))
 
 
 def _cib():
-    answer = __salt__["cmha_bounded.run"](["cibadmin", "--query"], rstrip=False)
+    answer = cmha_bounded.run(["cibadmin", "--query"], rstrip=False)
     if answer["retcode"] != 0:
         raise CommandExecutionError(
             f"{__grains__['id']}: no configuration: {answer['stderr'].strip()}"

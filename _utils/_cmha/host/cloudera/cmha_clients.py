@@ -6,10 +6,6 @@ from __future__ import annotations
 
 from typing import Any
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cloudera import client_check
 from _cmha.util import tcp
 from _cmha.util.deadline import call_within
@@ -17,34 +13,10 @@ from _cmha.util.deadline import call_within
 _LOOKUP_SECONDS = 2
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def ask(
     host: str, port: int, role: str = "server", agent_port: int | None = None, times: int = 1
 ) -> dict[str, Any] | None:
-    """
-    Whether a client on this host is served at a load balancer, or at a floating IP.
-
-    host, port
-        Its name or address, and its TCP port.
-    role
-        ``server`` or ``agent``: which of them has to answer.
-    agent_port
-        A port that has to take connections too.
-    times
-        How often in a row it has to answer.
-
-    Returns a mapping with ``fault``, a text or ``None``. Returns ``None`` where the address is this host's
-    own, as the name of the Management Service is on both its hosts: an answer would prove nothing.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_clients.ask cms.example.com 7180
-    """
+    """Whether a client on this host is served at a load balancer, or at a floating IP."""
     if call_within(_LOOKUP_SECONDS, lambda: any(map(tcp.can_listen, tcp.resolve(host))), False):
         return None
     address = client_check.Address(host, int(port), role, agent_port)

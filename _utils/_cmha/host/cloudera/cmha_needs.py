@@ -7,21 +7,16 @@ from __future__ import annotations
 import glob
 import os
 from collections.abc import Collection, Sequence
-from typing import TYPE_CHECKING, Any
-
-import _cmha
-
-_cmha.refresh()
+from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies
 from _cmha.cloudera import fitness, needs, needs_unit
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import cmha_resource_agent, crm
+from _cmha.host.system import cmha_bounded
 from _cmha.util.deadline import call_within
-
-if TYPE_CHECKING:
-    __salt__: dict[str, Any]
-    __grains__: dict[str, Any]
 
 # The resolver waits 5 s for a silent name server before it asks the next
 _LOOK_SECONDS = 7
@@ -29,10 +24,6 @@ _HOST = HostFiles()
 _FLOATING_IPS = ("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
 _INTERFACES = "ocf:heartbeat:iface-"
 _FILESYSTEM = "ocf:heartbeat:Filesystem"
-
-
-def __virtual__() -> bool:
-    return True
 
 
 def gather(
@@ -69,16 +60,10 @@ def gather(
     ``running``, the service's Java and the host's listeners; ``javas``; ``descriptors``; the faults of the
     ``unit`` and of ``likely`` paths; a lookup or a login that is ``late``.
     What is unknown is ``None``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_needs.gather server
     """
     if set(fitness.NAMES) <= set(skipped):
         return None
-    found = __salt__["cmha_bounded.once"](("needs", role), lambda: _of_host(role, skipped, units))
+    found = cmha_bounded.once(("needs", role), lambda: _of_host(role, skipped, units))
     in_cib = _primitives(cib) if cib else {}
     known = [*in_cib.values(), *(declared or {}).values()]
     return {
@@ -92,20 +77,7 @@ def gather(
 
 
 def java(home: str) -> dict[str, str | None] | None:
-    """
-    The Javas that Cloudera Manager's user can run in a directory, and in those beside it.
-
-    home
-        What ``JAVA_HOME`` would be.
-
-    Returns the major version by each one's home, or ``None`` where a mount hangs.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_needs.java /srv/jdk-11
-    """
+    """The Javas that Cloudera Manager's user can run in a directory, and in those beside it."""
     beside = os.path.join(glob.escape(os.path.dirname(home.removesuffix("/jre"))), "*")
     return call_within(
         _LOOK_SECONDS, lambda: needs.find_javas(_HOST, glob.escape(home), beside), None
@@ -114,10 +86,8 @@ def java(home: str) -> dict[str, str | None] | None:
 
 def _of_host(role: str, skipped: Collection[str], units: Sequence[str]) -> dict[str, Any]:
     asks_systemd = units and __grains__.get("init") == "systemd" and "unit" not in skipped
-    shown = (
-        __salt__["cmha_bounded.run"](needs_unit.command(units))["stdout"] if asks_systemd else ""
-    )
-    seconds = __salt__["cmha_bounded.stretched"](_LOOK_SECONDS)
+    shown = cmha_bounded.run(needs_unit.command(units))["stdout"] if asks_systemd else ""
+    seconds = cmha_bounded.stretched(_LOOK_SECONDS)
     found = needs.gather(role, seconds, _HOST, skipped, shown)
     if __grains__.get("os_family") in ("RedHat", "Suse"):
         query = [
@@ -127,7 +97,7 @@ def _of_host(role: str, skipped: Collection[str], units: Sequence[str]) -> dict[
             "%{NAME} %{VERSION}-%{RELEASE}\\n",
             *needs.packages_of(role),
         ]
-        rows = [line.split() for line in __salt__["cmha_bounded.run"](query)["stdout"].splitlines()]
+        rows = [line.split() for line in cmha_bounded.run(query)["stdout"].splitlines()]
         found["packages"] = {row[0]: row[1] for row in rows if len(row) == 2}
     return found
 
@@ -162,17 +132,17 @@ def _validate(
     needed = dependencies.needed_by(resource) & primitives.keys()
     if not needed:
         return []
-    here = __salt__["crm.node"]()
+    here = crm.node()
     started = {name: cluster["resources"].get(name, {}).get("started", []) for name in needed}
     coming = {name for name in needed if started[name] and here not in started[name]}
     inherited, found = configuration.inherited(cib), []
     for name in sorted(coming):
         agent, params = primitives[name]["agent"], primitives[name].get("params", {})
-        is_installed = __salt__["cmha_resource_agent.installed"](agent)
+        is_installed = cmha_resource_agent.installed(agent)
         # Pacemaker would pass other parameters than these
         if is_installed and (primitives[name].get("params_sets") or inherited.get(name)):
             continue
-        fault = __salt__["cmha_resource_agent.fault"](agent, params)
+        fault = cmha_resource_agent.fault(agent, params)
         before = [primitives[each]["agent"] for each in dependencies.started_before(name) & coming]
         is_certain = not is_installed or not (
             name in dependencies.cloned or _may_provide(before, agent)

@@ -5,17 +5,9 @@ that for a process that hangs, too.
 
 import dataclasses
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cloudera import http_check
+from _cmha.host.dunders import __opts__, __pillar__
 from _cmha.pillar import spelling
-from _cmha.released import doors
-
-
-def __virtual__():
-    return True
 
 
 def answers(port, address="127.0.0.1", seconds=5):
@@ -31,12 +23,6 @@ def answers(port, address="127.0.0.1", seconds=5):
         The default is this host's own.
     seconds
         The most that all of it may take, a number. A server that hangs may give its answer byte by byte.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_page.answers 7180
     """
     return fault(port, address, seconds) is None
 
@@ -50,32 +36,13 @@ def fault(port, address="127.0.0.1", seconds=5):
 
     Returns a mapping: ``detail``, a text where more is known than that nothing comes, or ``None``; and
     ``may_be_starting``, whether a server that starts looks the same.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_page.fault 7180
     """
     found = http_check.fault(address, int(port), agent_port(port), seconds)
     return found and dataclasses.asdict(found)
 
 
 def agent_port(port):
-    """
-    The port on which the server has to take the agents' connections, or ``None``: pillar's ``agent_port``.
-
-    port
-        That of the page.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_page.agent_port 7180
-    """
+    """The port on which the server has to take the agents' connections, or ``None``: pillar's
+    ``agent_port``."""
     pillar = spelling.normalize(__pillar__.get("cmha"))
     return port and http_check.agent_port(pillar, __opts__["id"], int(port))
-
-
-doors.add_old_names(globals())

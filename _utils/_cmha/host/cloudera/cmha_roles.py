@@ -7,21 +7,14 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cloudera import roles
+from _cmha.host.dunders import __grains__, __opts__
+from _cmha.host.system import cmha_bounded
 from _cmha.util.deadline import call_within
-
-if TYPE_CHECKING:
-    __salt__: dict[str, Any]
-    __opts__: dict[str, Any]
-    __grains__: dict[str, Any]
 
 _PROCESSES = "/proc"
 # The environment of a process whose storage hangs may hang too
@@ -31,33 +24,19 @@ _STEADY_SECONDS = 3
 _PAUSE_SECONDS = 0.1
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def running(steady: bool = False) -> list[str] | None:
     """
     The types of the roles that run here, as ``HOSTMONITOR``; ``None`` where nobody can tell.
 
     steady
         Only those whose process has lived for three seconds.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt1 cmha_roles.running
     """
     ages = _ages()
     return None if ages is None else sorted(_steady(ages) if steady else ages)
 
 
 def started() -> dict[str, float]:
-    """
-    By each role that has lived for three seconds, when it started, in seconds of the epoch.
-
-    CLI Example: none; the beacon ``cmha_watch`` calls it.
-    """
+    """By each role that has lived for three seconds, when it started, in seconds of the epoch."""
     ages = _ages() or {}
     return {role: time.time() - ages[role] for role in _steady(ages)}
 
@@ -65,24 +44,7 @@ def started() -> dict[str, float]:
 def wait(
     expected: list[str], timeout: float = 600, watch: Callable[[], object] | None = None
 ) -> list[str]:
-    """
-    Wait until roles run here, each with a process that has lived for three seconds.
-
-    expected
-        List of the roles' types.
-    timeout
-        Seconds within which their processes have to start.
-    watch
-        For modules: called without arguments ten times a second.
-
-    Returns ``expected``. Raises ``CommandExecutionError``, which names those that didn't come.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt2 cmha_roles.wait '[HOSTMONITOR, SERVICEMONITOR]'
-    """
+    """Wait until roles run here, each with a process that has lived for three seconds."""
     end = time.monotonic() + timeout + _STEADY_SECONDS
     while True:
         if watch:
@@ -108,12 +70,6 @@ def seen(mark: str | None = roles.MARK) -> dict[str, Any] | None:
 
     Returns a mapping: ``running``; ``last_seen``, by role, and ``time``, in seconds of the epoch. Or ``None``
     where nobody can tell. A process that has only just started doesn't renew ``last_seen``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt1 cmha_roles.seen
     """
     ages, now = _ages(), int(time.time())
     if ages is None:
@@ -134,37 +90,14 @@ def seen(mark: str | None = roles.MARK) -> dict[str, Any] | None:
 
 
 def expect(more: list[str]) -> list[str]:
-    """
-    Note roles that run on the other host. Status does that.
-
-    more
-        List of the roles' types.
-
-    Returns all roles that are expected.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt2 cmha_roles.expect '[HOSTMONITOR]'
-    """
+    """Note roles that run on the other host."""
     last_seen = {**dict.fromkeys(more, int(time.time())), **roles.read_note(_note())}
     roles.write_note(_note(), last_seen)
     return sorted(last_seen)
 
 
 def forget() -> list[str]:
-    """
-    Stop expecting the roles that don't run here now. Run it on both hosts when you have removed a role.
-
-    Returns the roles that were expected.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt -L mgmt1,mgmt2 cmha_roles.forget
-    """
+    """Stop expecting the roles that don't run here now."""
     expected = sorted(roles.read_note(_note()))
     if os.path.exists(_note()):
         os.unlink(_note())
@@ -176,7 +109,7 @@ def _steady(ages: dict[str, float]) -> set[str]:
 
 
 def _ages() -> dict[str, float] | None:
-    seconds = __salt__["cmha_bounded.stretched"](_LOOK_SECONDS)
+    seconds = cmha_bounded.stretched(_LOOK_SECONDS)
     return call_within(seconds, lambda: roles.find_ages(_PROCESSES), None)
 
 

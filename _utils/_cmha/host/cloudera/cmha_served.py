@@ -5,46 +5,21 @@ from __future__ import annotations
 import hmac
 import os
 from collections.abc import Collection
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-import _cmha
-
-_cmha.refresh()
-
-from _cmha.host.inventory_files import Files
-from _cmha.host.served_note import Note
+from _cmha.host.cloudera import cmha_roles
+from _cmha.host.cloudera.inventory_files import Files
+from _cmha.host.cloudera.served_note import Note
+from _cmha.host.dunders import __opts__
+from _cmha.host.pacemaker import cib_disk, cmha_resource_agent
+from _cmha.host.system import cmha_bounded
 from _cmha.util import regular_file
-
-if TYPE_CHECKING:
-    __salt__: dict[str, Any]
-    __opts__: dict[str, Any]
 
 _LOOK_SECONDS = 2
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] | None:
-    """
-    This host's note, compared with the host as it is now.
-
-    service
-        The service's name.
-    cluster_mounts
-        The mount points that come and go with the service.
-
-    Returns a mapping: ``last``, when the service last served here, or ``None``; whether it ``never`` has;
-    ``since`` when the host takes notes; ``changed``, names by kind, or ``None`` if that isn't known;
-    ``unchecked``, the kinds that couldn't be compared. Or ``None`` on a minion without a key.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_served.seen cloudera-scm-server
-    """
+    """This host's note, compared with the host as it is now."""
     note = _note(service, cluster_mounts)
     return note.compare() if note else None
 
@@ -57,22 +32,16 @@ def renew(service: str, roles: dict[str, Any] | None = None) -> None:
         The service's name.
     roles
         What ``cmha_roles.seen`` has returned, if the service needs roles. Each has to run steadily.
-
-    CLI Example: none; only a service that was seen serving may be noted.
     """
-    steady = set(__salt__["cmha_roles.running"](True) or ()) if roles else None
+    steady = set(cmha_roles.running(True) or ()) if roles else None
     has_roles = not roles or (steady and steady >= set(roles["last_seen"]))
     if has_roles and (note := _note(service)):
-        note.renew(lambda: __salt__["cmha_resource_agent.main_process"](service))
+        note.renew(lambda: cmha_resource_agent.main_process(service))
 
 
 def begin() -> None:
-    """
-    For modules and states, before Pacemaker starts: a host that is new in its cluster has never served.
-
-    CLI Example: none; the orchestration calls it.
-    """
-    if __salt__["cib_disk.is_new"]() and (note := _note("")):
+    """For modules and states, before Pacemaker starts: a host that is new in its cluster has never served."""
+    if cib_disk.is_new() and (note := _note("")):
         note.begin(True)
 
 
@@ -86,5 +55,5 @@ def _note(service: str, cluster_mounts: Collection[str] = ()) -> Note | None:
     files = Files(
         service, lambda text: hmac.digest(key, text.encode(), "sha256")[:12].hex(), cluster_mounts
     )
-    seconds = __salt__["cmha_bounded.stretched"](_LOOK_SECONDS)
+    seconds = cmha_bounded.stretched(_LOOK_SECONDS)
     return Note(os.path.join(__opts__["cachedir"], "cmha-served"), files, seconds)

@@ -12,8 +12,8 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import partial
 
 from _cmha.cloudera.host_files import find_user
-from _cmha.host import inventory_firewall as firewall
-from _cmha.host.inventory_files import PATTERNS, Files, Item
+from _cmha.host.cloudera import inventory_firewall as firewall
+from _cmha.host.cloudera.inventory_files import PATTERNS, Files, Item
 from _cmha.util.deadline import call_all_within
 
 Items = dict[str, Item]

@@ -6,10 +6,6 @@ one's fresh claim ends itself, after its init script has said that all is well.
 import re
 import time
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.util import regular_file
 
 _LOG = "/var/log/{0}/{0}.log"
@@ -25,10 +21,6 @@ _OWNED = re.compile(
 )
 
 
-def __virtual__():
-    return True
-
-
 def owner(service, since=None):
     """
     Who owned the database when this host's server ended its last run for that, in the last ten minutes.
@@ -41,12 +33,6 @@ def owner(service, since=None):
     Returns a host's name, as the log has it, or ``None``.
 
     Source: Cloudera's documentation, "Cloudera Manager Failover Protection".
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 scm_active.owner cloudera-scm-server
     """
     try:
         end = regular_file.read_end(_LOG.format(service), _END)

@@ -2,10 +2,6 @@
 What the settings of Cloudera Manager Server on this host say that matters to a pair.
 """
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import java_options
 from _cmha.cloudera import protection as scm_protection
@@ -19,22 +15,12 @@ _DATABASE = "/etc/cloudera-scm-server/db.properties"
 _LOOKUP_SECONDS = 2
 
 
-def __virtual__():
-    return True
-
-
 def own_failover(service):
     """
     Whether the server is in the mode of Cloudera Manager's own in which both run, 7.7.1 and later.
 
     service
         Name of the service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 scm_settings.own_failover cloudera-scm-server
     """
     found = (
         java_options.system_properties(HostFiles().settings(f"{each}/{service}"))
@@ -52,12 +38,6 @@ def protection(service):
 
     Returns a mapping: ``loopback``, the address of that kind to which this host's name resolves, and
     ``disabled_in``, the file that sets ``scmActive.killOnError`` to false; each ``None`` where it isn't so.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 scm_settings.protection cloudera-scm-server
     """
     paths = (f"{each}/{service}" for each in _DIRECTORIES)
     disabling = (
@@ -70,13 +50,5 @@ def protection(service):
 
 
 def database():
-    """
-    The database that the server here uses: see ``scm_database.named``; ``None`` where no file says it.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 scm_settings.database
-    """
+    """The database that the server here uses: see ``scm_database.named``; ``None`` where no file says it."""
     return scm_database.named(HostFiles().settings(_DATABASE, java_properties.ENCODING))

@@ -15,8 +15,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from _cmha.host import inventory
-from _cmha.host.inventory_files import Files, Item
+from _cmha.host.cloudera import inventory
+from _cmha.host.cloudera.inventory_files import Files, Item
 from _cmha.util import private_file, regular_file
 
 # Raise it when the same host gives another inventory

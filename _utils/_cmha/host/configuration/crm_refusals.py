@@ -7,13 +7,13 @@ import re
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import cold_start as cib_fresh
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_agents, crm_options, crm_scheduler
+from _cmha.host.sbd import cmha_sbd
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
@@ -27,71 +27,6 @@ _NO_FIT = "it doesn't fit the schema"
 _WHAT_ORDERS = ("orders", "groups", "tags")
 # As Salt and a shell say it: of SIGABRT and SIGSEGV
 _ENDED_BY_A_SIGNAL = (-6, -11, 134, 139)
-
-# How often a DC is asked for, before there is none
-_QUESTIONS = 3
-
-
-def __virtual__():
-    return True
-
-
-def without_pacemaker():
-    """
-    Refuse to act where Pacemaker's command line tools aren't installed.
-
-    Raises ``CommandExecutionError`` where they aren't.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_refusals.without_pacemaker
-    """
-    if not __salt__["crm.installed"]():
-        raise CommandExecutionError(
-            f"{__grains__['id']}: Pacemaker isn't installed: cibadmin isn't there"
-        )
-
-
-def without_cluster():
-    """
-    Refuse to act where no cluster runs.
-
-    Raises ``CommandExecutionError`` where none does.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_refusals.without_cluster
-    """
-    without_pacemaker()
-    if not __salt__["crm.running"]():
-        how = crm_commands.how_to_start(__grains__["id"])
-        raise CommandExecutionError(f"{__grains__['id']}: no cluster runs here; {how}")
-
-
-def without_dc():
-    """
-    Refuse to act before a designated controller (DC) is elected: a node that joins may overwrite the change.
-
-    Raises ``CommandExecutionError`` where none is.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_refusals.without_dc
-    """
-    if crm_commands.on_a_file():
-        return
-    # each time it has five seconds: one that is busy with a busy cluster may need more
-    if all(__salt__["crm.dc"]() is None for _ in range(_QUESTIONS)):
-        raise CommandExecutionError(
-            f"{__grains__['id']}: the cluster has no designated controller (DC) yet; "
-            "wait until crm_mon shows one"
-        )
 
 
 def of_plan(before, wanted, declared, serves):
@@ -107,8 +42,6 @@ def of_plan(before, wanted, declared, serves):
 
     Returns a list of lines: what Pacemaker may ignore of what changes, and what it newly finds odd. Raises
     ``CommandExecutionError`` that says what speaks against the change.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     found = _refuse(before, wanted, serves)
     return _warnings(before, wanted, declared, found)
@@ -122,8 +55,6 @@ def of_apply(before, wanted, declared, serves):
         See ``of_plan``.
 
     Raises ``CommandExecutionError`` that says what speaks against the change.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     _require_agents(wanted["changes"])
     _require_watchdog(wanted["changes"], declared)
@@ -148,7 +79,7 @@ def _refuse(before, wanted, serves):
 def _refuse_purge_of_running(purged):
     if not purged:
         return
-    seen = __salt__["crm.status"]()["resources"]
+    seen = crm.status()["resources"]
     running = [each for each in purged if seen.get(each, {}).get("active")]
     if running:
         where = ", ".join(f"{each} (on {', '.join(seen[each]['nodes'])})" for each in running)
@@ -191,7 +122,7 @@ def _refuse_both_at_once(before, there, made, serves):
     the one and starts the other at the same time, perhaps on two hosts."""
     was = cib_configuration.model(before, ["primitives"])["primitives"]
     gone = {name: each for name, each in was.items() if name not in there}
-    seen = __salt__["crm.status"]()["resources"] if gone else {}
+    seen = crm.status()["resources"] if gone else {}
     for new in made:
         for old in cmha_resource_refusals.others_for({**gone, new: there[new]}, new):
             is_meant = _is_served_once(serves, new, old, gone[old]["agent"])
@@ -209,7 +140,7 @@ def _require_agents(changes):
         return  # this host isn't the cluster's
     for path, change in changes.items():
         agent = _new_agent(path, change["new"])
-        if agent and not __salt__["cmha_resource_agent.installed"](agent):
+        if agent and not cmha_resource_agent.installed(agent):
             raise CommandExecutionError(
                 f"{__grains__['id']}: {path}: the resource agent {agent} isn't installed on this host"
             )
@@ -219,7 +150,7 @@ def _require_watchdog(changes, declared):
     """Refuse that Pacemaker counts on a watchdog that isn't there: it would end itself."""
     if crm_commands.on_a_file() or not any("-watchdog-timeout" in path for path in changes):
         return
-    problems = __salt__["cmha_sbd.problems"]((declared or {}).get("properties") or {})
+    problems = cmha_sbd.problems((declared or {}).get("properties") or {})
     if problems:
         raise CommandExecutionError(f"{__grains__['id']}: {'; '.join(problems)}")
 
@@ -241,7 +172,7 @@ def _not_understood(wanted, declared):
     if crm_commands.on_a_file() or wanted["xml"] is None:
         return []
     allowed = declared.get("allow_unknown") or ()
-    lines = __salt__["crm_agents.faults"](wanted["xml"], wanted["changes"], allowed)
+    lines = crm_agents.faults(wanted["xml"], wanted["changes"], allowed)
     if lines:
         raise CommandExecutionError(
             f"{__grains__['id']}: {'; '.join(lines)} (allow_unknown: [NAME] in pillar lets a parameter pass)"
@@ -252,11 +183,11 @@ def _not_understood(wanted, declared):
 def _strange(declared, changes):
     """Lines on words of other versions. Distributions have some of them, so Pacemaker's own word counts."""
     words = cib_declared.words_of_some_versions(declared, changes)
-    here = __salt__["crm.version"]() if words else None
+    here = crm.version() if words else None
     faults = {path: pacemaker_words.unknown_to(here, word) for path, _, word in words if here}
     # by name; of a value, the daemons don't say whether they know it
     properties = {path: name for path, name, word in words if path == f"properties:{word}"}
-    known = __salt__["crm_options.known"]() if any(map(faults.get, properties)) else None
+    known = crm_options.known() if any(map(faults.get, properties)) else None
     lines = []
     for path, fault in faults.items():
         name = properties.get(path)
@@ -303,7 +234,7 @@ def _refuse_deadlock(before, wanted):
         for path, change in wanted["changes"].items()
         if change["new"] is not None and path.partition(":")[0] in _WHAT_ORDERS
     ]
-    waits = __salt__["crm_scheduler.waits_for_itself"]
+    waits = crm_scheduler.waits_for_itself
     if orders and waits(wanted["xml"]) and not waits(before):
         raise CommandExecutionError(
             f"{__grains__['id']}: resources would wait for each other, and never start again once they have "
@@ -327,12 +258,12 @@ def _refuse_unserved(before, wanted, resource):
     nodes = cib_fresh.nodes(then)
     if has is None or not nodes:
         return
-    starts = __salt__["crm_scheduler.starts"]
+    starts = crm_scheduler.starts
     for gone in [None, *nodes] if len(nodes) > 1 else [None]:
         case = cib_fresh.lost(then, gone)
         if starts(case, has) is False and (not had or starts(cib_fresh.lost(now, gone), had)):
             left = next(node for node in nodes if node != gone)
-            why = __salt__["crm_scheduler.what_keeps"](case, has, left, gone) or wanted["changes"]
+            why = crm_scheduler.what_keeps(case, has, left, gone) or wanted["changes"]
             raise CommandExecutionError(
                 f"{__grains__['id']}: with this {resource} would be started nowhere"
                 f"{f' when {gone} is gone' if gone else ''}: {'; '.join(why)} "
@@ -353,6 +284,4 @@ def _faults(answer):
 
 
 def _crm_verify(xml):
-    return __salt__["cmha_bounded.run"](
-        ["crm_verify", "--xml-pipe", "--verbose"], stdin=xml, rstrip=False
-    )
+    return cmha_bounded.run(["crm_verify", "--xml-pipe", "--verbose"], stdin=xml, rstrip=False)

@@ -10,10 +10,10 @@ import tempfile
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
+from _cmha.host.configuration import crm_refusals
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import crm
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import patch as cib_patch
 
@@ -37,10 +37,6 @@ _INCOMPLETE = "Invalid argument"
 _TAKEN, _LOST, _REFUSED, _UNKNOWN = "taken", "lost", "refused", "unknown"
 
 
-def __virtual__():
-    return True
-
-
 def carried_out(look, declared, serves):
     """
     Change the live cluster's configuration until it is what is wanted.
@@ -54,8 +50,6 @@ def carried_out(look, declared, serves):
     speaks against the change, or why the cluster refused it.
 
     Source: ``cibadmin(8)``, ``crm_diff(8)``.
-
-    CLI Example: none; ``crm.apply`` has one.
     """
     patch, made_from, made_for, done = None, None, None, {}
     exact, lost_with = False, None
@@ -115,8 +109,8 @@ def _require_taken(look, said):
 
 def _checked_patch(before, wanted, declared, serves):
     """The patch, when nothing speaks against it."""
-    __salt__["crm_refusals.without_dc"]()
-    __salt__["crm_refusals.of_apply"](before, wanted, declared, serves)
+    crm.without_dc()
+    crm_refusals.of_apply(before, wanted, declared, serves)
     return _patch(before, wanted["xml"])
 
 
@@ -128,9 +122,7 @@ def _patch(before, after):
         for path, text in ((old, comparable), (new, after)):
             with salt.utils.files.fopen(path, "w") as file:
                 file.write(text)
-        answer = __salt__["cmha_bounded.run"](
-            ["crm_diff", "--original", old, "--new", new], rstrip=False
-        )
+        answer = cmha_bounded.run(["crm_diff", "--original", old, "--new", new], rstrip=False)
     # 1 means that they differ
     if answer["retcode"] != 1:
         raise CommandExecutionError(
@@ -141,9 +133,7 @@ def _patch(before, after):
 
 def _push(patch):
     """What became of the patch, and what was said."""
-    answer = __salt__["cmha_bounded.run"](
-        ["cibadmin", "--patch", "--xml-pipe"], stdin=patch, rstrip=False
-    )
+    answer = cmha_bounded.run(["cibadmin", "--patch", "--xml-pipe"], stdin=patch, rstrip=False)
     said = crm_commands.said(answer)
     if answer["retcode"] == 0:
         return _TAKEN, said

@@ -11,39 +11,28 @@ import salt.utils.path
 import salt.utils.yaml
 from salt.exceptions import CommandExecutionError
 
-# salt-ssh brings no directory below _utils. It has to get as far as ``mapped``, see the state salt_ssh.
-try:
-    import _cmha
-
-    _cmha.refresh()
-
-    from _cmha.cib import configuration as cib_configuration
-    from _cmha.cib import declaration as cib_declared
-    from _cmha.cloudera import server_agent, supervisor
-    from _cmha.corosync import build as corosync_build
-    from _cmha.corosync import conf as corosync_conf
-    from _cmha.corosync import firewall_rules as cmha_firewall
-    from _cmha.corosync import firewall_syntax as packet_rules
-    from _cmha.corosync import quorum_device
-    from _cmha.fencing import devices as cmha_fencing
-    from _cmha.fencing import packages as cmha_fence_packages
-    from _cmha.fencing import passwords as cmha_fence_passwords
-    from _cmha.pacemaker import values as cib_values
-    from _cmha.pillar import corosync_conflicts as cmha_refusals
-    from _cmha.pillar import corosync_settings as cmha_corosync
-    from _cmha.pillar import platform as cmha_platform
-    from _cmha.pillar import site as cmha_site
-    from _cmha.released import doors
-    from _cmha.util import code_digest as cmha_code
-    from _cmha.util import commands as cmha_advice
-    from _cmha.util import versions as version_order
-
-    _LIBRARY_MISSING = None
-except ModuleNotFoundError as missing:
-    _LIBRARY_MISSING = f"{missing}; saltutil.sync_all brings cmha's library"
-
-# The mapping of a run of states, in __context__
-_MADE = "cmha.mapping"
+from _cmha.cib import configuration as cib_configuration
+from _cmha.cib import declaration as cib_declared
+from _cmha.cloudera import server_agent, supervisor
+from _cmha.corosync import build as corosync_build
+from _cmha.corosync import firewall_rules as cmha_firewall
+from _cmha.corosync import firewall_syntax as packet_rules
+from _cmha.corosync import quorum_device
+from _cmha.fencing import devices as cmha_fencing
+from _cmha.fencing import packages as cmha_fence_packages
+from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.host.corosync import cmha_corosync, cmha_packet_filter
+from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
+from _cmha.host.pacemaker import crm
+from _cmha.host.system import cmha_bounded, cmha_daemons, cmha_services
+from _cmha.pacemaker import values as cib_values
+from _cmha.pillar import corosync_conflicts as cmha_refusals
+from _cmha.pillar import corosync_settings
+from _cmha.pillar import platform as cmha_platform
+from _cmha.pillar import site as cmha_site
+from _cmha.util import code_digest as cmha_code
+from _cmha.util import commands as cmha_advice
+from _cmha.util import versions as version_order
 
 # The last part of Salt's root directory on a host where salt-ssh runs it
 _OF_SALT_SSH = "running_data"
@@ -52,101 +41,17 @@ _FIRST_WITH_ALERTS = "1.1.15"
 _FIRST_COROSYNC_WITH_VOTES = "2.0"
 
 
-def __virtual__():
-    if _LIBRARY_MISSING and not by_ssh():
-        return False, _LIBRARY_MISSING
-    return True
-
-
-def mapped(saltenv=None):
-    """
-    What every state file begins with: the one mapping of defaults, platform and pillar, see ``mapping``.
-
-    Every state file asks for it, and one run of states reads them all before a state changes what is asked
-    here. So a run makes it once.
-
-    saltenv
-        The environment of the formula; the default is this minion's.
-
-    Where salt-ssh renders a state file, nothing can be made: the mapping has ``error`` and ``by_ssh``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' cmha.mapped
-    """
-
-    if _is_rendered_by_ssh():
-        return {"error": _not_by_ssh(), "by_ssh": True}
-
-    def made():
-        with __salt__["cmha_bounded.rendering"]():
-            # a look that has states tested needn't have it compiled once more, see cmha_host
-            __salt__["cmha_bounded.once"](
-                ("pillar of states",), lambda: {"cmha": __pillar__.get("cmha")}
-            )
-            try:
-                return mapping(*tables(saltenv))
-            except CommandExecutionError as error:
-                return {"error": str(error)}
-
-    return __salt__["cmha_bounded.once_a_run"](_MADE, made)
-
-
-def refused(error):
-    """
-    What a state file prints in place of its states where nothing can be made of pillar: one state that fails
-    and says why. An error raised there would come out of Salt with a traceback.
-
-    error
-        The line that says what is wrong.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' cmha.refused 'pillar cmha:site: missing'
-    """
-    # in a test run Salt has a comment of its own
-    named = [{"name": error}] if __opts__.get("test") else []
-    return data({"cmha pillar": {"test.fail_without_changes": [{"comment": error}, *named]}})
-
-
 def by_ssh():
-    """
-    Whether salt-ssh runs Salt on this host, and no minion or ``salt-call``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt-ssh '*' cmha.by_ssh
-    """
+    """Whether salt-ssh runs Salt on this host, and no minion or ``salt-call``."""
     return os.path.basename(__opts__.get("root_dir") or "") == _OF_SALT_SSH
 
 
 def tables(saltenv=None, digest=None):
-    """
-    What the formula knows by itself: the content of ``cmha/defaults.yaml`` and of ``cmha/platforms.yaml``.
-    Raises ``CommandExecutionError`` where the master hasn't got them, and where this is no host with a
-    pillar.
-
-    saltenv
-        See ``mapped``.
-    digest
-        Of those that the master has, see ``cmha_served.defaults``. Where this host has fetched the same
-        before, it doesn't ask for them.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' cmha.tables
-    """
+    """What the formula knows by itself: the content of ``cmha/defaults.yaml`` and of
+    ``cmha/platforms.yaml``."""
     _need_pillar()
     saltenv = saltenv or __opts__.get("saltenv") or "base"
-    return __salt__["cmha_bounded.once"](
+    return cmha_bounded.once(
         ("tables", saltenv), lambda: list(map(_read, _kept(saltenv, digest) or _fetched(saltenv)))
     )
 
@@ -179,81 +84,8 @@ def _read(path):
 
 
 def mapping(defaults, platforms, pillar=None):
-    """
-    Make one mapping of defaults, platform and pillar: what the state files print.
-
-    defaults
-        The content of ``cmha/defaults.yaml``.
-    platforms
-        The content of ``cmha/platforms.yaml``.
-    pillar
-        The value of the pillar key ``cmha``; the default is what this minion has. Where that has
-        ``cmha_only:pair``, as a rejoin gives it, only this host's pair has to be right.
-
-    Returns the mapping of this minion's pair, see ``cmha_site.site`` and ``cmha_corosync.for_version``, with
-    ``saltenv`` (whose files were read), ``site``, ``node`` (this host), ``orchestrate`` (the command that
-    does it for this pair), ``rules`` (of the firewall, for the ``firewall:backend`` that this host has),
-    ``packages``, and apart from them ``sbd_packages``, ``daemons`` (of the cluster), ``idle_daemons`` (that
-    it could have, and hasn't), ``supervisors`` (the units of Cloudera's supervisor, in a pair of agents),
-    ``at_boot``, ``alert`` (the paths of its ``agent`` and ``spool``),
-    ``fence_devices`` and ``fence_delays`` (see ``cmha_fencing``), ``fence_passwords`` (the directory of their
-    passwords), ``agent_is_new`` (whether this host has chosen the resource agent, since neither pillar nor
-    its CIB has one), ``sbd_settings`` (SBD's file), ``device_port`` and ``wants_certificate`` (see
-    ``cmha_site``) and the keys of both platform files. It holds no key of Corosync. A Pacemaker that has no
-    alerts (before 1.1.15) makes ``alerts`` false, whatever pillar says.
-
-    ``states`` has the names by which state files call cmha's state modules on this host.
-
-    A wrong pillar, or a platform that cmha doesn't know, gives a mapping with one key: ``error``, a line
-    that names the pillar path.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' cmha.mapping "$(cat defaults.json)" "$(cat platforms.json)"
-    """
+    """Make one mapping of defaults, platform and pillar: what the state files print."""
     return _mapping(defaults, platforms, pillar)
-
-
-def data(value, sort_keys=False):
-    """
-    How data go into a state file: as YAML that is one line and stays what it was, a number or the text
-    ``007``, with control characters, of any length.
-
-    value
-        Data as YAML has them.
-    sort_keys
-        Keys in the order of the alphabet; the default is their own order.
-
-    Returns a text.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' cmha.data '{a: "007"}'
-    """
-    # as slsutil.serialize, which makes a loader for each value: a tenth of a run of states
-    return salt.serializers.yaml.serialize(
-        value,
-        default_flow_style=True,
-        default_style='"',
-        width=2147483647,
-        sort_keys=sort_keys,
-    )
-
-
-def shows_secret(text):
-    """
-    For state files: whether a diff would show a secret of this corosync.conf.
-
-    text
-        Its content.
-
-    CLI Example: none; the text may hold a secret.
-    """
-    return corosync_conf.shows_key(text)
 
 
 def _mapping(defaults, platforms, pillar):
@@ -264,11 +96,11 @@ def _mapping(defaults, platforms, pillar):
         is_unit = bool(supervisors) or _is_unit_only(pair["service"])
         platform = cmha_platform.platform(platforms, __grains__, is_unit, pair["platform"])
         # what is written for it before it is there has to suit what comes, whatever the platform has had
-        version = __salt__["cmha_corosync.version"]() or __salt__["cmha_daemons.to_come"](
+        version = cmha_corosync.version() or cmha_daemons.to_come(
             "corosync", pair["versions"].get("corosync")
         )
-        major = __salt__["cmha_corosync.major"](platform["corosync_major"], version)
-        pair = cmha_corosync.for_version(pair, major, version)
+        major = cmha_corosync.major(platform["corosync_major"], version)
+        pair = corosync_settings.for_version(pair, major, version)
         rules = cmha_firewall.rules(pair)
         firewall = _firewall(pair["firewall"], platform) if rules else pair["firewall"]
         backend = firewall["backend"] if rules else None
@@ -307,7 +139,6 @@ def _mapping(defaults, platforms, pillar):
         ],
         "at_boot": _services(cmha_site.at_boot(pair["start_on_boot"], has_device)),
         "alert": _alert(defaults),
-        "states": doors.state_names(__opts__),
     }
 
 
@@ -316,9 +147,7 @@ def _crmsh(platform, wanted):
     source, which = platform["crmsh_from"], salt.utils.path.which
     if not wanted["install"] or wanted["repository"] or source == "distribution":
         return wanted
-    if source == "host" and (
-        which("crm") or not which("yum") or __salt__["cmha_daemons.to_come"]("crmsh")
-    ):
+    if source == "host" and (which("crm") or not which("yum") or cmha_daemons.to_come("crmsh")):
         return wanted
     return {**wanted, "install": False, "missing": not which("crm")}
 
@@ -401,21 +230,7 @@ def _not_by_ssh():
 
 
 def declared(secrets=False):
-    """
-    The configuration of Pacemaker that pillar, with the defaults, declares for this host's cluster.
-
-    secrets
-        Show secrets, and don't mask them. Called from the command line, they go to the job cache.
-
-    Returns a mapping by section, and ``absent`` and ``purge``, as ``cib_declared.check_whole`` does. Raises
-    ``CommandExecutionError`` with a line that names the pillar path when the pillar is wrong.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' cmha.declared
-    """
+    """The configuration of Pacemaker that pillar, with the defaults, declares for this host's cluster."""
     defaults, _ = tables()
     try:
         _, pair, _ = _here(defaults, __pillar__.get("cmha"))
@@ -425,27 +240,14 @@ def declared(secrets=False):
 
 
 def blind_spot(agent, service):
-    """
-    What a resource agent of the server misses on this host: ``death``, ``crash loop`` or ``None``.
-
-    agent
-        As in a primitive.
-    service
-        Name of the service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha.blind_spot lsb:cloudera-scm-server cloudera-scm-server
-    """
+    """What a resource agent of the server misses on this host: ``death``, ``crash loop`` or ``None``."""
     if __grains__.get("init") != "systemd":
         return None
-    has_script = __salt__["cmha_services.has_script"](service)
+    has_script = cmha_services.has_script(service)
     return server_agent.blind_spot(
         agent,
-        has_unit=__salt__["cmha_services.has_unit"](service),
-        script_hides_death=has_script and __salt__["cmha_services.hides_death"](service),
+        has_unit=cmha_services.has_unit(service),
+        script_hides_death=has_script and cmha_services.hides_death(service),
     )
 
 
@@ -472,10 +274,10 @@ def _here(defaults, pillar):
     pair = {**pair, "agent_is_new": is_new}
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
-    if stops and is_before(__salt__["cmha_corosync.version"](), _FIRST_COROSYNC_WITH_VOTES):
+    if stops and is_before(cmha_corosync.version(), _FIRST_COROSYNC_WITH_VOTES):
         pair = cmha_fencing.without_votes(pair)
     # what will yet be installed has them
-    if pair["alerts"] and is_before(__salt__["crm.version"](), _FIRST_WITH_ALERTS):
+    if pair["alerts"] and is_before(crm.version(), _FIRST_WITH_ALERTS):
         pair = cmha_site.without_alerts(pair)
     return site, pair, node
 
@@ -484,7 +286,7 @@ def _firewall(settings, platform):
     """The settings of the firewall, with the backend of this host."""
     backend = packet_rules.choose(
         settings["backend"],
-        __salt__["cmha_packet_filter.active"](),
+        cmha_packet_filter.active(),
         platform["firewall_backend"],
         __grains__["id"],
     )
@@ -499,7 +301,7 @@ def _agent(pair):
     resource = pair["resource"]
     script = pair["pacemaker"]["primitives"][resource]["agent"]
     name = script.partition(":")[2]
-    there = cib_configuration.agent(__salt__["crm.query"](), resource)
+    there = cib_configuration.agent(crm.query(), resource)
     if server_agent.is_kept(there, name):
         return there, False
     return (server_agent.OCF if blind_spot(script, name) else script), True
@@ -509,9 +311,9 @@ def _supervisors(pair):
     """On a server's host, the agent and its supervisor are none of the pair's."""
     if pair["role"] != "agent" or __grains__.get("init") != "systemd":
         return []
-    has_unit, shared = __salt__["cmha_services.has_unit"], supervisor.SHARED_UNIT
+    has_unit, shared = cmha_services.has_unit, supervisor.SHARED_UNIT
     units = [supervisor.OWN_UNIT] if has_unit(supervisor.OWN_UNIT) else []
-    if has_unit(shared) and supervisor.is_clouderas(__salt__["cmha_services.exec_start"](shared)):
+    if has_unit(shared) and supervisor.is_clouderas(cmha_services.exec_start(shared)):
         units.append(shared)
     return units
 
@@ -523,6 +325,4 @@ def _services(daemons):
 
 def _is_unit_only(service):
     """Whether the service is a unit of its own. One that isn't there, or not yet, is none."""
-    return not __salt__["cmha_services.has_script"](service) and __salt__["cmha_services.has_unit"](
-        service
-    )
+    return not cmha_services.has_script(service) and cmha_services.has_unit(service)

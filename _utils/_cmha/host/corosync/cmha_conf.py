@@ -6,14 +6,13 @@ import hashlib
 import os
 import tempfile
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import host_findings
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import nodelist
 from _cmha.corosync import render as corosync_text
+from _cmha.host.corosync import cmha_corosync, corosync_authkey
+from _cmha.host.dunders import __grains__
+from _cmha.host.system import cmha_bounded, cmha_daemons
 from _cmha.pillar import site as cmha_site
 from _cmha.util import private_file
 from _cmha.util.findings import WARNING, Finding
@@ -24,10 +23,6 @@ _IN_MEMORY = "/run"
 _ALONE = "a host that boots alone wouldn't find the other one: run the orchestration before one of them boots"
 
 
-def __virtual__():
-    return True
-
-
 def whose(nodes):
     """
     Whose corosync.conf this host has.
@@ -36,45 +31,20 @@ def whose(nodes):
         The nodes of its pair, as the map has them.
 
     Returns ``none``, ``cmha``, ``this pair``, ``packaged`` or ``another``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_conf.whose '[{addresses: [192.0.2.11]}, {addresses: [192.0.2.12]}]'
     """
-    return nodelist.whose(__salt__["cmha_corosync.conf"](), nodes, nodelist.resolve)
+    return nodelist.whose(cmha_corosync.conf(), nodes, nodelist.resolve)
 
 
 def text(cmha):
-    """
-    The corosync.conf that this host gets.
-
-    cmha
-        What the map gives this host, see ``cmha.mapping``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_conf.text "$(cat mapping.json)"
-    """
+    """The corosync.conf that this host gets."""
     return corosync_text.text(cmha)
 
 
 def in_use():
-    """
-    Whether a Corosync runs here, which goes on with the corosync.conf that it has read, whatever becomes of
-    the file. For the state file that writes it.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_conf.in_use
-    """
-    with __salt__["cmha_bounded.rendering"]():
-        return __salt__["cmha_corosync.running"]()
+    """Whether a Corosync runs here, which goes on with the corosync.conf that it has read, whatever becomes
+    of the file."""
+    with cmha_bounded.rendering():
+        return cmha_corosync.running()
 
 
 def declared(cmha, pillar):
@@ -87,8 +57,6 @@ def declared(cmha, pillar):
         The value of the pillar key ``cmha``, which has the key.
 
     Returns the text of corosync.conf, and the digest of the key, or ``None``.
-
-    CLI Example: none; the pillar would be in the job's arguments.
     """
     key = cmha_site.authkey(pillar, __grains__["id"])
     return text(cmha), hashlib.sha256(key).hexdigest() if key else None
@@ -103,8 +71,6 @@ def refused(cmha, pillar):
         See ``declared``.
 
     Returns a line, or ``None``; also for a Corosync that can't be asked, as 1.x.
-
-    CLI Example: none; the pillar would be in the job's arguments.
     """
     if not cmha["conf_check"]:
         return None
@@ -135,7 +101,7 @@ def _tried(cmha, key, directory):
     private_file.put(conf, said.encode(), 0o600)
     # before its first start Corosync 3.1.10 has no /var/lib/corosync, and its check needs such a directory
     check = f"STATE_DIRECTORY={directory} {cmha['conf_check']} {conf}"
-    return __salt__["cmha_bounded.run"](["sh", "-c", check])
+    return cmha_bounded.run(["sh", "-c", check])
 
 
 def drift(cmha, as_findings=False):
@@ -148,16 +114,8 @@ def drift(cmha, as_findings=False):
         Return findings, as ``cmha_host.health`` has them.
 
     Returns a list of lines.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_conf.drift "$(cat mapping.json)"
     """
-    file, wanted = (
-        corosync_conf.keys(said) for said in (__salt__["cmha_corosync.conf"](), text(cmha))
-    )
+    file, wanted = (corosync_conf.keys(said) for said in (cmha_corosync.conf(), text(cmha)))
     found = [
         Finding(
             "pillar-drift",
@@ -166,7 +124,7 @@ def drift(cmha, as_findings=False):
         )
         for key, change in corosync_conf.difference(file, wanted).items()
     ]
-    key = __salt__["corosync_authkey.compared"](cmha["key_file"])
+    key = corosync_authkey.compared(cmha["key_file"])
     if key["changes"]:
         found.append(
             Finding(
@@ -175,7 +133,7 @@ def drift(cmha, as_findings=False):
                 f"{cmha['key_file']} isn't what pillar says: {', '.join(key['changes'])}",
             )
         )
-    held = __salt__["cmha_corosync.pending"]()
+    held = cmha_corosync.pending()
     then = _ALONE if held["way"] == "together" else None
     found += [
         Finding(
@@ -193,9 +151,9 @@ def drift(cmha, as_findings=False):
             f"Corosync's link {number} reaches the other host no more",
             "see that network, and the firewalls",
         )
-        for number in __salt__["cmha_corosync.broken_links"]()
+        for number in cmha_corosync.broken_links()
     ]
-    versions = __salt__["cmha_daemons.other_versions"](cmha["versions"])
+    versions = cmha_daemons.other_versions(cmha["versions"])
     found += [
         Finding(
             "pillar-drift",

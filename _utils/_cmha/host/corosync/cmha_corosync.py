@@ -17,18 +17,17 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import document as cib_document
 from _cmha.corosync import build as corosync_build
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import meaning, nodelist
 from _cmha.corosync import totem as corosync_totem
+from _cmha.host.corosync import corosync_authkey
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import crm
+from _cmha.host.system import cmha_bounded, cmha_daemons
 from _cmha.pillar import platform as cmha_platform
-from _cmha.released import doors
 from _cmha.util import private_file
 
 # corosync-cmapctl(8) since 2.0; corosync-objctl(8) in 1.x.
@@ -59,23 +58,11 @@ _LINK = re.compile(r"^(?:RING|LINK) ID (\d+).*$", re.MULTILINE)
 _IS_BROKEN = re.compile("FAULTY|disconnected|connected:0|not enabled|knet error")
 
 
-def __virtual__():
-    return True
-
-
 def version():
-    """
-    The version of the installed Corosync, as text, or None when it isn't installed.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.version
-    """
+    """The version of the installed Corosync, as text, or None when it isn't installed."""
     if not salt.utils.path.which("corosync"):
         return None
-    seen = __salt__["cmha_bounded.run"](["corosync", "-v"])["stdout"]
+    seen = cmha_bounded.run(["corosync", "-v"])["stdout"]
     found = re.search(r"version '?(\d[^'\s]*)", seen)
     if not found:
         raise CommandExecutionError(f"corosync -v on {__grains__['id']} names no version: {seen!r}")
@@ -89,16 +76,10 @@ def missing_features(totem):
 
     totem
         The settings of the section ``totem``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.missing_features '{transport: udpu, secauth: "off"}'
     """
     if not salt.utils.path.which("corosync"):
         return []
-    seen = __salt__["cmha_bounded.run"](["corosync", "-v"])["stdout"]
+    seen = cmha_bounded.run(["corosync", "-v"])["stdout"]
     return corosync_build.missing_features(seen, totem)
 
 
@@ -110,12 +91,6 @@ def major(default, known=None):
         The answer when nobody knows its version.
     known
         Its version; the default is that of the installed one.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.major 3
     """
     known = known or version()
     if known is None:
@@ -124,15 +99,7 @@ def major(default, known=None):
 
 
 def running():
-    """
-    Whether Corosync runs here and answers.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.running
-    """
+    """Whether Corosync runs here and answers."""
     return _map() is not None
 
 
@@ -143,28 +110,15 @@ def cmap():
     Raises ``CommandExecutionError`` when it is there, and doesn't answer in time.
 
     Source: corosync-cmapctl(8); corosync-objctl(8) in 1.x.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.cmap
     """
     return _map() or ""
 
 
 def members():
-    """
-    The members that Corosync sees, as a mapping from nodeid (int) to ``address`` and ``status``
+    """The members that Corosync sees, as a mapping from nodeid (int) to ``address`` and ``status``
     (``joined`` or ``left``); empty when Corosync doesn't run here.
 
     Source: cmap_keys(7), runtime.members; the guide's ``corosync-objctl | grep member``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.members
     """
     found = {}
     for line in (_map() or "").splitlines():
@@ -184,38 +138,13 @@ def two_node():
     Whether one of two nodes has quorum alone (``two_node``), as Corosync runs now.
 
     Source: votequorum(5); cmap_keys(7), runtime.votequorum.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.two_node
     """
     return _TWO_NODE.search(cmap()) is not None
 
 
 def pending(text=None, key=None, at_rest=False):
-    """
-    What the running Corosync holds otherwise than corosync.conf and the key file say, so that it counts only
-    after a reload or a restart.
-
-    text
-        Content of a corosync.conf; the default is that of the file on this host.
-    key
-        SHA-256 of a key, in hexadecimal; the default is that of the file on this host.
-    at_rest
-        Where Corosync doesn't run, compare with what it would start with, the files on this host.
-
-    Returns a mapping: ``changes`` (``{key: {'old': …, 'new': …}}``, keys as in cmap_keys(7);
-    ``totem.authkey`` stands for the key, which isn't shown) and ``way``, see ``corosync_conf.way``. Where
-    Corosync doesn't run, nothing is pending: the next start takes all in.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.pending
-    """
+    """What the running Corosync holds otherwise than corosync.conf and the key file say, so that it counts
+    only after a reload or a restart."""
     running = _map()
     wanted = corosync_conf.keys(conf() if text is None else text)
     if running is not None:
@@ -229,7 +158,7 @@ def pending(text=None, key=None, at_rest=False):
         changes = _in_effect(changes, held, wanted)
     if all(map(_authenticator(), (held, wanted))):
         path = corosync_totem.key_file(wanted.get("totem.keyfile"))
-        if not __salt__["corosync_authkey.is_held"](path, key):
+        if not corosync_authkey.is_held(path, key):
             changes["totem.authkey"] = {"old": _SECRET, "new": _SECRET}
     return {"changes": changes, "way": corosync_conf.way(changes, wanted)}
 
@@ -250,12 +179,6 @@ def refused():
     What the running Corosync didn't apply though it was started with it: another restart wouldn't help.
 
     Returns a mapping of key, as in cmap_keys(7), to value; empty where nothing is known of that.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.refused
     """
     return _refused(_map())
 
@@ -277,17 +200,11 @@ def note_refused():
     Returns the changes that are pending, as ``pending`` does.
 
     Source: ``corosync-cmapctl(8)``. Corosync 1.x notes nothing.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.note_refused
     """
     changes = pending()["changes"]
     values = {key: change["new"] for key, change in changes.items() if change["new"] != _SECRET}
     if values != refused() and salt.utils.path.which(_MAP_WRITER):
-        __salt__["cmha_bounded.run"]([_MAP_WRITER, "-s", _REFUSED, "str", json.dumps(values)])
+        cmha_bounded.run([_MAP_WRITER, "-s", _REFUSED, "str", json.dumps(values)])
     return changes
 
 
@@ -303,15 +220,7 @@ def _authenticator():
 
 
 def conf():
-    """
-    Content of this host's corosync.conf; empty when there is none.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.conf
-    """
+    """Content of this host's corosync.conf; empty when there is none."""
     if not os.path.exists(CONF):
         return ""
     if not os.path.isfile(CONF):
@@ -328,16 +237,10 @@ def broken_links():
     Returns a list of numbers, as text. Where there is one link alone, nothing is asked.
 
     Source: corosync-cfgtool(8), ``-s``, which says it in other words in 1.x and 2.x, in 3.0, and since.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.broken_links
     """
     if not _SEVERAL_LINKS.search(cmap()):
         return []
-    said = __salt__["cmha_bounded.run"](["corosync-cfgtool", "-s"])["stdout"]
+    said = cmha_bounded.run(["corosync-cfgtool", "-s"])["stdout"]
     parts = _LINK.split(said)[1:]
     links = dict(zip(parts[::2], parts[1::2]))
     broken = [number for number, status in links.items() if _IS_BROKEN.search(status)]
@@ -345,34 +248,17 @@ def broken_links():
 
 
 def shows_key():
-    """
-    Whether this host's corosync.conf has Corosync's key in it, see ``corosync_conf.shows_key``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.shows_key
-    """
+    """Whether this host's corosync.conf has Corosync's key in it, see ``corosync_conf.shows_key``."""
     return corosync_conf.shows_key(conf())
 
 
 def reload():
-    """
-    Let the Corosync of every host of the cluster read its corosync.conf again, and wait until this host's
+    """Let the Corosync of every host of the cluster read its corosync.conf again, and wait until this host's
     holds all that can be changed at run-time.
 
-    Returns what is still pending, as ``pending`` does. Raises CommandExecutionError when Corosync refuses.
-
     Source: corosync-cfgtool(8).
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.reload
     """
-    answer = __salt__["cmha_bounded.run"](["corosync-cfgtool", "-R"])
+    answer = cmha_bounded.run(["corosync-cfgtool", "-R"])
     # 1.x doesn't know the option, says so, and exits with 0
     if answer["retcode"] != 0 or "invalid option" in answer["stderr"]:
         said = " ".join((answer["stderr"] or answer["stdout"]).split())
@@ -386,21 +272,8 @@ def reload():
 
 
 def stop():
-    """
-    Stop Pacemaker and Corosync on this host, while the services that they manage run on.
-
-    That is so in maintenance mode; without it this refuses, since Pacemaker would stop them.
-
-    Returns ``True``. Raises CommandExecutionError when the cluster isn't in maintenance mode, or a daemon
-    doesn't stop.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.stop
-    """
-    if __salt__["crm.running"]() and not __salt__["crm.status"]()["maintenance"]:
+    """Stop Pacemaker and Corosync on this host, while the services that they manage run on."""
+    if crm.running() and not crm.status()["maintenance"]:
         raise CommandExecutionError(
             f"{__grains__['id']}: the cluster isn't in maintenance mode; "
             "to stop it would stop what it manages"
@@ -410,19 +283,9 @@ def stop():
 
 
 def leave():
-    """
-    Stop Pacemaker and Corosync on this host, and what they manage here: Pacemaker may start it on the peer.
-
-    Returns ``True``. Raises CommandExecutionError when the cluster is in maintenance mode, in which all would
-    run on without anybody's seeing it, or a daemon doesn't stop.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.leave
-    """
-    if __salt__["crm.running"]() and __salt__["crm.status"]()["maintenance"]:
+    """Stop Pacemaker and Corosync on this host, and what they manage here: Pacemaker may start it on the
+    peer."""
+    if crm.running() and crm.status()["maintenance"]:
         raise CommandExecutionError(
             f"{__grains__['id']}: the cluster is in maintenance mode; what it manages would run on"
         )
@@ -448,18 +311,11 @@ def cluster(nodes):
         What led to the answer, as text.
     ``extra``
         Where it is ``another`` only because the CIB has more nodes than the pair's two: their names.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.cluster \\
-            '[{name: cms1, address: 192.0.2.11}, {name: cms2, address: 192.0.2.12}]'
     """
-    with __salt__["cmha_bounded.look"]():
+    with cmha_bounded.look():
         up = running()
         addresses = {member["address"] for member in members().values()}
-        cib = __salt__["crm.query"]()
+        cib = crm.query()
     known = set(cib_document.nodes(cib))
     answer = _whose(
         nodes,
@@ -494,12 +350,6 @@ def remove_packaged_cluster():
 
     Returns the directory that holds the old CIB now, or None when there was none. Raises
     CommandExecutionError when a daemon doesn't stop.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.remove_packaged_cluster
     """
     _stop_daemons()
     return _set_cib_aside("cib-packaged-") if os.path.isdir(_cib()) else None
@@ -512,12 +362,6 @@ def remains(key_file=None):
 
     key_file
         Where Corosync's key is; the default is ``/etc/corosync/authkey``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.remains
     """
     files, cib = (CONF, corosync_totem.key_file(key_file)), _cib()
     found = [path for path in files if os.path.exists(path)]
@@ -532,12 +376,6 @@ def set_aside(key_file=None):
         See ``remains``.
 
     Returns ``{path: {'old': 'there', 'new': where it is now}}``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_corosync.set_aside
     """
     moved = {}
     for path in remains(key_file):
@@ -570,7 +408,7 @@ def _set_cib_aside(prefix):
 
 
 def _stop_in_order():
-    gone = __salt__["cmha_daemons.missing"]()
+    gone = cmha_daemons.missing()
     if gone:
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker can't be stopped while its {' and '.join(gone)} doesn't run: see "
@@ -582,7 +420,7 @@ def _stop_in_order():
 def _stop_daemons():
     device = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
     for daemon in ("pacemaker", device, "corosync"):
-        __salt__["cmha_daemons.stop"](daemon)
+        cmha_daemons.stop(daemon)
 
 
 def _is_loopback(address):
@@ -602,13 +440,10 @@ def _address(value):
 def _map():
     for reader in _MAP_READERS:
         if salt.utils.path.which(reader):
-            answer = __salt__["cmha_bounded.run"]([reader])
+            answer = cmha_bounded.run([reader])
             if answer.get("late"):
                 raise CommandExecutionError(
                     f"{__grains__['id']}: Corosync hangs: {answer['stderr']}"
                 )
             return answer["stdout"] if answer["retcode"] == 0 else None
     return None
-
-
-doors.add_old_names(globals())

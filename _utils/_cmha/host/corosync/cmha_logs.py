@@ -8,21 +8,16 @@ from __future__ import annotations
 
 import contextlib
 import os
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.corosync import conf as corosync_conf
+from _cmha.host.corosync import cmha_corosync
+from _cmha.host.dunders import __context__, __salt__
+from _cmha.host.system import cmha_bounded
 from _cmha.util import daemon_logs, regular_file
-
-if TYPE_CHECKING:
-    __salt__: dict[str, Any]
-    __context__: dict[str, Any]
 
 _STARTS = "cmha.starts"  # in __context__: by service, where the logs ended before its start
 _FILES = (
@@ -37,18 +32,12 @@ _JOURNAL = ("journalctl", "--no-pager", "--quiet", "--output=json")
 _JOURNAL_SECONDS = 15
 
 
-def __virtual__() -> bool:
-    return True
-
-
 def watch(name: str) -> None:
     """
     Before a service is started: ``errors`` tells what it logs from now on, until this job ends.
 
     name
         The service: Corosync, Pacemaker, corosync-qdevice or corosync-qnetd. Others are passed over.
-
-    CLI Example: none; it holds for one job.
     """
     service = name.removesuffix(".service")
     if service not in daemon_logs.PROGRAMS:
@@ -62,11 +51,7 @@ def watch(name: str) -> None:
 
 
 def forget() -> None:
-    """
-    End every ``watch``.
-
-    CLI Example: none; it holds for one job.
-    """
+    """End every ``watch``."""
     __context__.pop(_STARTS, None)
 
 
@@ -75,8 +60,6 @@ def errors() -> list[str]:
     The errors since ``watch``, and the end of the watch: a line for each service that has logged some.
 
     Source: ``journalctl(1)``; where the journal has none, the daemons' own log files and syslog's.
-
-    CLI Example: none; it holds for one job.
     """
     starts = __context__.pop(_STARTS, {})
     if starts:
@@ -86,18 +69,7 @@ def errors() -> list[str]:
 
 
 def try_start(name: str) -> list[str]:
-    """
-    Start a service. Returns what ``errors`` does where that fails, and else an empty list.
-
-    name
-        The service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt qnetd cmha_logs.try_start corosync-qnetd
-    """
+    """Start a service."""
     watch(name)
     with contextlib.suppress(CommandExecutionError):
         if __salt__["service.start"](name) and __salt__["service.status"](name):
@@ -124,7 +96,7 @@ def _entries_after(service: str, cursor: str) -> list[dict[str, Any]]:
 def _journal(*arguments: str) -> list[dict[str, Any]]:
     if not salt.utils.path.which("journalctl"):
         return []
-    answer = __salt__["cmha_bounded.run"]([*_JOURNAL, *arguments], _JOURNAL_SECONDS)
+    answer = cmha_bounded.run([*_JOURNAL, *arguments], _JOURNAL_SECONDS)
     return list(daemon_logs.parse_journal(answer["stdout"]))
 
 
@@ -143,7 +115,7 @@ def _file_ends() -> dict[str, tuple[int | None, int]]:
 def _corosync_logfile() -> list[str]:
     # a corosync.conf that can't be read is what Corosync will complain of
     with contextlib.suppress(CommandExecutionError, OSError, ValueError):
-        path = corosync_conf.keys(__salt__["cmha_corosync.conf"]()).get("logging.logfile")
+        path = corosync_conf.keys(cmha_corosync.conf()).get("logging.logfile")
         return [path] if path else []
     return []
 

@@ -13,12 +13,9 @@ from collections import namedtuple
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.corosync import firewall_syntax as packet_rules
-from _cmha.released import doors
+from _cmha.host.dunders import __grains__, __salt__
+from _cmha.host.system import cmha_bounded, cmha_services
 
 _UFW_CONF = "/etc/ufw/ufw.conf"
 
@@ -36,22 +33,12 @@ _COPIES = 10
 _Place = namedtuple("_Place", "line there add remove is_late", defaults=[False])
 
 
-def __virtual__():
-    return True
-
-
 def active():
     """
     The packet filters that are in use here, iptables aside.
 
     Returns a list of ``firewalld`` (it runs), ``ufw`` (it is enabled) and ``nftables`` (``nftables.service``
     is on, and there is a chain for what comes in that is neither firewalld's nor iptables-nft's).
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_packet_filter.active
     """
     ways = {
         "firewalld": ("firewall-cmd", lambda: _runs("firewalld")),
@@ -78,15 +65,8 @@ def lines(backend, rule):
 
     Returns ``{line: bool}``; nothing where this backend doesn't filter that direction. Raises
     ``CommandExecutionError``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_packet_filter.lines ufw \\
-            '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
     """
-    with __salt__["cmha_bounded.look"]():
+    with cmha_bounded.look():
         return {place.line: place.there for place in _places(backend, rule)}
 
 
@@ -97,13 +77,6 @@ def allow(backend, rule):
 
     backend, rule
         See ``lines``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_packet_filter.allow ufw \\
-            '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
     """
     for place in list(_places(backend, rule)):
         if place.is_late:
@@ -118,13 +91,6 @@ def withdraw(backend, rule):
 
     backend, rule
         See ``lines``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_packet_filter.withdraw ufw \\
-            '{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}'
     """
     for place in list(_places(backend, rule)):
         if place.there or place.is_late:
@@ -139,13 +105,6 @@ def nft_script(rules, before=""):
         A list of rules, see ``lines``.
     before
         The script as it is: what it has for chains that are gone now stays.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_packet_filter.nft_script \\
-            '[{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}]'
     """
     return packet_rules.nft_script(_said("nft", "list", "chains"), rules, _has_iptables(), before)
 
@@ -160,13 +119,6 @@ def saved(path, rules):
         A list of rules, see ``lines``.
 
     Returns a list of rules.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_packet_filter.saved /etc/iptables/rules.v4 \\
-            '[{chain: INPUT, family: ipv4, match: {proto: udp, dports: "5405"}}]'
     """
     text = _read(path)
     return [rule for rule in rules if packet_rules.iptables_saved(text, rule)]
@@ -221,9 +173,9 @@ def _of_iptables(command, rule):
 
 def _iptables_does(command, *words):
     """Salt's own module would wait without an end for somebody who has the lock."""
-    answer = __salt__["cmha_bounded.run"]([command, "-w", *words])
+    answer = cmha_bounded.run([command, "-w", *words])
     if answer["retcode"] == _USAGE:  # before 1.4.20 nobody waits
-        answer = __salt__["cmha_bounded.run"]([command, *words])
+        answer = cmha_bounded.run([command, *words])
     return (answer["stderr"] or answer["stdout"]).strip()
 
 
@@ -302,11 +254,11 @@ _BACKENDS = {"iptables": _iptables, "nftables": _nftables, "firewalld": _firewal
 
 
 def _runs(service):
-    return __salt__["cmha_services.seen"](service)["active"]
+    return cmha_services.seen(service)["active"]
 
 
 def _is_on(service):
-    return _runs(service) or bool(__salt__["cmha_services.at_boot"](service))
+    return _runs(service) or bool(cmha_services.at_boot(service))
 
 
 def _nft_chains(rule=None):
@@ -339,11 +291,8 @@ def _said(*command):
 
 
 def _answered(*command):
-    answer = __salt__["cmha_bounded.run"](list(command))
+    answer = cmha_bounded.run(list(command))
     if answer["retcode"]:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["failed"]
         raise CommandExecutionError(f"{' '.join(command)} on {__grains__['id']}: {said[0]}")
     return answer
-
-
-doors.add_old_names(globals())

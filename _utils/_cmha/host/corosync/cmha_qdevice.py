@@ -18,14 +18,12 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import quorum_device
+from _cmha.host.corosync import cmha_corosync, cmha_logs
+from _cmha.host.dunders import __grains__, __salt__
+from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.pillar import platform as cmha_platform
-from _cmha.released import doors
 from _cmha.util import certificates
 
 _DIRECTORY = "/etc/corosync/qdevice/net/nssdb"
@@ -34,25 +32,8 @@ _REQUEST = f"{_DIRECTORY}/qdevice-net-node.crq"
 _CERTUTIL = "corosync-qdevice-net-certutil"
 
 
-def __virtual__():
-    return True
-
-
 def certified(cluster_name, authority=None):
-    """
-    Whether this node has a certificate for its cluster.
-
-    cluster_name
-        The cluster's name, which the certificate has to bear.
-    authority
-        The certificate of corosync-qnetd's authority, in base64; with it, whether this one issued it.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.certified cmf
-    """
+    """Whether this node has a certificate for its cluster."""
     own = _certificate(_OWN)
     if own is None or not re.search(rf'Subject: "CN={re.escape(cluster_name)}"', own):
         return False
@@ -60,36 +41,12 @@ def certified(cluster_name, authority=None):
 
 
 def trusted():
-    """
-    The certificate of the authority that this node trusts, in base64; empty where it has none.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.trusted
-    """
+    """The certificate of the authority that this node trusts, in base64; empty where it has none."""
     return _encoded(_AUTHORITY)
 
 
 def request(cluster_name, authority):
-    """
-    Begin with a new database: trust an authority, make a key, and ask for a certificate. A database that was
-    there is set aside, beside the new one, if it has a certificate.
-
-    cluster_name
-        The cluster's name.
-    authority
-        The certificate of corosync-qnetd's authority, in base64.
-
-    Returns the request, in base64. Raises CommandExecutionError when Corosync's tool makes none.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.request cmf MIID…
-    """
+    """Begin with a new database: trust an authority, make a key, and ask for a certificate."""
     if os.path.isdir(_DIRECTORY):
         # one without is what an earlier attempt has left
         aside = f"{_DIRECTORY}.{'replaced' if _certificate(_OWN) else 'unfinished'}"
@@ -108,27 +65,7 @@ def request(cluster_name, authority):
 
 
 def accept(certificate, cluster_name):
-    """
-    Take the certificate that corosync-qnetd's authority made of this node's request.
-
-    A corosync-qdevice that runs and doesn't vote is restarted, since it reads certificates only when it
-    starts. One that votes has its line already: it is left alone, for without its vote a node whose peer is
-    down would have no quorum.
-
-    certificate
-        In base64.
-    cluster_name
-        The cluster's name, which the certificate has to bear.
-
-    Returns ``True``. Raises CommandExecutionError when Corosync's tool takes it not, or the daemon doesn't
-    start again.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.accept MIID… cmf
-    """
+    """Take the certificate that corosync-qnetd's authority made of this node's request."""
     with certificates.in_file(certificate) as path:
         _need(_CERTUTIL, "-M", "-c", path)
     if not certified(cluster_name):
@@ -136,11 +73,11 @@ def accept(certificate, cluster_name):
             f"{__grains__['id']}: {_CERTUTIL} -M took no certificate of {cluster_name}; see NSS's certutil"
         )
     daemon = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
-    silent = __salt__["cmha_services.seen"](daemon)["active"] and not status()["votes"]
+    silent = cmha_services.seen(daemon)["active"] and not status()["votes"]
     if silent:
-        __salt__["cmha_logs.watch"](daemon)
+        cmha_logs.watch(daemon)
         if not __salt__["service.restart"](daemon):
-            logged = "; ".join(__salt__["cmha_logs.errors"]()) or "see its log"
+            logged = "; ".join(cmha_logs.errors()) or "see its log"
             raise CommandExecutionError(
                 f"{daemon} doesn't start again on {__grains__['id']}; {logged}"
             )
@@ -154,31 +91,13 @@ def is_new(host, port):
 
     host, port
         Where corosync-qnetd is: address or name, and TCP port.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.is_new 192.0.2.2 5403
     """
-    held = corosync_conf.memory(__salt__["cmha_corosync.cmap"]())
+    held = corosync_conf.memory(cmha_corosync.cmap())
     return bool(held) and not quorum_device.is_held(held, host, port)
 
 
 def status():
-    """
-    How the quorum device is, as this node sees it.
-
-    Returns a mapping: ``state`` (``Connected``, another word of corosync-qdevice-tool(8), or why there is
-    none), ``tls`` (whether the connection is encrypted) and ``votes`` (whether Corosync counts its vote for
-    this node).
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.status
-    """
+    """How the quorum device is, as this node sees it."""
     said = _tool("corosync-qdevice-tool", "-sv")
     if said["retcode"] != 0:
         lines = (said["stderr"] or said["stdout"]).split("\n")
@@ -200,12 +119,6 @@ def reaches(host, port, timeout=2):
         Its TCP port.
     timeout
         Seconds to wait for it.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_qdevice.reaches 192.0.2.2 5403
     """
     try:
         socket.create_connection((host, int(port)), timeout=float(timeout)).close()
@@ -246,7 +159,4 @@ def _need(*command):
 def _tool(*command):
     if not salt.utils.path.which(command[0]):
         return {"retcode": 127, "stdout": "", "stderr": f"{command[0]} isn't installed"}
-    return __salt__["cmha_bounded.run"](list(command))
-
-
-doors.add_old_names(globals())
+    return cmha_bounded.run(list(command))

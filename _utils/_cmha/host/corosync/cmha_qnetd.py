@@ -13,54 +13,21 @@ import re
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
-from _cmha.released import doors
+from _cmha.host.dunders import __grains__
+from _cmha.host.system import cmha_bounded
 from _cmha.util import certificates, regular_file, x509
 
 _DIRECTORY = "/etc/corosync/qnetd/nssdb"
 _NAME = re.compile(r"[A-Za-z0-9._-]+")
 
 
-def __virtual__():
-    return True
-
-
 def authority():
-    """
-    The certificate of this host's authority, in base64, without the lines around it.
-
-    Raises CommandExecutionError when there is none.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt qnetd.example.com cmha_qnetd.authority
-    """
+    """The certificate of this host's authority, in base64, without the lines around it."""
     return certificates.encoded(_read(f"{_DIRECTORY}/qnetd-cacert.crt").decode())
 
 
 def sign(request, cluster_name):
-    """
-    Make a certificate of a node's request.
-
-    request
-        What ``qdevice.request`` returned on the node, in base64.
-    cluster_name
-        The name of the node's cluster.
-
-    Returns the certificate, in base64. Raises CommandExecutionError when the request asks for anything but
-    that name, or Corosync's tool makes none.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt qnetd.example.com cmha_qnetd.sign MIIC… cmf
-    """
+    """Make a certificate of a node's request."""
     if not _NAME.fullmatch(cluster_name):
         raise CommandExecutionError(f"{__grains__['id']}: {cluster_name!r} is no cluster_name")
     # the tool signs whatever is asked for, and the name in a certificate says for which cluster it speaks
@@ -74,9 +41,7 @@ def sign(request, cluster_name):
         # an earlier node's: the tool's exit code is 0 whatever becomes of it, so the outcome has to tell
         os.unlink(signed)
     with _alone(), certificates.in_file(request) as path:
-        said = __salt__["cmha_bounded.run"](
-            ["corosync-qnetd-certutil", "-s", "-c", path, "-n", cluster_name]
-        )
+        said = cmha_bounded.run(["corosync-qnetd-certutil", "-s", "-c", path, "-n", cluster_name])
     if said["retcode"] != 0 or not os.path.exists(signed) or not os.path.getsize(signed):
         lines = " ".join((said["stderr"] or said["stdout"]).split())
         raise CommandExecutionError(
@@ -108,6 +73,3 @@ def _read(path):
             f"{__grains__['id']}: no authority of corosync-qnetd here ({path}: {error.strerror}); run "
             "corosync-qnetd-certutil -i"
         ) from None
-
-
-doors.add_old_names(globals())

@@ -8,11 +8,9 @@ import stat
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.corosync import totem as corosync_totem
+from _cmha.host.dunders import __grains__, __pillar__
+from _cmha.host.system import started_with
 from _cmha.pillar import site as cmha_site
 from _cmha.util import private_file
 
@@ -22,10 +20,6 @@ _OWNER, _MODE = "0:0", 0o400
 _READS = ("authkey", "corosync")
 
 _SECRET = "(secret)"
-
-
-def __virtual__():
-    return True
 
 
 def compared(path=None):
@@ -38,12 +32,6 @@ def compared(path=None):
     Returns a mapping: ``in_pillar`` and ``there``, whether there is a key in pillar and on this host;
     ``changes``, ``{'key': {'old': '(secret)' or None, 'new': '(secret)'}, 'mode': {…}, 'owner': {…}}``, empty
     without a key in pillar. Raises CommandExecutionError when pillar has something else than a key.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 corosync_authkey.compared
     """
     path = corosync_totem.key_file(path)
     key, there = _pillar_key(), os.path.exists(path)
@@ -69,12 +57,6 @@ def fingerprint(path=None):
 
     path
         The key file; the default is ``/etc/corosync/authkey``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt '*' corosync_authkey.fingerprint
     """
     digest = private_file.digest(corosync_totem.key_file(path))
     return digest and digest[:16]
@@ -89,19 +71,13 @@ def place(path=None):
         The key file; the default is ``/etc/corosync/authkey``.
 
     Returns what has changed, as ``compared`` does.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 corosync_authkey.place
     """
     path = corosync_totem.key_file(path)
     changes = compared(path)["changes"]
     if changes:
         if "key" in changes:
             # first: should this end between the two, the running key isn't taken for the new one
-            __salt__["started_with.note"](*_READS, private_file.digest(path))
+            started_with.note(*_READS, private_file.digest(path))
         private_file.put(path, _pillar_key(), _MODE)
     return changes
 
@@ -114,15 +90,9 @@ def is_held(path=None, key=None):
         The key file; the default is ``/etc/corosync/authkey``.
     key
         SHA-256 of another key, in hexadecimal, to ask for that.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 corosync_authkey.is_held
     """
     there = private_file.digest(corosync_totem.key_file(path))
-    return __salt__["started_with.digest"](*_READS, there) == (key or there)
+    return started_with.digest(*_READS, there) == (key or there)
 
 
 def _pillar_key():

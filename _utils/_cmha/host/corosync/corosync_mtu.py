@@ -7,15 +7,7 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.corosync import mtu, totem
-
-
-def __virtual__() -> bool:
-    return True
 
 
 def probe(cmha: dict[str, Any], seconds: float = 10) -> list[dict[str, Any]]:
@@ -32,8 +24,6 @@ def probe(cmha: dict[str, Any], seconds: float = 10) -> list[dict[str, Any]]:
     ``totem`` that limits packets, and its value; ``largest``, the size of the largest packet that arrived, or
     ``None`` where too little arrived to tell; ``mtu``, of this host's route to the peer, or ``None``. The
     list is empty where knet finds the MTU itself.
-
-    CLI Example: none; ``cmha_host.packets`` calls it.
     """
     limit = mtu.full_size(cmha["corosync"]["totem"])
     links = [link for link in totem.links(cmha) if link["proto"] == "udp"]

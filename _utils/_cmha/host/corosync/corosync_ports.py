@@ -12,10 +12,6 @@ _HERE, _HEARD = b"cmha: here", b"cmha: heard"
 _BETWEEN_WORDS = 0.2
 
 
-def __virtual__():
-    return True
-
-
 def reaches(own, peer, ports, seconds=5):
     """
     Whether this host and its peer hear each other on Corosync's UDP ports, tried with packets while no
@@ -32,12 +28,6 @@ def reaches(own, peer, ports, seconds=5):
 
     Returns a mapping of port to ``heard`` (both directions work), ``silent``, ``one way`` (the peer's
     packets come, and ours don't reach it), or why nothing could be tried.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt -L cms1,cms2 corosync_ports.reaches …
     """
     tried = {int(port): "silent" for port in ports}
     with contextlib.ExitStack() as stack:

@@ -12,21 +12,22 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
-from _cmha.fencing import sbd as cmha_sbd
+from _cmha.fencing import sbd as fencing_sbd
+from _cmha.host.configuration import crm_change
+from _cmha.host.corosync import cmha_corosync
+from _cmha.host.dunders import __grains__, __pillar__
+from _cmha.host.pacemaker import crm, crm_agents
+from _cmha.host.sbd import cmha_sbd
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import spelling
-from _cmha.released import doors
 from _cmha.util import masking, private_file
 from _cmha.util import versions as version_order
 
@@ -52,33 +53,15 @@ _WAITS_FOR_ALL = re.compile(r"^runtime\.votequorum\.wait_for_all_status \(u8\) =
 _NO_MORE_WAITING = ("quorum.cancel_wait_for_all", "u8", "1")
 
 
-def __virtual__():
-    return True
-
-
 def on(xml=None):
-    """
-    Whether the cluster of this host fences, also while it is stopped: by a device, or by watchdogs. Where
-    nobody has said whether it does, it does.
-
-    xml
-        The CIB as text, for whoever has it already.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_fencing.on
-    """
-    there = cib_configuration.model(
-        xml or __salt__["crm.query"](), ["properties", "primitives", "templates"]
-    )
+    """Whether the cluster of this host fences, also while it is stopped: by a device, or by watchdogs."""
+    there = cib_configuration.model(xml or crm.query(), ["properties", "primitives", "templates"])
     has_devices = any(
         fence_agents.is_one(each["agent"])
         for section in ("primitives", "templates")
         for each in there[section].values()
     )
-    fences = has_devices or bool(__salt__["cmha_sbd.timeout"](there["properties"]))
+    fences = has_devices or bool(cmha_sbd.timeout(there["properties"]))
     return fences and cib_values.fences(there["properties"])
 
 
@@ -91,12 +74,10 @@ def unproven(devices):
         Mapping by name, see ``cmha_fencing.devices``.
 
     Returns a list of names.
-
-    CLI Example: none; parameters are secrets.
     """
-    there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
+    there = cib_configuration.model(crm.query(), ["properties"])["properties"]
     is_on = cib_values.fences(there)
-    changes = __salt__["crm.plan"](declared=_declared(devices))["changes"]
+    changes = crm_change.plan(declared=_declared(devices))["changes"]
     touched = {path.split(":")[1] for path in changes}
     touched |= {kept["device"] for kept in _passwords() if not _has(kept)}
     return [
@@ -125,10 +106,8 @@ def there(nodes):
         The names of the cluster's two nodes.
 
     Returns what ``cmha_fencing.devices`` does.
-
-    CLI Example: none; parameters are secrets.
     """
-    xml = __salt__["crm.query"]()
+    xml = crm.query()
     pacemaker = cib_configuration.model(
         xml, ["primitives", "templates", "locations", "fencing_levels"]
     )
@@ -137,7 +116,7 @@ def there(nodes):
         "nodes": [{"name": name} for name in nodes],
         "fencing": {"devices": []},
     }
-    found = cmha_fencing.devices(pair, __salt__["crm.node"]())
+    found = cmha_fencing.devices(pair, crm.node())
     stopped, model = cib_meta.stopped_at, cib_configuration.model(xml)
     return {name: each for name, each in found.items() if not stopped(model, name)} or found
 
@@ -151,8 +130,6 @@ def undeclared(devices):
         See ``unproven``.
 
     Returns a list of tuples: device, parameter, and whether that says where cmha keeps the password.
-
-    CLI Example: none; parameters are secrets.
     """
     there = _primitives()
     is_kept = cmha_fence_passwords.is_there
@@ -179,14 +156,8 @@ def unconfigured(xml=None):
     Raises ``CommandExecutionError`` when the fencer doesn't say.
 
     Source: ``stonith_admin(8)``; Pacemaker's pull request 2262.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_fencing.unconfigured
     """
-    answer = __salt__["cmha_bounded.run"](["stonith_admin", "--list-registered"])
+    answer = cmha_bounded.run(["stonith_admin", "--list-registered"])
     said = answer["stdout"] + answer["stderr"]
     if answer["retcode"] != 0 and not _COUNTED.search(said):
         lines = " ".join(said.split())[:300]
@@ -211,12 +182,8 @@ def unknown(devices):
         See ``unproven``.
 
     Returns a list of lines.
-
-    CLI Example: none; parameters are secrets.
-
-    Source: Pacemaker's ChangeLog, 1.1.18 and 2.1.2.
     """
-    version = __salt__["crm.version"]()
+    version = crm.version()
     said = {
         name: str(each["params"]["pcmk_delay_base"])
         for name, each in devices.items()
@@ -267,8 +234,6 @@ def ask(  # noqa: PLR0917
     answers, and not whether the node is on.
 
     Source: ``fence_ipmilan(8)``, "STDIN PARAMETERS"; ``fence_legacy(8)``.
-
-    CLI Example: none; parameters are secrets.
     """
     if with_cib:
         said = {name: value for name, value in params.items() if not masking.is_masked(value)}
@@ -284,20 +249,20 @@ def ask(  # noqa: PLR0917
     path = salt.utils.path.which(program or _CALLS_PLUGINS)
     if path is None:
         return _answer(False, _there_is_no(program or plugin))
-    known = list(__salt__["crm_agents.parameters"](agent) or {})
+    known = list(crm_agents.parameters(agent) or {})
     twice = fence_agents.plugs_twice(params, known, _takes())
     if twice:
         return _answer(False, _twice_line(params, twice))
-    of_sbd = __salt__["cmha_sbd.environment"]() if cmha_sbd.writes_to_disk(agent) else {}
+    of_sbd = cmha_sbd.environment() if fencing_sbd.writes_to_disk(agent) else {}
     env = {**of_sbd, **_AS_PACEMAKER}
     with _with_passwords(params, device) as tried:
         if program:
-            actions = __salt__["crm_agents.actions"](agent)
+            actions = crm_agents.actions(agent)
             question = fence_agents.question(tried, target, known, actions, _takes())
         else:
             question = fence_agents.question_to_plugin(agent, tried)
-        limit = __salt__["cmha_bounded.stretched"](seconds)
-        said = __salt__["cmha_bounded.run"]([path], stdin=question, seconds=limit, env=env)
+        limit = cmha_bounded.stretched(seconds)
+        said = cmha_bounded.run([path], stdin=question, seconds=limit, env=env)
     return _judged(said, params, target, online)
 
 
@@ -311,8 +276,6 @@ def strangers(devices, has_plugins=True):
         Whether the platform has the agents of cluster-glue.
 
     Returns a list of lines.
-
-    CLI Example: none; parameters are secrets.
     """
     found = {
         name: fence_agents.program(each["agent"])
@@ -362,7 +325,7 @@ def _judged(said, params, target, online):
 
 def _takes():
     """Which name of two Pacemaker takes for an agent's plug."""
-    version = __salt__["crm.version"]()
+    version = crm.version()
     old = version and version_order.is_before(version, _TAKES_PLUG)
     return "port" if old else "plug"
 
@@ -376,30 +339,13 @@ def _twice_line(params, sent):
 
 
 def fence(node, seconds=1200):
-    """
-    Have Pacemaker fence a node: its power is taken away, without a shutdown, and given back. Each device has
-    as long for that as after a crash, and no longer.
-
-    node
-        Its name.
-    seconds
-        The most that all of its devices together may take.
-
-    Returns a mapping: ``seconds``, how long it took, and ``said``, what Pacemaker remembers of it.
-
-    Raises ``CommandExecutionError`` when it wasn't fenced.
+    """Have Pacemaker fence a node: its power is taken away, without a shutdown, and given back.
 
     Source: ``stonith_admin(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_fencing.fence cms1
     """
     command = ["stonith_admin", "--reboot", node, "--timeout", str(_for_a_device())]
     began = time.monotonic()
-    done = __salt__["cmha_bounded.run"](command, seconds=seconds)
+    done = cmha_bounded.run(command, seconds=seconds)
     took = time.monotonic() - began
     if done.get("late"):
         raise CommandExecutionError(
@@ -409,44 +355,32 @@ def fence(node, seconds=1200):
     if done["retcode"] != 0:
         said = fence_agents.answer(done["stderr"] or done["stdout"], {})
         raise CommandExecutionError(f"{__grains__['id']}: {node} wasn't fenced: {said}")
-    history = __salt__["cmha_bounded.run"](["stonith_admin", "--history", node])
+    history = cmha_bounded.run(["stonith_admin", "--history", node])
     lines = [line.strip() for line in history["stdout"].splitlines() if node in line]
     return {"seconds": took, "said": lines[0] if lines else "Pacemaker remembers nothing of it"}
 
 
 def _for_a_device():
     """Seconds that the cluster gives a device which doesn't say itself how long it may take."""
-    there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
+    there = cib_configuration.model(crm.query(), ["properties"])["properties"]
     return max(fence_agents.time_for({}, there) // 1000, 1)
 
 
 def confirm_off(node):
-    """
-    Tell Pacemaker that a node, whose end it waits for, has no power, as a person has seen; and Corosync, if
-    it waits for that node since both were down.
-
-    node
-        Its name.
-
-    Raises ``CommandExecutionError`` when Pacemaker doesn't take that.
+    """Tell Pacemaker that a node, whose end it waits for, has no power, as a person has seen; and Corosync,
+    if it waits for that node since both were down.
 
     Source: ``stonith_admin(8)``, "--confirm"; ``votequorum(5)``, "wait_for_all".
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_fencing.confirm_off cms1
     """
-    answer = __salt__["cmha_bounded.run"](["stonith_admin", "--confirm", node])
+    answer = cmha_bounded.run(["stonith_admin", "--confirm", node])
     if answer["retcode"] != 0:
         said = fence_agents.answer(answer["stderr"] or answer["stdout"], {})
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker didn't accept that {node} is off: {said}"
         )
-    if _WAITS_FOR_ALL.search(__salt__["cmha_corosync.cmap"]()):
+    if _WAITS_FOR_ALL.search(cmha_corosync.cmap()):
         # a host that has booted alone has no quorum before it has seen the other
-        answer = __salt__["cmha_bounded.run"](["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
+        answer = cmha_bounded.run(["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
         if answer["retcode"] != 0:
             said = crm_commands.said(answer)
             raise CommandExecutionError(f"{__grains__['id']}: it has no quorum still: {said}")
@@ -458,12 +392,6 @@ def keep_passwords():
     prints it, where the agent runs one. Files of devices that are no more are removed.
 
     Returns a list of the files that weren't there as pillar has them, or are no more.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_fencing.keep_passwords
     """
     wanted = {kept["file"]: kept for kept in _passwords()}
     changed = unkept_passwords()
@@ -481,15 +409,7 @@ def keep_passwords():
 
 
 def unkept_passwords():
-    """
-    The files that ``keep_passwords`` would write, or remove.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_fencing.unkept_passwords
-    """
+    """The files that ``keep_passwords`` would write, or remove."""
     wanted = _passwords()
     strangers = _strangers({kept["file"] for kept in wanted})
     if strangers:
@@ -499,27 +419,19 @@ def unkept_passwords():
 
 
 def missing_passwords():
-    """
-    The devices of which this host lacks a password, as after a new disk.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_fencing.missing_passwords
-    """
+    """The devices of which this host lacks a password, as after a new disk."""
     missing = [kept["device"] for kept in _passwords() if _read(_path(kept["file"])) is None]
     return list(dict.fromkeys(missing))
 
 
 def _primitives(xml=None):
     """Those of the cluster, by name."""
-    return cib_configuration.model(xml or __salt__["crm.query"](), ["primitives"])["primitives"]
+    return cib_configuration.model(xml or crm.query(), ["primitives"])["primitives"]
 
 
 def _params_in_cib(device, agent):
     """Not masked. Those of a device that gets another agent go with the old one."""
-    there = __salt__["crm.export"](secrets=True)
+    there = crm.export(secrets=True)
     own = there.get("primitives", {}).get(device, {})
     template = there.get("templates", {}).get(own.get("agent", "").removeprefix("@"), {})
     is_same = template.get("agent", own.get("agent")) == agent
@@ -587,6 +499,3 @@ def _read(path):
 def _to_write(kept):
     """What ``private_file`` gets of a password's file."""
     return kept["content"].encode(), kept["mode"], _MODE
-
-
-doors.add_old_names(globals())

@@ -12,12 +12,11 @@ from xml.etree import ElementTree
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import first_start
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import crm
+from _cmha.host.system import cmha_bounded
 from _cmha.util import limits, private_file, regular_file
 
 _WRITTEN = 3  # seconds within which a change is on the disk
@@ -25,10 +24,6 @@ _WRITTEN = 3  # seconds within which a change is on the disk
 _WRITE_AGAIN = ("pkill", "-PIPE", "-U", "root,hacluster", "-x", "cib|pacemaker-based")
 # Only a change of the configuration is written: a property that nobody knows comes, and goes
 _PROPERTY = ("crm_attribute", "--type", "crm_config", "--name", "cmha-saved")
-
-
-def __virtual__():
-    return True
 
 
 def outdated(xml):
@@ -43,8 +38,6 @@ def outdated(xml):
     has the cluster's configuration, or gets it within 3 seconds.
 
     Source: Pacemaker's daemons/based/based_io.c, "Disabling CIB disk writes after failure".
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     live, end = ElementTree.fromstring(xml), time.monotonic() + _WRITTEN
     while True:
@@ -57,23 +50,13 @@ def outdated(xml):
 
 
 def save():
-    """
-    Have Pacemaker save its configuration on this host's disk again, see ``outdated``.
-
-    Raises ``CommandExecutionError`` when it doesn't.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cib_disk.save
-    """
+    """Have Pacemaker save its configuration on this host's disk again, see ``outdated``."""
     for command in (_WRITE_AGAIN, (*_PROPERTY, "--update", "1"), (*_PROPERTY, "--delete")):
-        answer = __salt__["cmha_bounded.run"](list(command))
+        answer = cmha_bounded.run(list(command))
         if answer["retcode"] != 0:
             said = answer["stderr"].strip() or f"exit {answer['retcode']}"
             raise CommandExecutionError(f"{__grains__['id']}: {command[0]} fails: {said}")
-    if outdated(__salt__["crm.query"]()):
+    if outdated(crm.query()):
         place = os.path.dirname(cib_configuration.file())
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}; is there space? "
@@ -82,29 +65,16 @@ def save():
 
 
 def is_new() -> bool:
-    """
-    Whether Pacemaker has never had a CIB on this host, not even an older copy to fall back on.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cib_disk.is_new
-    """
+    """Whether Pacemaker has never had a CIB on this host, not even an older copy to fall back on."""
     place = os.path.dirname(cib_configuration.file())
     return os.path.isdir(place) and not any(name.startswith("cib") for name in os.listdir(place))
 
 
 def begin() -> bool:
-    """
-    Put the CIB of a first start on a new host's disk, see ``first_start``. Returns whether it did.
-
-    CLI Example: none; only for both hosts of a new cluster, which the orchestration sees to.
-    """
+    """Put the CIB of a first start on a new host's disk, see ``first_start``."""
     if not is_new():
         return False
-    __salt__["cmha_served.begin"]()
-    run, path = __salt__["cmha_bounded.run"], cib_configuration.file()
+    run, path = cmha_bounded.run, cib_configuration.file()
     setting = ["--name", first_start.NAME, "--update", first_start.VALUE, "--id", first_start.ID]
     # not beside its place, which is hacluster's
     with tempfile.TemporaryDirectory() as own:

@@ -10,12 +10,9 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cloudera.host_files import USER
-from _cmha.released import doors
+from _cmha.host.dunders import __grains__
+from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.util import processes, regular_file
 
 # Pacemaker's OCF_ROOT; the path is the guide's.
@@ -45,10 +42,6 @@ class _Neither(CommandExecutionError):
         self.code = code
 
 
-def __virtual__():
-    return True
-
-
 def monitor(agent, params=None):
     """
     Ask a resource agent on this host whether its service runs.
@@ -61,12 +54,6 @@ def monitor(agent, params=None):
     Returns ``running`` or ``stopped``.
 
     Raises CommandExecutionError when the agent isn't there, or answers neither.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt1 cmha_resource_agent.monitor ocf:cm:agent
     """
     standard, _, rest = agent.partition(":")
     asking = {"ocf": _ocf, "lsb": _lsb, "systemd": _service, "service": _service}
@@ -85,12 +72,6 @@ def installed(agent):
         As in a primitive: ``ocf:PROVIDER:TYPE``, ``lsb:NAME``, ``systemd:UNIT``, ``stonith:TYPE``.
 
     A kind of agent that can't be looked up in the file system counts as installed.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt1 cmha_resource_agent.installed ocf:heartbeat:IPaddr2
     """
     standard, _, rest = agent.partition(":")
     if standard == "ocf":
@@ -115,12 +96,6 @@ def runs(agent, params=None):
 
     Returns a mapping: ``running``, a boolean, or ``None`` when nobody can tell; ``text``, what was said;
     ``left``, whether something of it is there: the roles of Cloudera Manager Agent without the agent.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_resource_agent.runs lsb:cloudera-scm-server
     """
     unit = _unit(_service_of(agent), agent)
     return _state_of(agent, params or {}, unit, _script_status(agent, unit))
@@ -145,12 +120,6 @@ def seen(agent, params=None, service=None):
       or ``None``. ``frozen_pid``: the id of that process
 
     Source: ``systemctl(1)``, show; ``proc(5)``, state; the files in /run where init scripts note a process.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_resource_agent.seen ocf:cm:agent service=cloudera-scm-agent
     """
     params, service = params or {}, service or _service_of(agent)
     unit = _unit(service, agent)
@@ -170,12 +139,6 @@ def main_process(service):
 
     service
         The service's name.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_resource_agent.main_process cloudera-scm-server
     """
     unit = _unit(service, f"lsb:{service}")
     alive = [pid for pid in _main_processes(service, unit) if os.path.exists(f"/proc/{pid}")]
@@ -188,12 +151,6 @@ def fault(agent, params=None):
 
     agent, params
         See ``monitor``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms2 cmha_resource_agent.fault ocf:heartbeat:IPaddr2 '{ip: 192.0.2.99, nic: eth1}'
     """
     # that systemd is late says nothing of this resource
     unit = {**_unit(_service_of(agent), agent), "late": None}
@@ -220,9 +177,9 @@ def _unit(service, agent):
     if __grains__.get("init") != "systemd":
         if agent.partition(":")[0] in ("lsb", "ocf"):
             return unknown
-        return {**unknown, **__salt__["cmha_services.seen"](service)}
+        return {**unknown, **cmha_services.seen(service)}
     try:
-        seen = __salt__["cmha_services.unit"](service)
+        seen = cmha_services.unit(service)
     except CommandExecutionError as error:
         return {**unknown, "late": str(error)}
     return {**seen, "name": service, "there": seen["there"] and not seen["broken"]}
@@ -263,9 +220,9 @@ def _script_status(agent, unit):
     path = os.path.join(_INIT_SCRIPTS, name)
     if standard != "lsb" or unit["masked"] or _why_no_script(path):
         return None
-    if __grains__.get("init") == "systemd" and __salt__["cmha_services.hides_death"](name):
-        return __salt__["cmha_bounded.run"]([path, "status"], env=_PAST_SYSTEMD)
-    return __salt__["cmha_bounded.run"]([path, "status"])
+    if __grains__.get("init") == "systemd" and cmha_services.hides_death(name):
+        return cmha_bounded.run([path, "status"], env=_PAST_SYSTEMD)
+    return cmha_bounded.run([path, "status"])
 
 
 def _state_of(agent, params, unit, said):
@@ -340,7 +297,7 @@ def _why_no_script(path):
 
 
 def _invalid(path, name, params):
-    said = __salt__["cmha_bounded.run"]([path, "validate-all"], env=_ocf_environment(name, params))
+    said = cmha_bounded.run([path, "validate-all"], env=_ocf_environment(name, params))
     # who says nothing, says nothing of its fitness
     if said["retcode"] in _VALID or said.get("late"):
         return None
@@ -406,7 +363,7 @@ def _need(path, agent, hint=""):
 
 
 def _answer(command, answers, environment=None):
-    done = __salt__["cmha_bounded.run"](command, env=environment)
+    done = cmha_bounded.run(command, env=environment)
     if done["retcode"] not in answers or (answers is _LSB_ANSWERS and _is_broken(command[0], done)):
         raise _Neither(
             f"{' '.join(command)} on {__grains__['id']} answers neither running nor stopped: "
@@ -419,6 +376,3 @@ def _answer(command, answers, environment=None):
 def _last_line(answer):
     """What a command said last."""
     return ((answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"])[-1]
-
-
-doors.add_old_names(globals())

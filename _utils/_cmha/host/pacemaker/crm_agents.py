@@ -4,11 +4,10 @@ What the resource agents of this host say of the resources that a configuration 
 
 import logging
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
+from _cmha.host.dunders import __context__
+from _cmha.host.pacemaker import crm
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import agent_metadata
 
 log = logging.getLogger(__name__)
@@ -16,10 +15,6 @@ log = logging.getLogger(__name__)
 # Who has metadata; an init script and a unit have no parameters
 _DESCRIBED = ("ocf:", "stonith:")
 _OWN = "ocf:cm:"
-
-
-def __virtual__():
-    return True
 
 
 def faults(xml, changes, allowed=()):
@@ -39,8 +34,6 @@ def faults(xml, changes, allowed=()):
     Returns a list of lines, each with its path.
 
     Source: ``crm_resource(8)``, ``--show-metadata``.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     found, touched = [], _touched(changes)
     if not touched:
@@ -79,12 +72,10 @@ def misunderstood(declared, xml=None):
         The CIB as text, secrets masked, for whoever has it already.
 
     Returns what ``faults`` does. What else is wrong with the configuration is for ``crm.plan`` to say.
-
-    CLI Example: none; parameters may be secrets.
     """
     wanted = {key: value for key, value in declared.items() if key not in ("absent", "purge")}
     try:
-        found = cib_configuration.difference(xml or __salt__["crm.query"](), wanted)
+        found = cib_configuration.difference(xml or crm.query(), wanted)
     except ValueError:
         return []
     changes = {
@@ -148,12 +139,6 @@ def parameters(agent):
     Returns what ``agent_metadata.parameters`` does.
 
     Source: ``crm_resource(8)``, ``--show-metadata``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_agents.parameters stonith:fence_ipmilan
     """
     return _described(agent)["parameters"]
 
@@ -164,12 +149,6 @@ def actions(agent):
 
     agent
         See ``parameters``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_agents.actions stonith:fence_ipmilan
     """
     return _described(agent)["actions"]
 
@@ -177,7 +156,7 @@ def actions(agent):
 def _described(agent):
     key = f"crm_agents:{agent}"
     if key not in __context__:
-        answer = __salt__["cmha_bounded.run"](["crm_resource", "--show-metadata", agent])
+        answer = cmha_bounded.run(["crm_resource", "--show-metadata", agent])
         xml = answer["stdout"] if answer["retcode"] == 0 else ""
         known = agent_metadata.parameters(xml)
         if known is None:

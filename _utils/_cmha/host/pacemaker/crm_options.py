@@ -6,6 +6,8 @@ import glob
 import os
 from xml.etree import ElementTree
 
+from _cmha.host.system import cmha_bounded
+
 # They have had other names before 2.0, and their directory is the distribution's choice
 _DAEMONS = (
     ("pacemaker-schedulerd", "pengine"),
@@ -21,10 +23,6 @@ _PLACES = (
 )
 
 
-def __virtual__():
-    return True
-
-
 def known():
     """
     The cluster properties that Pacemaker's daemons on this host have.
@@ -32,12 +30,6 @@ def known():
     Returns a sorted list of names; ``None`` where not all of them say.
 
     Source: ``pacemaker-schedulerd(7)`` and its like: the daemons' action ``metadata``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 crm_options.known
     """
     said = [_said_by(daemon) for daemon in _installed()]
     if len(said) < len(_DAEMONS) or not all(said):
@@ -57,7 +49,7 @@ def _installed():
 
 def _said_by(daemon):
     """The names of what a daemon can be told."""
-    answer = __salt__["cmha_bounded.run"]([daemon, "metadata"])
+    answer = cmha_bounded.run([daemon, "metadata"])
     try:
         root = ElementTree.fromstring(answer["stdout"])
     except ElementTree.ParseError:

@@ -9,10 +9,9 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
+from _cmha.host.dunders import __grains__
+from _cmha.host.pacemaker import cmha_resource_agent, crm
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 
@@ -30,52 +29,18 @@ _UNIMPLEMENTED_CODE = 3
 _NOT_CONFIGURED_CODE = 6
 
 
-def __virtual__():
-    return True
-
-
 def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # noqa: PLR0917
-    """
-    Move a resource to a node, and wait until it has started there and nowhere else.
-
-    ``crm_resource --move`` makes a location constraint, which would pin the resource for good. It
-    is cleared afterwards, whether or not the move went well. A move that failed is taken back: the resource
-    is moved where it ran. What has failed of other resources on the node is cleaned up; the resource's own
-    failure too, when that is what keeps it from there.
-
-    resource
-        Id of a resource.
-    node
-        Name of the node to move to.
-    timeout
-        Seconds to wait, 600 by default: Cloudera Manager takes minutes.
-    keep
-        Leave the constraint behind.
-    watch
-        For modules: called without arguments ten times a second while the resource moves.
-    until
-        For modules: called without arguments when the resource has started. The constraint holds it there
-        until that returns; where it raises ``CommandExecutionError``, the move has failed.
-
-    Returns the list of the nodes where the resource is started, that is ``[node]``. Raises
-    ``CommandExecutionError`` when its stop or its start there fails, or the resource didn't arrive in time;
-    it says where the resource is then.
+    """Move a resource to a node, and wait until it has started there and nowhere else.
 
     Source: ``crm_resource(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_resource.move cloudera-scm-server cms2
     """
-    __salt__["crm_refusals.without_cluster"]()
-    __salt__["crm_refusals.without_dc"]()
-    before = __salt__["crm.started"](resource)
+    crm.without_cluster()
+    crm.without_dc()
+    before = crm.started(resource)
     if before == [node]:
         return [node]
     watch = watch or (lambda: None)
-    failed_before = __salt__["crm.status"]()["failures"]
+    failed_before = crm.status()["failures"]
     try:
         with _cleared_afterwards(resource, [] if keep else [node]):
             watch()
@@ -91,27 +56,13 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
 
         outcome = _taken_back(resource, before, timeout, watch, brought)
         raise CommandExecutionError(f"{error}; {outcome}") from None
-    return __salt__["crm.started"](resource)
+    return crm.started(resource)
 
 
 def begin_move(resource, node):
-    """
-    Let a move begin, and wait for nothing. It leaves a location constraint, which ``clear`` removes.
-
-    resource
-        Id of a resource.
-    node
-        Name of the node to move to.
-
-    Returns ``True``. Raises ``CommandExecutionError``.
+    """Let a move begin, and wait for nothing.
 
     Source: ``crm_resource(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_resource.begin_move cloudera-scm-server cms2
     """
     # the constraint takes the place of one that an earlier call has made
     _crm_resource(f"moving {resource} to {node}", "--move", "--resource", resource, "--node", node)
@@ -119,23 +70,9 @@ def begin_move(resource, node):
 
 
 def clear(resource, node=None):
-    """
-    Remove the location constraints that moves of a resource have left behind.
-
-    resource
-        Id of a resource.
-    node
-        Only those about this node; all of them by default.
-
-    Returns ``True``. Raises ``CommandExecutionError``.
+    """Remove the location constraints that moves of a resource have left behind.
 
     Source: ``crm_resource(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_resource.clear cloudera-scm-server
     """
     only = ["--node", node] if node else []
     _crm_resource(
@@ -145,57 +82,31 @@ def clear(resource, node=None):
 
 
 def cleanup(resource=None, node=None):
-    """
-    Forget the failures of resources, so that the cluster tries again where it had given up.
-
-    resource
-        Id of a resource; all of them by default.
-    node
-        Only the failures on this node; on all of them by default.
-
-    Returns ``True``. Raises ``CommandExecutionError``.
+    """Forget the failures of resources, so that the cluster tries again where it had given up.
 
     Source: ``crm_resource(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_resource.cleanup node=cms2
     """
-    __salt__["crm_refusals.without_cluster"]()
+    crm.without_cluster()
     only = (["--resource", resource] if resource else []) + (["--node", node] if node else [])
     _crm_resource("cleaning failures up", "--cleanup", *only)
     return True
 
 
 def wait(timeout=600):
-    """
-    Wait until the cluster has nothing left to do.
-
-    timeout
-        Seconds to wait.
-
-    Returns ``True``. Raises ``CommandExecutionError`` when the cluster is still busy.
+    """Wait until the cluster has nothing left to do.
 
     Source: ``crm_resource(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_resource.wait timeout=120
     """
-    __salt__["crm_refusals.without_cluster"]()
+    crm.without_cluster()
     end = time.monotonic() + int(timeout)
     doing = f"waiting {timeout} s until the cluster has nothing left to do"
     # it has its own limit, and says what it waited for
-    answer = __salt__["cmha_bounded.run"](
+    answer = cmha_bounded.run(
         ["crm_resource", "--wait", f"--timeout={int(timeout)}s"], seconds=int(timeout) + _USUAL
     )
     if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
-        while not __salt__["crm.settled"]():
+        while not crm.settled():
             if time.monotonic() > end:
                 raise CommandExecutionError(f"{__grains__['id']}: {doing} failed: it is still busy")
             time.sleep(0.5)
@@ -205,50 +116,18 @@ def wait(timeout=600):
 
 
 def comes_up(resource, node, timeout=600):
-    """
-    Wait until a resource has started on a node, and nowhere else. What the cluster does beside that keeps
-    nobody waiting: it may try for minutes to reach a fence device that died with its host.
-
-    resource
-        Id of a primitive.
-    node
-        The node's name.
-    timeout
-        Seconds to wait.
-
-    Returns whether it has. It hasn't either when the cluster has nothing left to do.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms2*' crm_resource.comes_up cloudera-scm-server cms2
-    """
-    __salt__["crm_refusals.without_cluster"]()
+    """Wait until a resource has started on a node, and nowhere else."""
+    crm.without_cluster()
     return _comes_to_be(lambda seen: _has_come_up(resource, node, seen), int(timeout))
 
 
 def check(resource):
-    """
-    Run a resource's own monitor on this host, now, whatever the cluster believes.
-
-    resource
-        Id of a primitive.
-
-    Returns ``{'running': bool or None, 'rc': int, 'text': str}``. ``rc`` is the agent's in OCF's
-    terms, into which what an LSB script says is translated: 0 running, 8 running promoted,
-    7 not running; with any other ``running`` is ``None``, for nobody can tell.
+    """Run a resource's own monitor on this host, now, whatever the cluster believes.
 
     Source: ``crm_resource(8)``. From Pacemaker 2.1 on it runs no unit of systemd; systemd is asked then.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt 'cms1*' crm_resource.check cloudera-scm-server
     """
-    __salt__["crm_refusals.without_pacemaker"]()
-    answer = __salt__["cmha_bounded.run"](["crm_resource", "--resource", resource, "--force-check"])
+    crm.without_pacemaker()
+    answer = cmha_bounded.run(["crm_resource", "--resource", resource, "--force-check"])
     code, said = answer["retcode"], crm_commands.said(answer)
     if code == _UNIMPLEMENTED_CODE:
         code, said = _checked_otherwise(resource, code, said)
@@ -256,19 +135,19 @@ def check(resource):
 
 
 def _checked_otherwise(resource, code, said):
-    agent = __salt__["crm.agent"](resource) or ""
+    agent = crm.agent(resource) or ""
     if agent.startswith("lsb:"):
         # it is what the script's status says when it isn't running, and Pacemaker 2.0 passes it on as it is
         return _NOT_RUNNING, said
     if agent.startswith(("systemd:", "service:")):
-        seen = __salt__["cmha_resource_agent.monitor"](agent)
+        seen = cmha_resource_agent.monitor(agent)
         return (0 if seen == "running" else _NOT_RUNNING), f"systemd says {seen}"
     return code, said
 
 
 def _crm_resource(doing, *options):
-    __salt__["crm_refusals.without_pacemaker"]()
-    answer = __salt__["cmha_bounded.run"](["crm_resource", *options])
+    crm.without_pacemaker()
+    answer = cmha_bounded.run(["crm_resource", *options])
     if answer["retcode"] != 0:
         _raise_failed(doing, answer)
 
@@ -312,12 +191,12 @@ def _clear_each(resource, nodes):
 
 def _wait_for_start(resource, node, timeout, watch, failed_before):
     end, rests = time.monotonic() + timeout, 0
-    while not _has_come_up(resource, node, seen := __salt__["crm.status"]()):
+    while not _has_come_up(resource, node, seen := crm.status()):
         failures = _failed_since(failed_before, seen)
         for each in failures:
             if each["resource"] == resource:
                 _raise_what_no_waiting_ends(resource, node, each, seen["resources"][resource])
-        rests = rests + 1 if __salt__["crm.settled"]() else 0
+        rests = rests + 1 if crm.settled() else 0
         if rests > _PATIENCE:
             others = [f"{each['resource']} ({_failure_line(each)})" for each in failures]
             why = f", since this failed: {', '.join(others)}" if others else ""
@@ -343,12 +222,12 @@ def _wait_for_more(until):
 
 def _has_come_up(resource, node, seen):
     # until it has been stopped, what failed to start is listed as started
-    started = __salt__["crm.started"](resource, seen)
+    started = crm.started(resource, seen)
     return started == [node] and not seen["resources"][resource]["failed"]
 
 
 def _is_where(resource, seen):
-    started = __salt__["crm.started"](resource, seen)
+    started = crm.started(resource, seen)
     return f"it is started on: {', '.join(started) or 'nowhere'}"
 
 
@@ -400,10 +279,7 @@ def _taken_back(resource, before, timeout, watch, brought):
     try:
         with _cleared_afterwards(resource, held):
             # Pacemaker refuses to move it to where it is, or is about to be
-            if (
-                len(before) == 1
-                and __salt__["crm.status"]()["resources"][resource]["nodes"] != before
-            ):
+            if len(before) == 1 and crm.status()["resources"][resource]["nodes"] != before:
                 try:
                     begin_move(resource, before[0])
                     held.append(before[0])
@@ -422,7 +298,7 @@ def _is_back(resource, before, timeout, watch, brought):
     cleaned = []
 
     def is_there(seen):
-        is_back = __salt__["crm.started"](resource, seen) == before
+        is_back = crm.started(resource, seen) == before
         for each in brought(seen):
             is_blocked = seen["resources"].get(each["resource"], {}).get("blocked")
             is_due = each["resource"] != resource or each["rc"] == _NOT_CONFIGURED_CODE
@@ -437,8 +313,8 @@ def _is_back(resource, before, timeout, watch, brought):
 def _comes_to_be(is_so, timeout, watch=lambda: None):
     """Whether something is seen in time, and before the cluster has nothing left to do."""
     end, rests = time.monotonic() + timeout, 0
-    while not is_so(__salt__["crm.status"]()):
-        rests = rests + 1 if __salt__["crm.settled"]() else 0
+    while not is_so(crm.status()):
+        rests = rests + 1 if crm.settled() else 0
         if rests > _PATIENCE or time.monotonic() > end:
             return False
         _pause(watch)

@@ -8,12 +8,10 @@ import tempfile
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.checks import cold_start as cib_fresh
 from _cmha.checks import obstacles as cib_obstacles
+from _cmha.host.dunders import __grains__
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_simulate
 
@@ -22,10 +20,6 @@ log = logging.getLogger(__name__)
 # crm_simulate(8): what it has come to; and where actions wait for each other
 _SUMMARY = "Transition Summary:"
 _LOOP = "Transition failed: terminated"
-
-
-def __virtual__():
-    return True
 
 
 def effects(xml):
@@ -38,8 +32,6 @@ def effects(xml):
     Returns a list, see the ``crm_simulate`` utility's ``effects``.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     return crm_simulate.effects(_simulate(xml)["stdout"])
 
@@ -57,8 +49,6 @@ def disrupted(before, after, resources):
     Returns a list of lines. Raises ``CommandExecutionError`` where the scheduler doesn't say.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     already, then = (_ended(cib_fresh.in_use(xml), resources) for xml in (before, after))
     return [line for line in then if line not in already]
@@ -85,8 +75,6 @@ def waits_for_itself(xml):
         The CIB as text.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     answer = _simulate(cib_fresh.only_ordered(xml))
     return _LOOP in answer["stdout"] + answer["stderr"]
@@ -104,8 +92,6 @@ def starts(xml, primitives):
     Returns ``None`` where the scheduler doesn't say.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     answer = _simulate(xml)
     if answer["retcode"] != 0:
@@ -139,8 +125,6 @@ def what_keeps(xml, primitives, node, gone):
     Returns a list of lines, empty where nothing is found.
 
     Source: ``crm_simulate(8)``.
-
-    CLI Example: none; a CIB doesn't fit a command line.
     """
     search = cib_obstacles.search(cib_obstacles.obstacles(xml, node, gone or ""))
     while search.part is not None:
@@ -153,8 +137,6 @@ def workspace():
     """
     For modules: a directory for what the scheduler reads and writes. Raises ``CommandExecutionError`` where
     there is no room for it.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     try:
         with tempfile.TemporaryDirectory(prefix="cmha-") as directory:
@@ -168,7 +150,7 @@ def workspace():
 def _simulate(xml):
     with workspace() as directory:
         # there it keeps a copy while it works, and not beside the cluster's own
-        return __salt__["cmha_bounded.run"](
+        return cmha_bounded.run(
             ["crm_simulate", "--simulate", "--xml-pipe"],
             stdin=xml,
             env={"CIB_shadow_dir": directory},

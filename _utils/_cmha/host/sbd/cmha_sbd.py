@@ -9,15 +9,12 @@ import stat
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
-from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import sbd as cmha_sbd
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import sbd_disk
+from _cmha.host.system import cmha_bounded, cmha_services, started_with
 from _cmha.pacemaker import values as cib_values
-from _cmha.released import doors
 from _cmha.util import environment_file, shell_variables
 from _cmha.util.processes import cluster_pids
 
@@ -41,10 +38,6 @@ _OURS = ("SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKE
 _WATCHER = re.compile(r"sbd: watcher: (?P<disk>\S+) - slot: (?P<number>\d+)")
 
 
-def __virtual__():
-    return True
-
-
 def problems(properties, starts=False):
     """
     Why Pacemaker would end itself on this host, and all that runs there with it, when the cluster has these
@@ -58,18 +51,12 @@ def problems(properties, starts=False):
     Returns a list of lines.
 
     Source: Pacemaker's lib/common/watchdog.c; ``sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.problems '{stonith-watchdog-timeout: 10s}'
     """
     wanted = timeout(properties)
     if not wanted:
         return []
     name, value = _said(properties)
-    there = __salt__["cmha_services.at_boot"](_SERVICE) if starts else running()
+    there = cmha_services.at_boot(_SERVICE) if starts else running()
     if not there:
         doing = "start with Corosync" if starts else "run"
         return [
@@ -95,15 +82,9 @@ def unfit(wanted):
     Returns a list of lines.
 
     Source: ``sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.unfit '{settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}'
     """
     watchdog = wanted["settings"]["SBD_WATCHDOG_DEV"]
-    found = [__salt__["sbd_disk.unfit"](disk, wanted["timeout"]) for disk in wanted["disks"]]
+    found = [sbd_disk.unfit(disk, wanted["timeout"]) for disk in wanted["disks"]]
     lines = [line for line in found if line]
     if len(lines) < len(found):
         lines = [f"{line}; {_WITHOUT_IT}" for line in lines]
@@ -123,12 +104,6 @@ def pending(wanted):
         See ``cmha_sbd.set_up``; ``None`` where pillar leaves SBD alone.
 
     Returns a mapping by name: ``{'old': …, 'new': …}``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.pending '{settings: {SBD_WATCHDOG_TIMEOUT: "15"}, disks: [], timeout: 15}'
     """
     if not wanted:
         return {}
@@ -154,61 +129,13 @@ def disks_found(wanted):
         See ``pending``.
 
     Returns by file the ``id`` that ``sbd_disk.head`` says; ``None`` where none is prepared for SBD.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.disks_found \\
-            '{settings: {}, disks: [/dev/disk/by-id/scsi-3600a0b80], timeout: null}'
     """
     return {disk: _head(disk).get("id") for disk in (wanted or {}).get("disks", ())}
 
 
-def gives_time(settings, test=False):
-    """
-    See to it that the cluster waits long enough for watchdogs, before they get more time: a Pacemaker that
-    counts on them ends itself where its own time isn't longer than SBD's.
-
-    settings
-        Those of SBD that are to be written, by name.
-    test
-        Change nothing.
-
-    Returns whether they can be written here now: only a cluster that runs can be told to wait longer.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.gives_time '{SBD_WATCHDOG_TIMEOUT: "35"}' test=True
-    """
-    there = cib_configuration.model(__salt__["crm.query"](), ["properties"])["properties"]
-    waits, needs = timeout(there), int(settings["SBD_WATCHDOG_TIMEOUT"])
-    if not isinstance(waits, int) or waits <= 0 or waits > needs * 1000:
-        return True
-    if not __salt__["crm.running"]():
-        return False
-    if not test:
-        name, _ = _said(there)
-        times = {name: f"{2 * needs}s"}
-        if cib_fencing.gives_watchdog_up({**there, **times}):
-            times["stonith-timeout"] = times[name]
-        __salt__["crm.apply"]({"properties": times})
-    return True
-
-
 def remember():
-    """
-    Remember which settings the SBD has that runs here, before they are changed.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.remember
-    """
-    __salt__["started_with.note"](*_READS, _ours())
+    """Remember which settings the SBD has that runs here, before they are changed."""
+    started_with.note(*_READS, _ours())
 
 
 def _ours():
@@ -217,7 +144,7 @@ def _ours():
 
 def _is_outdated():
     now = _ours()
-    return __salt__["started_with.digest"](*_READS, now) != now
+    return started_with.digest(*_READS, now) != now
 
 
 def too_quick(properties, sync_timeout):
@@ -233,12 +160,6 @@ def too_quick(properties, sync_timeout):
     Returns a line, or ``None``.
 
     Source: ``sbd(8)``; Corosync's ``sync_timeout``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.too_quick '{stonith-watchdog-timeout: 70s}' 30000
     """
     needs = _watchdogs_time()
     if (
@@ -258,30 +179,14 @@ def too_quick(properties, sync_timeout):
 
 
 def settings():
-    """
-    Those of SBD's settings on this host that pillar has a key for, where they are set; a mapping.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.settings
-    """
+    """Those of SBD's settings on this host that pillar has a key for, where they are set; a mapping."""
     found = {name: _setting(name, "") for name in ("SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT")}
     found = {"SBD_DEVICE": ";".join(watched()), **found}
     return {name: value for name, value in found.items() if value}
 
 
 def watched():
-    """
-    The disks by which SBD learns here that this host is fenced, as its settings say; a list.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.watched
-    """
+    """The disks by which SBD learns here that this host is fenced, as its settings say; a list."""
     named = cmha_sbd.listed(_setting("SBD_DEVICE", ""))
     return named + _DISK_OPTION.findall(_setting("SBD_OPTS", ""))
 
@@ -292,12 +197,6 @@ def environment():
     a mapping.
 
     Source: Pacemaker's ``pacemaker.service``; ``fence_sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.environment
     """
     settings = {name: _setting(name, "") for name in ("SBD_DEVICE", "SBD_OPTS")}
     return {name: value for name, value in settings.items() if value}
@@ -309,12 +208,6 @@ def read_disks():
     say by now. One that is lost may be missing.
 
     Source: the titles of its processes, in SBD's sbd-md.c.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.read_disks
     """
     return sorted({watcher["disk"] for watcher in _watchers()})
 
@@ -329,12 +222,6 @@ def slot():
     The name by which SBD takes its place on the disks when it starts here.
 
     Source: ``sbd(8)``, "-n".
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.slot
     """
     return next(iter(_NAME_OPTION.findall(_setting("SBD_OPTS", ""))), os.uname().nodename)
 
@@ -345,17 +232,11 @@ def slot_taken():
     ``None`` where it reads no disk.
 
     Source: ``sbd(8)``, "list"; the title of its process, in SBD's sbd-md.c.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.slot_taken
     """
     watcher = next(_watchers(), None)
     if not watcher:
         return None
-    listed = __salt__["cmha_bounded.run"](["sbd", "-d", watcher["disk"], "list"])["stdout"]
+    listed = cmha_bounded.run(["sbd", "-d", watcher["disk"], "list"])["stdout"]
     names = dict(re.findall(r"^(\d+)\t([^\t]+)\t", listed, re.MULTILINE))
     return names.get(watcher["number"])
 
@@ -373,14 +254,8 @@ def in_the_way(properties, has_device):
     Returns a list of lines.
 
     Source: ``sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.in_the_way '{}' False
     """
-    if not _read(_SETTINGS) or not __salt__["cmha_services.at_boot"](_SERVICE):
+    if not _read(_SETTINGS) or not cmha_services.at_boot(_SERVICE):
         return []
     disks = watched()
     if not disks and not has_device and not timeout(properties):
@@ -405,7 +280,7 @@ def _watchdogs_time():
 
 def _head(disk):
     try:
-        return __salt__["sbd_disk.head"](disk) or {}
+        return sbd_disk.head(disk) or {}
     except CommandExecutionError:
         return {}
 
@@ -419,12 +294,6 @@ def timeout(properties):
 
     Returns milliseconds, 0 where it doesn't count on any; the text where that is no number for all versions
     of Pacemaker.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.timeout '{stonith-watchdog-timeout: 10s}'
     """
     return cib_values.duration(str(_said(properties)[1]))
 
@@ -436,15 +305,7 @@ def _said(properties):
 
 
 def running():
-    """
-    Whether SBD runs on this host.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.running
-    """
+    """Whether SBD runs on this host."""
     pid = _first_line(_PID)
     if pid not in cluster_pids(_PROC):
         return False
@@ -455,19 +316,13 @@ def goes_by_quorum():
     """
     Whether SBD runs here without a disk: then it ends this host as soon as that has no quorum, in maintenance
     mode, too. One whose settings have lost their disks counts as such: it is after its next start.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_sbd.goes_by_quorum
     """
     if not running():
         return False
     if not watched():
         return True
     # its settings may have got their disks since it was started
-    return _is_outdated() and cib_fencing.has_watchdog(__salt__["crm.query"]())
+    return _is_outdated() and cib_fencing.has_watchdog(crm.query())
 
 
 def _setting(name, default):
@@ -479,7 +334,7 @@ def _setting(name, default):
 
 
 def _systemd_version():
-    said = re.search("[0-9]+", __salt__["cmha_bounded.run"](["systemctl", "--version"])["stdout"])
+    said = re.search("[0-9]+", cmha_bounded.run(["systemctl", "--version"])["stdout"])
     return int(said[0]) if said else 0
 
 
@@ -493,10 +348,7 @@ def _is_watchdog(path):
 
 def _loads_driver():
     """Whether SBD's unit does it when it starts; until then there may be no watchdog, as after a boot."""
-    return (
-        "modprobe"
-        in __salt__["cmha_bounded.run"](["systemctl", "cat", f"{_SERVICE}.service"])["stdout"]
-    )
+    return "modprobe" in cmha_bounded.run(["systemctl", "cat", f"{_SERVICE}.service"])["stdout"]
 
 
 def _first_line(paths):
@@ -511,6 +363,3 @@ def _read(paths):
         except OSError:
             continue
     return ""
-
-
-doors.add_old_names(globals())

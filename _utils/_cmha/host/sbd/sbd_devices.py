@@ -7,13 +7,12 @@ import os
 
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
-from _cmha.fencing import sbd as cmha_sbd
+from _cmha.fencing import sbd as fencing_sbd
+from _cmha.host.pacemaker import crm
+from _cmha.host.sbd import cmha_sbd, sbd_disk
+from _cmha.host.system import cmha_services
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
 
@@ -28,10 +27,6 @@ _DOES_NOT_RUN = (
 )
 
 
-def __virtual__():
-    return True
-
-
 def useless(agent, params, time):
     """
     Why a fence device would end no host, though it answers: SBD doesn't run here, or see ``unwatched`` and
@@ -39,16 +34,10 @@ def useless(agent, params, time):
 
     agent, params, time
         See ``too_slow``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.useless stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
     """
-    if not cmha_sbd.writes_to_disk(agent):
+    if not fencing_sbd.writes_to_disk(agent):
         return None
-    stopped = None if __salt__["cmha_sbd.running"]() else _DOES_NOT_RUN
+    stopped = None if cmha_sbd.running() else _DOES_NOT_RUN
     return unwatched(agent, params) or too_slow(agent, params, time) or stopped
 
 
@@ -59,14 +48,8 @@ def misses(agent, params):
 
     agent, params
         See ``unwatched``, also for what it returns.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.misses stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80, plug: cms1}'
     """
-    if not cmha_sbd.writes_to_disk(agent):
+    if not fencing_sbd.writes_to_disk(agent):
         return None
     return unwatched(agent, params) or _unread(agent, params) or _for_another_slot(params)
 
@@ -84,15 +67,9 @@ def unwatched(agent, params):
     Returns a line, or ``None``; that, too, where the agent is another one.
 
     Source: ``sbd(8)``; ``fence_sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.unwatched stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}'
     """
     named = _disks_of(agent, params)
-    watched = __salt__["cmha_sbd.watched"]()
+    watched = cmha_sbd.watched()
     others = _others(named, watched)
     if not others:
         return None
@@ -117,16 +94,10 @@ def too_slow(agent, params, time):
     Returns a line, or ``None``; that, too, where the agent is another one, or the disk doesn't say.
 
     Source: ``sbd(8)``, "dump"; ``fence_sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.too_slow stonith:fence_sbd '{devices: /dev/disk/by-id/scsi-3600a0b80}' 60000
     """
-    if not cmha_sbd.writes_to_disk(agent):
+    if not fencing_sbd.writes_to_disk(agent):
         return None
-    disks = _disks_of(agent, params) or __salt__["cmha_sbd.watched"]()
+    disks = _disks_of(agent, params) or cmha_sbd.watched()
     waits = max((_msgwait(disk) for disk in disks), default=0)
     if waits * 1000 < time:
         return None
@@ -150,15 +121,9 @@ def left_behind(xml, wanted, pacemaker):
         What pillar declares, see ``cib_declared.check_whole``. Its own devices get its disks.
 
     Returns a list of lines.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.left_behind "$(cat cib.xml)" '{disks: []}' '{}'
     """
-    by_watchdog = __salt__["cmha_sbd.timeout"](pacemaker.get("properties", {}))
-    if not wanted and (not by_watchdog or __salt__["cmha_sbd.watched"]()):
+    by_watchdog = cmha_sbd.timeout(pacemaker.get("properties", {}))
+    if not wanted and (not by_watchdog or cmha_sbd.watched()):
         return []
     disks = wanted["disks"] if wanted else ()
     declared = [
@@ -184,22 +149,16 @@ def foreseen(xml, wanted, pacemaker, node):
         This host's name in the cluster.
 
     Returns a list of lines.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.foreseen "$(cat cib.xml)" None '{}' cms1
     """
-    if not (wanted["disks"] if wanted else __salt__["cmha_sbd.watched"]()):
+    if not (wanted["disks"] if wanted else cmha_sbd.watched()):
         return []
     then = _as_declared(xml, pacemaker)
     if not then or not cib_fencing.fences(then):
         return []
-    starts = bool(wanted) or __salt__["cmha_services.at_boot"]("sbd")
+    starts = bool(wanted) or cmha_services.at_boot("sbd")
     on_disks = _on_disks(then)
     properties = cib_configuration.model(then, ["properties"])["properties"]
-    if starts and __salt__["cmha_sbd.timeout"](properties) and not _is_any_for(on_disks, node):
+    if starts and cmha_sbd.timeout(properties) and not _is_any_for(on_disks, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
         return [
@@ -232,17 +191,11 @@ def missing(xml):
     Returns a list of lines.
 
     Source: ``sbd(8)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_devices.missing "$(cat cib.xml)"
     """
     on_disks = _on_disks(xml)
     if _is_left_to_the_watchdog(xml, on_disks):
         return [_NOT_BY_QUORUM]
-    if on_disks and not __salt__["cmha_sbd.running"]():
+    if on_disks and not cmha_sbd.running():
         return [_DOES_NOT_RUN]
     found = {name: misses(agent, params) for name, agent, params in on_disks}
     return [f"{name}: {why}" for name, why in found.items() if why]
@@ -252,10 +205,10 @@ def _is_left_to_the_watchdog(xml, on_disks):
     """Whether that is counted on for this host, though SBD has a disk here."""
     if not cib_fencing.has_watchdog(xml):
         return False
-    by_settings = __salt__["cmha_sbd.watched"]() and not __salt__["cmha_sbd.goes_by_quorum"]()
-    if not by_settings and not __salt__["cmha_sbd.read_disks"]():
+    by_settings = cmha_sbd.watched() and not cmha_sbd.goes_by_quorum()
+    if not by_settings and not cmha_sbd.read_disks():
         return False
-    return not (on_disks and _is_any_for(on_disks, __salt__["crm.node"]()))
+    return not (on_disks and _is_any_for(on_disks, crm.node()))
 
 
 def _on_disks(xml):
@@ -263,7 +216,7 @@ def _on_disks(xml):
     found = [
         (name, each["agent"], each.get("params", {}))
         for name, each in cib_fencing.fence_devices(xml).items()
-        if cmha_sbd.writes_to_disk(each["agent"])
+        if fencing_sbd.writes_to_disk(each["agent"])
     ]
     model = found and cib_configuration.model(xml)
     return [each for each in found if not cib_meta.stopped_at(model, each[0])]
@@ -281,8 +234,8 @@ def _others(disks, known):
 
 def _unread(agent, params):
     """SBD's settings have got other disks since its start. It heeds what it finds on any one."""
-    named = _disks_of(agent, params) or __salt__["cmha_sbd.watched"]()
-    read = __salt__["cmha_sbd.read_disks"]()
+    named = _disks_of(agent, params) or cmha_sbd.watched()
+    read = cmha_sbd.read_disks()
     is_heard = len(_others(read, named)) < len(read)
     if is_heard or not read:
         return None
@@ -293,7 +246,7 @@ def _unread(agent, params):
 
 
 def _restart():
-    node = __salt__["crm.node"]()
+    node = crm.node()
     return (
         f"salt-run cmha.leave {node}, then salt-run cmha.rejoin {node}; in maintenance mode: systemctl "
         f"restart corosync, on {node}"
@@ -302,7 +255,7 @@ def _restart():
 
 def _for_another_slot(params):
     """The disk keeps the slot of a name that the host had once, and whoever asks for it finds it."""
-    node = __salt__["crm.node"]()
+    node = crm.node()
     return _for_another_name(params, node) or _for_a_name_since_the_start(params, node)
 
 
@@ -314,7 +267,7 @@ def _plug(params, node):
 
 
 def _for_another_name(params, node):
-    plug, slot = _plug(params, node), __salt__["cmha_sbd.slot"]()
+    plug, slot = _plug(params, node), cmha_sbd.slot()
     if not plug or plug.lower() == slot.lower():
         return None
     return (
@@ -325,7 +278,7 @@ def _for_another_name(params, node):
 
 def _for_a_name_since_the_start(params, node):
     plug = _plug(params, node)
-    taken = plug and __salt__["cmha_sbd.slot_taken"]()
+    taken = plug and cmha_sbd.slot_taken()
     if not taken or plug.lower() == taken.lower():
         return None
     return (
@@ -335,11 +288,11 @@ def _for_a_name_since_the_start(params, node):
 
 
 def _disks_of(agent, params):
-    return cmha_sbd.named_disks(agent, params)
+    return fencing_sbd.named_disks(agent, params)
 
 
 def _msgwait(disk):
     try:
-        return (__salt__["sbd_disk.head"](disk) or {}).get("msgwait", 0)
+        return (sbd_disk.head(disk) or {}).get("msgwait", 0)
     except CommandExecutionError:
         return 0

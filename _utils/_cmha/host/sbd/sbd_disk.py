@@ -8,6 +8,8 @@ import stat
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.host.system import cmha_bounded
+
 # All that SBD writes lies in this, and so does what tells that a disk holds something: a table of
 # partitions, a file system, a volume of LVM
 _BEGINNING = 1024 * 1024
@@ -17,10 +19,6 @@ _BEGINNING = 1024 * 1024
 _MAGIC = "53 42 44 5f 53 42 44 5f"
 _WATCHDOG, _MSGWAIT, _ID = 16, 28, 33
 _LONG = 49
-
-
-def __virtual__():
-    return True
 
 
 def head(disk):
@@ -35,12 +33,6 @@ def head(disk):
     ``create`` hasn't prepared the disk. Raises ``CommandExecutionError`` when it can't be read.
 
     Source: ``sbd(8)``, "create"; the header in SBD's sbd.h.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_disk.head /dev/disk/by-id/scsi-3600a0b80
     """
     said = _dump(disk, _LONG)
     if not said.startswith(_MAGIC):
@@ -59,12 +51,6 @@ def is_empty(disk):
 
     disk
         See ``head``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_disk.is_empty /dev/disk/by-id/scsi-3600a0b80
     """
     return set(_dump(disk, _BEGINNING).split()) <= {"00", "*"}
 
@@ -77,12 +63,6 @@ def unfit(disk, watchdog=None):
         See ``head``.
     watchdog
         The seconds that its hosts shall have; ``None`` where that doesn't matter.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_disk.unfit /dev/disk/by-id/scsi-3600a0b80
     """
     try:
         there = head(disk)
@@ -114,16 +94,10 @@ def create(disk, watchdog=None):
     Raises ``CommandExecutionError`` when the disk holds anything, or can't be prepared.
 
     Source: ``sbd(8)``, "create".
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 sbd_disk.create /dev/disk/by-id/scsi-3600a0b80
     """
     if not is_empty(disk):
         raise CommandExecutionError(f"{disk} holds something; nothing was written")
-    answer = __salt__["cmha_bounded.run"](_create(disk, watchdog))
+    answer = cmha_bounded.run(_create(disk, watchdog))
     if head(disk) is None:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["it says nothing"]
         raise CommandExecutionError(f"{disk} can't be prepared for SBD: {said[-1]}")
@@ -144,7 +118,7 @@ def _dump(disk, number):
         raise CommandExecutionError(f"{disk}: {error.strerror}") from None
     # without -v it says once what repeats itself
     whole = ["-v"] if number == _LONG else []
-    answer = __salt__["cmha_bounded.run"](["od", "-An", "-tx1", *whole, f"-N{number}", disk])
+    answer = cmha_bounded.run(["od", "-An", "-tx1", *whole, f"-N{number}", disk])
     if answer["retcode"] != 0:
         said = answer["stderr"].strip().splitlines() or ["it doesn't answer"]
         raise CommandExecutionError(f"{disk} can't be read: {said[-1]}")

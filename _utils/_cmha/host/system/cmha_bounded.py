@@ -15,11 +15,7 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
-from _cmha.released import doors
+from _cmha.host.dunders import __context__, __grains__, __opts__, __salt__
 
 # Seconds that a tool may take where nobody is in a hurry. Pacemaker's tools give their daemons 30 by
 # themselves, where they give up at all.
@@ -66,10 +62,6 @@ _STILL_TRUE = 10
 _ENDED, _KILLED, _FAILED = 124, (137, -9), 125
 
 
-def __virtual__():
-    return True
-
-
 def run(command, seconds=None, stdin=None, env=None, rstrip=True):
     """
     Run a tool without a shell, and end it, with all that it has started, when it takes too long. What it
@@ -93,12 +85,6 @@ def run(command, seconds=None, stdin=None, env=None, rstrip=True):
     ``--kill-after``.
 
     Source: ``timeout(1)``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_bounded.run '[crm_mon, "-1"]' seconds=5
     """
     if stdin is not None or not _only_tells(command):
         return _answer(command, seconds, stdin=stdin, env=env, rstrip=rstrip)
@@ -185,8 +171,6 @@ def look():
     """
     For modules: while the body runs, a tool that only tells how things are is asked once, also by states that
     are tested in it. Nothing may be changed meanwhile.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     return _listening(_heard(), True)
 
@@ -195,8 +179,6 @@ def rendering():
     """
     For modules that state files ask while they are rendered: as ``look``, and all of these looks are one. Of
     a run of states all files are rendered before the first state does something.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     return _listening(_heard(), True, _rendered()[1])
 
@@ -208,8 +190,6 @@ def unchanged(running):
 
     running
         What the run has done so far, Salt's ``__running__``.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     since, said = _rendered()
     is_true = time.monotonic() - since < _STILL_TRUE and not any(
@@ -236,8 +216,6 @@ def once_a_run(what, find):
         Its name in ``__context__``. Who takes it away there has it found anew.
     find
         What is called to find it.
-
-    CLI Example: none; it takes a function.
     """
     run_ = __context__.get("fileclient")
     found_in, found = __context__.get(what, (None, None))
@@ -255,8 +233,6 @@ def once(what, find):
         Its name: a tuple.
     find
         What is called to find it.
-
-    CLI Example: none; it takes a function.
     """
     heard = _heard().get(threading.get_ident())
     if heard is None:
@@ -276,8 +252,6 @@ def hurry(seconds, together):
         For each of them.
     together
         For all of them.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     return _entered((seconds, together), _heard(), True)
 
@@ -286,8 +260,6 @@ def patience():
     """
     For modules: while the body runs no hurry is on, and it takes nothing of the time of what comes after it.
     It may take so long that afterwards all is asked anew.
-
-    CLI Example: none; it gives a context to Python's ``with``.
     """
     return _entered(_NONE, _heard(), False)
 
@@ -328,26 +300,12 @@ def stretched(seconds):
 
     seconds
         A number.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_bounded.stretched 4
     """
     return round(seconds * _crowd(), 1)
 
 
 def hurried():
-    """
-    Whether a ``hurry`` is on: then nothing is asked that has no limit of its own.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_bounded.hurried
-    """
+    """Whether a ``hurry`` is on: then nothing is asked that has no limit of its own."""
     return _hurry() is not _NONE
 
 
@@ -372,6 +330,3 @@ def _crowd():
     except OSError:
         return 1
     return min(max(load / (os.cpu_count() or 1), 1), _BUSIEST)
-
-
-doors.add_old_names(globals())

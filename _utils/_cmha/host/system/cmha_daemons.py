@@ -15,11 +15,8 @@ import salt.utils.path
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
-from _cmha.released import doors
+from _cmha.host.dunders import __grains__, __opts__, __salt__
+from _cmha.host.system import cmha_bounded
 from _cmha.util.processes import cluster_pids
 
 # Whom invoke-rc.d(8) asks whether a package may start its daemon, and where somebody else's is meanwhile.
@@ -58,10 +55,6 @@ done
 """
 
 
-def __virtual__():
-    return True
-
-
 def other_versions(versions):
     """
     The packages that are installed in another version than they shall be.
@@ -70,12 +63,6 @@ def other_versions(versions):
         Mapping of package name to version, as the package manager spells it.
 
     Returns ``{name: {'old': installed version, 'new': version}}``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.other_versions '{corosync: "3.1.7-1+deb12u1"}'
     """
     installed = {name: __salt__["pkg.version"](name) for name in versions}
     return {
@@ -94,12 +81,6 @@ def downgrades(changes):
         See ``other_versions``.
 
     Returns a list of names.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.downgrades '{pacemaker: {old: "2.1.6-1", new: "2.1.5-1"}}'
     """
     return [
         name
@@ -115,21 +96,8 @@ def _release(version):
 
 
 def not_in_repositories(versions):
-    """
-    The packages that no repository of this host has in the version that they shall have, after the package
-    index was read anew.
-
-    versions
-        Mapping of package name to version, as the package manager spells it.
-
-    Returns a list of names.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.not_in_repositories '{corosync: "3.1.7-1+deb12u1"}'
-    """
+    """The packages that no repository of this host has in the version that they shall have, after the package
+    index was read anew."""
     if not versions:
         return []
     __salt__["pkg.refresh_db"]()
@@ -147,19 +115,13 @@ def to_come(name, wanted=None):
         The package.
     wanted
         The version that pillar wants, spelt as the package manager does; the default is the newest.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.to_come corosync
     """
     release = _release(wanted or _newest_package(name))
     return release if release[:1].isdigit() else None
 
 
 def _newest_package(name):
-    if __salt__["cmha_bounded.hurried"]():
+    if cmha_bounded.hurried():
         return ""  # a mirror that is away may take minutes
     # no package manager that Salt knows, or none that answers: installing will say so
     with contextlib.suppress(KeyError, OSError, CommandExecutionError):
@@ -177,17 +139,11 @@ def doesnt_run(command):
 
     command
         Its name.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.doesnt_run crm
     """
     note, now = os.path.join(__opts__["cachedir"], f"cmha-ran-{command}"), _made_of(command)
     if now and _read(note) == now:
         return None
-    answer = __salt__["cmha_bounded.run"]([command, "--version"])
+    answer = cmha_bounded.run([command, "--version"])
     if answer["retcode"] != 0:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"]
         return f"{command} --version fails on {__grains__['id']}: {said[-1]}"
@@ -225,12 +181,6 @@ def missing():
     Returns a list of names.
 
     Source: proc(5); Pacemaker's daemons/pacemakerd, "Not respawning", "until cluster returns".
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.missing
     """
     end = time.monotonic() + _RESPAWN
     while True:
@@ -252,12 +202,6 @@ def lasts(name):
         Its name.
 
     Source: proc(5).
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.lasts corosync
     """
     end = time.monotonic() + _ENDS
     while any(each == name[:_COMM] and age > _STARTS for each, age in _ages()):
@@ -284,12 +228,6 @@ def hanging():
     Returns a list of names, as the kernel has them, which cuts them at 15 characters.
 
     Source: proc(5), state.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.hanging
     """
     return sorted(
         {name for name, state in _processes() if _CLUSTERS_OWN.fullmatch(name) and state in "Tt"}
@@ -327,12 +265,6 @@ def stop(name, seconds=180):
     Returns ``True``. Raises CommandExecutionError when it hasn't ended by then; it may end later.
 
     Source: systemctl(1), ActiveState: ``deactivating`` isn't stopped.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.stop pacemaker
     """
     if not salt.utils.systemd.booted():
         if __salt__["service.status"](name) and not __salt__["service.stop"](name):
@@ -365,12 +297,6 @@ def hold_back(daemons):
         A list of names.
 
     Source: invoke-rc.d(8); README.policy-rc.d of Debian's package init-system-helpers.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.hold_back '[corosync, pacemaker]'
     """
     release()
     if os.path.lexists(_POLICY):
@@ -384,15 +310,7 @@ def hold_back(daemons):
 
 
 def release():
-    """
-    The end of ``hold_back``: whoever was asked before is asked again.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_daemons.release
-    """
+    """The end of ``hold_back``: whoever was asked before is asked again."""
     if os.path.lexists(_THEIRS):
         os.replace(_THEIRS, _POLICY)
     elif _is_ours():
@@ -405,6 +323,3 @@ def _is_ours():
             return "Salt (cmha)" in policy.read()
     except FileNotFoundError:
         return False
-
-
-doors.add_old_names(globals())

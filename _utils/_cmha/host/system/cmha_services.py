@@ -14,11 +14,8 @@ import re
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
-import _cmha
-
-_cmha.refresh()
-
-from _cmha.released import doors
+from _cmha.host.dunders import __grains__, __salt__
+from _cmha.host.system import cmha_bounded
 
 _PROPERTIES = ("LoadState", "ActiveState", "MainPID", "NeedDaemonReload")
 _BROKEN = ("error", "bad-setting")
@@ -53,22 +50,12 @@ _MAY_ASK_SYSTEMD = re.compile(
 _ENDS_WITH_ITS_PROCESS = re.compile(r"^\s*RemainAfterExit\s*=\s*(no|false|off|0)\s*$", re.MULTILINE)
 
 
-def __virtual__():
-    return True
-
-
 def there(name):
     """
     Whether this host has a service.
 
     name
         The service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.there corosync
     """
     if _is_systemds():
         return has_unit(name) or has_script(name)
@@ -83,12 +70,6 @@ def seen(name):
         The service.
 
     Returns a mapping, see ``unit``; where there is no systemd, ``there`` and ``active`` alone.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.seen corosync
     """
     unit_ = _unit_if_known(name)
     if unit_:
@@ -107,19 +88,13 @@ def at_boot(name):
     Returns a boolean; ``None`` where this host has no such service.
 
     Source: systemctl(1), ``is-enabled``, which looks at the disk; systemd-sysv-generator(8).
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.at_boot corosync
     """
     if _is_systemds():
         if not has_unit(name):  # systemd would start other programs to tell
             return _script_at_boot(name) if has_script(name) else None
         if not _starts_with_another(name):
             return False
-        answer = __salt__["cmha_bounded.run"](["systemctl", "is-enabled", _unit(name)])
+        answer = cmha_bounded.run(["systemctl", "is-enabled", _unit(name)])
         said = answer["stdout"].strip()
         if said in _AT_BOOT:
             return _AT_BOOT[said]
@@ -134,12 +109,6 @@ def has_unit(name):
 
     name
         The service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.has_unit corosync
     """
     of_template = re.sub("@[^@]*$", "@", name) if "@" in name else name
     names = {_unit(name), _unit(of_template)}
@@ -153,12 +122,6 @@ def has_script(name):
 
     name
         The service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.has_script cloudera-scm-server
     """
     return os.access(os.path.join(_INIT_SCRIPTS, name), os.X_OK)
 
@@ -169,16 +132,8 @@ def exec_start(name):
 
     name
         The service.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt1 cmha_services.exec_start supervisord
     """
-    answer = __salt__["cmha_bounded.run"](
-        ["systemctl", "show", "--property=ExecStart", _unit(name)]
-    )
+    answer = cmha_bounded.run(["systemctl", "show", "--property=ExecStart", _unit(name)])
     return answer["stdout"].partition("=")[2]
 
 
@@ -195,15 +150,9 @@ def switch_unit(name, on):
     Returns the last line that systemctl printed.
 
     Source: systemd's "Known Environment Variables", ``$SYSTEMCTL_SKIP_SYSV``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt mgmt1 cmha_services.switch_unit cloudera-scm-agent False
     """
     command = ["systemctl", "enable" if on else "disable", _unit(name)]
-    answer = __salt__["cmha_bounded.run"](command, env={"SYSTEMCTL_SKIP_SYSV": "1"})
+    answer = cmha_bounded.run(command, env={"SYSTEMCTL_SKIP_SYSV": "1"})
     return (answer["stderr"].strip().splitlines() or [f"exit code {answer['retcode']}"])[-1]
 
 
@@ -216,12 +165,6 @@ def hides_death(name):
         The service.
 
     Source: systemd's sysv-generator.c, which reads ``# pidfile:`` outside the LSB header.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.hides_death cloudera-scm-server
     """
     if not _is_systemds() or has_unit(name):
         return False
@@ -258,7 +201,7 @@ def _unit_if_known(name):
     try:
         return unit(name)
     except CommandExecutionError:
-        if __salt__["cmha_bounded.hurried"]():
+        if cmha_bounded.hurried():
             raise
         return None
 
@@ -274,15 +217,9 @@ def unit(name):
     systemd read them; ``pid``, of its main process, as text, or "0".
 
     Source: systemctl(1), ``show``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 cmha_services.unit corosync
     """
     asked = (f"--property={each}" for each in _PROPERTIES)
-    answer = __salt__["cmha_bounded.run"](["systemctl", "show", *asked, _unit(name)])
+    answer = cmha_bounded.run(["systemctl", "show", *asked, _unit(name)])
     properties = dict(line.split("=", 1) for line in answer["stdout"].splitlines() if "=" in line)
     if not {"LoadState", "ActiveState"} <= set(properties):
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"]
@@ -304,6 +241,3 @@ def _is_systemds():
 
 def _unit(name):
     return name if "." in name else f"{name}.service"
-
-
-doors.add_old_names(globals())

@@ -14,10 +14,6 @@ import os
 
 import salt.utils.files
 
-import _cmha
-
-_cmha.refresh()
-
 from _cmha.util import private_file
 from _cmha.util.processes import cluster_pids
 
@@ -28,10 +24,6 @@ _MODE = 0o400
 _VERSION = 1
 
 log = logging.getLogger(__name__)
-
-
-def __virtual__():
-    return True
 
 
 def note(what, daemon, now):
@@ -45,12 +37,6 @@ def note(what, daemon, now):
     now
         What the daemon would read now: a digest of the file, or of what matters in it; ``None`` where there
         is no file.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 started_with.note authkey corosync 9f86d081884c7d65
     """
     running = _processes(daemon)
     # with the same process as at the last change, what it has is noted already
@@ -65,12 +51,6 @@ def digest(what, daemon, now):
 
     what, daemon, now
         See ``note``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt cms1 started_with.digest authkey corosync 9f86d081884c7d65
     """
     noted = _noted(what)
     return noted["digest"] if noted["processes"] & _processes(daemon) else now

@@ -16,6 +16,8 @@ from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.host.system import cmha_bounded
+
 Salt = Mapping[str, Callable[..., Any]]
 Versions = dict[str, str]
 
@@ -99,17 +101,17 @@ def _read(path: str) -> str:
     return (_ROOT / path).read_text(errors="ignore") if (_ROOT / path).exists() else ""
 
 
-def is_reboot_due(salt: Salt, family: str) -> bool | None:
+def is_reboot_due(family: str) -> bool | None:
     """``None`` where the distribution's tool for that isn't installed, or fails."""
     if family == "Debian":
         if (_ROOT / "run/reboot-required").exists():
             return True
         return False if any((_ROOT / each).exists() for each in _NOTIFIERS) else None
     if family == "Suse":
-        answer = salt["cmha_bounded.run"](["zypper", "needs-rebooting"], 120)
+        answer = cmha_bounded.run(["zypper", "needs-rebooting"], 120)
         return {0: False, 102: True}.get(answer["retcode"])
     plugin_of = [] if shutil.which("needs-restarting") else ["dnf"]
-    answer = salt["cmha_bounded.run"]([*plugin_of, "needs-restarting", "-r"], 120)
+    answer = cmha_bounded.run([*plugin_of, "needs-restarting", "-r"], 120)
     # 1 is also how dnf fails
     has_failed = answer["retcode"] and answer["stderr"] and "Reboot is" not in answer["stdout"]
     return None if has_failed else {0: False, 1: True}.get(answer["retcode"])

@@ -1,0 +1,27 @@
+"""What this host has of all that Cloudera Manager needs there."""
+
+from __future__ import annotations
+
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.host.cloudera import cmha_needs
+from _cmha.released import doors
+
+
+def java(home: str) -> dict[str, str | None] | None:
+    """
+    The Javas that Cloudera Manager's user can run in a directory, and in those beside it.
+
+    home
+        What ``JAVA_HOME`` would be.
+
+    Returns the major version by each one's home, or ``None`` where a mount hangs.
+
+    CLI Example: ``salt cms2 cmha_needs.java /srv/jdk-11``
+    """
+    return cmha_needs.java(home)
+
+
+doors.add_old_names(globals())

@@ -1,0 +1,65 @@
+"""A pause: maintenance mode that a person has entered, and that only a person ends."""
+
+from __future__ import annotations
+
+import _cmha
+
+_cmha.refresh()
+
+from _cmha.host.actions import cmha_pause
+
+
+def begin(mark: str) -> bool:
+    """
+    Enter maintenance mode and mark it as a pause, in one transaction. Waits until Pacemaker has cancelled its
+    monitors. A mark that the orchestration has left goes: it would let the next one end the pause.
+
+    mark
+        See ``pause_mark.encode``.
+
+    Returns ``True``. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.pause`` is what a person types.
+    """
+    return cmha_pause.begin(mark)
+
+
+def end() -> bool:
+    """
+    Leave maintenance mode, whoever has entered it, and remove cmha's marks.
+
+    Returns whether there was a mark of a pause. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.resume`` is what a person types.
+    """
+    return cmha_pause.end()
+
+
+def stop(resource: str, service: str, role: str) -> bool:
+    """
+    Stop a pair's service on this host, past Pacemaker. A plain stop of Cloudera's agent would leave its roles
+    running, so cmha's resource agent does it wherever that is installed.
+
+    resource, service, role
+        The pair's.
+
+    Returns ``True``. Raises ``CommandExecutionError`` unless the service is stopped afterwards.
+
+    CLI Example: none; ``salt-run cmha.pause stop=True`` is what a person types.
+    """
+    return cmha_pause.stop(resource, service, role)
+
+
+def probe(resource: str) -> bool:
+    """
+    Have Pacemaker forget what it knows of a resource, and ask its agent on each node. It does that in
+    maintenance mode too.
+
+    resource
+        Id of a resource.
+
+    Returns ``True``. Raises ``CommandExecutionError``.
+
+    CLI Example: ``salt cms1 cmha_pause.probe cloudera-scm-server``
+    """
+    return cmha_pause.probe(resource)
