@@ -6,14 +6,21 @@ Salt lists the directories of modules anew for each of the loaders that a job ma
 asks every half second which installed package brings modules. And Salt 3008 counts all of a minion's settings
 to see whether there are any. Python looks for garbage more seldom, and not at its end: most of what Salt
 makes, modules and settings, is none.
+
+Salt also compiles each template anew in each job. And a starting master loads all runners, and all that they
+import, to look for a private attribute.
 """
 
 import atexit
 import functools
 import gc
+import hashlib
+import marshal
 import os
+import sys
 from contextlib import suppress
 
+import jinja2
 from salt.utils import entrypoints
 
 try:
@@ -24,6 +31,7 @@ except ImportError:
 _listed = {}
 # By Python itself 700, 10, 10
 _GARBAGE = (50_000, 20, 20)
+_TEMPLATES = "/var/cache/salt/minion/compiled-templates"
 
 
 def _changed(directory):
@@ -57,11 +65,41 @@ def _is_any(settings):
     return any(key in settings for key in settings._get_all_keys())
 
 
+def _without_private_modules(find):
+    def found(loader, name):
+        if name == "_dunder_salt":
+            raise AttributeError(name)
+        return find(loader, name)
+
+    return found
+
+
+def _kept_on_disk(compile_template):
+    def compiled(environment, source, *words, **options):
+        settings = [it for it in vars(environment).values() if isinstance(it, (str, bool))]
+        key = repr((sys.prefix, source, words, options, settings, sorted(environment.extensions)))
+        path = f"{_TEMPLATES}/{hashlib.sha256(key.encode()).hexdigest()}"
+        with suppress(FileNotFoundError, EOFError), open(path, "rb") as file:
+            return marshal.loads(file.read())
+        code = compile_template(environment, source, *words, **options)
+        with suppress(OSError):  # a test has filled the disk
+            os.makedirs(_TEMPLATES, exist_ok=True)
+            with open(f"{path}.{os.getpid()}", "wb") as file:
+                marshal.dump(code, file)
+            os.replace(file.name, path)
+        return code
+
+    return compiled
+
+
 def quicken(lazy_loader):
     """Change Salt, whose ``LazyLoader`` this is."""
     gc.set_threshold(*_GARBAGE)
     atexit.register(gc.freeze)
     lazy_loader._refresh_file_mapping = _once(lazy_loader._refresh_file_mapping)
     entrypoints.iter_entry_points = functools.cache(entrypoints.iter_entry_points)
+    lazy_loader.__getattr__ = _without_private_modules(lazy_loader.__getattr__)
+    if sys.argv[0].endswith("/salt-minion") and os.path.isdir("/mnt/cm-shared"):  # a lab's host
+        jinja2.Environment.compile = _kept_on_disk(jinja2.Environment.compile)
     if optsdict:
         optsdict.OptsDict.__bool__ = _is_any
