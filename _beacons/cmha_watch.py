@@ -24,6 +24,8 @@ import _cmha
 
 _cmha.refresh()
 
+# The minion's own process loads a beacon. So each job inherits these imports, which status needs.
+from _cmha.host.answers import cmha_host  # noqa: F401
 from _cmha.host.cloudera import cmha_page, cmha_roles, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded

@@ -53,13 +53,7 @@ def gather(
     units
         What systemd starts for the service.
 
-    Returns a mapping: ``packages``, ``java``, ``user``, ``directories`` and ``files``; ``server``, ``agent``
-    and ``identity``, from their settings; ``reach``, of the database or the server, and the database's
-    ``addresses``; ``admission``, whether that lets this host in; ``listening``; ``cluster_mounts`` and
-    ``cluster_addresses``, which come with the service; ``dependencies``, those that fail their validation;
-    ``running``, the service's Java and the host's listeners; ``javas``; ``descriptors``; the faults of the
-    ``unit`` and of ``likely`` paths; a lookup or a login that is ``late``.
-    What is unknown is ``None``.
+    Returns ``host_facts.Needs``.
     """
     if set(fitness.NAMES) <= set(skipped):
         return None
