@@ -354,14 +354,13 @@ def test_the_readmes_pillar_is_enough(minion, platform):
     ],
 )
 def test_crmsh_is_installed_where_something_has_it(  # noqa: PLR0917
-    minion, tmp_path, platform, said, programs, offered, outcome
+    minion, replaced, tmp_path, platform, said, programs, offered, outcome
 ):
     modules = minion(reports(platform)[0])
     for name in programs:
         (tmp_path / name).touch(0o755)
-    assert modules["cmha_daemons.to_come"]("crmsh") is None  # loaded, and can be replaced
     tables = modules["cmha.tables"]()
-    modules["cmha_daemons.to_come"] = lambda name, *_: offered if name == "crmsh" else None
+    replaced("cmha_daemons.to_come", lambda name, *_: offered if name == "crmsh" else None)
     found = modules["cmha.mapping"](*tables, pillar={**SITE, "crmsh": said})
     assert ("crmsh" in found["packages"]) == found["crmsh"]["install"] == (outcome == "installed")
     assert found["crmsh"].get("missing", False) == (outcome == "missed")

@@ -116,10 +116,12 @@ def test_maintenance_begins_and_ends_by_the_old_names(
     ],
 )
 def test_an_old_name_leads_to_a_function_that_takes_its_arguments(
-    offered, salt_modules, replaced, case
+    offered, salt_modules, monkeypatch, case
 ):
     old, new, named = case
-    replaced(new, lambda **given: given)
+    loader = salt_modules.pack.get("__salt__", salt_modules)  # in Salt 3008, modules have their own
+    assert loader[new]
+    monkeypatch.setitem(loader._dict, new, lambda **given: given)
     assert salt_modules[old](**named) == named
     then, now = RELEASES["ca57d25"]["_modules"][old], offered["_modules"][new]
     assert positions(now)[: len(positions(then))] == positions(then)
@@ -136,7 +138,7 @@ def test_for_both_has_what_the_hosts_must_get_together(
     replaced("cmha_conf.declared", lambda cmha, pillar: ("text", None))
     replaced(
         "cmha_corosync.pending",
-        lambda *_, at_rest: {"way": way, "changes": {"totem.transport": {}}},
+        lambda text, key, at_rest: {"way": way, "changes": {"totem.transport": {}}},
     )
     assert salt_modules["cmha_host.for_both"]({"nodes": []}) == keys
 

@@ -93,7 +93,7 @@ def test_causes_on_a_host_without_a_journal(logs):
 
 
 @pytest.fixture
-def in_memory(load_file, monkeypatch, tmp_path):
+def in_memory(load_file, beside, monkeypatch, tmp_path):
     """The logs of a host whose journal knows only this boot, by what its /var/log/messages holds."""
 
     def run(command):
@@ -107,6 +107,7 @@ def in_memory(load_file, monkeypatch, tmp_path):
         "host/answers/cmha_causes.py",
         salt={"cmha_bounded.run": run, "cmha_host.service": lambda *environments: "stopped"},
     )
+    beside(host, "uptime")
     host._SYSLOGS = (str(tmp_path / "syslog"), str(tmp_path / "messages"))
     monkeypatch.setattr(host.salt.utils.path, "which", lambda name: "/bin/journalctl")
 
