@@ -624,7 +624,7 @@ def test_every_fact_of_a_host_is_described(formula, name):
 
 def test_every_answer_of_a_host_is_described(pure, formula):
     """Its type or each field, where people look for it: ``salt '*' sys.doc cmha_host``."""
-    tree = ast.parse((formula / "host/answers/cmha_host.py").read_text())
+    tree = ast.parse((formula / "_modules/cmha_host.py").read_text())
     described = {each.name: ast.get_docstring(each) for each in tree.body if hasattr(each, "args")}
     for function, shape in pure("master.answers").SHAPES.items():
         module, _, name = function.partition(".")
