@@ -157,3 +157,8 @@ def test_a_state_file_of_ones_own_gets_the_map(show, file_root, request, text):
     assert list(show(SITE, own.stem)) == ["cms on cms1 with Corosync 3"]
     if "step" in text:
         assert "cmha:site" in only_error(show(with_("site", 7), own.stem))
+
+
+def test_a_host_names_each_mistake_in_a_line(show):
+    lines = only_error(show({**with_("port", "high"), "alerts": "often"})).splitlines()
+    assert {line.split(": ")[0] for line in lines} == {"pillar cmha:port", "pillar cmha:alerts"}

@@ -7,6 +7,7 @@ from typing import Any
 from _cmha.actions import clients, reports
 from _cmha.checks import last_served
 from _cmha.master import lookup
+from _cmha.pillar import site_list
 from _cmha.reports import history, patch_runs
 from _cmha.util import commands
 from _cmha.util.findings import UNKNOWN, WARNING
@@ -31,7 +32,8 @@ def report(
     known, sites = health(opts, only, pair)
     hidden = known["hidden"] + lookup.nowhere(pair, known["sites"].values(), only)
     errors = [finding.with_severity(UNKNOWN) for finding in hidden]
-    errors += [finding.with_severity(WARNING) for finding in known["seen_anyway"].values()]
+    for site in known["seen_anyway"]:
+        errors += [each.with_severity(WARNING) for each in site_list.mistakes_of(known, site)]
     findings, healths = list(errors), ["unknown" if hidden else "poor" if errors else "good"]
     outlines = {
         (site, outline["pair"]): outline

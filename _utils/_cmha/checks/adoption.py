@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from _cmha.checks import takeover
@@ -142,9 +143,9 @@ def adopt(
         "pacemaker": pacemaker,
     }
     pillar = {"site": names["site"], "pairs": {name: pair}}
+    fit = partial(_fit, pillar, defaults, survey["corosync"], notes)
 
-    def find_changes() -> dict[str, list[takeover.Change]]:
-        fitted = _fit(pillar, defaults, survey["corosync"], notes)
+    def find_changes(fitted: Data) -> dict[str, list[takeover.Change]]:
         text = render.text({**fitted, "site": names["site"], "node": fitted["nodes"][0]})
         confs = survey["conf"], conf.keys(text)
         return takeover.find_changes(
@@ -152,12 +153,14 @@ def adopt(
         )
 
     # what the cluster has without saying so, as a timeout of op_defaults
-    for change in find_changes()[takeover.SILENT]:
+    for change in find_changes(fit())[takeover.SILENT]:
         if change.path[0] == "pacemaker":
             _put(pair, change.path, change.old)
-    notes += _add_fence_delay(pair, _fit(pillar, defaults, survey["corosync"], notes))
-    notes += _on_fencing(_fit(pillar, defaults, survey["corosync"], notes))
-    left = [str(each) for kind in find_changes().values() for each in kind]
+    notes += _add_fence_delay(pair, fit())
+    fitted = fit()
+    doubts = fitted["fencing"]["doubts"]
+    notes += [f"Preflight will refuse this until you fix it: {line}" for line in doubts]
+    left = [str(each) for kind in find_changes(fitted).values() for each in kind]
     if left:
         notes.append(
             f"With this pillar cmha changes {', '.join(left)}. If you accept that, add "
@@ -193,11 +196,6 @@ def _add_fence_delay(pair: Data, fitted: Data) -> Iterator[str]:
             f"{fence_device.DELAY} of {device} is new. Without it, a cut network has both hosts fenced at "
             "the same time."
         )
-
-
-def _on_fencing(fitted: Data) -> Iterator[str]:
-    for line in fitted["fencing"]["doubts"]:
-        yield f"Preflight will refuse this until you fix it: {line}"
 
 
 def _on_daemons(at_boot: Sequence[str], sbd: Mapping[str, str]) -> Iterator[str]:
@@ -350,10 +348,10 @@ def _fit(pillar: Data, defaults: Data, version: str, notes: list[str]) -> Data:
             path = error.path.removeprefix(f"cmha:pairs:{name}:").split(":")
             if path[0] not in ("corosync", "pacemaker") or not _remove(pair, path):
                 raise NotAdoptable(
-                    f"cmha would refuse the pair's own settings ({error})",
+                    f"cmha would refuse the pair's own settings ({error.line})",
                     "change that in the cluster first, or write the pillar by hand",
                 ) from None
-            notes.append(f"Left out, since cmha would refuse it: {error}")
+            notes.append(f"Left out, since cmha would refuse it: {error.line}")
 
 
 def _put(place: Data, path: Sequence[Any], value: object) -> None:

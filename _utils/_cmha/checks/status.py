@@ -422,7 +422,8 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
     found += _databases(pair, of_node)
     found += [
         from_line("pillar-invalid", WARNING, line).on(host)
-        for host, line in report["wrong"].items()
+        for host, text in report["wrong"].items()
+        for line in text.splitlines()
     ]
     found += _nodes_that_are_out(report, host_of, of_node)
     found += [

@@ -38,6 +38,7 @@ from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
 from _cmha.util import limits, masking
+from _cmha.util.errors import check_each
 
 _BY_KEY = {section.key: section for section in SECTIONS}
 
@@ -70,9 +71,7 @@ def check(declared, path=""):
         raise InvalidCib(path, f"what is declared {excess.text}; see docs/pillar.md, Limits")
     beside = (cib_export.LEFT_OUT, pacemaker_words.ALLOW)
     cib_values.known_keys(declared, [*_BY_KEY, *beside], path, "section", pacemaker_words.place)
-    found = {
-        key: section.check(declared.get(key), at(path, key)) for key, section in _BY_KEY.items()
-    }
+    found = check_each(_BY_KEY, lambda key: _BY_KEY[key].check(declared.get(key), at(path, key)))
     _refuse_masks(found, path)
     _refuse_contradictions(found, path)
     _refuse_two_places(found, path)
@@ -210,7 +209,12 @@ def check_whole(value, path=""):
     rest = dict(cib_values.mapping(value, path))
     absent = check_absent(rest.pop("absent", None), at(path, "absent"))
     purge = check_purge(rest.pop("purge", None), at(path, "purge"))
-    declared = check(rest, path)
+    try:
+        declared = check(rest, path)
+    except InvalidCib as error:
+        right = {**(error.rest or {}), pacemaker_words.ALLOW: _allowed(rest, path)}
+        pacemaker_words.check(right, path, error.mistakes)
+        raise
     refuse_both(declared, absent, path)
     pacemaker_words.check(declared, path)
     return {

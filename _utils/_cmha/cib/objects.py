@@ -10,6 +10,7 @@ from _cmha.cib import fields as cib_fields
 from _cmha.cib.fields import References
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
+from _cmha.util.errors import check_each
 
 RESOURCE_TAGS = ("primitive", "group", "clone", "master", "bundle")
 
@@ -189,10 +190,9 @@ class Kind:
     # declared
 
     def check(self, value, path):
-        return {
-            self._identifier(each, at(path, each)): self._check_one(inner, at(path, each))
-            for each, inner in cib_values.mapping(value, path).items()
-        }
+        given = cib_values.mapping(value, path)
+        by_id = {self._identifier(each, at(path, each)): given[each] for each in given}
+        return check_each(by_id, lambda each: self._check_one(by_id[each], at(path, each)))
 
     def _identifier(self, value, path):
         return cib_values.identifier(value, path)

@@ -505,7 +505,8 @@ def _complaint(host, function, said):
         return HostError.of(crash.on(host))
     # for who calls them directly, cmha's modules begin an error with the minion id
     text = said.removeprefix("ERROR: ").strip().removeprefix(f"{host}: ")
-    return HostError.of(from_line("host-error", ERROR, text).on(host))
+    each_mistake = text.splitlines() if text.startswith("pillar ") else [text]
+    return HostError.of(*(from_line("host-error", ERROR, line).on(host) for line in each_mistake))
 
 
 def _error(state, host, **words):

@@ -37,6 +37,7 @@ from _cmha.pacemaker.vocabulary import (
     THRESHOLD,
     TIMEOUT,
 )
+from _cmha.util.errors import refuse_all
 from _cmha.util.versions import is_before
 
 # What an administrator needs when a name is newer than this table, or only an agent of his own reads it
@@ -46,9 +47,9 @@ ALLOW = "allow_unknown"
 _OPERATION_LABEL = re.compile(r"(:operations:[^:\s]+)[^:]*")
 
 
-def check(declared, path):
+def check(declared, path, earlier=()):
     """
-    Refuse the first word that Pacemaker doesn't know.
+    Refuse the words that Pacemaker doesn't know, together with ``earlier`` mistakes.
 
     declared
         All sections, as ``cib_declared.check`` returns them, and with ``allow_unknown``, the names that pass
@@ -56,8 +57,9 @@ def check(declared, path):
     path
         Where the sections stand, as a prefix for messages.
     """
-    for where, fault in faults(declared):
-        raise InvalidCib(at(path, where), f"{fault}; {ALLOW} lets it pass")
+    hint = f"; {ALLOW} lets it pass"
+    found = (InvalidCib(at(path, key), why + hint) for key, why in faults(declared))
+    refuse_all([*earlier, *found])
 
 
 def unknown(declared):

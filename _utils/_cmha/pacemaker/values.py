@@ -11,6 +11,7 @@ import re
 
 from _cmha.pacemaker import vocabulary as pacemaker_table
 from _cmha.util import key_path, printable
+from _cmha.util.errors import Mistake
 from _cmha.util.masking import (  # noqa: F401
     MASK,
     has_secrets,
@@ -50,13 +51,12 @@ _AGENT = re.compile(
 _NOT_IN_XML = re.compile("[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
 
 
-class InvalidCib(ValueError):
+class InvalidCib(Mistake):
     """What was declared can't be configured; the message begins with the path of the fault."""
 
     def __init__(self, path, message):
         message = without_secrets(path, message)
-        super().__init__(printable.line(f"{path}: {message}" if path else message, 5000))
-        self.path = path
+        super().__init__(path, printable.line(f"{path}: {message}" if path else message, 5000))
         self.message = message
 
 

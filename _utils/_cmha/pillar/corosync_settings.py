@@ -10,6 +10,7 @@ from _cmha.corosync import totem as corosync_totem
 from _cmha.pillar.paths import place_of
 from _cmha.pillar.validators import SiteError
 from _cmha.util import versions as version_order
+from _cmha.util.errors import refuse_all
 from _cmha.util.mappings import overlaid
 
 # As many as the redundant ring protocol has
@@ -51,12 +52,11 @@ def for_version(pair, major, version=None):
     the file, or ``None``; ``interfaces``, what it says of interfaces, a list of mappings with ``number`` and
     ``settings``; ``key_file``; and ``authenticated``, whether the hosts take no stranger's messages.
 
-    Raises ``SiteError``, a ValueError, for the first thing that this major version doesn't know or can't do.
+    Raises ``SiteError``, a ValueError, for what this major version doesn't know or can't do.
     """
     pair = dict(pair)
     said = _Said(pair.pop("places"), pair["pair"])
-    _refuse_unknown(pair["corosync"], major, version, said)
-    _refuse_unknown_of_nodes(pair, major, said)
+    refuse_all(_unknown(pair, major, version, said))
     corosync = overlaid(_OF_1 if major == 1 else {}, pair["corosync"])
     for section, settings in _follows(pair, major, said).items():
         for key, value in settings.items():
@@ -171,15 +171,19 @@ def _interfaces(pair, major):
 # --- what is refused -----------------------------------------------------------------------------
 
 
-def _refuse_unknown(corosync, major, version, said):
-    for section, number, settings in _sections(corosync):
+def _unknown(pair, major, version, said):
+    for section, number, settings in _sections(pair["corosync"]):
         for key, value in settings.items():
             keys = (*section.split(":"), *number, key)
             if isinstance(value, dict) or not said.says(*keys):
                 continue
             problem = corosync_keys.unknown(major, section, key, value, version)
             if problem and major not in corosync_keys.PASSED_OVER.get((section, key), ()):
-                raise said.wrong(keys, problem)
+                yield said.wrong(keys, problem)
+    for node in pair["nodes"]:
+        for key in corosync_keys.SECTIONS["node"]:
+            if problem := key in node and corosync_keys.unknown(major, "node", key, node[key]):
+                yield SiteError(said.of_node(node, key), problem)
 
 
 def _sections(corosync):
@@ -199,14 +203,6 @@ def _sections(corosync):
         yield "logging:logger_subsys", (name,), settings
     for section in corosync_keys.READ_AT_START:
         yield section, (), corosync.get(section, {})
-
-
-def _refuse_unknown_of_nodes(pair, major, said):
-    for node in pair["nodes"]:
-        for key in corosync_keys.SECTIONS["node"]:
-            problem = key in node and corosync_keys.unknown(major, "node", key, node[key])
-            if problem:
-                raise SiteError(said.of_node(node, key), problem)
 
 
 def _check_links(pair, major, said):

@@ -7,6 +7,7 @@ Pure functions.
 from _cmha.pillar import corosync_conflicts as cmha_refusals
 from _cmha.pillar.validators import SiteError
 from _cmha.util import ip_addresses
+from _cmha.util.errors import refuse_all
 
 
 def of_pair(nodes, path):
@@ -23,57 +24,45 @@ def of_pair(nodes, path):
     """
     if len(nodes) != 2:
         raise SiteError(f"{path}:nodes", f"a pair has two nodes, this one has {len(nodes)}")
+    # a node that lacks a key is listed too, for the checks of the pair's other settings
     listed = []
     for minion_id, node in nodes.items():
-        at = f"{path}:nodes:{minion_id}"
-        if "nodeid" not in node:
-            raise SiteError(f"{at}:nodeid", "is missing; for example nodeid: 1")
-        addresses = _node_addresses(node, at)
+        addresses = node.get("addresses", [node["address"]] if "address" in node else [])
         named = {"id": minion_id, "name": minion_id, **node}
-        listed.append({**named, "address": addresses[0], "addresses": addresses})
-    first, second = listed
-    _need_same_links(first, second, path)
-    if first["nodeid"] == second["nodeid"]:
-        raise _taken(path, second["id"], "nodeid", second["nodeid"], first["id"])
+        listed.append({**named, "address": next(iter(addresses), None), "addresses": addresses})
+    refuse_all(_mistakes(nodes, *listed, f"{path}:nodes"), listed)
     cmha_refusals.alike(
         [(node["name"], f"{path}:nodes:{node['id']}:name", node["id"]) for node in listed]
     )
-    for address in second["addresses"]:
-        if address in first["addresses"]:
-            key = "address" if "address" in nodes[second["id"]] else "addresses"
-            raise _taken(path, second["id"], key, address, first["id"])
     return sorted(listed, key=lambda node: node["nodeid"])
 
 
-def _node_addresses(node, path):
-    if ("address" in node) == ("addresses" in node):
-        problem = (
-            "a node has either one address or addresses, one for each link"
-            if "address" in node
-            else "is missing; or addresses, one for each link"
-        )
-        raise SiteError(f"{path}:address", problem)
-    return node["addresses"] if "addresses" in node else [node["address"]]
-
-
-def _need_same_links(first, second, path):
-    one, other = len(first["addresses"]), len(second["addresses"])
-    at = f"{path}:nodes:{second['id']}:addresses"
-    if one != other:
-        raise SiteError(
-            at, f"has {other}, {first['id']} has {one}; a link needs an address on each node"
-        )
-    for pair in zip(first["addresses"], second["addresses"]):
-        if len({ip_addresses.family(address) for address in pair}) > 1:
-            raise SiteError(
-                at, f"{pair[1]} and {first['id']}'s {pair[0]} are of one link, and of two families"
+def _mistakes(nodes, first, second, path):
+    for minion_id, node in nodes.items():
+        at = f"{path}:{minion_id}"
+        if "nodeid" not in node:
+            yield SiteError(f"{at}:nodeid", "is missing; for example nodeid: 1")
+        if ("address" in node) == ("addresses" in node):
+            problem = (
+                "a node has either one address or addresses, one for each link"
+                if "address" in node
+                else "is missing; set address, or addresses with one for each link"
             )
-
-
-def _taken(path, node, key, value, owner):
-    return SiteError(
-        f"{path}:nodes:{node}:{key}", f"{value} is {owner}'s too; each node needs its own"
-    )
+            yield SiteError(f"{at}:address", problem)
+    at, taken = f"{path}:{second['id']}", f"is {first['id']}'s too; each node needs its own"
+    one, other = len(first["addresses"]), len(second["addresses"])
+    if one and other and one != other:
+        problem = f"has {other}, {first['id']} has {one}; a link needs an address on each node"
+        yield SiteError(f"{at}:addresses", problem)
+    if "nodeid" in second and first.get("nodeid") == second["nodeid"]:
+        yield SiteError(f"{at}:nodeid", f"{second['nodeid']} {taken}")
+    for peers, own in zip(first["addresses"], second["addresses"]) if one == other else ():
+        if ip_addresses.family(peers) != ip_addresses.family(own):
+            problem = f"{own} and {first['id']}'s {peers} are of one link, and of two families"
+            yield SiteError(f"{at}:addresses", problem)
+        elif own in first["addresses"]:
+            key = "address" if "address" in nodes[second["id"]] else "addresses"
+            yield SiteError(f"{at}:{key}", f"{own} {taken}")
 
 
 def refuse_shared(pairs):

@@ -2,7 +2,7 @@
 What in pillar keeps a pair's service from running once, and on a host that is there: its resource, and what
 Pacemaker is told of it.
 
-Pure functions. Each raises a ``SiteError`` for the first thing that is wrong.
+Pure functions. Each raises a ``SiteError``.
 Sources: "Pacemaker Explained", "Resource Options" and "Resource Operations".
 """
 
@@ -12,6 +12,7 @@ import re
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar.validators import SiteError
+from _cmha.util.errors import check_each
 from _cmha.util.mappings import mapping
 
 _PAGE_AGENT = "ocf:cm:server"
@@ -38,14 +39,8 @@ def refuse(pair, at, of_setting):
     """
     _page_agent(pair, of_setting)
     _own_service(pair, of_setting)
-    for each in (
-        _threshold,
-        _requires,
-        _watched,
-        _in_time,
-        _second_server,
-    ):
-        each(pair, at)
+    rules = (_threshold, _requires, _watched, _in_time, _second_server)
+    check_each(rules, lambda rule: rule(pair, at))
 
 
 def second_manager(pairs, place_of):
@@ -135,12 +130,7 @@ def _address(said):
 
 
 def _page_agent(pair, of_setting):
-    """
-    Refuse the agent that asks Cloudera Manager for its page where there is none.
-
-    pair
-        The pair, with its settings.
-    """
+    """Refuse the agent that asks Cloudera Manager for its page where there is none."""
     if not _asks_for_page(pair):
         return
     if pair["role"] != "server":
@@ -153,8 +143,11 @@ def _page_agent(pair, of_setting):
 
 
 def _asks_for_page(pair):
-    primitive = pair["pacemaker"]["primitives"].get(pair["resource"])
-    return (primitive.get("agent") if isinstance(primitive, dict) else primitive) == _PAGE_AGENT
+    return _agent(pair["pacemaker"]["primitives"].get(pair["resource"])) == _PAGE_AGENT
+
+
+def _agent(primitive):
+    return str(primitive.get("agent") if isinstance(primitive, dict) else primitive)
 
 
 def _threshold(pair, at):
@@ -162,9 +155,6 @@ def _threshold(pair, at):
     Refuse to give the server up after one failure. A server that starts while the database is still claimed
     by the host that has crashed ends itself, and Pacemaker counts that: it would stay stopped for good. The
     start of an agent that asks for the page waits for the claim to run out.
-
-    pair
-        The pair, with its settings.
     """
     keys, seconds = gives_up_at_once(pair)
     if keys and not seconds:
@@ -187,12 +177,7 @@ def gives_up_at_once(pair: dict) -> tuple[tuple[str, ...], int]:
 
 
 def _requires(pair, at):
-    """
-    Refuse that the service is started before its other host is fenced, or without quorum.
-
-    pair
-        The pair, with its settings.
-    """
+    """Refuse that the service is started before its other host is fenced, or without quorum."""
     said, keys = cib_meta.nearest(pair["pacemaker"], pair["resource"], "requires")
     fences = cib_values.is_true(
         str(mapping(pair["pacemaker"]["properties"]).get("stonith-enabled"))
@@ -206,12 +191,7 @@ def _requires(pair, at):
 
 
 def _watched(pair, at):
-    """
-    Refuse operations by which nobody sees that the service has died, or that it didn't stop.
-
-    pair
-        The pair, with its settings.
-    """
+    """Refuse operations by which nobody sees that the service has died, or that it didn't stop."""
     resource = pair["resource"]
     said = mapping(pair["pacemaker"]["primitives"].get(resource)).get("operations")
     for name, each in mapping(said).items():
@@ -241,12 +221,7 @@ def _watched(pair, at):
 
 
 def _in_time(pair, at):
-    """
-    Refuse timeouts in which no operation of the service ends: each would count as a failure.
-
-    pair
-        The pair, with its settings.
-    """
+    """Refuse timeouts in which no operation of the service ends: each would count as a failure."""
     for name in ("start", "stop", "monitor"):
         for each, place_of in operations(pair, name, at):
             said = cib_values.duration(str(each.get("timeout", "60s")))
@@ -340,12 +315,7 @@ def _recurs(monitor):
 
 
 def _second_server(pair, at):
-    """
-    Refuse what would run the pair's service twice: a clone of its resource, and another resource for it.
-
-    pair
-        The pair, with its settings.
-    """
+    """Refuse what would run the pair's service twice: a clone of its resource, or a second resource."""
     declared, resource, service = pair["pacemaker"], pair["resource"], pair["service"]
     holders = {resource} | {
         name
@@ -361,8 +331,7 @@ def _second_server(pair, at):
                     f"would run {resource} on both hosts at once; a pair's service runs on one",
                 )
     for name, each in mapping(declared.get("primitives")).items():
-        agent = each.get("agent") if isinstance(each, dict) else each
-        is_for_it = _run_by(each) == service or agent == f"ocf:cm:{pair['role']}"
+        is_for_it = _run_by(each) == service or _agent(each) == f"ocf:cm:{pair['role']}"
         if is_for_it and name != resource and resource in declared["primitives"]:
             raise SiteError(
                 at("primitives", name),
@@ -390,12 +359,10 @@ def others_for(primitives, resource):
 
 
 def _service_of(primitive):
-    agent = primitive.get("agent") if isinstance(primitive, dict) else primitive
-    return _run_by(primitive) or _OF_CMHAS_AGENTS.get(agent)
+    return _run_by(primitive) or _OF_CMHAS_AGENTS.get(_agent(primitive))
 
 
 def _run_by(primitive):
     """The service that a primitive's agent runs by its name, if it does."""
-    agent = primitive.get("agent") if isinstance(primitive, dict) else primitive
-    found = re.fullmatch(_OF_SERVICES, str(agent))
+    found = re.fullmatch(_OF_SERVICES, _agent(primitive))
     return found[1] if found else None

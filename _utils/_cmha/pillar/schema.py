@@ -26,6 +26,8 @@ from _cmha.pillar.validators import (
     need_printable,
     need_values,
 )
+from _cmha.util import masking
+from _cmha.util.errors import check_each
 
 # Beside preflight's own checks, a site may have it only warn of this (cmha:preflight:ignore): it is found out
 # when a change is ready, which is then refused.
@@ -55,7 +57,7 @@ def checked(pillar):
     pillar
         The value of the pillar key ``cmha``.
 
-    Returns it with every value as it is used. Raises SiteError for the first thing that is wrong.
+    Returns it with every value as it is used. Raises SiteError for all that is wrong.
     """
     if isinstance(pillar, dict):
         need_values(pillar, "cmha")
@@ -80,19 +82,23 @@ _LONG_FORM = {"devices": "primitives", "levels": "fencing_levels", "topology": "
 
 
 def _checked(value, rule, path):
-    return rule(value, path) if callable(rule) else _mapping(rule)(value, path)
+    try:
+        return rule(value, path) if callable(rule) else _mapping(value, rule, path)
+    except SiteError as error:
+        if error.rest is None:
+            error.spoils = path
+        raise
 
 
-def _mapping(rules):
-    def rule(value, path):
-        need_mapping(value, path)
-        for key in value:
-            if key not in rules:
-                hint = _belongs(key, rules) or _all_of(rules)
-                raise SiteError(below(path, key), f"is no known key{hint}")
-        return {key: _checked(value[key], rules[key], below(path, key)) for key in value}
+def _mapping(value, rules, path):
+    def check_key(key):
+        if key not in rules:
+            hint, meant = _belongs(key, value[key], rules, path)
+            raise SiteError(below(path, key), f"is no known key{hint}", meant)
+        return _checked(value[key], rules[key], below(path, key))
 
-    return rule
+    need_mapping(value, path)
+    return check_each(value, check_key)
 
 
 def _mapping_of(key_rule, value_rule):
@@ -101,32 +107,44 @@ def _mapping_of(key_rule, value_rule):
         need_mapping(value, path)
         if not value:
             raise SiteError(path, "is empty; say at least one")
-        found = {
-            key_rule(key, below(path, key)): _checked(item, value_rule, below(path, key))
-            for key, item in value.items()
-        }
+        found = {key_rule(key, below(path, key)): item for key, item in value.items()}
         if len(found) < len(value):
             raise SiteError(path, "has a number twice, once as text")
-        return found
+        return _mapping(found, dict.fromkeys(found, value_rule), path)
 
     return rule
 
 
-def _belongs(key, rules):
-    """Where a key belongs, or the nearest that is known here."""
+def _list_of(item_rule):
+    @takes(items=item_rule)
+    def rule(value, path):
+        if not isinstance(value, list):
+            raise SiteError(path, f"should be a list, is {described(value)}")
+        return [item_rule(each, path) for each in value]
+
+    return rule
+
+
+def _belongs(key, value, rules, path):
+    """A hint on where an unknown key belongs, or on the nearest known one; and the path that was meant."""
     first, *inner = str(key).split(":")
     if inner and first in rules:  # as paths are written in messages
-        return f"; write {first}: {'{' + ': {'.join(inner)}: …{'}' * len(inner)}"
+        return f"; write {first}: {'{' + ': {'.join(inner)}: …{'}' * len(inner)}", below(path, key)
     if key in _LONG_FORM and rules is _SETTINGS["fencing"]:
-        return f"; write it as pacemaker:{_LONG_FORM[key]}, see docs/fencing.md, More devices"
-    if str(key).replace("-", "_") in rules:
-        return nearest(key, rules)
+        return f"; write it as pacemaker:{_LONG_FORM[key]}, see docs/fencing.md, More devices", path
+    near, plain = masking.nearest(key, list(rules)), str(key).replace("-", "_")
     places = [place for place, keys in _places().items() if key in keys]
-    if (section := pacemaker_words.place(key)) and not nearest(key, rules):
+    if (section := pacemaker_words.place(key)) and not near:
         places.append(f"pacemaker:{section}")
-    if places and key not in rules:
-        return f"; it belongs under {' or '.join(places)}"
-    return nearest(key, rules)
+    if key in _SETTINGS and not places:
+        places = ["cmha", "pairs:PAIR"]
+    if places and plain not in rules:
+        setting = re.sub("^(cmha|pairs:PAIR):|:(NODE|NUMBER):.*", "", f"{places[0]}:{key}")
+        return f"; it belongs under {' or '.join(places)}", f"cmha:{setting}"
+    if near:
+        return nearest(key, rules), below(path, near)
+    # a mapping may be any of its neighbours' parts, wrongly indented
+    return _all_of(rules), path if isinstance(value, dict) else below(path, key)
 
 
 def _all_of(rules):
@@ -145,7 +163,7 @@ def _heuristics(value, path):
         if isinstance(key, str) and re.fullmatch(r"exec_[A-Za-z0-9_-]{1,225}", key)
     }
     known = {"exec_NAME" if key == "exec_" else key: rule for key, rule in _COMMANDS.items()}
-    return _mapping({**known, **commands})(value, path)
+    return _mapping(value, {**known, **commands}, path)
 
 
 def _pairs(value, path):
@@ -267,33 +285,6 @@ def _each_params(value, path):
     return _mapping_of(pillar_values.name, _params)(value, path)
 
 
-def _need_list(value, path):
-    if not isinstance(value, list):
-        raise SiteError(path, f"should be a list, is {described(value)}")
-
-
-@takes(items=pillar_values.any_package)
-def _packages(value, path):
-    _need_list(value, path)
-    return [pillar_values.any_package(each, path) for each in value]
-
-
-_check = pillar_values.one_of(*IGNORABLE_CHECKS, FAILOVER)
-_item = pillar_values.one_of(*fitness.NAMES, roles.ITEM)
-
-
-@takes(items=_check)
-def _checks(value, path):
-    _need_list(value, path)
-    return [_check(each, path) for each in value]
-
-
-@takes(items=_item)
-def _items(value, path):
-    _need_list(value, path)
-    return [_item(each, path) for each in value]
-
-
 _PORT = pillar_values.number(1, 65535)
 _COUNT = pillar_values.number(0, 2**31 - 1)
 _SECONDS = pillar_values.number(1, 24 * 60 * 60, in_seconds=True)
@@ -400,7 +391,7 @@ _SETTINGS = {
     },
     "pacemaker": _section,
     "fencing": {
-        "packages": _packages,
+        "packages": _list_of(pillar_values.any_package),
         "agent": pillar_values.fence_agent,
         "params": _params,
         "nodes": _each_params,
@@ -420,7 +411,11 @@ _SETTINGS = {
     "crmsh": {"install": pillar_values.flag, "repository": _repository},
     "agent_stop": pillar_values.one_of("hard_stop_confirmed", "next_stop_hard", "stop_supervisord"),
     "agent_processes": pillar_values.pattern,
-    "preflight": {"clock_difference": _SECONDS, "ignore": _checks, "skip": _items},
+    "preflight": {
+        "clock_difference": _SECONDS,
+        "ignore": _list_of(pillar_values.one_of(*IGNORABLE_CHECKS, FAILOVER)),
+        "skip": _list_of(pillar_values.one_of(*fitness.NAMES, roles.ITEM)),
+    },
 }
 
 
@@ -428,12 +423,14 @@ def _places():
     """By section, the keys that people look for elsewhere."""
     return {
         "cmha": _SITE.keys() - _SETTINGS.keys(),
-        "preflight": _SETTINGS["preflight"],
-        "timeouts": _SETTINGS["timeouts"],
+        "api": api_login.RULES,
+        "fencing:params": ("username", "password"),
+        **{key: _SETTINGS[key] for key in ("preflight", "timeouts", "firewall", "crmsh")},
         "fencing:sbd": _SETTINGS["fencing"]["sbd"],
         "corosync:totem": _COROSYNC["totem"],
         "corosync:quorum": {key for key in _COROSYNC["quorum"] if key != "device"},
         "corosync:quorum:device:net": _COROSYNC["quorum"]["device"]["net"],
+        "corosync:system": _COROSYNC["system"],
         "corosync:logging": _COROSYNC["logging"],
         "corosync:interface:NUMBER": _section_of_corosync("interface"),
         "corosync": _COROSYNC,

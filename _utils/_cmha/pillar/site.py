@@ -23,8 +23,10 @@ from _cmha.pillar import paths as cmha_places
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
 from _cmha.pillar import schema as cmha_pillar
 from _cmha.pillar import validators as pillar_values
+from _cmha.pillar.mistakes import Mistakes
 from _cmha.pillar.validators import SiteError
 from _cmha.util import limits
+from _cmha.util.errors import refuse_all
 from _cmha.util.key_path import parts_of
 from _cmha.util.mappings import mapping, overlaid
 
@@ -55,7 +57,7 @@ def site(pillar, defaults, check_cib):
     of all that pillar says of Corosync, for ``cmha_corosync.for_version``; ``heard_by`` a list of lines on
     other pairs that would hear it; ``doubts`` the warnings on its pillar, each a finding as a mapping.
 
-    Raises SiteError, a ValueError, for the first thing that is wrong.
+    Raises SiteError, a ValueError, with each mistake that doesn't follow from another.
     """
     if pillar in (None, "", {}):
         raise SiteError("cmha", "is missing; describe the site there, see pillar.example")
@@ -65,41 +67,37 @@ def site(pillar, defaults, check_cib):
             path, f"{excess.text}, which is beyond cmha's limits; see docs/pillar.md, Limits"
         )
     pillar, tolerated_by_layer = tolerated.put_right(spelling.normalize(pillar))
-    checked = cmha_pillar.checked(pillar)
-    for key, example in (
-        ("site", "site: east"),
-        ("pairs", "pairs: {cms: …}, see pillar.example"),
-    ):
-        if key not in checked:
-            raise SiteError(f"cmha:{key}", f"is missing; for example {example}")
-
-    api_login.read(checked)
-    pairs = [_pair(name, checked, defaults) for name in checked["pairs"]]
-    cmha_nodes.refuse_shared(pairs)
-    cmha_refusals.shared_names(checked)
-    cmha_refusals.shared_cluster_names(pairs)
-    cmha_resource_refusals.second_manager(
-        pairs, lambda pair: cmha_places.of_pacemaker(checked, pair)
-    )
-    cmha_resource_refusals.held_twice(pairs, lambda pair: cmha_places.of_pacemaker(checked, pair))
-    for pair in pairs:
-        at = cmha_places.of_pacemaker(checked, pair)
-        pair["doubts"] = _doubts(pair, checked, tolerated_by_layer)
-        pair["pacemaker"] = _pacemaker(pair, checked, check_cib, at)
-        cmha_refusals.alone_at_start(pair, _of_corosync(pair))
-        cmha_fencing.refuse_turned_off(
-            pair,
-            lambda key, pair=pair: cmha_places.of_fencing(checked, pair["role"], pair["pair"], key),
+    mistakes = Mistakes([])
+    checked = mistakes.check(cmha_pillar.checked, pillar) or {}
+    mistakes.check(_need_keys, checked, _NEEDED_BY_SITE, "cmha")
+    mistakes.check(api_login.read, checked)
+    by_pair = {
+        name: Mistakes(
+            mistakes.found, ("cmha", f"cmha:roles:{own.get('role')}", f"cmha:pairs:{name}")
         )
-        own_alert = pair["pacemaker"]["alerts"].get(_ALERT)
-        if pair["alerts"] and own_alert:
-            default = defaults["pacemaker"]["alerts"][_ALERT]
-            cmha_refusals.own_alert(_ALERT, own_alert, default, at)
-        cmha_fencing.refuse_unused(pair, at)
-        pair["fencing"].update(cmha_fencing.judged(pair, at))
-    cmha_fencing.refuse_shared(
-        pairs, lambda pair, device: cmha_places.of_device(checked, pair, device)
-    )
+        for name, own in checked.setdefault("pairs", {}).items()
+    }
+    made = (own.check(_pair, name, checked, defaults, own) for name, own in by_pair.items())
+    pairs = [pair for pair in made if pair]
+    place_of = functools.partial(cmha_places.of_pacemaker, checked)
+    mistakes.check(cmha_nodes.refuse_shared, pairs)
+    mistakes.check(cmha_refusals.shared_names, checked)
+    mistakes.check(cmha_refusals.shared_cluster_names, pairs)
+    mistakes.check(cmha_resource_refusals.second_manager, pairs, place_of, needs=["service"])
+    mistakes.check(cmha_resource_refusals.held_twice, pairs, place_of)
+    allowed = {name: _check_layers(checked, check_cib, own) for name, own in by_pair.items()}
+    for pair in pairs:
+        own, at = by_pair[pair["pair"]], place_of(pair)
+        if not mistakes.found:
+            found = [each for layer in own.layers for each in tolerated_by_layer.get(layer, ())]
+            pair["doubts"] = [each.to_json() for each in (*found, *doubts.of_pair(pair, checked))]
+        whole = own.check(_pacemaker, pair, allowed[pair["pair"]], check_cib, at, needs=["fencing"])
+        if whole:
+            pair["pacemaker"] = whole
+            needs = ("pacemaker", "nodes", "corosync:quorum", "alerts")
+            own.check(_judge_cib, pair, checked, defaults, at, needs=needs)
+    refuse_all(mistakes.found)
+    cmha_fencing.refuse_shared(pairs, functools.partial(cmha_places.of_device, checked))
     heard = cmha_refusals.heard_by_others(pairs)
     pairs = [
         {**pair, "heard_by": heard.get(pair["pair"], []), "serves": _served(pair)} for pair in pairs
@@ -108,10 +106,16 @@ def site(pillar, defaults, check_cib):
     return {"site": checked["site"], "pairs": pairs}
 
 
-def _doubts(pair, checked, tolerated_by_layer):
-    layers = ("cmha", f"cmha:roles:{pair['role']}", f"cmha:pairs:{pair['pair']}")
-    found = [each for layer in layers for each in tolerated_by_layer.get(layer, ())]
-    return [each.to_json() for each in (*found, *doubts.of_pair(pair, checked))]
+def _judge_cib(pair, checked, defaults, at):
+    """Refuse what doesn't go with a pair's checked CIB, and note how the pair is fenced."""
+    cmha_refusals.alone_at_start(pair, _of_corosync(pair))
+    of_fencing = functools.partial(cmha_places.of_fencing, checked, pair["role"], pair["pair"])
+    cmha_fencing.refuse_turned_off(pair, of_fencing)
+    own_alert = pair["pacemaker"]["alerts"].get(_ALERT)
+    if pair["alerts"] and own_alert:
+        cmha_refusals.own_alert(_ALERT, own_alert, defaults["pacemaker"]["alerts"][_ALERT], at)
+    cmha_fencing.refuse_unused(pair, at)
+    pair["fencing"].update(cmha_fencing.judged(pair, at))
 
 
 def _served(pair):
@@ -130,9 +134,7 @@ def of_host(pillar, minion_id):
 
     Returns the pillar as it is, when no pair is found there that lists the host.
     """
-    pairs = pillar.get("pairs") if isinstance(pillar, dict) else None
-    if not isinstance(pairs, dict):
-        return pillar
+    pairs = mapping(_at(pillar, "pairs"))
     own = {name: pair for name, pair in pairs.items() if minion_id in _listed_nodes(pair)}
     if not own:
         return pillar
@@ -150,17 +152,15 @@ def of_host(pillar, minion_id):
 
 def _without_devices_of(minions, place):
     """A layer of pillar that names no fence devices of these minions; it may not be checked yet."""
-    fencing = place.get("fencing") if isinstance(place, dict) else None
-    nodes = fencing.get("nodes") if isinstance(fencing, dict) else None
+    nodes = _at(place, "fencing", "nodes")
     if not isinstance(nodes, dict):
         return place
     kept = {minion: each for minion, each in nodes.items() if minion not in minions}
-    return {**place, "fencing": {**fencing, "nodes": kept}}
+    return {**place, "fencing": {**place["fencing"], "nodes": kept}}
 
 
 def _listed_nodes(pair):
-    nodes = pair.get("nodes") if isinstance(pair, dict) else None
-    return nodes if isinstance(nodes, dict) else ()
+    return mapping(_at(pair, "nodes"))
 
 
 def pair_of(site_model, minion_id):
@@ -248,9 +248,7 @@ def authkey(pillar, minion_id):
             continue
         places = (("pairs", name), ("roles", pair["role"]), ())
         for place in places:
-            layer = pillar
-            for key in (*place, "corosync"):
-                layer = layer.get(key, {})
+            layer = mapping(_at(pillar, *place, "corosync"))
             if "authkey" in layer:
                 return pillar_values.authkey(
                     layer["authkey"], ":".join(("cmha", *place, "corosync:authkey"))
@@ -287,29 +285,34 @@ def at_boot(start_on_boot, has_device):
 
     Returns a list of names. ``cmha-boot`` starts the cluster's daemons after a clean shutdown.
     """
-    return _AT_BOOT[start_on_boot](has_device)
+    by_setting = {"never": [], "after_clean_shutdown": ["cmha-boot"], "always": daemons(has_device)}
+    return by_setting[start_on_boot]
 
 
-_AT_BOOT = {
-    "never": lambda has_device: [],
-    "after_clean_shutdown": lambda has_device: ["cmha-boot"],
-    "always": daemons,
-}
-
-
-_NEEDED = {
+_NEEDED_BY_SITE = {"site": "site: east", "pairs": "pairs: {cms: …}, see pillar.example"}
+_NEEDED_BY_PAIR = {
     "role": "role: server",
     "cluster_name": "cluster_name: cmf",
     "nodes": "nodes: {cms1: {nodeid: 1, address: 192.0.2.11}, cms2: {…}}",
 }
 
 
-def _pair(name, checked, defaults):
+def _need_keys(given, examples, path):
+    refuse_all(
+        SiteError(f"{path}:{key}", f"is missing; for example {example}")
+        for key, example in examples.items()
+        if key not in given
+    )
+
+
+def _pair(name, checked, defaults, mistakes):
+    """A pair of the settings that are right; ``None`` where those don't make one."""
     path = f"cmha:pairs:{name}"
     own = checked["pairs"][name]
-    for key, example in _NEEDED.items():
-        if key not in own:
-            raise SiteError(f"{path}:{key}", f"is missing; for example {example}")
+    mistakes.check(_need_keys, own, _NEEDED_BY_PAIR, path)
+    nodes = mistakes.check(cmha_nodes.of_pair, own.get("nodes", {}), path)
+    if not nodes or "role" not in own or mistakes.is_wrong("resource"):
+        return None
     role = own["role"]
     declared = [
         _for_role(cmha_pillar.settings(checked), role, defaults),
@@ -330,10 +333,15 @@ def _pair(name, checked, defaults):
             }
         )
         merged, layers = _merged(none, *by_default, *declared)
-    nodes = cmha_nodes.of_pair(own["nodes"], path)
     fencing = cmha_sbd.as_devices(merged["fencing"], nodes)
-    in_short = _fence_devices({**merged, "fencing": fencing}, nodes, checked, role, name)
-    devices = overlaid(cmha_sbd.layer(merged), in_short)
+    foreign = [minion for pair in checked["pairs"].values() for minion in _listed_nodes(pair)]
+    at = functools.partial(cmha_places.of_fencing, checked, role, name)
+    # the site's fencing may list the nodes of another pair, which may be the wrong ones
+    if any(len(_listed_nodes(pair)) != 2 for pair in checked["pairs"].values()):
+        foreign += fencing.get("nodes", ())
+    given = {**merged, "fencing": fencing}
+    in_short = mistakes.check(cmha_fence_short.layer, given, nodes, foreign, at, needs=["fencing"])
+    devices = overlaid(cmha_sbd.layer(merged), in_short or {})
     with_devices = cmha_fencing.with_devices(devices, merged)
     if with_devices:
         by_default += [devices, with_devices]
@@ -345,7 +353,7 @@ def _pair(name, checked, defaults):
         "said": cmha_fencing.said(declared),
         "sbd": cmha_sbd.set_up(merged),
     }
-    merged.update(role=role, cluster_name=own["cluster_name"], nodes=nodes)
+    merged.update(role=role, cluster_name=own.get("cluster_name", name), nodes=nodes)
     if "client_address" in own:
         merged["clients"] = client_address.of_pair(own["client_address"], merged, checked)
     key = merged["corosync"].pop("authkey", None)
@@ -353,6 +361,8 @@ def _pair(name, checked, defaults):
     merged["places"] = cmha_places.of_corosync(checked, role, name)
     primitives = merged["pacemaker"]["primitives"]
     if merged["resource"] not in primitives:
+        if mistakes.is_wrong("pacemaker:primitives"):
+            return None
         raise SiteError(
             f"{path}:resource",
             f"{merged['resource']} is no primitive of this pair"
@@ -362,7 +372,7 @@ def _pair(name, checked, defaults):
     _watch_like(primitives.get(default), primitives[merged["resource"]])
     if merged["resource"] != default and not any(_says_of(default, layer) for layer in declared):
         primitives.pop(default, None)  # of one service, two resources would be two
-    _refuse_what_does_not_go_together(merged, checked)
+    _refuse_what_does_not_go_together(merged, checked, mistakes)
     merged["agent_by_host"] = _is_agent_by_host(
         merged["resource"], layers[: len(by_default)], layers[len(by_default) :]
     )
@@ -386,16 +396,6 @@ def _watch_like(default, own):
     """A resource by another name is of the same service, and gets its operations where pillar names none."""
     if default and "operations" not in own and not str(own.get("agent", "@")).startswith("@"):
         own["operations"] = default["operations"]
-
-
-def _fence_devices(settings, nodes, checked, role, name):
-    """What the devices that pillar declares in short mean, as a layer of settings."""
-    foreign = [minion for pair in checked["pairs"].values() for minion in _listed_nodes(pair)]
-
-    def path(*keys):
-        return cmha_places.of_fencing(checked, role, name, *keys)
-
-    return cmha_fence_short.layer(settings, nodes, foreign, path)
 
 
 def _merged(merged, *layers):
@@ -441,37 +441,37 @@ def _agent(resource, layer):
 
 
 def _says_of(resource, layer):
-    place = layer
-    for key in ("pacemaker", "primitives", resource):
-        place = place.get(key) if isinstance(place, dict) else None
+    return _at(layer, "pacemaker", "primitives", resource)
+
+
+def _at(place, *keys):
+    for key in keys:
+        place = mapping(place).get(key)
     return place
 
 
-def _pacemaker(pair, checked, check_cib, at):
-    # First what each place in pillar says by itself, so that a mistake is named where it stands. An
-    # object may be spread over several places; it is checked when they have become one.
-    places = {}
-    for place in ((), ("roles", pair["role"]), ("pairs", pair["pair"])):
-        section = checked
-        for key in (*place, "pacemaker"):
-            section = section.get(key, {})
-        if section:
-            places[":".join(("cmha", *place, "pacemaker"))] = section
+def _check_layers(checked, check_cib, mistakes):
+    """
+    Check what each layer of a pair says by itself, so that a mistake is named where it stands. An object may
+    be spread over several; it is checked when they have become one. Returns the names that any layer allows.
+    """
+    paths = [f"{layer}:pacemaker" for layer in mistakes.layers]
+    places = {path: said for path in paths if (said := _at(checked, *path.split(":")[1:]))}
     allowed = _allowed(places.values())
     for path, section in places.items():
-        cmha_refusals.reserved(section, path)
+        mistakes.check(cmha_refusals.reserved, section, path)
         alone = {key: value if key in _NOT_SPREAD else None for key, value in section.items()}
         if isinstance(section.get(_ALLOW), (list, type(None))):
             alone[_ALLOW] = allowed
-        _in_pillar(check_cib, alone, path)
+        mistakes.check(_in_pillar, check_cib, alone, path, str)
+    return allowed
+
+
+def _pacemaker(pair, allowed, check_cib, at):
     declared = {**pair["pacemaker"], **({_ALLOW: allowed} if allowed else {})}
     _refuse_mistyped(mapping(declared.get("primitives")), at)
     cmha_fence_refusals.misread(declared, at)
-    try:
-        pacemaker = check_cib(declared, _WHOLE)
-    except ValueError as error:  # InvalidCib, of whoever has imported that
-        _, *keys = parts_of(error.path)
-        raise SiteError(at(*keys), error.message) from None
+    pacemaker = _in_pillar(check_cib, declared, _WHOLE, lambda path: at(*parts_of(path)[1:]))
     # Pacemaker takes it from Corosync once, and keeps it when Corosync's changes
     pacemaker["properties"].setdefault("cluster-name", pair["cluster_name"])
     primitives = cmha_fence_passwords.in_files(pacemaker["primitives"], pacemaker["templates"])
@@ -510,11 +510,12 @@ _NOT_SPREAD = (
 )  # fmt: skip
 
 
-def _in_pillar(check, section, path):
+def _in_pillar(check, section, path, to_pillar_path):
     try:
         return check(section, path)
-    except ValueError as error:
-        raise SiteError(error.path, error.message) from None
+    except ValueError as error:  # InvalidCib, of whoever has imported that
+        found = getattr(error, "mistakes", [error])
+        refuse_all(SiteError(to_pillar_path(each.path), each.message) for each in found)
 
 
 def _of_corosync(pair):
@@ -524,17 +525,17 @@ def _of_corosync(pair):
     )
 
 
-def _refuse_what_does_not_go_together(pair, checked):
-    at = _of_corosync(pair)
-    cmha_refusals.device(pair, at)
-    cmha_refusals.votes(pair, at)
-    cmha_refusals.heuristics(pair, at)
-    cmha_refusals.tie_breakers(pair, at)
-    cmha_refusals.rings(pair, at)
-    cmha_refusals.times(pair, at)
-    cmha_refusals.left_alone(pair, at)
-    cmha_resource_refusals.refuse(
-        pair,
-        cmha_places.of_pacemaker(checked, pair),
-        lambda key: cmha_places.of_setting(checked, pair, key),
-    )
+def _refuse_what_does_not_go_together(pair, checked, mistakes):
+    for rule, *needs in (
+        (cmha_refusals.device, "corosync:quorum:device"),
+        (cmha_refusals.votes, "corosync:quorum", "nodes"),
+        (cmha_refusals.heuristics,),
+        (cmha_refusals.tie_breakers, "nodes"),
+        (cmha_refusals.rings, "corosync:interface", "nodes"),
+        (cmha_refusals.times, "corosync:totem"),
+        (cmha_refusals.left_alone, "corosync:quorum", "nodes", "pacemaker"),
+    ):
+        mistakes.check(rule, pair, _of_corosync(pair), needs=needs)
+    at = cmha_places.of_pacemaker(checked, pair)
+    of_setting = functools.partial(cmha_places.of_setting, checked, pair)
+    mistakes.check(cmha_resource_refusals.refuse, pair, at, of_setting, needs=["service"])

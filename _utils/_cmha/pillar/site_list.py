@@ -75,8 +75,9 @@ def read(pillars, defaults, only=None, unread=None):
         try:
             models.append(_site(minions, pillars, defaults, unread or {}))
         except SiteError as error:
-            invalid = from_line("pillar-invalid", ERROR, str(error))
-            errors.append(replace(invalid, path=error.path).at(name))
+            for each in error.mistakes:
+                invalid = from_line("pillar-invalid", ERROR, each.line)
+                errors.append(replace(invalid, path=each.path).at(name))
         except ValueError as error:
             errors.append(from_line("pillar-inconsistent", ERROR, str(error)).at(name))
         except Exception as error:
@@ -173,8 +174,8 @@ def known(models, errors, unread, recalled, pillars):
 
     ``sites``
         By name, see ``outline``; where pillar is wrong, as they were known the last time.
-    ``seen_anyway``
-        By name of such a site, the finding that says what is wrong.
+    ``seen_anyway``, ``also_wrong``
+        By name of such a site, the first finding that says what is wrong, and a list of the others.
     ``changed``
         By name and pair, those of such a site that have other nodes in pillar now.
     ``hidden``
@@ -184,7 +185,7 @@ def known(models, errors, unread, recalled, pillars):
     """
     sites = {model["site"]: outline(model) for model in models}
     others = {node["id"] for each in sites.values() for node in nodes(each)}
-    seen_anyway, changed, gone, hidden = {}, set(), [], list(errors)
+    seen_anyway, also_wrong, changed, gone, hidden = {}, {}, set(), [], list(errors)
     for name in sorted(recalled.keys() - sites.keys()):
         kept = recalled[name]["site"]
         hosts = [node["id"] for node in nodes(kept)]
@@ -197,7 +198,7 @@ def known(models, errors, unread, recalled, pillars):
         of_hosts = {host: unread[host] for host in hosts if host in unread}
         wrong = own or [finding.at(name) for finding in unread_lines(of_hosts)] or [lost(name)]
         when = time.strftime("%Y-%m-%d %H:%M", time.localtime(recalled[name]["at"]))
-        sites[name] = kept
+        sites[name], also_wrong[name] = kept, wrong[1:]
         changed.update((name, pair) for pair in _with_other_nodes(kept, pillars))
         seen_anyway[name] = wrong[0].followed_by(
             f" (its pairs are shown as they were known at {when})"
@@ -212,6 +213,7 @@ def known(models, errors, unread, recalled, pillars):
     return {
         "sites": sites,
         "seen_anyway": seen_anyway,
+        "also_wrong": also_wrong,
         "changed": changed,
         "hidden": hidden,
         "gone": gone,
@@ -241,13 +243,17 @@ def wrong_with(known_sites, name, pair):
 
     Returns a finding, or ``None``.
     """
-    finding = known_sites["seen_anyway"].get(name)
-    if not finding or not finding.path or (name, pair) in known_sites["changed"]:
-        return finding
-    is_elsewhere = finding.path.startswith("cmha:pairs:") and not f"{finding.path}:".startswith(
-        f"cmha:pairs:{pair}:"
-    )
-    return None if is_elsewhere else finding
+    for finding in mistakes_of(known_sites, name):
+        about = re.match("cmha:pairs:([^:]*)", finding.path or "")
+        if not about or about[1] == pair or (name, pair) in known_sites["changed"]:
+            return finding
+    return None
+
+
+def mistakes_of(known_sites: dict, name: str) -> list[Finding]:
+    """What is wrong with the pillar of a site that ``known`` shows as it was."""
+    first = known_sites["seen_anyway"].get(name)
+    return [first, *known_sites["also_wrong"][name]] if first else []
 
 
 def lost(site):

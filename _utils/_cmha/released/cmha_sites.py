@@ -20,7 +20,9 @@ def known(models: Any, errors: list[str], unread: Any, recalled: Any, pillars: A
 def wrong_with(known_sites: dict[str, Any], name: str, pair: str) -> Any:
     """See ``site_list.wrong_with``."""
     findings = {site: _to_finding(line) for site, line in known_sites["seen_anyway"].items()}
-    return to_plain(site_list.wrong_with({**known_sites, "seen_anyway": findings}, name, pair))
+    others = {name: list(map(_to_finding, known_sites.get("also_wrong", {}).get(name, ())))}
+    known_sites = {**known_sites, "seen_anyway": findings, "also_wrong": others}
+    return to_plain(site_list.wrong_with(known_sites, name, pair))
 
 
 def _to_finding(line: str) -> Finding:

@@ -6,22 +6,60 @@ import re
 import unicodedata
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from itertools import islice
+from typing import Any
 
 from _cmha.util import masking, printable
 from _cmha.util.findings import Finding
 
 # As ``repr`` writes them
 _INVISIBLE = re.compile(r"\\(?:xa0|xad|u200[0-9a-f]|u202f|u2060|u3000|ufeff)")
+_MOST_MISTAKES = 50
 
 
-class SiteError(ValueError):
-    """The pillar is wrong: says where (the pillar path), what is wrong and what to do."""
+class Mistake(ValueError):
+    """An input is wrong at a path. The first mistake that is found is raised, and lists all."""
 
-    def __init__(self, path: str, problem: str) -> None:
+    rest: Any = None  # the part of the input that is right
+    spoils = ""  # the path whose value is unknown for this mistake, if not its own
+
+    def __init__(self, path: str, line: str) -> None:
+        super().__init__(line)
+        self.path, self.line, self.mistakes = path, line, [self]
+
+
+class SiteError(Mistake):
+    """The pillar is wrong: a line for each mistake says where (the pillar path), what, and what to do."""
+
+    def __init__(self, path: str, problem: str, spoils: str = "") -> None:
         problem = masking.without_secrets(path, problem)
         line = printable.line(f"pillar {path}: {problem}", 5000)
-        super().__init__(line + _name_invisible(line))
-        self.path = str(path)
+        super().__init__(str(path), line + _name_invisible(line))
+        self.spoils = spoils
+
+    def __str__(self) -> str:
+        return "\n".join(each.line for each in self.mistakes)
+
+
+def refuse_all(mistakes: Iterable[Mistake], rest: Any = None) -> None:
+    """Raise the mistakes as one error, if there are any."""
+    if found := list(islice(mistakes, _MOST_MISTAKES)):
+        found[0].mistakes, found[0].rest = found, rest
+        raise found[0] from None
+
+
+def check_each(keys: Iterable[Any], rule: Callable[[Any], Any]) -> dict[Any, Any]:
+    """What a rule returns for each key. Raises the mistakes of all keys together."""
+    found, mistakes = {}, []
+    for key in keys:
+        try:
+            found[key] = rule(key)
+        except Mistake as error:
+            mistakes += error.mistakes
+            if error.rest is not None:
+                found[key] = error.rest
+    refuse_all(mistakes, found)
+    return found
 
 
 def _name_invisible(line: str) -> str:

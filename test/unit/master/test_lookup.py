@@ -138,3 +138,19 @@ def test_a_new_site_whose_pillar_has_never_rendered(master_of, both_fit):
         "the pillar of w-cms1, w-cms2, w-mgmt1, w-mgmt2 doesn't render: pillar"
     )
     assert runner.preflight()["errors"] == []  # it may be anybody's
+
+
+def test_each_command_names_the_mistakes_of_both_pairs(master_of, noted):
+    seen, utils = noted
+    master_of(of(SITE), utils=GOOD).status()
+    site = copy.deepcopy(SITE)
+    site["pairs"]["cms"]["port"] = "high"
+    site["pairs"]["mgmt"]["nodes"]["mgmt2"]["nodeid"] = 1
+    paths = ["cmha:pairs:cms:port", "cmha:pairs:mgmt:nodes:mgmt2:nodeid"]
+    runner = master_of(of(site), utils=GOOD)
+    for report in (runner.status(), runner.preflight(), runner.orchestration(synced=True)):
+        assert [line.split(": ")[1] for line in report["errors"]] == [
+            f"pillar {it}" for it in paths
+        ]
+    assert paths[1] in master_of(of(site), utils=utils).failover("mgmt")["error"]
+    assert seen == []
