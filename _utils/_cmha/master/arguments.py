@@ -21,16 +21,8 @@ _NAMES = ("site", "only", "pair", "node", "to", "keep")
 
 _LONGEST_REASON = 10_000
 
-_WORDS = {
-    "back": "True or False",
-    "confirm": "True or False",
-    "force": "True or False",
-    "drill": "True, False or fence",
-    "is_off": "True or False",
-    "stop": "True or False",
-    "secrets": "True or False",
-    "verbose": "True or False",
-}
+_FLAGS = ("back", "confirm", "force", "is_off", "stop", "secrets", "verbose")
+_WORDS = {**dict.fromkeys(_FLAGS, "True or False"), "drill": "True, False or fence"}
 
 
 def names(said):
@@ -154,14 +146,9 @@ def mistyped(options):
         A mapping by name.
     """
     site = options.get("site")
-    if isinstance(site, bool):
-        return (
-            f"site is the name of a site, not {site} (did you mean confirm=True?); nothing was done"
-        )
-    if isinstance(site, str) and site in _WORDS:
-        return (
-            f"site is the name of a site, not {site} (did you mean {site}=True?); nothing was done"
-        )
+    if isinstance(site, bool) or str(site) in _WORDS:
+        meant = f"did you mean {site if site in _WORDS else 'confirm'}=True?"
+        return f"site is the name of a site, not {site} ({meant}); nothing was done"
     empty = [option for option, said in options.items() if said in ("", [])]
     if empty:
         return f"{empty[0]} is empty; say what it should be, or leave it out; nothing was done"
@@ -188,8 +175,10 @@ def mistyped(options):
 def misplaced(unnamed: dict, known: list[str], sites: Callable[[], Container[str]]) -> "str | None":
     """A line on an argument without a name that was meant for another one, and would be taken as it is."""
     site = str(unnamed.get("site"))
-    if "path" in known and ("/" in site or site.endswith((".prom", ".html"))):
+    if "path" in known and ("/" in site or site.endswith((".prom", ".html", ".txt"))):
         return f"{site} would be the name of a site (did you mean path={site}?); nothing was done"
+    if (word := str(unnamed.get("reason"))) in ("stop", "confirm"):
+        return f"{word} would be the reason (did you mean {word}=True?); nothing was done"
     for option in unnamed.keys() & {"reason", "path"}:
         if "site" not in unnamed and (word := str(unnamed[option])) in sites():
             return f"{word} is a site: write site={word}, or {option}={word}; nothing was done"

@@ -62,14 +62,12 @@ def read(pillars, defaults, only=None, unread=None):
     names = sorted(by_site)
     chosen = [name for each in only for name in _matching(names, each)] if only else names
     wanted = {name: by_site[name] for name in chosen}
-    errors = [
-        replace(
-            from_line("site-unknown", ERROR, f"{_unnamed(each)}{did_you_mean(each, by_site)}"),
-            subject=each,
-        )
-        for each in only or []
-        if not _matching(wanted, each)
-    ]
+    errors = []
+    for said in (each for each in only or [] if not _matching(wanted, each)):
+        is_pair = any(said in mapping(each.get("pairs")) for each in pillars.values())
+        hint = f"; did you mean pair={said}?" if is_pair else did_you_mean(said, by_site)
+        unknown = from_line("site-unknown", ERROR, _unnamed(said) + hint)
+        errors.append(replace(unknown, subject=said))
     models = []
     for name, minions in wanted.items():
         try:

@@ -44,6 +44,8 @@ def test_since(monkeypatch, since, hours):
         ("metrics", ["/var/lib/cmha"], "path=/var/lib/cmha"),
         ("metrics", ["cmha.prom"], "path=cmha.prom"),
         ("pause", ["cms", "east"], "site=east"),
+        ("metrics", ["cmha.txt"], "path=cmha.txt"),
+        ("pause", ["cms", "stop"], "stop=True"),
         ("report", ["east"], "site=east"),
     ],
 )
@@ -81,3 +83,7 @@ def test_rejoin_takes_verbose(runner, monkeypatch):
     monkeypatch.setattr(runner.dispatch, "run_on_node", lambda *_, **__: {"retcode": 0})
     assert runner.rejoin("cms1", verbose=True)["verbose"] is True
     assert "verbose" not in runner.rejoin("cms1")
+
+
+def test_a_pair_in_the_place_of_the_site(runner):
+    assert runner.status("cms")["errors"][0].endswith("did you mean pair=cms?")
