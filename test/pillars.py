@@ -87,7 +87,7 @@ WRONG = [
         for wrong, said in (
             ([{"meta": {"priority": 10}}], "should be a mapping, is a list"),
             (5, "should be a mapping, is 5"),
-            (None, "is empty; leave it out, or say what it shall be"),
+            (None, "is empty; remove it, or set its agent"),
         )
     ),
     (
@@ -184,7 +184,8 @@ WRONG = [
         {**FENCING, "params": {"username": False}},
         "fencing:params:username: YAML reads this as false; put what you mean in quotes",
     ),
-    ("pairs:cms:fencing", {"nodes": {}}, "cms:fencing:nodes: is empty; say at least one"),
+    ("fencing:nodes", "x", "must be a mapping by node (the value is hidden: it may be a password)"),
+    ("pairs:cms:fencing", {"nodes": {}}, "cms:fencing:nodes: is empty; add at least one entry"),
     (
         "fencing",
         {"params": {"ip": "x"}, "nodes": {"cms1": {}}},
@@ -318,7 +319,7 @@ WRONG = [
         (
             "fencing",
             {"agent": "fence_x", key: "password=hunter2"},
-            f"pillar cmha:fencing:{key}: should be a mapping",
+            f"pillar cmha:fencing:{key}: must be a mapping",
         )
         for key in ("params", "nodes")
     ),
@@ -503,7 +504,7 @@ WRONG = [
     (
         "pairs:cms:nodes:cms2:address",
         REMOVED,
-        "cms2:address: is missing; or addresses, one for each",
+        "cms2:address: is missing; set address, or addresses with one for each link",
     ),
     (
         "pairs:cms:nodes:cms2:addresses",
@@ -531,7 +532,7 @@ WRONG = [
         "cms2:addresses: should be a list of 1 to 8 addresses, one for each link, as [192.0.2.11, "
         "198.51.100.11], is 192.0",
     ),
-    ("pairs:cms:nodes:cms2:address", "2001:db8::12", "are of one link, and of two families"),
+    ("pairs:cms:nodes:cms2:address", "2001:db8::12", "mix IPv4 and IPv6 on one link"),
     ("pairs:cms:nodes:cms2:quorum_votes", "many", "cms2:quorum_votes: should be a number"),
     ("corosync:logging:logfile", "corosync.log", "logfile: should be an absolute path"),
     ("corosync:logging:logfile", "/var/log/a b.log", "logfile: should be one word"),
@@ -828,12 +829,12 @@ WRONG = [
     (
         "pairs:cms:nodes:cms1:alerts",
         False,
-        "cms1:alerts: is no known key; known are address, addresses, name, nodeid",
+        "cms1:alerts: is no known key; it belongs under cmha or pairs:PAIR",
     ),
     (
         "pairs:cms:maintenance",
         True,
-        "cms:maintenance: is no known key; pillar.example has those that are",
+        "cms:maintenance: is no known key; pillar.example lists the keys",
     ),
     (
         "pairs:cms:pacemaker:maintenance",
@@ -992,7 +993,7 @@ WRONG = [
     (
         "pacemaker:properties:maintenance-mode",
         True,
-        "cmha:pacemaker:properties:maintenance-mode: is for who works on the cluster",
+        "cmha:pacemaker:properties:maintenance-mode: don't set maintenance-mode in pillar; use cmha.pause",
     ),
     # --- indented one level wrong
     *(
@@ -1010,7 +1011,7 @@ WRONG = [
     (
         "pairs:mgmt:role",
         "server",
-        "cmha:pairs:mgmt:role: is server, as that of cms, and a site has one Cloudera Manager; write agent",
+        "cmha:pairs:mgmt:role: is server, like pair cms, and a site has one Cloudera Manager; write agent",
     ),
     # --- what would leave a pair without its failover, though each value is one that it may be
     *(
@@ -1095,7 +1096,7 @@ WRONG = [
             f"primitives:cloudera-scm-server:operations:monitor:{said}",
         )
         for monitor, said in (
-            ({"interval": "30s", "on-fail": "ignore"}, "on-fail: ignore does nothing that brings"),
+            ({"interval": "30s", "on-fail": "ignore"}, "on-fail: ignore doesn't restart"),
         )
     ),
     (
@@ -1117,9 +1118,15 @@ WRONG = [
             f"pillar cmha:pairs:cms:pacemaker:primitives:cloudera-scm-server:operations{said}",
         )
         for operations, said in (
-            ({"start": None}, ":start: is empty; leave it out, or say a timeout"),
-            ({"monitor": {"interval": 30, "timeout": "60ms"}}, ":monitor:timeout: is 0.06 s, in"),
-            ({"stop": {"timeout": 1}}, ":stop:timeout: is 1 s, in which no stop of cloudera-scm"),
+            ({"start": None}, ":start: is empty; leave it out, or set a timeout"),
+            (
+                {"monitor": {"interval": 30, "timeout": "60ms"}},
+                ":monitor:timeout: is 0.06 s, too short",
+            ),
+            (
+                {"stop": {"timeout": 1}},
+                ":stop:timeout: is 1 s, too short for a stop of cloudera-scm",
+            ),
         )
     ),
     (
@@ -1353,7 +1360,7 @@ WRONG = [
             ),
             (
                 {"agent": "fence_x", "nodes": {"cms1": "198.51.100.111", "cms2": {"ip": "y"}}},
-                "nodes:cms1: should be a mapping of parameters, as {ip: 198.51.100.11}",
+                "nodes:cms1: must be a mapping of parameters, as {ip: 198.51.100.11}",
             ),
         )
     ),
@@ -1404,7 +1411,7 @@ WRONG = [
     (
         "pairs:cms:pacemaker",
         {"op_defaults": {"on-fail": "ignore"}},
-        "pillar cmha:pairs:cms:pacemaker:op_defaults:on-fail: ignore does nothing that brings",
+        "pillar cmha:pairs:cms:pacemaker:op_defaults:on-fail: ignore doesn't restart",
     ),
     (
         "fencing",

@@ -173,7 +173,7 @@ def reserved(section, path):
         if MAINTENANCE in names:
             raise SiteError(
                 f"{path}:{where}:{MAINTENANCE}",
-                "is for who works on the cluster, and a highstate would end that; take it out of pillar",
+                "don't set maintenance-mode in pillar; use cmha.pause",
             )
 
 
@@ -318,10 +318,7 @@ def device(pair, at):
     if declared is None:
         return
     net = declared.get("net", {})
-    for keys, value in (
-        (("model",), declared.get("model")),
-        (("net", "host"), net.get("host")),
-    ):
+    for keys, value in ((("model",), declared.get("model")), (("net", "host"), net.get("host"))):
         if not value:
             raise SiteError(at("quorum", "device", *keys), "is missing")
     node = _node_of(net["host"], names)
@@ -333,7 +330,7 @@ def device(pair, at):
     if declared.get("votes", 1) != 1:
         raise SiteError(
             at("quorum", "device", "votes"),
-            f"a pair's device has one vote, with {net.get('algorithm', 'ffsplit')} as with any; leave it out",
+            f"a pair's device has one vote, with {net.get('algorithm', 'ffsplit')} too; leave it out",
         )
     if pair["qnetd"] and net.get("port", corosync_totem.QNETD_PORT) != corosync_totem.QNETD_PORT:
         raise SiteError(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -15,13 +15,18 @@ class Mistakes:
 
     found: list[Mistake]
     layers: tuple[str, ...] = ("cmha",)
+    inherited: Container[str] = ()  # the settings that a pair takes from the site
 
     def check(self, rule: Callable[..., Any], *arguments: Any, needs: Iterable[str] = ()) -> Any:
         """What a rule returns, or its error's ``rest``. It is skipped if a setting that it needs is wrong."""
         try:
             return None if any(map(self.is_wrong, needs)) else rule(*arguments)
         except SiteError as error:
-            self.found += [each for each in error.mistakes if not self.is_wrong(each.path)]
+            for each in [each for each in error.mistakes if not self.is_wrong(each.path)]:
+                setting = each.path.removeprefix(f"{self.layers[-1]}:")
+                if setting.partition(":")[0] in self.inherited:  # the next pair would repeat it
+                    each.spoils = f"cmha:{setting}"
+                self.found.append(each)
             return error.rest
 
     def is_wrong(self, setting: str) -> bool:

@@ -58,7 +58,7 @@ def _mistakes(nodes, first, second, path):
         yield SiteError(f"{at}:nodeid", f"{second['nodeid']} {taken}")
     for peers, own in zip(first["addresses"], second["addresses"]) if one == other else ():
         if ip_addresses.family(peers) != ip_addresses.family(own):
-            problem = f"{own} and {first['id']}'s {peers} are of one link, and of two families"
+            problem = f"{own} and {first['id']}'s {peers} mix IPv4 and IPv6 on one link"
             yield SiteError(f"{at}:addresses", problem)
         elif own in first["addresses"]:
             key = "address" if "address" in nodes[second["id"]] else "addresses"

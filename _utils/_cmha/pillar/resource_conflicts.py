@@ -58,7 +58,7 @@ def second_manager(pairs, place_of):
     if others:
         raise SiteError(
             f"cmha:pairs:{others[0]}:role",
-            f"is server, as that of {owner}, and a site has one Cloudera Manager; write agent, or give the "
+            f"is server, like pair {owner}, and a site has one Cloudera Manager; write agent, or give the "
             "other one a site of its own",
         )
     for pair in pairs:
@@ -108,7 +108,7 @@ def held_twice(pairs, place_of):
             if address in hosts:
                 raise SiteError(
                     place_of(pair)("primitives", name),
-                    f"would take {address} away from {hosts[address]}, whose own it is, when it is stopped; "
+                    f"would take {address} away from {hosts[address]} when the resource stops; "
                     "give it an address that no host has",
                 )
             other = held.setdefault(address, pair["pair"])
@@ -136,7 +136,7 @@ def _page_agent(pair, of_setting):
     if pair["role"] != "server":
         raise SiteError(
             of_setting("resource"),
-            f"{_PAGE_AGENT} is for a pair of role server; {pair['service']} gives no page",
+            f"{_PAGE_AGENT} is for a pair of role server; {pair['service']} has no web page",
         )
     if pair["port"] is None:
         raise SiteError(of_setting("port"), f"{_PAGE_AGENT} needs the port of the page")
@@ -161,7 +161,7 @@ def _threshold(pair, at):
         raise SiteError(
             at(*keys),
             "1 leaves Cloudera Manager stopped after a crash: its server ends itself while the database "
-            "is claimed by the host that crashed, and that is a failure; leave it out, or say 3",
+            "is claimed by the host that crashed, and that is a failure; leave it out, or set 3",
         )
 
 
@@ -198,13 +198,13 @@ def _watched(pair, at):
         if each in (None, "", {}, []):
             raise SiteError(
                 at("primitives", resource, "operations", name),
-                "is empty; leave it out, or say a timeout",
+                "is empty; leave it out, or set a timeout",
             )
     monitors = operations(pair, "monitor", at)
     if not monitors:
         raise SiteError(
             at("primitives", resource, "operations"),
-            f"have no monitor: nobody would see that {pair['service']} has died; say monitor: {{interval: "
+            f"have no monitor: nobody would see that {pair['service']} has died; add monitor: {{interval: "
             "30s}",
         )
     unseen = [_why_unseen(each, pair["service"]) for each, _ in monitors]
@@ -228,7 +228,7 @@ def _in_time(pair, at):
             if isinstance(said, int) and said < _SHORTEST_TIMEOUT:
                 raise SiteError(
                     place_of("timeout"),
-                    f"is {said / 1000:g} s, in which no {name} of {pair['service']} ends; say at least "
+                    f"is {said / 1000:g} s, too short for a {name} of {pair['service']}; set at least "
                     "5s, or leave it out",
                 )
 
@@ -292,15 +292,12 @@ def _why_unseen(monitor, service):
     """Why a monitor does nothing about a dead service: the key that says so, and a line; or ``None``."""
     if not _recurs(monitor):
         return "", (
-            f"never runs again after the start: nobody would see that {service} has died; say an "
+            f"never runs again after the start: nobody would see that {service} has died; set an "
             "interval, as 30s"
         )
     said = str(monitor.get("on-fail")).lower()
     if said == "ignore":
-        return (
-            "on-fail",
-            f"{said} does nothing that brings {service} back when it has died; leave it out",
-        )
+        return "on-fail", f"{said} doesn't restart {service} when it has died; leave it out"
     return None
 
 
@@ -335,7 +332,7 @@ def _second_server(pair, at):
         if is_for_it and name != resource and resource in declared["primitives"]:
             raise SiteError(
                 at("primitives", name),
-                f"is for {service} too, which {resource} runs; one resource is for one service",
+                f"is for {service} too, which {resource} runs; remove one of the two resources",
             )
 
 

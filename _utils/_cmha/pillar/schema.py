@@ -60,7 +60,7 @@ def checked(pillar):
     Returns it with every value as it is used. Raises SiteError for all that is wrong.
     """
     if isinstance(pillar, dict):
-        need_values(pillar, "cmha")
+        _checked(pillar, need_values, "cmha")  # alone: a key may be a part of a password
     return _checked(pillar, _SITE, "cmha")
 
 
@@ -77,6 +77,7 @@ def settings(layer):
 # --- rules ---------------------------------------------------------------------------------------
 
 _MOST_IN_A_LINE = 16
+_HIDDEN = "(the value is hidden: it may be a password)"
 # What people look for below fencing, and the section of Pacemaker's that has it
 _LONG_FORM = {"devices": "primitives", "levels": "fencing_levels", "topology": "fencing_levels"}
 
@@ -106,7 +107,7 @@ def _mapping_of(key_rule, value_rule):
     def rule(value, path):
         need_mapping(value, path)
         if not value:
-            raise SiteError(path, "is empty; say at least one")
+            raise SiteError(path, "is empty; add at least one entry")
         found = {key_rule(key, below(path, key)): item for key, item in value.items()}
         if len(found) < len(value):
             raise SiteError(path, "has a number twice, once as text")
@@ -141,16 +142,15 @@ def _belongs(key, value, rules, path):
     if places and plain not in rules:
         setting = re.sub("^(cmha|pairs:PAIR):|:(NODE|NUMBER):.*", "", f"{places[0]}:{key}")
         return f"; it belongs under {' or '.join(places)}", f"cmha:{setting}"
-    if near:
-        return nearest(key, rules), below(path, near)
-    # a mapping may be any of its neighbours' parts, wrongly indented
-    return _all_of(rules), path if isinstance(value, dict) else below(path, key)
+    # an unknown mapping may be a part of any neighbour, wrongly indented
+    is_stray = isinstance(value, dict) and not masking.nearest(key, list(rules), 0.8)
+    return nearest(key, rules) or _all_of(rules), path if is_stray else below(path, near or key)
 
 
 def _all_of(rules):
     known = sorted(map(str, rules))
     if len(known) > _MOST_IN_A_LINE:
-        return "; pillar.example has those that are"
+        return "; pillar.example lists the keys"
     return f"; known are {', '.join(known)}"
 
 
@@ -203,9 +203,7 @@ def _section(value, path):
     need_mapping(section.get("primitives", {}), primitives)
     for name, each in section.get("primitives", {}).items():
         if each is None:
-            raise SiteError(
-                below(primitives, name), "is empty; leave it out, or say what it shall be"
-            )
+            raise SiteError(below(primitives, name), "is empty; remove it, or set its agent")
         if not isinstance(each, str):  # an agent, in short
             need_mapping(each, below(primitives, name))
     # Before the layers become one: by whichever name pillar calls a property, it overrides the default
@@ -268,12 +266,10 @@ _REQUISITES = (
 
 @takes(is_free=True)
 def _params(value, path):
-    # What an agent takes is checked as of any primitive, when the device has become one. What stands here may
-    # be a secret, and isn't shown.
+    # What an agent takes is checked as of any primitive, when the device has become one.
     if not isinstance(value, dict):
         raise SiteError(
-            path,
-            "should be a mapping of parameters, as {ip: 198.51.100.11}; what it is isn't shown",
+            path, f"must be a mapping of parameters, as {{ip: 198.51.100.11}} {_HIDDEN}"
         )
     return copy.deepcopy(value)
 
@@ -281,7 +277,7 @@ def _params(value, path):
 @takes(others=_params)
 def _each_params(value, path):
     if not isinstance(value, dict):
-        raise SiteError(path, "should be a mapping by node; what it is isn't shown")
+        raise SiteError(path, f"must be a mapping by node {_HIDDEN}")
     return _mapping_of(pillar_values.name, _params)(value, path)
 
 
@@ -430,7 +426,7 @@ def _places():
         "corosync:totem": _COROSYNC["totem"],
         "corosync:quorum": {key for key in _COROSYNC["quorum"] if key != "device"},
         "corosync:quorum:device:net": _COROSYNC["quorum"]["device"]["net"],
-        "corosync:system": _COROSYNC["system"],
+        "corosync:system": _COROSYNC["system"].keys() - {"priority"},  # logs have one too
         "corosync:logging": _COROSYNC["logging"],
         "corosync:interface:NUMBER": _section_of_corosync("interface"),
         "corosync": _COROSYNC,

@@ -71,12 +71,10 @@ def site(pillar, defaults, check_cib):
     checked = mistakes.check(cmha_pillar.checked, pillar) or {}
     mistakes.check(_need_keys, checked, _NEEDED_BY_SITE, "cmha")
     mistakes.check(api_login.read, checked)
-    by_pair = {
-        name: Mistakes(
-            mistakes.found, ("cmha", f"cmha:roles:{own.get('role')}", f"cmha:pairs:{name}")
-        )
-        for name, own in checked.setdefault("pairs", {}).items()
-    }
+    by_pair = {}
+    for name, said in checked.setdefault("pairs", {}).items():
+        layers = ("cmha", f"cmha:roles:{said.get('role')}", f"cmha:pairs:{name}")
+        by_pair[name] = Mistakes(mistakes.found, layers, checked.keys() - said.keys())
     made = (own.check(_pair, name, checked, defaults, own) for name, own in by_pair.items())
     pairs = [pair for pair in made if pair]
     place_of = functools.partial(cmha_places.of_pacemaker, checked)
@@ -181,7 +179,7 @@ def pair_of(site_model, minion_id):
             if node["id"].lower() == minion_id.lower():
                 raise SiteError(
                     f"cmha:pairs:{pair['pair']}:nodes:{node['id']}",
-                    f"this minion's id is {minion_id}: write it so, with its capital and small letters",
+                    f"this minion's id is {minion_id}: write it with the same upper and lower case",
                 )
     known = [node["id"] for pair in site_model["pairs"] for node in pair["nodes"]]
     raise SiteError(

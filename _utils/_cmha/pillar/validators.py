@@ -335,7 +335,7 @@ _NO_NODES = {
     # of IPv4 it may be a cable between the two hosts
     lambda address: address.version == 6 and address.is_link_local: "of one link only (link-local)",
     lambda address: getattr(address, "ipv4_mapped", None) is not None: (
-        "an IPv4 address in IPv6's clothes; write the IPv4 address"
+        "an IPv4-mapped address; write the IPv4 address"
     ),
     lambda address: address.is_reserved: "of a range that nobody may use yet (reserved)",
 }

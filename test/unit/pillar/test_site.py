@@ -34,7 +34,7 @@ def test_an_address_in_two_pairs(site_model):
 
 
 def test_a_minion_whose_id_has_other_capitals(site_model, cmha_site):
-    with pytest.raises(ValueError, match="cms:nodes:cms1: this minion's id is CMS1: write it so"):
+    with pytest.raises(ValueError, match="cms:nodes:cms1: this minion's id is CMS1: write it with"):
         cmha_site.pair_of(site_model(SITE), "CMS1")
 
 
