@@ -63,9 +63,9 @@ def digest(saltenv=None, pillarenv=None):
 
 def health(known=None, saltenv=None, pillarenv=None):
     """
-    What status has to know about this host and its cluster. Touches nothing, and takes no more than 21
+    What status has to know about this host and its cluster. Changes no cluster, and takes at most 21
     seconds, whatever hangs, and 4 more for the API; on a host that is busy, up to three times as long.
-    A mount that hangs costs 2 seconds more.
+    A mount that hangs costs 2 seconds more, and a fence device that doesn't answer up to 25.
 
     What is seen doesn't depend on what is wanted: a wrong pillar, or a platform that cmha doesn't know, is
     one line in the answer.

@@ -363,7 +363,7 @@ def adopt(  # noqa: PLR0917
 @_typed
 def status(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
     """
-    Show whether each pair would survive a crash: one screen for all sites. Touches nothing.
+    Show whether each pair would survive a crash: one screen for all sites. Changes no cluster.
 
     site
         Name of a site, or a glob; the default is all.

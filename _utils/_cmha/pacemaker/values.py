@@ -145,7 +145,7 @@ def known_keys(value, known, path, word, elsewhere=None):
     """Refuse a key that isn't known, and name the nearest that is, or where ``elsewhere`` finds it."""
     for key in value:
         if key not in known:
-            meant = _SYNONYMS.get(key)
+            meant = _SYNONYMS.get(str(key))
             near = meant if meant in known else nearest(key, known)
             place = elsewhere and elsewhere(key)
             hint = f"did you mean {near}?" if near else f"known are {', '.join(known)}"

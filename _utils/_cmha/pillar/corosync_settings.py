@@ -180,6 +180,8 @@ def _unknown(pair, major, version, said):
             problem = corosync_keys.unknown(major, section, key, value, version)
             if problem and major not in corosync_keys.PASSED_OVER.get((section, key), ()):
                 yield said.wrong(keys, problem)
+                if major == 1 and "device" in keys:  # 1.x knows none of a device's keys
+                    return
     for node in pair["nodes"]:
         for key in corosync_keys.SECTIONS["node"]:
             if problem := key in node and corosync_keys.unknown(major, "node", key, node[key]):

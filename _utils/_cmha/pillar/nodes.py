@@ -30,7 +30,8 @@ def of_pair(nodes, path):
         addresses = node.get("addresses", [node["address"]] if "address" in node else [])
         named = {"id": minion_id, "name": minion_id, **node}
         listed.append({**named, "address": next(iter(addresses), None), "addresses": addresses})
-    refuse_all(_mistakes(nodes, *listed, f"{path}:nodes"), listed)
+    are_distinct = listed[0]["name"] != listed[1]["name"]
+    refuse_all(_mistakes(nodes, *listed, f"{path}:nodes"), listed if are_distinct else None)
     cmha_refusals.alike(
         [(node["name"], f"{path}:nodes:{node['id']}:name", node["id"]) for node in listed]
     )

@@ -137,3 +137,9 @@ def test_what_only_a_host_finds_reaches_the_master_line_by_line(site_model):
 def test_where_a_key_belongs(site_model, path, place):
     with pytest.raises(ValueError, match=f"it belongs under {place}$"):
         site_model(site_with({path: "x"}))
+
+
+def test_a_copied_node_gets_no_fence_device(named):
+    node = "pairs:cms:nodes:cms2"
+    copied = {"nodeid": 1, "address": "192.0.2.11", "name": "cms1"}
+    assert named(site_with({node: copied})) == [f"{node}:address", f"{node}:nodeid"]
