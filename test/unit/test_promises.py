@@ -22,7 +22,7 @@ def leaves(pure):
             else:
                 yield (*path, key)
 
-    site = {key: rule for key, rule in rules._SITE.items() if key not in ("roles", "pairs")}
+    site = {key: rule for key, rule in rules.SITE.items() if key not in ("roles", "pairs")}
     of_pair = {key: rule for key, rule in rules._PAIR.items() if key not in rules._SETTINGS}
     more = {
         "pairs": {**of_pair, "nodes": rules._NODE},

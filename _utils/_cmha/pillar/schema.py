@@ -61,7 +61,7 @@ def checked(pillar):
     """
     if isinstance(pillar, dict):
         _checked(pillar, need_values, "cmha")  # alone: a key may be a part of a password
-    return _checked(pillar, _SITE, "cmha")
+    return _checked(pillar, SITE, "cmha")
 
 
 def settings(layer):
@@ -418,7 +418,7 @@ _SETTINGS = {
 def _places():
     """By section, the keys that people look for elsewhere."""
     return {
-        "cmha": _SITE.keys() - _SETTINGS.keys(),
+        "cmha": SITE.keys() - _SETTINGS.keys(),
         "api": api_login.RULES,
         "fencing:params": ("username", "password"),
         **{key: _SETTINGS[key] for key in ("preflight", "timeouts", "firewall", "crmsh")},
@@ -453,7 +453,8 @@ _PAIR = {
     "nodes": _mapping_of(pillar_values.name, _NODE),
 }
 
-_SITE = {
+# The rules of the whole pillar, see ``forms``
+SITE = {
     **_SETTINGS,
     "site": pillar_values.name,
     "agent_port": _agent_port,
@@ -461,6 +462,3 @@ _SITE = {
     "pairs": takes(others=_PAIR)(_pairs),
     "roles": {"server": _SETTINGS, "agent": _SETTINGS},
 }
-
-# The rules of the whole pillar, see ``forms``
-SITE = _SITE
