@@ -198,7 +198,6 @@ def _history(data):
 
 def _history_row(entry):
     kind, source, target = (entry[key] for key in ("kind", "from", "to"))
-    away = time_away.in_words(entry)
     where = entry["node"] or source or target or ""
     if source and target and source != target:
         where = f"{source} -> {target}"
@@ -207,7 +206,7 @@ def _history_row(entry):
     elif not entry["ok"] and kind not in ("loss", "outage", "duplicate"):
         kind += " (failed)"
     place = f"{entry['site']} {entry['pair']}"
-    return entry["time"], place, kind, where, away or "", f"by {entry['by']}"
+    return entry["time"], place, kind, where, time_away.in_words(entry) or "", f"by {entry['by']}"
 
 
 def _plan(data):

@@ -157,7 +157,8 @@ def _of_gap(
     source, start = absence.node if absence else gap.source, gap.start
     causes = list(dict.fromkeys(map(_failure, gap.failures)))[:_MOST_FAILURES]
     causes += [_ON_BOTH] if is_duplicate else []
-    since, is_fault, has_failures = gap.since, bool(causes), bool(causes)
+    since = max(gap.since or 0, _stop_elsewhere(gap)) if is_duplicate else gap.since
+    is_fault = has_failures = bool(causes)
     should_move = any(each.task == "start" and each.node != source for each in gap.failures)
     if absence and _has_left_in_order(gap, absence):
         causes.append(f"{absence.node} left its cluster")

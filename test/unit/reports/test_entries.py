@@ -361,3 +361,15 @@ def test_a_move_that_comes_back_has_failed():
 def test_an_outage_lasts_until_the_service_serves(has_roles, later, seconds):
     found = told([], [lost(100, "cms1"), start(101.8, "cms2"), *later], has_roles=has_roles)
     assert found[0]["away_seconds"] == seconds
+
+
+def test_after_a_duplicate_the_outage_begins_with_the_second_stop():
+    """As recorded on a booted pair. The host that stood still never misses its peer."""
+    cms1 = [stop(52.27, "cms1"), start(53.21, "cms1"), back(54.83, "cms1")]
+    cms2 = [lost(40.32, "cms1"), start(42.25, "cms2"), member(44.43, "cms1"), stop(47.97, "cms2")]
+    assert short(told(cms1, cms2, has_roles=True), "kind away_seconds") == [
+        ("failover", None),
+        ("duplicate", None),
+        ("rejoin", None),
+        ("restart", 2.6),
+    ]
