@@ -9,6 +9,7 @@ from conftest import CMS, HERE, booted_pair
 from day_two import SERVER, orchestrated
 from guide import wait_for
 
+_ATTEMPTS_SECONDS = 10  # the claim of 3 s, and a start
 _INDEX = """
 index() { # the tree $1 becomes a package of the repository
     deb=$(basename "$1").deb
@@ -107,9 +108,17 @@ def patch(lab, *arguments):
 
 
 def hosts_in_turn(lab, service, since):
-    """The host of each process of the service, in the order of their starts."""
-    lives = sorted(lab.active(since), key=lambda life: life.start)
-    return [life.host for life in lives if life.service == service]
+    """The host of each process of the service, in the order of their starts. A server that has just come
+    from the other host may end over that host's claim on the database; its next attempt is no other turn."""
+    lives = [life for life in lab.active(since) if life.service == service]
+    hosts, arrival = [], None
+    for life in sorted(lives, key=lambda life: life.start):
+        if hosts and life.host != hosts[-1]:
+            arrival = life.start
+        elif service == SERVER and arrival and life.start < arrival + _ATTEMPTS_SECONDS:
+            continue
+        hosts.append(life.host)
+    return hosts
 
 
 def interruptions(seen):
