@@ -148,7 +148,7 @@ def _seen(settings):
         cmha_served.renew(settings["service"], roles)
     seen = {"node": node, "where": where, "running": running, "answers": answers}
     if roles:
-        starts = seen["starts"] = __salt__["cmha_roles.started"]()
+        starts = seen["starts"] = cmha_roles.started()
         seen["serves"] = bool(starts) and set(starts) >= set(roles["last_seen"])
     return {**seen, **_why_silent(agent, settings["port"])} if answers is False else seen
 
