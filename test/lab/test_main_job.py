@@ -103,6 +103,11 @@ def test_the_orchestration_builds_both_pairs(lab):
     assert_served_only_by(lab, active_nodes(lab))
 
 
+def test_preflight_warns_only_where_there_is_no_crm(lab):
+    has_crm = lab.code("cms1", "sh", "-c", "command -v crm") == 0
+    assert ("crm isn't installed" in salt_run(lab, "cmha.preflight")) != has_crm
+
+
 def test_a_second_one_changes_nothing(lab):
     before = {host: processes(lab, host) for host in CMS + MGMT}
     assert changed_steps(lab) == 0

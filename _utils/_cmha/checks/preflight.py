@@ -483,6 +483,14 @@ def _unknown_platforms(case):
     ]
 
 
+def _missing_crmsh(case):
+    hosts = [host for host, each in case.facts.items() if each.get("lacks_crmsh")]
+    text = f"{' and '.join(hosts)}: crm isn't installed, and cmha doesn't need it"
+    advice = "to get crm, set cmha:crmsh:repository; to do without, set cmha:crmsh:install to false"
+    finding = Finding("crmsh-missing", WARNING, text, advice, only_host(hosts), "cmha:crmsh")
+    return [finding] if hosts else []
+
+
 def _open_traffic(case):
     if all(each["authenticated"] for each in case.facts.values()):
         return []
@@ -609,6 +617,7 @@ _CHECKS = (
     _Check("keys without effect", _NEVER, preflight_pillar.keys_without_effect),
     _Check("heard by others", _NEVER, _heard_by_others),
     _Check("platform", _NEVER, _unknown_platforms),
+    _Check("crmsh", _NEVER, _missing_crmsh),
     _Check("authentication", _NEVER, _open_traffic),
     _Check("fencing", _NEVER, cmha_fence_checks.off),
     _Check("weak fencing", _NEVER, cmha_fence_checks.weak),

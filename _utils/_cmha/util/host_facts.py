@@ -143,6 +143,7 @@ class Fitness(ClouderaFacts):
     nodename: str  # uname -n
     platform: str  # see pillar.platform.platform
     treated_as: Lately[Optional[str]]  # the known platform that stands in for this one
+    lacks_crmsh: Lately[bool]  # pillar wants crmsh, and no repository has it
     addresses: list[str]  # the host's own
     resolves: dict[str, list[str]]  # addresses by node name
     corosync: Optional[str]  # the installed version

@@ -694,6 +694,15 @@ def test_a_release_that_cmha_does_not_know_yet(judge, facts):
     )
 
 
+def test_one_warning_where_nothing_has_crmsh(judge, facts):
+    assert judge(facts) == ([], [])
+    for fact in facts.values():
+        fact.update(lacks_crmsh=True)
+    errors, (warning,) = judge(facts)
+    assert errors == []
+    assert warning.startswith("cms1 and cms2: crm isn't installed, and cmha doesn't need it; ")
+
+
 # --- a quorum device -----------------------------------------------------------------------------
 
 WITH_DEVICE = with_(

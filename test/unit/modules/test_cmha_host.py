@@ -129,6 +129,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "nodename": "cms1",
         "platform": "Debian 12",
         "treated_as": None,
+        "lacks_crmsh": False,
         "addresses": ["192.0.2.11", "2001:db8::1"],
         "resolves": {"cms1": ["address of cms1"], "cms2": ["address of cms2"]},
         "corosync": "3.1.7",

@@ -84,6 +84,7 @@ def fitness(saltenv=None, pillarenv=None):
         "nodename": os.uname().nodename,
         "platform": cmha["platform"],
         "treated_as": cmha["treated_as"],
+        "lacks_crmsh": cmha["crmsh"].get("missing", False),
         "addresses": _addresses(),
         "resolves": {node["name"]: _resolved(node["name"]) for node in cmha["nodes"]},
         **versions,
