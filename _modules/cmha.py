@@ -118,6 +118,7 @@ def tables(saltenv=None, digest=None):
 
     CLI Example: ``salt '*' cmha.tables``
     """
+    _refuse_ssh()
     return formula_map.tables(saltenv, digest)
 
 
@@ -208,6 +209,7 @@ def declared(secrets=False):
 
     CLI Example: ``salt '*' cmha.declared``
     """
+    _refuse_ssh()
     return formula_map.declared(secrets)
 
 
@@ -223,6 +225,12 @@ def blind_spot(agent, service):
     CLI Example: ``salt cms1 cmha.blind_spot lsb:cloudera-scm-server cloudera-scm-server``
     """
     return formula_map.blind_spot(agent, service)
+
+
+def _refuse_ssh():
+    """As the library does, which salt-ssh may not have brought."""
+    if _is_rendered_by_ssh():
+        raise CommandExecutionError(_not_by_ssh())
 
 
 def _is_rendered_by_ssh():

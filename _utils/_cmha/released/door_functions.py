@@ -105,7 +105,7 @@ def _internal(place: str, name: str) -> Function:
     def forward(*arguments: Any, **named: Any) -> Any:
         return getattr(module, name)(*arguments, **salt.utils.args.clean_kwargs(**named))
 
-    forward.__doc__ = "Internal to cmha. The name stays for programs that call it."
+    forward.__doc__ = f"Internal to cmha; see _utils/_cmha/host/{place.replace('.', '/')}.py."
     return forward
 
 

@@ -611,3 +611,12 @@ def test_tables_that_are_the_masters_are_not_fetched_again(cmha, tmp_path, kept,
     assert fetched == ["prod"] * is_fetched
     minion.tables("prod", cmha_code.of_tables("base", of_master))
     assert len(fetched) == is_fetched + 1
+
+
+@pytest.mark.parametrize("function", ["tables", "declared"])
+def test_salt_ssh_is_told_what_works_though_it_brings_no_library(load_file, function):
+    opts = {"root_dir": "/var/tmp/salt/running_data"}
+    door = load_file("_modules/cmha.py", opts=opts, pillar={}, grains={"id": "cms1"})
+    del door.formula_map
+    with pytest.raises(CommandExecutionError, match="only the state file cmha works"):
+        getattr(door, function)()

@@ -770,3 +770,12 @@ def test_in_a_look_its_own_name_is_known_by_its_number(crm, cluster, number, nam
     setattr(cluster, "_corosync-cmapctl", lambda *_: (0, said))
     assert crm.node() == name
     assert ("crm_node" in first_words(cluster)) is asked
+
+
+def test_a_look_for_its_own_name_ends_at_a_corosync_that_hangs(crm):
+    late = {"retcode": 124, "stdout": "", "stderr": "no answer", "late": True}
+    crm.__salt__.update(
+        {"cmha_bounded.hurried": lambda: True, "cmha_bounded.run": lambda *_, **__: late}
+    )
+    with pytest.raises(CommandExecutionError, match="Corosync hangs"):
+        crm.node()

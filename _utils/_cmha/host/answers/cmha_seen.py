@@ -37,7 +37,7 @@ def cluster():
     What Corosync and Pacemaker say here, and which of their daemons hang.
 
     Returns a mapping: ``hangs``, ``recovers``, ``corosync``, ``cluster``, ``leftovers``, ``maintenance``,
-    ``pause``, ``pacemaker``, ``host`` and ``findings`` (see ``cmha_host.health``); ``cib``, its text with
+    ``pause``, ``pacemaker``, ``host`` and ``findings`` (see ``host_facts.Health``); ``cib``, its text with
     secrets masked, or ``None``; ``waits``, whether a tool would have to wait for something that hangs.
     """
     stopped = cmha_daemons.hanging()
@@ -91,7 +91,7 @@ def service(seen, resource, service, port, seconds):
 
     Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``frozen_pid``,
     ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure``, ``broken``,
-    ``blind_spot``, ``protection`` and ``findings``, see ``cmha_host.health``.
+    ``blind_spot``, ``protection`` and ``findings``, see ``host_facts.Health``.
     """
     cib, cluster = seen["cib"], seen["cluster"]
     known = cib_configuration.primitive(cib, resource) if cib else None

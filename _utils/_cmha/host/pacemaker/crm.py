@@ -232,8 +232,9 @@ def _node_by_number():
     """In a hurried look Corosync has said this node's number, and the CIB whose that is."""
     if not cmha_bounded.hurried():
         return None
-    cmap = cmha_bounded.run(["corosync-cmapctl"])["stdout"]
-    number, (xml, live) = _THIS_NODE.search(cmap), query_unmasked()
+    cmap = cmha_bounded.run(["corosync-cmapctl"])
+    _require_in_time(cmap, "Corosync")
+    number, (xml, live) = _THIS_NODE.search(cmap["stdout"]), query_unmasked()
     names = {each: name for name, each in cib_document.nodes(xml).items()}
     return names.get(number[1]) if number and live else None
 
