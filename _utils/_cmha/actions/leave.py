@@ -38,7 +38,7 @@ class _Leave(Pair):
         way_back = f"salt-run cmha.rejoin node={host} confirm=True"
         try:
             report = self.health()
-            if report["nodes"][name] == "stopped":
+            if report["nodes"][name] == "stopped" and host not in report["silent"]:
                 self._see_that_it_is_out(report, host, confirm)
                 done["next"] = (
                     f"nothing to do: {name} is out of its cluster already. To rejoin: {way_back}"

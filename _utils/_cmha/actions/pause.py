@@ -62,8 +62,9 @@ class _Pause(Stepwise):
         if report["maintenance"] == "cmha":
             faults.append(outlook.MAINTENANCE["cmha"])
         if stop:
-            where = map(self.host_of.get, report["service"]["nodes"])
-            faults += [report["silent"][each] for each in where if each in report["silent"]]
+            service = report["service"]
+            where = {*service["nodes"], *service["seen"], *service.get("left", ())}
+            faults += [why for each, why in report["silent"].items() if self.name_of[each] in where]
         if faults:
             raise HostError.of(*faults, lead="refused: ")
         hosts = [each for each in self.hosts if each not in report["silent"]]

@@ -33,9 +33,10 @@ _FINDINGS = {
     COPY: Finding(
         "minion-id-shared",
         findings.ERROR,
-        "{host} reports no cluster, but {peer} sees it online: another machine, such as a copy of the VM, "
-        "may answer with this minion id",
-        "if that lasts, find the machine with salt {host} network.ip_addrs, and stop its salt-minion",
+        "{host} reports no cluster, but {peer} sees it online: either {host} has just crashed or rebooted, "
+        "or another machine, such as a copy of the VM, may answer with this minion id",
+        "check again in a minute. If nothing has changed, find the copy with salt {host} network.ip_addrs, "
+        "and shut the copy down",
     ),
     OFF: Finding(
         "host-down",

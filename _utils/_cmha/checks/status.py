@@ -108,9 +108,11 @@ def judge(pair, facts, silent, lacks=()):
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
     """
     copies = cmha_presence.copies(pair, facts)
-    # of a copy, only a second service counts
+    # of a copy, only a second service counts, or a part of one
     facts = {
-        host: its for host, its in facts.items() if host not in copies or its["service"]["running"]
+        host: its
+        for host, its in facts.items()
+        if host not in copies or its["service"]["running"] or its["service"].get("left")
     }
     views = {host: each for host, each in facts.items() if each["cluster"]}
     view = _best(views)
@@ -177,6 +179,7 @@ def judge(pair, facts, silent, lacks=()):
     doubts += pause_checks.note_leftover(pair, view)
     bad = [
         *_bad(pair, report, views, silent, found, of_node),
+        *_runs_on_copy_of_active(pair, report["service"], copies),
         *cmha_service.bad(pair, report["service"], found, of_node, survival),
     ]
     if roles := role_checks.by_node(pair, facts):
@@ -201,6 +204,14 @@ def judge(pair, facts, silent, lacks=()):
         "problems": lines(findings),
         **report,
     }
+
+
+def _runs_on_copy_of_active(pair, service, copies):
+    """Its service would pass for the one that Pacemaker has started."""
+    for node in service["seen"]:
+        if node in service["nodes"] and (host := cmha_service.host_of(pair, node)) in copies:
+            text = f"{service['resource']} runs on {node}, outside the cluster, and may run twice"
+            yield Finding("service-outside-cluster", ERROR, text, host=host)
 
 
 def _others(cluster, resource):

@@ -175,3 +175,17 @@ def test_what_an_earlier_move_left_keeps_nobody(leave, pair, actions):
     assert done["error"] is None
     assert pair.planned_without == ["cli-prefer-cm"]
     assert actions[0].startswith("crm_resource.clear")
+
+
+@pytest.mark.parametrize("service", [{"running": False}, {"running": None, "left": True}])
+def test_a_copy_does_not_pass_for_a_host_that_is_out(leave, pair, actions, service):
+    """The real host would get the job too, and stop its cluster."""
+
+    def health(host, known):
+        said = pair.health(host, known)
+        copy = {"corosync": False, "cluster": None, "service": {**said["service"], **service}}
+        return {**said, **copy} if host == "h1" else said
+
+    pair.answers["cmha_host.health"] = health
+    assert [each.code for each in leave("h1", confirm=True)["findings"]] == ["minion-id-shared"]
+    assert actions == []

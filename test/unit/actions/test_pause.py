@@ -372,3 +372,10 @@ def test_the_reason_is_what_was_typed(master_of, words, reason):
 
 def test_a_reason_that_is_too_long(master_of):
     assert "at most 10000 characters" in master_of(of(SITE)).pause("cms", "x" * 10_001)["error"]
+
+
+@pytest.mark.parametrize("more", [{}, LEFT])
+def test_a_service_that_runs_on_a_copy_is_not_called_stopped(pair, pause, actions, more):
+    pair.services["h2"] = "running"
+    pair.more["h2"] = {"corosync": False, "cluster": None, **more}
+    assert (codes(pause(stop=True)), actions) == (["minion-id-shared"], [])

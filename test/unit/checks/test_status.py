@@ -347,6 +347,20 @@ def test_a_copy_of_a_host_is_not_told_to_rejoin(judge, facts, host, runs, health
 
 
 @pytest.mark.parametrize(
+    ("host", "there", "said"),
+    [
+        (CMS1, service(True), "runs on cms1, outside the cluster"),
+        (CMS2, service(None, "roles run", left=True), "is left on cms2: roles run"),
+    ],
+)
+def test_whatever_runs_on_a_copy_is_bad(judge, facts, host, there, said):
+    facts[host] = {**STOPPED, "service": there}
+    report = judge(facts)
+    assert report["health"] == "bad"
+    assert said in report["problems"][0]
+
+
+@pytest.mark.parametrize(
     ("node", "dc"), [({"unclean": True}, "cms1"), ({"shutdown": True}, "cms1"), ({}, None)]
 )
 def test_a_host_whose_peer_is_about_to_miss_it_is_no_copy(judge, facts, node, dc):
