@@ -89,6 +89,8 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
     gap = _Gap()
     of_others = None  # the last failure of another resource, which the service may depend on
     for alert in alerts:
+        if (alert.task, alert.text) == ("monitor", "Cancelled"):
+            continue  # older releases stored these; each repeats its monitor's last result
         if alert.of_service and alert.peer == gap.source:
             gap.elsewhere.append(alert)
         if alert.kind != "resource":

@@ -32,7 +32,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 2
+_CACHE_VERSION = 3
 _NAMED_HOSTS = 10
 
 

@@ -373,3 +373,11 @@ def test_after_a_duplicate_the_outage_begins_with_the_second_stop():
         ("rejoin", None),
         ("restart", 2.6),
     ]
+
+
+def test_a_cancelled_monitor_that_an_older_release_stored_is_no_failure():
+    failed = operation(100, "cms1", "monitor", **FAILED)
+    cancelled = operation(101, "cms1", "monitor", rc=7, text="Cancelled")
+    recovery = [stop(102, "cms1"), start(105, "cms1")]
+    (entry,) = told([failed, cancelled, *recovery])
+    assert [entry] == told([failed, *recovery])
