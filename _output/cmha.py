@@ -274,7 +274,8 @@ def _failover(data):
     found += [
         (
             f"{data['resource']} moved from {move['from']} to {move['to']}; outage "
-            f"{move['away']} s, measured by {move['seen_by']}{_for_clients(move.get('clients'))}",
+            f"{move['away']} s, measured by {move['seen_by'].replace('the page on', 'HTTP on')}"
+            f"{_for_clients(move.get('clients'))}",
             "good" if move.get("clients", {}).get("answers", True) else "bad",
         )
         for move in data["moves"]

@@ -235,7 +235,7 @@ _ANSWERS = {
     },
     "cmha_move.move": {
         "away": 2.5,
-        "seen_by": "HTTP on port 7180",
+        "seen_by": "the page on port 7180",
         "started": ["cms2"],
         "overcome": [],
     },

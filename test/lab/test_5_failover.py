@@ -26,7 +26,7 @@ def test_a_failover_is_verified_and_timed(lab):
     assert (move["from"], move["to"], move["seen_by"]) == (
         here,
         peer(here),
-        "HTTP on port 7180",
+        "the page on port 7180",
     )
     # the stand-in takes 0.5 s to stop and 2 s to start
     assert 2 <= move["away"] <= 30

@@ -125,7 +125,7 @@ class Pair:
         }
         return {
             "away": 1.5,
-            "seen_by": "HTTP on port 7180",
+            "seen_by": "the page on port 7180",
             "started": [target],
             "overcome": [],
         }

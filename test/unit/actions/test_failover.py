@@ -7,7 +7,7 @@ MOVED = {
     "from": "cms1",
     "to": "cms2",
     "away": 1.5,
-    "seen_by": "HTTP on port 7180",
+    "seen_by": "the page on port 7180",
     "overcome": [],
 }
 

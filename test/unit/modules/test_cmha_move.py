@@ -101,7 +101,7 @@ def test_a_move_is_seen_by_a_client_of_the_port(host, clock):
     asked = moving(host, clock, 5)
     assert host.move("cm", "cms2", ["a", "b"], "7180") == {
         "away": pytest.approx(4.1),
-        "seen_by": "HTTP on port 7180",
+        "seen_by": "the page on port 7180",
         "started": ["cms2"],
         "overcome": [],
     }

@@ -237,7 +237,7 @@ MOVE = {
     "from": "cms1",
     "to": "cms2",
     "away": 3.1,
-    "seen_by": "HTTP on port 7180",
+    "seen_by": "the page on port 7180",
     "overcome": [],
 }
 

@@ -27,7 +27,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
         seen_by = "Pacemaker's status"
         client = _Client(lambda: bool(crm.started(resource)))
     else:
-        seen_by = f"HTTP on port {port}"
+        seen_by = f"the page on port {port}"  # a released value of the JSON output
         client = _Client(lambda: any(_answers(address, port) for address in addresses))
     failed_before, served, late = _failed(resource, node), client.ask(), []
     began = time.time()
