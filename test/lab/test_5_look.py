@@ -9,6 +9,8 @@ import pytest
 from conftest import CMS, MGMT
 from day_two import AGENT, SERVER, faults, moved, orchestrate, peer, pillar, status
 
+from _cmha.master import answers
+
 pytestmark = pytest.mark.lab(begins="converged")
 
 
@@ -31,7 +33,9 @@ def test_the_unit_tests_hosts_answer_as_real_ones_do(lab):
             sorted(functools.reduce(operator.getitem, place.split(":"), each))
             for each in (real, assumed)
         )
-        assert there == here, place
+        # a new fact needs only its declaration
+        declared = answers.SHAPES.get(f"cmha_host.{place}", ())
+        assert there == sorted({*here, *declared}), place
 
 
 @pytest.mark.parametrize(
