@@ -405,7 +405,7 @@ def test_the_scheduler_says_what_crm_mon_says_of_its_outcome(
     """Before Pacemaker 2.1 it doesn't say it as data, and the outcome is asked for."""
     began_with(*case)
     found, refused = foreseen(), []
-    run = salt_modules["cmha_bounded.run"].func
+    run = salt_modules["cmha_bounded.run"].func.__wrapped__
 
     def older(command, *arguments, **named):
         if command[0] == "crm_simulate" and "--output-as=xml" in command:
@@ -1242,7 +1242,7 @@ def test_what_is_to_come_anyway_is_no_changes_doing(began_with, salt_modules):
 
 def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
     began_with(cib())
-    run = salt_modules["cmha_bounded.run"].func
+    run = salt_modules["cmha_bounded.run"].func.__wrapped__
 
     def hangs(command, *arguments, **named):
         if command[0] == "crm_simulate":
