@@ -57,7 +57,7 @@ GROUPS = {
     "sbd": _lab("7_sbd"),
     "watchdogs": _lab("7_watchdog"),
     "quorum-device": _lab("7_quorum_device"),
-    "sites": _lab("7_sites", "7_two_masters", "7_nothing_to_do"),
+    "sites": _lab("7_sites", "7_two_masters", "7_nothing_to_do", "7_device_drift"),
     "firewalls": _lab("8_firewalls"),
     "other-hosts": _lab("8_other_hosts"),
     "boot": _lab("9_boot"),
@@ -67,7 +67,7 @@ GROUPS = {
     "upgrade": _lab("9_maintenance", "9_upgrade"),
     "pause": _lab("9_pause"),
     "patch": _lab("patch_*"),
-    "commands": _lab("9_unreachable_standby", "9_stopped_server"),
+    "commands": _lab("9_unreachable_standby", "9_stopped_server", "9_by_hand", "9_force"),
     **{name: [f"test/lab/test_9_platforms.py::*[[]{name}*"] for name in PLATFORMS.split()},
 }
 

@@ -18,8 +18,8 @@ DONE = (0, [])
 
 
 @pytest.fixture(scope="module")
-def lab(ready):
-    with whole_site.with_fencing("standby") as lab:
+def lab(ready, pair):
+    with whole_site.with_fencing(pair) as lab:
         yield lab
 
 

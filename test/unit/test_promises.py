@@ -401,7 +401,8 @@ def test_the_lab_changes_what_each_state_cares_for(pure, formula, formula_yaml):
         for state in shown.get(f"cmha.{name}", {}).values()
         for function in state
     }
-    text = (formula / "test/lab/test_7_nothing_to_do.py").read_text()
+    files = ("test_7_nothing_to_do.py", "drift.py")
+    text = "".join((formula / "test/lab" / each).read_text() for each in files)
     missing = sorted(functions - set(re.findall(r'^    "(\w+\.\w+)": ', text, re.MULTILINE)))
     assert not missing, "write into CHANGES of test/lab/test_7_nothing_to_do.py"
 
