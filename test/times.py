@@ -23,7 +23,14 @@ OF_BOOTED_HOSTS = "test/lab/"
 # Their tests boot a lab for each parameter: each of these counts as a file
 BY_PARAMETER = tuple(
     f"test/lab/test_{name}.py"
-    for name in ("9_platforms", "9_elsewhere", "9_unreachable_standby", "main_job", "delivery")
+    for name in (
+        "9_platforms",
+        "9_elsewhere",
+        "9_next",
+        "9_unreachable_standby",
+        "main_job",
+        "delivery",
+    )
 )
 
 NOTED = Path(__file__).with_name("times.json")

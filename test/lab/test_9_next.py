@@ -8,10 +8,11 @@ import pytest
 from cmhalab import settings
 from cmhalab.settings import FORMULA, FORMULA_ON_MASTER, FORMULAS_CODE
 from conftest import CMS, booted_pair
-from day_two import active_node, it_is_good, orchestrated, peer
+from day_two import active_node, it_is_good, orchestrated, peer, status
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
-RELEASES = ("ca57d25", "067bcce")
+RELEASES = ("ca57d25", "067bcce", "9ee21b8")
+TOO_OLD_FOR_STATUS = "ca57d25"
 ON_MASTER = "/srv/older"
 
 
@@ -106,16 +107,21 @@ def test_then_the_other(salts):
 
 
 @pytest.fixture(scope="module", params=RELEASES)
-def older(request):
+def release(request):
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def older(release):
     """An older cmha, as an archive."""
     archive = subprocess.run(
-        ["git", "archive", request.param, *FORMULAS_CODE],
+        ["git", "archive", release, *FORMULAS_CODE],
         cwd=FORMULA,
         capture_output=True,
         check=False,
     )
     if archive.returncode:
-        pytest.skip(f"this clone doesn't reach back to {request.param}")
+        pytest.skip(f"this clone doesn't reach back to {release}")
     return archive.stdout
 
 
@@ -151,10 +157,16 @@ def test_status_is_right_before_anything_is_synchronised(releases):
         it_is_good(releases)
 
 
-def test_and_with_the_master_alone_synchronised(releases):
+def test_and_with_the_master_alone_synchronised(releases, release):
     with untouched(releases):
         releases.on("master", "salt-run", "saltutil.sync_all")
-        it_is_good(releases)
+        if release == TOO_OLD_FOR_STATUS:
+            report = status(releases)[1]
+            found = [(each["host"], each["code"]) for each in report["findings"]]
+            assert found == [(host, "modules-outdated") for host in CMS]
+            assert report["health"] == "unknown"
+        else:
+            it_is_good(releases)
 
 
 def test_highstates_are_safe(releases):
