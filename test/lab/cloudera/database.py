@@ -1,5 +1,7 @@
 """With DATABASE=yes, the server's PostgreSQL, as db.properties names it. psycopg2 stands for the driver."""
 
+from __future__ import annotations
+
 import functools
 import os
 import re

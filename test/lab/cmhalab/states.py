@@ -40,6 +40,7 @@ RULES = {
 UNTIL_STARTED = "until crm_mon -1 2>/dev/null | grep -q Started; do sleep 1; done"
 WITHOUT_COUNTERS = r" | sed -e '/^#/d' -e 's/\[[0-9:]*\]/[0:0]/'"
 MEMBERS = "the members"
+PAGES = "what answers as Cloudera Manager"
 LOOKS = {
     "its minion's key": "cat /etc/salt/pki/minion/minion.pub",
     "Corosync's files": "sha256sum /etc/corosync/corosync.conf /etc/corosync/authkey",
@@ -48,7 +49,7 @@ LOOKS = {
     "the CIB's epoch": "cibadmin --query | grep -o ' epoch=.[0-9]*' | head -1",
     "the CIB": "cibadmin --query --scope configuration",
     "what Pacemaker runs": "crm_mon -1 | grep -c Started; crm_mon -1 | grep -A9 Failed",
-    "what answers as Cloudera Manager": "for address in {servers}; do"
+    PAGES: "for address in {servers}; do"
     " curl -s -o /dev/null -m 5 -w '%{{http_code}}\n' http://$address:7180/; done | sort",
 }
 
@@ -253,6 +254,8 @@ def _look(lab):
     servers = " ".join(addresses[host] for host in lab.hosts if service_of(host) == "server")
     script = {name: _command(command, servers) for name, command in LOOKS.items()}
     shown = {name: hosts.on_each(lab, lab.hosts, "sh", "-c", each) for name, each in script.items()}
+    # the pair mgmt may be put back without the servers
+    shown[PAGES].update({host: "" for host in lab.hosts if service_of(host) != "server"})
     return {host: {name: shown[name][host] for name in LOOKS} for host in lab.hosts}
 
 
