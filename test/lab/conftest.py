@@ -20,7 +20,7 @@ from cmhalab import inside, minions, orders, settings, states
 from cmhalab.minions import WARM
 
 # what they ask of a pair is shown when it isn't so, as a test's own
-pytest.register_assert_rewrite("day_two", "drift", "guide")
+pytest.register_assert_rewrite("cms_hosts", "day_two", "drift", "guide")
 
 HERE = Path(__file__).parent
 CMS = ["cms1", "cms2"]

@@ -18,6 +18,8 @@ def follow(lab, title, host, **by_hand):
     there asks for a person does: a function, by the comment's first word."""
     section = PAGE.split(f"\n## {title}\n")[1]
     (_, block, *_) = section.split("```\n")
+    # as the page says for the servers alone, and for a release that keeps its resource agent
+    block = re.sub(r",mgmt\d|.*( mgmt|# from release 5).*\n", "", block)
     names = {"cms1": peer(host), "cms2": host}
     for line in re.sub("cms[12]", lambda name: names[name[0]], block).splitlines():
         if line.startswith("# "):
