@@ -15,3 +15,8 @@ def test_it_is_put_back_and_status_misses_nobody(ready, pair, hosts, other):
         refused = lab.run("restore", "converged", other, check=False)
         assert refused.returncode == 69
         assert refused.stderr.endswith(f"has no host of the pair {other}\n")
+
+
+def test_a_whole_lab_is_put_back_without_its_servers(ready):
+    with booted(own_name("pair"), "converged", "mgmt") as lab:
+        assert list(lab.runner("cmha.status")[1]["sites"]["lab"]) == ["mgmt"]

@@ -12,7 +12,7 @@ from day_two import active_node, it_is_good, orchestrated, peer, status
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
 RELEASES = ("ca57d25", "067bcce", "9ee21b8")
-TOO_OLD_FOR_STATUS = "ca57d25"
+FIRST_RELEASE = RELEASES[0]
 ON_MASTER = "/srv/older"
 
 
@@ -151,16 +151,20 @@ def serve(lab, place, archive=None):
     lab.wait_for_minions()
 
 
-def test_status_is_right_before_anything_is_synchronised(releases):
+def test_status_is_right_before_anything_is_synchronised(releases, release):
     with untouched(releases):
         serve(releases, FORMULA_ON_MASTER)
-        it_is_good(releases)
+        if release == FIRST_RELEASE:  # whose status has no forecast
+            code, report = status(releases)
+            assert (code, report["health"], report["problems"]) == (0, "good", [])
+        else:
+            it_is_good(releases)
 
 
 def test_and_with_the_master_alone_synchronised(releases, release):
     with untouched(releases):
         releases.on("master", "salt-run", "saltutil.sync_all")
-        if release == TOO_OLD_FOR_STATUS:
+        if release == FIRST_RELEASE:  # whose modules today's status can't ask
             report = status(releases)[1]
             found = [(each["host"], each["code"]) for each in report["findings"]]
             assert found == [(host, "modules-outdated") for host in CMS]
