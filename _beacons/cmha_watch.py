@@ -91,6 +91,16 @@ def validate(config):
     return True, "cmha_watch: valid"
 
 
+def close(config):
+    """
+    Nothing to close. Salt looks for this at each sync and refresh of pillar; without it the minion would load
+    every beacon and module, and answer no job for seconds.
+
+    config
+        See ``validate``.
+    """
+
+
 def beacon(config):
     """
     Look. Returns no events for the minion to send.
