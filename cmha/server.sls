@@ -10,8 +10,13 @@ include:
 cmha server agent asks by:
   pkg.installed:
     - name: curl
+{% if salt['cmd.has_exec']('curl') %}
+    # for an unless, Salt would load every module in each run
+    - pkgs: []
+{% else %}
     # a small one of the distribution's may be there already, and can't be beside the whole one
     - unless: command -v curl
+{% endif %}
 
 cmha ocf server agent:
   file.managed:

@@ -162,3 +162,15 @@ def test_a_state_file_of_ones_own_gets_the_map(show, file_root, request, text):
 def test_a_host_names_each_mistake_in_a_line(show):
     lines = only_error(show({**with_("port", "high"), "alerts": "often"})).splitlines()
     assert {line.split(": ")[0] for line in lines} == {"pillar cmha:port", "pillar cmha:alerts"}
+
+
+def test_a_host_that_has_curl_needs_no_unless(show, tmp_path):
+    """For which Salt loads every module."""
+
+    def arguments():
+        return show(SITE, "cmha.server")["cmha server agent asks by"]["pkg"]
+
+    assert {"unless": "command -v curl"} in arguments()
+    (tmp_path / "curl").touch(0o755)
+    assert {"pkgs": []} in arguments()
+    assert "unless" not in str(arguments())
