@@ -3,6 +3,7 @@
 import os
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -24,6 +25,16 @@ EMPTY_CIB = """
   <status/>
 </cib>
 """
+
+
+@pytest.fixture(scope="session")
+def salt_factories_default_root_dir(request):
+    """One for each process: salt-factories picks a daemon's directory without a lock, so two processes may
+    give two minions the same. Not below ``tmp_path``, which is too long for Salt's sockets."""
+    root = Path(tempfile.mkdtemp(prefix="cmha-salt-"))
+    yield root
+    if not request.session.testsfailed:  # else the daemons' logs say why
+        shutil.rmtree(root)
 
 
 @pytest.fixture(scope="session")
