@@ -20,10 +20,13 @@ TABLE = Path(__file__).with_name("results.md")
 HEADING = """# When each group of tests last ran
 
 `make test-all` writes this table. The minutes are those of a group's tests added up; four files run
-at a time. A `+` marks a checkout with uncommitted changes.
+at a time. A `+` marks a checkout with uncommitted changes; `skipped`, a group with a test
+that the machine could not run.
 
 """
 GREEN = "green"
+# How the reason begins where a test is skipped on every machine. Any other skip leaves its group unproven.
+NOT_APPLICABLE = "Skipped: not applicable"
 
 Row = namedtuple("Row", "group result commit day minutes")
 
@@ -51,7 +54,7 @@ def note(group, result, seconds, commit):
 
 
 def checked_out():
-    is_changed = _git("status", "--porcelain", *_all_but_the_table()).stdout
+    is_changed = _git("status", "--porcelain", *_all_but_the_records()).stdout
     return _last_change("HEAD") + ("+" if is_changed else "")
 
 
@@ -60,6 +63,13 @@ def due(names, since):
     commit = _last_change(since) if since else checked_out()
     if since and not commit:
         sys.exit(f"SINCE={since}: this clone has no such commit")
+    if checked_out().endswith("+"):
+        print(
+            "this checkout has uncommitted changes, so every group is due, and no result will count; "
+            "commit first, to be able to stop and go on",
+            file=sys.stderr,
+        )
+        return list(names)
     noted = read()
     left = [name for name in names if not _is_green_since(noted.get(name), commit)]
     return left if left or since else list(names)
@@ -74,12 +84,12 @@ def _is_green_since(row, commit):
 
 
 def _last_change(revision):
-    """A commit of this table alone changes no code."""
-    return _git("log", "-1", "--format=%h", revision, *_all_but_the_table()).stdout.strip()
+    """A commit of this table and the times alone changes no code."""
+    return _git("log", "-1", "--format=%h", revision, *_all_but_the_records()).stdout.strip()
 
 
-def _all_but_the_table():
-    return "--", ":/", f":!{TABLE.name}"
+def _all_but_the_records():
+    return "--", ":/", f":!{TABLE.name}", ":!times.json"
 
 
 def _git(*words):
@@ -112,10 +122,13 @@ class Notes:
         seen = self.outcomes.setdefault(group, set())
         self.seconds[group] += report.duration
         self.left[group] -= report.when == "teardown"
-        if report.failed or report.when == "call":
+        if report.outcome == "skipped":
+            if NOT_APPLICABLE not in str(report.longrepr):
+                seen.add("skipped")
+        elif report.failed or report.when == "call":
             seen.add(report.outcome)
         if report.failed or not self.left[group]:
-            result = "failed" if "failed" in seen else GREEN if "passed" in seen else "skipped"
+            result = "failed" if "failed" in seen else GREEN if seen == {"passed"} else "skipped"
             note(group, result, self.seconds[group], self.commit)
 
 

@@ -189,7 +189,7 @@ def differences(pure):
 
 def test_a_start_takes_every_key_in(conf, groups, held_of, differences, pacemaker_tools):
     if "bookworm" not in pacemaker_tools:
-        pytest.skip("with Debian 12's packages: the kronosnet of Debian 13 knows no SCTP")
+        pytest.skip("not applicable: the kronosnet of Debian 13 knows no SCTP")
     stay = {}
     for group in groups:
         wanted = conf(group)

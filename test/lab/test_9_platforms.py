@@ -151,7 +151,7 @@ def test_it_is_rendered_from_the_grains_that_it_has(lab, platform):
 
 def test_nothing_of_debian_is_left_where_there_are_rpms(lab, platform):
     if not has_rpms(lab):
-        pytest.skip("its packages are Debian's")
+        pytest.skip("not applicable: its packages are Debian's")
     for host in platform.hosts:
         assert lab.on(host, "sh", "-c", "command -v apt-get dpkg dpkg-query; true") == ""
         assert lab.code(host, "test", "-e", "/etc/default/corosync") == 1
@@ -198,7 +198,7 @@ def test_a_second_orchestration_changes_nothing(lab, orchestrated):
 def test_its_own_firewall_lets_the_cluster_through(lab, platform, orchestrated):
     """firewalld runs on RHEL and SLES from the beginning."""
     if lab.code("cms1", "sh", "-c", "command -v firewall-cmd"):
-        pytest.skip("it has no firewalld")
+        pytest.skip("not applicable: it has no firewalld")
     for host in platform.hosts:
         for saved in ([], ["--permanent"]):
             rules = lab.on(host, "firewall-cmd", *saved, "--list-rich-rules").splitlines()
@@ -278,7 +278,7 @@ DNF_AUTOMATIC = "import sys, dnf.automatic.main as dnf; sys.exit(dnf.main(sys.ar
 def test_dnf_automatic_leaves_the_cluster_alone(lab, platform, orchestrated):
     """The RPM of Pacemaker restarts it, and at night nobody has told the service to move."""
     if lab.code("cms1", "sh", "-c", "command -v dnf"):
-        pytest.skip("it has no dnf")
+        pytest.skip("not applicable: it has no dnf")
     script = (HERE / "newer-package").read_text()
     lab.run("on", "cms1", "sh", "-s", "pacemaker", stdin=script)
     lab.on("cms1", "dnf", "--quiet", "makecache", "--refresh")
@@ -317,7 +317,7 @@ def test_a_newer_package_rolls_through_a_pair_below_its_service(lab, platform, o
 
 def test_a_pair_gets_a_quorum_device(lab, platform, orchestrated):
     if not platform.third:
-        pytest.skip("it has no third host")
+        pytest.skip("not applicable: it has no third host")
     if lab.code(THIRD, "sh", "-c", "command -v firewall-cmd") == 0:  # the administrator's part
         for kept in ([], ["--permanent"]):
             lab.on(THIRD, "firewall-cmd", *kept, "--add-port=5403/tcp")

@@ -32,14 +32,15 @@ def commit(tmp_path, monkeypatch):
     return committed
 
 
-def run(outcomes, stopped_after=None):
-    """``outcomes``: by test, how it ends. One that is skipped isn't called."""
+def run(outcomes, stopped_after=None, reason="not applicable: it has no dnf"):
+    """``outcomes``: by test, how it ends. One that is skipped, for ``reason``, isn't called."""
     notes = results.Notes()
     notes.pytest_xdist_node_collection_finished(list(outcomes))
     for test, outcome in list(outcomes.items())[:stopped_after]:
         first = "setup" if outcome == "skipped" else "call"
         for when, how in ((first, outcome), ("teardown", "passed")):
             told = {"outcome": how, "failed": how == "failed", "duration": 30}
+            told["longrepr"] = (test, 1, f"Skipped: {reason}") if how == "skipped" else None
             notes.pytest_runtest_logreport(SimpleNamespace(nodeid=test, when=when, **told))
     return {name: row.result for name, row in results.read().items() if name in BOTH}
 
@@ -75,3 +76,23 @@ def test_a_checkout_that_changes_meanwhile_proves_no_commit(commit, tmp_path):
     (tmp_path / "code").write_text("edited")
     results.note("sbd", "green", 1, began)
     assert (results.read()["sbd"].commit, results.due(["sbd"], "HEAD")) == (f"{began}+", ["sbd"])
+
+
+def test_a_group_of_which_this_machine_cannot_run_all_is_not_green(commit):
+    tests = {f"{SBD}a": "passed", f"{SBD}b": "skipped"}
+    assert run(tests, reason="needs pcs")["sbd"] == "skipped"
+
+
+def test_renewed_times_change_no_code(commit, tmp_path):
+    (tmp_path / "test/times.json").write_text("{}")
+    run({f"{SBD}a": "passed"})
+    commit()
+    assert results.due(BOTH, "HEAD") == ["boot"]
+
+
+def test_uncommitted_work_has_not_been_green(commit, tmp_path, capsys):
+    run({f"{SBD}a": "passed"})
+    assert (results.due(["sbd"], "HEAD"), capsys.readouterr().err) == ([], "")
+    (tmp_path / "code").write_text("edited")
+    assert results.due(["sbd"], "HEAD") == ["sbd"]
+    assert "commit first" in capsys.readouterr().err
