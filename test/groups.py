@@ -46,7 +46,7 @@ GROUPS = {
     "lab": _lab("0_*"),
     "orchestration": _lab("[123]_*"),
     "cib": _lab("4_cib"),
-    "survival": _lab("5_would_it_work"),
+    "survival": _lab("5_would_it_*"),
     "changes": _lab("5_*"),
     "alerts": _lab("6_alerts"),
     "history": _lab("6_history", "6_history_causes"),

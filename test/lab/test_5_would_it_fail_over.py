@@ -12,9 +12,10 @@ from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from conftest import booted, own_name
 from day_two import AGENT, PAGE, SERVER, active_node, peer, status
 
-pytestmark = pytest.mark.lab(begins="converged")
+pytestmark = pytest.mark.lab(begins="converged", cloudera="7")
 
 # Seconds in which a service that fails over does, and one that doesn't would have
 LONG_ENOUGH = 120
@@ -41,6 +42,7 @@ FENCE = (
 LUCK = None
 
 NO_SCRIPT = "mv /etc/init.d/R /root; systemctl daemon-reload"
+NO_UNIT = "mv $(systemctl show --value -p FragmentPath R) /root; systemctl daemon-reload"
 
 CHANGES = {
     "nothing": on_both("A", "true"),
@@ -218,11 +220,12 @@ CHANGES = {
     "Corosync hangs there": on_both("S", "pkill -STOP corosync", False, "corosync"),
     "Pacemaker's first daemon hangs there": on_both("S", "pkill -STOP pacemakerd", True, "pacemakerd hangs"),
     "no agent there": [
-        Change("cms", "A", "true"),
+        Change("cms", "S", NO_UNIT, False, f"systemd:{SERVER} isn't there"),
         Change("mgmt", "S", "rm /usr/lib/ocf/resource.d/cm/agent", False, "ocf:cm:agent isn't there"),
     ],
 }  # fmt: skip
 FEW = ("nothing", "given up there", "no agent there")
+OF_INIT_SCRIPTS = ("no init script there", "no right to the agent there")
 
 
 def chosen():
@@ -231,8 +234,15 @@ def chosen():
 
 @pytest.mark.parametrize("name", chosen())
 def test_what_status_foresees_happens(lab, name):
-    lab.run("restore", "converged")
-    changes = CHANGES[name]
+    if name in OF_INIT_SCRIPTS:  # which only Cloudera Manager 5 has
+        with booted(own_name("scripts"), "converged") as older:
+            compare_forecast_with_crash(older, CHANGES[name])
+    else:
+        lab.run("restore", "converged")
+        compare_forecast_with_crash(lab, CHANGES[name])
+
+
+def compare_forecast_with_crash(lab, changes):
     active = {change.pair: active_node(lab, change.pair) for change in changes}
     for change in changes:
         host = {"A": active[change.pair], "S": peer(active[change.pair])}[change.on]
