@@ -220,7 +220,7 @@ CHANGES = {
     "Corosync hangs there": on_both("S", "pkill -STOP corosync", False, "corosync"),
     "Pacemaker's first daemon hangs there": on_both("S", "pkill -STOP pacemakerd", True, "pacemakerd hangs"),
     "no agent there": [
-        Change("cms", "S", NO_UNIT, False, f"systemd:{SERVER} isn't there"),
+        Change("cms", "S", NO_UNIT, False, "R is not installed on this host"),
         Change("mgmt", "S", "rm /usr/lib/ocf/resource.d/cm/agent", False, "ocf:cm:agent isn't there"),
     ],
 }  # fmt: skip
