@@ -57,7 +57,7 @@ GROUPS = {
     "sbd": _lab("7_sbd"),
     "watchdogs": _lab("7_watchdog"),
     "quorum-device": _lab("7_quorum_device"),
-    "sites": _lab("7_sites", "7_two_masters", "7_nothing_to_do", "7_device_drift"),
+    "sites": _lab("7_sites", "7_two_masters", "7_nothing_to_do", "7_*_drift"),
     "firewalls": _lab("8_firewalls"),
     "other-hosts": _lab("8_other_hosts"),
     "boot": _lab("9_boot"),

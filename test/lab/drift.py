@@ -29,6 +29,32 @@ def sh(script, where=HOST, only_if="true"):
     return change
 
 
+# Nothing that the pair's own traffic meets
+FILTERS = """
+for chain in INPUT OUTPUT; do iptables -F $chain; done
+iptables -A INPUT -s 203.0.113.99 -j DROP
+iptables -A OUTPUT -d 203.0.113.99 -j DROP
+"""
+
+# By function, how what it cares for is changed by somebody. PEER's daemons, so that the service stays.
+CHANGES = {
+    "file.managed": sh('echo "# mine" >>"$1"'),
+    "file.directory": sh('[ ! -e "$1" ] || mv "$1" "$1.away"'),  # or it went with its parent
+    "file.absent": sh('mkdir -p "$(dirname "$1")"; touch "$1"'),
+    "file.replace": sh('echo START=no >"$1"', only_if='[ -e "$1" ]'),
+    "pkg.installed": sh("dpkg --remove --force-depends curl", only_if='[ "$1" = curl ]'),
+    "daemons.installed": sh("dpkg --remove --force-depends crmsh"),
+    "daemons.not_at_boot": sh('systemctl enable "$1"', only_if='systemctl cat "$1"'),
+    "daemons.known": sh('touch "$(systemctl show --property=FragmentPath --value "$1")"'),
+    "daemons.running": sh("systemctl stop pacemaker corosync", PEER),
+    "crm.joined": sh("systemctl stop pacemaker corosync", PEER),
+    "crm.online": sh("systemctl stop pacemaker", PEER),
+    "crm.configured": sh("crm_attribute --name dc-deadtime --update 7s"),
+    "maintenance.left": sh("salt-call --local maintenance.enter"),
+    "minion_beacon.present": sh('salt-call beacons.delete "$1"'),
+    "packet_filter.allowed": sh(FILTERS),
+}
+
 # What only looks, at what another one cares for or Pacemaker does by itself
 LOOKS = {
     "corosync.no_other_cluster": "of a stranger's cluster preflight tells",
@@ -63,10 +89,13 @@ ALONE = {
     "corosync.authkey": "key",
     "qdevice.certified": "certificate",
     "sbd.configured": "sbd",
+    "daemons.at_boot": "sbd",
     "fencing.proven": "device",
     "cmd.run": "authority",
     "service.running": "qnetd",
 }
+# Its test run says nothing, since an earlier step makes the certificate. Its round shows that it is seen.
+SEEN_APART = "qdevice.certified"
 
 
 def outline(lab, name):
@@ -132,7 +161,11 @@ def not_mended(lab, pair, chunks, changes, hosts=None):
         }
         changed |= functions_of(made)
         seen = to_do(lab, hosts, made.values())
-        missed += [f"{name}: not seen" for name, each in made.items() if each["__id__"] not in seen]
+        missed += [
+            f"{name}: not seen"
+            for name, each in made.items()
+            if each["__id__"] not in seen and not name.startswith(SEEN_APART)
+        ]
         done = orchestrate(lab, pair)
         assert (done.code, done.failed) == (0, []), f"{list(made)}: {done.printed}"
         if made and all(
@@ -142,5 +175,6 @@ def not_mended(lab, pair, chunks, changes, hosts=None):
         wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
         if not idle(lab, pair):
             missed.append(f"{list(made)}: not mended")
+        print(f"after {list(made)}: {missed}")
     assert changed == functions_of(chunks) & changes.keys()
     return missed
