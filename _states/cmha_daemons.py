@@ -56,7 +56,9 @@ def installed(name, pkgs, daemons, command=None, versions=None):
     """
     versions = versions or {}
     other = cmha_daemons.other_versions(versions)
-    new = [daemon for daemon in daemons if not cmha_services.there(daemon)]
+    missing = [daemon for daemon in daemons if not cmha_services.there(daemon)]
+    # SBD outlives the removal of its package, and must not be stopped
+    new = [daemon for daemon in missing if not cmha_services.seen(daemon)["active"]]
     # an installation starts what is stopped, also one that only finishes what was begun before
     is_any = other or any(not __salt__["pkg.version"](each) for each in pkgs)
     old = [daemon for daemon in daemons if daemon not in new] if is_any else []
@@ -69,7 +71,9 @@ def installed(name, pkgs, daemons, command=None, versions=None):
     if __opts__["test"]:
         ret = _with_kept(__states__["pkg.installed"](name, pkgs=wanted), kept)
         # with its packages there, nothing would bring what is missing
-        problems = [*map(_not_brought, new), *_doesnt_run(command)] if ret["result"] is True else []
+        problems = (
+            [*map(_not_brought, missing), *_doesnt_run(command)] if ret["result"] is True else []
+        )
         return {**ret, "result": False, "comment": "; ".join(problems)} if problems else ret
     with _kept_from_starting(new + stopped):
         ret = _with_kept(__states__["pkg.installed"](name, pkgs=wanted), kept)

@@ -167,6 +167,13 @@ def test_what_its_package_started_all_the_same_is_told(daemons):
     assert "corosync was started by its package on cms1; stop it" in ret["comment"]
 
 
+def test_a_daemon_that_has_outlived_its_package_is_left_alone(daemons):
+    host = Host(present=("corosync",))
+    host.complete, host.running = False, {"corosync", "pacemaker"}
+    assert install(daemons(host))["result"] is True
+    assert (host.calls, host.masked_while_installing) == (["install"], set())
+
+
 def test_daemons_that_were_there_are_left_alone(daemons):
     host = Host(present=("corosync", "pacemaker"))
     host.running = {"corosync", "pacemaker"}
