@@ -94,8 +94,9 @@ ALONE = {
     "cmd.run": "authority",
     "service.running": "qnetd",
 }
-# Its test run says nothing, since an earlier step makes the certificate. Its round shows that it is seen.
-SEEN_APART = "qdevice.certified"
+# A test run says nothing of these: a step of the orchestration makes the certificate, and writes the key
+# during a restart. Each has a round of its own, which shows that the orchestration sees the change.
+SEEN_APART = ("qdevice.certified", "corosync.authkey")
 
 
 def outline(lab, name):
