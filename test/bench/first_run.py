@@ -35,9 +35,6 @@ def orchestrated(lab):
 def took(lab, way):
     """Seconds of it, from hosts that have the packages."""
     lab.run("restore", "prepared")
-    # without the lab's own dc-deadtime, which users don't have
-    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    lab.write_pillar(site.replace("{dc-deadtime: 2s}", "{}"))
     began = time.monotonic()
     way(lab)
     return time.monotonic() - began
