@@ -176,6 +176,5 @@ def not_mended(lab, pair, chunks, changes, hosts=None):
         wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} >/dev/null")
         if not idle(lab, pair):
             missed.append(f"{list(made)}: not mended")
-        print(f"after {list(made)}: {missed}")
     assert changed == functions_of(chunks) & changes.keys()
     return missed

@@ -404,7 +404,7 @@ def test_the_lab_changes_what_each_state_cares_for(pure, formula, formula_yaml):
     files = ("test_7_nothing_to_do.py", "drift.py")
     text = "".join((formula / "test/lab" / each).read_text() for each in files)
     missing = sorted(functions - set(re.findall(r'^    "(\w+\.\w+)": ', text, re.MULTILINE)))
-    assert not missing, "write into CHANGES of test/lab/test_7_nothing_to_do.py"
+    assert not missing, "write into CHANGES of test/lab/drift.py"
 
 
 # What the formula puts into its sentences on the lab's hosts
