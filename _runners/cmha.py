@@ -31,13 +31,12 @@ from _cmha.actions import restart as cmha_restart
 from _cmha.actions import status as cmha_status
 from _cmha.corosync import authkey as cmha_key
 from _cmha.master import arguments as cmha_typed
-from _cmha.master import lock as cmha_lock
+from _cmha.master import caller, fileserver, terminal
 from _cmha.master import lookup as cmha_known
 from _cmha.master import site_cache as cmha_memory
-from _cmha.master import terminal
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.util import printable
+from _cmha.util import printable, salt_internals
 from _cmha.util.findings import ERROR, Finding, from_line, lines, summarize
 
 log = logging.getLogger(__name__)
@@ -55,9 +54,6 @@ _LOOKS = {
     "report": 1,
     "history": 1,
 }
-
-# What salt-api and reactors give every runner beside its arguments
-_OF_OTHER_CLIENTS = ("full_return", "print_event", "timeout")
 
 # What people type, in the order of this file: ``help`` lists it
 _COMMANDS = []
@@ -79,12 +75,19 @@ def _typed(function):
 
     def called(*positional, **named):
         terminal.prepare_exit(__opts__)
-        own = () if __opts__.get("__cli") == "salt-run" else _OF_OTHER_CLIENTS
-        named = {
-            name: each
-            for name, each in named.items()
-            if not name.startswith("__") and (name in known or name not in own)
-        }
+        passed = {name: named.pop(name) for name in list(named) if name.startswith("__")}
+        if __opts__.get("__cli") != "salt-run" or "__pub_user" in passed:
+            positional, named = cmha_typed.as_typed(own.parameters, positional, named)
+        if named.get("test") is False:
+            passed["test"] = named.pop("test")
+        token = caller.passed.set(passed)
+        try:
+            _with_exit_code({"retcode": 1})  # Salt takes a TypeError for success
+            return _with_exit_code(checked(positional, named))
+        finally:
+            caller.passed.reset(token)
+
+    def checked(positional, named):
         positional, named = cmha_typed.with_reason(
             __opts__, function.__name__, known, positional, named
         )
@@ -110,6 +113,13 @@ def _typed(function):
     )
     called.__name__, called.__doc__ = function.__name__, function.__doc__
     return called
+
+
+def _with_exit_code(report):
+    """A step of an orchestration fails by this. A reactor would keep it, and fail each later runner."""
+    if "__pub_user" in caller.passed.get() or globals().get("__user__") != "Reactor":
+        __context__["retcode"] = report.get("retcode", 0)
+    return report
 
 
 def _run(function, arguments):
@@ -195,7 +205,7 @@ def fit_sites(only=None, pair=None, saltenv=None, pillarenv=None):
         salt-run cmha.fit_sites '[east]' pair=cms
     """
     found = orchestration_plan.for_sites(_opts(saltenv, pillarenv), only, pair, {})
-    return {**found, **({"retcode": 1} if found["errors"] else {})}
+    return _with_exit_code({**found, **({"retcode": 1} if found["errors"] else {})})
 
 
 def orchestration(  # noqa: PLR0917
@@ -237,9 +247,8 @@ def orchestrate(*_, **__):
         salt-run state.orch cmha.orchestrate
     """
     terminal.prepare_exit(__opts__)
-    return _bad_argument(
-        "preflight", "nothing was done; did you mean salt-run state.orch cmha.orchestrate?"
-    )
+    line = "nothing was done; did you mean salt-run state.orch cmha.orchestrate?"
+    return _with_exit_code(_bad_argument("preflight", line))
 
 
 @_typed
@@ -413,7 +422,9 @@ def history(site=None, pair=None, since="7d"):
         salt-run cmha.history
         salt-run cmha.history site=east pair=cms since=1y --out=json
     """
-    return cmha_history.report(dict(__opts__), cmha_typed.names(site), cmha_typed.name(pair), since)
+    return cmha_history.report(
+        _opts(None, None), cmha_typed.names(site), cmha_typed.name(pair), since
+    )
 
 
 @_typed
@@ -597,8 +608,8 @@ def pause(  # noqa: PLR0917
 
         salt-run cmha.pause cms reason='upgrade to 7.13' confirm=True
     """
-    options = {"by": cmha_lock.user(), "reason": cmha_typed.name(reason), "confirm": confirm}
     opts = _opts(saltenv, pillarenv)
+    options = {"by": caller.name(opts), "reason": cmha_typed.name(reason), "confirm": confirm}
     return dispatch.run_on_pair(opts, "pause", cmha_pause.pause, site, pair, stop=stop, **options)
 
 
@@ -703,6 +714,9 @@ def patch(  # noqa: PLR0917
         wrong = [f"reboot should be auto, always or never, is {reboot!r}; nothing was done"]
     if state is not None and not isinstance(state, str):
         wrong = [f"state should name a state file, is {state!r}; nothing was done"]
+    null = confirm and cmha_typed.typed_null(__opts__, "patch", ("site", "pair", "state"))
+    if null:
+        wrong = [null]
     if wrong:
         return _bad_argument("patch", " ".join(wrong))
     opts, options = _opts(saltenv, pillarenv), cmha_patch.Options(state, reboot, back, confirm)
@@ -977,8 +991,16 @@ def _bad_argument(function, line):
 
 
 def _opts(saltenv, pillarenv):
-    """This master's configuration, with the environments that are meant."""
-    saltenv, by_pillar = saltenv or __opts__.get("saltenv"), __opts__.get("pillarenv")
-    if __opts__.get("pillarenv_from_saltenv"):
+    """This master's configuration, with the caller, and the environments that are meant."""
+    passed = caller.passed.get()
+    schedule = passed.get("__pub_schedule")
+    user = f"schedule {schedule}" if schedule else globals().get("__user__")
+    opts = caller.with_caller(__opts__, user)
+    # a step always gets the environment of its own orchestration, which needn't have the formula
+    if saltenv and "__pub_user" in passed and not fileserver.defaults(opts, saltenv)[0]:
+        saltenv = None
+    saltenv, by_pillar = saltenv or opts.get("saltenv"), opts.get("pillarenv")
+    if opts.get("pillarenv_from_saltenv"):
         by_pillar = by_pillar or saltenv
-    return {**__opts__, "saltenv": saltenv, "pillarenv": pillarenv or by_pillar}
+    test = passed.get("test", salt_internals.orchestration_test())
+    return {**opts, "saltenv": saltenv, "pillarenv": pillarenv or by_pillar, "cmha_test": test}

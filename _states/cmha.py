@@ -10,6 +10,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions import orchestrate as cmha_orchestration
+from _cmha.master import caller
 
 # Where this run keeps what was done at sites side by side
 _DONE = "cmha_at_sites"
@@ -45,7 +46,7 @@ def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()): 
             - canary: east
     """
     sites = json.loads(sites) if isinstance(sites, str) else sites
-    done = cmha_orchestration.at_sites(__opts__, sites, batch, fail_fast, canary, refused)
+    done = cmha_orchestration.at_sites(_opts(), sites, batch, fail_fast, canary, refused)
     __context__[_DONE] = done.pop("steps")
     return {"name": name, "changes": {}, **done}
 
@@ -186,4 +187,8 @@ def idle(name, comment, warnings=(), verified=None):
 
 def _do(function, name, arguments):
     step_ = {"name": name, "function": function, "arguments": arguments}
-    return cmha_orchestration.do(__opts__, step_)
+    return cmha_orchestration.do(_opts(), step_)
+
+
+def _opts():
+    return caller.with_caller(__opts__, __opts__.get("user"))

@@ -3,6 +3,8 @@ Whose cluster a host has: leave another's alone, take the one away that the pack
 the cluster that it is to have.
 """
 
+from pathlib import Path
+
 from salt.exceptions import CommandExecutionError
 
 import _cmha
@@ -10,6 +12,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.checks import takeover
+from _cmha.corosync import log_rotation
 from _cmha.host.corosync import cmha_conf, cmha_corosync, corosync_authkey
 from _cmha.host.system import cmha_bounded
 from _cmha.released import doors
@@ -215,6 +218,27 @@ def applied(name):
             "out of pillar; no further restart is made for it"
         ),
     }
+
+
+def rotated(name, logging):
+    """
+    Have logrotate rotate those of Corosync's logs for which the host has no other rule.
+
+    name
+        The file for cmha's rule.
+    logging
+        Corosync's section of that name.
+
+    .. code-block:: yaml
+
+        /etc/logrotate.d/cmha:
+          corosync.rotated:
+            - logging: {logfile: /var/log/cluster/corosync.log}
+    """
+    rule = log_rotation.make_rule(Path(name), log_rotation.list_logs(logging))
+    if rule is None:
+        return __states__["file.absent"](name)
+    return __states__["file.managed"](name, contents=rule, mode="0644", makedirs=True)
 
 
 def _described(nodes):

@@ -227,7 +227,11 @@ def running(name):
         corosync:
           daemons.running
     """
-    if cmha_services.seen(name)["active"]:
+    seen = cmha_services.seen(name)
+    if __opts__["test"] and seen["active"] and seen.get("masked"):
+        comment = f"{name} is masked, and wouldn't start again; systemctl unmask {name}"
+        return {"name": name, "result": False, "changes": {}, "comment": comment}
+    if seen["active"]:
         return {"name": name, "result": True, "changes": {}, "comment": f"{name} runs already"}
     if __opts__["test"]:
         change = {name: {"old": "stopped", "new": "running"}}

@@ -6,6 +6,7 @@ writes every beacon that happens to run into one file. This one keeps a file of 
 minion at once.
 """
 
+import functools
 import os
 
 import salt.utils.files
@@ -48,7 +49,9 @@ def present(name, settings):
     beacons = {**_of_main_file(), name: wanted}
     text = salt.utils.yaml.safe_dump({"beacons": beacons}, default_flow_style=False)
     ret = __states__["file.managed"](_file(name), contents=text, mode="0644", makedirs=True)
-    return _applied_to_minion(ret, name, wanted, lambda: _add(name, wanted))
+    return _applied_to_minion(
+        _without_old_file(ret, name), name, wanted, lambda: _add(name, wanted)
+    )
 
 
 def absent(name):
@@ -65,7 +68,7 @@ def absent(name):
     """
     if formula_map.by_ssh():
         return _without_minion(name)
-    ret = __states__["file.absent"](_file(name))
+    ret = _without_old_file(__states__["file.absent"](_file(name)), name)
     return _applied_to_minion(ret, name, None, lambda: __salt__["beacons.delete"](name))
 
 
@@ -74,9 +77,18 @@ def _without_minion(name):
     return {"name": name, "result": True, "changes": {}, "comment": comment}
 
 
-def _file(name):
+def _without_old_file(ret, name):
+    old = _file(name, prefix="")
+    if ret["result"] is False or not os.path.lexists(old):
+        return ret
+    removed = __states__["file.absent"](old)
+    return {**removed, "changes": {**ret["changes"], **removed["changes"]}}
+
+
+def _file(name, prefix="_"):
+    """Formulas that empty minion.d spare what begins with an underscore, as Salt's own _schedule.conf."""
     directory = os.path.dirname(os.path.join(__opts__["config_dir"], __opts__["default_include"]))
-    return os.path.join(directory, f"{name}.conf")
+    return os.path.join(directory, f"{prefix}{name}.conf")
 
 
 def _of_main_file():
@@ -121,7 +133,8 @@ def _applied_to_minion(ret, name, wanted, tell):
 
 def _running():
     """The running minion's beacons. It takes its time to answer."""
-    return cmha_bounded.once_a_run(_RUNNING, lambda: __salt__["beacons.list"](return_yaml=False))
+    ask = functools.partial(__salt__["beacons.list"], return_yaml=False)
+    return cmha_bounded.once_a_run(_RUNNING, lambda: cmha_bounded.once(("beacons",), ask))
 
 
 def _add(name, wanted):

@@ -4,6 +4,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.master.lock import *
+from _cmha.released.cmha_lock import *
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_lock", globals())

@@ -47,7 +47,7 @@ cmha no passwords of fence devices:
     - name: {{ data(cmha.fence_passwords) }}
     - require:
       - {{ cmha.states.corosync }}: cmha cluster is stopped before
-{% for path in cmha.unattended.values() %}
+{% for path in cmha.unattended.values() | list + [cmha.log_rule] %}
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}

@@ -34,6 +34,14 @@ cmha log directory:
     - require_in:
       - file: cmha corosync.conf
 {% endif %}
+{% if cmha.log_rule is defined %}
+cmha log is rotated:
+  {{ cmha.states.corosync }}.rotated:
+    - name: {{ data(cmha.log_rule) }}
+    - logging: {{ data(cmha.corosync.logging) }}
+    - require:
+      - sls: cmha.packages
+{% endif %}
 {% if cmha.major >= 3 and (not opts.test or salt['file.directory_exists']('/etc/corosync')) %}
 # The check of corosync.conf needs it, and from Corosync 3.1.10 on only the first start makes it. Older packages
 # bring it, so a test run on a bare host can't tell.

@@ -83,6 +83,9 @@ class Host:
             "crm_agents.misunderstood": [],
             "crm_forecast.survival": SURVIVAL,
             "crm.node": "cms1",
+            "crm.hears": True,
+            "beacons.list": {"cmha_alerts": [], "cmha_watch": []},
+            "state.show_lowstate": [],
             "crm_forecast.stays": lambda node, resource: False,
             "crm_forecast.unfenced": [],
             "crm_forecast.dependent": [],
@@ -208,6 +211,7 @@ def host(load_file, host_file, there, monkeypatch):
     beside("cmha_bounded")
     there.conf_text = beside("cmha_conf").text
     beside("cmha_seen")
+    beside("site_salt")
     beside("cmha_takeover")
     module = beside("cmha_host")
     there.beside = beside

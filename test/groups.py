@@ -41,6 +41,7 @@ GROUPS = {
     "short-cases": _lab("6_short"),
     "takeover": ["test/lab/test_3_adopt_others.py::test_a_pair_of_the_guide"],
     "cloudera": _lab("cloudera_*"),
+    "site-salt": _lab("site_salt"),
     "clients": _lab("clients"),
     "delivery": _lab("delivery"),
     "lab": _lab("0_*"),

@@ -47,10 +47,14 @@ def in_pacemakers_words(key):
 
 def block(heading, language):
     """The one block of this language below a heading of docs/recipes.md."""
-    sections = (_ROOT / "docs/recipes.md").read_text().split("\n## ")
-    (section,) = (each for each in sections if each.startswith(f"{heading}\n"))
-    (found,) = re.findall(rf"^```{language}\n(.*?)^```$", section, re.DOTALL | re.MULTILINE)
+    (found,) = blocks("docs/recipes.md", heading, language)
     return found
+
+
+def blocks(page, heading, language):
+    sections = (_ROOT / page).read_text().split("\n## ")
+    (section,) = (each for each in sections if each.startswith(f"{heading}\n"))
+    return re.findall(rf"^```{language}\n(.*?)^```$", section, re.DOTALL | re.MULTILINE)
 
 
 def in_the_lab(text):

@@ -194,9 +194,12 @@ class Lab:
         lab = settings.from_environment(self.environment)
         return activity.read(lab.shared / activity.LOG, since)
 
+    def write(self, host, path, text):
+        self.on(host, "sh", "-c", 'printf %s "$1" >"$2"', "sh", text, path)
+
     def write_pillar(self, text, hosts=()):
         """Another pillar for the lab's site; every host has it afterwards."""
-        self.on("master", "sh", "-c", 'printf %s "$1" > /srv/pillar/cmha.sls', "sh", text)
+        self.write("master", "/srv/pillar/cmha.sls", text)
         self.salt(
             hosts or self.hosts_of_pairs,
             "saltutil.refresh_pillar",

@@ -39,6 +39,7 @@ iptables -A OUTPUT -d 203.0.113.99 -j DROP
 # By function, how what it cares for is changed by somebody. PEER's daemons, so that the service stays.
 CHANGES = {
     "file.managed": sh('echo "# mine" >>"$1"'),
+    "corosync.rotated": sh('rm "$1"'),
     "file.directory": sh('[ ! -e "$1" ] || mv "$1" "$1.away"'),  # or it went with its parent
     "file.absent": sh('mkdir -p "$(dirname "$1")"; touch "$1"'),
     "file.replace": sh('echo START=no >"$1"', only_if='[ -e "$1" ]'),

@@ -192,7 +192,7 @@ def deployed(lab, host):
     places = (
         "/usr/lib/cmha/alert",
         SPOOL,
-        *(f"/etc/salt/minion.d/{name}.conf" for name in BEACONS),
+        *(f"/etc/salt/minion.d/_{name}.conf" for name in BEACONS),
     )
     running = lab.salt([host], "beacons.list", "return_yaml=False")[host]
     return [

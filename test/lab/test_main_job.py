@@ -1,4 +1,4 @@
-"""What cmha is for, from bare hosts on Salt as it was released, with each command typed as people type it.
+"""What cmha is for, from bare hosts on Salt as it was released, with README's pillar and with sudo.
 
 The tests of a case tell one story, in their order. ``-k cm6`` chooses a case.
 """
@@ -8,6 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import activity
+import administrator
 import pytest
 import recipes
 import yaml
@@ -23,6 +24,7 @@ CASES = {
     "cm7-3008": ("7", "3008", None),
     "cm7-rhel-9": ("7", "3008", "rhel-9"),
     "cm6-3007.14": ("6", "3007.14", None),
+    "cm7-3006": ("7", "3006", None),
     "cm5-3006.9": ("5", "3006.9", None),
 }
 PAIRS = {"cms": CMS, "mgmt": MGMT}
@@ -42,8 +44,8 @@ def lab(ready, case):
     settings = {"LAB_CM": version, "LAB_SALT": plain, "LAB_MINION_SALT": plain}
     with booted(own_name("main"), **settings, **({"LAB_SUITE": suite} if suite else {})) as lab:
         shorten_claim(lab)
-        if suite:
-            lab.write_pillar(readmes_pillar())
+        administrator.create(lab)
+        lab.write_pillar(readmes_pillar())
         yield lab
 
 
@@ -62,7 +64,7 @@ def shorten_claim(lab):
 
 def salt_run(lab, *words):
     """What a command prints that succeeds."""
-    done = lab.run("on", "master", "salt-run", *words)
+    done = lab.run("on", "master", *administrator.SUDO, "salt-run", *words)
     assert "Traceback" not in done.stdout + done.stderr
     return done.stdout
 
@@ -142,3 +144,8 @@ def test_after_a_crash_the_other_host_takes_over_and_the_first_rejoins(lab):
         ("good", "cms"),
         ("good", "mgmt"),
     ]
+
+
+def test_the_history_names_who_has_typed(lab):
+    callers = set(re.findall(r" by (\w+): ", salt_run(lab, "cmha.history")))
+    assert callers == {f"sudo_{administrator.NAME}", "pacemaker"}

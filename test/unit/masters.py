@@ -73,7 +73,7 @@ class FakeMaster(Master):
     def apply(self, hosts, *sls, **options):
         self._note(" ".join(sls), hosts, (), options)
         for host in hosts:
-            failed = self._answer(host, sls[0], (), options)
+            failed = self._answer(host, "test run" if options.get("test") else sls[0], (), options)
             if failed:
                 raise HostError(f"{host}: {failed}")
 

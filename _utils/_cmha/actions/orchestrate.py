@@ -418,7 +418,7 @@ def _applied(opts, name, hosts, sls):
             answers.update(master.ask_once(left, "state.apply", ",".join(sls), **options))
             left = list(busy(answers))
             done = [each for host, each in answers.items() if host not in left]
-            if not left or not all(map(_went_well, done)):
+            if not left or not all(_went_well(opts, each) for each in done):
                 break
             comments.append(f"{' and '.join(left)} had other states to do first")
             master.need_rest(left)
@@ -430,7 +430,9 @@ def _applied(opts, name, hosts, sls):
 
 def _ret(opts, name, answers, wrong, comments=()):
     """The return of a state that had these answers, by host; ``wrong``: a line on what else ended it."""
-    failed = {host: _why(host, each) for host, each in answers.items() if not _went_well(each)}
+    failed = {
+        host: _why(host, each) for host, each in answers.items() if not _went_well(opts, each)
+    }
     changed = [host for host, each in answers.items() if host not in failed and _changes(each)]
     kept = {
         host: False if isinstance(each, HostError) else each
@@ -458,8 +460,10 @@ def _went(answers, changed):
     return f"States ran successfully{updated}{same}"
 
 
-def _went_well(answer):
-    return isinstance(answer, dict) and salt.utils.state.check_result(answer, recurse=True)
+def _went_well(opts, answer):
+    if not isinstance(answer, dict) or state_returns.why_failed(answer, is_real=not opts["test"]):
+        return False
+    return salt.utils.state.check_result(answer, recurse=True)
 
 
 def _changes(answer):
@@ -470,4 +474,6 @@ def _why(host, answer):
     """In one line, which names the host, why states didn't go well there."""
     if isinstance(answer, HostError):
         return str(answer)
-    return f"{host}: {state_returns.why_failed(answer) or 'it answered without a state'}"
+    return (
+        f"{host}: {state_returns.why_failed(answer, is_real=True) or 'it answered without a state'}"
+    )

@@ -243,6 +243,10 @@ class Pair:
         only = {"cmha_only": {"pair": self.pair["pair"]}}
         self.master.apply(hosts, *sls, pillar={**only, **pillar})
 
+    def rehearse(self, hosts: list[str], *sls: str) -> None:
+        """Before a stop: a test run shows that the hosts would apply the files that come after it."""
+        self.master.apply(hosts, *sls, test=True, pillar={"cmha_only": {"pair": self.pair["pair"]}})
+
     def enter_maintenance(self, host):
         with self.step("enter maintenance mode", [host]):
             self.master.need([host], "cmha_maintenance.enter")

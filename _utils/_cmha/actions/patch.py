@@ -83,9 +83,7 @@ class _Patch(Stepwise):
         self._survey([self.host_of[self.peer_of(active)], self.host_of[active]])
         due = [host for host in self.results if host == out or self._is_due(host)]
         if not out:
-            self._need_good(report, "refused: ", self._getting_pacemaker(due))
-            if self.confirm and len(due) > 1:  # what it would refuse, before the standby is touched
-                self._do(leave.leave, due[-1])
+            self._refuse_beforehand(report, due)
         origin = self.progress.origin = self.progress.origin or active
         for number, host in enumerate(due, 1):
             if self.name_of[host] == active:
@@ -111,6 +109,14 @@ class _Patch(Stepwise):
         if not self.confirm:
             return "nothing was touched; confirm=True does it"
         return f"the pair is good, and {self.resource} runs on {active}"
+
+    def _refuse_beforehand(self, report: Report, due: list[str]) -> None:
+        """What a later step would refuse, before the standby is touched."""
+        self._need_good(report, "refused: ", self._getting_pacemaker(due))
+        if self.confirm and len(due) > 1:
+            self._do(leave.leave, due[-1])
+        if self.confirm and due:
+            self.rehearse(due, "cmha", "cmha.host", "cmha.corosync", "cmha.start")
 
     def _move_if_roles_stay_well(self, before: Report, origin: str) -> None:
         """As a drill does: only the API knows whether roles that run also work."""

@@ -14,6 +14,7 @@ from _cmha.util.findings import ERROR, Finding, lines
 
 def report(opts, only, pair):
     """What the runner's ``plan`` returns: preflight, and ``plans`` of the pairs that it has looked at."""
+    opts = {**opts, "cmha_test": True}
     checked = preflight.preflighted(opts, only, pair)
     pairs = [
         (each["site"]["site"], site_list.outlined(model))

@@ -397,7 +397,7 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
             if pair["nodes"][0]["id"] in hosts:
                 answers.update(_tried_among_few(opts, pair, answers, longest))
                 answers.update(_with_packets(opts, pair, answers, longest))
-                _judge(site, pair, answers, (digest, asked, answered), found)
+                _judge(site, pair, answers, (digest, asked, answered, opts.get("cmha_test")), found)
         found["silent"].update(
             {host: each.findings[0] for host, each in answers.items() if is_silent(each)}
         )

@@ -11,7 +11,7 @@ from _cmha.actions import reports, status
 from _cmha.reports import history
 from _cmha.reports import metrics as prometheus
 from _cmha.reports import page as html_page
-from _cmha.util import private_file
+from _cmha.util import path_walk, private_file
 from _cmha.util.findings import ERROR, Finding, lines
 
 # In the master's cache directory, where no path is given
@@ -51,12 +51,16 @@ def _check_path(path: object) -> Finding | None:
     """Before the hosts are asked, which may take a minute."""
     if not isinstance(path, str) or not path.isprintable():
         return Finding("bad-argument", ERROR, f"path should name a file, is {path!r}")
-    path = os.path.expanduser(path)
+    path = path_walk.follow_own_links(os.path.expanduser(path))
     # a device, such as /dev/null, would be replaced by a file
     if path.endswith(os.sep) or (os.path.exists(path) and not os.path.isfile(path)):
         return _not_written(path, "it is no regular file", "name a file")
     if os.path.islink(path):
-        return _not_written(path, "it is a symlink", "name the file itself, or remove the link")
+        return _not_written(
+            path,
+            "it is a symlink that loops, or that another user could change",
+            "name the file itself, or remove the link",
+        )
     directory = os.path.dirname(os.path.realpath(path))
     if not os.path.isdir(directory):
         return _not_written(path, f"there is no directory {directory}", "create it")
@@ -66,7 +70,7 @@ def _check_path(path: object) -> Finding | None:
 def _write(kind: str, path: str, text: str, warnings: list[str]) -> reports.Report:
     path = os.path.expanduser(path)
     try:
-        with private_file.writing(path, _MODE) as file:
+        with private_file.writing(path_walk.follow_own_links(path), _MODE) as file:
             file.write(text.encode())
     except OSError as error:
         advice = "check the directory's free space, and that salt-master's user may write there"

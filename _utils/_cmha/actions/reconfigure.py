@@ -182,7 +182,7 @@ class _Reconfiguration(Pair):
 
     def _restart(self, hosts, in_cluster, at_once, unwritten):
         self._need_packages(hosts)
-        self._need_writable(unwritten)
+        self._need_way_back()
         self._need_mtu()
         if not in_cluster:  # Corosync alone has no services to leave running
             self._stop(hosts, unwritten)
@@ -286,11 +286,12 @@ class _Reconfiguration(Pair):
                     )
                 )
 
-    def _need_writable(self, hosts):
-        """As without a key. Before anything is stopped, too."""
+    def _need_way_back(self):
+        """A key may be missing, a state file disabled, or a unit masked."""
         try:
-            if hosts:
-                self.master.apply(hosts, "cmha.corosync", test=True)
+            self.rehearse(
+                self.hosts, "cmha.packages", "cmha.corosync", "cmha.start", "cmha.managed"
+            )
         except HostError as error:
             raise error.retold(f"{error}; nothing was restarted") from None
 

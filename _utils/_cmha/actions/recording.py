@@ -15,7 +15,7 @@ from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
-from _cmha.master import lock
+from _cmha.master import caller
 from _cmha.reports import store
 from _cmha.reports.records import Action
 
@@ -33,7 +33,7 @@ class Recording:
     def __init__(self, opts: Opts, place: tuple[str, str], kind: str, cause: str = "") -> None:
         self._opts, self._place, self._cause = opts, place, cause
         self._steps: list[str] = []
-        self._action = Action(uuid.uuid4().hex, kind, lock.user(), time.time(), "")
+        self._action = Action(uuid.uuid4().hex, kind, caller.name(opts), time.time(), "")
 
     def note(self, **fields: Any) -> None:
         """Set fields of ``records.Action``."""

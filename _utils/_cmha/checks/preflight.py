@@ -7,7 +7,15 @@ Pure functions. The facts are ``cmha_host.fitness``'s.
 import re
 from collections import namedtuple
 
-from _cmha.checks import mtu, pause, preflight_corosync, preflight_pillar, standby, takeover
+from _cmha.checks import (
+    mtu,
+    pause,
+    preflight_corosync,
+    preflight_pillar,
+    preflight_salt,
+    standby,
+    takeover,
+)
 from _cmha.checks import preflight_fencing as cmha_fence_checks
 from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
@@ -25,7 +33,7 @@ _OLDEST_PACEMAKER = "1.1.10"
 _FIRST_WITH_UNITS = "2.1.8"
 
 
-def judge(pair, facts, pillar, asked, answered):
+def judge(pair, facts, pillar, asked, answered, test=None):  # noqa: PLR0917
     """
     What is wrong with a pair before anything is touched.
 
@@ -37,11 +45,13 @@ def judge(pair, facts, pillar, asked, answered):
         The digest of the pillar that the master compiled for these hosts.
     asked, answered
         When the hosts were asked and had answered, by the master's clock, in seconds of the epoch.
+    test
+        The run's argument ``test``, if it has one.
 
     Returns ``(errors, warnings)``, two lists of findings.
     What the pillar's ``preflight:ignore`` names is a warning.
     """
-    case = _Case(pair, facts, pillar, asked, answered)
+    case = _Case(pair, facts, pillar, asked, answered, test)
     elsewhere = _pillars(case)
     if elsewhere:
         # what such a host says of the pair is about another pair
@@ -603,7 +613,7 @@ def _other_keys(case):
 # --- all checks ----------------------------------------------------------------------------------
 
 # What a pair's hosts said, and when
-_Case = namedtuple("_Case", "pair facts pillar asked answered")
+_Case = namedtuple("_Case", "pair facts pillar asked answered test")
 
 # A check's name is the word by which pillar ignores it (preflight:ignore);
 # weight, whether an error that it finds stays one; find, what gives its findings; needs_all, whether it needs
@@ -626,6 +636,8 @@ _CHECKS = (
     _Check("votes", _NEVER, _a_vote_for_nothing),
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
+    _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
+    _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("takeover", _UNLESS_IGNORED, _accidents),
     _Check("accidents", _ALWAYS, lambda case: takeover.find_accidents(case.facts, takeover.AFTER)),

@@ -9,7 +9,7 @@ import operator
 from dataclasses import replace
 
 from _cmha.checks import api as api_checks
-from _cmha.checks import host_findings, last_served, standby, takeover
+from _cmha.checks import host_findings, last_served, ring, standby, takeover
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
@@ -154,7 +154,7 @@ def judge(pair, facts, silent, lacks=()):
         "leftovers": view["leftovers"] if view else [],
         "maintenance": cmha_outlook.maintenance_of(view),
         "paused": pause_checks.of_view(view),
-        "hangs": _by_host(facts, cmha_outlook.daemon_faults),
+        "hangs": _by_host(facts, cmha_outlook.daemon_faults) or ring.find_stall(facts),
         "unsure": _by_host(facts, operator.itemgetter("unsure")),
         "drift": _by_host(facts, lambda each: host_findings.read(each, "drift")),
         "unable": _by_host(facts, cmha_outlook.cannot_start),
@@ -193,6 +193,7 @@ def judge(pair, facts, silent, lacks=()):
         unfit, doubts = unfit + [each for each in faults if each not in bad], doubts + notes
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
+    poor += ring.find_missing_rules(facts)
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster)
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
@@ -248,6 +249,7 @@ def warnings(report):
         What ``judge`` returned.
     """
     differs = [f"{host}: {each}" for host, drift in report["drift"].items() for each in drift]
+    differs += [ring.STALLED.line] if [ring.STALLED] in report.get("hangs", {}).values() else []
     return cmha_outlook.doomed(report) + lines(cmha_fenced.unable(report["fencing"])) + differs
 
 
@@ -615,7 +617,8 @@ def _wrong_at_boot(pair, report, names, of_node):
                 "enabled-at-boot",
                 WARNING,
                 f"{' and '.join(wrong)} {verb} at boot",
-                "highstate switches that off",
+                f"salt {host} state.apply cmha switches that off; if it comes back, salt-run cmha.preflight "
+                "names the state that does it",
             ).on(host)
         missing = [each for each in shall if each not in does]
         if missing:

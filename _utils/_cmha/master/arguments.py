@@ -4,7 +4,8 @@ type.
 """
 
 import difflib
-from collections.abc import Callable, Container
+import re
+from collections.abc import Callable, Container, Iterable, Mapping
 
 import salt.utils.args
 
@@ -18,6 +19,9 @@ _NAMED = 12
 
 # What is a name, and of whatever kind
 _NAMES = ("site", "only", "pair", "node", "to", "keep")
+
+# What salt-api and reactors give every runner beside its arguments
+_OF_OTHER_CLIENTS = ("arg", "full_return", "print_event", "timeout")
 
 _LONGEST_REASON = 10_000
 
@@ -74,19 +78,54 @@ def verbatim(opts, function, known, options):
     options
         The arguments as Salt gives them, by name.
     """
-    if opts.get("__cli") != "salt-run" or opts.get("fun") != f"cmha.{function}":
-        return options
-    typed, positional = {}, iter(known)
-    for each in opts.get("arg") or ():
-        option, is_named, value = str(each).partition("=")
-        if is_named and option in known:
-            typed[option] = value
-        else:
-            typed[next(positional, None)] = str(each)
+    typed = _words(opts, function, known)
     numbers = {
         option for option in _NAMES if type(options.get(option)) in (int, float) and option in typed
     }
     return {**options, **{option: typed[option] for option in numbers}}
+
+
+def _words(opts: dict, function: str, known: Iterable[str]) -> dict:
+    """By argument, the text that was typed at ``salt-run``."""
+    if opts.get("__cli") != "salt-run" or opts.get("fun") != f"cmha.{function}":
+        return {}
+    typed, positional = {}, iter(known)
+    for each in map(str, opts.get("arg") or ()):
+        option, value = salt.utils.args.parse_kwarg(each)
+        typed[option or next(positional, None)] = value if option else each
+    return typed
+
+
+def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None":
+    """A line on one of the ``first`` arguments that is null on the command line, as jq prints what it
+    hasn't found. Left out, each of these means all."""
+    for option, word in _words(opts, function, first).items():
+        if option in first and salt.utils.args.yamlify_arg(word) is None:
+            return f"{option} is {word}; say what it should be, or leave it out; nothing was done"
+    return None
+
+
+def as_typed(parameters: Mapping, positional: Iterable, named: dict) -> tuple[list, dict]:
+    """
+    The arguments of another client, as ``salt-run`` would pass them. A schedule leaves ``drill=True`` as one
+    word, a form of salt-api has only texts, and a reactor may add every default.
+    """
+    named = {
+        name: each
+        for name, each in named.items()
+        if name not in _OF_OTHER_CLIENTS and not (each is None and name in _NAMES)
+    }
+    unnamed = []
+    for each in positional:
+        name, value = salt.utils.args.parse_kwarg(each) if isinstance(each, str) else (None, None)
+        if name in parameters:
+            named[name] = value
+        else:
+            unnamed.append(each)
+    for name in named.keys() & {*_WORDS, "batch", "fail_fast", "test"}:
+        if re.fullmatch(r"[Tt]rue|[Ff]alse|\d+", str(named[name])):
+            named[name] = salt.utils.args.yamlify_arg(named[name])
+    return unnamed, named
 
 
 def with_reason(opts, function, known, positional, named):

@@ -162,7 +162,9 @@ class Master:
         if deaf:
             return {host: _error(cmha_presence.NO_MASTER, host, said=deaf) for host in hosts}
         try:
-            kwarg = {**self._environment(function), **options}
+            # a minion's own test: True would make a dry run of a start, after a real stop
+            real = {"test": False} if function == "state.apply" else {}
+            kwarg = {**self._environment(function), **real, **options}
             how = {"timeout": _SLOW[function]} if function in _SLOW else {}
             job = functools.partial(self._returned, arguments=arguments, kwarg=kwarg, **how)
             returned = older_hosts.completed(function, job(hosts, function), job)
@@ -290,7 +292,7 @@ class Master:
     def apply(self, hosts, *sls, **options):
         """Applies state files; raises a HostError that says which state failed where, and why."""
         for host, states in self.need(hosts, "state.apply", ",".join(sls), **options).items():
-            why = state_returns.why_failed(states)
+            why = state_returns.why_failed(states, is_real=not options.get("test"))
             if why:
                 raise HostError.of(Finding("state-failed", ERROR, why).on(host))
 

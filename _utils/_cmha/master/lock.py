@@ -13,9 +13,8 @@ import threading
 import time
 import urllib.parse
 
-import salt.utils.user
-
 from _cmha import open_locks as _kept
+from _cmha.master import caller
 from _cmha.util import salt_internals
 from _cmha.util.findings import ERROR, Finding
 
@@ -111,7 +110,7 @@ def _lock(opts, site, action):
         return None, _cant(site, path, error)
     with contextlib.suppress(OSError):  # it is for people; the lock holds without
         os.ftruncate(file, 0)
-        os.pwrite(file, json.dumps(_myself(action)).encode(), 0)
+        os.pwrite(file, json.dumps(_myself(opts, action)).encode(), 0)
     return file, None
 
 
@@ -124,16 +123,9 @@ def _cant(site, path, error):
     ).at(site)
 
 
-def user():
-    """Who has typed the command, as Salt names users."""
-    # salt-run of a master that isn't root's has become the master's user by now
-    sudo = os.environ.get("SUDO_USER")
-    return f"sudo_{sudo}" if sudo else salt.utils.user.get_specific_user()
-
-
-def _myself(action):
+def _myself(opts, action):
     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-    return {"action": action, "user": user(), "pid": os.getpid(), "since": since}
+    return {"action": action, "user": caller.name(opts), "pid": os.getpid(), "since": since}
 
 
 def _holder(opts, file):

@@ -46,7 +46,12 @@ def of_pair(
             if not any(_signature(each) == expected for each in caused[action]):
                 caused[action] += _take_nearest(left, action, expected)
     told: list[Action | Happening] = [*(_completed(each, caused[each]) for each in actions), *left]
-    return [_entry(site, pair, each) for each in sorted(told, key=lambda each: each.time)]
+    # the hosts' alerts give only the least that such an action has cost
+    unwatched = {each.key for each in actions if has_roles and each.away_seconds is None}
+    return [
+        _entry(site, pair, each, isinstance(each, Action) and each.key in unwatched)
+        for each in sorted(told, key=lambda each: each.time)
+    ]
 
 
 def _has_caused(action: Action, happening: Happening, end: float) -> bool:
@@ -120,7 +125,7 @@ def _completed(action: Action, caused: list[Happening]) -> Action:
     )
 
 
-def _entry(site: str, pair: str, action: Action | Happening) -> Entry:
+def _entry(site: str, pair: str, action: Action | Happening, is_least: bool) -> Entry:
     return {
         "time": format_time(action.time),
         "site": site,
@@ -133,4 +138,5 @@ def _entry(site: str, pair: str, action: Action | Happening) -> Entry:
         "to": action.target,
         "away_seconds": None if action.away_seconds is None else round(action.away_seconds, 1),
         "ok": action.ok,
+        **({"at_least": True} if is_least and action.away_seconds is not None else {}),
     }

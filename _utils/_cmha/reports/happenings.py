@@ -116,12 +116,12 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
 
 
 def _served(gap: _Gap, backs: list[Alert], has_roles: bool) -> float:
-    """When the service served again, or 0. A host that didn't look soon after the start can't tell."""
+    """When the service served again, or 0. Without a look soon after the start: at the earliest."""
     start = gap.start
     for back in (each for each in backs if (gap.since or gap.after) < each.time < gap.next_end):
         if start and back.node == start.node and (back.since or 0) < start.time + SAME_TIME_SECONDS:
             return back.time if has_roles else max(back.time, start.time)
-    return start.time if start and not has_roles else 0
+    return start.time if start else 0
 
 
 def _duplicates(before: _Gap, gap: _Gap, everyone: list[Absence]) -> Iterator[Happening]:

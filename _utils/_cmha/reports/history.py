@@ -32,7 +32,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 3
+_CACHE_VERSION = 4
 _NAMED_HOSTS = 10
 
 
@@ -139,6 +139,7 @@ def _merged(opts: Opts, place: Place, outline: Outline | None, texts: dict[str, 
             file.add(alerts)
             file.save()
             found = entries.of_pair(*place, file.records, has_roles)
+            warnings += _damaged(path)
             if not warnings and not file.faults:
                 _cache(path, own, found)
     except OSError as error:
@@ -184,6 +185,13 @@ def _unreadable(where: str, faults: list[tuple[int, ValueError]]) -> list[Findin
     advice = "upgrade cmha on this master" if is_newer else "correct it, or delete the line"
     text = f"line {number} of {where} is kept but not shown{more}: {error}"
     return [Finding("history-unreadable", WARNING, text, advice)]
+
+
+def _damaged(path: str) -> list[Finding]:
+    copy = path + store.DAMAGED
+    text = f"{path} was damaged, so entries may be missing; the file as it was is in {copy}"
+    finding = Finding("history-unreadable", WARNING, text, "look at that copy, then delete it")
+    return [finding] if os.path.lexists(copy) else []
 
 
 def _unheard(hosts: list[str]) -> Finding:

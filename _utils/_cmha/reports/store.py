@@ -2,6 +2,7 @@
 The master's records of a pair: ``cmha-history/SITE/PAIR.jsonl`` in its cachedir.
 
 The file is replaced in one step, under a lock. A line that can't be read stays in it, within bounds.
+Before more than that is lost, the file is copied.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import re
 import time
 from collections.abc import Iterable, Iterator
 from typing import Any
@@ -21,7 +23,11 @@ from _cmha.util import private_file
 MOST_ACTIONS = 1000  # of a pair
 MOST_ALERTS = 1000  # of a host
 MOST_UNREAD = 5000  # lines: more than a whole file of a newer release
+DAMAGED = ".damaged"  # the suffix of the copy
+MOST_DAMAGED_BYTES = 8 * 1024 * 1024
 
+# A crash can leave zeros in a file, and an editor CR
+_FOREIGN_BREAK = re.compile(rb"\0{2,}|\r(?!\n)")
 _DIRECTORY = "cmha-history"
 _SUFFIX = ".jsonl"
 _LOCK_SECONDS = 10
@@ -85,7 +91,9 @@ class RecordFile:
                 self._content = file.read()
         except FileNotFoundError:
             self._content = b""
-        for number, line in enumerate(self._content.split(b"\n"), 1):
+        content = _FOREIGN_BREAK.sub(b"\n", self._content)
+        self._is_damaged = content != self._content
+        for number, line in enumerate(content.split(b"\n"), 1):
             if line:
                 self._take(number, line)
 
@@ -96,6 +104,8 @@ class RecordFile:
             if len(line) <= records.LONGEST_LINE and len(self._unread) < MOST_UNREAD:
                 self.faults.append((number, error))
                 self._unread.append(line)
+            else:
+                self._is_damaged = True
         else:
             self._kept[record.key] = record, line
 
@@ -114,9 +124,17 @@ class RecordFile:
     def save(self) -> None:
         lines = [*self._unread, *(self._kept[record.key][1] for record in self.records)]
         content = b"".join(line + b"\n" for line in lines)
+        if self._is_damaged:
+            self._keep_copy()
         if content != self._content:
             private_file.put(self.path, content, 0o600)
             self.faults = [(number, error) for number, (_, error) in enumerate(self.faults, 1)]
+
+    def _keep_copy(self) -> None:
+        earlier = b""
+        with contextlib.suppress(FileNotFoundError), open(self.path + DAMAGED, "rb") as file:
+            earlier = file.read(MOST_DAMAGED_BYTES)
+        private_file.put(self.path + DAMAGED, (self._content + earlier)[:MOST_DAMAGED_BYTES], 0o600)
 
 
 def _surplus(oldest_first: list[Record]) -> Iterator[Record]:

@@ -13,4 +13,5 @@ def in_words(entry: Mapping[str, Any]) -> str | None:
     if entry["away_seconds"] is None:
         return "outage unknown" if entry["from"] and entry["to"] else None
     duration = ages.duration(entry["away_seconds"])
-    return f"outage at least {duration}" if entry["by"] == "pacemaker" else f"outage {duration}"
+    is_least = entry["by"] == "pacemaker" or entry.get("at_least")
+    return f"outage at least {duration}" if is_least else f"outage {duration}"

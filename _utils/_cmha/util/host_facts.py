@@ -180,6 +180,8 @@ class Fitness(ClouderaFacts):
     misunderstood: Lately[list[str]]  # see crm_agents.misunderstood
     in_our_maintenance: Lately[bool]  # the cluster is in an orchestration's maintenance mode
     paused: Lately[Optional[Pause]]  # see cib.pause_mark.in_force
+    test_mode: Lately[Optional[str]]  # see site_salt.find_test_mode
+    rivals: Lately[list[str]]  # see site_salt.find_rival_states
 
 
 class Node(TypedDict):
@@ -280,6 +282,7 @@ Survival = TypedDict("Survival", {"takes_over": Optional[str], "why": list[str]}
 QuorumDevice = TypedDict("QuorumDevice", {"state": str, "tls": bool, "votes": bool})
 Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
+Ring = TypedDict("Ring", {"hears": Optional[bool], "missing_rules": list[str]})
 Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
 
@@ -317,6 +320,7 @@ class Health(ClouderaFacts):
     pacemaker: Lately[Optional[Pacemaker]]  # the installed one
     findings: Lately[list[SentFinding]]  # of each line in hangs, recovers, survival and drift
     host: Lately[System]  # the last boot, and Corosync's version
+    ring: Lately[Optional[Ring]]  # see crm.hears; None there without a peer in the cluster
 
 
 class Pending(TypedDict):

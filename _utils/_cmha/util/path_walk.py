@@ -23,6 +23,8 @@ class Place:
     strangers: set[int] = field(default_factory=set)
     # The directories that only their links have led to
     detour: list[os.stat_result] = field(default_factory=list)
+    # Another user could swap a name on the way
+    is_exposed: bool = False
 
 
 def is_stranger(uid: int) -> bool:
@@ -38,6 +40,10 @@ def walk(path: str) -> Iterator[Place]:
         while names:
             name = names.pop() or "."
             seen, target = _step(place, name, path)
+            is_open = (
+                stat.S_ISDIR(seen.st_mode) and _is_shared(seen) and not seen.st_mode & stat.S_ISVTX
+            )
+            place.is_exposed |= is_open or is_stranger(seen.st_uid)
             if target is not None:
                 links += 1
                 if links > _MOST_LINKS:
@@ -55,6 +61,27 @@ def walk(path: str) -> Iterator[Place]:
         yield place
     finally:
         os.close(place.directory)
+
+
+def follow_own_links(path: str) -> str:
+    """Where the links at the end of a path lead, as far as no other user can have made or can change them."""
+    for _ in range(_MOST_LINKS):
+        directory, name = os.path.split(
+            os.path.join("" if os.path.isabs(path) else os.getcwd(), path)
+        )
+        try:
+            with walk(directory) as place:
+                owner = os.lstat(name, dir_fd=place.directory).st_uid
+                if place.is_exposed or _is_shared(os.fstat(place.directory)) or is_stranger(owner):
+                    break
+                path = os.path.join(directory, os.readlink(name, dir_fd=place.directory))
+        except OSError:  # it is no link
+            break
+    return path
+
+
+def _is_shared(directory: os.stat_result) -> bool:
+    return bool(directory.st_mode & (stat.S_IWGRP | stat.S_IWOTH))
 
 
 def _step(place: Place, name: str, path: str) -> tuple[os.stat_result, str | None]:

@@ -9,15 +9,18 @@ The state ``salt_ssh.applied`` unmasks pillar by itself: salt-ssh doesn't bring 
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import sys
 import threading
+import traceback
 from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 import salt.cache
 import salt.channel.client
 import salt.client
+import salt.config
 import salt.fileserver
 import salt.key
 import salt.loader.context
@@ -27,6 +30,7 @@ import salt.utils.extmods
 import salt.utils.master
 import salt.utils.mine
 import salt.utils.minions
+import salt.utils.user
 import salt.version
 from salt.exceptions import SaltException
 
@@ -95,6 +99,27 @@ def master_start_time(opts: Opts) -> float:
     with contextlib.suppress(KeyError, OSError):
         times.append(os.stat(os.path.join(opts["sock_dir"], "master_event_pub.ipc")).st_mtime)
     return max(times)
+
+
+def master_user(opts: Opts) -> str:
+    """The option ``user``, by which Salt's client finds its key. ``state.orch`` puts the caller there;
+    in a reactor, also for all later runners."""
+    own: str = salt.utils.user.get_user()
+    return own if own != "root" or opts["user"] == own else _configured_user(opts["conf_file"])
+
+
+@functools.cache
+def _configured_user(conf_file: str) -> str:
+    return str(salt.config.master_config(conf_file)["user"])
+
+
+def orchestration_test() -> bool | None:
+    """The argument ``test`` of the ``state.orch`` that runs this. The options have False also without it."""
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        is_runner = frame.f_code.co_filename.endswith(os.path.join("runners", "state.py"))
+        if is_runner and frame.f_locals.get("test") is not None:
+            return bool(frame.f_locals["test"])
+    return None
 
 
 @contextlib.contextmanager

@@ -31,12 +31,14 @@ def files_to_do(states):
     return sorted({str(each.get("__sls__")) for each in states.values() if not _is_clean(each)})
 
 
-def why_failed(states):
+def why_failed(states, is_real=False):
     """
     Why a run of states didn't go well.
 
     states
         Its return.
+    is_real
+        It was no test run, so a state that only says what it would do has failed.
 
     Returns a line: the first state that failed, with its comment, or what is there in place of states;
     ``None`` when no state failed.
@@ -44,6 +46,8 @@ def why_failed(states):
     if not isinstance(states, dict):
         return " ".join(map(str, states)) if isinstance(states, list) else str(states)
     first = _first_failure(states)
+    if not first and is_real and (tested := _first_failure(states, None)):
+        return f"{tested.get('__id__')} was only tested, not applied: {tested.get('comment')}"
     return first and f"{first.get('__id__')}: {first.get('comment')}"
 
 
@@ -57,9 +61,11 @@ def first_failed(states):
     return (_first_failure(states) or {}).get("__id__")
 
 
-def _first_failure(states):
+def _first_failure(states, result=False):
     failed = [
-        each for each in states.values() if isinstance(each, dict) and each.get("result") is False
+        each
+        for each in states.values()
+        if isinstance(each, dict) and each.get("result", True) is result
     ]
     return min(failed, key=lambda each: each.get("__run_num__", 0), default=None)
 

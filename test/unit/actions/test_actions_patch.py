@@ -213,9 +213,10 @@ def test_a_minion_that_restarts_during_the_patch(patch, pair):
 
 
 def test_a_minion_that_restarts_after_the_patch(patch, master):
-    def once(*_, **__):
-        del master.apply
-        raise SILENT
+    def once(*_, test=False, **__):
+        if not test:
+            del master.apply
+            raise SILENT
 
     master.apply = once
     assert patch().did == ALL
@@ -334,6 +335,12 @@ def test_nothing_begins_if_the_active_host_could_not_leave(patch, pair):
     pair.answers["crm_forecast.after_move"] = ["cms1"]
     done = patch()
     assert (done.did, done.codes) == ("", ["move-would-not-last"])
+
+
+def test_nothing_begins_if_a_host_would_not_start_again(patch, pair):
+    pair.answers["test run"] = "cmha.start is disabled"
+    done = patch()
+    assert (done.did, done.error) == ("", "h2: cmha.start is disabled")
 
 
 def test_a_mended_state_is_applied_again(patch, pair):

@@ -290,10 +290,10 @@ def test_what_corosync_would_refuse_stops_nothing(on):
 
 def test_files_that_could_not_be_written_stop_nothing(on):
     pair = both(FOR_BOTH)
-    pair.answers["cmha.corosync"] = "cmha corosync key: cms1 has no key"
+    pair.answers["test run"] = "cmha corosync key: cms1 has no key"
     run, actions = on(pair)
     assert run()["comment"] == "h1: cmha corosync key: cms1 has no key; nothing was restarted"
-    assert [each for each in actions if "cmha.corosync" not in each] == []
+    assert actions == []
 
 
 def test_files_that_are_not_written_leave_the_way_back(on):

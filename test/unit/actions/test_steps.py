@@ -2,11 +2,9 @@
 
 import itertools
 import json
+from types import SimpleNamespace
 
-import jinja2
 import pytest
-import salt.serializers.yaml as salt_yaml
-import salt.utils.yaml
 
 from _cmha.actions import steps as cmha_steps
 
@@ -18,37 +16,38 @@ SYNCED_HERE = ("saltutil.sync_utils", "saltutil.sync_states", "saltutil.sync_out
 def render(formula):
     """The states that the master gets when the runner answers so."""
 
-    def render(found, pillar=None, test=False, python=(3, 10), **setting):
-        environment = jinja2.Environment(
-            loader=jinja2.FileSystemLoader(formula), extensions=["jinja2.ext.do"], **setting
-        )
+    def render(found, pillar=None, test=False, python=(3, 10)):
         if isinstance(found, dict):
             found = {"high": cmha_steps.high(found)}
 
-        def runner(name, kwarg=None, saltenv="base"):
-            asked.append((name, {**(kwarg or {}), "saltenv": saltenv}))  # as Salt does it
+        def runner(name, pub_data, kwarg, print_event):
+            assert (pub_data, print_event) == ({"user": "ana"}, False)
+            asked.append((name, kwarg))
             is_current = render.current or any(name == SYNCED_HERE[-1] for name, _ in asked)
             return found if name == "cmha.orchestration" and is_current else None
 
         def syncs(name):
             return lambda **options: asked.append((name, options))
 
-        functions = {
-            "saltutil.runner": runner,
-            **{name: syncs(name) for name in SYNCED_HERE},
-            "pillar.get": lambda name: None,
-            "file.search": lambda *_, **__: render.has_runner,
-            "slsutil.serialize": lambda _, value, **options: salt_yaml.serialize(value, **options),
-        }
-        template = environment.get_template("cmha/orchestrate/init.sls")
-        given = {
-            "salt": functions,
-            "saltenv": "prod",
-            "opts": {"pillarenv": "dev", "extension_modules": "/extmods", "test": test},
-            "pillar": pillar or {"x": 1},
-        }
-        given["opts"]["grains"] = {"pythonversion": [*python, 1, "final", 0]}
-        return salt.utils.yaml.safe_load(template.render(given)) or {}
+        sls = {}
+        exec((formula / "cmha/orchestrate/init.sls").read_text(), sls)
+        sls.update(
+            __salt__={
+                **{name: syncs(name) for name in SYNCED_HERE},
+                "file.search": lambda *_, **__: render.has_runner,
+            },
+            __env__="prod",
+            __opts__={
+                "pillarenv": "dev",
+                "extension_modules": "/extmods",
+                "test": test,
+                "user": "ana",
+            },
+            __pillar__=pillar or {"x": 1},
+            RunnerClient=lambda opts: SimpleNamespace(cmd=runner),
+            sys=SimpleNamespace(version_info=python),
+        )
+        return sls["run"]()
 
     asked, render.current, render.has_runner = [], True, True
     render.asked = asked
@@ -139,12 +138,12 @@ def pair(
 def states_of(render, pure):
     """The states that the master gets for these sites."""
 
-    def states(*sites, pace=None, refused=(), errors=(), **setting):
+    def states(*sites, pace=None, refused=(), errors=()):
         room = pure("actions.steps")
         steps = [{**site, "steps": room.of_site(site)} for site in sites]
         summary, found = room.states(steps, pace or {}, refused)
         said = {"errors": errors, "warnings": [], "summary": summary, "states": found}
-        return render(said, **setting)
+        return render(said)
 
     return states
 
@@ -155,14 +154,13 @@ def said(state):
     return function, {key: value for each in arguments for key, value in each.items()}
 
 
-@pytest.mark.parametrize("setting", [{}, {"trim_blocks": True, "lstrip_blocks": True}])
 @pytest.mark.parametrize("name", ["007", "yes", "1e3", "null", "2026-11-26", "0x1f", "x" * 255])
-def test_a_name_is_a_name(states_of, name, setting):
+def test_a_name_is_a_name(states_of, name):
     hosts = [f"{name}.a"[-255:], f"{name}.b"[-255:]]
     of_it = pair(
         name, hosts, name, qnetd=name, wants_certificate=True, fenced=True, cluster_name=name
     )
-    states = states_of({"site": name, "pairs": [of_it]}, **setting)
+    states = states_of({"site": name, "pairs": [of_it]})
     assert len(states) == len([*OF_CMS, *DEVICE, *CERTIFY, *FENCING])
     for step, state in states.items():
         assert step.startswith(f"{name} {name}: ")

@@ -29,6 +29,11 @@ CMS1, CMS2 = (node["id"] for node in PAIR["nodes"])
 FAILURE = {**MONITOR_FAILED, "resource": "cm"}
 LEFTOVER = {"id": "cli-prefer-cm", "resource": "cm", "node": "cms2"}
 
+SWITCH_OFF = (
+    f"salt {CMS1} state.apply cmha switches that off; if it comes back, salt-run cmha.preflight names the "
+    "state that does it"
+)
+
 
 def run_by(*nodes, **flags):
     return {
@@ -526,7 +531,7 @@ def test_maintenance_mode_that_began_after_the_forecast(judge, facts):
             "When that work is done: salt-run cmha.resume cms",
         ),
         ({"drift": ["package x is 1"]}, f"{CMS1}: package x is 1;", "salt-run cmha.plan"),
-        ({"at_boot": ["corosync"]}, f"{CMS1}: corosync starts at boot;", "highstate"),
+        ({"at_boot": ["corosync"]}, f"{CMS1}: corosync starts at boot;", "state.apply cmha"),
         (
             {"device": {"state": "Connect failed", "tls": False, "votes": False}},
             f"{CMS1}: the quorum device doesn't vote (Connect failed);",
@@ -535,7 +540,7 @@ def test_maintenance_mode_that_began_after_the_forecast(judge, facts):
         (
             {"at_boot": ["corosync", "pacemaker"]},
             f"{CMS1}: corosync and pacemaker start at boot;",
-            "highstate",
+            "state.apply cmha",
         ),
     ],
 )
@@ -589,13 +594,13 @@ def test_drift_and_start_at_boot_are_told_by_host(judge, facts):
 @pytest.mark.parametrize(
     ("setting", "does", "says"),
     [
-        ("never", ["cmha-boot"], ["cmha-boot starts at boot; highstate switches that off"]),
+        ("never", ["cmha-boot"], [f"cmha-boot starts at boot; {SWITCH_OFF}"]),
         ("after_clean_shutdown", ["cmha-boot"], []),
         (
             "after_clean_shutdown",
             ["pacemaker"],
             [
-                "pacemaker starts at boot; highstate switches that off",
+                f"pacemaker starts at boot; {SWITCH_OFF}",
                 "cmha-boot doesn't start at boot (start_on_boot: after_clean_shutdown); highstate "
                 "switches that on",
             ],
@@ -605,7 +610,7 @@ def test_drift_and_start_at_boot_are_told_by_host(judge, facts):
             "always",
             ["corosync", "cm"],
             [
-                "cm starts at boot; highstate switches that off",
+                f"cm starts at boot; {SWITCH_OFF}",
                 "pacemaker doesn't start at boot (start_on_boot: always); highstate switches that on",
             ],
         ),

@@ -277,11 +277,17 @@ def state(result, number, name, comment="c"):
 
 
 def test_states_that_go_well(master):
-    client = master.hear({"h1": returned({"a": state(True, 0, "x"), "b": state(None, 1, "y")})})
+    client = master.hear({"h1": returned({"a": state(True, 0, "x"), "b": state(True, 1, "y")})})
     master.Master({}).apply(["h1"], "cmha.host", "cmha.start", pillar={"a": 1})
     ((hosts, function, arguments, options),) = client.jobs
     assert (hosts, function, arguments) == (["h1"], "state.apply", ("cmha.host,cmha.start",))
-    assert options["kwarg"] == {"pillar": {"a": 1}}
+    assert options["kwarg"] == {"pillar": {"a": 1}, "test": False}
+
+
+def test_a_state_that_was_only_tested_fails_a_real_run(master):
+    master.hear({"h1": returned({"a": state(None, 0, "x")})})
+    with pytest.raises(master.HostError, match="h1: x was only tested, not applied"):
+        master.Master({}).apply(["h1"], "cmha.start")
 
 
 @pytest.mark.parametrize(

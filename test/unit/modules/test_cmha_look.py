@@ -48,7 +48,7 @@ def test_a_host_whose_cluster_runs(look):
     prod = {"saltenv": "prod"}
     assert module.asked == [
         ("state.apply", ("cmha.host,cmha.start",), {"test": True, **prod}),
-        ("cmha_host.fitness", (), prod),
+        ("cmha_host.fitness", (), {**prod, "is_idle": True}),
         ("cmha_host.pending", (), {"planned": True, **prod}),
         ("cmha_host.health", (), prod),
     ]

@@ -351,9 +351,9 @@ def test_a_move_that_comes_back_has_failed():
     [
         (True, [back(218, "cms2", since=115)], 118),
         (True, [back(103, "cms2"), back(140, "cms2")], 3),
-        (True, [], None),
-        (True, [back(9000, "cms2", since=8950)], None),
-        (True, [stop(120, "cms2"), start(122, "cms2"), back(125, "cms2", since=115)], None),
+        (True, [], 1.8),
+        (True, [back(9000, "cms2", since=8950)], 1.8),
+        (True, [stop(120, "cms2"), start(122, "cms2"), back(125, "cms2", since=115)], 1.8),
         (False, [back(275, "cms2", since=115)], 175),
         (False, [back(9000, "cms2", since=8950)], 1.8),
     ],
@@ -368,7 +368,7 @@ def test_after_a_duplicate_the_outage_begins_with_the_second_stop():
     cms1 = [stop(52.27, "cms1"), start(53.21, "cms1"), back(54.83, "cms1")]
     cms2 = [lost(40.32, "cms1"), start(42.25, "cms2"), member(44.43, "cms1"), stop(47.97, "cms2")]
     assert short(told(cms1, cms2, has_roles=True), "kind away_seconds") == [
-        ("failover", None),
+        ("failover", 1.9),
         ("duplicate", None),
         ("rejoin", None),
         ("restart", 2.6),

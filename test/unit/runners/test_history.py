@@ -67,15 +67,13 @@ def test_what_a_host_has_told_stays_when_its_journal_is_gone(ask, opts):
     assert ask(site="east")["entries"] == [entry]
 
 
-@pytest.mark.parametrize(("skipped", "seconds"), [([], None), (["roles"], 5)])
-def test_an_agent_alone_ends_an_outage_only_where_no_roles_are_expected(
-    ask, opts, skipped, seconds
-):
+@pytest.mark.parametrize("skipped", [[], ["roles"]])
+def test_an_outage_of_mgmt_lasts_at_least_until_the_agent_has_started(ask, opts, skipped):
     site_cache.remember(
         opts, [{"site": "east", "pairs": [{**PAIR, "role": "agent", "skipped": skipped}]}]
     )
     put_into_mine(opts, "h2", crash(60))
-    assert [each["away_seconds"] for each in ask()["entries"]] == [seconds]
+    assert [each["away_seconds"] for each in ask()["entries"]] == [5]
 
 
 def test_what_a_host_tells_later_completes_the_entry(ask, opts):
@@ -131,6 +129,28 @@ def test_a_spoiled_or_newer_line_of_the_masters_is_one_warning_and_stays(
         assert f"line 1 of {file}" in warning and advice in warning
         assert kinds(report) == ["drill", "drill"]
     assert file.read_bytes().split(b"\n")[0] == spoiled
+
+
+@pytest.mark.parametrize(
+    ("spoil", "left"),
+    [
+        (lambda text: text.replace(b"\n", b"\r"), 50),
+        (lambda text: text[:100] + bytes(12 * 1024) + text[100:], 49),
+        (lambda text: b"x" * 12 * 1024 + text, 49),
+    ],
+    ids=["CR", "zeros", "long line"],
+)
+def test_a_damaged_file_is_copied_with_a_warning(ask, file, spoil, left):
+    for number in range(50):
+        store.add(str(file), drill(number))
+    spoiled, copy = spoil(file.read_bytes()), file.with_suffix(".jsonl.damaged")
+    file.write_bytes(spoiled)
+    for _ in range(2):
+        report = ask()
+        assert str(copy) in report["warnings"][0]
+        assert (len(report["entries"]), copy.read_bytes()) == (left, spoiled)
+    copy.unlink()
+    assert str(copy) not in str(ask()["warnings"])
 
 
 def test_the_first_version_of_the_file_opens(ask, file):

@@ -106,7 +106,19 @@ def test_a_full_disk_leaves_the_old_file(runner, path, monkeypatch):
 
 
 @pytest.mark.parametrize("command", ["metrics", "report"])
-def test_a_link_at_the_path_is_refused(runner, path, tmp_path, command):
+def test_ones_own_link_in_ones_own_directory_is_followed(runner, path, tmp_path, command):
+    path.symlink_to("../next")
+    (tmp_path / "next").symlink_to(tmp_path / "other")
+    assert getattr(runner, command)(path=str(path))["retcode"] == 0
+    assert (path.is_symlink(), "east" in (tmp_path / "other").read_text()) == (True, True)
+
+
+@pytest.mark.parametrize(("directory", "mode"), [("out", 0o775), ("out", 0o1777), (".", 0o777)])
+@pytest.mark.parametrize("command", ["metrics", "report"])
+def test_a_link_that_others_could_change_is_refused(
+    runner, path, tmp_path, *, command, directory, mode
+):
+    (tmp_path / directory).chmod(mode)
     (tmp_path / "other").write_text("old")
     path.symlink_to(tmp_path / "other")
     assert "it is a symlink" in getattr(runner, command)(path=str(path))["errors"][0]

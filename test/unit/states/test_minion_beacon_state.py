@@ -5,7 +5,7 @@ import yaml
 
 SETTINGS = {"site": "east", "interval": 2}
 CONFIGURED = [{"site": "east"}, {"interval": 2}]
-PATH = "/etc/salt/minion.d/watch.conf"
+PATH = "/etc/salt/minion.d/_watch.conf"
 
 
 class Minion:

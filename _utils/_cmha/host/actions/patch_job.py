@@ -65,7 +65,7 @@ def work(salt: Salt, family: str) -> None:
         with _kept_from_starting(salt, family, [*_DAEMONS, record["service"]]):
             if record["sls"]:
                 states = salt["state.apply"](record["sls"], test=False, **record["environment"])
-                record["error"] = state_returns.why_failed(states)
+                record["error"] = state_returns.why_failed(states, is_real=True)
                 record["has_changed"] = bool(state_returns.to_do(states))
             else:
                 kept = _kept(salt, record["pinned"])

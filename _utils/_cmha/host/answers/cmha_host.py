@@ -22,7 +22,7 @@ from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
-from _cmha.host.answers import cmha_highstate, cmha_seen, cmha_takeover
+from _cmha.host.answers import cmha_highstate, cmha_seen, cmha_takeover, site_salt
 from _cmha.host.cloudera import cmha_needs, cmha_roles, cmha_served, scm_settings
 from _cmha.host.configuration import crm_change, formula_map
 from _cmha.host.corosync import (
@@ -59,8 +59,8 @@ _ONLY_WITH_PILLAR = ("database", "database login", "server", "dependencies")
 # --- facts ---------------------------------------------------------------------------------------
 
 
-def fitness(saltenv=None, pillarenv=None):
-    """What preflight has to know about this host."""
+def fitness(saltenv=None, pillarenv=None, is_idle=False):
+    """What preflight has to know about this host. One that ``is_idle`` doesn't render its highstate."""
     now = time.time()
     pillar = _pillar(saltenv, pillarenv, whole=True)
     cmha = _mapping(pillar, saltenv)
@@ -134,7 +134,13 @@ def fitness(saltenv=None, pillarenv=None):
         "misunderstood": crm_agents.misunderstood(cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
+        "test_mode": site_salt.find_test_mode(__opts__, __grains__, __pillar__),
+        "rivals": [] if is_idle else site_salt.find_rival_states(__salt__, _controlled(cmha)),
     }
+
+
+def _controlled(cmha):
+    return [cmha["service"], *cmha["supervisors"], *cmha["daemons"]]
 
 
 def ports(saltenv=None, pillarenv=None):
@@ -179,7 +185,34 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "drift": [finding.line for finding in drift],
                 "findings": seen["findings"] + here["findings"] + host_findings.to_json(drift),
             }
-            return {**facts, "served": _served(given.get("service"), wanted, facts)}
+            served = _served(given.get("service"), wanted, facts)
+            return {**facts, "served": served, "ring": _ring(seen, wanted)}
+
+
+def _ring(seen, cmha):
+    """Missing rules count only where the peer isn't heard: a site's own may let Corosync in."""
+    with contextlib.suppress(CommandExecutionError):
+        if seen["cluster"] and not seen["waits"]:
+            here, nodes = crm.node(), seen["cluster"]["nodes"].items()
+            peers = [
+                name
+                for name, its in nodes
+                if name != here and its["online"] and not its.get("remote")
+            ]
+            hears = crm.hears(peers[0]) if peers else None
+            return {
+                "hears": hears,
+                "missing_rules": _missing_rules(cmha) if cmha and not hears else [],
+            }
+    return None
+
+
+def _missing_rules(cmha):
+    places = {}
+    with contextlib.suppress(CommandExecutionError):
+        for rule in cmha["rules"]:
+            places.update(cmha_packet_filter.lines(cmha["firewall"]["backend"], rule))
+    return [line for line, is_there in places.items() if not is_there]
 
 
 def _served(service_, cmha, facts):
@@ -245,6 +278,8 @@ def _compared(seen, cmha):
                 )
                 for name in cmha_fencing.unkept_passwords()
             ]
+    if seen["cluster"] and cmha["alerts"] and not formula_map.by_ssh():
+        drift += site_salt.find_idle_beacons(__salt__, __grains__["id"])
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with host_findings.catch(drift, __grains__["id"]):
             drift += _unconfigured_devices(seen["cib"])

@@ -26,7 +26,8 @@ def _seen(sls, environment):
     began = time.time()
     # first, since all else can go by the pillar that they get
     states = _tested(sls, environment) if cmha_corosync.running() else None
-    fitness = {**cmha_host.fitness(**environment), "time": began}
+    is_idle = not state_returns.to_do(states)
+    fitness = {**cmha_host.fitness(**environment, is_idle=is_idle), "time": began}
     seen = dict.fromkeys(("to_do", "files", "pending", "health"))
     if fitness["running"]:
         seen = {

@@ -17,7 +17,7 @@ from _cmha.cloudera import server_agent, supervisor
 from _cmha.corosync import build as corosync_build
 from _cmha.corosync import firewall_rules as cmha_firewall
 from _cmha.corosync import firewall_syntax as packet_rules
-from _cmha.corosync import quorum_device
+from _cmha.corosync import log_rotation, quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
@@ -139,6 +139,7 @@ def _mapping(defaults, platforms, pillar):
         ],
         "at_boot": _services(cmha_site.at_boot(pair["start_on_boot"], has_device)),
         "alert": _alert(defaults),
+        "log_rule": log_rotation.RULE,
     }
 
 

@@ -26,6 +26,8 @@ from _cmha.util import limits, regular_file
 
 # CRM_EX_USAGE, of sysexits.h
 _USAGE = 64
+# CRM_EX_TIMEOUT, and timeout(1)'s own
+_TIMEOUT = 124
 
 # cmap_keys(7), since Corosync 2
 _THIS_NODE = re.compile(r"^runtime\.votequorum\.this_node_id \(u32\) = (\d+)$", re.MULTILINE)
@@ -203,6 +205,11 @@ def settled():
         return False
     answer = _crmadmin(f"--status={coordinator}")
     return answer["retcode"] == 0 and "S_IDLE" in answer["stdout"]
+
+
+def hears(peer: str) -> bool:
+    """Whether a message gets to a node's controller, and its answer back. Membership needs only the token."""
+    return any(_crmadmin(f"--status={peer}")["retcode"] != _TIMEOUT for _ in range(2))
 
 
 def given_up(resource):

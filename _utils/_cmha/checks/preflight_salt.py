@@ -1,0 +1,25 @@
+"""What a site's own Salt has that stands against an orchestration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from _cmha.util.findings import ERROR, WARNING, Finding
+from _cmha.util.host_facts import Fitness
+
+
+def find_test_mode(facts: Mapping[str, Fitness], test: bool | None) -> Iterator[Finding]:
+    """``test``: the run's own argument."""
+    for host, each in facts.items():
+        if test is not False and (place := each.get("test_mode")):
+            text = f"{host} only tests states, since {place} has test: True"
+            advice = "add test=False to the orchestration, or remove that setting"
+            yield Finding("minion-test-mode", WARNING if test else ERROR, text, advice, host)
+
+
+def find_rivals(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
+    for host, each in facts.items():
+        for line in each.get("rivals", ()):
+            text = f"{line}, so a highstate can start a second service, or stop the only one"
+            advice = "take that state out for the pair's hosts"
+            yield Finding("rival-state", WARNING, text, advice).on(host)

@@ -1,0 +1,95 @@
+"""What a site's own Salt does on a host, and what the master makes of it."""
+
+import pytest
+
+from _cmha.checks import preflight_salt, ring
+from _cmha.corosync import log_rotation
+
+SERVER = "cloudera-scm-server"
+LOG = "/var/log/cluster/corosync.log"
+
+
+@pytest.mark.parametrize(
+    ("sls", "function", "name", "is_rival"),
+    [
+        ("site", "service.running", SERVER, True),
+        ("site", "service.dead", f"{SERVER}.service", True),
+        ("site", "service.enabled", "pacemaker", True),
+        ("site", "cmd.run", f"systemctl enable --now {SERVER}", True),
+        ("site", "cmd.run", f"/etc/init.d/{SERVER} restart", True),
+        ("site", "cmd.run", f"systemctl start {SERVER}-db", False),
+        ("site", "service.running", "cloudera-scm-agent", False),
+        ("site", "service.disabled", SERVER, False),
+        ("cmha.boot", "service.enabled", "pacemaker", False),
+    ],
+)
+def test_a_state_that_controls_the_service(host, there, *, sls, function, name, is_rival):
+    state, fun = function.split(".")
+    there.says["state.show_lowstate"] = [
+        {"__sls__": sls, "__id__": "x", "state": state, "fun": fun, "name": name}
+    ]
+    found = [each.advice for each in preflight_salt.find_rivals({"cms1": host.fitness()})]
+    assert found == ["take that state out for the pair's hosts"] * is_rival
+
+
+def test_a_highstate_that_does_not_render_refuses_nothing(host, there):
+    there.says["state.show_lowstate"] = ["Rendering SLS 'base:site' failed"]
+    assert host.fitness()["rivals"] == []
+
+
+@pytest.mark.parametrize("dunder", ["__opts__", "__grains__", "__pillar__"])
+@pytest.mark.parametrize(
+    ("test", "severities"), [(None, ["error"]), (True, ["warning"]), (False, [])]
+)
+def test_a_host_that_only_tests(host, dunder, test, severities):
+    getattr(host, dunder)["test"] = True
+    found = list(preflight_salt.find_test_mode({"cms1": host.fitness()}, test))
+    assert [
+        each.severity for each in found if "only tests states, since" in each.text
+    ] == severities
+
+
+@pytest.mark.parametrize(
+    ("beacons", "is_stopped"),
+    [
+        ({}, True),
+        ({"cmha_alerts": [], "cmha_watch": [], "enabled": False}, True),
+        ({"cmha_alerts": [{"enabled": False}], "cmha_watch": []}, True),
+        ({"cmha_alerts": [], "cmha_watch": [], "load": [{"enabled": False}]}, False),
+        (None, False),
+    ],
+)
+def test_beacons_that_do_not_run(host, there, beacons, is_stopped):
+    there.says["beacons.list"] = beacons
+    assert ("beacon-stopped" in [each["code"] for each in host.health()["findings"]]) is is_stopped
+
+
+@pytest.mark.parametrize(
+    ("hears", "stalled", "named"),
+    [((False, False), 2, 2), ((None, None), 0, 2), ((True, False), 0, 0), ((False,), 0, 0)],
+    ids=["stalled", "split", "one is busy", "one has died"],
+)
+def test_a_ring_stalls_only_for_both_hosts(hears, stalled, named):
+    facts = {
+        f"h{n}": {"ring": {"hears": each, "missing_rules": ["x"]}} for n, each in enumerate(hears)
+    }
+    assert (len(ring.find_stall(facts)), len(list(ring.find_missing_rules(facts)))) == (
+        stalled,
+        named,
+    )
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "is_needed"),
+    [
+        ("corosync", "/var/log/corosync/corosync.log {\n daily\n}", True),
+        ("corosync", f"{LOG} {{\n daily\n}}", False),
+        ("site", '/var/log/a\n"/var/log/cluster/*.log"\n{\n}', False),
+        ("site", f"# {LOG}\n/var/log/*.log {{\n}}", True),
+        ("corosync.rpmsave", f"{LOG} {{\n}}", True),
+        ("cmha", f"{LOG} {{\n}}", True),
+    ],
+)
+def test_a_log_gets_one_rule(tmp_path, file, text, is_needed):
+    (tmp_path / file).write_text(text)
+    assert (LOG in str(log_rotation.make_rule(tmp_path / "cmha", [LOG]))) is is_needed
