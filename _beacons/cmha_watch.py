@@ -29,6 +29,7 @@ from _cmha.host.answers import cmha_host  # noqa: F401
 from _cmha.host.cloudera import cmha_page, cmha_roles, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
+from _cmha.pacemaker import alert_spool
 
 log = logging.getLogger(__name__)
 
@@ -48,7 +49,6 @@ _TEXTS = {
 
 # What was seen the last time; in a directory of root's, and gone with a boot
 _NOTES = "/run/cmha-watch"
-_MOST = 1000  # files that may wait in the spool
 
 # Seconds for each tool, and for all of a look
 _FOR_EACH, _FOR_ALL = 5, 20
@@ -266,26 +266,6 @@ def _note(notes):
 
 
 def _leave(kind, node, text, settings, **more):
-    """An alert in the spool, as Pacemaker's agent leaves them."""
-    now = time.time()
-    fields = {
-        "kind": kind,
-        "node": node,
-        "rsc": settings["resource"],
-        "desc": text,
-        "timestamp_epoch": int(now),
-        "timestamp_usec": int(now % 1 * 1e6),
-        **more,
-    }
-    name = f"{int(now):010}.{int(now % 1 * 1e6):010}-0000000000-{os.getpid()}"
-    hidden = os.path.join(settings["spool"], f".{name}")
-    try:
-        if len(os.listdir(settings["spool"])) > _MOST:
-            raise OSError("too many alerts wait there")
-        # the directory is another user's: nothing that is there is written to
-        file = os.open(hidden, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o640)
-        with os.fdopen(file, "w") as alert:
-            alert.writelines(f"{key} {value}\n" for key, value in fields.items())
-        os.rename(hidden, os.path.join(settings["spool"], name))
-    except OSError as error:
-        log.error("the alert that %s is dropped: %s", text, error)
+    alert_spool.leave(
+        settings["spool"], kind=kind, node=node, rsc=settings["resource"], desc=text, **more
+    )

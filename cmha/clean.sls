@@ -8,11 +8,15 @@
 include:
   - cmha.no_alerts
   - cmha.no_boot
+  - cmha.no_heal
 
 cmha cluster is stopped before:
   {{ cmha.states.corosync }}.stopped:
     - require_in:
       - sls: cmha.no_alerts
+{% if salt['file.file_exists']('/usr/lib/cmha/heal') %}
+      - service: cmha no healer
+{% endif %}
 
 cmha cluster is forgotten:
   {{ cmha.states.corosync }}.forgotten:

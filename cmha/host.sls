@@ -20,4 +20,9 @@ include:
 {% endif %}
   - cmha.resource
   - cmha.alerts
+{% if cmha.get('healer') %}
+  - cmha.heal
+{% elif cmha.get('self_heal') is sameas false %}
+  - cmha.no_heal
+{% endif %}
 {% endif %}

@@ -9,8 +9,7 @@ import uuid
 from contextlib import suppress
 from pathlib import Path
 
-import jinja2
-from played_host import PlayedHost
+from played_host import PlayedHost, agent_template
 
 VARIANTS = ("next_stop_hard", "hard_stop_confirmed", "stop_supervisord")
 
@@ -145,7 +144,7 @@ class AgentHost(PlayedHost):
     """One host, in a directory of its own."""
 
     def __init__(self, formula, directory):
-        self._template = (formula / "cmha/files/agent.jinja").read_text()
+        self._template = agent_template(formula, "agent")
         super().__init__(directory)
         self._mark = (
             f"test-{uuid.uuid4().hex}"  # this machine may run labs, whose roles aren't ours
@@ -165,7 +164,7 @@ class AgentHost(PlayedHost):
 
     def install(self, variant, processes=None):
         """The agent, as Salt renders it, on a host where it stops in this way."""
-        text = jinja2.Template(self._template).render(
+        text = self._template.render(
             service="cloudera-scm-agent",
             agent_stop=variant,
             opts={"cachedir": self._directory},

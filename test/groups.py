@@ -41,6 +41,8 @@ GROUPS = {
     "short-cases": _lab("6_short"),
     "takeover": ["test/lab/test_3_adopt_others.py::test_a_pair_of_the_guide"],
     "cloudera": _lab("cloudera_*"),
+    "healing-short": _lab("heal_short"),
+    "healing": _lab("heal_*"),
     "site-salt": _lab("site_salt"),
     "clients": _lab("clients"),
     "delivery": _lab("delivery"),
@@ -79,7 +81,7 @@ ROWS = {
     "test": ["unit", "integration", "main-job"],
     "test-lab": [
         *("salt-daemons", "real-tools", "older-salt"),
-        *("demo", "day-two", "main-job-rhel", "short-cases", "takeover"),
+        *("demo", "day-two", "main-job-rhel", "short-cases", "takeover", "healing-short"),
     ],
     "test-all": [*GROUPS, *OF_OTHER_SALTS],
 }

@@ -3,6 +3,14 @@
 import os
 import re
 
+import jinja2
+
+
+def agent_template(formula, role):
+    return jinja2.Environment(loader=jinja2.FileSystemLoader(formula)).get_template(
+        f"cmha/files/{role}.jinja"
+    )
+
 
 class PlayedHost:
     """A directory, whose files say what happens, and in which the programs are that an agent calls."""

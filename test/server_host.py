@@ -9,8 +9,7 @@ import time
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-import jinja2
-from played_host import PlayedHost
+from played_host import PlayedHost, agent_template
 
 # A server that does what the directory says: `page` is ready, unready (503), refused (it doesn't listen),
 # silent (it takes connections), or slow: silent for one request; `lives`, for how many seconds.
@@ -153,8 +152,7 @@ class ServerHost(PlayedHost):
     def __init__(self, formula, directory):
         super().__init__(directory)
         self.port = port = _free_port()
-        template = (formula / "cmha/files/server.jinja").read_text()
-        text = jinja2.Template(template).render(service="cloudera-scm-server", port=port)
+        text = agent_template(formula, "server").render(service="cloudera-scm-server", port=port)
         for path in ("/etc/init.d", "/var/run", "/run", "/var/log"):
             text = text.replace(f"={path}/", f"={directory}{path}/")
             text = text.replace(f'"{path}/', f'"{directory}{path}/')

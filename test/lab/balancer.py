@@ -1,8 +1,7 @@
 """Debian's HAProxy on the lab's master, as docs/recipes.md sets it up."""
 
 import programs
-import recipes
-from cmhalab import settings
+from cmhalab import settings, site
 
 HOST = settings.MASTER
 ADDRESS = "192.0.2.2"
@@ -17,7 +16,7 @@ def install(lab):
 
 def configuration():
     """The recipe, with the addresses of the lab's hosts."""
-    return recipes.in_the_lab(recipes.block("HAProxy", "haproxy"))
+    return site.haproxy_recipe()
 
 
 def configure(lab, text):

@@ -70,10 +70,14 @@ class Lab:
 
     def _attempt(self, host, command):
         """What test/lab/on does, some thousand times in a run, without a Python of its own."""
+        with self._timed(*command):
+            return inside.attempt(self.touched(), host, *command)
+
+    def touched(self):
+        """The lab's settings, for who is about to change it."""
         lab = settings.from_environment(self.environment)
         states.touch(lab)
-        with self._timed(*command):
-            return inside.attempt(lab, host, *command)
+        return lab
 
     @contextlib.contextmanager
     def _timed(self, *command):

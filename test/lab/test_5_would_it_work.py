@@ -11,6 +11,7 @@ import shlex
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
+import live_faults
 import pytest
 import whole_site
 from day_two import active_node, peer
@@ -47,13 +48,7 @@ def certificate(name):
 
 
 def hang(path):
-    """A FUSE mount whose daemon never answers."""
-    options = "fd=3,rootmode=40000,user_id=0,group_id=0,allow_other"
-    daemon = f"exec 3<>/dev/fuse; mount -i -t fuse -o {options} silent {path}; exec sleep infinity"
-    return (
-        f"[ -e /dev/fuse ] || mknod /dev/fuse c 10 229; systemd-run -u silent-mount sh -ec '{daemon}';"
-        " timeout 30 sh -c 'until grep -q \"fuse silent\" /proc/self/mountinfo; do sleep 0.2; done'"
-    )
+    return live_faults.hanging(path).make
 
 
 def undone_by(command):

@@ -6,16 +6,14 @@ directories, db.properties, config.ini, certificates. `restore` takes it all awa
 import contextlib
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import balancer
-import programs
-from cmhalab import fencing, settings
-from conftest import CMS, HOSTS, MGMT, booted, own_name
-from day_two import AGENT, SERVER, at_rest, orchestrated, peer
-from guide import AGENT_FILE, wait_for
+from cmhalab import site
+from conftest import CMS, MGMT, booted, own_name
+from day_two import AGENT, SERVER, at_rest, peer
+from guide import wait_for
 
-SCRIPTS = Path(__file__).parent / "site-scripts"
+SCRIPTS = site.SCRIPTS
 SERVICES = {"cms": SERVER, "mgmt": AGENT}
 
 # What a client asks of HAProxy: the login page; each role, for what its store has
@@ -40,22 +38,13 @@ _HAS_FAILED = f"grep -qs '^gave up' {_TROUBLES} || [ $(grep -hs . {_TROUBLES} | 
 # HAProxy needs up to six seconds after a crash
 _BALANCER_SECONDS = 30
 # How long cmha waits for it after a move
-LAG_SECONDS = 12
+LAG_SECONDS = site.LAG_SECONDS
 
 
 @contextlib.contextmanager
 def with_fencing(name):
     """A lab of its own with Cloudera Manager 7, whose pillar has fencing and the balancer's address."""
-    with booted(own_name(name), LAB_CM="7", LAB_BMC="yes") as lab:
-        site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-        site = fencing.for_a_busy_machine(settings.from_environment(lab.environment), site)
-        site = site.replace("site: lab", f"timeouts: {{clients: {LAG_SECONDS}}}\n  site: lab")
-        site = site.replace(" role: ", f" client_address: {balancer.ADDRESS}\n      role: ")
-        lab.write_pillar(site)
-        orchestrated(lab)
-        build(lab)
-        for host in HOSTS:  # the image has it masked, and a boot would mount nothing
-            lab.on(host, "rm", "/etc/systemd/system-generators/systemd-fstab-generator")
+    with booted(own_name(name), "site", LAB_CM="7", LAB_BMC="yes") as lab:
         wait_until_whole(lab)
         yield lab
 
@@ -65,17 +54,13 @@ def is_served(lab, pair):
     return lab.code("master", "sh", "-c", _CLIENTS[pair]) == 0
 
 
+def wait_until_served(lab, pair, seconds=120):
+    wait_for(lab, "master", _CLIENTS[pair], seconds)
+
+
 def build(lab):
     """Of converged pairs."""
-    programs.install(lab, "master", "postgresql")
-    lab.on("master", "sh", "-c", (SCRIPTS / "master.sh").read_text())
-    balancer.install(lab)
-    for host in CMS:
-        programs.install(lab, host, "python3-psycopg2")
-    for host in HOSTS:
-        _make_fit(lab, host)
-    for pair, hosts in (("cms", CMS), ("mgmt", MGMT)):
-        _restart(lab, pair, hosts)
+    site.build(lab.touched())
 
 
 def wait_until_whole(lab):
@@ -117,20 +102,15 @@ def repair(lab, pair, crashed):
     def repair_standby():
         if pair == "cms":
             _repair_database(lab)
-        _make_fit(lab, standby)
-        _restart(lab, pair, [standby])
+        site.make_fit(lab.touched(), standby)
+        site.restart(lab.touched(), [standby])
 
     with ThreadPoolExecutor() as pool:
         repaired = pool.submit(repair_standby)
         lab.run("boot", crashed)
-        _make_fit(lab, crashed)
+        site.make_fit(lab.touched(), crashed)
         repaired.result()
     lab.on(crashed, "systemctl", "start", "corosync", "pacemaker")
-
-
-def _make_fit(lab, host):
-    role = "server" if host in CMS else "agent"
-    lab.on(host, "sh", "-c", (SCRIPTS / "host.sh").read_text(), "host.sh", role)
 
 
 def _repair_database(lab):
@@ -148,11 +128,3 @@ def _repair_database(lab):
         "-c",
         statements,
     )
-
-
-def _restart(lab, pair, hosts):
-    """Pacemaker forgets what has failed, finds the service stopped, and starts it."""
-    for host in hosts:
-        lab.on(host, *((AGENT_FILE, "stop") if pair == "mgmt" else ("systemctl", "stop", SERVER)))
-        lab.on(host, "systemctl", "reset-failed")
-    lab.on(hosts[0], "crm_resource", "--refresh", "--resource", SERVICES[pair])

@@ -8,7 +8,7 @@ from _cmha.actions import recording, role_notes, second_look
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
-from _cmha.checks import site_server, standby
+from _cmha.checks import site_server, standby, status_heal
 from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
@@ -194,7 +194,7 @@ class Pair:
         # By the last look: by node that can tell, the roles that run; all that either host has seen
         self.roles, self.known_roles = {}, []
         self.lacks_server = []
-        # Lines on what ``force`` has overridden
+        # Lines on what ``force`` has overridden, and warnings
         self.overridden = []
         self.hosts = [node["id"] for node in pair["nodes"]]
         self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
@@ -274,6 +274,9 @@ class Pair:
         self.refuse_unless_it_works(report, self._stays_on(active), target, *back)
         self._refuse_unless_foreseen(report, active, target)
         self.refuse_unless_it_stays(active, target)
+        for line in status_heal.warn_of_hang(report, self.host_of[active]):
+            log.warning("%s", line)  # at once: a failover asks for no confirmation
+            self.overridden.append(line)
 
     def _stays_on(self, active):
         return f"refused, {self.resource} stays on {active}: "

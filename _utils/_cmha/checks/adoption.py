@@ -10,7 +10,7 @@ from functools import partial
 from typing import Any
 
 from _cmha.checks import takeover
-from _cmha.cib import configuration, declaration, document
+from _cmha.cib import configuration, declaration, document, heal_constraint
 from _cmha.corosync import conf, meaning, nodelist, render
 from _cmha.fencing import devices
 from _cmha.pacemaker import fence_device, values
@@ -142,6 +142,8 @@ def adopt(
         "corosync": _corosync(survey["conf"], defaults, major, notes),
         "pacemaker": pacemaker,
     }
+    if seconds := heal_constraint.read_seconds(survey["cib"]):
+        pair["self_heal"] = seconds
     pillar = {"site": names["site"], "pairs": {name: pair}}
     fit = partial(_fit, pillar, defaults, survey["corosync"], notes)
 
@@ -315,6 +317,7 @@ def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
         properties["stonith-enabled"] = True
     if major > 1:
         properties.setdefault("no-quorum-policy", values.quorum_policy(effective))
+    found.get("locations", {}).pop(heal_constraint.ID, None)
     for name in defaults["pacemaker"]["alerts"]:
         found.get("alerts", {}).pop(name, None)
     return {key: each for key, each in found.items() if each}

@@ -14,6 +14,7 @@ from _cmha.checks import (
     preflight_pillar,
     preflight_salt,
     standby,
+    status_heal,
     takeover,
 )
 from _cmha.checks import preflight_fencing as cmha_fence_checks
@@ -636,6 +637,7 @@ _CHECKS = (
     _Check("votes", _NEVER, _a_vote_for_nothing),
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
+    _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
     _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),
     _Check("foreign", _ALWAYS, _foreign),

@@ -12,6 +12,8 @@ from _cmha.util.host_facts import Health, Roles
 Pair = Mapping[str, Any]
 Facts = Mapping[str, Health]  # by minion id
 
+# How long a role may be gone that has run since its agent's start
+_RESTART_SECONDS = 120
 _SEE_THERE = "see Cloudera Manager, and /var/log/cloudera-scm-agent there"
 _SKIP = f"add {ITEM} to preflight:skip in pillar"
 
@@ -83,8 +85,9 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Ite
 
     def seconds_left(role: str | None) -> int:
         # only by this host's clock: on the peer, a role ran before the agent started here
-        since = max(started, seen["last_seen"].get(role, 0) if role else 0)
-        return int(since + pair["timeouts"]["started"] - seen["time"])
+        last, seconds = seen["last_seen"].get(role or "", 0), pair["timeouts"]["started"]
+        end = last + min(seconds, _RESTART_SECONDS) if last > started else started + seconds
+        return int(end - seen["time"])
 
     left = min(map(seconds_left, gone), default=seconds_left(None))
     if left > 0 and gone and set(gone) <= set(seen["running"]):

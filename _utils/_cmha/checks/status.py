@@ -9,7 +9,7 @@ import operator
 from dataclasses import replace
 
 from _cmha.checks import api as api_checks
-from _cmha.checks import host_findings, last_served, ring, standby, takeover
+from _cmha.checks import host_findings, last_served, ring, standby, status_heal, takeover
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
@@ -194,6 +194,8 @@ def judge(pair, facts, silent, lacks=()):
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += ring.find_missing_rules(facts)
+    poor += status_heal.find_stopped(facts)
+    doubts += status_heal.outlook(facts)
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster)
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import combinations, permutations
+from typing import Any
 from xml.etree import ElementTree
 from xml.etree.ElementTree import Element
+
+from _cmha.cib import configuration
 
 _INFINITY = ("INFINITY", "+INFINITY", "1000000")
 
@@ -65,3 +68,32 @@ def _reachable(start: str, pairs: set[tuple[str, str]]) -> set[str]:
     while more := {other for one, other in pairs if one in found} - found:
         found |= more
     return found - {start}
+
+
+def read_primitives(cib: str) -> dict[str, Any]:
+    names = [
+        ("primitives", name) for name in configuration.model(cib, ["primitives"])["primitives"]
+    ]
+    return {name: each for (_, name), each in configuration.with_templates(cib, names).items()}
+
+
+def list_values(primitives: list[Any], agents: tuple[str, ...], parameter: str) -> list[str]:
+    values = (
+        each.get("params", {}).get(parameter) for each in primitives if each.get("agent") in agents
+    )
+    return sorted({str(value) for value in values if value})
+
+
+def list_mounts(primitives: list[Any]) -> list[str]:
+    """The directories that the cluster mounts."""
+    return list_values(primitives, ("ocf:heartbeat:Filesystem",), "directory") + _mount_units(
+        primitives
+    )
+
+
+def _mount_units(primitives: list[Any]) -> list[str]:
+    """A mount unit's name is its path, see ``systemd.unit(5)``."""
+    agents = {str(each.get("agent")) for each in primitives}
+    units = (each for each in agents if each.startswith("systemd:") and each.endswith(".mount"))
+    names = (each.removeprefix("systemd:").removesuffix(".mount") for each in units)
+    return sorted("/" + name.replace("-", "/").replace("\\x2d", "-") for name in names)

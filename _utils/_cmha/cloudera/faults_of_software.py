@@ -29,6 +29,12 @@ def newer_server(host: Host, peer: Host) -> Iterator[Fault]:
         )
 
 
+def may_follow(own: dict[str, str], last: dict[str, str]) -> bool:
+    """Whether a server of these packages suits the database that ``last`` has used, and leaves it so."""
+    versions = [(_numbers(own[name]), _numbers(last[name])) for name in own.keys() & last.keys()]
+    return all(new[:2] == old[:2] and new[: len(old)] <= old for new, old in versions)
+
+
 def other_version(host: Host, peer: Host) -> Iterator[Fault]:
     return _versions(host, peer, operator.ne)
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from _cmha.util import mounts, regular_file, x509
+from _cmha.util.deadline import call_within
 from _cmha.util.host_facts import Entry, File
 
 USER = "cloudera-scm"
@@ -21,7 +22,10 @@ PACKAGE_PREFIX = "cloudera-"
 _MOST_BYTES = 16 * 1024 * 1024
 _LATEST = 10**11  # that the master takes for a time; a certificate may end in the year 9999
 _ACCESS = 'for path; do test "-$0" "$path"; echo $?; done'
-_ACCESS_SECONDS = 30
+# os.getgrouplist would stop all threads while LDAP is slow; subprocess's own user= copies the whole minion
+_AS_USER = 'groups() { IFS=,; echo "$*"; }; exec setpriv --groups="$(groups $(id -G "$0"))" "$@"'
+# Less than a look has, so that a slow LDAP doesn't pass for a mount that hangs
+_ACCESS_SECONDS = 5
 _MOST_ENTRIES = 16
 
 
@@ -132,7 +136,7 @@ class HostFiles:
         with contextlib.suppress(OSError), os.scandir(self.root + path) as entries:
             for each in itertools.islice(entries, _MOST_ENTRIES):
                 name = hashlib.sha256(os.fsencode(each.name)).hexdigest()[:8]
-                seen[name] = each.stat(follow_symlinks=False)
+                seen[name] = os.lstat(each.path)  # see util/patient_glob.py
         return {
             name: {"inode": str(each.st_ino), "changed": min(max(each.st_ctime, 0), _LATEST)}
             for name, each in seen.items()
@@ -141,22 +145,30 @@ class HostFiles:
     def permits(self, right: str, *paths: str) -> list[bool | None]:
         """What the kernel answers to the user, for a letter of ``test(1)``: a file server has rules that no
         mode shows. ``None`` where it can't be asked."""
-        user, said = find_user(), []
-        if user and paths:
-            groups = ",".join(map(str, os.getgrouplist(USER, user.pw_gid)))
-            # subprocess's own user= copies the whole minion, which takes three times as long
-            ids = (f"--reuid={user.pw_uid}", f"--regid={user.pw_gid}", f"--groups={groups}")
+        said = call_within(_ACCESS_SECONDS, lambda: self._test(right, paths), None)
+        return [each == b"0" for each in said or ()] or [None] * len(paths)
+
+    def _test(self, right: str, paths: tuple[str, ...]) -> list[bytes] | None:
+        if paths and (user := find_user()):
+            as_user = (
+                "sh",
+                "-c",
+                _AS_USER,
+                USER,
+                f"--reuid={user.pw_uid}",
+                f"--regid={user.pw_gid}",
+            )
+            test = ("sh", "-c", _ACCESS, right, *(f"./{each}" for each in paths))
             with contextlib.suppress(OSError, subprocess.SubprocessError):
-                said = subprocess.check_output(
-                    ["setpriv", *ids, "sh", "-c", _ACCESS, right, *(f"./{each}" for each in paths)],
+                return subprocess.check_output(
+                    ["timeout", "--signal=KILL", str(_ACCESS_SECONDS), *as_user, *test],
                     cwd=self.root or "/",
                     env={},
                     stdin=subprocess.DEVNULL,
                     stderr=subprocess.DEVNULL,
                     start_new_session=True,
-                    timeout=_ACCESS_SECONDS,
                 ).split()
-        return [each == b"0" for each in said] or [None] * len(paths)
+        return None
 
 
 def unseen_directory(path: str, error: str | None) -> dict[str, Any]:

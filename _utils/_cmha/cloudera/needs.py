@@ -16,7 +16,7 @@ from typing import Any
 
 from _cmha.cloudera import admission, needs_agent, needs_server, needs_unit, running
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
-from _cmha.util import tcp
+from _cmha.util import patient_glob, tcp
 from _cmha.util.deadline import call_all_within
 from _cmha.util.host_facts import User
 
@@ -48,7 +48,7 @@ def gather(
     directories = (needs_server.DIRECTORY,) if role == "server" else needs_agent.DIRECTORIES
     of_role = _server_looks if role == "server" else _agent_looks
     looks: Looks = {
-        "packages": partial(_debian_packages, host, role),
+        "packages": partial(debian_packages, host, role),
         "java": partial(_java, host, role),
         "user": _user,
         "running": partial(running.inspect, host, role),
@@ -122,7 +122,21 @@ def _agent_looks(host: HostFiles, seconds: float) -> Looks:
     }
 
 
-def _debian_packages(host: HostFiles, role: str) -> dict[str, str]:
+def rpm_query(role: str) -> list[str]:
+    return [
+        "rpm",
+        "--query",
+        "--queryformat",
+        "%{NAME} %{VERSION}-%{RELEASE}\\n",
+        *packages_of(role),
+    ]
+
+
+def rpm_packages(printed: str) -> dict[str, str]:
+    return {row[0]: row[1] for row in map(str.split, printed.splitlines()) if len(row) == 2}
+
+
+def debian_packages(host: HostFiles, role: str) -> dict[str, str]:
     found = _DPKG_ENTRY.findall(host.text("/var/lib/dpkg/status"))
     return {name: version for name, version in found if name in packages_of(role)}
 
@@ -174,5 +188,5 @@ def find_javas(host: HostFiles, *patterns: str) -> dict[str, str | None]:
 
 
 def _find(host: HostFiles, pattern: str) -> list[str]:
-    paths = filter(os.path.exists, glob.glob(glob.escape(host.root) + pattern))
+    paths = filter(os.path.exists, patient_glob.glob(glob.escape(host.root) + pattern))
     return [path.removeprefix(host.root) for path in paths]

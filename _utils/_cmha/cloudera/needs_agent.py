@@ -50,9 +50,13 @@ class _Parser(configparser.RawConfigParser):
     OPTCRE = re.compile(r"(?P<option>[^=:]*)(?P<vi>[=:])(?P<value>.*)")
 
 
-def without_unused_directories(needs: Needs, roles: set[str]) -> Needs:
+def unused_directories(roles: set[str]) -> set[str]:
     """``roles`` are those in use; while none is known, the usual ones count. So too in ``ocf:cm:agent``."""
-    unused = {path for path, its in ROLE_DIRECTORIES.items() if not its & (roles or _USUAL_ROLES)}
+    return {path for path, its in ROLE_DIRECTORIES.items() if not its & (roles or _USUAL_ROLES)}
+
+
+def without_unused_directories(needs: Needs, roles: set[str]) -> Needs:
+    unused = unused_directories(roles)
     used = {path: each for path, each in needs["directories"].items() if path not in unused}
     return {**needs, "directories": used}
 
@@ -130,6 +134,21 @@ def try_listening(host: HostFiles) -> Listening | None:
         return None
     address = next(iter(tcp.resolve(name)), None)
     return {"name": name, "address": address, "is_own": bool(address and tcp.can_listen(address))}
+
+
+def try_agent(host: HostFiles, seconds: float) -> bool:
+    """Whether the agent here answers. One that speaks TLS hangs up, which is an answer too."""
+    listening = try_listening(host)
+    if listening and not listening["is_own"]:
+        return False
+    port = {**_DEFAULTS, **(read_section(host, "General") or {})}["listening_port"]
+    name = listening["name"] if listening else os.uname().nodename
+    with contextlib.suppress(OSError, ValueError), tcp.connect(name, int(port), seconds) as agent:
+        with contextlib.suppress(ConnectionResetError):
+            agent.sendall(b"HEAD / HTTP/1.0\r\n\r\n")
+            agent.recv(4096)
+        return True
+    return False
 
 
 def uses_tls(host: HostFiles) -> bool:

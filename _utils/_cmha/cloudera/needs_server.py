@@ -11,7 +11,7 @@ from functools import partial
 
 from _cmha.cloudera import database, java_options, jdbc
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import java_properties, regular_file, shell_variables, tcp
+from _cmha.util import java_properties, patient_glob, regular_file, shell_variables, tcp
 from _cmha.util.deadline import call_all_within
 from _cmha.util.host_facts import Database, Driver, File, Reach, Server
 from _cmha.util.secret_tags import make_options_tag, make_tag
@@ -167,7 +167,7 @@ def _driver(host: HostFiles, kind: str | None, variables: dict[str, str]) -> Dri
     others = [each for each in jdbc.DEFAULT_PORTS if each != kind]
     paths = [path for path in listed if path and not any(each in path for each in others)]
     for pattern in _BUNDLED_DRIVERS:
-        bundled = glob.glob(glob.escape(host.root) + pattern.format(kind))
+        bundled = patient_glob.glob(glob.escape(host.root) + pattern.format(kind))
         paths += [path.removeprefix(host.root) for path in bundled]
     found: list[Driver] = [
         {

@@ -21,6 +21,7 @@ _ROLE = re.compile(rf"{MARK}(\w+)/?".encode())
 _RUN_DIRECTORY = "/var/run/cloudera-scm-agent"
 _UNITS = ("cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
 # ocf:cm:agent reads the note too
+NOTE = "cmha-roles.json"
 _NOTE_VERSION = 1
 # In pillar's preflight:skip
 ITEM = "roles"

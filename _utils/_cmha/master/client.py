@@ -291,7 +291,9 @@ class Master:
 
     def apply(self, hosts, *sls, **options):
         """Applies state files; raises a HostError that says which state failed where, and why."""
-        for host, states in self.need(hosts, "state.apply", ",".join(sls), **options).items():
+        # only in a list does Salt notice each file that is disabled
+        files = list(sls) if options.get("test") else ",".join(sls)
+        for host, states in self.need(hosts, "state.apply", files, **options).items():
             why = state_returns.why_failed(states, is_real=not options.get("test"))
             if why:
                 raise HostError.of(Finding("state-failed", ERROR, why).on(host))

@@ -19,7 +19,7 @@ VERSION = 1
 MOST_LINES = 500
 MINE_FUNCTION = "cmha_journal.read"  # the name under which the master keeps it
 
-_KINDS = ("node", "fencing", "resource", "second", "back")
+_KINDS = ("node", "fencing", "resource", "second", "back", "heal")
 _LONGEST_TEXT = 200
 # A master may have lost its cache
 _RESEND_SECONDS = 3600

@@ -6,14 +6,19 @@ The spool is hacluster's, and root reads it: no link is followed, and each field
 
 from __future__ import annotations
 
+import logging
 import os
 import re
 import stat
+import time
 
+log = logging.getLogger(__name__)
+
+MOST = 1000  # files that may wait
 LARGEST = 65536  # bytes of an alert
 
-# Pacemaker's, and those of the beacon cmha_watch
-_KINDS = ("node", "fencing", "resource", "second", "silent")
+# Pacemaker's, and those of the beacon cmha_watch and of the service cmha-heal
+_KINDS = ("node", "fencing", "resource", "second", "silent", "heal")
 _CANCELLED = "1"  # the status of a monitor that Pacemaker has ended; it repeats its last result
 
 # What a field of an alert may be. None of it means anything to YAML, to a shell or to a terminal.
@@ -53,6 +58,26 @@ def read(path: str) -> dict[str, str]:
         if key in alert and not form.fullmatch(alert[key]):
             raise ValueError(f"{key} {alert[key][:100]!r}")
     return alert
+
+
+def leave(spool: str, **fields: object) -> None:
+    """An alert, as Pacemaker's agent leaves them. One that can't be written is logged."""
+    seconds, microseconds = divmod(time.time_ns() // 1000, 10**6)
+    fields.update(timestamp_epoch=seconds, timestamp_usec=microseconds)
+    name = f"{seconds:010}.{microseconds:010}-0000000000-{os.getpid()}"
+    hidden = os.path.join(spool, f".{name}")
+    try:
+        if len(os.listdir(spool)) > MOST:
+            raise OSError("too many alerts wait there")
+        # the directory is another user's: nothing that is there is written to
+        file = os.open(hidden, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o640)
+        with os.fdopen(file, "w") as alert:
+            alert.writelines(
+                f"{key} {' '.join(str(value).split())}\n" for key, value in fields.items()
+            )
+        os.rename(hidden, os.path.join(spool, name))
+    except OSError as error:
+        log.error("the alert that %s is dropped: %s", fields["desc"], error)
 
 
 def is_news(alert: dict[str, str]) -> bool:

@@ -374,6 +374,15 @@ _COROSYNC = {
     "authkey": pillar_values.authkey,
 }
 
+
+@takes(words=(True, False), numbers=(10, 86400), in_seconds=True)
+def _self_heal(value, path):
+    if isinstance(value, bool) or (isinstance(value, int) and 10 <= value <= 86400):
+        return value
+    said = pillar_values.described(value)
+    raise SiteError(path, f"should be true, false, or a time from 10 s to a day, is {said}")
+
+
 _SETTINGS = {
     "service": pillar_values.service,
     "resource": pillar_values.resource,
@@ -399,6 +408,7 @@ _SETTINGS = {
         },
     },
     "alerts": pillar_values.flag,
+    "self_heal": _self_heal,
     "platform": pillar_values.platform,
     "start_on_boot": pillar_values.one_of("never", "after_clean_shutdown", "always"),
     "timeouts": dict.fromkeys(("online", "started", "clients", "patch", "reboot"), _SECONDS),

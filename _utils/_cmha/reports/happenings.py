@@ -55,6 +55,7 @@ class _Gap:
     start: Alert | None = None
     elsewhere: list[Alert] = field(default_factory=list)
     next_end: float = math.inf
+    lack: Alert | None = None  # why cmha-heal has asked for a move
 
 
 def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
@@ -69,6 +70,8 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
         stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
         is_recovery = bool(both and stop and gap.since and gap.since - stop < _MOVE_SECONDS)
         found += [*both, *_of_gap(gap, everyone, is_recovery, _served(gap, backs, has_roles))]
+    restarts = (each for each in alerts if (each.kind, each.task) == ("heal", "restart"))
+    found += [Happening(each.time, "restart", each.text, node=each.node) for each in restarts]
     told = {each.absence for each in found}
     twins = [pair for pair in zip(everyone, everyone[1:]) if absences.are_twins(*pair)]
     echoes = {first if second in told else second for first, second in twins}
@@ -93,6 +96,8 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
             continue  # older releases stored these; each repeats its monitor's last result
         if alert.of_service and alert.peer == gap.source:
             gap.elsewhere.append(alert)
+        if (alert.kind, alert.task) == ("heal", "move"):
+            gap.lack = alert
         if alert.kind != "resource":
             continue
         is_found_running = alert.task == "monitor" and alert.rc == 0
@@ -168,6 +173,8 @@ def _of_gap(
         since, is_fault = min(absence.since, since or math.inf), True
         causes.insert(0 if since == absence.since else len(causes), absence.cause)
         should_move = should_move or not absence.lost_peer
+    if gap.lack and since and since - gap.lack.time < _MOVE_SECONDS:
+        causes, is_fault, has_failures = [gap.lack.text, *causes], True, True
     cause = "; ".join(causes) or "cause unknown: no failure was reported"
     away = served - since if since and served >= since else None
     if since is not None and start and (is_fault or start.time - since <= _MOVE_SECONDS):

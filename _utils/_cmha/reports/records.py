@@ -123,7 +123,7 @@ def from_journal(line: str, site: str, pair: dict[str, Any], host: str) -> Alert
     alert = Alert(**_checked(Alert, {**values, **known}))
     if alert.time > time.time() + _AHEAD_SECONDS:
         raise ValueError("its time is in the future")
-    speaks_of = {"node": [peer], "fencing": [teller, peer]}
+    speaks_of = {"node": [peer], "fencing": [teller, peer], "heal": [teller, peer]}
     speaks_of.update({kind: [teller] for kind in ("resource", "second", "back")})
     is_here = (values.get("site", site), values.get("pair", pair["pair"])) == (site, pair["pair"])
     if not is_here or alert.node not in speaks_of.get(alert.kind, ()):

@@ -181,6 +181,7 @@ class Fitness(ClouderaFacts):
     in_our_maintenance: Lately[bool]  # the cluster is in an orchestration's maintenance mode
     paused: Lately[Optional[Pause]]  # see cib.pause_mark.in_force
     test_mode: Lately[Optional[str]]  # see site_salt.find_test_mode
+    could_heal: Lately[bool]  # only its age keeps the pair from mending itself
     rivals: Lately[list[str]]  # see site_salt.find_rival_states
 
 
@@ -283,6 +284,7 @@ QuorumDevice = TypedDict("QuorumDevice", {"state": str, "tls": bool, "votes": bo
 Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
 Ring = TypedDict("Ring", {"hears": Optional[bool], "missing_rules": list[str]})
+SelfHeal = TypedDict("SelfHeal", {"runs": bool, "line": Optional[str]})
 Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
 
@@ -320,6 +322,7 @@ class Health(ClouderaFacts):
     pacemaker: Lately[Optional[Pacemaker]]  # the installed one
     findings: Lately[list[SentFinding]]  # of each line in hangs, recovers, survival and drift
     host: Lately[System]  # the last boot, and Corosync's version
+    self_heal: Lately[Optional[SelfHeal]]  # None unless the CIB has its constraint
     ring: Lately[Optional[Ring]]  # see crm.hears; None there without a peer in the cluster
 
 

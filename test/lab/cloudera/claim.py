@@ -44,6 +44,8 @@ class FileRow:
 
 
 ROW = database.ClaimRow() if database.IS_USED else FileRow()
+HAS_DATABASE = threading.Event()
+HAS_DATABASE.set()
 
 
 def begin():
@@ -67,7 +69,11 @@ def end():
 def _renew():
     while True:
         time.sleep(AGE / 6)
-        _claim()
+        try:
+            _claim()
+            HAS_DATABASE.set()
+        except Exception:  # whatever the driver raises
+            HAS_DATABASE.clear()
 
 
 def _claim():

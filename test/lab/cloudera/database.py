@@ -16,7 +16,9 @@ DRIVERS = "/usr/share/java/postgresql-connector-java.jar"
 
 
 def query(statement: str, *values: str | None) -> tuple[Any, ...]:
-    """Its first row; an empty one where it has none."""
+    """Its first row; an empty one where it has none. As a pool does, it replaces a connection that broke."""
+    if connect().closed:
+        connect.cache_clear()
     with connect().cursor() as cursor:
         cursor.execute(statement, values)
         return tuple(cursor.fetchone() or ()) if cursor.description else ()
@@ -36,7 +38,11 @@ def connect() -> Any:
     script = settings.get("db.password_script")
     password = _output(*script.split()) if script else settings["db.password"]
     connection = psycopg2.connect(
-        url.removeprefix("jdbc:"), user=settings["db.user"], password=password, connect_timeout=5
+        url.removeprefix("jdbc:"),
+        user=settings["db.user"],
+        password=password,
+        connect_timeout=5,
+        tcp_user_timeout=3000,
     )
     connection.autocommit = True
     return connection

@@ -1,10 +1,13 @@
 """What the server answers on its ports for people."""
 
+import contextlib
+import os
 import re
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 
 import api
+import claim
 
 PORT, TLS_PORT = 7180, 7183
 SETTINGS = Path("/etc/default/cloudera-scm-server")
@@ -41,7 +44,13 @@ class Pages(BaseHTTPRequestHandler):
             return 403, "Forbidden\n", {}
         if path == "/":
             return 200, FRONT, {"Content-Type": "text/html"}
-        if settings["PAGES"] == "broken":
+        if settings["PAGES"] == "filer":
+            with contextlib.suppress(OSError):
+                os.statvfs("/var/lib/cloudera-scm-server")
+        without = None if claim.HAS_DATABASE.is_set() else settings["WITHOUT_DATABASE"]
+        if without == "hangs":
+            claim.HAS_DATABASE.wait()
+        if "broken" in (settings["PAGES"], without):
             return 500, "Server Error\n", {}
         return self._page(path, f"{'https' if is_tls else 'http'}://{host}")
 

@@ -120,7 +120,7 @@ def reset(words):
 
 
 def restore(words):
-    """restore STATE [PAIR]: puts the lab back to bare, prepared or converged (made once), all of it or
+    """restore STATE [PAIR]: puts the lab back to one of its states (made once), all of it or
     one pair alone."""
     if not 1 <= len(words) <= 2:
         raise UsageError(states.USAGE)

@@ -19,7 +19,7 @@ from .settings import FORMULA, FORMULAS_CODE, LAB
 # What a host's disk comes from, and what an orchestration does with it.
 LABS_CODE = (
     "image inside-image look-alike look-alikes salt-venv quicker_salt.py "
-    "cmhalab cloudera disk pillar salt"
+    "cmhalab cloudera disk pillar salt site-scripts"
 ).split()
 TREES = ("salt", "pillar")  # of the lab's directory: what the master serves
 

@@ -1,8 +1,9 @@
-"""The states in which a lab can be saved, and to which it can be put back: bare, prepared, converged.
+"""The states in which a lab can be saved, and to which it can be put back.
 
     bare       Salt answers everywhere; nothing of a cluster is there
     prepared   the cluster's packages are installed, by the formula; nothing is configured
     converged  verified pairs, by the orchestration
+    site       the same, with all that site.py adds
 
 A state is made once, and what it came from is kept in a snapshot. A lab that was put back is looked at before
 anybody works with it: it has to show what the saved one showed.
@@ -14,7 +15,7 @@ import re
 import shutil
 import subprocess
 
-from . import cloudera, hosts, inside, minions, orders, snapshots, waiting
+from . import cloudera, hosts, inside, minions, orders, site, snapshots, waiting
 from .disk import Base, service_of
 from .settings import (
     LAB,
@@ -27,7 +28,7 @@ from .settings import (
     check_suite,
 )
 
-STATES = ("bare", "prepared", "converged")
+STATES = ("bare", "prepared", "converged", "site")
 USAGE = f"restore {'|'.join(STATES)} [{'|'.join(PAIRS)}]"
 
 START_TIME = 600
@@ -75,7 +76,10 @@ def put_back(lab, state="bare", pair=""):
     gone = [host for host in lab.hosts if host not in part.hosts]
     _keep_pillar_to(part)
     hosts.boot(part, part.everyone)
-    if state != "converged":  # now, since a service that was just installed starts at the next boot
+    if state in (
+        "bare",
+        "prepared",
+    ):  # now: a service that was just installed starts at the next boot
         cloudera.install(part, part.hosts)
     _wake(part, snapshot)
     if gone:
@@ -168,13 +172,28 @@ def _make_converged(lab):
     _salt(lab, "salt-run", "state.orch", "cmha.orchestrate")
 
 
+def _make_site(lab):
+    _make_bare(lab)
+    cloudera.install(lab, lab.hosts)
+    site.declare(lab)
+    _salt(lab, minions.WARM, "salt-run", "state.orch", "cmha.orchestrate")
+    site.build(lab)
+    until_good = f"until {minions.WARM} salt-run cmha.status; do sleep 2; done"
+    _salt(lab, "timeout", str(START_TIME), "sh", "-c", until_good)
+
+
 def _salt(lab, *command):
     done = inside.attempt(lab, MASTER, *command)
     if done.returncode:
         raise LabError(f"{' '.join(command)}:\n{done.stdout}{done.stderr}")
 
 
-_MAKE = {"bare": _make_bare, "prepared": _make_prepared, "converged": _make_converged}
+_MAKE = {
+    "bare": _make_bare,
+    "prepared": _make_prepared,
+    "converged": _make_converged,
+    "site": _make_site,
+}
 
 
 # --- saving, and putting back --------------------------------------------------------------------
@@ -190,6 +209,7 @@ def _save(lab, directory):
         orders.ask(lab, "save", host, into=str(directory / host))
     for tree in snapshots.TREES:
         shutil.copytree(lab.directory / tree, directory / tree)
+    _copy_shared(lab.shared, directory)
     (directory / snapshots.FACTS).write_text(json.dumps(facts))
 
 
@@ -221,6 +241,14 @@ def _serve(lab, origin):
     shutil.rmtree(lab.shared, ignore_errors=True)
     lab.shared.mkdir()
     lab.shared.chmod(0o777)  # the server and the roles don't run as root
+    _copy_shared(origin, lab.shared)
+
+
+def _copy_shared(source, target):
+    """What a site has in the shared directory, with its owners."""
+    for name in ("exports", "old-exports", "tls"):
+        if (source / name).exists():
+            subprocess.run(["cp", "--archive", source / name, target], check=True)
 
 
 def _saved(snapshot, lab):

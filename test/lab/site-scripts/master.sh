@@ -32,9 +32,14 @@ sign() { # the certificate $1, by the authority $2, for $3 days
 cd /
 serve main 192.0.2.2
 # What a migration has left behind: the same names, at another address
-ip address add 192.0.2.3/24 dev eth0
-mkdir /run/old-postgresql
-chown postgres /run/old-postgresql
+mkdir /etc/systemd/system/postgresql@15-old.service.d
+cat >/etc/systemd/system/postgresql@15-old.service.d/address.conf <<END
+[Service]
+ExecStartPre=ip address replace 192.0.2.3/24 dev eth0
+ExecStartPre=install -d -o postgres /run/old-postgresql
+END
+systemctl daemon-reload
+install -d -o postgres /run/old-postgresql
 pg_createcluster 15 old --socketdir /run/old-postgresql -- --no-sync
 serve old 192.0.2.3
 

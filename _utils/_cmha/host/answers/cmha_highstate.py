@@ -57,7 +57,7 @@ def _why_it_waits(cmha):
 
 def _may_replace_agent(cmha):
     """A new host's CIB is empty until it has joined, and the pair may have another agent than its own."""
-    if not cmha["agent_is_new"] or not _has_master():
+    if not (cmha["agent_is_new"] or cmha.get("heal_is_new")) or not _has_master():
         return False
     agent = cmha["pacemaker"]["primitives"][cmha["resource"]]["agent"]
     return agent.startswith("ocf:") and not crm.dc()

@@ -15,9 +15,10 @@ from salt.exceptions import CommandExecutionError, SaltException
 
 from _cmha.checks import host_findings, takeover
 from _cmha.cib import configuration as cib_configuration
-from _cmha.cib import pause_mark
+from _cmha.cib import heal_constraint, pause_mark
 from _cmha.cloudera import api as scm_api
 from _cmha.cloudera import database as scm_database
+from _cmha.cloudera import heal_note
 from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
@@ -135,6 +136,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
         "test_mode": site_salt.find_test_mode(__opts__, __grains__, __pillar__),
+        "could_heal": cmha["could_heal"],
         "rivals": [] if is_idle else site_salt.find_rival_states(__salt__, _controlled(cmha)),
     }
 
@@ -180,6 +182,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "roles": _roles(given, wanted),
                 "api": _api(pillar, wanted) if here["service"]["running"] else None,
                 "wrong": wrong,
+                "self_heal": _self_heal(seen["cib"]),
                 "pillar": pillar and cmha_site.digest(pillar),
                 **compared,
                 "drift": [finding.line for finding in drift],
@@ -187,6 +190,10 @@ def health(known=None, saltenv=None, pillarenv=None):
             }
             served = _served(given.get("service"), wanted, facts)
             return {**facts, "served": served, "ring": _ring(seen, wanted)}
+
+
+def _self_heal(cib):
+    return heal_note.for_status() if cib and heal_constraint.read_seconds(cib) else None
 
 
 def _ring(seen, cmha):

@@ -10,7 +10,7 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from _cmha.cib import configuration
-from _cmha.cib.dependencies import Dependencies
+from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
 from _cmha.cloudera import fitness, needs, needs_unit
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.dunders import __grains__
@@ -23,7 +23,6 @@ _LOOK_SECONDS = 7
 _HOST = HostFiles()
 _FLOATING_IPS = ("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
 _INTERFACES = "ocf:heartbeat:iface-"
-_FILESYSTEM = "ocf:heartbeat:Filesystem"
 
 
 def gather(
@@ -58,12 +57,12 @@ def gather(
     if set(fitness.NAMES) <= set(skipped):
         return None
     found = cmha_bounded.once(("needs", role), lambda: _of_host(role, skipped, units))
-    in_cib = _primitives(cib) if cib else {}
+    in_cib = read_primitives(cib) if cib else {}
     known = [*in_cib.values(), *(declared or {}).values()]
     return {
         **found,
-        "cluster_mounts": _values(known, (_FILESYSTEM,), "directory") + _mount_units(known),
-        "cluster_addresses": _values(known, _FLOATING_IPS, "ip"),
+        "cluster_mounts": list_mounts(known),
+        "cluster_addresses": list_values(known, _FLOATING_IPS, "ip"),
         "dependencies": _validate(resource, cib, in_cib, cluster)
         if resource and cib and cluster and "dependencies" not in skipped
         else [],
@@ -84,38 +83,8 @@ def _of_host(role: str, skipped: Collection[str], units: Sequence[str]) -> dict[
     seconds = cmha_bounded.stretched(_LOOK_SECONDS)
     found = needs.gather(role, seconds, _HOST, skipped, shown)
     if __grains__.get("os_family") in ("RedHat", "Suse"):
-        query = [
-            "rpm",
-            "--query",
-            "--queryformat",
-            "%{NAME} %{VERSION}-%{RELEASE}\\n",
-            *needs.packages_of(role),
-        ]
-        rows = [line.split() for line in cmha_bounded.run(query)["stdout"].splitlines()]
-        found["packages"] = {row[0]: row[1] for row in rows if len(row) == 2}
+        found["packages"] = needs.rpm_packages(cmha_bounded.run(needs.rpm_query(role))["stdout"])
     return found
-
-
-def _primitives(cib: str) -> dict[str, Any]:
-    names = [
-        ("primitives", name) for name in configuration.model(cib, ["primitives"])["primitives"]
-    ]
-    return {name: each for (_, name), each in configuration.with_templates(cib, names).items()}
-
-
-def _values(primitives: list[Any], agents: tuple[str, ...], parameter: str) -> list[str]:
-    values = (
-        each.get("params", {}).get(parameter) for each in primitives if each.get("agent") in agents
-    )
-    return sorted({str(value) for value in values if value})
-
-
-def _mount_units(primitives: list[Any]) -> list[str]:
-    """A mount unit's name is its path, see ``systemd.unit(5)``."""
-    agents = {str(each.get("agent")) for each in primitives}
-    units = (each for each in agents if each.startswith("systemd:") and each.endswith(".mount"))
-    names = (each.removeprefix("systemd:").removesuffix(".mount") for each in units)
-    return sorted("/" + name.replace("-", "/").replace("\\x2d", "-") for name in names)
 
 
 def _validate(

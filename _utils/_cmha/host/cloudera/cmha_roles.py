@@ -114,4 +114,4 @@ def _ages() -> dict[str, float] | None:
 
 
 def _note() -> str:
-    return os.path.join(__opts__["cachedir"], "cmha-roles.json")
+    return os.path.join(__opts__["cachedir"], roles.NOTE)

@@ -128,7 +128,7 @@ def _firewall(files: Files) -> Facts:
 
 def _user(files: Files) -> Facts:
     if user := find_user():
-        groups = sorted(os.getgrouplist(user.pw_name, user.pw_gid))
+        groups = sorted(map(int, _run("id", "-G", user.pw_name).split()))
         expiry = re.findall(rf"^{user.pw_name}:.*:(\d+):$", files.text("/etc/shadow"), re.M)
         yield user.pw_name, (user.pw_uid, user.pw_gid, groups, user.pw_dir, user.pw_shell, expiry)
 

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from _cmha.cloudera.host_files import find_user
-from _cmha.util import regular_file
+from _cmha.util import patient_glob, regular_file
 
 # By kind, patterns as a shell has them. @ is the service's name.
 PATTERNS = {
@@ -99,7 +99,9 @@ class Files:
     def _find(self, kind: str) -> list[str]:
         words = PATTERNS.get(kind, "").replace("@", self.service).split()
         patterns = {glob.escape(self.root) + each for word in words for each in _expand(word)}
-        found = (path.removeprefix(self.root) for each in patterns for path in glob.glob(each))
+        found = (
+            path.removeprefix(self.root) for each in patterns for path in patient_glob.glob(each)
+        )
         return sorted(path for path in found if not path.endswith("/50-pacemaker.conf"))
 
     def _named_in(self, paths: list[str]) -> Iterator[str]:
@@ -115,7 +117,7 @@ class Files:
             with contextlib.suppress(OSError), os.scandir(self.root + path) as entries:
                 owner = os.stat(self.root + path).st_uid
                 for entry in itertools.islice(entries, _MOST_FILES):
-                    seen = entry.stat(follow_symlinks=False)
+                    seen = os.lstat(entry.path)
                     if owner and (seen.st_uid != owner or not seen.st_mode & stat.S_IWUSR):
                         yield f"{path}/{entry.name}"
 

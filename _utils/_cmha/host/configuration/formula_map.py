@@ -3,7 +3,10 @@ The formula's map: defaults, platform and pillar as one mapping, for state files
 """
 
 import glob
+import json
 import os
+import shlex
+import sys
 
 import salt.serializers.yaml
 import salt.utils.files
@@ -13,7 +16,8 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
-from _cmha.cloudera import server_agent, supervisor
+from _cmha.cib import heal_constraint
+from _cmha.cloudera import roles, server_agent, supervisor
 from _cmha.corosync import build as corosync_build
 from _cmha.corosync import firewall_rules as cmha_firewall
 from _cmha.corosync import firewall_syntax as packet_rules
@@ -139,6 +143,7 @@ def _mapping(defaults, platforms, pillar):
         ],
         "at_boot": _services(cmha_site.at_boot(pair["start_on_boot"], has_device)),
         "alert": _alert(defaults),
+        "healer": healer(pair, node, _alert(defaults)["spool"]),
         "log_rule": log_rotation.RULE,
     }
 
@@ -272,7 +277,7 @@ def _here(defaults, pillar):
             site = cmha_site.site(pillar, longer, cib_declared.check_whole)
             pair, _ = cmha_site.pair_of(site, __grains__["id"])
         pair = cmha_site.with_agent(pair, agent)
-    pair = {**pair, "agent_is_new": is_new}
+    pair = _with_self_heal({**pair, "agent_is_new": is_new})
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
     if stops and is_before(cmha_corosync.version(), _FIRST_COROSYNC_WITH_VOTES):
@@ -281,6 +286,51 @@ def _here(defaults, pillar):
     if pair["alerts"] and is_before(crm.version(), _FIRST_WITH_ALERTS):
         pair = cmha_site.without_alerts(pair)
     return site, pair, node
+
+
+def _with_self_heal(pair: dict) -> dict:
+    """Unless pillar says, a new pair with cmha's agent heals, and one that exists stays as it is: its
+    ``self_heal`` is ``None`` where that is off. salt-ssh leaves no library on the host."""
+    said, resource, xml = pair.get("self_heal"), pair["resource"], crm.query()
+    is_able = (
+        pair["pacemaker"]["primitives"][resource]["agent"].startswith("ocf:cm:") and not by_ssh()
+    )
+    is_new = said is None and is_able and not cib_configuration.agent(xml, resource)
+    if said is True or is_new or (said is None and heal_constraint.read_seconds(xml)):
+        said = heal_constraint.DEFAULT_SECONDS
+    if said is not None:
+        pair = {**pair, "pacemaker": heal_constraint.declare(pair["pacemaker"], resource, said)}
+    return {
+        **pair,
+        "self_heal": said,
+        "heal_is_new": is_new,
+        "could_heal": is_able and said is None,
+    }
+
+
+def healer(pair: dict, node: dict, spool: str) -> "dict | None":
+    """What the script of cmha-heal is made of, quoted for the shell."""
+    if by_ssh() or not pair["self_heal"]:
+        return None
+    settings = {
+        "role": pair["role"],
+        "resource": pair["resource"],
+        "nodes": [
+            node["name"],
+            *(each["name"] for each in pair["nodes"] if each["id"] != node["id"]),
+        ],
+        "skipped": pair["preflight"].get("skip", []),
+        "roles_note": os.path.join(__opts__["cachedir"], roles.NOTE),
+        "spool": spool,
+    }
+    # an upgrade of Salt's package takes the name with the version away
+    python = os.path.join(os.path.dirname(sys.executable), "python3")
+    is_same = os.path.realpath(python) == os.path.realpath(sys.executable)
+    return {
+        "python": shlex.quote(python if is_same else sys.executable),
+        "library": shlex.quote(os.path.join(__opts__["extension_modules"], "utils")),
+        "settings": shlex.quote(json.dumps(settings)),
+    }
 
 
 def _firewall(settings, platform):

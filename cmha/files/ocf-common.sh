@@ -1,0 +1,149 @@
+# --- what both of cmha's agents have. Each brings shared_directories, service_uids and all_pids. ---
+
+: "${__OCF_ACTION=$1}"
+
+OCF_SUCCESS=0
+OCF_ERR_GENERIC=1
+OCF_ERR_UNIMPLEMENTED=3
+OCF_ERR_INSTALLED=5
+OCF_ERR_CONFIGURED=6
+OCF_NOT_RUNNING=7
+
+# What the shell itself ends with, as when it can't start a process, would mean something else to Pacemaker.
+trap 'case $? in [013567]) ;; *) exit "$OCF_ERR_GENERIC" ;; esac' EXIT
+
+FSTAB=/etc/fstab MOUNTS=/proc/mounts
+# The processes that were there when a stop began, as long as it hasn't succeeded
+ENDING=$(cat "$NOTE" 2>/dev/null)
+VERDICT=/var/run/cmha-heal/verdict
+# A mount that is silent for the first time hangs. A stop then has the second.
+HANG_SECONDS=10 HOPELESS_SECONDS=30
+
+now() { # seconds by a clock that nobody sets
+    read -r uptime _ </proc/uptime
+    echo "${uptime%%.*}"
+}
+
+because() { # what crm_mon shows with a failure
+    echo "ocf-exit-reason:$*" >&2
+}
+
+has_systemd() {
+    [ -d /run/systemd/system ]
+}
+
+# Of the pids on standard input, those of the service's users or units: anybody can give a process any name.
+without_strangers() {
+    uids=''
+    while read -r pid; do
+        # shellcheck disable=SC3013 # dash and bash know it
+        [ ! -e "/proc/$pid/root" ] || [ "/proc/$pid/root" -ef / ] || continue # a container's
+        uids=${uids:-$(service_uids 2>/dev/null | paste -sd '|')}
+        if grep -qsE "^Uid:.($uids)[^0-9]" "/proc/$pid/status" || is_in_unit "$pid" "$UNITS"; then
+            echo "$pid"
+        fi
+    done
+}
+
+configured_users() {
+    ! has_systemd || systemctl show --property=User "$SERVICE" | sed -n 's/^User=//p'
+    for file in "/etc/default/$SERVICE" "$SCRIPT"; do
+        [ ! -f "$file" ] || timeout 5 head -c 65536 "$file" |
+            sed -nE "s/^ *(export +)?(CMF_USER|USER|user)=[\"']?([[:alnum:]_.@-]+).*/\\3/p"
+    done
+}
+
+# Whether the process $1 is in one of the units $2. A user's own systemd may have units of any name.
+is_in_unit() {
+    grep -sE "/system\.slice/($2)\.service(/|\$)" "/proc/$1/cgroup" | grep -qv /user@
+}
+
+# Without its mount a directory is empty and local, and the service would start on it. No check of validate-all:
+# on the standby, the cluster may have yet to mount it.
+need_mounts() {
+    for directory in $(shared_directories); do
+        timeout -s KILL 20 stat -f "$directory/." >/dev/null 2>&1 # sets off an automount
+        # Nothing could stop what is started there. cmha-heal has the start tried again.
+        if [ $? -ge 124 ] && read_verdict; then
+            because "$directory doesn't answer"
+            return "$OCF_ERR_GENERIC"
+        fi
+        real=$(timeout 5 readlink -m "$directory") || real=$directory
+        point=$(missing_mount "$directory" "$real")
+        [ -n "$point" ] || continue
+        because "$point isn't mounted, though /etc/fstab names it"
+        return "$OCF_ERR_INSTALLED"
+    done
+}
+
+# The deepest mount point of fstab that holds the directory $1, whose real path is $2, unless that is mounted
+missing_mount() {
+    directory=$1 real=$2 LC_ALL=C awk -v fstab="$FSTAB" '
+        function plain(rest, path, code) {
+            while (match(rest, /\\[0-7][0-7][0-7]/)) {
+                code = substr(rest, RSTART + 1, 1) * 64 + substr(rest, RSTART + 2, 1) * 8 + substr(rest, RSTART + 3, 1)
+                path = path substr(rest, 1, RSTART - 1) sprintf("%c", code)
+                rest = substr(rest, RSTART + 4)
+            }
+            path = path rest "/"
+            gsub(/\/(\.?\/)+/, "/", path)
+            return substr(path, 1, length(path) - 1)
+        }
+        { sub(/\r$/, ""); point = plain($2); if (point == ENVIRON["directory"]) point = ENVIRON["real"] }
+        NF < 3 || $1 ~ /^#/ || point !~ /^\// || index(ENVIRON["real"] "/", point "/") != 1 { next }
+        FILENAME != fstab { if ($3 != "autofs" && length(point) > length(mounted)) mounted = point; next }
+        $4 ~ /(^|,)noauto(,|$)/ && $4 !~ /(^|,)x-systemd\.automount(,|$)/ { next }
+        length(point) > length(wanted) { wanted = point }
+        END { if (length(wanted) > length(mounted)) print wanted }
+    ' "$FSTAB" "$MOUNTS" 2>/dev/null
+}
+
+# A process that ends while its storage hangs has no environment and no command line any more, and may still write.
+ending_pids() {
+    for process in $ENDING; do
+        pid=${process%-*}
+        if [ "$(began "$pid")" = "${process#*-}" ] && grep -qs '^State:.[^XZ]' "/proc/$pid/task/"*/status; then
+            echo "$pid"
+        fi
+    done
+}
+
+began() { # its name, in brackets, may hold anything
+    sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20
+}
+
+# Each as PID-TICKS: the kernel may give its pid to another process.
+note_processes() {
+    ENDING=$(for pid in $(all_pids); do echo "$pid-$(began "$pid")"; done)
+    echo "$ENDING" 2>/dev/null >"$NOTE" || :
+}
+
+# Sets verdict, what cmha-heal has just found (whole, lacking, silent), and answered, when the agent last did.
+read_verdict() {
+    { read -r version noted verdict answered <"$VERDICT"; } 2>/dev/null &&
+        [ "$version" = 1 ] && [ "$verdict" != off ] && [ $(($(now) - noted)) -lt 60 ]
+}
+
+hanging_directory() {
+    for directory in $(shared_directories); do
+        timeout -s KILL "$HANG_SECONDS" stat -f "$directory/." >/dev/null 2>&1
+        [ $? -lt 124 ] || { echo "$directory" && return; }
+    done 2>/dev/null
+    return 1
+}
+
+is_unfenced() {
+    timeout 10 cibadmin --query --scope crm_config 2>/dev/null | grep -E '"(stonith|fencing)-enabled"' |
+        grep -qiE 'value="(false|no|n|off|0)"'
+}
+
+# Stops by the function $1. No signal ends a process that has written to a mount that hangs, and even a look at
+# that process may hang. Fencing then needs the failure soon; without fencing, the mount may yet come back.
+stop_unless_hopeless() {
+    if [ "$LIMIT" -le "$HOPELESS_SECONDS" ] || ! hung=$(hanging_directory) || is_unfenced; then
+        "$1"
+    elif ! OCF_RESKEY_CRM_meta_timeout=${HOPELESS_SECONDS}000 timeout -s KILL $((HOPELESS_SECONDS + 5)) "$0" stop; then
+        because "$SERVICE doesn't stop while $hung hangs"
+        return "$OCF_ERR_GENERIC"
+    fi
+}

@@ -1,0 +1,78 @@
+"""What makes converged pairs a whole site: PostgreSQL and HAProxy on the master, shared directories,
+db.properties, config.ini, certificates. The stand-ins then need what Cloudera Manager needs."""
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from . import fencing, inside
+from .disk import service_of
+from .settings import FORMULA, LAB, MASTER, NETWORK
+
+SCRIPTS = LAB / "site-scripts"
+BALANCER = f"{NETWORK}.2"
+# How long cmha waits for HAProxy after a move
+LAG_SECONDS = 12
+
+
+def declare(lab):
+    """The balancer's address in pillar; and fencing, if the hosts have BMCs."""
+    path = lab.directory / "pillar" / "cmha.sls"
+    site = (
+        fencing.for_a_busy_machine(lab, path.read_text()) if lab.bmc == "yes" else path.read_text()
+    )
+    site = site.replace("site: lab", f"timeouts: {{clients: {LAG_SECONDS}}}\n  site: lab")
+    path.write_text(site.replace(" role: ", f" client_address: {BALANCER}\n      role: "))
+
+
+def build(lab):
+    install(lab, MASTER, "postgresql")
+    inside.run(lab, MASTER, "sh", "-c", (SCRIPTS / "master.sh").read_text())
+    install(lab, MASTER, "haproxy")
+    script = 'printf %s "$1" >/etc/haproxy/haproxy.cfg; systemctl restart haproxy'
+    inside.run(lab, MASTER, "sh", "-ec", script, "sh", haproxy_recipe())
+    for host in lab.only("cms").hosts:
+        install(lab, host, "python3-psycopg2")
+    for host in lab.hosts:
+        make_fit(lab, host)
+        # the image has it masked, and a boot would mount nothing
+        inside.run(lab, host, "rm", "/etc/systemd/system-generators/systemd-fstab-generator")
+    for pair in lab.pairs:
+        restart(lab, lab.only(pair).hosts)
+
+
+def haproxy_recipe():
+    """Of docs/recipes.md, with the addresses of the lab's hosts."""
+    (found,) = re.findall(
+        r"^```haproxy\n(.*?)^```$", (FORMULA / "docs/recipes.md").read_text(), re.S | re.M
+    )
+    return found.replace("10.1.0.", f"{NETWORK}.")
+
+
+def install(lab, host, *packages):
+    """Installs packages on a bookworm host, as apt does: their services start."""
+    debs = subprocess.run([LAB / "debs", *packages], stdout=subprocess.PIPE, text=True, check=True)
+    fetched = Path(debs.stdout.strip())
+    shutil.copytree(fetched, lab.shared / fetched.name, dirs_exist_ok=True)
+    command = f"apt-get -qq install /mnt/cm-shared/{fetched.name}/*.deb"
+    inside.run(lab, host, "env", "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", command)
+    shutil.rmtree(lab.shared / fetched.name)
+
+
+def make_fit(lab, host):
+    inside.run(
+        lab, host, "sh", "-c", (SCRIPTS / "host.sh").read_text(), "host.sh", service_of(host)
+    )
+
+
+def restart(lab, hosts):
+    """Pacemaker forgets what has failed, finds the service stopped, and starts it."""
+    role = service_of(hosts[0])
+    stop = {
+        "agent": "/usr/lib/ocf/resource.d/cm/agent stop",
+        "server": "systemctl stop cloudera-scm-server",
+    }
+    for host in hosts:
+        inside.run(lab, host, "sh", "-ec", f"{stop[role]}; systemctl reset-failed")
+    inside.run(lab, hosts[0], "crm_resource", "--refresh", "--resource", f"cloudera-scm-{role}")

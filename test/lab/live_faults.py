@@ -1,0 +1,85 @@
+"""Faults that leave a host of the whole site alive. Each is a pair of scripts: one makes it, one mends it."""
+
+import shlex
+from collections import namedtuple
+from contextlib import contextmanager
+
+Fault = namedtuple("Fault", "make mend")
+
+SERVERS_DIRECTORY, STORE = "/var/lib/cloudera-scm-server", "/var/lib/cloudera-host-monitor"
+
+_FUSE = "mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0,allow_other"
+# A FUSE daemon that takes one request, and never answers: no signal ends who has asked
+_TAKES_ONE = """
+import os, signal, struct
+unique = os.read(3, 1 << 20)[8:16]
+os.write(3, struct.pack("Ii", 40, 0) + unique + struct.pack("IIIIHHI", 7, 22, 0, 0, 0, 0, 4096))
+os.read(3, 1 << 20)
+open("/run/stuck-taken", "w")
+signal.pause()
+"""
+
+
+def _until(condition):
+    return f"timeout 30 sh -c {shlex.quote(f'until {condition}; do sleep 0.2; done')}"
+
+
+def _fuse(name, path, program):
+    daemon = shlex.quote(f"exec 3<>/dev/fuse; {_FUSE} {name} {path}; exec {program}")
+    mounted = _until(f"grep -q 'fuse {name}' /proc/self/mountinfo")
+    device = "[ -e /dev/fuse ] || mknod /dev/fuse c 10 229"
+    return f"{device}; systemd-run -u {name}-mount sh -ec {daemon}; {mounted}"
+
+
+def _unmount(path):
+    return f"umount --lazy --no-canonicalize {path}"
+
+
+def unreachable(port):
+    rule = f"OUTPUT -d 192.0.2.2 -p tcp --dport {port} -j DROP"
+    return Fault(f"iptables -I {rule}", f"iptables -D {rule}")
+
+
+def hanging(path):
+    """A FUSE mount whose daemon never answers."""
+    return Fault(
+        _fuse("silent", path, "sleep infinity"), f"{_unmount(path)}; systemctl stop silent-mount"
+    )
+
+
+def unmounted(path):
+    return Fault(_unmount(path), f"mount {path}")
+
+
+NO_DATABASE, NO_SERVER = unreachable(5432), unreachable(7182)
+READ_ONLY_STORE = Fault(
+    f"mount -o remount,bind,ro {STORE}; pkill -f 'cloudera-mgmt-[h]ostmonitor'",
+    f"mount -o remount,bind,rw {STORE}",
+)
+HUNG_AGENT = Fault("systemctl kill --signal=STOP cloudera-scm-agent", "true")
+# A role as it is after a write to an NFS mount that is cut off
+STUCK_ROLE = Fault(
+    f"mkdir -p /mnt/stuck; {_fuse('stuck', '/mnt/stuck', f'python3 -c {shlex.quote(_TAKES_ONE)}')};"
+    "systemd-run -E SUPERVISOR_PROCESS_NAME=9-cloudera-mgmt-HOSTMONITOR stat -f /mnt/stuck;"
+    + _until("rm /run/stuck-taken 2>/dev/null"),
+    f"{_unmount('/mnt/stuck')}; systemctl stop stuck-mount",
+)
+# On the master
+DATABASE_DOWN = Fault("systemctl stop postgresql@15-main", "systemctl start postgresql@15-main")
+
+
+@contextmanager
+def during(lab, fault, *hosts):
+    for host in hosts:
+        lab.on(host, "sh", "-ec", fault.make)
+    try:
+        yield
+    finally:
+        for host in hosts:
+            lab.on(host, "sh", "-ec", fault.mend)
+
+
+def setting(service, line):
+    """Of a stand-in."""
+    file = f"/etc/default/cloudera-scm-{service}"
+    return Fault(f"echo {line} >>{file}", f"sed -i '$d' {file}")
