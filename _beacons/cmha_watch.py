@@ -25,7 +25,7 @@ import _cmha
 _cmha.refresh()
 
 # The minion's own process loads a beacon. So each job inherits these imports, which status needs.
-from _cmha.host.answers import cmha_host  # noqa: F401
+from _cmha.host.answers import cmha_host, cmha_journal  # noqa: F401
 from _cmha.host.cloudera import cmha_page, cmha_roles, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
@@ -120,6 +120,8 @@ def beacon(config):
 
 def _look(settings):
     before, now = _notes(), time.time()
+    if not os.path.exists(_NOTES) and _note({}):
+        cmha_journal.note_boot(cmha_served.last())
     try:
         with cmha_bounded.hurry(_FOR_EACH, _FOR_ALL):
             if not crm.running():

@@ -33,4 +33,22 @@ def enter():
     return cmha_maintenance.enter()
 
 
+def leave():
+    """
+    Leave maintenance mode if it is cmha's. Returns the changes to the configuration.
+
+    CLI Example: none; ``salt-run cmha.recover`` calls it.
+    """
+    return cmha_maintenance.leave()
+
+
+def ends(resource):
+    """
+    Lines on how Pacemaker would interrupt that resource after ``leave``.
+
+    CLI Example: ``salt cms1 cmha_maintenance.ends cloudera-scm-server``
+    """
+    return cmha_maintenance.ends(resource)
+
+
 doors.add_old_names(globals())

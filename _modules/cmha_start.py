@@ -1,12 +1,45 @@
-"""After a start that failed: this host leaves its cluster again."""
+"""The start of this host's cluster for ``cmha.recover``, and the way out after a start that failed."""
 
 from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
 
 import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_start
+from _cmha.host.actions import cmha_start, cold_start
+
+if TYPE_CHECKING:
+    __grains__: dict[str, Any]
+
+
+def with_peer(timeout: int) -> None:
+    """
+    Start Corosync as its file is, and Pacemaker once the peer has joined. Each wait may last ``timeout``.
+
+    CLI Example: none; ``salt-run cmha.recover`` looks first.
+    """
+    cold_start.with_peer(__grains__["init"], timeout)
+
+
+def alone(peer: str, is_down: bool, timeout: int) -> None:
+    """
+    As ``with_peer``, but without the node ``peer``. Pacemaker is told that it ``is_down``, or fences it.
+
+    CLI Example: none; without the master's checks this can start a second server.
+    """
+    cold_start.alone(str(peer), is_down, __grains__["init"], timeout)
+
+
+def sign_of_life(addresses: list[str], port: int, peer: str) -> str | None:
+    """
+    How the other host answers, if at all: at its ``addresses``, on the service's ``port``, or by the fence
+    device of the node ``peer``.
+
+    CLI Example: ``salt cms1 cmha_start.sign_of_life '[10.1.0.12]' 7180 cms2``
+    """
+    return cold_start.find_sign_of_life(str(peer), addresses, port)
 
 
 def take_out(

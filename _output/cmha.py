@@ -121,21 +121,49 @@ def _status(data):
     pairs = sorted(_pairs(data), key=lambda each: _ORDER.index(each[2]["health"]))
     rows = [_status_row(*each) for each in pairs]
     found = []
-    for (_, _, report), row in zip(pairs, _columns(rows) if rows else []):
+    for (site, _, report), row in zip(pairs, _columns(rows) if rows else []):
         found.append((row, report["health"]))
         roles = report["service"].get("roles", {}).items()
         found += [
             (f"      roles on {node}: {', '.join(each)}", None) for node, each in roles if each
         ]
         found += [(f"      {line}", None) for line in report["outlook"]]
-        found += [(f"      {ages.shorten_since(line)}", None) for line in report["problems"]]
+        then = data.get("next", {}).get(site)  # it is printed once
+        problems = (
+            line.removesuffix(f"; {then}").removesuffix(f". {then}") for line in report["problems"]
+        )
+        found += [(f"      {ages.shorten_since(line)}", None) for line in problems]
         if report.get("last_drill"):
             found.append((f"      last drill: {_ago(report['last_drill'])}", None))
         if data.get("verbose"):
             found += [(f"      {_host(*each)}", None) for each in report["hosts"].items()]
             found += [(f"      {line}", None) for line in _changed(report.get("served", {}))]
             found += [(f"      {line}", None) for line in _fencing(report["fencing"])]
-    return found
+    return found + _next(data)
+
+
+def _next(data):
+    return [(f"{site}: {line}", None) for site, line in data.get("next", {}).items()]
+
+
+def _recover(data):
+    found = []
+    for site, pair, done in _pairs(data):
+        service = done["service"]
+        where = " and ".join(service["seen"] or service["nodes"])
+        how = f"serves on {where}" if done["is_served"] else "doesn't serve"
+        idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
+        found.append(
+            (
+                f"{site} {pair} is {done['health']}: {service['resource']} {how}{idle}",
+                done["health"],
+            )
+        )
+        found += [(f"  found: {line}", None) for line in done["happened"]]
+        found += [(f"  {number}. {step}", None) for number, step in enumerate(done["steps"], 1)]
+        found += [(f"  {done['error']}", "bad")] if done["error"] else []
+        found += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
+    return found + _next(data)
 
 
 def _ago(moment):
@@ -430,6 +458,7 @@ _REPORTS = {
     "failover": _failover,
     "drills": _drills,
     "patch": _patch,
+    "recover": _recover,
     "rejoin": _rejoin,
     "fence": _fence,
     **dict.fromkeys(("pause", "resume", "restart"), _planned_work),

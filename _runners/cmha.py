@@ -95,7 +95,9 @@ def _typed(function):
         typed = cmha_typed.verbatim(
             __opts__, function.__name__, known, {**dict(zip(known, positional)), **named}
         )
-        line = line or cmha_typed.mistyped(typed)
+        # what is a flag of one command may be a name for another
+        texts = [name for name, each in own.parameters.items() if each.default is None]
+        line = line or cmha_typed.mistyped(typed, texts)
         if not line and "site" not in named:
             unnamed = dict(zip(known, positional))
             line = cmha_typed.misplaced(unnamed, known, lambda: cmha_memory.recall(__opts__))
@@ -503,6 +505,45 @@ def plan(site=None, pair=None, saltenv=None, pillarenv=None):
 
 
 # --- doing ---------------------------------------------------------------------------------------
+
+
+@_typed
+def recover(  # noqa: PLR0917
+    site=None, pair=None, is_off=None, use=None, confirm=False, saltenv=None, pillarenv=None
+):
+    """
+    Bring the service back, and then the standby, by the shortest safe way. Does nothing at a good site.
+
+    site, pair
+        See ``status``.
+    is_off
+        A node of which you have seen that it has no power, or several with commas between them.
+    use
+        A node that somebody has taken out with ``leave``, and that may serve all the same.
+    confirm
+        Do it. Without it only what has happened and the steps are listed.
+    saltenv, pillarenv
+        See ``sites``.
+
+    Returns a mapping: ``sites``, by site and pair what docs/commands.md describes; ``next``, by site;
+    ``errors``; ``retcode`` 0 if clients are served, and nothing more can be done from here.
+
+    CLI Example:
+
+    .. code-block:: bash
+
+        salt-run cmha.recover
+        salt-run cmha.recover site=east is_off=cms2 confirm=True
+    """
+    wrong = confirm and cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))
+    if isinstance(is_off, bool) or isinstance(use, bool):
+        wrong = "is_off and use take the name of a node, as is_off=cms2; nothing was done"
+    if wrong:
+        return _bad_argument("recover", wrong)
+    words = {"is_off": cmha_typed.split(is_off), "use": cmha_typed.split(use)}
+    return dispatch.run_recovery(
+        _opts(saltenv, pillarenv), site, cmha_typed.name(pair), confirm, **words
+    )
 
 
 @_typed

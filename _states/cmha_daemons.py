@@ -13,6 +13,7 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.host.answers import cmha_journal
 from _cmha.host.cloudera import cmha_served
 from _cmha.host.corosync import cmha_logs
 from _cmha.host.system import cmha_daemons, cmha_services
@@ -239,6 +240,7 @@ def running(name):
         return {"name": name, "result": None, "changes": change, "comment": comment}
     if name == "pacemaker":
         cmha_served.begin()
+        cmha_journal.note_boot(cmha_served.last())
     cmha_logs.watch(name)
     ret = __states__["service.running"](name)
     if ret["result"] is False and _is_masked(name):

@@ -4,7 +4,7 @@
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
-{% if cmha.corosync.quorum.device is defined %}
+{% if cmha.corosync.quorum.device is defined and not pillar.get('cmha_as_it_is') %}
 cmha quorum device votes:
   {{ cmha.states.qdevice }}.votes:
     - name: {{ data(cmha.corosync.quorum.device.net.host) }}

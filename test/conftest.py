@@ -89,6 +89,8 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("cmha_logs.watch", lambda name: None)
         dunders["salt"].setdefault("cmha_logs.forget", lambda: None)
         dunders["salt"].setdefault("cmha_logs.errors", list)
+        dunders["salt"].setdefault("cmha_served.last", lambda: None)
+        dunders["salt"].setdefault("cmha_journal.note_boot", lambda last: None)
         for once in ("once", "once_a_run"):
             dunders["salt"].setdefault(f"cmha_bounded.{once}", lambda what, find: find())
         for name, function in _as_salt_says(dunders["salt"]).items():

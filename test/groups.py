@@ -43,6 +43,8 @@ GROUPS = {
     "cloudera": _lab("cloudera_*"),
     "healing-short": _lab("heal_short"),
     "healing": _lab("heal_*"),
+    "recovery": _lab("recover_*"),
+    "nfs": _lab("nfs"),
     "site-salt": _lab("site_salt"),
     "clients": _lab("clients"),
     "delivery": _lab("delivery"),

@@ -1,15 +1,20 @@
 """What can befall a pair, each fault with what ends it.
 
 A fault strikes one host, the active one or the standby. ``strike`` and ``mend`` get the field (see ``field``)
-and that host. What isn't mended is for whoever brings the pair back: a host that is off is switched on, one
-that is out rejoins.
+and that host. What isn't mended is for whoever brings the pair back: a host that is off is switched on, and
+cmha.recover is typed.
 """
 
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 import clock
 import full_disk
+import live_faults
+import updates
+from guide import wait_for
 
 _SERVICE = "[c]loudera-stand-in/(server|role).py|/[c]mf-agent$|/[c]m.agent$"
 _MINION = "[s]alt-minion"
@@ -222,6 +227,29 @@ def _during(name, strike):
     )  # fmt: skip
 
 
+def _crash_in_patch(field, host):
+    standby, script = field.peer(host), "touch /run/installing; sleep 30; rm /run/installing"
+    version = int(time.time())
+    updates.offer(field.lab, standby, "slow", version, installed=True)
+    updates.offer(field.lab, standby, "slow", version + 1, script=script)
+    field.begin_action("cmha.patch", "reboot=never", "confirm=True")
+    wait_for(field.lab, standby, "[ -e /run/installing ]", 400)
+    field.crash(host)
+
+
+def _lacks(name, **by_pair):
+    """The host may have been fenced by the time of the mending."""
+
+    def run(script, field, host):
+        field.try_on(host, "sh", "-ec", getattr(by_pair[field.pair], script))
+
+    return Fault(name, partial(run, "make"), partial(run, "mend"), holds=True)
+
+
+def _of_directory(name, fault):
+    return _lacks(name, cms=fault(live_faults.SERVERS_DIRECTORY), mgmt=fault(live_faults.STORE))
+
+
 def _link(state):
     """That to the BMCs, and a pair's second one where it has two."""
     return _on("ip", "link", "set", "dev", "eth1", state)
@@ -356,6 +384,13 @@ FAULTS = (
         holds=True,
         needs="fencing",
     ),
+    _lacks(
+        "a needed port is out of reach", cms=live_faults.NO_DATABASE, mgmt=live_faults.NO_SERVER
+    ),
+    _of_directory("a needed mount is away", live_faults.unmounted),
+    _of_directory("a needed mount doesn't answer", live_faults.hanging),
+    _of_directory("a needed mount is read-only", live_faults.read_only),
+    Fault("the host crashes during a patch", _crash_in_patch, _and_end, alone=False, standby=False),
     *_during("a failover", _failover),
     *_during("a change", _change),
     *map(_at_step, range(1, _STEPS + 1)),

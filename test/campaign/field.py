@@ -11,7 +11,7 @@ import activity
 import clock
 import conftest
 import highstates
-from cmhalab import fencing, hosts, minions, orders, settings
+from cmhalab import fencing, hosts, minions, orders, settings, site
 from cmhalab.settings import LabError
 from guide import PAIRS, wait_for
 
@@ -22,18 +22,15 @@ _DEVICE = """
       qnetd: master
       corosync: {quorum: {device: {model: net, votes: 1, net: {host: 192.0.2.2, algorithm: ffsplit}}}}"""
 
-# What status and rejoin tell a person to type, on a host of the pair
+# What status tells a person to type, on a host of the pair
 _STOP = r"service [\w-]+ stop|/usr/lib/ocf/resource\.d/cm/agent stop"
 _ADVICE = re.compile(
     rf"{_STOP}|"
     r"crm_resource --(?:cleanup|refresh|clear) --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
 )
-_ORCHESTRATE = "run the orchestration, and the cluster leaves that mode"
-_BY_ORCHESTRATION = "run the orchestration"
 _NAME = re.compile(r"cluster_name: \w+")
 _PROPERTIES = ("dc-deadtime: 2s", "dc-deadtime: 3s")
-_STOP_FIRST = re.compile(f"stop it there first: ({_STOP})")
 
 LONGEST_ACTION = 900  # seconds
 _STEADY = 3  # seconds in which nothing may change
@@ -69,6 +66,10 @@ class Field:
         done = self.orchestrate()
         if done.code or done.failed:
             raise LabError(f"the pair can't be made: {done.printed}")
+        site.build(self.settings)
+        for host in self.hosts:  # a pair of agents has no server here
+            self.lab.on(host, "sed", "-i", "/^ASKS_SERVER=yes/d", f"/etc/default/{self.service}")
+        self.lab.on(self.hosts[0], "crm_resource", "--wait")
         if self.scheduled:
             self.highstates.begin(self.hosts)
 
@@ -93,7 +94,9 @@ class Field:
             text = text.replace(name, f"{name}{_DEVICE}", 1)
         if self.links:
             text = self._with_two_links(text)
-        self.lab.write_pillar(text, self.hosts)
+        self.lab.write_pillar(
+            text.replace("site: lab", "self_heal: 15s\n  site: lab", 1), self.hosts
+        )
 
     def _with_two_links(self, text):
         for host, address in self.settings.addresses().items():
@@ -253,34 +256,34 @@ class Field:
 
     def change_pillar(self):
         """What a restart of Corosync on each host has to follow: the cluster gets another name."""
-        site, usual = self.lab.on("master", "cat", _SITE), PAIRS[self.pair].cluster_name
-        name = f"{usual}x" if f"cluster_name: {usual}\n" in site else usual
-        self.lab.write_pillar(_NAME.sub(f"cluster_name: {name}", site), self.hosts)
+        text, usual = self.lab.on("master", "cat", _SITE), PAIRS[self.pair].cluster_name
+        name = f"{usual}x" if f"cluster_name: {usual}\n" in text else usual
+        self.lab.write_pillar(_NAME.sub(f"cluster_name: {name}", text), self.hosts)
 
     def change_property(self):
         """What a transaction of the CIB applies, and nothing else."""
-        site = self.lab.on("master", "cat", _SITE)
-        old, new = _PROPERTIES if _PROPERTIES[0] in site else reversed(_PROPERTIES)
-        self.lab.write_pillar(site.replace(old, new), self.hosts)
+        text = self.lab.on("master", "cat", _SITE)
+        old, new = _PROPERTIES if _PROPERTIES[0] in text else reversed(_PROPERTIES)
+        self.lab.write_pillar(text.replace(old, new), self.hosts)
 
     # --- how it comes back -----------------------------------------------------------------------
 
     def bring_back(self, seconds, unfinished=False):
         """
-        As a person: hosts that are off get power, and what status says is done, until it has nothing to say.
-        Whoever was interrupted orchestrates where status has no better word.
+        As a person: hosts that are off get power, and cmha.recover is typed, until status has nothing to say.
+        What status advises beyond that is done too, and marked.
 
         Returns what was done by hand, a list of lines; and what status still says after so many seconds.
         """
         end, done = time.monotonic() + seconds, []
         while True:
             self.switch_on()
-            faults, states = self._status()
-            if not faults:
-                return list(dict.fromkeys(done)), []
-            if time.monotonic() > end:
+            faults = self.lab.faults(f"pair={self.pair}")
+            if not faults or time.monotonic() > end:
                 return list(dict.fromkeys(done)), faults
-            done += self._as_told(faults, states, unfinished)
+            done += self._recover() or [
+                f"MORE: {each}" for each in self._as_told(faults, unfinished)
+            ]
 
     def switch_on(self):
         """All hosts, and wait until they are up."""
@@ -290,44 +293,23 @@ class Field:
         for host in self.hosts:
             hosts.boot(self.settings, [host])  # waits until it is up
 
-    def _status(self):
-        code, data = self.lab.runner("cmha.status", f"pair={self.pair}")
-        report = data["sites"]["lab"][self.pair]
-        faults = data["errors"] + report["problems"]
-        return faults if faults or code == 0 else [f"exit {code}"], report["nodes"]
+    def _recover(self):
+        _, data = self.lab.runner("cmha.recover", "confirm=True")
+        done = data["sites"].get("lab", {}).get(self.pair, {})
+        said = "; ".join(filter(None, [*done.get("steps", ()), done.get("error")]))
+        return [f"recover ({said})"] if done.get("steps") else []
 
-    def _as_told(self, faults, states, unfinished):
-        out = [host for host in self.hosts if states[host] == "stopped"]
-        if len(out) == len(self.hosts):
-            return self._orchestrated()
-        if out:
-            return self._rejoin(out[0])
-        if any(_ORCHESTRATE in line for line in faults):
-            return self._orchestrated()
+    def _as_told(self, faults, unfinished):
         for line in faults:
             advice = _ADVICE.search(line)
             if advice:
                 named = re.findall(rf"\b({'|'.join(self.hosts)}): ", line[: advice.start()])
                 self._type(advice.group(0), named[-1] if named else None)
                 return [advice.group(0)]
-        if unfinished:
-            return self._orchestrated()
-        time.sleep(1)
+        if unfinished and any("orchestrat" in line for line in faults):
+            self.orchestrate()
+            return ["orchestrated"]
         return []
-
-    def _orchestrated(self):
-        self.orchestrate()
-        return ["orchestrated"]
-
-    def _rejoin(self, host):
-        _, data = self.lab.runner("cmha.rejoin", host, "confirm=True")
-        first = _STOP_FIRST.search(data["error"] or "")
-        if first:
-            self.try_on(host, *first.group(1).split())
-            return [f"{first.group(1)} on {host}"]
-        if _BY_ORCHESTRATION in (data["error"] or ""):
-            return self._orchestrated()
-        return [f"rejoin {host}{': ' + data['error'] if data['error'] else ''}"]
 
     def _type(self, command, where):
         """On the host that a line names, or on any whose cluster answers; what is Salt's, on its master."""

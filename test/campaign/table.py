@@ -21,6 +21,7 @@ _HEAD = (
 _CLASSES = {
     "interrupted work": "during|at step|while|two orchestrations",
     "the service": "^the service",
+    "what it needs": "^a needed",
     "daemons": "is killed|hangs",
     "network": "network|frames|link",
     "hosts": "crash|reboots|shuts down",

@@ -173,6 +173,11 @@ class Lab:
         lines = data["errors"] + [line for pair in pairs for line in pair["problems"]]
         return lines if lines or code == 0 else [f"nothing, but exit {code}"]
 
+    def typed(self, function, *arguments):
+        """A runner's exit code, and what it prints for people."""
+        done = self._salt_run(function, *arguments)
+        return done.returncode, done.stdout
+
     def shown(self, function, *arguments):
         """What a runner prints for people, and on standard error."""
         done = self._salt_run(function, *arguments)

@@ -51,10 +51,14 @@ def unmounted(path):
     return Fault(_unmount(path), f"mount {path}")
 
 
+def read_only(path):
+    return Fault(f"mount -o remount,bind,ro {path}", f"mount -o remount,bind,rw {path}")
+
+
 NO_DATABASE, NO_SERVER = unreachable(5432), unreachable(7182)
 READ_ONLY_STORE = Fault(
-    f"mount -o remount,bind,ro {STORE}; pkill -f 'cloudera-mgmt-[h]ostmonitor'",
-    f"mount -o remount,bind,rw {STORE}",
+    f"{read_only(STORE).make}; pkill -f 'cloudera-mgmt-[h]ostmonitor'",
+    read_only(STORE).mend,
 )
 HUNG_AGENT = Fault("systemctl kill --signal=STOP cloudera-scm-agent", "true")
 # A role as it is after a write to an NFS mount that is cut off

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
-from _cmha.actions import drills, fence, patch, preflight, recording, reports
+from _cmha.actions import drills, fence, patch, preflight, recording, recover, reports
 from _cmha.actions.reports import Report
 from _cmha.checks.site_server import with_servers
 from _cmha.master import arguments, lock, lookup
@@ -17,6 +17,8 @@ from _cmha.util.findings import ERROR, Finding, from_line, join
 
 Opts = dict[str, Any]
 Action = Callable[..., dict[str, Any]]
+
+_ALL_AT_ONCE = {"batch": "100%", "fail_fast": False}
 
 
 def run_on_node(
@@ -98,38 +100,110 @@ def run_patches(
     opts: Opts, sites: object, pair: str | None, options: patch.Options, pace: dict[str, Any]
 ) -> Report:
     """Patch the pairs of each site one after the other. Sites take turns as for drills."""
-    only = arguments.names(sites)
-    known, found = lookup.sought(opts, only, "pair", pair, several=True)
-    wrong = dict.fromkeys(site_list.wrong_with(known, name, each["pair"]) for name, each in found)
-    nowhere = lookup.nowhere(pair, known["sites"].values(), only)
-    errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
-    done: dict[str, dict[str, Any]] = {}
+    found, errors = _find_pairs(opts, sites, pair)
 
-    def at(site: str, outline: dict[str, Any]) -> dict[str, Any]:
-        with (
-            lock.held(opts, site, "patch") if options.confirm else contextlib.nullcontext() as busy
-        ):
-            if busy:
-                raise HostError.of(busy)
-            for each in (each for name, each in found if name == site):
-                outcome = patch.patch(opts, site, with_servers(each, outline), options)
-                done.setdefault(site, {})[each["pair"]] = _with_place(outcome, site, each["pair"])
-                if outcome["error"] and options.confirm:
-                    break
-        return {"error": outcome["error"]}
+    def work(site: str) -> Iterator[tuple[str, dict[str, Any]]]:
+        for each in found[site]:
+            yield each["pair"], (outcome := patch.patch(opts, site, each, options))
+            if outcome["error"] and options.confirm:
+                break
 
-    outlines = {} if errors else {name: known["sites"][name] for name, _ in found}
-    pace = pace if options.confirm else {"batch": "100%", "fail_fast": False}
-    for site, ended in drills.in_turns(opts, outlines, at, **pace).items():
-        errors += [each if each.site else each.at(site) for each in ended.get("findings", ())]
+    done = (
+        {}
+        if errors
+        else _at_sites(opts, "patch", found, work, pace if options.confirm else None, errors)
+    )
     left = [
-        f"{name} {each['pair']}" for name, each in found if each["pair"] not in done.get(name, ())
+        f"{site} {each['pair']}"
+        for site in found
+        for each in found[site]
+        if each["pair"] not in done.get(site, ())
     ]
-    outcomes = [outcome for pairs in done.values() for outcome in pairs.values()]
-    findings = errors + [finding for outcome in outcomes for finding in outcome["findings"]]
+    findings = errors + [finding for outcome in _outcomes(done) for finding in outcome["findings"]]
     return reports.make(
         "patch", bool(findings or left), findings, sites=done, not_begun=left, errors=errors
     )
+
+
+def run_recovery(
+    opts: Opts, sites: object, pair: str | None, confirm: bool, **words: list[str]
+) -> Report:
+    """Recover all sites at once. One whose pillar is wrong doesn't hold up the others."""
+    found, errors = _find_pairs(opts, sites, pair, but_wrong=True)
+    for word in (word for each in words.values() for word in each):
+        places = [
+            site
+            for site in found
+            for each in found[site]
+            for _ in arguments.nodes(word, each["nodes"])
+        ]
+        if len(places) != 1:
+            names = [
+                node["id"] for pairs in found.values() for each in pairs for node in each["nodes"]
+            ]
+            line = arguments.not_one("node", word, places, names)
+            return reports.failure(
+                "recover",
+                *errors,
+                from_line("name-ambiguous" if places else "name-unknown", ERROR, line),
+            )
+
+    def work(site: str) -> Iterator[tuple[str, dict[str, Any]]]:
+        yield from recover.recover(opts, site, found[site], confirm, **words).items()
+
+    done = _at_sites(opts, "recover", found, work, _ALL_AT_ONCE if confirm else None, errors)
+    findings = errors + [finding for outcome in _outcomes(done) for finding in outcome["findings"]]
+    is_done = bool(done) and not errors and all(each["is_done"] for each in _outcomes(done))
+    then = {
+        site: line
+        for site, pairs in done.items()
+        if (line := recover.what_next(site, pairs, confirm))
+    }
+    return reports.make("recover", not is_done, findings, sites=done, next=then, errors=errors)
+
+
+def _find_pairs(
+    opts: Opts, sites: object, pair: str | None, but_wrong: bool = False
+) -> tuple[dict[str, list[dict[str, Any]]], list[Finding]]:
+    """The pairs by site, and what is wrong with their pillar."""
+    only = arguments.names(sites)
+    known, found = lookup.sought(opts, only, "pair", pair, several=True)
+    errors = [*known["hidden"], *lookup.nowhere(pair, known["sites"].values(), only)]
+    pairs: dict[str, list[dict[str, Any]]] = {}
+    for site, each in found:
+        wrong = site_list.wrong_with(known, site, each["pair"])
+        errors += [wrong] if wrong and wrong not in errors else []
+        if not (wrong and but_wrong):
+            pairs.setdefault(site, []).append(with_servers(each, known["sites"][site]))
+    return pairs, errors
+
+
+def _at_sites(  # noqa: PLR0917
+    opts: Opts,
+    kind: str,
+    sites: dict[str, Any],
+    work: Callable[[str], Iterator[tuple[str, dict[str, Any]]]],
+    pace: dict[str, Any] | None,
+    errors: list[Finding],
+) -> dict[str, dict[str, Any]]:
+    """The outcomes by site and pair; adds to ``errors``. Without a ``pace`` it takes no lock."""
+    done: dict[str, dict[str, Any]] = {}
+
+    def at(site: str, _pairs: object) -> dict[str, Any]:
+        with lock.held(opts, site, kind) if pace else contextlib.nullcontext() as busy:
+            if busy:
+                raise HostError.of(busy)
+            for name, outcome in work(site):
+                done.setdefault(site, {})[name] = _with_place(outcome, site, name)
+        return {"error": outcome["error"]}
+
+    for site, ended in drills.in_turns(opts, sites, at, **pace or _ALL_AT_ONCE).items():
+        errors += [each if each.site else each.at(site) for each in ended.get("findings", ())]
+    return done
+
+
+def _outcomes(done: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
+    return [outcome for pairs in done.values() for outcome in pairs.values()]
 
 
 def _why_not_one(what: str, name: object, known: dict[str, Any], found: list[Any]) -> list[Finding]:

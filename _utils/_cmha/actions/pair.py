@@ -14,12 +14,16 @@ from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
 from _cmha.master.client import HostError, Master
 from _cmha.pacemaker import crm_mon
+from _cmha.reports import server_version
+from _cmha.util import tcp
 from _cmha.util.findings import ERROR, Finding, summarize
 
 log = logging.getLogger(__name__)
 
 # What a host has to know of its pair, whatever pillar says
 _KNOWN = ("resource", "service", "port")
+
+AGENT_PORT = 9000
 
 _IN_THE_CLUSTER = ("online", "standby", "in maintenance")
 
@@ -89,6 +93,10 @@ def _facts(master, pairs):
         )
         role_notes.pass_on(master, (_of_pair(pair, answers) for _, pair in pairs))
         second_look.seek_java(master, _by_pair(pairs, answers))
+        for site, pair in pairs if "cachedir" in master.opts else ():
+            server_version.note(
+                master.opts, site, pair["pair"], _answered(_of_pair(pair, answers)).values()
+            )
         return answers
 
 
@@ -233,6 +241,11 @@ class Pair:
 
     def peer_of(self, name):
         return next(each for each in self.host_of if each != name)
+
+    def takes_connections(self, host: str) -> bool:
+        """Whether the master gets through to the service's port there."""
+        (address,) = (each["address"] for each in self.pair["nodes"] if each["id"] == host)
+        return tcp.why_unreachable(address, self.pair["port"] or AGENT_PORT, 2) is None
 
     def step(self, what, hosts):
         recording.note_step(what)

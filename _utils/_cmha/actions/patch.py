@@ -10,7 +10,9 @@ from typing import Any
 
 from _cmha.actions import api_verdict, clients, failover, leave, recording, rejoin
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
+from _cmha.checks import host_state
 from _cmha.cloudera.host_files import PACKAGE_PREFIX
+from _cmha.master import caller
 from _cmha.master.client import HostError, environment, is_silent
 from _cmha.reports import patch_runs
 from _cmha.util import commands, state_returns
@@ -18,7 +20,7 @@ from _cmha.util.findings import ERROR, Finding
 
 _TIMEOUTS = {"patch": 3600, "reboot": 1800}
 # How long a host holds back its answer for the end of its patch
-_POLL_SECONDS = 10
+_POLL_SECONDS = 5
 _UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
 
 
@@ -57,6 +59,7 @@ class _Patch(Stepwise):
         self.results: dict[str, dict[str, Any]] = {}
         # By host, its last answer to cmha_patch.outcome
         self.seen: dict[str, Any] = {}
+        self._watched = 0.0
 
     def attempt(self) -> Outcome:
         try:
@@ -67,7 +70,10 @@ class _Patch(Stepwise):
             error = failure
         if self.confirm and self.progress.saved:
             # else a later crash of a host that never left would pass for this run's doing
-            is_in = error.findings[0].code != "interrupted" and not self._out(self.health())
+            is_in = error.findings[0].code not in (
+                "interrupted",
+                "active-node-lost",
+            ) and not self._out(self.health())
             # under another id, a state that is mended meanwhile counts as not applied yet
             self._note(None, **({"node": None, "id": patch_runs.Run().id} if is_in else {}))
             error = error.retold(f"{error}. To continue: {self._command()}")
@@ -285,6 +291,7 @@ class _Patch(Stepwise):
                 raise answer
             return answer
 
+        self._need_peer_serving(host)
         self.progress.boot_id = boot_id
         boot = self._poll("reboot", request, bool) and self._poll(
             "reboot", ask, lambda now: now["id"] != boot_id
@@ -303,8 +310,34 @@ class _Patch(Stepwise):
         while isinstance(answer := ask(), HostError) or not is_enough(answer):
             if time.monotonic() > end:
                 return None
+            self._watch_active_host()
             time.sleep(0.5)
         return answer
+
+    def _watch_active_host(self) -> None:
+        """The site's lock would keep people from recovering it. A silent minion alone is no outage."""
+        if time.monotonic() < self._watched + _POLL_SECONDS:
+            return
+        self._watched, host = time.monotonic(), self.host_of[self.peer_of(self.progress.node)]
+        runs = self.master.hurried().ask([host], "crm.running")[host]
+        if is_silent(runs) and not self.takes_connections(host):
+            runs = self.master.ask([host], "crm.running")[host]
+            runs = getattr(runs, "state", None) != host_state.SILENT and runs
+        if runs is False:
+            raise self._lost(host, "has gone down")
+
+    def _need_peer_serving(self, host: str) -> None:
+        service, peer = self.health()["service"], self.peer_of(self.name_of[host])
+        if service["seen"] != [peer] or service["answers"].get(peer) is False:
+            raise self._lost(self.host_of[peer], f"isn't seen to serve, so {host} isn't rebooted")
+
+    def _lost(self, host: str, what: str) -> HostError:
+        text, advice = (
+            f"the active host {host} {what}",
+            f"{commands.recover(self.site)} confirm=True",
+        )
+        error: HostError = HostError.of(Finding("active-node-lost", ERROR, text, advice, host))
+        return error
 
     def _late(self, host: str, timeout: str, what: str) -> HostError:
         text = f"{host} {what} after {self.timeouts[timeout]:g} s (timeouts:{timeout})"
@@ -331,6 +364,7 @@ class _Patch(Stepwise):
     def _note(self, timeout: str | None, **fields: Any) -> None:
         """Store the progress; ``timeout`` names that of the step which begins."""
         deadline = time.time() + self.timeouts[timeout] if timeout else 0
+        fields.update(by=caller.name(self.opts), command=self._command())
         self.progress = replace(self.progress, saved=time.time(), deadline=deadline, **fields)
         try:
             patch_runs.save(self.path, self.progress)

@@ -35,7 +35,7 @@ def rejoin(opts, site, pair, host, confirm=False):
     lines on what was done; ``next``, a line on what to do now, or ``None``; ``error``, a line, or ``None``,
     and with it ``findings``.
     """
-    return _Rejoin(opts, site, pair).run(host, confirm)
+    return Rejoin(opts, site, pair).run(host, confirm)
 
 
 # Of a node that is neither in its cluster nor out of it: what it does, and the advice
@@ -48,7 +48,7 @@ _ON_ITS_WAY = {
 }
 
 
-class _Rejoin(Pair):
+class Rejoin(Pair):
     action = "rejoin"
     _has_tried_start = False
 
@@ -89,6 +89,7 @@ class _Rejoin(Pair):
             if fenced and cmha_fenced.is_history(fenced, done["causes"].get("cib_written")):
                 done["fenced"] = None
             self._refuse(report, name, peer, done["causes"]["service"])
+            self._refuse_drift(report, name, peer)
             left = self._drawn_back(report, name) if out else []
             moves = self._moves_back(report, name, peer, left)
             if moves:
@@ -182,7 +183,7 @@ class _Rejoin(Pair):
         self._refuse_if_being_fenced(report, name)
         if report["nodes"][peer] == "stopped":
             then = pacemaker_versions.apart(report["pacemaker"])
-            start = f"{cmha_advice.orchestrate(self.site, self.pair['pair'])} starts both"
+            start = f"{cmha_advice.recover(self.site)} confirm=True starts both"
             raise HostError.of(
                 Finding(
                     "cluster-stopped",
@@ -199,9 +200,7 @@ class _Rejoin(Pair):
                     ERROR,
                     f"nobody knows whether {self.resource} runs on {peer_host}: "
                     f"{report['silent'][peer_host]}",
-                    f"If {peer_host} has no power, and won't get it back soon: on {host}, service "
-                    f"{self.pair['service']} start. When both hosts are there again, the orchestration takes "
-                    f"it into the cluster{self._until_then(peer_host)}",
+                    f"{cmha_advice.recover(self.site)} says how {host} can serve alone",
                     peer_host,
                     separator=". ",
                 )
@@ -232,6 +231,11 @@ class _Rejoin(Pair):
             unfit = standby.why_unfit(report, host)
             other = [each for each in unfit if each.code == "cloudera-version-mismatch"]
             self.refuse_unless_forced(other, "refused: ")
+
+    def _refuse_drift(self, report, name, peer):
+        if report["nodes"][name] != "stopped":
+            return
+        peer_host = self.host_of[peer]
         planned = self.master.need([peer_host], "cmha_host.pending", planned=True)[peer_host]
         # with cmha's corosync.conf the host would count as taken over
         accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))
@@ -258,14 +262,6 @@ class _Rejoin(Pair):
         """A confirmed rejoin tries that later, when the host has its firewall rules."""
         if report["nodes"][name] == "stopped":
             cmha_start.refuse_small_mtu(self.master, self.pair)
-
-    def _until_then(self, peer_host):
-        if self.pair["start_on_boot"] != "always":
-            return ""
-        return (
-            f". Until then keep {peer_host} from booting: its cluster starts by itself (start_on_boot: "
-            f"always), and with it a second {self.pair['service']}"
-        )
 
     def _refuse_older(self, host, peer_host):
         """Pacemaker lets nobody join who has become too old, and whose controller ends itself then."""

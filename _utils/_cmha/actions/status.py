@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from _cmha.actions import clients, reports
+from _cmha.actions import advice, clients, reports
 from _cmha.checks import last_served
 from _cmha.master import lookup
 from _cmha.pillar import site_list
@@ -48,12 +48,23 @@ def report(
             place = {"site": site} if only or len(known["sites"]) > 1 else {}
             drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
             last_served.complete(sites[site][name], last_ran, drill)
+    then = {}
     for site, of_site in sites.items():
+        pairs = [
+            (outlines[site, name], each)
+            for name, each in of_site.items()
+            if (site, name) in outlines
+        ]
+        if line := advice.advise(opts, site, pairs):
+            then[site] = line
         for name, of_pair in of_site.items():
             if of_pair.get("findings"):
                 of_pair["findings"] = [finding.at(site, name) for finding in of_pair["findings"]]
                 findings += of_pair["findings"]
             healths.append(of_pair["health"])
     retcode = max(EXIT_CODES[each] for each in healths)
-    more = {"verbose": True} if verbose else {}
+    more: dict[str, Any] = {
+        **({"verbose": True} if verbose else {}),
+        **({"next": then} if then else {}),
+    }
     return reports.make("status", retcode, findings, sites=sites, errors=errors, **more)

@@ -70,4 +70,4 @@ def judge(
     findings = [find_unserved(pair, report["service"]["nodes"][0], faults, blocked)]
     findings += report["findings"]
     bad = {"health": "bad", "findings": findings, "problems": lines(findings)}
-    return {**report, **bad, "clients": seen}
+    return {**report, **bad, "clients": {**seen, **({"blocked": list(blocked)} if blocked else {})}}

@@ -75,8 +75,6 @@ def _of_the_service(pair: Pair, report: Report) -> Iterator[Finding]:
             continue
         if each.code == "service-unmanaged":  # Pacemaker would recover it
             yield replace(each, advice=f"crm_resource --cleanup --resource {pair['resource']}")
-        elif each.code == "service-not-answering":
-            yield replace(each, advice="wait until it answers, or stop it, and resume starts it")
         else:
             yield each
 

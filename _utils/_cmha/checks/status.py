@@ -106,6 +106,7 @@ def judge(pair, facts, silent, lacks=()):
     ``hosts``
         By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
+        Perhaps ``cloudera``, its packages; and ``saved``, see ``host_facts.Health``.
     """
     copies = cmha_presence.copies(pair, facts)
     # of a copy, only a second service counts, or a part of one
@@ -228,11 +229,13 @@ def _others(cluster, resource):
 
 def _host(node, fact):
     seen, pacemaker = fact.get("host") or {}, fact.get("pacemaker") or {}
+    more = {"cloudera": (fact.get("needs") or {}).get("packages"), "saved": fact.get("saved")}
     return {
         "node": node["name"],
         "booted": _iso(seen.get("booted")),
         "corosync": seen.get("corosync"),
         "pacemaker": pacemaker.get("version"),
+        **{key: each for key, each in more.items() if each},
     }
 
 

@@ -335,7 +335,10 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
     if fact["answers"] is False:
         began = f" since {since}" if since else ""
         silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
-        if fact.get("broken"):
+        if not is_managed and not fact.get("broken"):  # Pacemaker's time is of an earlier process
+            text = f"{silent}, and may still be starting"
+            advice = f"wait: a first start upgrades the database, see {crm_mon.logs(pair['service'])} there"
+        elif fact.get("broken"):
             text, advice = f"{silent}: {fact['broken']}", mend
         else:
             text = f"{silent}, where it has run{began} and may still be starting"

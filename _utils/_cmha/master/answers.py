@@ -84,6 +84,7 @@ SHAPES = {
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},
+    "cmha_start.sign_of_life": OPTIONAL_TEXT,
     "cmha_logs.try_start": _LINES,
     "cmha_start.take_out": {
         "outcome": Text("out|stopped|killed|kept|hangs"),

@@ -41,6 +41,11 @@ def names(said):
     return [str(each) for each in (said if isinstance(said, (list, tuple)) else [said])]
 
 
+def split(said: object) -> list[str]:
+    """Of a list, or of a text with commas."""
+    return [word for each in names(said) or () for word in each.replace(",", " ").split()]
+
+
 def pillar_of(opts, orchestration):
     """
     The pillar that somebody has typed at ``salt-run`` for an orchestration.
@@ -78,14 +83,14 @@ def verbatim(opts, function, known, options):
     options
         The arguments as Salt gives them, by name.
     """
-    typed = _words(opts, function, known)
+    typed = _typed_texts(opts, function, known)
     numbers = {
         option for option in _NAMES if type(options.get(option)) in (int, float) and option in typed
     }
     return {**options, **{option: typed[option] for option in numbers}}
 
 
-def _words(opts: dict, function: str, known: Iterable[str]) -> dict:
+def _typed_texts(opts: dict, function: str, known: Iterable[str]) -> dict:
     """By argument, the text that was typed at ``salt-run``."""
     if opts.get("__cli") != "salt-run" or opts.get("fun") != f"cmha.{function}":
         return {}
@@ -99,7 +104,7 @@ def _words(opts: dict, function: str, known: Iterable[str]) -> dict:
 def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None":
     """A line on one of the ``first`` arguments that is null on the command line, as jq prints what it
     hasn't found. Left out, each of these means all."""
-    for option, word in _words(opts, function, first).items():
+    for option, word in _typed_texts(opts, function, first).items():
         if option in first and salt.utils.args.yamlify_arg(word) is None:
             return f"{option} is {word}; say what it should be, or leave it out; nothing was done"
     return None
@@ -176,13 +181,15 @@ def nodes(said, there):
     return called or [node for node in there if said in names_of(node)]
 
 
-def mistyped(options):
+def mistyped(options, texts=()):
     """
     A line on an option that is to be true or false: whatever else somebody has typed might mean yes. Or on
     one that is empty, as a shell's variable may be. ``None`` where there is none.
 
     options
         A mapping by name.
+    texts
+        The names of options that are no flags here.
     """
     site = options.get("site")
     if isinstance(site, bool) or str(site) in _WORDS:
@@ -204,7 +211,8 @@ def mistyped(options):
         (
             f"{option} should be {words}, is {options[option]!r}; nothing was done"
             for option, words in _WORDS.items()
-            if not isinstance(options.get(option, False), bool)
+            if option not in texts
+            and not isinstance(options.get(option, False), bool)
             and (option, options[option]) != ("drill", "fence")
         ),
         None,

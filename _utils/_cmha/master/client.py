@@ -187,7 +187,8 @@ class Master:
         question = [function, arguments, how]
         longest = _longest(function, how)
         longest = longest and min(longest, self.longest or longest)
-        with cmha_progress.waiting_for(hosts) as answered:
+        # the host that watches a move isn't the one that holds it up
+        with cmha_progress.waiting_for(() if function == "cmha_move.move" else hosts) as answered:
             sites = cmha_together.how_many()
             job = functools.partial(self._job, function, arguments, sites, answered, **how)
             shared = cmha_together.asked(question, hosts, job, self.patience, longest)

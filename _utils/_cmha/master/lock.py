@@ -15,7 +15,7 @@ import urllib.parse
 
 from _cmha import open_locks as _kept
 from _cmha.master import caller
-from _cmha.util import salt_internals
+from _cmha.util import polling, salt_internals
 from _cmha.util.findings import ERROR, Finding
 
 _DIRECTORY = "cmha_locks"  # of the master's cachedir
@@ -85,6 +85,27 @@ def held(opts, site, action):
             os.close(file)
 
 
+def find_holder(opts: dict, site: str) -> "str | None":
+    """A line on the command of another process or thread that is at work at a site."""
+    with contextlib.suppress(OSError), open(_path(opts, site), "rb") as file:
+        if _path(opts, site) not in _kept and not _try(file.fileno(), fcntl.LOCK_SH):
+            return _holder(opts, file.fileno())
+    return None
+
+
+def _try(file: int, kind: int) -> bool:
+    with contextlib.suppress(BlockingIOError):
+        fcntl.flock(file, kind | fcntl.LOCK_NB)
+        return True
+    return False
+
+
+def _wait_for_lookers(file: int) -> None:
+    """``find_holder`` shares the lock for a moment."""
+    if not polling.until(lambda: _try(file, fcntl.LOCK_EX), 0.1, 0.01):
+        raise BlockingIOError
+
+
 def _path(opts, site):
     return os.path.join(opts["cachedir"], _DIRECTORY, urllib.parse.quote(site, safe=""))
 
@@ -98,7 +119,7 @@ def _lock(opts, site, action):
     except OSError as error:
         return None, _cant(site, path, error)
     try:
-        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        _wait_for_lookers(file)
     except BlockingIOError:
         holder = _holder(opts, file)
         os.close(file)

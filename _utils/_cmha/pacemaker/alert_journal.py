@@ -19,7 +19,11 @@ VERSION = 1
 MOST_LINES = 500
 MINE_FUNCTION = "cmha_journal.read"  # the name under which the master keeps it
 
-_KINDS = ("node", "fencing", "resource", "second", "back", "heal")
+THIS_NODE = "_"  # without a cluster, a host doesn't know its node's name
+
+# These are no events, and are about an earlier time
+_OF_THE_PAST = ("back", "down")
+_KINDS = ("node", "fencing", "resource", "second", "heal", *_OF_THE_PAST)
 _LONGEST_TEXT = 200
 # A master may have lost its cache
 _RESEND_SECONDS = 3600
@@ -73,7 +77,9 @@ def _waiting_lines(spool: str, place: dict[str, str]) -> list[str]:
         # the beacon logs an alert that can't be read, when it drops it
         with contextlib.suppress(KeyError, ValueError, OSError):
             alert = alert_spool.read(path)
-            if alert["kind"] in _KINDS and (alert["kind"] == "back" or alert_spool.is_news(alert)):
+            if alert["kind"] in _KINDS and (
+                alert["kind"] in _OF_THE_PAST or alert_spool.is_news(alert)
+            ):
                 lines.append(_line(alert, place))
     return lines
 
@@ -91,6 +97,6 @@ def _line(alert: dict[str, str], place: dict[str, str]) -> str:
         "target_rc": int(alert.get("target_rc", 0)),
         "text": printable.line(alert.get("desc", ""), _LONGEST_TEXT),
     }
-    if alert["kind"] == "back":
+    if alert["kind"] in _OF_THE_PAST:
         fields.update(since=float(alert["since"]), time=float(alert["until"]))
     return json.dumps(fields, separators=(",", ":"))

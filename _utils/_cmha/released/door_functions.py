@@ -31,7 +31,6 @@ INTERNAL = (
         "unproven there undeclared unconfigured unknown ask strangers keep_passwords unkept_passwords"),
     ("cmha_highstate", "answers.cmha_highstate", "sbd_waits other_agent fencing_waits"),
     ("cmha_logs", "corosync.cmha_logs", "watch forget errors"),
-    ("cmha_maintenance", "actions.cmha_maintenance", "leave ends"),
     ("cmha_needs", "cloudera.cmha_needs", "gather"),
     ("cmha_packet_filter", "corosync.cmha_packet_filter", "active lines allow withdraw nft_script saved"),
     ("cmha_page", "cloudera.cmha_page", "answers fault"),

@@ -38,7 +38,11 @@ def of_pair(
         end = action.ended or action.time + longest
         end = min(end, following.time) if following else end
         during = (each for each in left if action.time <= each.time <= end)
-        caused[action] = [each for each in during if _has_caused(action, each, end)]
+        caused[action] = [
+            each
+            for each in during
+            if _has_caused(action, each, end) and not _began_earlier(action, each)
+        ]
         for each in caused[action]:
             left.remove(each)
     for action in actions:
@@ -52,6 +56,12 @@ def of_pair(
         _entry(site, pair, each, isinstance(each, Action) and each.key in unwatched)
         for each in sorted(told, key=lambda each: each.time)
     ]
+
+
+def _began_earlier(action: Action, happening: Happening) -> bool:
+    """A slow start that ends while a person brings the other host back."""
+    is_open = happening.kind in ("failover", "outage") and happening.away_seconds is None
+    return is_open and action.kind in ("rejoin", "recover")
 
 
 def _has_caused(action: Action, happening: Happening, end: float) -> bool:
@@ -70,7 +80,7 @@ def _has_caused(action: Action, happening: Happening, end: float) -> bool:
         return happening.kind == "loss" or (
             happening.time < absence.since and not happening.has_failures
         )
-    return action.node == absence.node and action.kind != "rejoin"
+    return action.node == absence.node and action.kind not in ("rejoin", "recover")
 
 
 def _expected(action: Action) -> Iterator[tuple[str | None, ...]]:

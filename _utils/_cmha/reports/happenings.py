@@ -55,6 +55,8 @@ class _Gap:
     start: Alert | None = None
     elsewhere: list[Alert] = field(default_factory=list)
     next_end: float = math.inf
+    has_stopped: bool = False  # its end began with a stop or a failed monitor
+    downs: list[Alert] = field(default_factory=list)  # that the source was down, told afterwards
     lack: Alert | None = None  # why cmha-heal has asked for a move
 
 
@@ -98,6 +100,8 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
             gap.elsewhere.append(alert)
         if (alert.kind, alert.task) == ("heal", "move"):
             gap.lack = alert
+        if alert.kind == "down" and alert.node == gap.source:
+            gap.downs.append(alert)
         if alert.kind != "resource":
             continue
         is_found_running = alert.task == "monitor" and alert.rc == 0
@@ -112,7 +116,7 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
             gap = _Gap(alert.time, alert.node)
         elif gap.source in (None, alert.node) or alert.task == "start":
             if gap.since is None and (has_failed or alert.task == "stop"):
-                gap.since = alert.time
+                gap.since, gap.has_stopped = alert.time, alert.task != "start"
                 gap.source = gap.source or (None if alert.task == "start" else alert.node)
                 if of_others and of_others.time > max(gap.after, alert.time - _MOVE_SECONDS):
                     gap.failures.append(of_others)
@@ -162,6 +166,14 @@ def _of_gap(
 ) -> Iterator[Happening]:
     absence = None if is_duplicate else _absence_in(gap, everyone)
     source, start = absence.node if absence else gap.source, gap.start
+    is_unseen = not absence or any(each.teller != each.node for each in gap.downs)
+    if gap.downs and is_unseen and not gap.has_stopped:
+        began, target = gap.downs[0].time, start.node if start else None
+        lasted = served - began if start else None
+        yield Happening(
+            began, "outage", "both hosts were down", False, source, target, lasted, absence, True
+        )
+        return
     causes = list(dict.fromkeys(map(_failure, gap.failures)))[:_MOST_FAILURES]
     causes += [_ON_BOTH] if is_duplicate else []
     since = max(gap.since or 0, _stop_elsewhere(gap)) if is_duplicate else gap.since
@@ -203,7 +215,10 @@ def _absence_in(gap: _Gap, everyone: list[Absence]) -> Absence | None:
     # a node that leaves in order does so after its stop, and its peer may be quicker
     if start and start.node != source and gap.since is not None:
         until = min(until + _LEAVE_SECONDS, gap.next_end)
+    # a start tells only of its end, and the lost host may have rejoined by then
+    longest = _MOVE_SECONDS if start and start.node != source else SAME_TIME_SECONDS
     needed = gap.since or (start.time - SAME_TIME_SECONDS if start else math.inf)
+    earlier = None
     for absence in everyone:
         if absence.node != source or not gap.after < absence.since <= until:
             continue
@@ -213,7 +228,9 @@ def _absence_in(gap: _Gap, everyone: list[Absence]) -> Absence | None:
         goes_on = absence.lost_peer and absence.fenced is None and not start and gap.since is None
         if absence.lasts_until(needed) and not goes_on:
             return absence
-    return None
+        if start and gap.since is None and absence.lasts_until(start.time - longest):
+            earlier = absence
+    return earlier
 
 
 def _has_left_in_order(gap: _Gap, absence: Absence) -> bool:

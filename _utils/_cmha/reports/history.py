@@ -105,6 +105,21 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
     return times
 
 
+def find_left(opts: Opts, site: str, pair: Outline) -> dict[str, str]:
+    """By each node that a person has taken out of its cluster, a line on that."""
+    left: dict[str, str] = {}
+    for each in _of_pair(
+        opts, (site, pair["pair"]), pair, journals.from_mine(opts, _hosts([pair]))
+    ).entries:
+        if each["kind"] == "leave" and each["ok"]:
+            left[each["node"]] = f"{each['by']} took {each['node']} out at {each['time']}"
+        elif each["kind"] == "orchestration" and each["ok"]:
+            left.clear()
+        elif each["kind"] in ("rejoin", "recover") and each["ok"]:
+            left.pop(each["node"], None)
+    return left
+
+
 def _is_failover(entry: Entry) -> bool:
     return entry["kind"] in ("failover", "fencing") and entry["ok"] and entry["from"] != entry["to"]
 

@@ -24,6 +24,9 @@ class Run:
     node: str | None = None  # the one that is being patched
     boot_id: str | None = None  # of that node, while it is to reboot
     deadline: float = 0  # of the step that is under way
+    by: str | None = None
+    command: str | None = None  # that continues the run
+    options: dict[str, Any] = field(default_factory=dict)
 
 
 def path_of(opts: dict[str, Any], site: str, pair: str) -> Path:
@@ -43,6 +46,14 @@ def load(opts: dict[str, Any], site: str, pair: str) -> Run:
         return Run()
     later = [each for each in records if isinstance(each, Action) and each.time > run.saved]
     return Run(saved=run.saved) if any(each.ok and each.kind in _BY_HAND for each in later) else run
+
+
+def describe(opts: dict[str, Any], site: str, pair: str) -> list[str]:
+    """A line on a run that has stopped with a host out."""
+    run = load(opts, site, pair)
+    stop = f"cmha.patch of {run.by or 'somebody'} stopped at {entries.format_time(run.saved)}"
+    then = f"; once its peer serves, this continues: {run.command}" if run.command else ""
+    return [f"{stop} with {run.node} out{then}"] if run.node else []
 
 
 def for_status(opts: dict[str, Any], site: str, pair: str) -> dict[str, Any]:

@@ -121,9 +121,10 @@ def from_journal(line: str, site: str, pair: dict[str, Any], host: str) -> Alert
     (peer,) = (node["name"] for node in pair["nodes"] if node["id"] != host)
     known = {"teller": teller, "peer": peer, "of_service": False}
     alert = Alert(**_checked(Alert, {**values, **known}))
+    alert = replace(alert, node=teller) if alert.node == alert_journal.THIS_NODE else alert
     if alert.time > time.time() + _AHEAD_SECONDS:
         raise ValueError("its time is in the future")
-    speaks_of = {"node": [peer], "fencing": [teller, peer], "heal": [teller, peer]}
+    speaks_of = {"node": [peer], **{kind: [teller, peer] for kind in ("fencing", "heal", "down")}}
     speaks_of.update({kind: [teller] for kind in ("resource", "second", "back")})
     is_here = (values.get("site", site), values.get("pair", pair["pair"])) == (site, pair["pair"])
     if not is_here or alert.node not in speaks_of.get(alert.kind, ()):

@@ -32,6 +32,11 @@ def on_pair(function, pair):
     return f"salt-run cmha.{function} {argument(pair['pair'])}{site}"
 
 
+def recover(site: str) -> str:
+    """The command that recovers a site, as yet unconfirmed."""
+    return f"salt-run cmha.recover site={argument(site)}"
+
+
 def argument(name):
     """
     A name as an argument of salt-run, which reads it as YAML.

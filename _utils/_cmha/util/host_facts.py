@@ -285,6 +285,7 @@ Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
 Ring = TypedDict("Ring", {"hears": Optional[bool], "missing_rules": list[str]})
 SelfHeal = TypedDict("SelfHeal", {"runs": bool, "line": Optional[str]})
+Saved = TypedDict("Saved", {"has_service": bool, "fences": bool})
 Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
 
@@ -323,6 +324,7 @@ class Health(ClouderaFacts):
     findings: Lately[list[SentFinding]]  # of each line in hangs, recovers, survival and drift
     host: Lately[System]  # the last boot, and Corosync's version
     self_heal: Lately[Optional[SelfHeal]]  # None unless the CIB has its constraint
+    saved: Lately[Optional[Saved]]  # of the CIB on the disk, where no cluster runs
     ring: Lately[Optional[Ring]]  # see crm.hears; None there without a peer in the cluster
 
 

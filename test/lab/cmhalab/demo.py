@@ -1,5 +1,5 @@
 """The formula at work, on Salt as it was released: two verified pairs from bare hosts, a drill of each, a
-crash and a rejoin. With FENCING=1 a network is cut in place of the crash."""
+crash and its recovery. With FENCING=1 a network is cut in place of the crash."""
 
 import json
 import os
@@ -187,7 +187,7 @@ def _back(lab, host):
     minions.wait_for(lab, [host])
     if _succeeds(lab, host, "pidof", "corosync"):
         raise Unverified(f"the cluster of {host} has started by itself")
-    _salt_run(lab, "cmha.rejoin", host, "confirm=True")
+    _salt_run(lab, "cmha.recover", "confirm=True")
 
 
 def _other(pair, host):

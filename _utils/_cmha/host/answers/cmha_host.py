@@ -40,6 +40,7 @@ from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import cib_disk, cmha_resource_agent, crm, crm_agents
 from _cmha.host.sbd import cmha_sbd, sbd_devices
 from _cmha.host.system import cmha_bounded, cmha_daemons, cmha_services
+from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import api_login, spelling
 from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
@@ -182,6 +183,9 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "roles": _roles(given, wanted),
                 "api": _api(pillar, wanted) if here["service"]["running"] else None,
                 "wrong": wrong,
+                "saved": None
+                if seen["cluster"] or seen["waits"]
+                else _saved(given.get("resource")),
                 "self_heal": _self_heal(seen["cib"]),
                 "pillar": pillar and cmha_site.digest(pillar),
                 **compared,
@@ -190,6 +194,15 @@ def health(known=None, saltenv=None, pillarenv=None):
             }
             served = _served(given.get("service"), wanted, facts)
             return {**facts, "served": served, "ring": _ring(seen, wanted)}
+
+
+def _saved(resource):
+    with contextlib.suppress(CommandExecutionError):
+        cib = crm.query()
+        at_start = cib_values.is_true(_properties(cib).get("startup-fencing", "true"))
+        has_service = bool(resource and cib_configuration.agent(cib, resource))
+        return {"has_service": has_service, "fences": at_start and cmha_fencing.on(cib)}
+    return None
 
 
 def _self_heal(cib):

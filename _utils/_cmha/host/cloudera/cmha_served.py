@@ -39,6 +39,11 @@ def renew(service: str, roles: dict[str, Any] | None = None) -> None:
         note.renew(lambda: cmha_resource_agent.main_process(service))
 
 
+def last() -> int | None:
+    """When the service last served here."""
+    return note.begin(False)["last"] if (note := _note("")) else None
+
+
 def begin() -> None:
     """For modules and states, before Pacemaker starts: a host that is new in its cluster has never served."""
     if cib_disk.is_new() and (note := _note("")):

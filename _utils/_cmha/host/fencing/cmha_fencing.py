@@ -366,7 +366,7 @@ def _for_a_device():
     return max(fence_agents.time_for({}, there) // 1000, 1)
 
 
-def confirm_off(node):
+def confirm_off(node, with_quorum=True):
     """Tell Pacemaker that a node, whose end it waits for, has no power, as a person has seen; and Corosync,
     if it waits for that node since both were down.
 
@@ -378,8 +378,25 @@ def confirm_off(node):
         raise CommandExecutionError(
             f"{__grains__['id']}: Pacemaker didn't accept that {node} is off: {said}"
         )
+    if with_quorum:
+        stop_waiting_for_all()
+
+
+def has_power(agent: str, params: dict, node: str) -> bool:
+    """Whether a device that switches power says "on"."""
+    switches_power = "power_timeout" in (
+        crm_agents.parameters(agent) or ()
+    ) and not fencing_sbd.writes_to_disk(agent)
+    return (
+        switches_power
+        and {"reboot", "status"} <= set(crm_agents.actions(agent))
+        and bool(ask(agent, params, node, seconds=8)["works"])
+    )
+
+
+def stop_waiting_for_all() -> None:
+    """A host that has booted alone has no quorum before it has seen the other."""
     if _WAITS_FOR_ALL.search(cmha_corosync.cmap()):
-        # a host that has booted alone has no quorum before it has seen the other
         answer = cmha_bounded.run(["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
         if answer["retcode"] != 0:
             said = crm_commands.said(answer)

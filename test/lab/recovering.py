@@ -1,0 +1,48 @@
+"""cmha.recover as a person types it, and the faults that its tests share."""
+
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+
+from day_two import SERVER, active_node, peer
+from guide import wait_for
+
+COMMAND = "salt-run cmha.recover site=lab"
+_SCREEN = 24
+
+
+def recover(lab, *arguments, code=0):
+    """What it prints."""
+    exit_code, shown = lab.typed("cmha.recover", *arguments)
+    print("cmha.recover", *arguments, "\n" + shown)
+    assert (exit_code, len(shown.splitlines()) <= _SCREEN) == (code, True), shown
+    return shown
+
+
+def advice(lab):
+    """The lines of status that name a command which would change something."""
+    shown = lab.shown("cmha.status")[0]
+    print(shown)
+    return [line for line in shown.splitlines() if "salt-run " in line or "crm_resource" in line]
+
+
+def lose_power(lab, *hosts, back=None):
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(partial(lab.run, "crash"), hosts))
+        list(pool.map(partial(lab.run, "boot"), back or hosts))
+
+
+def server_pid(lab, host):
+    return int(lab.on(host, "systemctl", "show", "--value", "-p", "MainPID", SERVER))
+
+
+def crash_during_reconfiguration(lab):
+    """The active host dies while the other's cluster is stopped. Returns both."""
+    active = active_node(lab)
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    lab.write_pillar(site.replace("cluster_name: cmf", "cluster_name: cmfx"))
+    with ThreadPoolExecutor() as pool:
+        run = pool.submit(lab.orchestrate, "pillar={cmha_only: {pair: cms}}")
+        wait_for(lab, peer(active), "! pidof corosync", 600)
+        lab.run("crash", active)
+    assert run.result().code
+    return active, peer(active)
