@@ -11,7 +11,8 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import patch_job
+from _cmha.cloudera.roles import find_all
+from _cmha.host.actions import patch_job, patch_survey
 
 if TYPE_CHECKING:
     __salt__: dict[str, Any]
@@ -29,13 +30,32 @@ def waiting(pinned: list[str] | None = None) -> dict[str, str]:
 
     CLI Example: ``salt cms1 cmha_patch.waiting '[corosync]'``
     """
-    return patch_job.list_waiting(__salt__, __grains__["os_family"], pinned or [])
+    return dict(survey({"pinned": pinned or []})["waiting"])
+
+
+def survey(order: dict[str, Any]) -> dict[str, Any]:
+    """
+    Refresh the package index. Returns the updates that are ``waiting``; those ``left``, with the reason; what
+    is ``unknown`` of the order's ``keep``; the homes of ``java``; and the ``roles`` that run here.
+
+    CLI Example: ``salt cms1 cmha_patch.survey '{pinned: [], keep: [java-*], salt: "3006.9", role: server}'``
+    """
+    return patch_survey.survey(__salt__, __grains__["os_family"], order)
+
+
+def roles() -> list[str]:
+    """
+    The roles that Cloudera's agent runs here.
+
+    CLI Example: ``salt cms1 cmha_patch.roles``
+    """
+    return find_all("/proc")
 
 
 def start(order: dict[str, Any]) -> None:
     """
     Begin a patch in a process of its own. Refused while Pacemaker runs. ``order`` has ``run``, an id; ``sls``
-    and its ``environment``, or ``None`` for an upgrade; the ``pinned`` packages; and the pair's ``service``.
+    and its ``environment``, or ``None`` for an upgrade; ``reboot``; ``service``; and what ``survey`` takes.
 
     CLI Example: none; ``salt-run cmha.patch`` calls it.
     """

@@ -26,6 +26,7 @@ from _cmha.util.findings import to_plain
 
 _COLORS = {"bad": "LIGHT_RED", "unknown": "LIGHT_RED", "poor": "YELLOW", "good": "GREEN"}
 _ORDER = ("bad", "unknown", "poor", "good")
+_PACKAGES = 8  # that patch names without verbose
 _LOG_LINES = 10  # that rejoin shows without verbose
 
 
@@ -346,20 +347,25 @@ def _patch(data):
         away = f"; outage {done['away_seconds']} s" if done["away_seconds"] else ""
         line = done["error"] or done["next"] + away
         found.append((f"{site} {pair}: {line}", "bad" if done["error"] else "good"))
-        found += [
-            (f"  {host}: {_patch_of_host(each)}", None) for host, each in done["hosts"].items()
-        ]
+        found += [(f"  {note}", "poor") for note in done.get("notes", ())]
+        for host, each in done["hosts"].items():
+            found += _patch_of_host(host, each, data.get("verbose"))
         found += [(f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)]
     left = data.get("not_begun")
     return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
 
 
-def _patch_of_host(host):
-    word, names = (
-        ("waiting", host["waiting"]) if host["packages"] is None else ("changed", host["packages"])
-    )
-    line = f"{len(names)} {word}: {', '.join(names)}" if names else f"no package {word}"
-    return line + ("; a reboot is due" if host["reboot_due"] and not host["rebooted"] else "")
+def _patch_of_host(host, seen, is_verbose):
+    def listed(word, names):
+        if is_verbose or len(names) <= _PACKAGES:
+            return f"{len(names)} {word}: {', '.join(names)}" if names else f"no package {word}"
+        return f"{len(names)} {word}: {', '.join(names[:_PACKAGES])}, … (verbose=True names all)"
+
+    left, is_owed = seen.get("left", {}), seen["reboot_due"] and not seen["rebooted"]
+    word, key = ("waiting", "waiting") if seen["packages"] is None else ("changed", "packages")
+    yield f"  {host}: {listed(word, seen[key])}{'; a reboot is due' if is_owed else ''}", None
+    for why in sorted(set(left.values())):
+        yield f"    {listed('left', [name for name in left if left[name] == why])} ({why})", "poor"
 
 
 def _rejoin(data):

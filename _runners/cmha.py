@@ -719,6 +719,8 @@ def patch(  # noqa: PLR0917
     confirm=False,
     saltenv=None,
     pillarenv=None,
+    keep=None,
+    verbose=False,
 ):
     """
     Patch and reboot the hosts of each pair, the standby first. The service moves once. After a failure or an
@@ -730,6 +732,10 @@ def patch(  # noqa: PLR0917
         A state file to apply. The default is ``pkg.upgrade``, without Cloudera's packages and pinned ones.
     reboot
         Whether a patched host reboots: ``always``, ``never``, or ``auto``, which asks the distribution.
+    keep
+        More packages that stay as they are: names or globs.
+    verbose
+        Name all packages.
     back
         Move the service back at the end.
     batch, fail_fast
@@ -751,6 +757,11 @@ def patch(  # noqa: PLR0917
     """
     pace = {"batch": batch, "fail_fast": fail_fast}
     wrong = cmha_only.wrong_pace(pace)
+    reboot = {"true": "always", "yes": "always", "false": "never", "no": "never"}.get(
+        str(reboot).lower(), reboot
+    )
+    if keep and state:
+        wrong = ["keep has no effect on a state; hold the packages there. Nothing was done"]
     if reboot not in ("auto", "always", "never"):
         wrong = [f"reboot should be auto, always or never, is {reboot!r}; nothing was done"]
     if state is not None and not isinstance(state, str):
@@ -760,8 +771,11 @@ def patch(  # noqa: PLR0917
         wrong = [null]
     if wrong:
         return _bad_argument("patch", " ".join(wrong))
-    opts, options = _opts(saltenv, pillarenv), cmha_patch.Options(state, reboot, back, confirm)
-    return dispatch.run_patches(opts, site, cmha_typed.name(pair), options, pace)
+    options = cmha_patch.Options(state, reboot, back, confirm, tuple(cmha_typed.split(keep)))
+    done = dispatch.run_patches(
+        _opts(saltenv, pillarenv), site, cmha_typed.name(pair), options, pace
+    )
+    return {**done, "verbose": True} if verbose else done
 
 
 @_typed

@@ -18,12 +18,14 @@ index() { # the tree $1 becomes a package of the repository
         "$(stat -c %s "$deb")" "$(sha256sum "$deb" | cut -d' ' -f1)" >>Packages
 }
 """
-# Name, version, the script after its installation, what it needs; and whether to install it
+# Name, version, the script after its installation, what it needs; whether to install it; what it conflicts
+# with; and a program in it
 _EMPTY_PACKAGE = """
 tree=$(mktemp -d)
 if cd /opt/rpms 2>/dev/null; then
     printf '%s\\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: stand-in' 'License: none' \\
-        'BuildArch: noarch' "${4:+Requires: $4}" %description %post "$3" %files >"$tree/spec"
+        'BuildArch: noarch' "${4:+Requires: $4}" "${6:+Conflicts: $6}" %description \\
+        ${7:+%install "install -D /dev/null %{buildroot\\}$7"} %post "$3" %files "$7" >"$tree/spec"
     rpmbuild -bb --quiet --define "_topdir $tree" --define '_rpmdir /opt/rpms' "$tree/spec"
     createrepo_c --quiet --update .
     [ -z "$5" ] || rpm --force-debian --upgrade --nodeps "noarch/$1-$2-1.noarch.rpm"
@@ -31,7 +33,8 @@ else
     cd /opt/debs
     mkdir -m 755 "$tree/DEBIAN"
     printf '%s\\n' "Package: $1" "Version: $2" 'Architecture: all' 'Maintainer: lab' 'Description: none' \\
-        ${4:+"Depends: $4"} >"$tree/DEBIAN/control"
+        ${4:+"Depends: $4"} ${6:+"Conflicts: $6"} >"$tree/DEBIAN/control"
+    [ -z "$7" ] || install -D /dev/null "$tree$7"
     printf '#!/bin/sh -e\\n%s\\n' "$3" >"$tree/DEBIAN/postinst"
     chmod 755 "$tree" "$tree/DEBIAN/postinst"
     index "$tree"
@@ -72,9 +75,11 @@ def fenced_pair(name, pillar="", **environment):
         yield lab
 
 
-def offer(lab, host, name, version, *, script=":", needs="", installed=False):
+def offer(
+    lab, host, name, version, *, script=":", needs="", installed=False, conflicts="", file=""
+):
     """An empty package."""
-    words = (name, str(version), script, needs, "yes" if installed else "")
+    words = (name, str(version), script, needs, "yes" if installed else "", conflicts, file)
     lab.on(host, "sh", "-ec", _INDEX + _EMPTY_PACKAGE, "sh", *words)
 
 

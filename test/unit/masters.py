@@ -83,7 +83,7 @@ class FakeMaster(Master):
         yield {}
 
     @contextlib.contextmanager
-    def printed(self, line):
+    def printed(self, line, at_once=False):
         yield
 
     def _note(self, what, hosts, arguments, options):

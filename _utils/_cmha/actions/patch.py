@@ -3,25 +3,28 @@
 from __future__ import annotations
 
 import itertools
+import shlex
 import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
+import salt.version
+
 from _cmha.actions import api_verdict, clients, failover, leave, recording, rejoin
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import host_state
-from _cmha.cloudera.host_files import PACKAGE_PREFIX
+from _cmha.checks import host_state, patch_plan
 from _cmha.master import caller
-from _cmha.master.client import HostError, environment, is_silent
+from _cmha.master.client import HostError, environment, is_outdated, is_silent
 from _cmha.reports import patch_runs
-from _cmha.util import commands, state_returns
+from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
 
 _TIMEOUTS = {"patch": 3600, "reboot": 1800}
 # How long a host holds back its answer for the end of its patch
 _POLL_SECONDS = 5
-_UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
+_NO_JAVA: dict[str, Any] = {"named": None, "running": None, "renamed": {}}
+_NO_SURVEY = {"waiting": {}, "left": {}, "unknown": [], "roles": [], "java": _NO_JAVA}
 
 
 @dataclass(frozen=True)
@@ -30,10 +33,11 @@ class Options:
     reboot: str = "auto"
     back: bool = False
     confirm: bool = False
+    keep: tuple[str, ...] = ()
 
 
 def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Options) -> Outcome:
-    """Returns what ``Stepwise`` does, ``hosts`` and ``away_seconds``: see docs/commands.md."""
+    """Returns what ``Stepwise`` does, ``hosts``, ``notes`` and ``away_seconds``: see docs/commands.md."""
     action = _Patch(opts, site, pair, options)
     with recording.of_action(opts, (site, pair["pair"]), "patch", "cmha.patch") as entry:
         outcome = action.attempt()
@@ -45,7 +49,12 @@ def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Option
         entry.note(node=next(iter(counts), None))
         summary = ", ".join(f"{node} ({n} package{'s' * (n != 1)})" for node, n in counts.items())
         entry.end(outcome["error"], summary)
-    return {**outcome, "hosts": action.results, "away_seconds": entry.away_seconds}
+    return {
+        **outcome,
+        "hosts": action.results,
+        "notes": action.notes,
+        "away_seconds": entry.away_seconds,
+    }
 
 
 class _Patch(Stepwise):
@@ -59,6 +68,7 @@ class _Patch(Stepwise):
         self.results: dict[str, dict[str, Any]] = {}
         # By host, its last answer to cmha_patch.outcome
         self.seen: dict[str, Any] = {}
+        self.notes: list[str] = []
         self._watched = 0.0
 
     def attempt(self) -> Outcome:
@@ -70,16 +80,15 @@ class _Patch(Stepwise):
             error = failure
         if self.confirm and self.progress.saved:
             # else a later crash of a host that never left would pass for this run's doing
-            is_in = error.findings[0].code not in (
-                "interrupted",
-                "active-node-lost",
-            ) and not self._out(self.health())
+            is_cut_short = error.findings[0].code in ("interrupted", "active-node-lost")
+            is_in = not is_cut_short and not self._out(self.health())
             # under another id, a state that is mended meanwhile counts as not applied yet
             self._note(None, **({"node": None, "id": patch_runs.Run().id} if is_in else {}))
             error = error.retold(f"{error}. To continue: {self._command()}")
         return {"next": None, "steps": self.steps, **error.to_report()}
 
     def _patch_pair(self) -> str:
+        self._tell_of_other_run()
         report = self._catch_up() if self.confirm and self.progress.saved else self._status()
         active, out = self.active_node(report), self._out(report)
         if not out:
@@ -92,6 +101,8 @@ class _Patch(Stepwise):
             self._refuse_beforehand(report, due)
         origin = self.progress.origin = self.progress.origin or active
         for number, host in enumerate(due, 1):
+            if host != out:
+                self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])])
             if self.name_of[host] == active:
                 self._list_move(active, self.peer_of(active))
                 if self.confirm and report["service"].get("api"):
@@ -110,11 +121,20 @@ class _Patch(Stepwise):
                 active = origin
         if self.confirm:
             self.path.unlink(missing_ok=True)
+        return self._sum_up(active)
+
+    def _sum_up(self, active: str) -> str:
+        hosts = self.results.values()
+        is_stuck = any(
+            why.startswith(patch_plan.STUCK) for each in hosts for why in each["left"].values()
+        )
+        is_owed = any(each["reboot_due"] and not each["rebooted"] for each in hosts)
+        rest = "; some updates can't be installed" * is_stuck + "; a reboot is still due" * is_owed
         if not self.steps:
-            return "nothing to do"
+            return f"nothing that this command can do{rest}" if rest else "nothing to do"
         if not self.confirm:
             return "nothing was touched; confirm=True does it"
-        return f"the pair is good, and {self.resource} runs on {active}"
+        return f"the pair is good, and {self.resource} runs on {active}{rest}"
 
     def _refuse_beforehand(self, report: Report, due: list[str]) -> None:
         """What a later step would refuse, before the standby is touched."""
@@ -134,6 +154,7 @@ class _Patch(Stepwise):
             raise HostError.of(*worse, lead=f"{self.resource} runs on {origin} again: ")
 
     def _patch_host(self, host: str, is_half_done: bool) -> None:
+        self.progress.roles.setdefault(host, self.results[host]["roles"])
         if self.confirm:
             self._note("started", node=self.name_of[host])
             self.steps += self._do(leave.leave, host, confirm=True)["steps"]
@@ -145,19 +166,23 @@ class _Patch(Stepwise):
             how = f"apply {self.options.state}" if self.options.state else "upgrade the packages"
             self.take(f"{how} on {host}", [host], lambda: self._install(host))
         self.take(f"apply cmha on {host}", [host], lambda: self._apply_cmha(host))
+        roles = self.results[host]["roles"]
+        hit = f": an interruption of {', '.join(roles)}" if roles else ""
         if self._needs_reboot(host):
             self.take(
-                f"reboot {host}", [host], lambda: self._reboot(host, self.seen[host]["boot_id"])
+                f"reboot {host}{hit}",
+                [host],
+                lambda: self._reboot(host, self.seen[host]["boot_id"]),
             )
             self.results[host]["rebooted"] = self.confirm
         elif not self.confirm and self.options.reboot != "never":
             self.steps.append(
-                f"reboot {host}{', if needed' if self.options.reboot == 'auto' else ''}"
+                f"reboot {host}{', if needed' * (self.options.reboot == 'auto')}{hit}"
             )
         if self.confirm:
             self._note("started")
             self._do(rejoin.rejoin, host, confirm=True)
-            self._note(None, node=None)
+            self._note(None, node=None, done=[*self.progress.done, host])
         self.steps.append(f"rejoin {host}")
 
     def _catch_up(self) -> Report:
@@ -182,20 +207,90 @@ class _Patch(Stepwise):
                 if not self.seen[host]:
                     busy = Finding("host-busy", ERROR, "a patch is running", "wait for its end")
                     raise HostError.of(busy.on(host))
+            surveys = self._ask_for_surveys(hosts)
+            tested = self.master.need(hosts, "state.apply", sls, test=True) if sls else {}
+        found: list[Finding] = []
+        for host, survey in surveys.items():
             if sls:
-                self.master.ask(hosts, "cmha_patch.waiting", [])  # it refreshes the index
-                tested = self.master.need(hosts, "state.apply", sls, test=True)
-                waiting = {host: _foreseen(host, states) for host, states in tested.items()}
-            else:
-                waiting = self.master.need(hosts, "cmha_patch.waiting", self.pair["pinned"])
-        for host in hosts:
-            due = self.seen[host]["reboot_due"]
+                found += patch_plan.judge_state(host, tested[host], survey["left"])
+                left = {**dict.fromkeys(survey["waiting"], f"not named by {sls}"), **survey["left"]}
+                survey["waiting"] = patch_plan.list_foreseen(tested[host])
+                survey["left"] = {
+                    name: left[name] for name in left if name not in survey["waiting"]
+                }
+            self._say(
+                f"keep={each} fits no package on {host}"
+                for each in survey["unknown"]
+                if each in self.options.keep
+            )
             self.results[host] = {
-                "waiting": sorted(waiting[host]),
-                "reboot_due": due,
+                "waiting": sorted(survey["waiting"]),
+                "left": survey["left"],
+                "roles": survey["roles"],
+                "reboot_due": self.seen[host]["reboot_due"],
                 "packages": None,
                 "rebooted": False,
             }
+        found += patch_plan.judge_java(surveys)
+        self._say(each.line for each in found if each.severity != ERROR)
+        if errors := [each for each in found if each.severity == ERROR]:
+            raise HostError.of(*(each for each in errors if each.host == errors[0].host), lead="refused: ")
+
+    def _ask_for_surveys(self, hosts: list[str]) -> dict[str, Any]:
+        surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())
+        if any(is_outdated(each) for each in surveys.values()):
+            self.master.sync(hosts)
+            surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())
+        for host in hosts:
+            if isinstance(surveys[host], HostError):
+                if not self.options.state:  # a state may mend the repository
+                    raise surveys[host]
+                self._say([f"which updates are left isn't known: {surveys[host]}"])
+                surveys[host] = dict(_NO_SURVEY)
+        return {host: surveys[host] for host in hosts}
+
+    def _order(self) -> dict[str, Any]:
+        return {
+            **{key: self.pair[key] for key in ("pinned", "service", "role")},
+            "run": self.progress.id,
+            "sls": self.options.state,
+            "reboot": self.options.reboot,
+            "environment": environment(self.opts),
+            "keep": [*self.pair.get("keep", ()), *self.options.keep],
+            "salt": salt.version.__version__,
+        }
+
+    def _say(self, notes: Iterable[str]) -> None:
+        """In the report, and at once to who watches the run."""
+        for note in notes:
+            self.notes.append(note)
+            if self.confirm:
+                with self.master.printed(f"{self.site} {self.pair['pair']}: {note}", at_once=True):
+                    pass
+
+    def _tell_of_other_run(self) -> None:
+        if (earlier := self.progress.command) and earlier != self._command():
+            undone = " and ".join(host for host in self.hosts if host not in self.progress.done)
+            rest = f"It isn't done on {undone}" if undone else "It has patched both hosts"
+            self._say(
+                [f"the unfinished run had other arguments: {earlier}. {rest}; this run replaces it"]
+            )
+            self.progress.done = []
+
+    def _wait_for_roles(self, host: str) -> None:
+        """Hadoop may have the two of a kind on just these hosts."""
+        if roles := self.progress.roles.get(host):
+
+            def ask() -> Any:
+                return self.master.ask([host], "cmha_patch.roles")[host]
+
+            def wait() -> None:
+                if not self._poll("started", ask, set(roles).issubset):
+                    text = f"{host} doesn't run all of {', '.join(roles)} again"
+                    advice = f"start them in Cloudera Manager; if one is to stay down, remove {self.path}"
+                    raise HostError.of(Finding("patch-timed-out", ERROR, text, advice, host))
+
+            self.take(f"wait until {', '.join(roles)} run on {host} again", [host], wait)
 
     def _out(self, report: Report) -> str | None:
         """The host that this run has taken out of its cluster."""
@@ -216,7 +311,7 @@ class _Patch(Stepwise):
         last, due = seen["patch"], seen["reboot_due"]
         if mode == "never" or (last and last["boot_id"] != seen["boot_id"]):
             return False
-        return bool(due or (last and (mode == "always" or (due is None and last["has_changed"]))))
+        return bool(due or (mode == "always" and (last or seen.get("is_patched_since_boot"))))
 
     def _getting_pacemaker(self, hosts: list[str]) -> list[str]:
         return [
@@ -236,13 +331,7 @@ class _Patch(Stepwise):
             raise HostError.of(*faults, lead=lead)
 
     def _install(self, host: str) -> None:
-        order = {
-            "run": self.progress.id,
-            "sls": self.options.state,
-            "environment": environment(self.opts),
-        }
-        order.update(pinned=self.pair["pinned"], service=self.pair["service"])
-        self.master.need([host], "cmha_patch.start", order)
+        self.master.need([host], "cmha_patch.start", self._order())
         self._wait_for_patch(host)
 
     def _wait_for_patch(self, host: str) -> None:
@@ -256,10 +345,14 @@ class _Patch(Stepwise):
     def _apply_cmha(self, host: str) -> None:
         """Also after a patch that has failed: what its packages have enabled mustn't start at a boot."""
         last = self.seen[host]["patch"] or {"packages": [], "error": None}
-        self.results[host].update(
-            packages=last["packages"], reboot_due=self.seen[host]["reboot_due"]
+        result = self.results[host]
+        missed = dict.fromkeys([] if self.options.state else result["waiting"], "not installed")
+        changed, left = set(last["packages"]), {**result["left"], **missed}
+        result["left"] = {name: why for name, why in left.items() if name not in changed}
+        result.update(packages=last["packages"], reboot_due=self.seen[host]["reboot_due"])
+        faults = patch_plan.changes_cloudera(
+            host, "has changed", last["packages"], ", or undo that change"
         )
-        faults = _changes_cloudera(host, "has changed", last["packages"], ", or undo that change")
         if last["error"]:
             faults.append(
                 Finding("patch-failed", ERROR, f"the patch failed: {last['error']}", host=host)
@@ -308,17 +401,17 @@ class _Patch(Stepwise):
         self._note(timeout)
         end = time.monotonic() + self.timeouts[timeout]
         while isinstance(answer := ask(), HostError) or not is_enough(answer):
-            if time.monotonic() > end:
+            if (now := time.monotonic()) > end:
                 return None
-            self._watch_active_host()
+            self._watch_active_host(now)
             time.sleep(0.5)
         return answer
 
-    def _watch_active_host(self) -> None:
+    def _watch_active_host(self, now: float) -> None:
         """The site's lock would keep people from recovering it. A silent minion alone is no outage."""
-        if time.monotonic() < self._watched + _POLL_SECONDS:
+        if not self.progress.node or now < self._watched + _POLL_SECONDS:
             return
-        self._watched, host = time.monotonic(), self.host_of[self.peer_of(self.progress.node)]
+        self._watched, host = now, self.host_of[self.peer_of(self.progress.node)]
         runs = self.master.hurried().ask([host], "crm.running")[host]
         if is_silent(runs) and not self.takes_connections(host):
             runs = self.master.ask([host], "crm.running")[host]
@@ -332,10 +425,8 @@ class _Patch(Stepwise):
             raise self._lost(self.host_of[peer], f"isn't seen to serve, so {host} isn't rebooted")
 
     def _lost(self, host: str, what: str) -> HostError:
-        text, advice = (
-            f"the active host {host} {what}",
-            f"{commands.recover(self.site)} confirm=True",
-        )
+        text = f"the active host {host} {what}"
+        advice = f"{commands.recover(self.site)} confirm=True"
         error: HostError = HostError.of(Finding("active-node-lost", ERROR, text, advice, host))
         return error
 
@@ -377,38 +468,12 @@ class _Patch(Stepwise):
         names = {"site": self.site, "pair": self.pair["pair"], **environment(self.opts)}
         words = [f"{key}={commands.argument(name)}" for key, name in names.items()]
         words += [
-            f"{key}={each}"
+            f"{key}={shlex.quote(','.join(each)) if key == 'keep' else each}"
             for key, each in vars(self.options).items()
-            if each != getattr(Options, key)
+            if each != getattr(Options, key) and key != "confirm"
         ]
-        return f"salt-run cmha.patch {' '.join(words)}"
+        return f"salt-run cmha.patch {' '.join(words)} confirm=True"
 
 
 def _is_changing(report: Report) -> bool:
     return bool(report["leftovers"] or {"pending", "shutting down"} & {*report["nodes"].values()})
-
-
-def _foreseen(host: str, states: Any) -> list[str]:
-    """What a test run would change: the names of packages, and the ids of other states."""
-    if not isinstance(states, dict):
-        raise HostError.of(
-            Finding("state-failed", ERROR, state_returns.why_failed(states)).on(host)
-        )
-    found = []
-    for key in state_returns.to_do(states):
-        module, name, *_, function = key.split("_|-")
-        packages = list(states[key].get("changes") or ()) if module == "pkg" else []
-        # pkg.uptodate also foresees what it excludes, or what an earlier state will hold
-        faults = _changes_cloudera(host, "would change", packages)
-        if faults and function in ("installed", "latest"):
-            raise HostError.of(*faults, lead="refused: ")
-        found += packages or [name]
-    return found
-
-
-def _changes_cloudera(
-    host: str, verb: str, packages: Iterable[str], more: str = ""
-) -> list[Finding]:
-    names = ", ".join(name for name in packages if name.startswith(PACKAGE_PREFIX))
-    text = f"the patch {verb} {names} on {host}"
-    return [Finding("patch-changes-cloudera", ERROR, text, _UPGRADE + more, host)] if names else []

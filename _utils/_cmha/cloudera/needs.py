@@ -23,7 +23,7 @@ from _cmha.util.host_facts import User
 Looks = dict[str, Callable[[], Any]]
 
 _KEY_FILE = "/etc/corosync/authkey"
-_JAVA_HOMES = (
+JAVA_HOMES = (
     *("/usr/java/*", "/usr/lib/jvm/*", "/usr/lib64/jvm/*", "/usr/jdk64/*", "/usr/lib/j2*"),
     # jdk, jre, java: any other name there may be a mount that hangs
     *("/opt/*j[adr][kev]*", "/opt/j[adr][kev]*/*", "/usr/local/*j[adr][kev]*"),
@@ -165,7 +165,7 @@ def _java(host: HostFiles, role: str) -> dict[str, Any]:
     named = needs_server.read_variables(host).get("JAVA_HOME") if role == "server" else None
     home = os.path.normpath(named) if named else None
     on_path = os.path.dirname(os.path.dirname(host.resolve("/usr/bin/java")))
-    javas = find_javas(host, *_JAVA_HOMES, *map(glob.escape, {on_path, home or on_path}))
+    javas = find_javas(host, *JAVA_HOMES, *map(glob.escape, {on_path, home or on_path}))
     if role == "server" and needs_server.is_computed(host, "JAVA_HOME"):
         return {"javas": javas, "java": None}
     taken = {major for path, major in javas.items() if home in (None, path)}

@@ -18,6 +18,9 @@ from _cmha.util.processes import is_stranger, uids_with
 MARK = "^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-"
 # A command's process has more words behind the type
 _ROLE = re.compile(rf"{MARK}(\w+)/?".encode())
+_ANY_ROLE = re.compile(
+    rb"(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-([\w-]+-[A-Z][A-Z0-9_]+)/?"
+)
 _RUN_DIRECTORY = "/var/run/cloudera-scm-agent"
 _UNITS = ("cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
 # ocf:cm:agent reads the note too
@@ -27,24 +30,31 @@ _NOTE_VERSION = 1
 ITEM = "roles"
 
 
-def find_ages(processes: str) -> dict[str, float]:
+def find_all(processes: str) -> list[str]:
+    """Hadoop's roles too, as ``hive-HIVEMETASTORE``."""
+    return sorted(find_ages(processes, _ANY_ROLE, "*"))
+
+
+def find_ages(
+    processes: str, role_mark: re.Pattern[bytes] = _ROLE, folders: str = "*-cloudera-mgmt-*"
+) -> dict[str, float]:
     """By the type of each role that has a process in this ``/proc``, the seconds of its oldest one."""
     found: dict[str, float] = {}
-    uids = _uids()
+    uids = _uids(folders)
     for path in glob.glob(f"{glob.escape(processes)}/[0-9]*/environ"):
         if is_stranger(os.path.dirname(path), uids, _UNITS):
             continue
         with contextlib.suppress(OSError), open(path, "rb") as file:  # it may have ended
-            marks = (_ROLE.fullmatch(variable) for variable in file.read().split(b"\0"))
+            marks = (role_mark.fullmatch(variable) for variable in file.read().split(b"\0"))
             for role in {mark[2].decode() for mark in marks if mark}:
                 found[role] = max(_age(os.path.dirname(path)), found.get(role, 0))
     return found
 
 
-def _uids() -> set[int]:
+def _uids(folders: str) -> set[int]:
     """Cloudera Manager may give each role a user of its own, who then owns the directory of its process."""
     uids = uids_with(USER)
-    for path in (_RUN_DIRECTORY, *glob.glob(f"{_RUN_DIRECTORY}/process/*-cloudera-mgmt-*")):
+    for path in (_RUN_DIRECTORY, *glob.glob(f"{_RUN_DIRECTORY}/process/{folders}")):
         with contextlib.suppress(OSError):
             uids.add(os.lstat(path).st_uid)
     return uids

@@ -114,7 +114,8 @@ SHAPES = {
     "cmha_fencing.missing_passwords": _NAMES,
     "cmha_fencing.fence": {"seconds": TIME, "said": str},
     "crm.running": bool,
-    "cmha_patch.waiting": EachOf(str),
+    "cmha_patch.survey": {"waiting": EachOf(str), "left": EachOf(str), "roles": [str]},
+    "cmha_patch.roles": [str],
     "cmha_patch.outcome": ({"patch": (_PATCH, None), "boot_id": str, "reboot_due": _FLAG}, None),
     "cmha_patch.boot": {"id": str, "is_complete": bool},
 }

@@ -302,8 +302,8 @@ class Master:
     def announced(self, site, pair, action, what, hosts):
         return cmha_progress.announced(self.opts, site, pair, action, what=what, hosts=hosts)
 
-    def printed(self, line):
-        return cmha_progress.printed(self.opts, line, at_once=False)
+    def printed(self, line, at_once=False):
+        return cmha_progress.printed(self.opts, line, at_once)
 
 
 def is_master_down(opts):
@@ -420,6 +420,12 @@ def _code(answer):
 
 
 _SILENT = (cmha_presence.SILENT, cmha_presence.LATE, cmha_presence.NO_KEY, cmha_presence.NO_MASTER)
+
+
+def is_outdated(answer: object) -> bool:
+    """Whether a sync of the host's modules would help."""
+    codes = {each.code for each in answer.findings} if isinstance(answer, HostError) else set()
+    return bool(codes & {"modules-missing", "modules-outdated"})
 
 
 def is_silent(answer):

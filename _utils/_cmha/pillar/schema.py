@@ -413,6 +413,7 @@ _SETTINGS = {
     "start_on_boot": pillar_values.one_of("never", "after_clean_shutdown", "always"),
     "timeouts": dict.fromkeys(("online", "started", "clients", "patch", "reboot"), _SECONDS),
     "versions": _versions,
+    "patch": {"keep": _list_of(pillar_values.package_glob)},
     "qnetd": pillar_values.name,
     "crmsh": {"install": pillar_values.flag, "repository": _repository},
     "agent_stop": pillar_values.one_of("hard_stop_confirmed", "next_stop_hard", "stop_supervisord"),

@@ -35,6 +35,7 @@ _DERIVED = {
     "leaves_off": cmha_fencing.leaves_off,
     "clients": lambda pair: pair.get("clients"),
     "pinned": lambda pair: sorted(pair.get("versions", ())),
+    "keep": lambda pair: pair.get("patch", {}).get("keep", []),
     "ignored": lambda pair: pair["preflight"]["ignore"],
     "skipped": lambda pair: pair["preflight"].get("skip", []),
 }

@@ -505,6 +505,7 @@ def switch(on, off):
 
 
 any_package = matching(_PACKAGE, "the name of a package, as corosync")
+package_glob = matching(re.compile(r"[A-Za-z0-9.+_*?-]+"), "the name of a package, as java-*")
 # With or without its class
 fence_agent = matching(_FENCE_AGENT, "a fence agent as fence_ipmilan or external/ipmi")
 

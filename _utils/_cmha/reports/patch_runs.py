@@ -26,7 +26,8 @@ class Run:
     deadline: float = 0  # of the step that is under way
     by: str | None = None
     command: str | None = None  # that continues the run
-    options: dict[str, Any] = field(default_factory=dict)
+    done: list[str] = field(default_factory=list)  # the hosts that this command has brought back
+    roles: dict[str, list[str]] = field(default_factory=dict)  # Hadoop's, on a host before its turn
 
 
 def path_of(opts: dict[str, Any], site: str, pair: str) -> Path:

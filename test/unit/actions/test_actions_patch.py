@@ -32,9 +32,20 @@ class Host:
     def __init__(self):
         self.updates, self.boots, self.patches = {"libc": "2", "pacemaker": "3"}, 0, {}
         self.due = self.due_afterwards = self.error = None
+        self.left, self.hadoop, self.java = {}, [], {"named": None, "running": None, "renamed": {}}
 
-    def waiting(self, pinned):
-        return self.updates
+    def survey(self, order):
+        waiting = {name: new for name, new in self.updates.items() if name not in order["keep"]}
+        return {
+            "waiting": waiting,
+            "left": self.left,
+            "unknown": [],
+            "java": self.java,
+            "roles": self.hadoop,
+        }
+
+    def roles(self):
+        return self.hadoop
 
     def start(self, order):
         changed = {"packages": list(self.updates), "has_changed": bool(self.updates)}
@@ -47,7 +58,17 @@ class Host:
         self.updates, self.due = self.updates if self.error else {}, self.due_afterwards
 
     def outcome(self, run, seconds=0):
-        return {"patch": self.patches.get(run), "boot_id": str(self.boots), "reboot_due": self.due}
+        boot = str(self.boots)
+        is_patched = any(
+            each["boot_id"] == boot and each["has_changed"] for each in self.patches.values()
+        )
+        due = (is_patched and self.due is None) or self.due
+        return {
+            "patch": self.patches.get(run),
+            "boot_id": boot,
+            "reboot_due": due,
+            "is_patched_since_boot": is_patched,
+        }
 
     def reboot(self, boot_id):
         self.boots, self.due = int(boot_id) + 1, self.due and False
@@ -60,7 +81,7 @@ class Host:
 @pytest.fixture
 def hosts(pair):
     hosts = {"h1": Host(), "h2": Host()}
-    for name in ("waiting", "start", "outcome", "reboot", "boot"):
+    for name in ("survey", "roles", "start", "outcome", "reboot", "boot"):
         pair.answers[f"cmha_patch.{name}"] = lambda host, *words, name=name: getattr(
             hosts[host], name
         )(*words)
@@ -351,7 +372,7 @@ def test_a_mended_state_is_applied_again(patch, pair):
 
 
 def test_a_state_is_tested_against_a_fresh_index(patch, pair):
-    left = at_first(pair, "cmha_patch.waiting", {}, HostError("a repository that the state mends"))
+    left = at_first(pair, "cmha_patch.survey", ..., HostError("a repository that the state mends"))
     assert (patch(state="mine").did, left) == (ALL, [])
 
 
@@ -367,3 +388,82 @@ def test_the_last_host_is_patched_only_if_the_api_finds_the_roles_well(patch, mo
     done = patch()
     assert done.did == (ALL if is_well else f"{STANDBY}, move-to h2, move-to h1")
     assert done.codes == [each.code for each in worse]
+
+
+def test_an_update_that_cannot_be_installed_moves_nothing_and_is_not_hidden(patch, hosts):
+    for host in hosts.values():
+        host.updates, host.left = {}, {"openssl": "can't be installed: nothing provides x"}
+    done = patch()
+    assert (done.did, done.hosts["h1"]["left"]) == ("", hosts["h1"].left)
+    assert done.next == "nothing that this command can do; some updates can't be installed"
+
+
+def test_a_reboot_that_was_put_off_is_made_up_for(patch, hosts):
+    hosts["h1"].due_afterwards = False
+    assert patch(reboot="never").next.endswith("; a reboot is still due")
+    patch(reboot="always")
+    assert ([host.boots for host in hosts.values()], patch(reboot="always").did) == ([1, 1], "")
+
+
+def test_an_unfinished_run_with_other_arguments_is_named(patch, hosts):
+    hosts["h2"].error = "no space"
+    patch(state="sec", reboot="never")
+    hosts["h2"].error = None
+    assert patch(confirm=False, state="sec", reboot="never").notes == []
+    for done in (patch(confirm=False), patch()):
+        assert "state=sec reboot=never confirm=True. It isn't done on h1 and h2" in done.notes[0]
+
+
+@pytest.mark.parametrize(
+    ("earlier", "comment", "is_refused"),
+    [
+        (
+            None,
+            "State 'pkg.instaled' was not found in SLS 'a'\nReason: 'pkg.instaled' is not available.",
+            True,
+        ),
+        (True, "/etc/new.conf: file not found", True),
+        (None, "/etc/new.conf: file not found", False),
+    ],
+)
+def test_a_state_that_fails_its_test_run(patch, pair, earlier, comment, is_refused):
+    pair.answers["state.apply"] = {
+        "file_|-b_|-b_|-replace": {"result": False, "comment": comment, "__run_num__": 1},
+        "pkg_|-a_|-a_|-installed": {"result": earlier, "__run_num__": 0},
+    }
+    done = patch(state="mine")
+    assert done.did == ("" if is_refused else ALL)
+    assert "h2: b fails in a test run" in (done.error or done.notes[0])
+
+
+def test_a_state_that_would_take_salt_past_the_master(patch, pair, hosts):
+    pair.answers["state.apply"] = {"pkg_|-a_|-a_|-uptodate": {"changes": {"salt-minion": {}}}}
+    hosts["h1"].left = {"salt-minion": "newer than the master's Salt 3006.9"}
+    assert patch(state="mine").codes == ["patch-passes-master"]
+
+
+def test_an_update_that_removes_the_java_in_use(patch, hosts):
+    hosts["h1"].java["running"] = home = "/usr/lib/jvm/java-11.0.20"
+    hosts["h2"].java["renamed"], hosts["h2"].updates["java"] = {home: "java"}, "11.0.21"
+    assert f"removes {home} on h2" in patch(confirm=False).notes[0]
+    hosts["h2"].java["named"] = "/usr/lib/jvm/java-11"
+    assert patch(confirm=False).notes == []
+    hosts["h2"].java["named"] = home
+    assert (patch().codes, patch(keep=("java",)).did) == (["patch-removes-java"], ALL)
+
+
+def test_the_second_host_waits_for_hadoops_roles_on_the_first(patch, pair, hosts):
+    hosts["h2"].hadoop = ["hive-HIVEMETASTORE"]
+    assert (
+        "reboot h2, if needed: an interruption of hive-HIVEMETASTORE" in patch(confirm=False).steps
+    )
+    pair.answers["cmha"] = lambda host, **_: setattr(hosts[host], "hadoop", [])
+    assert [patch().did, patch().did] == [STANDBY, ""]
+    hosts["h2"].hadoop = ["hive-HIVEMETASTORE"]
+    assert patch().did == f"move-to h2, {ACTIVE}"
+
+
+def test_no_host_is_rebooted_while_its_peer_does_not_serve(patch, pair):
+    pair.answers["cmha"] = lambda host, **_: pair.fence("h2", "cms1") and None
+    done = patch()
+    assert (done.did, done.codes) == ("leave h2, patch h2, apply h2", ["active-node-lost"])

@@ -30,7 +30,8 @@ def salt(tmp_path, monkeypatch, installed):
         **dict.fromkeys(idle, lambda: None),
         "pkg.list_pkgs": installed.copy,
         "service.enabled": lambda name: False,
-        "pkg.list_upgrades": lambda **_: {"corosync": "4", "corosynclib": "4"},
+        "service.status": lambda name: False,
+        "service.available": lambda name: True,
         "pkg.upgrade": lambda **_: installed.update(libc="2"),
     }
 
@@ -70,21 +71,37 @@ def test_the_changes_of_a_failed_attempt_count_too(salt, installed):
             "Problem", info={"result": {"stdout": "Unpacking", "stderr": "E: disk\n full\nbye"}}
         )
 
-    assert attempt({**salt, "pkg.upgrade": fails})["error"] == "E: disk full"
+    assert (
+        attempt({**salt, "pkg.upgrade": fails})["error"]
+        == "E: disk full (see /var/log/dnf.rpm.log there)"
+    )
     done = attempt(salt)
     assert (done["error"], done["packages"]) == (None, ["kernel", "libc"])
 
 
-def test_what_a_pin_blocks_waits_again_when_the_pin_goes(salt):
-    assert list(patch_job.list_waiting(salt, "RedHat", ["corosync"])) == ["corosynclib"]
-    attempt(salt)
-    assert patch_job.list_waiting(salt, "RedHat", ["corosync"]) == {}
-    assert len(patch_job.list_waiting(salt, "RedHat", [])) == 2
+def test_a_minion_that_its_package_has_stopped_is_started(salt):
+    running = {"salt-minion"}
+    minion = {"service.status": running.__contains__, "service.start": running.add}
+    attempt({**salt, **minion, "pkg.upgrade": lambda **_: running.clear()})
+    assert running == {"salt-minion"}
+
+
+@pytest.mark.parametrize(
+    ("reboot", "can_tell", "due"), [("never", 0, True), ("always", 1, True), ("auto", 1, False)]
+)
+def test_a_reboot_stays_owed_until_the_boot(salt, tmp_path, monkeypatch, *, reboot, can_tell, due):
+    write(tmp_path / ("etc/kernel/postinst.d/reboot-notifier" if can_tell else "other"))
+    for order in ({"reboot": reboot}, {"run": "changes nothing"}):
+        patch_job.start(salt, {**ORDER, **order}, ["true"])
+        patch_job.work(salt, "RedHat")
+        assert patch_job.outcome(salt, "Debian", "later", 60)["reboot_due"] is due
+    monkeypatch.setattr(patch_job, "_boot_id", lambda: "next")
+    assert not patch_job.outcome(salt, "Debian", "later", 60)["reboot_due"]
 
 
 def test_a_broken_repository_does_not_pass_for_no_updates(salt):
     with pytest.raises(CommandExecutionError, match="repository"):
-        patch_job.list_waiting({**salt, "pkg.refresh_db": lambda: False}, "RedHat", [])
+        updates.refresh({"pkg.refresh_db": lambda: False}, "RedHat")
 
 
 def test_only_that_boot_ends_and_none_with_a_cluster(salt, monkeypatch):
@@ -117,6 +134,7 @@ def test_the_hosts_own_rules_count_and_stay(salt, tmp_path, family, variable, fi
     [
         ("run/reboot-required", True),
         ("etc/kernel/postinst.d/unattended-upgrades", False),
+        ("boot/vmlinuz-6.1.0-99-amd64", True),
         ("other", None),
     ],
 )
@@ -165,5 +183,5 @@ def test_apt_fails_where_it_reaches_no_mirror(salt, tmp_path, source, code):
     options += ["Acquire::Retries=0", "Acquire::http::Proxy=DIRECT"]
     update, codes = ["apt-get", "update", *(f"-o{each}" for each in options)], []
     salt["pkg.refresh_db"] = lambda: codes.append(subprocess.call(update))
-    patch_job.list_waiting(salt, "Debian", [])
+    updates.refresh(salt, "Debian")
     assert codes == [code]

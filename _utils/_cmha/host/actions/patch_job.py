@@ -13,10 +13,10 @@ from typing import IO, Any
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.cloudera.host_files import PACKAGE_PREFIX
+from _cmha.host.actions import patch_survey
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_daemons, updates
-from _cmha.host.system.updates import Salt, Versions
+from _cmha.host.system.updates import Salt
 from _cmha.util import state_returns, versioned_json
 
 # Not in /var/lib/cmha, which the state cmha.no_boot removes
@@ -27,15 +27,8 @@ _LOCK = Path("/var/run/cmha-patch.lock")
 _BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
 _UNITS = Path("/run/systemd/system")
 _DAEMONS = ("corosync", "corosync-qdevice", "pacemaker", "sbd")
+_MINIONS = ("salt-minion", "venv-salt-minion")
 _NO_RESULT = "its process ended without a result (see salt-minion's log)"
-
-
-def list_waiting(salt: Salt, family: str, pinned: list[str]) -> Versions:
-    updates.refresh(salt, family)
-    kept = _kept(salt, pinned)
-    waiting = updates.list_waiting(salt, family, kept)
-    # dnf and zypper also list what a kept package keeps them from installing
-    return {} if _load().get("blocked") == [kept, waiting] else waiting
 
 
 def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
@@ -46,7 +39,8 @@ def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
             raise CommandExecutionError("another patch is still running there")
         last = _load()
         before = last["before"] if last.get("run") == order["run"] else salt["pkg.list_pkgs"]()
-        _save({**order, "before": before, "boot_id": _boot_id(), "error": _NO_RESULT})
+        owed = _owed_reboots(salt, last)
+        _save({**order, "before": before, "owed": owed, "boot_id": _boot_id(), "error": _NO_RESULT})
         # a scope, since needrestart would restart a service
         scope = ["systemd-run", "--scope"] if _UNITS.is_dir() else []
         quiet: dict[str, Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
@@ -61,6 +55,7 @@ def work(salt: Salt, family: str) -> None:
     record = _load()
     while salt["state.running"]():
         time.sleep(1)
+    minions = list(filter(salt["service.status"], filter(salt["service.available"], _MINIONS)))
     try:
         with _kept_from_starting(salt, family, [*_DAEMONS, record["service"]]):
             if record["sls"]:
@@ -68,14 +63,16 @@ def work(salt: Salt, family: str) -> None:
                 record["error"] = state_returns.why_failed(states, is_real=True)
                 record["has_changed"] = bool(state_returns.to_do(states))
             else:
-                kept = _kept(salt, record["pinned"])
-                updates.install(salt, family, kept)
+                installed = salt["pkg.list_pkgs"]()
+                kept = patch_survey.find_kept(family, installed, record)
+                updates.install(salt, family, {name: installed[name] for name in kept})
                 record["error"] = None
-                record["blocked"] = [kept, updates.list_waiting(salt, family, kept)]
     except CommandExecutionError as error:
-        record["error"] = updates.describe_failure(error)
+        record["error"] = updates.describe_failure(error, family)
     finally:
         _save(record)
+        for name in minions:  # the RPMs of Salt 3006.24 to 3006.26 leave it stopped
+            salt["service.start"](name)
 
 
 def outcome(salt: Salt, family: str, run: str, seconds: float) -> dict[str, Any] | None:
@@ -91,10 +88,12 @@ def outcome(salt: Salt, family: str, run: str, seconds: float) -> dict[str, Any]
         changed = sorted(name for name in {*before, *now} if before.get(name) != now.get(name))
         patch = {key: record[key] for key in ("sls", "boot_id", "error")}
         patch.update(packages=changed, has_changed=bool(changed or record.get("has_changed")))
+    due, owed = updates.is_reboot_due(family), _owed_reboots(salt, record)
     return {
         "patch": patch,
         "boot_id": _boot_id(),
-        "reboot_due": updates.is_reboot_due(family),
+        "reboot_due": "always" in owed or bool(owed and due is None) or due,
+        "is_patched_since_boot": bool(owed),
     }
 
 
@@ -145,11 +144,12 @@ def _need_stopped_cluster() -> None:
         )
 
 
-def _kept(salt: Salt, pinned: list[str]) -> Versions:
-    installed = salt["pkg.list_pkgs"]().items()
-    return {
-        name: each for name, each in installed if name in pinned or name.startswith(PACKAGE_PREFIX)
-    }
+def _owed_reboots(salt: Salt, record: dict[str, Any]) -> list[str]:
+    """The argument ``reboot`` of each patch that has changed something since the boot."""
+    if record.get("boot_id") != _boot_id():
+        return []
+    has_changed = record.get("has_changed") or record["before"] != salt["pkg.list_pkgs"]()
+    return sorted({*record.get("owed", ()), *[record.get("reboot", "auto")] * has_changed})
 
 
 @contextlib.contextmanager

@@ -11,7 +11,7 @@ Chains = dict[str, list[str]]
 _IGNORED = re.compile(
     r"-p (udp|sctp) -m multiport --dports \S+ -j ACCEPT$|comment \"cmha\"|udp .*dports? 540\d\b.*accept$"
     r"|OUTPUT -d \S+ -p tcp -m multiport --dports \d+ -j ACCEPT$|f2b-|docker|kube-|libvirt|forward"
-    r"|policy accept;?$|policy -$",
+    r"|\bbr-[0-9a-f]{12}\b|policy accept;?$|policy -$",
     re.IGNORECASE,
 )
 

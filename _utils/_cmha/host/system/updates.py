@@ -1,4 +1,4 @@
-"""A host's updates by apt, dnf, yum or zypper: which are waiting, their installation, and the need to reboot.
+"""A host's updates by apt, dnf, yum or zypper: their installation, and the need to reboot.
 
 Packages are kept back by settings that only this process has. A hold would outlive an interruption.
 """
@@ -16,7 +16,7 @@ from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.host.system import cmha_bounded
+from _cmha.host.system import cmha_bounded, uptime
 
 Salt = Mapping[str, Callable[..., Any]]
 Versions = dict[str, str]
@@ -28,46 +28,60 @@ _NOTIFIERS = (
     "etc/kernel/postinst.d/unattended-upgrades",
     "etc/kernel/postinst.d/reboot-notifier",
 )
+_DNF_LOG = "var/log/dnf.rpm.log"
+_LOGS = {"Debian": "var/log/apt/term.log", "RedHat": _DNF_LOG, "Suse": "var/log/zypp/history"}
+_PROGRESS = r"(?m)^.*(?:Setting up|Unpacking|Preparing|Running scriptlet|Upgraded?:|Installing:|rpm output).*"
 _PIN = "Package: {}\nPin: version {}\nPin-Priority: {}\n\n"
 _LOCK = "type: package\nmatch_type: exact\ncase_sensitive: on\nsolvable_name: {}\n\n"
 
 
 def refresh(salt: Salt, family: str) -> None:
-    with _keeping(family, {}):
+    with keeping(family, {}):
         refreshed = salt["pkg.refresh_db"]()
     # after that failure, Salt's module for dnf would list no updates, and raise nothing
     if refreshed is False:
         raise CommandExecutionError("a repository can't be read; yum check-update there says why")
 
 
-def list_waiting(salt: Salt, family: str, kept: Versions) -> Versions:
-    with _keeping(family, kept):
-        found = salt["pkg.list_upgrades"](refresh=False, dist_upgrade=False)
-    return {name: version for name, version in found.items() if name not in kept}
+def yum() -> str:
+    return "dnf" if shutil.which("dnf") else "yum"
+
+
+def yum_options(kept: Versions) -> dict[str, str]:
+    """An update that can't be installed doesn't keep the others out."""
+    lenient = {"setopt": "best=False" if yum() == "dnf" else "skip_broken=1"}
+    return {**lenient, "exclude": ",".join(kept)} if kept else lenient
 
 
 def install(salt: Salt, family: str, kept: Versions) -> None:
-    options = {}
-    if family == "RedHat" and kept:
-        # the libraries of a kept package can't be upgraded either, which is no failure
-        lenient = "best=False" if shutil.which("dnf") else "skip_broken=1"
-        options = {"exclude": ",".join(kept), "setopt": lenient}
-    with _keeping(family, kept):
-        salt["pkg.upgrade"](refresh=False, **options)
+    logged = _read(_DNF_LOG)
+    with keeping(family, kept):
+        salt["pkg.upgrade"](refresh=False, **yum_options(kept) if family == "RedHat" else {})
+    # dnf ends well after that
+    if "scriptlet failed" in (said := _read(_DNF_LOG).removeprefix(logged)):
+        raise CommandExecutionError(re.sub(r"(?m)^\d{4}-\S+ [A-Z]+ ", "", said))
 
 
-def describe_failure(error: CommandExecutionError) -> str:
-    """The package manager's first errors, with their indented lines; else its last words."""
+def describe_failure(error: CommandExecutionError, family: str) -> str:
     result = (error.info or {}).get("result")
     said = f"{result['stdout']}\n{result['stderr']}" if result else str(error)
-    errors = re.findall(r"^(?:E:|Error|Problem|dpkg: error).*(?:\n .*){0,3}", said, re.MULTILINE)
+    return f"{find_errors(said)} (see /{_LOGS[family]} there)"
+
+
+def find_errors(said: str) -> str:
+    """The last words of a script that has failed, and the first errors; else the last words of all."""
+    before, *failed = re.split(r"(?m)^(dpkg: error|.*scriptlet failed.*)", said, maxsplit=1)
+    words = re.split(_PROGRESS, before)[-1].strip().splitlines()[-3:] if failed else []
+    errors = re.findall(
+        r"(?m)^(?:E:|Error|Problem|dpkg: error|.*scriptlet failed).*(?:\n .*){0,3}", said
+    )
     return "; ".join(
-        " ".join(each.split()) for each in errors[:2] or said.strip().splitlines()[-3:]
+        " ".join(each.split()) for each in words + errors[:2] or said.strip().splitlines()[-3:]
     )
 
 
 @contextlib.contextmanager
-def _keeping(family: str, kept: Versions) -> Iterator[None]:
+def keeping(family: str, kept: Versions) -> Iterator[None]:
     """Copies of the host's own settings, with more. Source: apt_preferences(5); zypp.conf; locks(5)."""
     if family == "RedHat":
         yield
@@ -104,7 +118,11 @@ def _read(path: str) -> str:
 def is_reboot_due(family: str) -> bool | None:
     """``None`` where the distribution's tool for that isn't installed, or fails."""
     if family == "Debian":
-        if (_ROOT / "run/reboot-required").exists():
+        # by its time, not its version: the boot loader may be set to an older one
+        has_new_kernel = any(
+            each.lstat().st_ctime > uptime.booted() for each in _ROOT.glob("boot/vmlinu?-*")
+        )
+        if has_new_kernel or (_ROOT / "run/reboot-required").exists():
             return True
         return False if any((_ROOT / each).exists() for each in _NOTIFIERS) else None
     if family == "Suse":

@@ -1,0 +1,80 @@
+"""What speaks against a patch, before a host leaves. An error refuses it; a warning is only said. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from _cmha.cloudera.host_files import PACKAGE_PREFIX
+from _cmha.util import state_returns
+from _cmha.util.findings import ERROR, WARNING, Finding
+
+# How two of the reasons for an update that is left begin
+STUCK, PAST_MASTER = "can't be installed: ", "newer than the master's Salt "
+_UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
+# Salt's words for failures that no earlier state can cure
+_MISTAKES = re.compile(
+    r"Reason: '\S+' is not available|invalid keyword|Missing parameter|requisites were not found|in saltenv"
+)
+
+
+def list_foreseen(states: Any, functions: Iterable[str] = ()) -> list[str]:
+    """What a test run would change, or only by these functions: packages, and the ids of other states."""
+    found = []
+    for key in state_returns.to_do(states) if isinstance(states, dict) else ():
+        module, name, *_, function = key.split("_|-")
+        if not functions or f"{module}.{function}" in functions:
+            found += list((module == "pkg" and states[key].get("changes")) or [name])
+    return found
+
+
+def judge_state(host: str, states: Any, left: dict[str, str]) -> Iterator[Finding]:
+    if not isinstance(states, dict):
+        yield Finding("state-failed", ERROR, state_returns.why_failed(states)).on(host)
+        return
+    may_be_cured = False
+    for key, each in sorted(states.items(), key=lambda item: item[1].get("__run_num__", 0)):
+        said = " ".join(str(each.get("comment")).split())
+        if each.get("result") is False and not said.startswith("One or more requisite failed"):
+            text = f"{key.split('_|-')[1]} fails in a test run: {said}"
+            if may_be_cured and not _MISTAKES.search(said):
+                yield Finding("state-failed", WARNING, text, "an earlier state may cure that").on(
+                    host
+                )
+            else:
+                yield Finding("state-failed", ERROR, text, "mend the state").on(host)
+        may_be_cured |= each.get("result") is None
+    # pkg.uptodate also foresees what it excludes, or what an earlier state will hold
+    certain = list_foreseen(states, ("pkg.installed", "pkg.latest"))
+    yield from changes_cloudera(host, "would change", certain)
+    names = list_foreseen(states, ("pkg.latest", "pkg.uptodate"))
+    if past := [name for name in names if left.get(name, "").startswith(PAST_MASTER)]:
+        severity = WARNING if list_foreseen(states, ["pkg.held"]) else ERROR
+        text = f"the state would make {past[0]} on {host} {left[past[0]]}"
+        yield Finding(
+            "patch-passes-master", severity, text, "upgrade the master first, or hold it", host
+        )
+
+
+def changes_cloudera(
+    host: str, verb: str, packages: Iterable[str], more: str = ""
+) -> list[Finding]:
+    names = ", ".join(name for name in packages if name.startswith(PACKAGE_PREFIX))
+    text = f"the patch {verb} {names} on {host}"
+    return [Finding("patch-changes-cloudera", ERROR, text, _UPGRADE + more, host)] if names else []
+
+
+def judge_java(surveys: dict[str, Any]) -> Iterator[Finding]:
+    """Where no file names the home, Cloudera Manager's own settings may, or Java is searched for."""
+    used = [each["java"]["running"] for each in surveys.values()]
+    for host, survey in surveys.items():
+        named, renamed = survey["java"]["named"], survey["java"]["renamed"]
+        for home in [named] if named else used:
+            if (package := renamed.get(home)) in survey["waiting"]:
+                which = (
+                    "JAVA_HOME names" if named else "the service uses, and its settings may name"
+                )
+                text = f"the update of {package} removes {home} on {host}, which {which}"
+                advice = f"name a link without the version, or add keep={package}"
+                yield Finding("patch-removes-java", ERROR if named else WARNING, text, advice, host)
