@@ -57,8 +57,7 @@ def read_only(path):
 
 NO_DATABASE, NO_SERVER = unreachable(5432), unreachable(7182)
 READ_ONLY_STORE = Fault(
-    f"{read_only(STORE).make}; pkill -f 'cloudera-mgmt-[h]ostmonitor'",
-    read_only(STORE).mend,
+    f"{read_only(STORE).make}; pkill -f 'cloudera-mgmt-[h]ostmonitor'", read_only(STORE).mend
 )
 HUNG_AGENT = Fault("systemctl kill --signal=STOP cloudera-scm-agent", "true")
 # A role as it is after a write to an NFS mount that is cut off

@@ -234,7 +234,9 @@ class _Patch(Stepwise):
         found += patch_plan.judge_java(surveys)
         self._say(each.line for each in found if each.severity != ERROR)
         if errors := [each for each in found if each.severity == ERROR]:
-            raise HostError.of(*(each for each in errors if each.host == errors[0].host), lead="refused: ")
+            raise HostError.of(
+                *(each for each in errors if each.host == errors[0].host), lead="refused: "
+            )
 
     def _ask_for_surveys(self, hosts: list[str]) -> dict[str, Any]:
         surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())

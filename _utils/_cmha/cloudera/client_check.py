@@ -7,9 +7,7 @@ it takes connections, ends TLS and redirects. So this check is stricter.
 from __future__ import annotations
 
 import contextlib
-import http.client
 import socket
-import ssl
 import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -17,7 +15,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from urllib.parse import urlsplit
 
-from _cmha.util import tcp
+from _cmha.util import http_get, tcp
 from _cmha.util.deadline import call_within
 
 _CONNECT_SECONDS = 1.5
@@ -27,8 +25,6 @@ _ANSWER_SECONDS = 4.0
 _REPEAT_SECONDS = 2
 _MOST_REDIRECTS = 3
 _PORTS = {"http": 80, "https": 443}
-# As releases of OpenSSL say that something else than TLS has come, or nothing
-_NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE", "UNEXPECTED_EOF_WHILE_READING")
 _OF_A_PROXY = (HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT)
 # Cloudera's defaults beside the address's own: the server's; the agent's and the roles'
 USUAL_PORTS = {
@@ -167,30 +163,12 @@ def _next_port(host: str, location: str) -> int | None:
 
 
 def _get(host: str, port: int, path: str, seconds: float, is_encrypted: bool) -> tuple[int, str]:
-    connection = http.client.HTTPConnection(host, port)
-    connection.sock = _connect(host, port, seconds)
-    with contextlib.closing(connection):
-        try:
-            if is_encrypted:
-                connection.sock = _unverified().wrap_socket(connection.sock, server_hostname=host)
-            # who has hung up may have said why
-            with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-                connection.request("GET", path)
-            with http.client.HTTPResponse(connection.sock) as response:
-                response.begin()
-                return response.status, response.getheader("Location", "")
-        except socket.timeout:
-            raise _FaultError("no answer") from None
-        except (OSError, http.client.HTTPException) as error:
-            # it refuses this client, for its TLS or for want of a certificate: that is an answer
-            if isinstance(error, ssl.SSLError) and _is_refusal(error):
-                return HTTPStatus.UNAUTHORIZED, ""
-            raise _NoReplyError("closed without an answer") from None
-
-
-def _is_refusal(error: ssl.SSLError) -> bool:
-    has_hung_up = isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError, ssl.SSLSyscallError))
-    return not has_hung_up and error.reason not in _NO_TLS
+    try:
+        return http_get.get(_connect(host, port, seconds), host, port, path, is_encrypted)
+    except socket.timeout:
+        raise _FaultError("no answer") from None
+    except http_get.NoReplyError:
+        raise _NoReplyError("closed without an answer") from None
 
 
 def _connect(host: str, port: int, seconds: float) -> socket.socket:
@@ -202,10 +180,3 @@ def _connect(host: str, port: int, seconds: float) -> socket.socket:
         raise _FaultError((error.strerror or "no connection").lower()) from None
     connected.settimeout(seconds)
     return connected
-
-
-def _unverified() -> ssl.SSLContext:
-    """It is asked whether it answers, not who it is."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return context

@@ -6,14 +6,12 @@ asks for the login page. The resource agent (``cmha/files/server.jinja``) has to
 
 from __future__ import annotations
 
-import contextlib
-import http.client
 import re
 import socket
-import ssl
 from dataclasses import dataclass
 from typing import Any
 
+from _cmha.util import http_get
 from _cmha.util.deadline import call_within
 
 _LOGIN = "/cmf/login"
@@ -31,12 +29,6 @@ class Fault:
     detail: str | None = None
     # a server that starts looks the same
     may_be_starting: bool = False
-
-
-@dataclass(frozen=True)
-class _Reply:
-    status: int
-    location: str = ""
 
 
 def agent_port(pillar: Any, minion_id: str, port: int) -> int | None:
@@ -82,25 +74,24 @@ def _fault_of_page(address: str, port: int, seconds: float) -> Fault | None:
         if asked == port:
             return Fault(may_be_starting=True)
         return Fault(f"it redirects to port {asked}, which is closed")
-    except (OSError, OverflowError, http.client.HTTPException):
+    except (OSError, OverflowError):
         return Fault()
     return None
 
 
-def _ask(address: str, port: int, schemes: list[str], path: str, seconds: float) -> _Reply:
-    def by_name(name: str | None) -> _Reply:
-        headers = {"Host": f"{name}:{port}"} if name else {}
-        if "http" in schemes:
+def _ask(address: str, port: int, schemes: list[str], path: str, seconds: float) -> http_get.Reply:
+    def by_name(name: str) -> http_get.Reply:
+        for scheme in schemes:
+            connected = socket.create_connection((address, port), seconds)
             try:
-                return _get(http.client.HTTPConnection(address, port, seconds), path, headers)
-            except (socket.timeout, ConnectionRefusedError):
-                raise  # what doesn't answer at all speaks no other language either
-            except (OSError, http.client.HTTPException):
-                if "https" not in schemes:
-                    raise
-        return _get_encrypted(address, port, path, headers, seconds)
+                return http_get.get(connected, name, port, path, scheme == "https")
+            except http_get.HungUpAfterTlsError:
+                return http_get.REFUSAL
+            except http_get.NoReplyError:
+                continue
+        raise http_get.NoReplyError
 
-    reply = by_name(None)
+    reply = by_name(address)
     # newer servers say that to a name that they don't know, however they are
     return by_name(_name_of(address, seconds / 4)) if reply.status == 403 else reply
 
@@ -110,36 +101,6 @@ def _name_of(address: str, seconds: float) -> str:
     if address == "127.0.0.1":
         return call_within(seconds, lambda: socket.getfqdn(own), own)
     return call_within(seconds, lambda: socket.getfqdn(address), own)
-
-
-def _get_encrypted(
-    address: str, port: int, path: str, headers: dict[str, str], seconds: float
-) -> _Reply:
-    # it is asked whether it answers, not who it is
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    connection = http.client.HTTPSConnection(address, port, timeout=seconds, context=context)
-    # a server that refuses this client, as one that wants a certificate does, answers
-    refusal = _Reply(401)
-    try:
-        connection.connect()
-    except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
-        raise
-    except ssl.SSLError as error:
-        if error.reason == "WRONG_VERSION_NUMBER":  # as OpenSSL says that it is no TLS
-            raise
-        return refusal
-    try:
-        return _get(connection, path, headers)
-    except (ssl.SSLError, ConnectionError):
-        return refusal
-
-
-def _get(connection: http.client.HTTPConnection, path: str, headers: dict[str, str]) -> _Reply:
-    with contextlib.closing(connection):
-        connection.request("GET", path, headers=headers)
-        response = connection.getresponse()
-        return _Reply(response.status, response.getheader("Location", ""))
 
 
 def _takes_connections(address: str, port: int, seconds: float) -> bool:

@@ -1,4 +1,4 @@
-"""The one way to wait for a condition."""
+"""The wait for a condition."""
 
 from __future__ import annotations
 

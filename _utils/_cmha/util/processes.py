@@ -39,6 +39,12 @@ def is_stranger(process: str, uids: Collection[int], units: Collection[str] = ()
     return not any(f"/system.slice/{unit}.service/" in each for unit in units for each in groups)
 
 
+def read_stat(process: str) -> tuple[str, list[str]]:
+    """Its name, which may hold anything, and the fields from its state on. Empty if it has ended."""
+    before, _, after = _read(process, "stat").rpartition(")")
+    return before.partition("(")[2], after.split()
+
+
 def _read(process: str, name: str) -> str:
     try:
         return Path(process, name).read_bytes().decode(errors="replace")

@@ -43,13 +43,7 @@ def enter():
 
 
 def leave():
-    """
-    Leave maintenance mode if it is ours; somebody else's stays. ``maintenance-mode`` gets the value again
-    that it had before; where somebody has left it by hand, only the mark goes.
-
-    Returns the changes to the configuration, ``{path: {'old': …, 'new': …}}``. Raises
-    CommandExecutionError.
-    """
+    """The property gets its old value again; where somebody has left the mode, only the mark goes."""
     seen = status()
     if not seen["ours"]:
         return {}
@@ -57,15 +51,7 @@ def leave():
 
 
 def ends(resource):
-    """
-    What Pacemaker would do to a resource that runs as soon as the cluster leaves our maintenance mode: stop,
-    move or restart it. That it recovers one that has failed is no reason to stay.
-
-    resource
-        Its id.
-
-    Returns a list of lines.
-    """
+    """That Pacemaker recovers one that has failed is no reason to stay."""
     then = crm_change.plan(*cib_configuration.out_of_maintenance(status()))["effects"]
     return [
         crm_simulate.described(each)

@@ -20,7 +20,7 @@ from _cmha.host.sbd import cmha_sbd
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon
 from _cmha.util.daemon_logs import PROGRAMS
-from _cmha.util.processes import cluster_pids
+from _cmha.util.processes import cluster_pids, read_stat
 
 _SERVICES = ("pacemaker", "corosync-qdevice", "corosync")  # in the order in which they stop
 _PROC = "/proc"
@@ -148,10 +148,9 @@ def _pids(service: str) -> list[int]:
     namespace = os.readlink(f"{_PROC}/self/ns/pid")
     found = []
     for pid in cluster_pids(_PROC):
-        with contextlib.suppress(OSError), open(f"{_PROC}/{pid}/stat", errors="replace") as file:
-            before, _, after = file.read().rpartition(") ")
-            name = before.partition("(")[2]
-            is_alive = name in names and not after.startswith("Z")
+        with contextlib.suppress(OSError):
+            name, fields = read_stat(f"{_PROC}/{pid}")
+            is_alive = name in names and fields[0] != "Z"
             if is_alive and os.readlink(f"{_PROC}/{pid}/ns/pid") == namespace:
                 found.append((names.index(name), int(pid)))
     return [pid for _, pid in sorted(found)]

@@ -17,7 +17,7 @@ from _cmha.host.actions import patch_survey
 from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_daemons, updates
 from _cmha.host.system.updates import Salt
-from _cmha.util import state_returns, versioned_json
+from _cmha.util import polling, state_returns, versioned_json
 
 # Not in /var/lib/cmha, which the state cmha.no_boot removes
 _RECORD = Path("/var/lib/cmha-patch.json")
@@ -77,11 +77,8 @@ def work(salt: Salt, family: str) -> None:
 
 def outcome(salt: Salt, family: str, run: str, seconds: float) -> dict[str, Any] | None:
     """See ``cmha_patch.outcome``."""
-    end = time.monotonic() + seconds
-    while _is_running():
-        if time.monotonic() >= end:
-            return None
-        time.sleep(0.1)
+    if not polling.until(lambda: not _is_running(), seconds, 0.1):
+        return None
     record, patch = _load(), None
     if record.get("run") == run:
         before, now = record["before"], salt["pkg.list_pkgs"]()

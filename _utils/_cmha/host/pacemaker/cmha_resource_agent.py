@@ -14,6 +14,7 @@ from _cmha.cloudera.host_files import USER
 from _cmha.host.dunders import __grains__
 from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.util import processes, regular_file
+from _cmha.util.processes import read_stat
 
 # Pacemaker's OCF_ROOT; the path is the guide's.
 _OCF_ROOT = "/usr/lib/ocf"
@@ -187,13 +188,8 @@ def _unit(service, agent):
 
 def _frozen(service, unit):
     for pid in _main_processes(service, unit):
-        with (
-            contextlib.suppress(OSError),
-            salt.utils.files.fopen(f"/proc/{pid}/stat", errors="replace") as stat,
-        ):
-            # its name, in brackets, may hold anything
-            if stat.read().rpartition(")")[2].split()[0] in "Tt":
-                return int(pid)
+        if read_stat(f"/proc/{pid}")[1][:1] in (["T"], ["t"]):
+            return int(pid)
     return None
 
 

@@ -17,7 +17,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.host.dunders import __grains__, __opts__, __salt__
 from _cmha.host.system import cmha_bounded
-from _cmha.util.processes import cluster_pids
+from _cmha.util.processes import cluster_pids, read_stat
 
 # Whom invoke-rc.d(8) asks whether a package may start its daemon, and where somebody else's is meanwhile.
 _POLICY = "/usr/sbin/policy-rc.d"
@@ -242,14 +242,8 @@ def _processes():
 
 def _stats():
     """Name of each process, and what the kernel says of it behind that."""
-    for process in cluster_pids(_PROC):
-        try:
-            with salt.utils.files.fopen(f"{_PROC}/{process}/stat", errors="replace") as file:
-                # its name, in brackets, may hold anything
-                before, _, after = file.read().rpartition(")")
-        except OSError:
-            continue  # it has ended meanwhile
-        yield before.partition("(")[2], after.split()
+    found = (read_stat(f"{_PROC}/{process}") for process in cluster_pids(_PROC))
+    return [each for each in found if each[1]]
 
 
 def stop(name, seconds=180):
