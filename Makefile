@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-patch bench-sites campaign cibs fuzz survival
+.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage fuzz survival
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -32,6 +32,12 @@ bench-clients:
 
 bench-patch:
 	@test/run bench-patch
+
+bench-healing:
+	@test/run bench-healing
+
+coverage:
+	@test/run coverage
 
 bench-sites:
 	@SITES="$(SITES)" QUICK="$(QUICK)" test/run bench-sites

@@ -17,7 +17,7 @@ FSTAB=/etc/fstab MOUNTS=/proc/mounts
 ENDING=$(cat "$NOTE" 2>/dev/null)
 VERDICT=/var/run/cmha-heal/verdict
 # A mount that is silent for the first time hangs. A stop then has the second.
-HANG_SECONDS=10 HOPELESS_SECONDS=30
+HANG_SECONDS=20 HOPELESS_SECONDS=30
 
 now() { # seconds by a clock that nobody sets
     read -r uptime _ </proc/uptime
@@ -143,6 +143,8 @@ stop_unless_hopeless() {
     if [ "$LIMIT" -le "$HOPELESS_SECONDS" ] || ! hung=$(hanging_directory) || is_unfenced; then
         "$1"
     elif ! OCF_RESKEY_CRM_meta_timeout=${HOPELESS_SECONDS}000 timeout -s KILL $((HOPELESS_SECONDS + 5)) "$0" stop; then
+        HANG_SECONDS=5
+        hung=$(hanging_directory) || { "$1"; return; }
         because "$SERVICE doesn't stop while $hung hangs"
         return "$OCF_ERR_GENERIC"
     fi

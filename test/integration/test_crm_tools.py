@@ -166,6 +166,7 @@ def test_an_applied_model_is_the_same_cluster_again(crm, cib, cib_file, another_
     crm("apply", EVERYTHING)
     model = cib.model(cib_file.text())
     cib_file.path.write_text(another_cib_file.text())
+    assert cib.model(cib_file.text()) != model
     crm("apply", model)
     assert cib.model(cib_file.text()) == model
 

@@ -66,6 +66,9 @@ def main(words):
 
     log = words[0] if words else settings.from_environment().shared / LOG
     active = read(log)
+    if not active:
+        print(f"{log} has no heartbeat, so nothing is proven", file=sys.stderr)
+        return 2
     for spell in active:
         print(f"{spell.service:26} {spell.host:8} {spell.start:10.2f} to {spell.end:10.2f}")
     twice = overlaps(active)

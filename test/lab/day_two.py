@@ -186,20 +186,23 @@ def back(lab, host):
 
 # Salt's own cache of pillars on the master (minion_data_cache), see SECURITY.md
 PILLARS = ("/var/cache/salt/master/pillar/", "/var/cache/salt/master/minions/")
+# A planted copy shows that the search works. Files of jobs that end meanwhile are the only excuse.
+_SEARCH = """
+printf %s "$1" >/var/log/planted
+journalctl >/var/log/journal.txt
+LC_ALL=C grep -rlF -- "$@" /var/log /var/cache/salt /var/lib/pacemaker 2>&1 | grep -v 'No such file'
+rm /var/log/planted /var/log/journal.txt
+"""
 
 
-def nobody_can_read(lab, secret):
+def nobody_can_read(lab, secret, hosts=CMS, *places):
     """No log has it, no cache but Salt's own of pillars, and no CIB."""
-    for host in ("master", *CMS):
-        found = lab.on(
-            host, "sh", "-c",
-            'grep -rlF -- "$1" /var/log /var/cache/salt /var/lib/pacemaker 2>/dev/null; '
-            'journalctl | grep -F -- "$1"',
-            "sh", secret, check=False,
-        )  # fmt: skip
-        own = [each for each in found.splitlines() if not each.startswith(PILLARS)]
+    for host in ("master", *hosts):
+        found = lab.on(host, "sh", "-ec", _SEARCH, "sh", secret, *places).splitlines()
+        assert "/var/log/planted" in found
+        own = [each for each in found if not each.startswith((*PILLARS, "/var/log/planted"))]
         assert own == [], host
-    for host in CMS:
+    for host in hosts:
         assert secret not in lab.cib(host)
 
 

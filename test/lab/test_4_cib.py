@@ -169,9 +169,8 @@ def test_a_secret_reaches_no_log_and_no_job_cache(lab, a_secret_in_pillar):
         crm(lab, function)
     assert "hunter2" in lab.cib("cms1")
     places = ("/var/cache/salt/master/jobs", "/var/log")
-    found = lab.on("master", "grep", "-rl", "--text", "hunter2", *places, check=False)
-    assert found == ""
-    assert lab.on("cms1", "grep", "-rl", "--text", "hunter2", "/var/log/salt", check=False) == ""
+    assert lab.code("master", "grep", "-rl", "--text", "hunter2", *places) == 1
+    assert lab.code("cms1", "grep", "-rl", "--text", "hunter2", "/var/log/salt") == 1
 
 
 ENOUGH = "/run/enough"

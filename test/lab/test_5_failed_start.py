@@ -53,7 +53,7 @@ def failed_rejoin(lab, host):
     code, data = lab.runner("cmha.rejoin", host, "confirm=True")
     print(data["error"])
     assert code == 1
-    assert lab.on(host, "pgrep", "--list-name", DAEMONS, check=False) == ""
+    assert lab.code(host, "pgrep", DAEMONS) == 1
     return data
 
 

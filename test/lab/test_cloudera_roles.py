@@ -6,10 +6,10 @@ from contextlib import ExitStack, contextmanager
 import pytest
 from conftest import MGMT
 from day_two import (
-    PILLARS,
     active_node,
     at_rest,
     moved,
+    nobody_can_read,
     orchestrated,
     peer,
     pillar,
@@ -168,10 +168,7 @@ def test_the_api_knows_of_a_role_that_hangs_and_is_asked_by_a_drill(lab):
         assert (code, data["error"]) == (0, None)
         assert data["outlook"][:2] == [well.format(peer(here)), well.format(here)]
         assert [move["seen_by"] for move in data["moves"]] == ["the processes of its roles"] * 2
-        for host in ("master", *MGMT):
-            places = ("/var/log", "/var/cache/salt", "/var/lib/pacemaker", "/etc")
-            found = lab.on(host, "grep", "-rlF", PASSWORD, *places, check=False).splitlines()
-            assert [path for path in found if not path.startswith(PILLARS)] == [], host
+        nobody_can_read(lab, PASSWORD, MGMT, "/etc")
 
 
 def test_a_wrong_password_is_one_line(lab):

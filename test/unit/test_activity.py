@@ -57,6 +57,7 @@ def test_what_was_before_and_half_a_line_dont_count():
 
 def test_the_command_says_it_by_its_exit_code(tmp_path, capsys):
     log = tmp_path / "activity.log"
+    assert activity.main([log]) == 2
     log.write_text("".join(beats("cms1", 10.0) + beats("cms2", 11.0)))
     assert activity.main([log]) == 0
     log.write_text("".join(beats("cms1", 10.0, 10.9) + beats("cms2", 10.5)))

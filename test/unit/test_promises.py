@@ -213,7 +213,7 @@ def is_read(text, leaf):
 # How code calls what it has from pillar: a site, a pair, a node, or what is to become one
 OWNERS = r"\b(?:pair|site|cmha|checked|pillar|node|own)(?:\.get\(|(?=[.\[]))"
 # Code takes what is above them first, and gives it a name
-READ_IN_STEPS = {"firewall:sources", "timeouts:patch", "timeouts:reboot"}
+READ_IN_STEPS = {"firewall:sources", "patch:keep", "timeouts:patch", "timeouts:reboot"}
 
 
 def test_every_key_of_pillar_is_read(leaves, formula):

@@ -22,7 +22,6 @@ _LOST = (
     *_OUT,
     "cluster-stopped",
     "host-down",
-    "host-silent",
     "cmha-maintenance",
     "cmha-maintenance-alone",
 )
@@ -80,10 +79,10 @@ def advise(opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]]) ->
 
 def _of_site(site: str, ways: list[Way], reports: list[Report]) -> str | None:
     command = f"{commands.recover(site)} confirm=True"
-    if unknown := [way.needs_off for way in ways if way.needs_off]:
-        return ask_for_word(site, unknown)
     if any(each.kind != "wait" for way in ways for each in way.to_service + way.to_good):
         return command
+    if unknown := [way.needs_off for way in ways if way.needs_off]:
+        return ask_for_word(site, unknown)
     down = [
         host for each in reports for host, why in each["silent"].items() if why.code == "host-down"
     ]

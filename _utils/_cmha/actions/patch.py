@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 import shlex
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -69,6 +69,8 @@ class _Patch(Stepwise):
         # By host, its last answer to cmha_patch.outcome
         self.seen: dict[str, Any] = {}
         self.notes: list[str] = []
+        # By host and update, why it is left if the patch doesn't change it
+        self.offered: dict[str, dict[str, str]] = {}
         self._watched = 0.0
 
     def attempt(self) -> Outcome:
@@ -113,6 +115,8 @@ class _Patch(Stepwise):
                 report, lead = self._status(), f"{host} is back, but the pair isn't good: "
                 self._need_good(report, lead, self._getting_pacemaker(due[number:]))
                 active = self.active_node(report)
+        for host in due[-1:] or self.hosts:
+            self._wait_for_roles(host)
         if self.options.back and active != origin:
             self._list_move(active, origin)
             if self.confirm:
@@ -213,11 +217,11 @@ class _Patch(Stepwise):
         for host, survey in surveys.items():
             if sls:
                 found += patch_plan.judge_state(host, tested[host], survey["left"])
-                left = {**dict.fromkeys(survey["waiting"], f"not named by {sls}"), **survey["left"]}
-                survey["waiting"] = patch_plan.list_foreseen(tested[host])
-                survey["left"] = {
-                    name: left[name] for name in left if name not in survey["waiting"]
-                }
+                survey.update(patch_plan.narrow_to_state(survey, tested[host]))
+            self.offered[host] = {
+                **dict.fromkeys(() if sls else survey["waiting"], "not installed"),
+                **survey["left"],
+            }
             self._say(
                 f"keep={each} fits no package on {host}"
                 for each in survey["unknown"]
@@ -225,7 +229,7 @@ class _Patch(Stepwise):
             )
             self.results[host] = {
                 "waiting": sorted(survey["waiting"]),
-                "left": survey["left"],
+                "left": _without(survey["left"], survey["waiting"]),
                 "roles": survey["roles"],
                 "reboot_due": self.seen[host]["reboot_due"],
                 "packages": None,
@@ -242,6 +246,7 @@ class _Patch(Stepwise):
         surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())
         if any(is_outdated(each) for each in surveys.values()):
             self.master.sync(hosts)
+            self.seen = self.master.need(hosts, "cmha_patch.outcome", self.progress.id)
             surveys = self.master.ask(hosts, "cmha_patch.survey", self._order())
         for host in hosts:
             if isinstance(surveys[host], HostError):
@@ -348,9 +353,7 @@ class _Patch(Stepwise):
         """Also after a patch that has failed: what its packages have enabled mustn't start at a boot."""
         last = self.seen[host]["patch"] or {"packages": [], "error": None}
         result = self.results[host]
-        missed = dict.fromkeys([] if self.options.state else result["waiting"], "not installed")
-        changed, left = set(last["packages"]), {**result["left"], **missed}
-        result["left"] = {name: why for name, why in left.items() if name not in changed}
+        result["left"] = _without(self.offered[host], set(last["packages"]))
         result.update(packages=last["packages"], reboot_due=self.seen[host]["reboot_due"])
         faults = patch_plan.changes_cloudera(
             host, "has changed", last["packages"], ", or undo that change"
@@ -479,3 +482,7 @@ class _Patch(Stepwise):
 
 def _is_changing(report: Report) -> bool:
     return bool(report["leftovers"] or {"pending", "shutting down"} & {*report["nodes"].values()})
+
+
+def _without(reasons: dict[str, str], names: Container[str]) -> dict[str, str]:
+    return {name: why for name, why in reasons.items() if name not in names}

@@ -1,8 +1,4 @@
-"""
-How each action on the service ends: it runs once, answers, has its roles, and clients reach it.
-
-``Pair.refuse_unless_it_works`` is how each begins.
-"""
+"""How each action on the service ends: it runs once, answers, has its roles, and clients reach it."""
 
 from __future__ import annotations
 

@@ -79,7 +79,7 @@ class _Recover(Rejoin):
     def prepare(self) -> None:
         """Checks the person's word, and finds out what has happened. Raises ``HostError``."""
         for node in self.known.off:
-            self._refuse_if_alive(node, is_off=True)
+            self._refuse_if_alive(node, must_be_off=True)
         if outdated := [host for host in self.hosts if self._is_outdated(host)]:
             self.master.sync(outdated)
             self._look()
@@ -92,6 +92,7 @@ class _Recover(Rejoin):
     def go(self, aim: str, is_stale: bool) -> None:
         if is_stale and self.report["findings"]:
             self._look()
+            self.known = replace(self.known, is_server_new=self.pair["role"] == "agent")
         if self.error or not getattr(self.way, aim):
             return
         cause = "".join(["cmha.recover", *(f" is_off={node}" for node in self.known.off)])
@@ -133,6 +134,7 @@ class _Recover(Rejoin):
             while step := self._next(aim):
                 self.taken.append(step)
                 if step.kind == "wait":
+                    self.known = replace(self.known, is_server_new=False)
                     break
                 with self.step(step.line.partition(": ")[0], [self.host_of[step.node]]):
                     getattr(self, f"_take_{step.kind}")(step.node, self.host_of[step.node])
@@ -190,9 +192,10 @@ class _Recover(Rejoin):
         self.master.need([host], "cmha_start.alone", peer, is_down, self.pair["timeouts"]["online"])
 
     def _take_fence(self, node: str, host: str) -> None:
+        peer = self.peer_of(node)
         if self.report["nodes"][node] == "stopped":  # else Pacemaker has decided already
-            self._refuse_if_alive(self.peer_of(node), is_off=False)
-        recording.note_fencing(self.peer_of(node))
+            self._refuse_if_alive(peer, must_be_off=peer == self.known.patching)
+        recording.note_fencing(peer)
         self._take_alone(node, host, is_down=False)
 
     def _take_join(self, node: str, host: str) -> None:
@@ -279,8 +282,9 @@ class _Recover(Rejoin):
         if not waits and not (
             seen and (node in self.used or not (seen["patch"] or {}).get("error"))
         ):
+            how = "has failed" if seen else "is still running"
             self._keep_out(
-                node, f"the patch of {node} {'has failed' if seen else 'is still running'}"
+                node, f"the patch of {node} {how}; to continue: {run.command or 'repeat it'}"
             )
             return None
         patch_runs.save(
@@ -293,7 +297,7 @@ class _Recover(Rejoin):
         self.taken.pop()
         self.known = replace(self.known, kept_out={**self.known.kept_out, node: why}, spared=[node])
 
-    def _refuse_if_alive(self, node: str, is_off: bool) -> None:
+    def _refuse_if_alive(self, node: str, must_be_off: bool) -> None:
         host, peer_host = self.host_of[node], self.host_of[self.peer_of(node)]
         (addresses,) = (each["addresses"] for each in self.pair["nodes"] if each["id"] == host)
         why, port, sign = self.report["silent"].get(host), self.pair["port"] or AGENT_PORT, None
@@ -307,7 +311,7 @@ class _Recover(Rejoin):
             and not client_check.fault(clients.address_of(self.pair))
         ):
             sign = f"clients are served at {clients.address_of(self.pair)}"
-        elif is_off and peer_host not in self.report["silent"]:
+        elif must_be_off and peer_host not in self.report["silent"]:
             sign = self.master.need([peer_host], "cmha_start.sign_of_life", addresses, port, node)[
                 peer_host
             ]

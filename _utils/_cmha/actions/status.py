@@ -56,7 +56,7 @@ def report(
             if (site, name) in outlines
         ]
         if line := advice.advise(opts, site, pairs):
-            then[site] = line
+            then[site] = f"mend pillar first; {line}" if site in known["seen_anyway"] else line
         for name, of_pair in of_site.items():
             if of_pair.get("findings"):
                 of_pair["findings"] = [finding.at(site, name) for finding in of_pair["findings"]]

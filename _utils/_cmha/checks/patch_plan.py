@@ -10,8 +10,12 @@ from _cmha.cloudera.host_files import PACKAGE_PREFIX
 from _cmha.util import state_returns
 from _cmha.util.findings import ERROR, WARNING, Finding
 
-# How two of the reasons for an update that is left begin
-STUCK, PAST_MASTER = "can't be installed: ", "newer than the master's Salt "
+# How some of the reasons for an update that is left begin
+HELD, STUCK, PAST_MASTER = (
+    "held on the host",
+    "can't be installed: ",
+    "newer than the master's Salt ",
+)
 _UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
 # Salt's words for failures that no earlier state can cure
 _MISTAKES = re.compile(
@@ -48,13 +52,38 @@ def judge_state(host: str, states: Any, left: dict[str, str]) -> Iterator[Findin
     # pkg.uptodate also foresees what it excludes, or what an earlier state will hold
     certain = list_foreseen(states, ("pkg.installed", "pkg.latest"))
     yield from changes_cloudera(host, "would change", certain)
-    names = list_foreseen(states, ("pkg.latest", "pkg.uptodate"))
-    if past := [name for name in names if left.get(name, "").startswith(PAST_MASTER)]:
-        severity = WARNING if list_foreseen(states, ["pkg.held"]) else ERROR
-        text = f"the state would make {past[0]} on {host} {left[past[0]]}"
-        yield Finding(
-            "patch-passes-master", severity, text, "upgrade the master first, or hold it", host
-        )
+    for name in list_foreseen(states, ("pkg.installed", "pkg.latest", "pkg.uptodate")):
+        why = left.get(name, "")
+        if why.startswith(PAST_MASTER) and not _stays_behind(states, name, why):
+            text, advice = (
+                f"the state would make {name} on {host} {why}",
+                "upgrade the master first, or hold it",
+            )
+            yield Finding("patch-passes-master", ERROR, text, advice, host)
+        elif why in ("kept", "pinned by pillar"):
+            text = f"the state would change {name} on {host}, which pillar keeps"
+            yield Finding("pillar-drift", WARNING, text, "hold it in the state", host)
+
+
+def _stays_behind(states: Any, name: str, masters: str) -> bool:
+    """A state may name an earlier version than the newest."""
+    changes = [each["changes"][name] for each in states.values() if name in each.get("changes", ())]
+    return all([] < numbers(str(each.get("new")))[:2] <= numbers(masters)[:2] for each in changes)
+
+
+def numbers(version: str) -> list[int]:
+    return list(map(int, re.findall(r"\d+", version.rpartition(":")[2])))
+
+
+def narrow_to_state(survey: dict[str, Any], states: Any) -> dict[str, Any]:
+    """The survey of a host that gets this state. pkg.uptodate also foresees what it won't get."""
+    left = {**dict.fromkeys(survey["waiting"], "not installed by the state"), **survey["left"]}
+    vain = {
+        name for name, why in left.items() if why.startswith((HELD, STUCK)) and "removal" not in why
+    }
+    vain -= set(list_foreseen(states, ("pkg.installed", "pkg.held")))
+    waiting = {name for name in list_foreseen(states) if name not in vain}
+    return {**survey, "waiting": waiting, "left": left}
 
 
 def changes_cloudera(
@@ -76,5 +105,5 @@ def judge_java(surveys: dict[str, Any]) -> Iterator[Finding]:
                     "JAVA_HOME names" if named else "the service uses, and its settings may name"
                 )
                 text = f"the update of {package} removes {home} on {host}, which {which}"
-                advice = f"name a link without the version, or add keep={package}"
+                advice = f"name the package's link without the version, or hold it back, as by keep={package}"
                 yield Finding("patch-removes-java", ERROR if named else WARNING, text, advice, host)

@@ -34,6 +34,12 @@ _ON_ITS_WAY = (
     "no-dc",
     "service-not-answering",
 )
+_NO_BALANCER = {
+    "connection refused",
+    "no connection",
+    "no route to host",
+    "the name doesn't resolve",
+}
 # Errors beside which clients may be served
 _SERVED_ANYWAY = ("no-dc", "no-quorum", "cluster-stopped", "service-outside-cluster")
 
@@ -62,6 +68,7 @@ class Known:
     packages: Mapping[str, str] = field(default_factory=dict)
     off: Collection[str] = ()
     spared: Collection[str] = ()  # nodes whose failures keep the service from moving there
+    is_server_new: bool = False  # the site's server has just come back, and the roles need it
 
 
 class Way:
@@ -109,12 +116,15 @@ class Way:
             why = (
                 f"{node} is in {name}; to end that, run there: crm_attribute -N {node} -n {name} -D"
             )
-        elif state == "stopped" and not self._suits_database(node):
+        elif state in ("stopped", "online") and not self._suits_database(node):
             why = f"{host} has another Cloudera Manager than the database; install that version"
         elif state == "stopped" and node in self._known.kept_out:
             use = f"{commands.recover(self._pair['site'])} use={host}"
             way_in = f"salt-run cmha.rejoin node={host}" if self.is_served else use
-            why = f"{self._known.kept_out[node]}; to take it in: {way_in} confirm=True"
+            is_patched = node == self._known.patching
+            why = self._known.kept_out[node] + f"; to take it in: {way_in} confirm=True" * (
+                not is_patched
+            )
         self.notes += [why] if why else []
         return state == "stopped" and not why
 
@@ -136,7 +146,8 @@ class Way:
         built = [
             node for node in self._free if self._of_host(node).get("saved", {}).get("has_service")
         ]
-        nodes = [node for node in built if node != self._known.patching] or built
+        busy = {self._known.patching} - set(self._service["seen"])
+        nodes = [node for node in built if node not in busy] or built
         if not nodes or not set(self._service["seen"]) <= set(nodes):
             return
         if len(nodes) == 1:
@@ -175,7 +186,9 @@ class Way:
         is_awaited = peer in fencing["unclean"] or (
             self._report["quorum"] is False and fencing["on"]
         )
-        if peer not in self._members and (is_awaited or (cures and not fencing["on"])):
+        if not any(map(self._suits_database, self._members)):
+            yield from map(self._join, self._free)
+        elif peer not in self._members and (is_awaited or (cures and not fencing["on"])):
             has_failed = fencing["last"].get(peer, {}).get("status") == "failed"
             alone = list(self._alone(node, fencing["on"] and not has_failed))
             yield from (*alone, *cures) if alone else ()
@@ -190,9 +203,8 @@ class Way:
         active = self._service["seen"][0]
         peer, lacks = self._peer[active], standby.why_unfit(self._report, self._host[active])
         is_young = status_service.is_young(self._pair, self._service) and not lacks
-        if self._errors.intersection(_ON_ITS_WAY) and (
-            is_young or "service-in-transition" in self._codes
-        ):
+        is_starting = is_young or "service-in-transition" in self._codes
+        if self._known.is_server_new or (is_starting and self._errors.intersection(_ON_ITS_WAY)):
             yield self._wait(active)
             return
         if not self._could_move_help({each.code for each in lacks}) or not self._is_fit(peer):
@@ -209,9 +221,11 @@ class Way:
     def _could_move_help(self, lacks: set[str]) -> bool:
         clients = self._report.get("clients", {})
         faults = set(clients.get("faults", {}).values())
-        is_balancer = faults == {"connection refused"} and not clients.get("blocked")
+        is_balancer = bool(faults) and faults <= _NO_BALANCER and not clients.get("blocked")
+        gone = str([each.text for each in self._report["findings"] if each.code == "roles-missing"])
         is_chosen = any(
-            each["state"] == "STOPPED" for each in self._service.get("api", {}).get("roles", ())
+            each["state"] == "STOPPED" and (each["type"] in gone or "no role" in gone)
+            for each in self._service.get("api", {}).get("roles", ())
         )
         is_stuck = "mount-hangs" in lacks and not self._report["fencing"]["on"]
         causes = self._errors.intersection(_UNSERVED) - ({"roles-missing"} if is_chosen else set())

@@ -69,6 +69,7 @@ class Healing:
     states: dict[str, str] = field(default_factory=dict)
     since: dict[str, float] = field(default_factory=dict)
     packages: dict[str, str] = field(default_factory=dict)
+    peers_packages: dict[str, str] = field(default_factory=dict)
     settled_on: list[str] = field(default_factory=list)
     settled_since: float = 0
     heard: Message = field(default_factory=dict)
@@ -108,6 +109,8 @@ class Healing:
         return {**message, "seconds": seconds, "wait": max(int(self.next_move - self.now), 0)}
 
     def decide(self, cluster: Cluster, heard: Message) -> Verdict:
+        remembered = {} if cluster.is_started else self.peers_packages  # the peer may have died
+        self.peers_packages = heard.get("packages", remembered)
         if heard != self.heard:
             # the first message may be an old one, of a peer that has stopped looking
             self.heard, self.heard_at = heard, self.now if self.heard else -_FRESH_SECONDS
@@ -174,7 +177,7 @@ class Healing:
         return next((text for text, holds in obstacles.items() if holds), None)
 
     def _suits_database(self) -> bool:
-        return may_follow(self.packages, self.heard.get("packages", {}))
+        return may_follow(self.packages, self.peers_packages)
 
     def _retry(self, cluster: Cluster) -> Verdict:
         """Each host has Pacemaker forget its own failed start."""

@@ -36,6 +36,7 @@ class Prober:
         self._host, self._role, self._skipped = host, role, skipped
         # By each process that hasn't ended yet, its late probes. These get no second one.
         self._stuck: dict[int, set[str]] = {}
+        self._shared: set[str] = set()
         self.agent_answers: bool | None = None
         self.lib_dir = needs_agent.STATE_DIRECTORY
 
@@ -52,7 +53,9 @@ class Prober:
         states = {
             path: self._judge(path, found[path]) if path in found else HANGS for path in directories
         }
-        if reach := found.get(REACH):
+        # without that mount, the address is that of the package's own config.ini
+        has_settings = not is_lack(states.get(needs_agent.SETTINGS_DIRECTORY) or THERE)
+        if has_settings and (reach := found.get(REACH)):
             states[reach["to"]] = {None: THERE, tcp.LATE_LOOKUP: UNKNOWN}.get(
                 reach["fault"], UNREACHED
             )
@@ -74,8 +77,9 @@ class Prober:
             return UNKNOWN
         if seen["error"] or seen["unmounted"]:
             return BROKEN if seen["error"] else UNMOUNTED
-        if not seen["source"]:
-            return None
+        if not seen["source"]:  # a mount unit isn't in fstab
+            return UNMOUNTED if path in self._shared else None
+        self._shared.add(path)
         is_written = path != needs_agent.SETTINGS_DIRECTORY and "directories" not in self._skipped
         is_users = path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES)
         is_denied = seen["read_only"] or (is_users and seen["writable"] is False)

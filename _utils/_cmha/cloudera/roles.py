@@ -31,8 +31,8 @@ ITEM = "roles"
 
 
 def find_all(processes: str) -> list[str]:
-    """Hadoop's roles too, as ``hive-HIVEMETASTORE``."""
-    return sorted(find_ages(processes, _ANY_ROLE, "*"))
+    """Hadoop's roles too, as ``hive-HIVEMETASTORE``. Nobody starts HDFS's balancer again."""
+    return sorted(each for each in find_ages(processes, _ANY_ROLE, "*") if "-BALANCER" not in each)
 
 
 def find_ages(

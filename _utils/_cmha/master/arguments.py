@@ -105,7 +105,7 @@ def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None
     """A line on one of the ``first`` arguments that is null on the command line, as jq prints what it
     hasn't found. Left out, each of these means all."""
     for option, word in _typed_texts(opts, function, first).items():
-        if option in first and salt.utils.args.yamlify_arg(word) is None:
+        if option in (*first, "keep") and salt.utils.args.yamlify_arg(word) is None:
             return f"{option} is {word}; say what it should be, or leave it out; nothing was done"
     return None
 

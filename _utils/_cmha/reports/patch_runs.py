@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import uuid
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +27,9 @@ class Run:
     by: str | None = None
     command: str | None = None  # that continues the run
     done: list[str] = field(default_factory=list)  # the hosts that this command has brought back
+    replaced: dict[str, str] = field(
+        default_factory=dict
+    )  # by earlier command, what it left undone
     roles: dict[str, list[str]] = field(default_factory=dict)  # Hadoop's, on a host before its turn
 
 
@@ -46,7 +49,9 @@ def load(opts: dict[str, Any], site: str, pair: str) -> Run:
     except (TypeError, OSError):
         return Run()
     later = [each for each in records if isinstance(each, Action) and each.time > run.saved]
-    return Run(saved=run.saved) if any(each.ok and each.kind in _BY_HAND for each in later) else run
+    if any(each.ok and each.kind in _BY_HAND for each in later):
+        return replace(run, id=Run().id, origin=None, node=None, boot_id=None, deadline=0)
+    return run
 
 
 def describe(opts: dict[str, Any], site: str, pair: str) -> list[str]:

@@ -457,7 +457,7 @@ def test_the_second_host_waits_for_hadoops_roles_on_the_first(patch, pair, hosts
     assert (
         "reboot h2, if needed: an interruption of hive-HIVEMETASTORE" in patch(confirm=False).steps
     )
-    pair.answers["cmha"] = lambda host, **_: setattr(hosts[host], "hadoop", [])
+    pair.answers["cmha"] = lambda host, **_: setattr(hosts["h2"], "hadoop", [])
     assert [patch().did, patch().did] == [STANDBY, ""]
     hosts["h2"].hadoop = ["hive-HIVEMETASTORE"]
     assert patch().did == f"move-to h2, {ACTIVE}"
@@ -467,3 +467,11 @@ def test_no_host_is_rebooted_while_its_peer_does_not_serve(patch, pair):
     pair.answers["cmha"] = lambda host, **_: pair.fence("h2", "cms1") and None
     done = patch()
     assert (done.did, done.codes) == ("leave h2, patch h2, apply h2", ["active-node-lost"])
+
+
+def test_a_state_that_foresees_only_what_is_held_moves_nothing(patch, pair, hosts):
+    pair.answers["state.apply"] = {"pkg_|-a_|-a_|-uptodate": {"changes": {"java": {}}}}
+    for host in hosts.values():
+        host.updates, host.left = {}, {"java": "held on the host"}
+    done = patch(state="mine")
+    assert (done.did, done.hosts["h1"]["left"]) == ("", {"java": "held on the host"})

@@ -101,7 +101,7 @@ def test_a_reboot_stays_owed_until_the_boot(salt, tmp_path, monkeypatch, *, rebo
 
 def test_a_broken_repository_does_not_pass_for_no_updates(salt):
     with pytest.raises(CommandExecutionError, match="repository"):
-        updates.refresh({"pkg.refresh_db": lambda: False}, "RedHat")
+        updates.refresh({"pkg.refresh_db": lambda **_: False}, "RedHat")
 
 
 def test_only_that_boot_ends_and_none_with_a_cluster(salt, monkeypatch):

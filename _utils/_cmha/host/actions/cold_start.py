@@ -40,12 +40,15 @@ def with_peer(init: str, seconds: int) -> None:
 
 def alone(peer: str, is_down: bool, init: str, seconds: int) -> None:
     """Unless the peer ``is_down`` for sure, Pacemaker fences it before it starts anything."""
-    if not crm.running():
-        cmha_journal.note_down(peer, time.time())
+    if is_cold := not crm.running():
         _start("corosync", init)
         polling.until(_has_peer, _HEARING_SECONDS)
     if _has_peer():
+        if is_cold:
+            cmha_corosync.leave()
         raise CommandExecutionError(f"Corosync hears {peer}, so it is on; see to its salt-minion")
+    if is_cold:
+        cmha_journal.note_down(peer, time.time())
     _start("pacemaker", init)
 
     def is_elected() -> bool:

@@ -131,7 +131,15 @@ class Healer:
         is_moved = any(
             each["resource"] == self._resource for each in configuration.move_constraints(xml)
         )
-        broken = {each["resource"] for each in seen["failures"] if each["node"] == nodes[0]}
+        broken = {
+            name
+            for name, each in seen["resources"].items()
+            if each["failed"] or not each["started"]
+        }
+        # only cmha's agents notice a process that is stuck in its end, and so have the host fenced
+        is_ours = configuration.agent(xml, self._resource).startswith("ocf:cm:")
+        devices = set(in_cib.devices(xml))
+        has_device = not devices or bool(devices - broken)
         self._cluster_mounts = dependencies.list_mounts(
             list(dependencies.read_primitives(xml).values())
         )
@@ -143,7 +151,7 @@ class Healer:
             is_started=bool(service["started"]) and not service["failed"],
             is_managed=is_managed,
             is_settled=is_managed and online >= set(nodes) and not is_moved,
-            can_fence=in_cib.fences(xml, seen["fencing"]) and not broken & set(in_cib.devices(xml)),
+            can_fence=is_ours and has_device and in_cib.fences(xml, seen["fencing"]),
             failures={
                 each["node"]: each
                 for each in seen["failures"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import re
 import subprocess
 import time
 from collections.abc import Iterator
@@ -60,7 +61,7 @@ def work(salt: Salt, family: str) -> None:
         with _kept_from_starting(salt, family, [*_DAEMONS, record["service"]]):
             if record["sls"]:
                 states = salt["state.apply"](record["sls"], test=False, **record["environment"])
-                record["error"] = state_returns.why_failed(states, is_real=True)
+                record["error"] = _why_state_failed(states)
                 record["has_changed"] = bool(state_returns.to_do(states))
             else:
                 installed = salt["pkg.list_pkgs"]()
@@ -132,6 +133,18 @@ def _keep_from_booting(salt: Salt, services: list[str]) -> None:
         with contextlib.suppress(CommandExecutionError):
             if salt["service.enabled"](service):
                 salt["service.disable"](service)
+
+
+def _why_state_failed(states: Any) -> str | None:
+    """Its comment may be all that the package manager has said; a command's words are among the changes."""
+    why: str | None = state_returns.why_failed(states, is_real=True)
+    if not why or not isinstance(states, dict):
+        return why
+    said = [
+        each.get("changes", {}).get("stderr", "") for each in states.values() if not each["result"]
+    ]
+    first, _, rest = "\n".join([why, *said]).partition("\n")
+    return "; ".join(filter(None, [first, updates.find_errors(re.sub(r"(?m)^ {4,}", "", rest))]))
 
 
 def _need_stopped_cluster() -> None:

@@ -36,8 +36,9 @@ _LOCK = "type: package\nmatch_type: exact\ncase_sensitive: on\nsolvable_name: {}
 
 
 def refresh(salt: Salt, family: str) -> None:
+    strict = {"setopt": "*.skip_if_unavailable=0"} if family == "RedHat" else {}
     with keeping(family, {}):
-        refreshed = salt["pkg.refresh_db"]()
+        refreshed = salt["pkg.refresh_db"](**strict)
     # after that failure, Salt's module for dnf would list no updates, and raise nothing
     if refreshed is False:
         raise CommandExecutionError("a repository can't be read; yum check-update there says why")

@@ -1,0 +1,108 @@
+"""Runs in the guest of nfs-image: a filer, and a client whose path to it can be cut. Prints what it sees."""
+
+import json
+import os
+import subprocess
+import time
+from pathlib import Path
+
+from _cmha.cloudera.host_files import HostFiles
+from _cmha.cloudera.lacks import THERE, Prober
+
+DIRECTORIES = {"server": "/var/lib/cloudera-scm-server", "agent": "/var/lib/cloudera-host-monitor"}
+AS_CLIENT = "nsenter --net=/run/netns/client"
+FILER = """
+modprobe -a nfsd nfsv3 nfsv4 veth bridge
+useradd --system cloudera-scm
+cp /usr/bin/python3 /usr/bin/java
+ip netns add client
+ip link add lan type bridge
+ip link add cable master lan type veth peer eth0 netns client
+ip address add 192.0.2.1/24 dev lan
+ip -n client address add 192.0.2.2/24 dev eth0
+for link in lo lan cable; do ip link set $link up; done
+ip -n client link set eth0 up
+mount -t nfsd nfsd /proc/fs/nfsd
+mkdir /export /run/rpcbind
+rpcbind; rpc.mountd; rpc.nfsd --grace-time 10 --lease-time 20 4
+"""
+SCRIPT = """#!/bin/sh
+case $1 in status) pgrep -f 'Main {0}' >/dev/null || exit 3 ;; *stop*) pkill -f 'Main {0}' || : ;; esac
+"""
+WRITER = """
+import sys, time
+with open(sys.argv[2] + "/store", "wb", 0) as store:
+    while store.write(b"data"):
+        time.sleep(0.2)
+"""
+
+
+def sh(script):
+    subprocess.run(["sh", "-ec", script], check=True)
+
+
+def export(mode):
+    sh(f"exportfs -o {mode},no_root_squash,no_subtree_check,fsid=7 192.0.2.2:/export")
+
+
+def look(prober):
+    return sorted(set(prober.look(DIRECTORIES.values()).values()))
+
+
+def look_until(prober, is_whole):
+    """The client may answer from its cache for a minute."""
+    end = time.monotonic() + 120
+    while ((seen := look(prober)) == [THERE]) != is_whole or len(seen) > 1:
+        if time.monotonic() > end:
+            break
+        time.sleep(2)
+    return seen
+
+
+def start_writers():
+    marks = {"server": {}, "agent": {"SUPERVISOR_PROCESS_NAME": "1-cloudera-mgmt-HOSTMONITOR"}}
+    for role, path in DIRECTORIES.items():
+        subprocess.Popen(
+            ["java", "-c", WRITER, f"com.cloudera.{role}.cmf.Main", path], env=marks[role]
+        )
+        sh(f"until [ -s {path}/store ]; do sleep 1; done")
+
+
+def stop(role):
+    """With a timeout that the test doesn't outlive."""
+    with open("/said", "w+") as said:
+        environment = {**os.environ, "OCF_RESKEY_CRM_meta_timeout": "9000000"}
+        code = subprocess.call([f"/{role}", "stop"], env=environment, stderr=said)
+    return code, Path("/said").read_text().splitlines()[-1:]
+
+
+def trial(version):
+    prober, options = Prober(HostFiles(), "server", ["database"]), Path("/options").read_text()
+    export("rw")
+    for role, path in DIRECTORIES.items():
+        Path(f"/etc/init.d/cloudera-scm-{role}").write_text(SCRIPT.format(path))
+        sh(f"chmod +x /etc/init.d/*; install -d -o cloudera-scm /export/{role} {path}")
+        sh(f"{AS_CLIENT} mount -o {options},vers={version} 192.0.2.1:/export/{role} {path}")
+    yield "whole", look(prober)
+    start_writers()
+    sh("ip link set cable nomaster")
+    yield "cut", [look(prober) for _ in range(3)]
+    yield "probes", int(subprocess.check_output(["pgrep", "-cx", "python3"])) - 1
+    yield "stops while cut", {role: stop(role) for role in DIRECTORIES}
+    sh("ip link set cable master lan")
+    yield "healed", look_until(prober, is_whole=True)
+    yield "stops", [stop(role)[0] for role in DIRECTORIES]
+    export("ro")
+    yield "read-only", look_until(prober, is_whole=False)
+    export("rw")
+    look_until(prober, is_whole=True)
+    sh("rm -r /export/*")
+    yield "stale", look_until(prober, is_whole=False)
+    sh(f"umount --lazy --no-canonicalize {' '.join(DIRECTORIES.values())}")
+
+
+if __name__ == "__main__":
+    sh(FILER)
+    for version in ("3", "4.2"):
+        for name, seen in trial(version):
+            print("\nseen", json.dumps([version, name, seen]))

@@ -1,0 +1,69 @@
+"""The probes and both agents' stops on real NFS, mounted as the recipe says. In QEMU, without Pacemaker."""
+
+import json
+import re
+import shutil
+import subprocess
+
+import pytest
+from cmhalab.settings import FORMULA, LAB
+from nfs_guest import DIRECTORIES
+from played_host import agent_template
+
+from _cmha.cloudera import lacks, roles
+
+pytestmark = [pytest.mark.lab, pytest.mark.parametrize("version", ["3", "4.2"])]
+
+QEMU = """timeout 2000 qemu-system-x86_64 -accel tcg -m 1024 -nographic -nic none -no-reboot -snapshot
+    -kernel /vmlinuz -initrd /initrd.img -drive file=/disk.img,format=raw,if=virtio
+    -drive file=/files.tar,format=raw,if=virtio -append""".split()
+KERNEL = "root=/dev/vda rw console=ttyS0 loglevel=1 panic=-1 mitigations=off init=/start"
+
+
+@pytest.fixture(scope="module")
+def seen(ready, tmp_path_factory):
+    files = tmp_path_factory.mktemp("guest")
+    files.chmod(0o755)
+    shutil.copytree(FORMULA / "_utils/_cmha", files / "_cmha")
+    shutil.copy(LAB / "nfs_guest.py", files / "guest.py")
+    (files / "options").write_text(
+        re.search("'nfs', '(.*?)'", (FORMULA / "docs/recipes.md").read_text())[1]
+    )
+    for role in DIRECTORIES:
+        settings = {"service": f"cloudera-scm-{role}", "port": 7180, "agent_processes": roles.MARK}
+        (files / role).write_text(agent_template(FORMULA, role).render(settings))
+        (files / role).chmod(0o755)
+    bound = f"--bind-ro={shutil.make_archive(files, 'tar', files)}:/files.tar"
+    image = subprocess.check_output([LAB / "nfs-image"], text=True).strip()
+    command = [LAB / "inside-image", image, bound, "--", *QEMU, KERNEL]
+    console = files / "console"
+    with console.open("w") as output:
+        subprocess.run(command, stdin=subprocess.DEVNULL, stdout=output, check=False)
+    print(console.read_text())
+    found = map(json.loads, re.findall(r"^seen (.*)", console.read_text(), re.M))
+    return {(version, name): what for version, name, what in found}
+
+
+@pytest.mark.parametrize(
+    ("mount", "state"),
+    [
+        ("whole", lacks.THERE),
+        ("healed", lacks.THERE),
+        ("read-only", lacks.READ_ONLY),
+        ("stale", lacks.BROKEN),
+    ],
+)
+def test_what_the_probes_find(seen, version, mount, state):
+    assert seen[version, mount] == [state]
+
+
+def test_probes_that_hang_do_not_pile_up(seen, version):
+    assert (seen[version, "cut"], seen[version, "probes"] <= 2) == ([[lacks.HANGS]] * 3, True)
+
+
+def test_a_stop_gives_up_while_the_path_is_cut_and_succeeds_afterwards(seen, version):
+    assert seen[version, "stops while cut"] == {
+        role: [1, [f"ocf-exit-reason:cloudera-scm-{role} doesn't stop while {path} hangs"]]
+        for role, path in DIRECTORIES.items()
+    }
+    assert seen[version, "stops"] == [0, 0]

@@ -1,0 +1,42 @@
+"""The probes of self-healing, in their own process."""
+
+import os
+import signal
+
+import pytest
+
+from _cmha.cloudera import lacks
+from _cmha.cloudera.needs_server import DIRECTORY
+
+SHARED = {
+    "error": None,
+    "unmounted": None,
+    "source": "filer:/a",
+    "read_only": False,
+    "writable": True,
+}
+
+
+def look(probe):
+    host = type("Host", (), {"directory": lambda self, path: probe()})()
+    return lacks.Prober(host, "server", ["database"]).look([DIRECTORY]).get(DIRECTORY)
+
+
+@pytest.mark.parametrize(
+    ("seen", "state"),
+    [
+        ({}, lacks.THERE),
+        ({"source": None, "read_only": True}, None),
+        ({"read_only": True}, lacks.READ_ONLY),
+        ({"unmounted": DIRECTORY}, lacks.UNMOUNTED),
+        ({"error": "stale file handle"}, lacks.BROKEN),
+    ],
+)
+def test_what_the_kernel_says(seen, state):
+    assert look(lambda: {**SHARED, **seen}) == state
+
+
+@pytest.mark.parametrize("ending", [signal.SIGKILL, signal.SIGSTOP])
+def test_a_probe_that_dies_or_freezes_knows_nothing(ending, monkeypatch):
+    monkeypatch.setattr(lacks, "_LOOK_SECONDS", 1)
+    assert look(lambda: os.kill(os.getpid(), ending)) == lacks.UNKNOWN
