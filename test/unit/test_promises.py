@@ -464,8 +464,8 @@ def test_the_limits_that_people_are_told(load_file, docs, formula):
     (look,) = re.findall(r"^_OTHERS_WAIT = (\d+)", fit, re.MULTILINE)
     assert f"wait at most {look} s for a slow site" in docs[formula / "docs/operations.md"]
     watch = load_file("_beacons/cmha_watch.py")
-    assert f"\nMOST={watch._MOST} " in (formula / "cmha/files/alert.sh").read_text()
-    assert f"keeps up to {watch._MOST} alerts" in page
+    assert f"\nMOST={watch.alert_spool.MOST} " in (formula / "cmha/files/alert.sh").read_text()
+    assert f"keeps up to {watch.alert_spool.MOST} alerts" in page
     for kind, seconds in watch._REPORTED_AFTER.items():
         rows = re.findall(rf"^\| `{kind}` \|.*$", page, re.MULTILINE)
         assert any(f"{seconds} s or longer" in row for row in rows), f"{kind}: {seconds} s"

@@ -279,10 +279,10 @@ class _Patch(Stepwise):
         if (earlier := self.progress.command) and earlier != self._command():
             undone = " and ".join(host for host in self.hosts if host not in self.progress.done)
             rest = f"It isn't done on {undone}" if undone else "It has patched both hosts"
-            self._say(
-                [f"the unfinished run had other arguments: {earlier}. {rest}; this run replaces it"]
-            )
-            self.progress.done = []
+            self.progress.replaced[earlier], self.progress.done = rest, []
+        self.progress.replaced.pop(self._command(), None)
+        lead = "this run replaces an unfinished one with other arguments"
+        self._say(f"{lead}: {command}. {rest}" for command, rest in self.progress.replaced.items())
 
     def _wait_for_roles(self, host: str) -> None:
         """Hadoop may have the two of a kind on just these hosts."""
