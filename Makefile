@@ -11,7 +11,7 @@ test:
 test-lab:
 	@test/run test-lab
 
-# GROUP="fencing sbd": only these, see test/groups.py. SINCE=COMMIT: only what hasn't been green since.
+# GROUP="fencing sbd": only these, see test/runner/groups.py. SINCE=COMMIT: only what hasn't been green since.
 test-all:
 	@SINCE="$(SINCE)" test/run $(or $(GROUP),test-all)
 
@@ -53,4 +53,4 @@ fuzz:
 	@test/run fuzz
 
 survival:
-	@CMHA_CHANGES=all test/run try test/lab/test_5_would_it_fail_over.py test/lab/test_5_would_it_work.py
+	@CMHA_CHANGES=all test/run try test/booted/status/test_would_it_fail_over.py test/booted/status/test_would_it_work.py

@@ -2,7 +2,7 @@
 # the grain os, then one of its releases, by the grain osmajorrelease. A rebuild of a distribution has the
 # family and the releases of the original. A release that isn't here is treated as the newest one here that is
 # older, with a warning; a family that isn't here, and what is older than all, is a platform that cmha doesn't
-# know. test/platforms/ has what hosts report, test/golden/ what cmha then does.
+# know. test/data/platforms/ has what hosts report, test/data/golden/ what cmha then does.
 #
 #   family              whose sections a section's hosts have too
 #   rolling             the name of a distribution whose releases are days: all from this one on are the same

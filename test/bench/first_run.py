@@ -4,7 +4,7 @@
 
 On booted hosts that have the cluster's packages and nothing else. All figures are medians:
 
-guide       the guide's own commands on CMS1 and CMS2, then on MGMT1 and MGMT2, as test/lab/guide.py has them;
+guide       the guide's own commands on CMS1 and CMS2, then on MGMT1 and MGMT2, as guide.py has them;
             nothing is looked at but whether the services have started
 first_run   cmha.orchestrate, as it is: with preflight before, the firewall, alerts, all verified afterwards
 

@@ -19,9 +19,9 @@ import booted
 import figures
 import live_faults as faults
 import whole_site
-from conftest import HOSTS
 from day_two import active_node, peer
 from healing import is_started_on
+from labs import HOSTS
 from recovering import lose_power
 
 IDLE_SECONDS = 60

@@ -21,14 +21,14 @@ import sys
 import time
 
 import booted
-import conftest
 import figures
+import labs
 import whole_site
 
 from _cmha.cloudera import fitness
 
 RUNS = 5
-ALL = ("salt", "-L", ",".join(conftest.HOSTS))
+ALL = ("salt", "-L", ",".join(labs.HOSTS))
 STATUS = ("salt-run", "cmha.status")
 # Pillar has no switch for the note, so a line is added to the hosts' synced module
 SERVED = "/var/cache/salt/minion/extmods/utils/_cmha/host/cloudera/cmha_served.py"
@@ -73,7 +73,7 @@ def measure_standby_checks(lab):
 
     def status_with(pillar):
         edit = "/^_note = /d" if pillar == checked else f"$a{NO_NOTE}"
-        for host in conftest.HOSTS:
+        for host in labs.HOSTS:
             lab.on(host, "sed", "-i", edit, SERVED)
         lab.write_pillar(pillar)
         took(lab, STATUS)  # the first one after a change of pillar reads the sites anew

@@ -20,9 +20,9 @@ import booted
 import figures
 import updates
 from clients import PAUSE_SECONDS, TIMEOUT_SECONDS
-from conftest import CMS
 from day_two import SERVER, active_node, peer
 from guide import wait_for
+from labs import CMS
 
 RUNS = int(os.environ.get("RUNS") or 3)
 # Its arguments are the standby and the active host

@@ -3,7 +3,7 @@
     make bench-sites               SITES="1 10 50 250"; QUICK=1: hosts answer at once, and ask for no pillar
 
 A real salt-master on this machine's loopback, with this formula and sites of two pairs each; and minions that
-are none (test/simulated_minions.py): real keys, sessions and returns over Salt's own channels. What they
+are none (simulated_minions.py): real keys, sessions and returns over Salt's own channels. What they
 return is made up, after the seconds that the lab's hosts took. They have their pillar compiled as
 often as real hosts do, and ask for no files. So this measures Salt and cmha, and no host;
 "own" is the time of the whole without that of the hosts, which take as long at one site as at many, side by

@@ -9,8 +9,8 @@ import time
 
 import activity
 import clock
-import conftest
 import highstates
+import labs
 from cmhalab import fencing, hosts, minions, orders, settings, site
 from cmhalab.settings import LabError
 from guide import PAIRS, wait_for
@@ -41,7 +41,7 @@ class Field:
         self.pair, self.protection, self.links, self.stays = pair, protection, links, stays
         self.scheduled, self.highstates = scheduled, highstates.Highstates(self._begun)
         self.hosts, self.service = list(PAIRS[pair].hosts), PAIRS[pair].service
-        self.lab = conftest.Lab(
+        self.lab = labs.Lab(
             name,
             LAB_HOSTS=" ".join(self.hosts),
             LAB_BMC="yes" if protection == "fencing" or links else "no",
@@ -228,7 +228,7 @@ class Field:
 
     def _begun(self, *command, **streams):
         """A command on the master, beside what follows."""
-        on = [str(conftest.HERE / "on"), "master"]
+        on = [str(labs.HERE / "on"), "master"]
         return subprocess.Popen([*on, *command], env=self.lab.environment, **streams)
 
     def wait_for_actions(self):

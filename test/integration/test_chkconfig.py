@@ -1,6 +1,6 @@
 """
 Switching services off at boot where chkconfig does it: the real states, through Salt's own service modules,
-with the grains of hosts that can't be booted here and stand-ins for their programs (test/stand-in).
+with the grains of hosts that can't be booted here and stand-ins for their programs (test/support/stand-in).
 """
 
 import json
@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 FORMULA = Path(__file__).resolve().parents[2]
-STAND_IN = FORMULA / "test/stand-in"
+STAND_IN = FORMULA / "test/support/stand-in"
 DAEMONS = ("corosync", "pacemaker")
 LSB_HEADER = "#!/bin/sh\n### BEGIN INIT INFO\n# Provides: {name}\n### END INIT INFO\n"
 HEADER = "#!/bin/sh\n# chkconfig: - 20 80\n"
@@ -85,7 +85,7 @@ def namespaces(tmp_path_factory):
 @pytest.fixture
 def host(namespaces, tmp_path, formula_yaml):
     def made(platform):
-        grains = formula_yaml(f"test/platforms/{platform}.yaml")[0]["grains"]
+        grains = formula_yaml(f"test/data/platforms/{platform}.yaml")[0]["grains"]
         made = Host(tmp_path, grains)
         if platform.startswith("sles"):
             made.path("etc/SuSE-release").write_text("SUSE Linux Enterprise Server 11\n")

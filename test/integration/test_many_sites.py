@@ -1,4 +1,4 @@
-"""Several sites at a real salt-master, by real jobs. Their hosts are simulated: test/simulated_minions.py."""
+"""Several sites at a real salt-master, by real jobs. Their hosts are simulated: simulated_minions.py."""
 
 import itertools
 import json

@@ -1,6 +1,6 @@
 """
 Every state file, rendered by a real Salt for every platform from the grains that its hosts report, against
-golden files. test/golden/debian-12.yaml says what cmha does there, the others say in what a platform differs
+golden files. data/golden/debian-12.yaml says what cmha does there, the others say in what a platform differs
 from that. When a change of them is meant, ``WRITE_GOLDEN`` writes them anew; read the difference before you
 commit it.
 """
@@ -20,7 +20,7 @@ from salt.exceptions import CommandExecutionError
 from salt.grains import core
 
 FORMULA = Path(__file__).resolve().parents[2]
-PLATFORMS = sorted(path.stem for path in (FORMULA / "test/platforms").glob("*.yaml"))
+PLATFORMS = sorted(path.stem for path in (FORMULA / "test/data/platforms").glob("*.yaml"))
 # All but the orchestration, which the master renders, whatever its platform
 STEPS = sorted(path.stem for path in (FORMULA / "cmha").glob("*.sls") if path.stem != "init")
 EVERY_SLS = ["cmha", *(f"cmha.{step}" for step in STEPS)]
@@ -35,7 +35,7 @@ TABLE = yaml.load((FORMULA / "cmha/platforms.yaml").read_text(), Loader)
 
 def reports(platform):
     """What the hosts of a platform, and of its rebuilds, report: the grains of each."""
-    hosts = yaml.load((FORMULA / f"test/platforms/{platform}.yaml").read_text(), Loader)
+    hosts = yaml.load((FORMULA / f"test/data/platforms/{platform}.yaml").read_text(), Loader)
     return [host["grains"] for host in hosts]
 
 
@@ -155,7 +155,7 @@ def test_what_cmha_does_there(minion, platform):
     grains = reports(platform)[0]
     pillar = WITH_REPOSITORY if platform in WITHOUT_CRMSH else SITE
     hosts = {host: show(minion(grains, host), pillar) for host in HOSTS}
-    golden = FORMULA / f"test/golden/{platform}.yaml"
+    golden = FORMULA / f"test/data/golden/{platform}.yaml"
     if os.environ.get("CMHA_GOLDEN") == "write":
         base = {} if platform == BASE else said_of(BASE)
         golden.write_text(as_text(differences(base, hosts)))
@@ -214,7 +214,7 @@ def packages_of(minion, platform, pillar):
 @cache
 def said_of(platform):
     """What the golden files say that cmha does there."""
-    golden = FORMULA / f"test/golden/{platform}.yaml"
+    golden = FORMULA / f"test/data/golden/{platform}.yaml"
     if not golden.exists():
         pytest.fail(f"{platform} has no golden file; {WRITE_GOLDEN} -k {platform} writes it")
     found = yaml.load(golden.read_text(), Loader)
@@ -291,7 +291,7 @@ def test_no_state_file_asks_what_the_table_knows():
 def test_salt_reports_so(formula_yaml, platform):
     # By Salt's private functions, in both of its versions: what a distribution calls itself, and its
     # version, make the other grains
-    for host in formula_yaml(f"test/platforms/{platform}.yaml"):
+    for host in formula_yaml(f"test/data/platforms/{platform}.yaml"):
         grains = host["grains"]
         name = core._derive_os_grain(grains["osfullname"])
         if "os_release" in host:
@@ -319,7 +319,7 @@ def test_every_platform_of_the_table_is_reached():
             reached.add(place(grains))
             assert grains["init"] in TABLE["service_managers"]
     assert reached == known, (
-        "write test/platforms/RELEASE.yaml, with the grains of such a host; then its golden file: "
+        "write test/data/platforms/RELEASE.yaml, with the grains of such a host; then its golden file: "
         f"{WRITE_GOLDEN} -k RELEASE"
     )
 
@@ -451,7 +451,7 @@ def test_how_sbd_is_set_up(minion, case):
         BASE: base,
         **{each: differences(base, found[each]) for each in PLATFORMS if each != BASE},
     }
-    golden = FORMULA / f"test/golden/sbd-{case}.yaml"
+    golden = FORMULA / f"test/data/golden/sbd-{case}.yaml"
     if os.environ.get("CMHA_GOLDEN") == "write":
         golden.write_text(as_text(found))
     assert as_text(found) == golden.read_text(), f"when that is meant: {WRITE_GOLDEN} -k sbd"

@@ -1,4 +1,4 @@
-"""What a release offered is still there, and can be called as it was. The lists are in test/released/."""
+"""What a release offered is still there, and can be called as it was. The lists are in data/released."""
 
 import inspect
 import json
@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-LISTS = Path(__file__).resolve().parents[1] / "released"
+LISTS = Path(__file__).resolve().parents[1] / "data/released"
 RELEASES = {path.stem: json.loads(path.read_text()) for path in sorted(LISTS.glob("*.json"))}
 
 

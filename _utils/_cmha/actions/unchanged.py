@@ -5,7 +5,7 @@ steps are reported, and send no job. So are the first steps of a pair that has s
 where a property of the cluster has changed.
 
 A test run that doesn't look at something, and calls it well, would be a lie here; see
-``test/lab/test_7_nothing_to_do.py``.
+``test/booted/changes/test_nothing_to_do.py``.
 """
 
 from _cmha.actions import certify as cmha_qdevice

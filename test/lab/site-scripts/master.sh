@@ -1,5 +1,5 @@
 #!/bin/sh
-# On the master, once: the databases, the shared directories and the certificates of test/lab/whole_site.py.
+# On the master, once: the databases, the shared directories and the certificates of test/booted/support/whole_site.py.
 set -eu
 shared=/mnt/cm-shared
 

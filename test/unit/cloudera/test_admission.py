@@ -1,6 +1,6 @@
 """
 What the database and the server answer to a host, up to the pair's report. The database is played, by its
-protocol's messages; test/lab/test_5_would_it_work.py has a real one, with SCRAM and TLS.
+protocol's messages; test/booted/status/test_would_it_work.py has a real one, with SCRAM and TLS.
 """
 # ruff: noqa: F811 (the fixture is imported)
 

@@ -1,4 +1,4 @@
-"""What test/cloudera_host.py plays, with the real kernel."""
+"""What test/support/cloudera_host.py plays, with the real kernel."""
 
 import os
 import pwd

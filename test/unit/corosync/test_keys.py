@@ -25,7 +25,7 @@ def of_major(table, major, section):
 @pytest.fixture
 def documented(formula_yaml):
     def read(version, section):
-        names = set(formula_yaml("test/corosync-keys.yaml")[version][section].split())
+        names = set(formula_yaml("test/data/corosync-keys.yaml")[version][section].split())
         return names - OWN.get(section, set())
 
     return read

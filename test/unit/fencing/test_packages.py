@@ -11,7 +11,7 @@ def packages(pure):
 
 
 def test_each_agent_is_in_the_package_that_debian_has_it_in(packages, formula_yaml):
-    known = formula_yaml("test/fence-packages.yaml")
+    known = formula_yaml("test/data/fence-packages.yaml")
     by_hand = {"fence_sbd": known.pop("fence_sbd")}
     found = {agent: packages([f"stonith:{agent}"], EACH, None)[agent] for agent in known}
     assert (found, packages(by_hand, EACH, None)) == (known, {})

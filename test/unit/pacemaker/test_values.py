@@ -129,7 +129,7 @@ def test_what_doesnt(cib, name):
 
 
 def test_whatever_agents_call_a_secret_is_masked(cib, formula_yaml):
-    for package, names in formula_yaml("test/secret-parameters.yaml").items():
+    for package, names in formula_yaml("test/data/secret-parameters.yaml").items():
         for name in names:
             shown = cib.masked({"params": {name: "hunter2"}})["params"][name]
             assert (shown != "hunter2") is (package != "harmless"), (package, name)

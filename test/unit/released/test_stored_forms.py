@@ -21,7 +21,7 @@ def opts(tmp_path):
 
 @pytest.fixture
 def cached(formula, opts):
-    entry = json.loads((formula / "test/released/stored/site-067bcce.json").read_text())
+    entry = json.loads((formula / "test/data/released/stored/site-067bcce.json").read_text())
     salt.cache.factory(opts).store("cmha/sites", "east", entry)
     return entry
 

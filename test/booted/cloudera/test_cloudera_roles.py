@@ -1,0 +1,181 @@
+"""The Management Service is its roles. The tests tell one story, in their order."""
+
+import time
+from contextlib import ExitStack, contextmanager
+
+import pytest
+from day_two import (
+    active_node,
+    at_rest,
+    moved,
+    nobody_can_read,
+    orchestrated,
+    peer,
+    pillar,
+    served,
+    status,
+)
+from guide import AGENT_FILE, wait_for
+from labs import MGMT
+from mgmt_hosts import ROLE, processes, wait_for_roles
+
+pytestmark = pytest.mark.lab(begins="converged", cloudera="7")
+
+BOTH = ["EVENTSERVER", "HOSTMONITOR"]
+START_SECONDS = 25
+PASSWORD = "may only look"
+PROGRAM = "/usr/lib/cloudera-stand-in/role.py"
+HOST_MONITOR = f"{ROLE} cloudera-mgmt-hostmonitor"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def impatient(lab):
+    wait_for_roles(lab, active_node(lab, "mgmt"))
+    with pillar(lab, "role: agent", f"role: agent\n      timeouts: {{started: {START_SECONDS}}}"):
+        yield
+
+
+def status_when(lab, health):
+    """Of the MGMT pair, when it has this health: the time that a start may take has to pass."""
+    end = time.monotonic() + 4 * START_SECONDS
+    while (report := status(lab, "mgmt")[1])["health"] != health:
+        assert time.monotonic() < end, report["problems"] + report["outlook"]
+        time.sleep(2)
+    return report
+
+
+def codes(report):
+    return [each["code"] for each in report["findings"]]
+
+
+def signal(lab, host, pattern, name):
+    pids = [line.split()[0] for line in processes(lab, host, pattern)]
+    lab.on(host, "kill", f"-{name}", *pids)
+
+
+@contextmanager
+def dying_at_start(lab, hosts, roles="cloudera-mgmt-"):
+    """The supervisor starts these roles again and again."""
+    with ExitStack() as stack:
+        for host in hosts:
+            stack.enter_context(moved(lab, host, PROGRAM))
+            text = (
+                f"import runpy, sys\nif sys.argv[1].startswith({roles!r}): sys.exit(1)\n"
+                f"runpy.run_path('{PROGRAM}.away')\n"
+            )
+            lab.on(host, "sh", "-c", 'printf %s "$1" >"$2"', "sh", text, PROGRAM)
+        yield
+
+
+def with_api(lab, password=PASSWORD):
+    server = active_node(lab)
+    served(lab, server)
+    url = f"http://192.0.2.1{server[-1]}:7180"
+    login = f"api: {{url: '{url}', username: reader, password: {password}}}"
+    return pillar(lab, "site: lab", f"site: lab\n  {login}")
+
+
+def test_status_names_the_roles(lab):
+    here = active_node(lab, "mgmt")
+    assert status_when(lab, "good")["service"]["roles"] == {here: BOTH, peer(here): []}
+    assert f"roles on {here}: EVENTSERVER, HOSTMONITOR" in lab.shown("cmha.status", "pair=mgmt")[0]
+
+
+def test_after_a_crash_the_roles_are_expected_on_a_host_that_never_ran_them(lab):
+    here = active_node(lab, "mgmt")
+    there = peer(here)
+    with dying_at_start(lab, [there], "cloudera-mgmt-hostmonitor"):
+        lab.run("crash", here)
+        wait_for(lab, there, f"pgrep -f '{ROLE} cloudera-mgmt-eventserver'")
+        report = status_when(lab, "bad")
+    assert report["problems"][0].startswith(f"roles that ran are gone on {there}: HOSTMONITOR; ")
+    lab.run("boot", here)
+    assert lab.runner("cmha.rejoin", here, "confirm=True")[1]["error"] is None
+    status_when(lab, "good")
+
+
+def test_a_role_on_the_standby_is_bad_at_once(lab):
+    there = peer(active_node(lab, "mgmt"))
+    mark = "--setenv=SUPERVISOR_PROCESS_NAME=9-cloudera-mgmt-HOSTMONITOR"
+    lab.on(there, "systemd-run", mark, "sleep", "600")
+    wait_for(lab, there, "pgrep -xf '.*sleep 600'")
+    report = status(lab, "mgmt")[1]
+    lab.on(there, AGENT_FILE, "stop")
+    assert (report["health"], codes(report)) == ("bad", ["stray-process"]), report["problems"]
+    assert status(lab, "mgmt")[1]["problems"] == []
+
+
+def test_a_drill_goes_back_when_the_roles_do_not_come(lab):
+    here = active_node(lab, "mgmt")
+    with dying_at_start(lab, [peer(here)]):
+        code, data = lab.runner("cmha.failover", "mgmt", "drill=True")
+    assert (code, data["moves"]) == (1, [])
+    assert f"didn't start within {START_SECONDS} s: EVENTSERVER, HOSTMONITOR" in data["error"]
+    assert active_node(lab, "mgmt") == here
+    assert "cli-" not in lab.cib(here)
+    wait_for_roles(lab, here)
+    assert processes(lab, peer(here)) == []
+
+
+def test_a_host_does_not_leave_when_the_roles_do_not_come(lab):
+    here = active_node(lab, "mgmt")
+    with dying_at_start(lab, [peer(here)], "cloudera-mgmt-hostmonitor"):
+        code, data = lab.runner("cmha.leave", here, "confirm=True")
+    assert (code, data["steps"]) == (1, [])
+    assert f"didn't start within {START_SECONDS} s: HOSTMONITOR" in data["error"]
+    assert active_node(lab, "mgmt") == here
+    assert status_when(lab, "good")["nodes"] == dict.fromkeys(MGMT, "online")
+    wait_for_roles(lab, here)
+
+
+def test_roles_that_start_on_neither_host(lab):
+    here = active_node(lab, "mgmt")
+    with dying_at_start(lab, MGMT):
+        signal(lab, here, ROLE, "KILL")
+        report = status_when(lab, "bad")
+        code, data = lab.runner("cmha.failover", "mgmt", "drill=True")
+    assert codes(report) == ["roles-missing"]
+    assert report["problems"][0].startswith(f"no role of the Management Service runs on {here}; ")
+    assert (code, data["moves"]) == (1, [])
+    at_rest(lab, here)
+    assert active_node(lab, "mgmt") == here
+    status_when(lab, "good")
+
+
+def test_a_role_that_is_gone_is_bad_until_it_is_forgotten(lab):
+    here = active_node(lab, "mgmt")
+    with dying_at_start(lab, [here], "cloudera-mgmt-hostmonitor"):
+        signal(lab, here, HOST_MONITOR, "KILL")
+        (line,) = status_when(lab, "bad")["problems"]
+        assert line.startswith(f"roles that ran are gone on {here}: HOSTMONITOR; ")
+        assert lab.salt(MGMT, "cmha_roles.forget") == dict.fromkeys(MGMT, BOTH)
+        assert status(lab, "mgmt")[1]["problems"] == []
+    wait_for_roles(lab, here)
+
+
+def test_the_api_knows_of_a_role_that_hangs_and_is_asked_by_a_drill(lab):
+    here = active_node(lab, "mgmt")
+    well = "Cloudera Manager hears {}, and says: EVENTSERVER good, HOSTMONITOR good"
+    with with_api(lab):
+        orchestrated(lab)  # its jobs must not keep the password either
+        assert well.format(here) in status_when(lab, "good")["outlook"]
+        signal(lab, here, HOST_MONITOR, "STOP")
+        report = status_when(lab, "poor")
+        signal(lab, here, HOST_MONITOR, "CONT")
+        assert codes(report) == ["role-unhealthy"]
+        assert "HOSTMONITOR has bad health (HOST_MONITOR_SCM_HEALTH)" in report["problems"][0]
+        code, data = lab.runner("cmha.failover", "mgmt", "drill=True")
+        assert (code, data["error"]) == (0, None)
+        assert data["outlook"][:2] == [well.format(peer(here)), well.format(here)]
+        assert [move["seen_by"] for move in data["moves"]] == ["the processes of its roles"] * 2
+        nobody_can_read(lab, PASSWORD, MGMT, "/etc")
+
+
+def test_a_wrong_password_is_one_line(lab):
+    with with_api(lab, "another one"):
+        code, report = status(lab, "mgmt")
+    assert (code, report["health"]) == (0, "good")
+    (line,) = (each for each in report["outlook"] if "API" in each)
+    assert line.endswith(
+        "refuses the login of reader; check api:username and api:password in pillar"
+    )

@@ -1,0 +1,68 @@
+"""Booted hosts for the tests. Without what they need, the tests say so and are skipped.
+
+A file says from which state of the lab its tests begin: ``pytestmark = pytest.mark.lab(begins="converged")``.
+With ``cloudera="7"`` it gets a lab of its own with that Cloudera Manager.
+"""
+
+import os
+import subprocess
+
+import evidence
+import pytest
+import times
+from cmhalab import settings
+from labs import HERE, Lab, booted, own, own_name
+
+# what they ask of a pair is shown when it isn't so, as a test's own
+pytest.register_assert_rewrite("cms_hosts", "day_two", "drift", "guide")
+
+
+@pytest.fixture(scope="session")
+def ready():
+    """Skips what needs a lab where none can run, and says why."""
+    asked = subprocess.run([str(HERE / "ready")], capture_output=True, text=True, check=False)
+    if asked.returncode == 69:
+        pytest.skip(f"no lab here: {asked.stderr.strip()}")
+
+
+@pytest.fixture(scope="session")
+def standing(ready):
+    """The one lab of this process. CMHA_LAB names one that may stand already, and goes on standing."""
+    if "CMHA_LAB" in os.environ:
+        lab = Lab(os.environ["CMHA_LAB"])
+        yield lab
+        if lab.begins:  # so that the next try needn't wait for it
+            lab.put_back(*lab.begins)
+        return
+    with own(own_name("test")) as lab:
+        yield lab
+
+
+@pytest.fixture(scope="module")
+def lab(standing, request):
+    """The lab, put back to the state from which the tests of this file begin."""
+    wanted = request.node.get_closest_marker("lab").kwargs
+    if "cloudera" in wanted:
+        with booted(
+            own_name("release"), *wanted["begins"].split(), LAB_CM=wanted["cloudera"]
+        ) as its:
+            yield its
+        return
+    standing.put_back(*wanted["begins"].split())
+    yield standing
+    if "CMHA_LAB" not in os.environ:
+        standing.switch_off()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item):
+    report = yield
+    for lab in Lab.of_this_process:
+        report.user_properties.append((times.OF_THE_LAB, dict(lab.spent)))
+        lab.spent.clear()
+    if report.failed:
+        for lab in Lab.of_this_process:
+            kept = evidence.keep(settings.from_environment(lab.environment), item.nodeid)
+            if kept:
+                report.sections.append(("what its hosts have to say", str(kept)))
+    return report

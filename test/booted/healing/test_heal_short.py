@@ -1,0 +1,43 @@
+"""One move and one holding still of a pair that mends itself."""
+
+import healing
+import live_faults as faults
+import pytest
+from day_two import status
+from healing import SECONDS, begin, finds, holding_still, is_started_on, last_entry, looks_for
+from labs import CMS
+from live_faults import Fault, during
+
+pytestmark = pytest.mark.lab
+
+
+@pytest.fixture(scope="module")
+def lab(ready):
+    with healing.site("heal") as lab:
+        yield lab
+        lab.run("activity.py")
+
+
+def test_the_server_leaves_a_host_that_has_lost_the_database_while_salt_is_down(lab):
+    here, there = begin(lab, "cms")
+    no_minion = Fault("systemctl stop salt-minion", "systemctl start salt-minion")
+    with during(lab, no_minion, *CMS), during(lab, faults.NO_DATABASE, here):
+        is_started_on(lab, "cms", there)
+        assert lab.on(there, "sh", "-c", "grep -lx 'kind heal' /var/spool/cmha/alerts/*")
+    lab.wait_for_minions()
+    entry, cause = (
+        last_entry(lab, "cms", "failover"),
+        f"{here} didn't reach db.example.com:5432 for {SECONDS} s",
+    )
+    assert (entry["by"], entry["to"], entry["cause"]) == ("pacemaker", there, cause)
+    assert lab.faults("pair=cms") == []
+
+
+def test_nothing_moves_while_both_hosts_lose_the_database_one_after_the_other(lab):
+    here, there = begin(lab, "cms")
+    with holding_still(lab, "cms"), during(lab, faults.NO_DATABASE, here):
+        finds(lab, here, "lacking")
+        with during(lab, faults.NO_DATABASE, there):
+            looks_for(lab, there)
+            assert f"stays, since {there} didn't reach" in str(status(lab)[1]["outlook"])
+        finds(lab, there, "whole")

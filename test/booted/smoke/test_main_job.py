@@ -1,0 +1,151 @@
+"""What cmha is for, from bare hosts on Salt as it was released, with README's pillar and with sudo.
+
+The tests of a case tell one story, in their order. ``-k cm6`` chooses a case.
+"""
+
+import re
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import activity
+import administrator
+import pytest
+import recipes
+import yaml
+from cmhalab import cloudera
+from day_two import SERVER, active_node, peer
+from guide import wait_for
+from labs import CMS, MGMT, booted, own_name
+
+pytestmark = pytest.mark.lab  # which begins from no state of the tests' own lab
+
+# Cloudera Manager's version, and Salt's; and the platform, where it is a look-alike
+CASES = {
+    "cm7-3008": ("7", "3008", None),
+    "cm7-rhel-9": ("7", "3008", "rhel-9"),
+    "cm6-3007.14": ("6", "3007.14", None),
+    "cm7-3006": ("7", "3006", None),
+    "cm5-3006.9": ("5", "3006.9", None),
+}
+PAIRS = {"cms": CMS, "mgmt": MGMT}
+CLAIM_SECONDS = 5  # Cloudera's claim on the database holds for 30
+SERVES = {"cms": cloudera.SERVES["server"], "mgmt": cloudera.SERVES["agent"]}
+
+
+@pytest.fixture(scope="module", params=CASES)
+def case(request):
+    return CASES[request.param]
+
+
+@pytest.fixture(scope="module")
+def lab(ready, case):
+    version, salt, suite = case
+    plain = f"{salt}-plain"
+    settings = {"LAB_CM": version, "LAB_SALT": plain, "LAB_MINION_SALT": plain}
+    with booted(own_name("main"), **settings, **({"LAB_SUITE": suite} if suite else {})) as lab:
+        shorten_claim(lab)
+        administrator.create(lab)
+        lab.write_pillar(readmes_pillar())
+        yield lab
+
+
+def readmes_pillar():
+    """As it stands, but for the names and addresses, which are the lab's."""
+    text = recipes.in_the_lab(yaml.safe_dump(recipes.readme(), sort_keys=False))
+    return text.replace(".example.com", "").replace("site: east", "site: lab")
+
+
+def shorten_claim(lab):
+    """The server has a claim on its database, as the real one has, but for a shorter time."""
+    claim = f"s/^CLAIM_AGE=.*/CLAIM_AGE={CLAIM_SECONDS}/"
+    for host in CMS:
+        lab.on(host, "sed", "-i", claim, f"/etc/default/{SERVER}")
+
+
+def salt_run(lab, *words):
+    """What a command prints that succeeds."""
+    done = lab.run("on", "master", *administrator.SUDO, "salt-run", *words)
+    assert "Traceback" not in done.stdout + done.stderr
+    return done.stdout
+
+
+def changed_steps(lab):
+    """Orchestrates; returns how many steps changed something, by the summary at the end."""
+    printed = salt_run(lab, "state.orch", "cmha.orchestrate")
+    summary = r"^Succeeded: +[1-9]\d*(?: \(changed=(\d+)\))?\nFailed: +0$"
+    (changed,) = re.findall(summary, printed, re.MULTILINE)
+    return int(changed or 0)
+
+
+def active_nodes(lab):
+    return {pair: active_node(lab, pair) for pair in PAIRS}
+
+
+def processes(lab, host):
+    return lab.on(host, "pgrep", "-af", cloudera.PROCESSES, check=False).splitlines()
+
+
+def assert_served_only_by(lab, nodes):
+    assert active_nodes(lab) == nodes
+    for pair, host in nodes.items():
+        wait_for(lab, host, SERVES[pair])
+        assert len(processes(lab, host)) == {"cms": 1, "mgmt": 4}[pair]
+        assert processes(lab, peer(host)) == []
+
+
+def assert_never_on_two_hosts(lab):
+    """Nothing of a pair, be it a role, ran on one host while anything of it ran on the other."""
+    pair_of = {host: pair for pair, hosts in PAIRS.items() for host in hosts}
+    by_pair = [spell._replace(service=pair_of[spell.host]) for spell in lab.active(0)]
+    assert activity.overlaps(by_pair) == []
+
+
+def test_the_orchestration_builds_both_pairs(lab):
+    assert changed_steps(lab) > 0
+    assert_served_only_by(lab, active_nodes(lab))
+
+
+def test_preflight_warns_only_where_there_is_no_crm(lab):
+    has_crm = lab.code("cms1", "sh", "-c", "command -v crm") == 0
+    assert ("crm isn't installed" in salt_run(lab, "cmha.preflight")) != has_crm
+
+
+def test_a_second_one_changes_nothing(lab):
+    before = {host: processes(lab, host) for host in CMS + MGMT}
+    assert changed_steps(lab) == 0
+    assert {host: processes(lab, host) for host in before} == before
+
+
+def test_a_drill_moves_each_service_there_and_back(lab):
+    began, before = time.monotonic(), active_nodes(lab)
+    for pair, here in before.items():
+        printed = salt_run(lab, "cmha.failover", pair, "drill=True")
+        moves = re.findall(r"moved from (\w+) to (\w+)", printed)
+        assert moves == [(here, peer(here)), (peer(here), here)]
+    assert {spell.host for spell in lab.active(began)} == {*CMS, *MGMT}
+    assert_served_only_by(lab, before)
+    assert_never_on_two_hosts(lab)
+
+
+def test_after_a_crash_the_other_host_takes_over_and_the_first_rejoins(lab):
+    crashed = active_nodes(lab)
+    for host in crashed.values():
+        lab.run("crash", host)
+    for pair, host in crashed.items():
+        wait_for(lab, peer(host), SERVES[pair])
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda host: lab.run("boot", host), crashed.values()))
+    for host in crashed.values():
+        assert processes(lab, host) == []
+        assert "both nodes are online" in salt_run(lab, "cmha.rejoin", host, "confirm=True")
+    assert_served_only_by(lab, {pair: peer(host) for pair, host in crashed.items()})
+    assert_never_on_two_hosts(lab)
+    assert re.findall(r"^(\w+) +lab +(\w+)", salt_run(lab, "cmha.status"), re.MULTILINE) == [
+        ("good", "cms"),
+        ("good", "mgmt"),
+    ]
+
+
+def test_the_history_names_who_has_typed(lab):
+    callers = set(re.findall(r" by (\w+): ", salt_run(lab, "cmha.history")))
+    assert callers == {f"sudo_{administrator.NAME}", "pacemaker"}

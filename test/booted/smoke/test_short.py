@@ -1,0 +1,118 @@
+"""One short case each of what has long stories elsewhere, so that every change meets it. The tests tell one
+story, in their order."""
+
+import base64
+
+import pytest
+from cmhalab.shared_disk import IN_HOSTS as DISK
+from day_two import (
+    INSTALL_VERSION,
+    PAGE,
+    SERVER,
+    UNENCRYPTED,
+    WITH_DEVICE,
+    WITHOUT_DEVICE,
+    acted,
+    active_node,
+    back,
+    cms_alone,
+    corosyncs,
+    it_is_good,
+    orchestrated,
+    peer,
+    pillar,
+    served,
+    status,
+)
+from guide import wait_for
+from labs import CMS, booted_pair, by_id
+
+pytestmark = pytest.mark.lab
+
+DONE = (0, [])
+
+
+@pytest.fixture(scope="module")
+def lab(ready):
+    with booted_pair("short", LAB_CM="7", LAB_DISK="yes") as lab:
+        yield lab
+
+
+def change_pillar(lab, old, new):
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    assert old in site
+    lab.write_pillar(site.replace(old, new, 1), CMS)
+
+
+def test_a_new_cluster_starts_with_a_short_wait_for_a_dc_and_keeps_none(lab):
+    change_pillar(lab, "{dc-deadtime: 2s}", "{}")
+    step = orchestrated(lab).steps["lab cms: configure the cluster cmf on cms1"]
+    changes = by_id(step["changes"]["ret"]["cms1"])["cmha cluster"]["changes"]
+    assert changes["properties:dc-deadtime"] == {"old": "2s", "new": None}
+    assert "dc-deadtime" not in lab.cib("cms2")
+
+
+def test_a_pause_that_stops_and_its_resume(lab):
+    here = active_node(lab)
+    assert acted(lab, "pause", "cms", "stop=True")[:2] == DONE
+    assert lab.code(here, "sh", "-c", PAGE) != 0
+    assert acted(lab, "failover", "cms")[:2] == (1, ["paused"])
+    assert acted(lab, "resume", "cms")[:2] == DONE
+    it_is_good(lab)
+
+
+def test_nothing_moves_to_a_newer_server(lab):
+    here = active_node(lab)
+    lab.on(here, "sh", "-ec", INSTALL_VERSION, "-", "7.11.3")
+    lab.on(peer(here), "sh", "-ec", INSTALL_VERSION, "-", "7.13.1")
+    assert status(lab)[1]["health"] == "poor"
+    for command in (("failover", "cms"), ("leave", here)):
+        assert acted(lab, *command)[:2] == (1, ["cloudera-version-mismatch"])
+    assert active_node(lab) == here
+    lab.on(peer(here), "sh", "-ec", INSTALL_VERSION, "-", "7.11.3")
+    it_is_good(lab)
+
+
+def test_a_lost_key_and_swapped_nodeids_change_nothing(lab):
+    def running():
+        return corosyncs(lab), [lab.on(host, "cat", "/etc/corosync/corosync.conf") for host in CMS]
+
+    key = base64.b64encode(bytes(range(256))).decode()
+    with pillar(lab, "cluster_name: cmf", cms_alone(f"corosync: {{authkey: {key}}}")):
+        orchestrated(lab)
+    before = running()
+    with (
+        pillar(lab, "cms1: {nodeid: 1", "cms1: {nodeid: 2"),
+        pillar(lab, "cms2: {nodeid: 2", "cms2: {nodeid: 1"),
+    ):
+        done, states = lab.orchestrate(), lab.state(CMS)
+    assert done.code == 1
+    for said in (done.printed, *map(str, states.values())):
+        assert "turn encryption off: " in said
+        assert "nodes:cms1:nodeid 1 -> 2" in said
+    assert running() == before
+    with pillar(lab, "cluster_name: cmf", UNENCRYPTED):
+        orchestrated(lab)
+
+
+def test_sbd_fences_the_active_host(lab):
+    sbd = f"fencing: {{sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_DEV: /dev/null}}}}"
+    change_pillar(lab, "site: lab", f"{sbd}\n  site: lab")
+    orchestrated(lab)
+    victim = active_node(lab)
+    code, codes, data = acted(lab, "fence", victim)
+    assert ((code, codes), data["done"][-1]) == (DONE, f"{SERVER} runs on {peer(victim)}")
+    back(lab, victim)
+
+
+def test_a_quorum_device_decides_who_goes_on(lab):
+    lab.on("master", "systemctl", "start", "salt-minion")
+    lab.wait_for_minions("master")
+    change_pillar(lab, WITHOUT_DEVICE, WITH_DEVICE)
+    orchestrated(lab)
+    assert [each["votes"] for each in status(lab)[1]["device"].values()] == [True, True]
+    cut = active_node(lab)
+    lab.run("cut", cut)
+    served(lab, peer(cut))
+    wait_for(lab, peer(cut), "corosync-quorumtool -s | grep -q '^Quorate: *Yes'")
+    lab.run("activity.py")

@@ -1,0 +1,133 @@
+"""Which tests each command runs. Every test is in one group, and every group in one row.
+
+The name of a folder of test/booted stands for all its tests. Parts of a folder have names of their own.
+
+    pytest test --group=fencing --group=sbd
+
+``test/run`` asks this file for the groups of a row: ``python test/runner/groups.py test``.
+"""
+
+import sys
+from fnmatch import fnmatchcase
+
+PLATFORMS = "bullseye trixie sysvinit rhel-9 rhel-10 sles-15 sles-16 ubuntu-24.04 ubuntu-26.04"
+
+
+def _booted(folder, *files):
+    return [f"test/booted/{folder}/test_{file}.py::*" for file in files or "*"]
+
+
+def _integration(*files):
+    return [f"test/integration/test_{file}.py::*" for file in files]
+
+
+# By group, patterns of test ids. The first group that matches has the test.
+GROUPS = {
+    # the slow ones of test/unit and test/integration
+    "salt-daemons": _integration(
+        "new_code", "environments", "salt_release", "many_sites", "orchestration_at_the_master"
+    ),
+    "real-tools": [
+        *_integration("crm_tools", "crm_forecast", "round_trip", "adopt_round_trip"),
+        *_integration("ocf_agent_tools", "chkconfig"),
+        "test/unit/project/test_fuzz.py::*",
+    ],
+    "browser": _integration("report_in_browser"),
+    "unit": ["test/unit/*"],
+    "integration": ["test/integration/*"],
+    "main-job": ["test/booted/smoke/test_main_job.py::*3008*"],
+    "main-job-rhel": ["test/booted/smoke/test_main_job.py::*rhel*"],
+    "main-job-older": _booted("smoke", "main_job"),
+    "demo": _booted("smoke", "demo"),
+    "short-cases": _booted("smoke"),
+    "takeover": ["test/booted/setup/test_adopt_others.py::test_a_pair_of_the_guide"],
+    "orchestration": _booted("setup"),
+    "cib": _booted("changes", "cib"),
+    "firewalls": _booted("changes", "firewalls"),
+    "boot": _booted("changes", "boot"),
+    "changes": _booted("changes"),
+    "survival": _booted("status", "would_it_*"),
+    "status": _booted("status"),
+    "day-two": _booted("commands", "failover", "rejoin", "masterless"),
+    "pause": _booted("commands", "pause"),
+    "patch": _booted("commands", "patch_*"),
+    "recovery": _booted("commands", "recover_*"),
+    "commands": _booted("commands"),
+    "campaign": _booted("fencing", "campaign"),
+    "fencing-levels": _booted("fencing", "fencing_levels"),
+    "sbd": _booted("fencing", "sbd"),
+    "watchdogs": _booted("fencing", "watchdog"),
+    "quorum-device": _booted("fencing", "quorum_device"),
+    "fencing": _booted("fencing"),
+    "healing-short": _booted("healing", "heal_short"),
+    "nfs": _booted("healing", "nfs"),
+    "healing": _booted("healing"),
+    "clients": _booted("cloudera", "clients"),
+    "cloudera": _booted("cloudera"),
+    "alerts": _booted("monitoring", "alerts"),
+    "history": _booted("monitoring", "history*"),
+    "monitoring": _booted("monitoring"),
+    "delivery": _booted("salt", "delivery"),
+    "sites": _booted("salt", "sites", "two_masters"),
+    "elsewhere": _booted("salt", "syndic", "elsewhere", "ssh"),
+    "salt": _booted("salt"),
+    "mixed": _booted("upgrades", "mixed"),
+    "next": _booted("upgrades", "next"),
+    "upgrade": _booted("upgrades"),
+    "lab": _booted("harness"),
+    "other-hosts": _booted("platforms", "other_hosts"),
+    **{
+        name: [f"test/booted/platforms/test_platforms.py::*[[]{name}*"]
+        for name in PLATFORMS.split()
+    },
+}
+
+# Groups that test/run runs by themselves, with another Salt
+OF_OTHER_SALTS = ["older-salt", "older-salt-daemons", "salt-releases"]
+
+ROWS = {
+    "test": ["unit", "integration", "main-job"],
+    "test-lab": [
+        *("salt-daemons", "real-tools", "older-salt"),
+        *("demo", "day-two", "main-job-rhel", "short-cases", "takeover", "healing-short"),
+    ],
+    "test-all": [*GROUPS, *OF_OTHER_SALTS],
+}
+for _group, (_pattern, *_) in GROUPS.items():
+    if _pattern.startswith("test/booted/"):
+        ROWS.setdefault(_pattern.split("/")[2], []).append(_group)
+
+
+def group_of(test):
+    """The group of a test, by its id; ``None`` if it has none."""
+    matching = (
+        name for name, patterns in GROUPS.items() if any(fnmatchcase(test, p) for p in patterns)
+    )
+    return next(matching, None)
+
+
+def pytest_addoption(parser):
+    parser.addoption("--group", action="append", choices=GROUPS, help="see test/runner/groups.py")
+
+
+def pytest_collection_modifyitems(config, items):
+    wanted = config.getoption("group")
+    if not wanted:
+        return
+    # one without a group runs with all: nothing is passed over because it was forgotten here
+    is_wanted = {item: group_of(item.nodeid) in (*wanted, None) for item in items}
+    config.hook.pytest_deselected(items=[item for item in items if not is_wanted[item]])
+    items[:] = [item for item in items if is_wanted[item]]
+
+
+def main(names):
+    """Prints the groups that these rows and groups stand for."""
+    for name in names:
+        if name not in (*ROWS, *ROWS["test-all"]):
+            known = dict.fromkeys([*ROWS["test-all"], *ROWS])
+            sys.exit(f"there is no group {name}; there are: {' '.join(known)}")
+    print(*dict.fromkeys(group for name in names for group in ROWS.get(name, [name])))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

@@ -1,0 +1,75 @@
+"""What the documentation tells people to write into their pillar, and into other files."""
+
+import re
+from pathlib import Path
+
+import yaml
+
+_ROOT = Path(__file__).parents[2]
+_BLOCK = re.compile(r"^```yaml\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+
+
+def fencing():
+    """Each recipe of docs/fencing.md, the setting ``fencing``, by its agent."""
+    said = [
+        each
+        for block in _blocks("docs/fencing.md")
+        for each in (block, *block.get("pairs", {}).values())
+    ]
+    declared = [each["fencing"] for each in said if "fencing" in each]
+    return {each["agent"]: each for each in declared if "agent" in each}
+
+
+def sbd():
+    """The two recipes of SBD, each the whole of a pair: with a disk, and without one."""
+    pairs = [each["pairs"]["cms"] for each in _blocks("docs/fencing.md") if "pairs" in each]
+    return [each for each in pairs if "sbd" in each.get("fencing", {})]
+
+
+def readme():
+    """The whole pillar of README's site."""
+    (found,) = _blocks("README.md")
+    return {"cmha": found}
+
+
+def first():
+    """The recipe that people see first, in docs/install.md."""
+    (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)
+    return found
+
+
+def in_pacemakers_words(key):
+    """What a pair says in Pacemaker's words, in the recipe that has this below ``pacemaker``."""
+    pairs = [each["pairs"]["cms"] for each in _blocks("docs/fencing.md") if "pairs" in each]
+    (found,) = (each for each in pairs if key in str(each.get("pacemaker")))
+    return found
+
+
+def block(heading, language):
+    """The one block of this language below a heading of docs/recipes.md."""
+    (found,) = blocks("docs/recipes.md", heading, language)
+    return found
+
+
+def blocks(page, heading, language):
+    sections = (_ROOT / page).read_text().split("\n## ")
+    (section,) = (each for each in sections if each.startswith(f"{heading}\n"))
+    return re.findall(rf"^```{language}\n(.*?)^```$", section, re.DOTALL | re.MULTILINE)
+
+
+def in_the_lab(text):
+    """A recipe with the lab's network for that of the documentation."""
+    return text.replace("10.1.0.", "192.0.2.")
+
+
+def _blocks(page):
+    """What a page has of the pillar ``cmha``."""
+    text = (_ROOT / page).read_text()
+    read = [yaml.safe_load(block) for block in _BLOCK.findall(text)]
+    return [each["cmha"] for each in read if "cmha" in each]
+
+
+def parameters(recipe):
+    """The names of all parameters that a recipe gives the agent, and not Pacemaker."""
+    names = {*recipe["params"], *(name for own in recipe["nodes"].values() for name in own)}
+    return {name for name in names if not name.startswith("pcmk_")}

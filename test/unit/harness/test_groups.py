@@ -1,0 +1,59 @@
+"""Each test is in a group that can be run by its name, and the same tests run every day."""
+
+import subprocess
+import sys
+from types import SimpleNamespace
+
+import groups
+import pytest
+
+
+def test_every_file_of_tests_is_in_a_group(formula):
+    files = [path.relative_to(formula) for path in formula.glob("test/**/test_*.py")]
+    assert len(files) > 150
+    assert [file for file in files if not groups.group_of(f"{file}::test_a[trixie]")] == []
+
+
+def test_every_platform_of_the_lab_is_a_group(formula):
+    look_alikes = {path.stem for path in formula.glob("test/lab/look-alikes/*.toml")}
+    for name in look_alikes | {"bullseye", "trixie", "sysvinit"}:
+        assert (
+            groups.group_of(f"test/booted/platforms/test_platforms.py::test_a[{name}-cms]") == name
+        )
+
+
+def test_only_the_named_groups_run_and_a_test_without_a_group():
+    ids = [
+        "test/unit/test_a.py::a",
+        "test/booted/fencing/test_sbd.py::a",
+        "test/booted/new/test_new.py::a",
+    ]
+    items = [type("Item", (), {"nodeid": each}) for each in ids]
+    left_out = []
+    hook = SimpleNamespace(pytest_deselected=lambda **told: left_out.extend(told["items"]))
+    config = SimpleNamespace(getoption=lambda _: ["sbd"], hook=hook)
+    groups.pytest_collection_modifyitems(config, items)
+    assert [item.nodeid for item in items] == ids[1:]
+    assert [item.nodeid for item in left_out] == ids[:1]
+
+
+def asked(*names):
+    command = [sys.executable, groups.__file__, *names]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize("row", ["test", "test-lab"])
+def test_all_tests_are_those_of_the_other_rows_too(row):
+    assert set() < set(asked(row).stdout.split()) < set(asked("test-all").stdout.split())
+
+
+def test_a_mistyped_group_is_one_line():
+    done = asked("fencng")
+    assert (done.returncode, done.stdout) == (1, "")
+    assert done.stderr.startswith("there is no group fencng; there are: salt-daemons ")
+
+
+def test_a_folder_stands_for_all_its_tests(formula):
+    for folder in {path.parent for path in formula.glob("test/booted/*/test_*.py")} or [None]:
+        ids = (f"{path.relative_to(formula)}::a[trixie]" for path in folder.glob("test_*.py"))
+        assert set(map(groups.group_of, ids)) <= set(groups.ROWS[folder.name])
