@@ -6,6 +6,7 @@ OCF_SUCCESS=0
 OCF_ERR_GENERIC=1
 OCF_ERR_UNIMPLEMENTED=3
 OCF_ERR_INSTALLED=5
+# shellcheck disable=SC2034 # only the server's agent needs it
 OCF_ERR_CONFIGURED=6
 OCF_NOT_RUNNING=7
 
@@ -120,6 +121,7 @@ note_processes() {
 
 # Sets verdict, what cmha-heal has just found (whole, lacking, silent), and answered, when the agent last did.
 read_verdict() {
+    # shellcheck disable=SC2034 # the server's agent doesn't ask when
     { read -r version noted verdict answered <"$VERDICT"; } 2>/dev/null &&
         [ "$version" = 1 ] && [ "$verdict" != off ] && [ $(($(now) - noted)) -lt 60 ]
 }

@@ -88,7 +88,7 @@ def trial(version):
     sh("ip link set cable nomaster")
     yield "cut", [look(prober) for _ in range(3)]
     yield "probes", int(subprocess.check_output(["pgrep", "-cx", "python3"])) - 1
-    yield "stops while cut", {role: stop(role) for role in DIRECTORIES}
+    yield "stuck", {role: stop(role) for role in DIRECTORIES}
     sh("ip link set cable master lan")
     yield "healed", look_until(prober, is_whole=True)
     yield "stops", [stop(role)[0] for role in DIRECTORIES]

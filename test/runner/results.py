@@ -49,7 +49,7 @@ def table(noted):
 
 
 def _age(commit):
-    differs = commit and _git("diff", "--quiet", commit, "--", ":/cmha", ":/_*").returncode
+    differs = commit and _git("diff", "--quiet", commit, "--", ":/cmha", ":(top)_*").returncode
     return "older" if differs else commit and "current"
 
 

@@ -194,7 +194,7 @@ def host(load_file, host_file, there, monkeypatch):
         "init": "systemd",
     }
     salt = there.salt()
-    opts = {"extension_modules": "/ext"}
+    opts = {"extension_modules": "/ext", "cachedir": "/cache"}
 
     def beside(name):
         """A module, which the others may call from now on."""

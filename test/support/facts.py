@@ -254,7 +254,9 @@ _ANSWERS = {
         "said": "cms2 was able to reboot node cms1 on behalf of stonith_admin",
     },
     "crm.running": True,
-    "cmha_patch.waiting": {"libc6": "2.36-9"},
+    "cmha_patch.survey": {"waiting": {"libc6": "2.36-9"}, "left": {"java": "kept"}, "roles": []},
+    "cmha_patch.roles": ["hive-HIVEMETASTORE"],
+    "cmha_start.sign_of_life": "192.0.2.11 answers a ping",
     "cmha_patch.outcome": {"patch": None, "boot_id": "a", "reboot_due": None},
     "cmha_patch.boot": {"id": "a", "is_complete": True},
 }

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
@@ -339,7 +340,10 @@ class _Recover(Rejoin):
         )
         how = [self._how_fenced(node, self.peer_of(node), fenced)] if fenced else []
         booted = self.report["hosts"][host]["booted"]
-        return [*how, *(f"{host} booted at {booted}; before: {line[:100]}" for line in logs[-1:])]
+        last = " ".join("".join(logs[-1:]).split("]: ", 1)[-1].split())[:70]
+        if not re.search("(?i)shut|stop|exit|fail|error|kill", "".join(logs)):
+            last = "no shutdown, as after a loss of power"
+        return how or [f"{host} booted at {booted}; its log ends with: {last}"] * bool(logs)
 
     def _nodes(self, words: Collection[str]) -> list[str]:
         return [

@@ -110,7 +110,7 @@ class Way:
 
     def _is_free(self, node: str) -> bool:
         """Whether its cluster is stopped, and may be started."""
-        state, host, why = self._states[node], self._host[node], None
+        state, host, why = self._states.get(node), self._host[node], None
         if state in ("standby", "in maintenance") and self._report["maintenance"] == "off":
             name = state.removeprefix("in ")
             why = (
@@ -126,7 +126,12 @@ class Way:
                 not is_patched
             )
         self.notes += [why] if why else []
-        return state == "stopped" and not why
+        unable = [
+            each.host
+            for each in self._report["findings"]
+            if each.code == "pacemaker-too-old-to-join"
+        ]
+        return state == "stopped" and not why and not (self._members and host in unable)
 
     def _suits_database(self, node: str) -> bool:
         own, other = (self._of_host(each).get("cloudera", {}) for each in (node, self._peer[node]))

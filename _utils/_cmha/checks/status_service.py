@@ -335,7 +335,8 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
     if fact["answers"] is False:
         began = f" since {since}" if since else ""
         silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
-        if not is_managed and not fact.get("broken"):  # Pacemaker's time is of an earlier process
+        # in a pause, Pacemaker's time may be of an earlier process
+        if (fact.get("maintenance") or {}).get("on") and not fact.get("broken"):
             text = f"{silent}, and may still be starting"
             advice = f"wait: a first start upgrades the database, see {crm_mon.logs(pair['service'])} there"
         elif fact.get("broken"):

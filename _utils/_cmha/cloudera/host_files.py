@@ -154,7 +154,7 @@ class HostFiles:
                 "sh",
                 "-c",
                 _AS_USER,
-                USER,
+                user.pw_name,
                 f"--reuid={user.pw_uid}",
                 f"--regid={user.pw_gid}",
             )

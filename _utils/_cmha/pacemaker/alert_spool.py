@@ -62,7 +62,7 @@ def read(path: str) -> dict[str, str]:
 
 def leave(spool: str, **fields: object) -> None:
     """An alert, as Pacemaker's agent leaves them. One that can't be written is logged."""
-    seconds, microseconds = divmod(time.time_ns() // 1000, 10**6)
+    seconds, microseconds = divmod(round(time.time() * 10**6), 10**6)
     fields.update(timestamp_epoch=seconds, timestamp_usec=microseconds)
     name = f"{seconds:010}.{microseconds:010}-0000000000-{os.getpid()}"
     hidden = os.path.join(spool, f".{name}")

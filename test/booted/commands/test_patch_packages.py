@@ -4,6 +4,7 @@ import json
 import subprocess
 import sys
 import uuid
+from pathlib import Path
 
 import pytest
 from cmhalab.settings import FORMULA, LAB
@@ -30,8 +31,10 @@ JAVA = "/usr/lib/jvm/java-11-openjdk-11.0.20"
 MINION = f"""
 import json, os, sys, salt.client
 os.makedirs("/etc/salt", exist_ok=True)
+with open("/etc/salt/service.py", "w") as file:  # a stand-in, since no init system runs
+    file.write("available = enabled = status = lambda name: False")
 with open("/etc/salt/minion", "w") as file:
-    folders = dict(module_dirs=["{FORMULA}/_modules"], utils_dirs=["{FORMULA}/_utils"])
+    folders = dict(module_dirs=["/etc/salt", "{FORMULA}/_modules"], utils_dirs=["{FORMULA}/_utils"])
     json.dump(dict(folders, id="h", file_client="local"), file)
 sys.argv[0], caller = sys.executable, salt.client.Caller()
 caller.sminion.functions["pkg.owner"]
@@ -45,10 +48,9 @@ for line in sys.stdin:
     os.wait()
 """
 VERSIONLOCK = """
-for each in "$1"/*plugins*.deb; do dpkg-deb -x "$each" /root/plugins; done
 plugins=$(python3 -c 'import dnf.const; print(dnf.const.PLUGINPATH)')
-install -D -t "$plugins" $(find /root/plugins -name versionlock.py)
-cp -r $(find /root/plugins -name dnfpluginscore) /usr/lib/python3/dist-packages
+install -D -t "$plugins" $(find "$1" -name versionlock.py)
+cp -r $(find "$1" -name dnfpluginscore) /usr/lib/python3/dist-packages
 mkdir -p /etc/dnf/plugins; : >/root/locks
 printf '[main]\\nenabled=1\\nlocklist=/root/locks\\n' >/etc/dnf/plugins/versionlock.conf
 """
@@ -86,8 +88,10 @@ def _made(command):
 
 
 @pytest.fixture(scope="module", params=IMAGES)
-def host(ready, request):
-    plugins = _made("debs dnf-plugins-core")
+def host(ready, request, tmp_path_factory):
+    plugins = str(tmp_path_factory.mktemp("plugins"))
+    for package in Path(_made("debs dnf-plugins-core")).glob("*plugins*.deb"):
+        subprocess.run(["dpkg-deb", "-x", package, plugins], check=True)
     bound = [f"--bind-ro={each}" for each in (sys.prefix, FORMULA, plugins)]
     command = [
         LAB / "inside-image",
@@ -132,7 +136,7 @@ def test_what_is_left_is_named_with_its_reason(host):
     done = host.patch(reboot="always")
     assert (done["error"], done["packages"]) == (None, ["plain"])
     assert host.survey() == {**seen, "waiting": {}}
-    assert host.salt("cmha_patch.outcome", "another run")["reboot_due"] is True
+    assert host.salt("cmha_patch.outcome", "another")["reboot_due"] is True
 
 
 def test_it_waits_when_the_repository_is_mended_and_the_master_upgraded(host):
@@ -153,8 +157,8 @@ def test_only_a_java_home_with_the_version_in_its_name_goes(host):
 
 
 def test_a_script_that_fails_is_quoted(host):
-    host.update("rude", script="echo no licence >&2; exit 1")
+    host.update("rude", script="echo unlicensed >&2; exit 1")
     host.survey()
     error = host.patch()["error"]
     print(error)
-    assert ("no licence" in error, "rude" in error, "/var/log/" in error) == (True, True, True)
+    assert ("unlicensed" in error, "rude" in error, "/var/log/" in error) == (True, True, True)

@@ -41,14 +41,13 @@ def test_a_good_site_is_left_alone(lab):
 def test_all_four_hosts_have_lost_power(lab):
     with pillar(lab, "cluster_name: cmf", "cluster_name: pending"):
         lose_power(lab, *HOSTS)
-        (line,) = advice(lab)
-        assert line.endswith(f"{COMMAND} confirm=True")
+        advised = advice(lab)
         assert "nothing was touched" in recover(lab, code=1)
         assert lab.code("cms1", "pidof", "corosync") == 1
         recover(lab, "confirm=True")
         assert (is_served(lab, "cms"), is_served(lab, "mgmt")) == (True, True)
         assert "pending" not in lab.on("cms1", "cat", "/etc/corosync/corosync.conf")
-    assert lab.faults() == []
+    assert (advised, lab.faults()) == ([f"lab: {COMMAND} confirm=True"], [])
     outage = last_entry(lab, "cms", "outage")
     assert (outage["to"], outage["away_seconds"] > 0) == (active_node(lab), True)
 

@@ -41,12 +41,14 @@ def test_one_host_comes_back_and_silence_is_not_taken_for_off(lab):
     lab.on("cms1", "systemctl", "stop", "salt-minion")
     assert "cms1 may be on" in recover(lab, "is_off=cms1", "confirm=True", code=1)
     lab.run("crash", "cms1")
-    (line,) = advice(lab)
-    assert line.endswith(f"{COMMAND} is_off=cms1 confirm=True")
+    advised = advice(lab)
     assert "is_off=cms1" in recover(lab, "confirm=True", code=1)
     assert lab.code("cms2", "pidof", "corosync") == 1
     recover(lab, "is_off=cms1", "confirm=True")
     assert_serves_alone_and_takes_its_peer_in(lab, "cms2")
+    assert advised == [
+        f"lab: if you have seen that cms1 has no power: {COMMAND} is_off=cms1 confirm=True"
+    ]
 
 
 def test_starts_have_failed_and_the_cause_is_mended(lab):

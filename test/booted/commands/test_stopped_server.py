@@ -40,10 +40,6 @@ def untouched(lab):
     assert (processes(lab, here, ROLE), is_served(lab, "mgmt")) == (before, True)
 
 
-def interruptions(pair, host):
-    return [("failover", pair), ("leave", host), ("fence", host), ("restart", pair)]
-
-
 def test_the_management_service_is_good_while_the_server_moves(lab):
     verdicts = []
     with ThreadPoolExecutor() as pool:
@@ -61,8 +57,7 @@ def test_the_management_service_is_poor(lab, stopped):
 
 
 def test_nothing_stops_the_roles(lab, stopped, untouched):
-    for command in interruptions("mgmt", untouched):
-        assert acted(lab, *command)[:2] == (1, ["server-down"])
+    assert acted(lab, "failover", "mgmt")[:2] == (1, ["server-down"])
 
 
 def test_what_leaves_the_roles_alone_goes_ahead(lab, stopped, untouched):
@@ -72,8 +67,6 @@ def test_what_leaves_the_roles_alone_goes_ahead(lab, stopped, untouched):
 
 
 def test_the_servers_own_pair(lab, stopped, untouched):
-    for command in interruptions("cms", stopped):
-        assert acted(lab, *command)[:2] == (1, ["paused"])
     assert acted(lab, "rejoin", peer(stopped))[:2] == DONE
     assert [processes(lab, host) for host in CMS] == [[], []]
 

@@ -15,6 +15,8 @@ PORTS = {"cms": "7180,7182", "mgmt": "9000,7184,9995"}
 ONE_PORT = {"cms": "7182", "mgmt": "9995"}
 UNSERVED = (1, ["client-address-not-served"])
 DONE = (0, [])
+# For the agent, test_actions_clients.py has these
+of_the_server = pytest.mark.parametrize("pair", ["cms"], indirect=True, scope="module")
 
 
 @pytest.fixture(scope="module")
@@ -72,6 +74,7 @@ def test_a_host_that_would_leave_stays(lab, pair, here):
     assert (entry["ok"], entry["away_seconds"] > whole_site.LAG_SECONDS) == (False, True)
 
 
+@of_the_server
 def test_a_forced_failover_comes_back(lab, pair, here):
     code, codes, data = acted(lab, "failover", pair, "force=True")
     assert (code, codes) == UNSERVED
@@ -92,11 +95,13 @@ def test_one_port_that_is_dropped_is_enough(lab, pair):
     assert_served_by(lab, pair, here)
 
 
+@of_the_server
 def test_a_restart_needs_no_standby(lab, pair, here):
     assert acted(lab, "restart", pair)[:2] == DONE
     assert_served_by(lab, pair, here)
 
 
+@of_the_server
 def test_a_resume_that_starts_it_on_the_standby_brings_it_back(lab, pair, here):
     with preferring(lab, pair, peer(here), 50):
         assert acted(lab, "pause", pair, "stop=True")[:2] == DONE
@@ -105,6 +110,7 @@ def test_a_resume_that_starts_it_on_the_standby_brings_it_back(lab, pair, here):
     assert_served_by(lab, pair, here)
 
 
+@of_the_server
 def test_a_rejoin_that_draws_it_to_the_standby_is_taken_back(lab, pair, here):
     assert acted(lab, "leave", peer(here))[:2] == DONE
     with preferring(lab, pair, peer(here), "INFINITY"):
@@ -114,6 +120,7 @@ def test_a_rejoin_that_draws_it_to_the_standby_is_taken_back(lab, pair, here):
     assert_served_by(lab, pair, here)
 
 
+@of_the_server
 def test_a_fencing_has_no_way_back_until_its_host_has_rejoined(lab, pair, here):
     assert acted(lab, "fence", here)[:2] == UNSERVED
     assert not is_served(lab, pair)

@@ -232,7 +232,7 @@ def test_a_host_whose_bmcs_died_with_it_is_off_on_a_persons_word(lab):
     assert (code, data["done"]) == (1, [])
     assert data["error"] == f"refused: {victim} answers this master, so it is on"
     lab.run("crash", victim)
-    hint = f"salt-run cmha.fence node={victim} is_off=True"
+    hint = f"salt-run cmha.recover site=lab is_off={victim} confirm=True"
     waiting.wait_until(
         lambda: any(line.endswith(hint) for line in faults(lab)),
         120,

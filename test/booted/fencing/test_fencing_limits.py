@@ -114,7 +114,7 @@ def test_a_host_that_is_alone_after_both_had_no_power(lab):
     wait_for(lab, "cms1", "crmadmin --status=cms1 2>&1 | grep -q S_IDLE")
     _, seen = status(lab)
     assert (seen["quorum"], seen["service"]["nodes"]) == (False, [])
-    assert "cmha.fence node=cms2 is_off=True" in " ".join(seen["problems"])
+    assert "cmha.recover site=lab confirm=True" in " ".join(seen["problems"])
     code, data = lab.runner("cmha.fence", "cms2", "is_off=True", "confirm=True")
     assert (code, data["error"]) == (0, None)
     served(lab, "cms1")
@@ -174,4 +174,6 @@ def test_a_fencing_by_a_wrong_clock_does_not_hide_the_way_out_of_the_next_crash(
     lab.on("cms1", "ip", "link", "set", "dev", "eth1", "down")
     lab.run("crash", "cms2")
     wait_for(lab, "cms1", "journalctl --boot --unit=pacemaker | grep -q 'Too many failures'")
-    assert any(line.endswith("cmha.fence node=cms2 is_off=True") for line in faults(lab))
+    assert any(
+        line.endswith("cmha.recover site=lab is_off=cms2 confirm=True") for line in faults(lab)
+    )

@@ -62,7 +62,7 @@ def test_probes_that_hang_do_not_pile_up(seen, version):
 
 
 def test_a_stop_gives_up_while_the_path_is_cut_and_succeeds_afterwards(seen, version):
-    assert seen[version, "stops while cut"] == {
+    assert seen[version, "stuck"] == {
         role: [1, [f"ocf-exit-reason:cloudera-scm-{role} doesn't stop while {path} hangs"]]
         for role, path in DIRECTORIES.items()
     }

@@ -6,6 +6,7 @@ Salt is unchanged. The tests tell one story, in their order.
 import json
 import os
 import re
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
@@ -248,7 +249,10 @@ def test_minions_that_only_test(lab):
 def test_each_caller(lab, user):
     schedule = yaml.safe_load(SCHEDULE.replace("site: east", "site: lab"))
     ((name, job),) = schedule["schedule"].items()
-    job["when"] = lab.on("master", "date", "-d", "60 seconds", "+%A %I:%M:%S%P")
+    began = time.monotonic()
+    restart_master(lab, user)  # Salt skips a time that passes during the restart
+    soon = f"{2 * (time.monotonic() - began) + 20:.0f} seconds"
+    job["when"] = lab.on("master", "date", "-d", soon, "+%A %I:%M:%S%P")
     before = active_node(lab)
     with recorded(lab, "drill", f"schedule {name}"):
         restart_master(lab, user, **schedule)

@@ -346,7 +346,7 @@ def test_the_service_moves_there_and_back_and_leaves_nothing_behind(lab, again, 
         other = first if target == second else second
         assert lab.code(target, "service", SERVICE[pair], "status") == 0
         assert lab.code(other, "service", SERVICE[pair], "status") == 3
-    assert "rsc_location" not in lab.cib(first)
+    assert lab.cib(first).count("<rsc_location ") == lab.cib(first).count('id="cmha-self-heal"')
     lab.run("activity.py")
 
 

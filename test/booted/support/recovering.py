@@ -1,5 +1,6 @@
 """cmha.recover as a person types it, and the faults that its tests share."""
 
+import re
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
@@ -22,7 +23,11 @@ def advice(lab):
     """The lines of status that name a command which would change something."""
     shown = lab.shown("cmha.status")[0]
     print(shown)
-    return [line for line in shown.splitlines() if "salt-run " in line or "crm_resource" in line]
+    return [
+        line
+        for line in shown.splitlines()
+        if re.search("salt-run (?!cmha.status)|crm_resource", line)
+    ]
 
 
 def lose_power(lab, *hosts, back=None):

@@ -65,7 +65,7 @@ def fenced_pair(name, pillar="", **environment):
         lab.write_pillar(site.replace("site: lab", f"site: lab\n  {pillar}"))
         for host in CMS:
             lab.on(host, "sed", "-i", "s/^CLAIM_AGE=.*/CLAIM_AGE=3/", f"/etc/default/{SERVER}")
-            if lab.code(host, "test", "-d", "/opt/rpms") == 0:
+            if lab.code(host, "test", "-x", "/usr/bin/dnf") == 0:
                 # Debian has all agents in one package
                 offer(lab, host, "fence-agents-ipmilan", 1, needs="fence-agents ipmitool")
                 lab.on(host, "dnf", "--refresh", "list", "fence-agents-ipmilan")

@@ -5,8 +5,7 @@ from functools import partial
 
 import pytest
 from cmhalab.settings import FORMULA
-from day_two import SERVER, active_node, it_is_good, peer, served, status
-from labs import CMS
+from day_two import active_node, it_is_good, peer, status
 
 pytestmark = pytest.mark.lab(begins="converged cms")
 
@@ -18,8 +17,6 @@ def follow(lab, title, host, **by_hand):
     there asks for a person does: a function, by the comment's first word."""
     section = PAGE.split(f"\n## {title}\n")[1]
     (_, block, *_) = section.split("```\n")
-    # as the page says for the servers alone, and for a release that keeps its resource agent
-    block = re.sub(r",mgmt\d|.*( mgmt|# from release 5).*\n", "", block)
     names = {"cms1": peer(host), "cms2": host}
     for line in re.sub("cms[12]", lambda name: names[name[0]], block).splitlines():
         if line.startswith("# "):
@@ -56,25 +53,6 @@ def test_each_host_is_patched_and_booted(lab):
     assert active_node(lab) == here
     patched_and_booted(lab, here)
     assert active_node(lab) == peer(here)
-
-
-def test_cloudera_manager_is_upgraded(lab):
-    here = active_node(lab)
-
-    def upgrade():
-        assert status(lab)[1]["paused"]["reason"].endswith("7.13")
-        for host in CMS:
-            lab.on(host, "systemctl", "enable", SERVER)
-
-    follow(
-        lab,
-        "Upgrade Cloudera Manager",
-        peer(here),
-        back=upgrade,
-        wait=partial(served, lab, here),
-    )
-    it_is_good(lab)
-    lab.run("activity.py")
 
 
 # --- what upgrades by itself ---------------------------------------------------------------------

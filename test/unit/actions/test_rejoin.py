@@ -259,7 +259,7 @@ def test_a_move_to_the_host_that_died_is_not_done_after_all(rejoin, out, actions
 
 def test_the_way_out_when_the_other_host_is_dead_for_good(rejoin, pair):
     pair.silent, pair.running = {"h1": "h1 is mute"}, set()
-    assert "on h2, service cm-service start" in rejoin()["error"]
+    assert "salt-run cmha.recover site=east says how h2 can serve alone" in rejoin()["error"]
 
 
 def test_a_start_that_fails_is_reported(rejoin, out, actions):
@@ -291,13 +291,6 @@ def test_a_service_that_would_leave_the_peer_is_told(rejoin, pair, actions):
     pair.running, pair.then = {"h1"}, ["cms2"]
     assert "Pacemaker then moves cm from cms1 to cms2, with an outage" in rejoin()["next"]
     assert actions == []
-
-
-def test_a_server_that_is_started_by_hand_may_get_a_second(rejoin, pair, monkeypatch):
-    pair.running, pair.silent = set(), {"h1": "h1 doesn't answer"}
-    assert "keep h1 from booting" not in rejoin()["error"]
-    monkeypatch.setitem(PAIR, "start_on_boot", "always")
-    assert "Until then keep h1 from booting: its cluster starts by itself" in rejoin()["error"]
 
 
 def test_versions_that_do_not_go_together_are_not_started_together(rejoin, pair):

@@ -223,8 +223,11 @@ def test_a_note_of_the_last_release_counts(watch, tmp_path):
     assert watch.news(HERE, watch._notes(), 80) == ([("silent", True)], {})
 
 
-def test_what_is_told_lies_in_the_spool_as_an_alert(watch, there, settings, clock, load_file):
+def test_what_is_told_lies_in_the_spool_as_an_alert(
+    watch, there, settings, clock, load_file, *, monkeypatch
+):
     watch.time = clock
+    monkeypatch.setattr("_cmha.pacemaker.alert_spool.time", clock)
     clock.time = lambda: 1_795_521_263.5
     there["crm.status"] = {"resources": {"cm": {"started": ["cms2"]}}}
     watch._look(settings)

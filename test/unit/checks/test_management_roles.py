@@ -106,11 +106,11 @@ def test_no_role_is_bad_after_the_time_of_a_start(look):
 
 
 @pytest.mark.parametrize("left", [[], BOTH[:1]])
-def test_a_role_that_is_gone_has_that_time_to_come_back(look, left):
+def test_a_role_that_is_gone_has_two_minutes_to_come_back(look, left):
     look(900, BOTH)
-    assert look(1499, left)["health"] == "good"
-    assert [each["code"] for each in look(1500, left)["findings"]] == ["roles-missing"]
-    assert look(1501, BOTH)["health"] == "good"
+    assert look(1019, left)["health"] == "good"
+    assert [each["code"] for each in look(1020, left)["findings"]] == ["roles-missing"]
+    assert look(1021, BOTH)["health"] == "good"
 
 
 def test_a_role_that_ran_on_the_other_host_is_expected_until_it_is_forgotten(look, hosts):
@@ -201,8 +201,8 @@ def test_a_role_that_dies_at_each_start_has_not_come(wait):
 
 def test_roles_that_die_at_each_start_are_missing_though_status_meets_their_processes(look):
     look(900, BOTH)
-    assert look(1499, BOTH, age=0)["health"] == "good"
-    assert look(1500, BOTH, age=0)["problems"][0].startswith("no role of the Management Service")
+    assert look(1019, BOTH, age=0)["health"] == "good"
+    assert look(1020, BOTH, age=0)["problems"][0].startswith("no role of the Management Service")
 
 
 def test_the_standby_learns_of_each_role_once(hosts, look):

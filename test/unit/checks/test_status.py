@@ -227,7 +227,11 @@ def test_a_good_pair(judge, facts):
         "unsure": {},
         "wrong": {},
         "hosts": {
-            host: {"node": node, **dict.fromkeys(("booted", "corosync", "pacemaker"))}
+            host: {
+                "node": node,
+                "cloudera": {"cloudera-manager-server": "7.4.4"},
+                **dict.fromkeys(("booted", "corosync", "pacemaker")),
+            }
             for host, node in ((CMS1, "cms1"), (CMS2, "cms2"))
         },
     }
@@ -395,6 +399,7 @@ def test_a_stopped_host_that_says_when_it_has_booted(judge, facts):
     assert report["hosts"][CMS2] == {
         "node": "cms2",
         "booted": "2023-11-14T22:13:20Z",
+        "cloudera": {"cloudera-manager-server": "7.4.4"},
         "corosync": "3.1.7",
         "pacemaker": None,
     }
@@ -1247,6 +1252,13 @@ def test_one_of_two_that_pacemaker_knows_has_been_stopped_by_hand(judge, facts):
     assert not any(
         line.startswith(("cm runs on cms1 and", "cm runs on no host")) for line in others
     )
+
+
+def test_nobody_is_told_to_stop_a_server_that_starts_during_a_pause(judge, facts):
+    see(facts, resources={"cm": run_by("cms1", managed=False)})
+    facts[CMS1].update(answers=False, maintenance={"on": True, "ours": False})
+    (line,) = (line for line in judge(facts)["problems"] if "doesn't answer on port" in line)
+    assert ("; wait: " in line, "stop" in line, "since" in line) == (True, False, False)
 
 
 def test_what_nobody_manages_is_restarted_by_hand(judge, facts):

@@ -82,7 +82,7 @@ def test_the_class_of_a_fault(fault, its_class):
 
 
 def test_each_fault_has_a_class():
-    assert len({table.class_of(each.name) for each in faults.FAULTS}) == 6
+    assert len({table.class_of(each.name) for each in faults.FAULTS}) == 7
 
 
 def test_a_seed_chooses_the_same_faults_again():

@@ -73,7 +73,7 @@ def test_hosts_that_look_like_another_distribution():
 
 
 def test_each_look_alike_has_the_grains_of_a_platform():
-    platforms = {path.stem for path in (settings.LAB.parent / "platforms").glob("*.yaml")}
+    platforms = {path.stem for path in (settings.LAB.parent / "data/platforms").glob("*.yaml")}
     assert len(settings.LOOK_ALIKES) == 6
     assert set(settings.LOOK_ALIKES) <= platforms
 

@@ -123,6 +123,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
     there.says["crm.running"] = False
     found = host.fitness()
     assert found == {
+        "could_heal": False,
         "pillar": pure("pillar.site").digest(PILLAR),
         "time": 1000.0,
         "code": "code of /ext",
@@ -274,6 +275,8 @@ def test_health(host, there, pure):
     maintenance = found.pop("maintenance")
     assert (maintenance["on"], maintenance["ours"]) == (False, False)
     assert found == {
+        "saved": None,
+        "self_heal": None,
         "hangs": [],
         "recovers": [],
         "corosync": True,

@@ -44,7 +44,7 @@ def cmha(beside, load_file, formula):
             pillar={"cmha": pillar, **({"cmha_only": only} if only else {}), **(other_keys or {})},
             grains={"id": minion, "os_family": "Debian", "osmajorrelease": 12},
             context={},
-            opts={},
+            opts={"cachedir": "/nowhere"},
         )
         beside(module, "formula_map")
         return module
@@ -443,7 +443,7 @@ def test_the_chosen_agent_is_declared_as_if_pillar_named_it_and_its_failures_exp
     pillar["pairs"]["cms"]["resource"] = OCF
     primitives = pillar["pairs"]["cms"]["pacemaker"]["primitives"]
     primitives["cloudera-scm-server"]["meta"] = {"failure-timeout": "10min"}
-    assert chosen == host("cms1", "systemd", [], pillar).declared()
+    assert chosen == host("cms1", "systemd", [], pillar, cib=cib).declared()
 
 
 def test_another_resource_has_the_agent_that_pillar_gives_it(host):

@@ -415,6 +415,8 @@ VALUES = set(
 # Of a log that isn't the formula's, of a shell's command; and what it makes of two pieces
 NOT_SAID = {("get", "metadata"), ("crm", "pcs"), ("is", "until"), ("root", "root"), ("is", "stop")}
 NOT_SAID |= {("without", "udpu"), ("udpu", "and"), ("and", "unencrypted")}  # of a list of features
+NOT_SAID |= {("of", "reader"), ("has", "bad"), ("bad", "health"), ("refused", "on")}  # with a value
+NOT_SAID |= {("supervisord", "starts")}
 
 
 def neighbours(text):

@@ -56,7 +56,7 @@ def test_unconfirmed_all_are_shown_without_a_lock(patch, load_file):
 @pytest.mark.parametrize(
     ("name", "value"),
     [
-        ("reboot", True),
+        ("reboot", "perhaps"),
         ("back", "ja"),
         ("state", 7),
         ("batch", 0),
@@ -68,3 +68,11 @@ def test_a_wrong_argument(patch, name, value):
     locked, report = patch(confirm=True, **{name: value})
     assert (locked, report["retcode"]) == ({}, 1)
     assert str(value) in report["findings"][0]["text"]
+
+
+def test_many_packages_are_counted_and_no_is_a_word_for_never(patch, load_file, monkeypatch):
+    monkeypatch.setitem(HOST, "waiting", [f"package{number}" for number in range(3000)])
+    lines = load_file("_output/cmha.py").lines
+    short, whole = (lines(patch(reboot=False, verbose=each)[1])[1][0] for each in (False, True))
+    assert short.startswith("  h: 3000 waiting: package0, ")
+    assert (len(short) < 160, "package2999" in whole) == (True, True)

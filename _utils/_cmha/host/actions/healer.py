@@ -81,7 +81,7 @@ class Healer:
             healing.packages = self._packages()
         verdict = healing.decide(cluster, messages.get(cluster.peer, {}))
         if (message := healing.tell(cluster)) != messages.get(cluster.here, {}):
-            _run("attrd_updater", "--private", "--name", _MESSAGE, "--update", json.dumps(message))
+            _tell_peer(message)
         if verdict.cause:
             self._report("move", cluster.peer, verdict.cause)
         if self.is_alert:
@@ -180,6 +180,10 @@ class Healer:
             alert_spool.leave(
                 spool, kind="heal", task=task, node=node, rsc=self._resource, desc=text
             )
+
+
+def _tell_peer(message: Message) -> None:
+    _run("attrd_updater", "--private", "--name", _MESSAGE, "--update", json.dumps(message))
 
 
 def _set_attribute(seconds: int) -> None:
