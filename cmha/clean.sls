@@ -51,7 +51,7 @@ cmha no passwords of fence devices:
     - name: {{ data(cmha.fence_passwords) }}
     - require:
       - {{ cmha.states.corosync }}: cmha cluster is stopped before
-{% for path in cmha.unattended.values() | list + [cmha.log_rule] %}
+{% for path in cmha.unattended.values() | list + ([cmha.log_rule] if cmha.log_rule is defined else []) %}
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}

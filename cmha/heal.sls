@@ -1,7 +1,7 @@
 #!jinja|yaml
 # No step of the guide: self_heal. The service cmha-heal does nothing until the CIB has its constraint.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.get('healer') %}
 
 include:
   - cmha.packages
@@ -20,7 +20,7 @@ cmha healer:
 
 cmha healer's service:
   file.managed:
-{% if grains.get('init') == 'systemd' %}
+{% if cmha.healer.is_unit %}
     - name: /etc/systemd/system/cmha-heal.service
     - source: salt://cmha/files/heal/cmha-heal.service
     - mode: '0644'

@@ -120,7 +120,8 @@ def test_only_one_file_starts_anything_of_a_cluster(formula):
         for path in (formula / "cmha").rglob("*.sls")
         if "daemons }}.running" in path.read_text() or "service.running" in path.read_text()
     }
-    assert starting == {"start.sls", "qnetd.sls"}  # the latter is for a host of no cluster
+    # qnetd is for a host of no cluster, and cmha-heal waits for one
+    assert starting == {"start.sls", "qnetd.sls", "heal.sls"}
 
 
 @pytest.mark.parametrize(

@@ -48,7 +48,7 @@ for line in sys.stdin:
     os.wait()
 """
 VERSIONLOCK = """
-plugins=$(python3 -c 'import dnf.const; print(dnf.const.PLUGINPATH)')
+plugins=$(/usr/bin/python3 -c 'import dnf.const; print(dnf.const.PLUGINPATH)')
 install -D -t "$plugins" $(find "$1" -name versionlock.py)
 cp -r $(find "$1" -name dnfpluginscore) /usr/lib/python3/dist-packages
 mkdir -p /etc/dnf/plugins; : >/root/locks

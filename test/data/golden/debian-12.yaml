@@ -121,6 +121,11 @@ cms1:
         name: /etc/apt/apt.conf.d/52cmha
         require:
         - {corosync: cmha cluster is stopped before}
+    cmha no /etc/logrotate.d/cmha:
+      file.absent:
+        name: /etc/logrotate.d/cmha
+        require:
+        - {corosync: cmha cluster is stopped before}
     cmha no /etc/needrestart/conf.d/cmha.conf:
       file.absent:
         name: /etc/needrestart/conf.d/cmha.conf
@@ -315,6 +320,13 @@ cms1:
         - {sls: cmha.packages}
         require_in:
         - {file: cmha corosync.conf}
+    cmha log is rotated:
+      corosync.rotated:
+        logging: {debug: 'off', fileline: 'off', logfile: /var/log/cluster/corosync.log, timestamp: 'on',
+          to_logfile: 'yes', to_syslog: 'yes'}
+        name: /etc/logrotate.d/cmha
+        require:
+        - {sls: cmha.packages}
   cmha.fence_passwords:
     cmha passwords of fence devices:
       fencing.passwords_kept: {name: cmf}
@@ -786,6 +798,11 @@ mgmt1:
         name: /etc/apt/apt.conf.d/52cmha
         require:
         - {corosync: cmha cluster is stopped before}
+    cmha no /etc/logrotate.d/cmha:
+      file.absent:
+        name: /etc/logrotate.d/cmha
+        require:
+        - {corosync: cmha cluster is stopped before}
     cmha no /etc/needrestart/conf.d/cmha.conf:
       file.absent:
         name: /etc/needrestart/conf.d/cmha.conf
@@ -900,6 +917,13 @@ mgmt1:
             path: /usr/lib/cmha/alert
             recipients:
               cmha-recipient-1: {value: /var/spool/cmha/alerts}
+        locations:
+          cmha-self-heal:
+            rsc: cloudera-scm-agent
+            rules:
+            - expressions:
+              - {attribute: cmha-peer-lacked-seconds, operation: gte, type: number, value: '90'}
+              score: '100000'
         name: mgmt
         nodes: [mgmt1, mgmt2]
         primitives:
@@ -980,6 +1004,13 @@ mgmt1:
         - {sls: cmha.packages}
         require_in:
         - {file: cmha corosync.conf}
+    cmha log is rotated:
+      corosync.rotated:
+        logging: {debug: 'off', fileline: 'off', logfile: /var/log/cluster/corosync.log, timestamp: 'on',
+          to_logfile: 'yes', to_syslog: 'yes'}
+        name: /etc/logrotate.d/cmha
+        require:
+        - {sls: cmha.packages}
   cmha.fence_passwords:
     cmha passwords of fence devices:
       fencing.passwords_kept: {name: mgmt}
@@ -1064,6 +1095,32 @@ mgmt1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+  cmha.heal:
+    cmha healer:
+      file.managed:
+        context: [is_unit, library, python, settings]
+        dir_mode: '0755'
+        makedirs: true
+        mode: '0644'
+        name: /usr/lib/cmha/heal
+        require:
+        - {sls: cmha.packages}
+        source: salt://cmha/files/heal/heal.jinja
+        template: jinja
+    cmha healer runs:
+      service.running:
+        enable: true
+        name: cmha-heal
+        watch:
+        - {file: cmha healer}
+        - {file: cmha healer's service}
+    cmha healer's service:
+      file.managed:
+        mode: '0644'
+        name: /etc/systemd/system/cmha-heal.service
+        require:
+        - {file: cmha healer}
+        source: salt://cmha/files/heal/cmha-heal.service
   cmha.identity:
     cmha whose cluster is here:
       corosync.no_other_cluster:

@@ -66,6 +66,11 @@ cms1:
               name: pacemaker
               ver: 1
           }
+    cmha log is rotated:
+      corosync.rotated:
+        logging:
+          logger_subsys:
+            AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
@@ -169,6 +174,11 @@ mgmt1:
               name: pacemaker
               ver: 1
           }
+    cmha log is rotated:
+      corosync.rotated:
+        logging:
+          logger_subsys:
+            AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
@@ -176,6 +186,9 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+  cmha.heal:
+    cmha healer's service:
+      file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:

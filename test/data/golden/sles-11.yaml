@@ -63,6 +63,11 @@ cms1:
               name: pacemaker
               ver: 1
           }
+    cmha log is rotated:
+      corosync.rotated:
+        logging:
+          logger_subsys:
+            AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
@@ -148,10 +153,18 @@ mgmt1:
               name: pacemaker
               ver: 1
           }
+    cmha log is rotated:
+      corosync.rotated:
+        logging:
+          logger_subsys:
+            AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+  cmha.heal:
+    cmha healer's service:
+      file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:

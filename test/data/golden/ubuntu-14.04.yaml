@@ -45,6 +45,9 @@ mgmt1:
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}
+  cmha.heal:
+    cmha healer's service:
+      file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:

@@ -327,6 +327,7 @@ def healer(pair: dict, node: dict, spool: str) -> "dict | None":
     python = os.path.join(os.path.dirname(sys.executable), "python3")
     is_same = os.path.realpath(python) == os.path.realpath(sys.executable)
     return {
+        "is_unit": __grains__.get("init") == "systemd",
         "python": shlex.quote(python if is_same else sys.executable),
         "library": shlex.quote(os.path.join(__opts__["extension_modules"], "utils")),
         "settings": shlex.quote(json.dumps(settings)),
