@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
@@ -87,7 +86,11 @@ class _Recover(Rejoin):
         self.happened = [each.text for each in self.report["findings"][:1]]
         self.happened += map(crm_mon.failure, self.report["failures"][:_SHOWN])
         for node, state in self.report["nodes"].items():
-            if state == "stopped" and node not in (*self.known.kept_out, self.known.patching):
+            if state == "stopped" and node not in (
+                *self.known.kept_out,
+                *self.used,
+                self.known.patching,
+            ):
                 self.happened += self._why_down(node)
 
     def go(self, aim: str, is_stale: bool) -> None:
@@ -334,16 +337,18 @@ class _Recover(Rejoin):
 
     def _why_down(self, node: str) -> list[str]:
         host, fenced = self.host_of[node], self.report["fencing"]["last"].get(node)
+        if fenced:
+            return [self._how_fenced(node, self.peer_of(node), fenced)]
         causes = self.master.ask([host], "cmha_causes.causes")[host]
-        logs = (
-            [] if isinstance(causes, HostError) else next(filter(None, causes["logs"].values()), [])
-        )
-        how = [self._how_fenced(node, self.peer_of(node), fenced)] if fenced else []
-        booted = self.report["hosts"][host]["booted"]
-        last = " ".join("".join(logs[-1:]).split("]: ", 1)[-1].split())[:70]
-        if not re.search("(?i)shut|stop|exit|fail|error|kill", "".join(logs)):
-            last = "no shutdown, as after a loss of power"
-        return how or [f"{host} booted at {booted}; its log ends with: {last}"] * bool(logs)
+        if isinstance(causes, HostError) or not (logs := [*filter(None, causes["logs"].values())]):
+            return []
+        if (causes["cib_written"] or 0) > causes["booted"]:
+            lead, last = f"{host} hasn't booted since its cluster ended", logs[-1][-1]
+        else:
+            lead, last = f"{host} booted at {self.report['hosts'][host]['booted']}", logs[0][-1]
+        return [
+            f"{lead}; its last log line before: {' '.join(last.split(']: ', 1)[-1].split())[:70]}"
+        ]
 
     def _nodes(self, words: Collection[str]) -> list[str]:
         return [

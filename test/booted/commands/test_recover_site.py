@@ -13,6 +13,7 @@ from live_faults import Fault, during
 from recovering import (
     COMMAND,
     advice,
+    assert_only_the_reconfiguration_is_left,
     crash_during_reconfiguration,
     lose_power,
     recover,
@@ -107,4 +108,4 @@ def test_the_active_host_crashes_during_a_reconfiguration(lab):
     assert (active_node(lab), is_served(lab, "cms")) == (left, True)
     lab.run("boot", lost)
     recover(lab, "pair=cms", "confirm=True")
-    assert lab.faults("pair=cms") == []
+    assert_only_the_reconfiguration_is_left(lab)

@@ -9,6 +9,7 @@ from live_faults import Fault, during
 from recovering import (
     COMMAND,
     advice,
+    assert_only_the_reconfiguration_is_left,
     crash_during_reconfiguration,
     lose_power,
     recover,
@@ -27,13 +28,13 @@ def lab(ready):
         lab.run("activity.py")
 
 
-def assert_serves_alone_and_takes_its_peer_in(lab, host):
+def assert_serves_alone_and_takes_its_peer_in(lab, host, then=it_is_good):
     assert (active_node(lab), lab.code(host, "sh", "-c", PAGE)) == (host, 0)
     pid = server_pid(lab, host)
     lab.run("boot", peer(host))
     recover(lab, "confirm=True")
     assert server_pid(lab, host) == pid
-    it_is_good(lab)
+    then(lab)
 
 
 def test_one_host_comes_back_and_silence_is_not_taken_for_off(lab):
@@ -78,4 +79,4 @@ def test_the_active_host_crashes_during_a_reconfiguration(lab):
     lost, left = crash_during_reconfiguration(lab)
     assert f"is_off={lost}" in recover(lab, "confirm=True", code=1)
     recover(lab, f"is_off={lost}", "confirm=True")
-    assert_serves_alone_and_takes_its_peer_in(lab, left)
+    assert_serves_alone_and_takes_its_peer_in(lab, left, assert_only_the_reconfiguration_is_left)

@@ -51,3 +51,8 @@ def crash_during_reconfiguration(lab):
         lab.run("crash", active)
     assert run.result().code
     return active, peer(active)
+
+
+def assert_only_the_reconfiguration_is_left(lab):
+    faults = lab.faults("pair=cms")
+    assert faults and [line for line in faults if not re.search("cluster.name", line)] == []

@@ -44,7 +44,7 @@ def cmha(beside, load_file, formula):
             pillar={"cmha": pillar, **({"cmha_only": only} if only else {}), **(other_keys or {})},
             grains={"id": minion, "os_family": "Debian", "osmajorrelease": 12},
             context={},
-            opts={"cachedir": "/nowhere"},
+            opts={"cachedir": "/nowhere", "extension_modules": "/ext"},
         )
         beside(module, "formula_map")
         return module
