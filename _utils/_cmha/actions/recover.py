@@ -74,7 +74,7 @@ class _Recover(Rejoin):
         return Way({**self.pair, "site": self.site}, self.report, self.known)
 
     def apply(self, hosts: list[str], *sls: str, **pillar: Any) -> None:
-        super().apply(hosts, *sls, cmha_as_it_is=True, **pillar)
+        super().apply(hosts, *sls, cmha_as_it_is=True, **pillar)  # type: ignore[no-untyped-call]
 
     def prepare(self) -> None:
         """Checks the person's word, and finds out what has happened. Raises ``HostError``."""

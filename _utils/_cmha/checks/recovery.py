@@ -119,7 +119,8 @@ class Way:
         elif state in ("stopped", "online") and not self._suits_database(node):
             why = f"{host} has another Cloudera Manager than the database; install that version"
         elif state == "stopped" and node in self._known.kept_out:
-            use = f"{commands.recover(self._pair['site'])} use={host}"
+            said = "".join(f" is_off={self._host[each]}" for each in self._known.off)
+            use = f"{commands.recover(self._pair['site'])}{said} use={host}"
             way_in = f"salt-run cmha.rejoin node={host}" if self.is_served else use
             is_patched = node == self._known.patching
             why = self._known.kept_out[node] + f"; to take it in: {way_in} confirm=True" * (

@@ -43,7 +43,7 @@ class Prober:
     def look(self, directories: Collection[str]) -> dict[str, str]:
         """The state of the service's connection, by its address, and of each directory that is shared."""
         directories = () if "mounts" in self._skipped else directories
-        looks = {
+        looks: Looks = {
             **self._of_role(),
             **{path: partial(self._host.directory, path) for path in directories},
         }

@@ -475,3 +475,13 @@ def test_a_state_that_foresees_only_what_is_held_moves_nothing(patch, pair, host
         host.updates, host.left = {}, {"java": "held on the host"}
     done = patch(state="mine")
     assert (done.did, done.hosts["h1"]["left"]) == ("", {"java": "held on the host"})
+
+
+def test_a_run_that_3f0e83a_has_left_is_continued(patch, pair, opts):
+    path, pair.running = patch_runs.path_of(opts, "east", "cms"), {"h1"}
+    path.parent.mkdir(parents=True)
+    fields = (
+        '"id": "r", "saved": 1, "origin": "cms1", "node": "cms2", "boot_id": null, "deadline": 0'
+    )
+    path.write_text(f'{{"version": 1, {fields}}}')
+    assert patch().did == ALL

@@ -1,5 +1,6 @@
 """A host's patch: its process, its record, the packages that it keeps, and the need to reboot."""
 
+import json
 import os
 import shutil
 import subprocess
@@ -185,3 +186,10 @@ def test_apt_fails_where_it_reaches_no_mirror(salt, tmp_path, source, code):
     salt["pkg.refresh_db"] = lambda: codes.append(subprocess.call(update))
     updates.refresh(salt, "Debian")
     assert codes == [code]
+
+
+def test_the_record_of_3f0e83a_opens_and_its_reboot_is_owed(salt):
+    old = {**ORDER, "before": {"libc": "0"}, "boot_id": patch_job.boot()["id"], "error": None}
+    patch_job._RECORD.write_text(json.dumps({"version": 1, **old, "blocked": [{}, {}]}))
+    seen = patch_job.outcome(salt, "Debian", "r", 0)
+    assert ("libc" in seen["patch"]["packages"], seen["reboot_due"]) == (True, True)

@@ -1,7 +1,7 @@
 """One entry for one happening, whatever the two hosts and the master say of it."""
 
 import pytest
-from journals import back, fenced, lost, member, operation, second
+from journals import back, fenced, line, lost, member, operation, second
 from masters import PAIR
 
 from _cmha.reports import entries, records
@@ -381,3 +381,23 @@ def test_a_cancelled_monitor_that_an_older_release_stored_is_no_failure():
     recovery = [stop(102, "cms1"), start(105, "cms1")]
     (entry,) = told([failed, cancelled, *recovery])
     assert [entry] == told([failed, *recovery])
+
+
+@pytest.mark.parametrize("kind", ["rejoin", "recover"])
+def test_a_host_that_is_taken_in_during_a_slow_start_has_not_caused_the_move(kind):
+    survivor = [
+        lost(100, "cms1"),
+        fenced(103, "cms1"),
+        member(140, "cms1"),
+        operation(260, "cms2", "start"),
+    ]
+    found = told([], survivor, [action(kind, 130, node="cms1", ended=265)])
+    assert short(found, "kind by away_seconds") == [
+        ("failover", "pacemaker", 160),
+        (kind, "ann", None),
+    ]
+
+
+def test_an_outage_of_both_hosts_has_its_end_and_the_host():
+    found = told([line(100, "down", "cms1")], [operation(700, "cms2", "start")])
+    assert short(found) == [("outage", "cms1", "cms2", 600, "both hosts were down")]
