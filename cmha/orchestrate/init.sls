@@ -21,7 +21,7 @@ def run():
             "this master runs Salt under Python {}.{}, and cmha needs 3.9 or later; install Salt 3006 or later "
             "from the Salt Project's packages, which bring their own Python"
         )
-        return {reason.format(*sys.version_info): {"test.fail_without_changes": []}}
+        return {reason.format(*sys.version_info): {"test.fail_without_changes": []}}  # noqa: 206
     if __opts__.get("__role") == "minion":
         return _failure("nothing was done; on the master, run salt-run state.orch cmha.orchestrate")
     of_site = __pillar__.get("cmha")
@@ -61,4 +61,4 @@ def _runner(name, **arguments):
 def _failure(reason):
     # In a test run Salt replaces the comment.
     arguments = [{"comment": reason}] + ([{"name": reason}] if __opts__["test"] else [])
-    return {"cmha.orchestration failed at this master": {"test.fail_without_changes": arguments}}
+    return {"cmha.orchestration failed at this master": {"test.fail_without_changes": arguments}}  # noqa: 206
