@@ -7,12 +7,13 @@ import time
 from pathlib import Path
 
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.cloudera.lacks import THERE, Prober
+from _cmha.cloudera.lacks import BROKEN, READ_ONLY, THERE, Prober
 
 DIRECTORIES = {"server": "/var/lib/cloudera-scm-server", "agent": "/var/lib/cloudera-host-monitor"}
 AS_CLIENT = "nsenter --net=/run/netns/client"
 FILER = """
 modprobe -a nfsd nfsv3 nfsv4 veth bridge
+echo 192.0.2.2 client >/etc/hosts
 useradd --system cloudera-scm
 cp /usr/bin/python3 /usr/bin/java
 ip netns add client
@@ -49,12 +50,10 @@ def look(prober):
     return sorted(set(prober.look(DIRECTORIES.values()).values()))
 
 
-def look_until(prober, is_whole):
-    """The client may answer from its cache for a minute."""
+def look_until(prober, state):
+    """The client may answer from its cache for a minute, and the filer pauses after each exportfs."""
     end = time.monotonic() + 120
-    while ((seen := look(prober)) == [THERE]) != is_whole or len(seen) > 1:
-        if time.monotonic() > end:
-            break
+    while (seen := look(prober)) != [state] and time.monotonic() < end:
         time.sleep(2)
     return seen
 
@@ -83,21 +82,21 @@ def trial(version):
         Path(f"/etc/init.d/cloudera-scm-{role}").write_text(SCRIPT.format(path))
         sh(f"chmod +x /etc/init.d/*; install -d -o cloudera-scm /export/{role} {path}")
         sh(f"{AS_CLIENT} mount -o {options},vers={version} 192.0.2.1:/export/{role} {path}")
-    yield "whole", look(prober)
+    yield "whole", look_until(prober, THERE)
     start_writers()
     sh("ip link set cable nomaster")
     yield "cut", [look(prober) for _ in range(3)]
     yield "probes", int(subprocess.check_output(["pgrep", "-cx", "python3"])) - 1
     yield "stuck", {role: stop(role) for role in DIRECTORIES}
     sh("ip link set cable master lan")
-    yield "healed", look_until(prober, is_whole=True)
+    yield "healed", look_until(prober, THERE)
     yield "stops", [stop(role)[0] for role in DIRECTORIES]
     export("ro")
-    yield "read-only", look_until(prober, is_whole=False)
+    yield "read-only", look_until(prober, READ_ONLY)
     export("rw")
-    look_until(prober, is_whole=True)
+    look_until(prober, THERE)
     sh("rm -r /export/*")
-    yield "stale", look_until(prober, is_whole=False)
+    yield "stale", look_until(prober, BROKEN)
     sh(f"umount --lazy --no-canonicalize {' '.join(DIRECTORIES.values())}")
 
 
