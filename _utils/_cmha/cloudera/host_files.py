@@ -10,6 +10,7 @@ import os
 import pwd
 import stat
 import subprocess
+import time
 from dataclasses import dataclass
 from typing import Any
 
@@ -23,7 +24,12 @@ _MOST_BYTES = 16 * 1024 * 1024
 _LATEST = 10**11  # that the master takes for a time; a certificate may end in the year 9999
 _ACCESS = 'for path; do test "-$0" "$path"; echo $?; done'
 # os.getgrouplist would stop all threads while LDAP is slow; subprocess's own user= copies the whole minion
-_AS_USER = 'groups() { IFS=,; echo "$*"; }; exec setpriv --groups="$(groups $(id -G "$0"))" "$@"'
+_AS_USER = (
+    'groups() { IFS=,; echo "$*"; }; exec setpriv --groups="$(groups $(id -G "$0") $FRESH)" "$@"'
+)
+# NFS remembers a filer's answer for each set of groups until the directory changes, which one that has turned
+# read-only never does. So the question for writing adds a group of nobody's, another one every 20 s.
+_UNUSED_GIDS, _GID_SECONDS = 2_010_000_000, 20
 # Less than a look has, so that a slow LDAP doesn't pass for a mount that hangs
 _ACCESS_SECONDS = 5
 _MOST_ENTRIES = 16
@@ -158,12 +164,14 @@ class HostFiles:
                 f"--reuid={user.pw_uid}",
                 f"--regid={user.pw_gid}",
             )
+            source = right == "w" and self._mount("", os.path.normpath(paths[0])).get("source")
+            fresh = {"FRESH": str(_UNUSED_GIDS + int(time.time()) // _GID_SECONDS)}
             test = ("sh", "-c", _ACCESS, right, *(f"./{each}" for each in paths))
             with contextlib.suppress(OSError, subprocess.SubprocessError):
                 return subprocess.check_output(
                     ["timeout", "--signal=KILL", str(_ACCESS_SECONDS), *as_user, *test],
                     cwd=self.root or "/",
-                    env={},
+                    env=fresh if source and source["kind"].startswith("nfs") else {},
                     stdin=subprocess.DEVNULL,
                     stderr=subprocess.DEVNULL,
                     start_new_session=True,
