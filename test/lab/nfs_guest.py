@@ -75,8 +75,8 @@ def stop(role):
     return code, Path("/said").read_text().splitlines()[-1:]
 
 
-def trial(version):
-    prober, options = Prober(HostFiles(), "server", ["database"]), Path("/options").read_text()
+def trial(version, prober):
+    options = Path("/options").read_text()
     export("rw")
     for role, path in DIRECTORIES.items():
         Path(f"/etc/init.d/cloudera-scm-{role}").write_text(SCRIPT.format(path))
@@ -102,6 +102,9 @@ def trial(version):
 
 if __name__ == "__main__":
     sh(FILER)
+    prober = Prober(
+        HostFiles(), "server", ["database"]
+    )  # a second one would leave a zombie of the first
     for version in ("3", "4.2"):
-        for name, seen in trial(version):
+        for name, seen in trial(version, prober):
             print("\nseen", json.dumps([version, name, seen]))

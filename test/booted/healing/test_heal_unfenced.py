@@ -1,6 +1,7 @@
 """A whole site without fencing; and a pair that hasn't mended itself so far."""
 
 import time
+from xml.etree import ElementTree
 
 import healing
 import live_faults as faults
@@ -54,15 +55,8 @@ def test_a_failed_stop_never_expires_into_a_second_service(lab):
     here, there = begin(lab, "mgmt")
     began, of_agent = time.monotonic(), ("crm_resource", "--resource", AGENT)
     lab.on(here, *of_agent, "--meta", "--set-parameter=failure-timeout", "--parameter-value=10s")
-    lab.on(
-        here,
-        "cibadmin",
-        "--modify",
-        "--xpath",
-        "//op[@name='stop']",
-        "--xml-text",
-        '<op timeout="20s"/>',
-    )
+    stop = ElementTree.fromstring(lab.cib(here)).find(".//op[@name='stop']").get("id")
+    lab.on(here, "cibadmin", "--modify", "--xml-text", f'<op id="{stop}" timeout="20s"/>')
     with during(lab, faults.STUCK_ROLE, here), during(lab, faults.NO_SERVER, here):
         wait_for(
             lab,
