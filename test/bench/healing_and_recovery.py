@@ -25,16 +25,20 @@ from labs import HOSTS
 from recovering import lose_power
 
 IDLE_SECONDS = 60
-# Its own ticks and those of its children, see proc(5)
-TICKS = (
-    "awk '{print $14 + $15 + $16 + $17}' /proc/$(systemctl show --value -p MainPID cmha-heal)/stat"
-)
+# Of the unit's shell, of the healer below it, and of their children that have ended; see proc(5)
+TICKS = """
+shell=$(systemctl show --value -p MainPID cmha-heal)
+for pid in $shell $(pgrep -P $shell); do cat /proc/$pid/stat; done |
+    awk '{ticks += $14 + $15 + $16 + $17} END {print ticks}'
+"""
 
 
 def idle(lab: Any) -> dict[str, Any]:
     before = {host: int(lab.on(host, "sh", "-c", TICKS)) for host in HOSTS}
     time.sleep(IDLE_SECONDS)
     ticks = max(int(lab.on(host, "sh", "-c", TICKS)) - before[host] for host in HOSTS)
+    if ticks <= 0:
+        raise SystemExit("cmha-heal has used no time: there is nothing to measure")
     return figures.row(ticks / os.sysconf("SC_CLK_TCK"), "one core", IDLE_SECONDS)
 
 
