@@ -22,7 +22,7 @@ from _cmha.util.mounts import is_within
 
 # A private node attribute: it reaches the peer, and neither the CIB nor the scheduler
 _MESSAGE = "cmha-lacks-1"
-_PAUSE_SECONDS = 5
+_PAUSE_SECONDS, _IDLE_PAUSE_SECONDS = 5, 8
 # How often Pacemaker's status is read while all is well
 _CLUSTER_SECONDS = 30
 # The process then ends when all is well, and its next one has the code of the last sync
@@ -35,7 +35,8 @@ def main(settings: dict[str, Any]) -> None:
     while healer.is_alert or heal_note.now() < end:
         began = heal_note.now()
         healer.step()
-        time.sleep(max(began + _PAUSE_SECONDS - heal_note.now(), 1))
+        pause = _PAUSE_SECONDS if healer.is_alert else _IDLE_PAUSE_SECONDS
+        time.sleep(max(began + pause - heal_note.now(), 1))
 
 
 class Healer:
