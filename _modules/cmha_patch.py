@@ -79,6 +79,7 @@ def outcome(run: str, seconds: float = 0) -> dict[str, Any] | None:
 
     Returns ``boot_id``; ``reboot_due``, or ``None`` if the host can't tell; and ``patch``: ``None`` if it was
     never begun, else its ``sls``, ``boot_id`` and ``error``, the changed ``packages``, and ``has_changed``.
+    ``is_patched_since_boot`` counts the patches of all runs.
 
     CLI Example: ``salt cms1 cmha_patch.outcome ID``
     """

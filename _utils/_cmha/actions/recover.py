@@ -13,7 +13,7 @@ from _cmha.actions.stepwise import Outcome, Report
 from _cmha.checks.recovery import Step, Way
 from _cmha.cloudera import client_check
 from _cmha.master import arguments, lock
-from _cmha.master.client import HostError, Interrupted
+from _cmha.master.client import CURED_BY_SYNC, HostError, Interrupted
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import patch_runs
 
@@ -329,7 +329,7 @@ class _Recover(Rejoin):
 
     def _is_outdated(self, host: str) -> bool:
         if why := self.report["silent"].get(host):
-            return why.code in ("modules-missing", "modules-outdated")
+            return why.code in CURED_BY_SYNC
         return (
             self.report["nodes"][self.name_of[host]] == "stopped"
             and "saved" not in self.report["hosts"][host]

@@ -422,10 +422,13 @@ def _code(answer):
 _SILENT = (cmha_presence.SILENT, cmha_presence.LATE, cmha_presence.NO_KEY, cmha_presence.NO_MASTER)
 
 
+CURED_BY_SYNC = {"modules-missing", "modules-outdated"}
+
+
 def is_outdated(answer: object) -> bool:
     """Whether a sync of the host's modules would help."""
     codes = {each.code for each in answer.findings} if isinstance(answer, HostError) else set()
-    return bool(codes & {"modules-missing", "modules-outdated"})
+    return bool(codes & CURED_BY_SYNC)
 
 
 def is_silent(answer):
