@@ -36,6 +36,8 @@ _FOR_PEOPLE = (None, "nested", "highstate", "cmha")
 _mine = contextvars.ContextVar("cmha_progress", default=None)
 # The hosts that haven't answered, of the step that is printed
 _waiting = contextvars.ContextVar("cmha_waiting", default=None)
+# Among those while a step within that step prints its own line
+_INNER_STEP = object()
 
 
 def tell(opts, site, pair, action, outcome, **data):
@@ -159,13 +161,14 @@ def printed(opts, line, at_once=True):
     over, waiting = threading.Event(), set()
     clock = threading.Thread(target=_go_on, args=(line, waiting, over), daemon=True)
     clock.start()
-    before = _waiting.set(waiting)
-    try:
-        yield
-    finally:
-        _waiting.reset(before)
-        over.set()
-        clock.join()
+    with waiting_for([_INNER_STEP]):
+        before = _waiting.set(waiting)
+        try:
+            yield
+        finally:
+            _waiting.reset(before)
+            over.set()
+            clock.join()
 
 
 @contextlib.contextmanager
@@ -198,7 +201,8 @@ def _go_on(line, waiting, over):
     """Until the step is over, say every few seconds that it goes on, and for whom it waits."""
     while not over.wait(_PATIENCE):
         hosts = waiting.copy()  # other threads change it
-        _print(line + (f" (waiting for {_some(hosts)})" if hosts else ""))
+        if _INNER_STEP not in hosts:
+            _print(line + (f" (waiting for {_some(hosts)})" if hosts else ""))
 
 
 def _some(hosts):

@@ -122,6 +122,14 @@ def test_a_step_that_goes_on_says_for_whom_it_waits(progress, next_line):
         assert next_line() == "east cms: move it"
 
 
+def test_a_step_is_silent_while_a_step_within_it_goes_on(progress, next_line):
+    with announced(progress, AT_A_TERMINAL):
+        with progress.printed(AT_A_TERMINAL, "start it"):
+            lines = [next_line() for _ in range(50)]
+        assert lines.count("start it") >= 49  # one of the outer step may have been in the making
+        assert next_line() == "east cms: move it"
+
+
 def test_it_says_so_every_five_seconds_and_not_when_it_is_over(progress, clock, capsys):
     def is_over_after(seconds):
         clock.sleep(seconds)
