@@ -63,9 +63,8 @@ is_in_unit() {
 # on the standby, the cluster may have yet to mount it.
 need_mounts() {
     for directory in $(shared_directories); do
-        timeout -s KILL 20 stat -f "$directory/." >/dev/null 2>&1 # sets off an automount
         # Nothing could stop what is started there. cmha-heal has the start tried again.
-        if [ $? -ge 124 ] && read_verdict; then
+        if hangs "$directory" && read_verdict; then
             because "$directory doesn't answer"
             return "$OCF_ERR_GENERIC"
         fi
@@ -126,23 +125,27 @@ read_verdict() {
         [ "$version" = 1 ] && [ "$verdict" != off ] && [ $(($(now) - noted)) -lt 60 ]
 }
 
+hangs() { # also sets off an automount
+    timeout -s KILL "$HANG_SECONDS" stat -f "$1/." >/dev/null 2>&1
+    case $? in 124 | 137) ;; *) return 1 ;; esac
+}
+
 hanging_directory() {
     for directory in $(shared_directories); do
-        timeout -s KILL "$HANG_SECONDS" stat -f "$directory/." >/dev/null 2>&1
-        [ $? -lt 124 ] || { echo "$directory" && return; }
+        ! hangs "$directory" || { echo "$directory" && return; }
     done 2>/dev/null
     return 1
 }
 
-is_unfenced() {
-    timeout 10 cibadmin --query --scope crm_config 2>/dev/null | grep -E '"(stonith|fencing)-enabled"' |
-        grep -qiE 'value="(false|no|n|off|0)"'
+has_fencing() {
+    properties=$(timeout 10 cibadmin --query --scope crm_config 2>/dev/null) &&
+        ! echo "$properties" | grep -E '"(stonith|fencing)-enabled"' | grep -qiE 'value="(false|no|n|off|0)"'
 }
 
 # Stops by the function $1. No signal ends a process that has written to a mount that hangs, and even a look at
 # that process may hang. Fencing then needs the failure soon; without fencing, the mount may yet come back.
 stop_unless_hopeless() {
-    if [ "$LIMIT" -le "$HOPELESS_SECONDS" ] || ! hung=$(hanging_directory) || is_unfenced; then
+    if [ "$LIMIT" -le "$HOPELESS_SECONDS" ] || ! hung=$(hanging_directory) || ! has_fencing; then
         "$1"
     elif ! OCF_RESKEY_CRM_meta_timeout=${HOPELESS_SECONDS}000 timeout -s KILL $((HOPELESS_SECONDS + 5)) "$0" stop; then
         HANG_SECONDS=5

@@ -16,6 +16,7 @@ modprobe -a nfsd nfsv3 nfsv4 veth bridge
 echo 192.0.2.2 client >/etc/hosts
 useradd --system cloudera-scm
 cp /usr/bin/python3 /usr/bin/java
+ln -s true /usr/bin/cibadmin # no properties: fencing is on
 ip netns add client
 ip link add lan type bridge
 ip link add cable master lan type veth peer eth0 netns client

@@ -84,3 +84,25 @@ def test_only_the_directories_of_roles_in_use_count(host, tmp_path, in_use, need
         host.set("fstab", f"nas:/a {path} nfs rw 0 0")
         assert host.run("start").returncode == (INSTALLED if is_needed else SUCCESS), path
         assert (path in judged) == is_needed
+
+
+@pytest.mark.parametrize(
+    ("stat", "cibadmin", "is_shortened"),
+    [
+        (137, "echo '<crm_config/>'", True),
+        (137, """echo '<nvpair name="stonith-enabled" value="false"/>'""", False),
+        (137, "exit 102", False),
+        (125, "echo '<crm_config/>'", False),  # timeout couldn't start a process
+    ],
+)
+def test_a_stop_is_shortened_only_for_a_hang_and_known_fencing(
+    host, tmp_path, stat, cibadmin, is_shortened
+):
+    cases = f'*"stat -f"*) exit {stat} ;; *"{host.script} stop") touch {tmp_path}/short ;;'
+    host._write_program(
+        "bin/timeout", f'#!/bin/sh\ncase "$*" in {cases} esac\n/usr/bin/timeout "$@"'
+    )
+    host._write_program("bin/cibadmin", f"#!/bin/sh\n{cibadmin}")
+    limit = 60 if isinstance(host, ServerHost) else 60_000
+    assert host.run("stop", limit).returncode == SUCCESS
+    assert (tmp_path / "short").exists() == is_shortened
