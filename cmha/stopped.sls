@@ -8,7 +8,7 @@ cmha cluster is stopped:
   test.show_notification:
     - text: >-
         The cluster {{ cmha.cluster_name }} does not run on {{ cmha.node.name }}, and highstate does not
-        start it. At the master, "salt-run cmha.rejoin {{ cmha.node.id }}" shows what is known about the
-        cause, and starts this host when you confirm. If the cluster runs on neither host, this starts both:
+        start it. At the master, "salt-run cmha.recover site={{ cmha.site }}" shows what is known about the
+        cause, and the way back. If the cluster has never run, this builds it:
         {{ cmha.orchestrate }}
 {% endif %}

@@ -56,7 +56,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.site }} {{ $labels.pair }}: {{ $labels.node }} is out of its cluster"
-          command: salt-run cmha.rejoin {{ $labels.node }} site={{ $labels.site }}
+          command: salt-run cmha.recover site={{ $labels.site }} pair={{ $labels.pair }}
 
       # What CmhaWouldNotSurvive leaves, such as a dead minion.
       - alert: CmhaPoor

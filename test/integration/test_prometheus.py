@@ -182,7 +182,12 @@ def test_each_alert_names_its_place_and_the_command(check):
             *("warning", "east", "status site=east pair=cms"),
             "the service wouldn't survive the loss of a host",
         ),
-        "CmhaHostOut": ("warning", "east", "rejoin cms1 site=east", "cms1 is out of its cluster"),
+        "CmhaHostOut": (
+            "warning",
+            "east",
+            "recover site=east pair=cms",
+            "cms1 is out of its cluster",
+        ),
         "CmhaPoor": (
             *("warning", "mute", "status site=mute pair=cms"),
             "health has been poor for 30 minutes",

@@ -103,7 +103,7 @@ def test_the_alerts_fire(lab, crashed, master_is_back):
     said = json.loads(lab.on("master", "curl", "-sf", "http://127.0.0.1:9090/api/v1/alerts"))
     alerts = {each["labels"]["alertname"]: each for each in said["data"]["alerts"]}
     command = alerts["CmhaHostOut"]["annotations"]["command"]
-    assert command == f"salt-run cmha.rejoin {crashed} site=lab"
+    assert command == "salt-run cmha.recover site=lab pair=cms"
     assert not {"CmhaNotServing", "CmhaTwoServers", "CmhaMetricsStale"} & alerts.keys()
 
 

@@ -628,9 +628,9 @@ cms1:
   cmha.stopped:
     cmha cluster is stopped:
       test.show_notification: {text: 'The cluster cmf does not run on cms1, and highstate does not start
-          it. At the master, "salt-run cmha.rejoin cms1" shows what is known about the cause, and starts
-          this host when you confirm. If the cluster runs on neither host, this starts both: salt-run
-          state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east, pair: cms}}'''}
+          it. At the master, "salt-run cmha.recover site=east" shows what is known about the cause, and
+          the way back. If the cluster has never run, this builds it: salt-run state.orch cmha.orchestrate
+          pillar=''{cmha_only: {sites: east, pair: cms}}'''}
   cmha.upgrades:
     cmha no unattended restart:
       file.managed:
@@ -1338,9 +1338,9 @@ mgmt1:
   cmha.stopped:
     cmha cluster is stopped:
       test.show_notification: {text: 'The cluster mgmt does not run on mgmt1, and highstate does not start
-          it. At the master, "salt-run cmha.rejoin mgmt1" shows what is known about the cause, and starts
-          this host when you confirm. If the cluster runs on neither host, this starts both: salt-run
-          state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east, pair: mgmt}}'''}
+          it. At the master, "salt-run cmha.recover site=east" shows what is known about the cause, and
+          the way back. If the cluster has never run, this builds it: salt-run state.orch cmha.orchestrate
+          pillar=''{cmha_only: {sites: east, pair: mgmt}}'''}
   cmha.upgrades:
     cmha no unattended restart:
       file.managed:
