@@ -2,7 +2,7 @@
 
 The name of a folder of test/booted stands for all its tests. Parts of a folder have names of their own.
 
-    pytest test --group=fencing --group=sbd
+    test/run fencing pause
 
 ``test/run`` asks this file for the groups of a row: ``python test/runner/groups.py test``.
 """
@@ -45,6 +45,7 @@ GROUPS = {
     "cib": _booted("changes", "cib"),
     "firewalls": _booted("changes", "firewalls"),
     "boot": _booted("changes", "boot"),
+    "drift": _booted("changes", "nothing_to_do", "*_drift"),
     "changes": _booted("changes"),
     "survival": _booted("status", "would_it_*"),
     "status": _booted("status"),
@@ -52,6 +53,7 @@ GROUPS = {
     "pause": _booted("commands", "pause"),
     "patch": _booted("commands", "patch_*"),
     "recovery": _booted("commands", "recover_*"),
+    "cleanups": _booted("commands", "clean", "failed_start"),
     "commands": _booted("commands"),
     "campaign": _booted("fencing", "campaign"),
     "fencing-levels": _booted("fencing", "fencing_levels"),
@@ -63,6 +65,7 @@ GROUPS = {
     "nfs": _booted("healing", "nfs"),
     "healing": _booted("healing"),
     "clients": _booted("cloudera", "clients"),
+    "server-checks": _booted("cloudera", "claim", "page"),
     "cloudera": _booted("cloudera"),
     "alerts": _booted("monitoring", "alerts"),
     "history": _booted("monitoring", "history*"),
@@ -70,9 +73,11 @@ GROUPS = {
     "delivery": _booted("salt", "delivery"),
     "sites": _booted("salt", "sites", "two_masters"),
     "elsewhere": _booted("salt", "syndic", "elsewhere", "ssh"),
+    "environments": _booted("salt", "environments"),
     "salt": _booted("salt"),
     "mixed": _booted("upgrades", "mixed"),
     "next": _booted("upgrades", "next"),
+    "released": _booted("upgrades", "released"),
     "upgrade": _booted("upgrades"),
     "lab": _booted("harness"),
     "other-hosts": _booted("platforms", "other_hosts"),
@@ -96,6 +101,9 @@ ROWS = {
 for _group, (_pattern, *_) in GROUPS.items():
     if _pattern.startswith("test/booted/"):
         ROWS.setdefault(_pattern.split("/")[2], []).append(_group)
+# These names were released with tests that lie in other folders
+ROWS["changes"] += ["status", "cleanups", "server-checks", "environments", "released"]
+ROWS["sites"] = ["sites", "drift"]
 
 
 def group_of(test):
