@@ -6,7 +6,7 @@ On booted hosts that have the cluster's packages and nothing else. All figures a
 
 guide       the guide's own commands on CMS1 and CMS2, then on MGMT1 and MGMT2, as guide.py has them;
             nothing is looked at but whether the services have started
-first_run   cmha.orchestrate, as it is: with preflight before, the firewall, alerts, all verified afterwards
+first_run   cmha.orchestrate with README's pillar: preflight before, the firewall, alerts, all verified
 
 Seconds depend on the machine; the ratio is what counts.
 """
@@ -19,6 +19,7 @@ import time
 import booted
 import figures
 import guide
+import recipes
 
 RUNS = 3
 
@@ -35,6 +36,7 @@ def orchestrated(lab):
 def took(lab, way):
     """Seconds of it, from hosts that have the packages."""
     lab.run("restore", "prepared")
+    lab.write_pillar(recipes.readme_in_the_lab())
     began = time.monotonic()
     way(lab)
     return time.monotonic() - began

@@ -32,6 +32,12 @@ def readme():
     return {"cmha": found}
 
 
+def readme_in_the_lab():
+    """README's pillar as it stands, but for the names and addresses."""
+    text = in_the_lab(yaml.safe_dump(readme(), sort_keys=False))
+    return text.replace(".example.com", "").replace("site: east", "site: lab")
+
+
 def first():
     """The recipe that people see first, in docs/install.md."""
     (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)

@@ -11,7 +11,6 @@ import activity
 import administrator
 import pytest
 import recipes
-import yaml
 from cmhalab import cloudera
 from day_two import SERVER, active_node, peer
 from guide import wait_for
@@ -45,14 +44,8 @@ def lab(ready, case):
     with booted(own_name("main"), **settings, **({"LAB_SUITE": suite} if suite else {})) as lab:
         shorten_claim(lab)
         administrator.create(lab)
-        lab.write_pillar(readmes_pillar())
+        lab.write_pillar(recipes.readme_in_the_lab())
         yield lab
-
-
-def readmes_pillar():
-    """As it stands, but for the names and addresses, which are the lab's."""
-    text = recipes.in_the_lab(yaml.safe_dump(recipes.readme(), sort_keys=False))
-    return text.replace(".example.com", "").replace("site: east", "site: lab")
 
 
 def shorten_claim(lab):
