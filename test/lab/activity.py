@@ -4,7 +4,7 @@
     test/lab/activity.py [LOG]
 
 reads the heartbeats of the lab (or LOG), prints both, and exits 1 when two hosts were active at
-once. Times are seconds of the kernel's monotonic clock: `time.monotonic()` on this machine.
+once, 2 without a heartbeat. Times are seconds of the kernel's monotonic clock: `time.monotonic()`.
 """
 
 import sys
@@ -43,6 +43,8 @@ def intervals(heartbeats):
 def overlaps(active):
     """The times in which a service was active on two hosts at once, for each pair of intervals."""
     active = sorted(active)
+    if not active:
+        raise ValueError("there is no heartbeat, so nothing is proven")
     return [
         Overlap(one.service, (one.host, other.host), start, end)
         for n, one in enumerate(active)

@@ -1,5 +1,5 @@
 """
-The one writer. A file has its mode from its first moment on, and is there whole, or not at all.
+A file has its mode from its first moment on, and is there whole, or not at all.
 
 Another user may own the directory, so all is done by descriptor. A link at the path is replaced.
 """

@@ -6,6 +6,7 @@ import re
 import pytest
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from day_two import DEVICE_REMOVED, PAGE, active_node, back, it_is_good, orchestrated, peer, status
+from fenced_pair import boots
 from guide import wait_for
 from labs import CMS, booted_pair
 
@@ -14,9 +15,6 @@ DEVICE = """cluster_name: cmf
       corosync: {quorum: {device: {model: net, votes: 1, sync_timeout: 10000,
         net: {host: 192.0.2.2, algorithm: ffsplit}}}}
       fencing: {sbd: {SBD_WATCHDOG_DEV: /dev/null}}"""
-
-# When its first process has begun, see proc(5)
-BEGAN = ("cut", "--delimiter= ", "--fields=22", "/proc/1/stat")
 
 
 @pytest.fixture(scope="module")
@@ -60,11 +58,11 @@ def test_watchdogs_get_another_time_while_the_service_runs(lab, seconds):
 
 def test_a_host_that_is_cut_off_ends_itself(lab):
     cut = active_node(lab)
-    booted = lab.on(cut, *BEGAN)
+    booted = boots(lab, cut)
     lab.run("cut", cut)
     wait_for(lab, peer(cut), PAGE, 180)
     lab.run("activity.py")  # never two at once
-    assert lab.on(cut, *BEGAN, check=False) != booted
+    assert boots(lab, cut) > booted
     lab.run("heal", cut)
     back(lab, cut)
 

@@ -269,7 +269,10 @@ def test_a_lab_that_nobody_touched_is_not_put_back_again(small):
 
 def test_a_state_that_nobody_knows(small):
     code, line = said(small.run("restore", "naked", check=False))
-    assert (code, line) == (USAGE, "restore: usage: restore bare|prepared|converged [cms|mgmt]")
+    assert (code, line) == (
+        USAGE,
+        "restore: usage: restore bare|prepared|converged|site [cms|mgmt]",
+    )
 
 
 def test_what_is_kept_of_a_lab_in_which_a_test_failed(small, tmp_path, monkeypatch):

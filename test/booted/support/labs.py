@@ -141,6 +141,7 @@ class Lab:
     def state(self, hosts, *arguments):
         """state.apply: the results of each host, by state id."""
         answers = self.salt(hosts, "state.apply", *arguments, check=False)
+        assert set(answers) == set(hosts), answers
         return {host: by_id(answer) for host, answer in answers.items()}
 
     def orchestrate(self, *arguments):

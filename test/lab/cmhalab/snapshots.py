@@ -64,7 +64,7 @@ class Snapshot:
             building.rename(self.path)
 
 
-def of(lab, state, bases, formula):
+def of(lab, state, bases, formula, recipe=""):
     """The snapshot of a lab of these settings in a state; ``formula``: whether its files went into it."""
     settings = {
         key: value for key, value in lab.as_dict().items() if key not in ("name", "checkout")
@@ -74,6 +74,7 @@ def of(lab, state, bases, formula):
         *(each.encode() for base in dict.fromkeys(bases) for each in _base(base)),
         *_contents(LAB, LABS_CODE),
         *(formula_files() if formula else ()),
+        *([recipe.encode()] if recipe else ()),
     ]
     cache = Path(os.environ.get("CMHA_CACHE", "/var/cache/cmha"))
     return Snapshot(cache / "snapshots" / f"{state}-{kind}.{_digest(parts)}")

@@ -145,7 +145,8 @@ def make(program, *words):
 
 
 def _snapshot(lab, state):
-    return snapshots.of(lab, state, bases(lab), formula=state != "bare")
+    recipe = site.haproxy_recipe() if state == "site" else ""
+    return snapshots.of(lab, state, bases(lab), formula=state != "bare", recipe=recipe)
 
 
 # --- how a state comes to be ---------------------------------------------------------------------

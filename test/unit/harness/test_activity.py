@@ -63,3 +63,8 @@ def test_the_command_says_it_by_its_exit_code(tmp_path, capsys):
     log.write_text("".join(beats("cms1", 10.0, 10.9) + beats("cms2", 10.5)))
     assert activity.main([log]) == 1
     assert "cms1 and cms2 at once for 0.00 s from 10.50" in capsys.readouterr().out
+
+
+def test_no_heartbeat_is_not_taken_for_no_overlap():
+    with pytest.raises(ValueError, match="no heartbeat"):
+        activity.overlaps([])

@@ -32,13 +32,17 @@ def on(host, start, end):
         ([on("a", 0, 100), on("b", 22, 60)], {"a": [(20, 30)]}, (2, 12, 38)),
         # not yet back
         ([on("a", 0, 20)], {}, (80, 90, 0)),
-        ([], {}, (90, 90, 0)),
         # a busy machine
         ([on("a", 0, 20), on("a", 20.4, 100)], {}, (0, 0, 0)),
     ],
 )
 def test_what_the_heartbeats_say(intervals, cuts, seen):
     assert record.seen(intervals, cuts, began=10, ended=100) == seen
+
+
+def test_a_round_without_a_heartbeat_proves_nothing():
+    with pytest.raises(ValueError, match="no heartbeat"):
+        record.seen([], {}, began=10, ended=100)
 
 
 @pytest.mark.parametrize(

@@ -288,7 +288,9 @@ def test_every_check_of_preflight_has_an_example(pure, formula):
         threes = {" ".join(each[at : at + 3]) for each in words for at in range(len(each) - 2)}
         if threes and not any(each in tried for each in threes):
             missing.append(name.value)
-    assert not missing, "write an example of the fault into test/unit/checks/test_preflight.py"
+    assert not missing, (
+        "write an example of the fault into test/unit/checks/test_checks_preflight.py"
+    )
 
 
 def test_what_stands_in_a_line_of_text_is_pillar_too(docs):
