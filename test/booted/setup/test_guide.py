@@ -23,12 +23,14 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     lab.run("reset", *pair.hosts)
     follow(lab, pair, names=pair.hosts)
     active, pid = running(lab, pair)
-    guide, formula = (
-        pure("cib.configuration").model(xml) for xml in (lab.cib(pair.hosts[0]), orchestrated[name])
-    )
+    model = pure("cib.configuration").model
+    guide, formula = model(lab.cib(pair.hosts[0])), model(orchestrated[name])
 
     # Deliberate: the alert that feeds the events, and operations with time limits of minutes, where the
-    # guide's primitive has none; and the one property that the lab's pillar has. All else is equal.
+    # guide's primitive has none; the one property that the lab's pillar has; and the constraint by which a
+    # new pair with cmha's agent heals. All else is equal.
+    assert set(formula.pop("locations")) == ({"cmha-self-heal"} if name == "mgmt" else set())
+    assert not guide.pop("locations")
     assert formula["properties"].pop("dc-deadtime") == "2s"
     assert set(formula.pop("alerts")) == {"cmha"}
     assert not guide.pop("alerts")
@@ -50,9 +52,8 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     (state,) = (each for each in states if each["changes"])
     ours = (f"{pair.service}:operations", "alerts:cmha", "properties:dc-deadtime")
     assert all(any(each in path for each in ours) for path in state["changes"])
-    assert pure("cib.configuration").model(lab.cib(pair.hosts[0])) == pure(
-        "cib.configuration"
-    ).model(orchestrated[name])
+    # a pair that exists heals only when pillar asks
+    assert model(lab.cib(pair.hosts[0])) == {**model(orchestrated[name]), "locations": {}}
 
 
 def test_the_agents_mode_is_the_other_deliberate_difference(lab, orchestrated):
