@@ -28,6 +28,7 @@ FIRST, SECOND = 0, 1
 ADVICE = re.compile(
     r"crm_resource --cleanup --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
 )
+RECOVER = "cmha.recover site=lab confirm=True"
 PROPERTIES = "properties: {dc-deadtime: 2s}"
 # Beside other labs this agent takes over 2 s, which status rightly finds too long for cmha's own delay
 DELAY = ", pcmk_delay_base: 12s"
@@ -198,6 +199,8 @@ def told_to_clean_up(lab, host):
         lines = faults(lab)
         for advice in filter(None, map(ADVICE.search, lines)):
             lab.on(host, *advice.group(0).split(), check=False)
+        if any(line.endswith(RECOVER) for line in lines):
+            lab.runner(*RECOVER.split())
         return not lines
 
     # an agent that is asking a lost BMC has a minute for that

@@ -174,6 +174,4 @@ def test_a_fencing_by_a_wrong_clock_does_not_hide_the_way_out_of_the_next_crash(
     lab.on("cms1", "ip", "link", "set", "dev", "eth1", "down")
     lab.run("crash", "cms2")
     wait_for(lab, "cms1", "journalctl --boot --unit=pacemaker | grep -q 'Too many failures'")
-    assert any(
-        line.endswith("cmha.recover site=lab is_off=cms2 confirm=True") for line in faults(lab)
-    )
+    assert any(line.endswith("cmha.fence node=cms2 is_off=True") for line in faults(lab))

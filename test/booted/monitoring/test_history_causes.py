@@ -4,7 +4,7 @@ import time
 from contextlib import contextmanager
 
 import pytest
-from day_two import AGENT, acted, active_node, at_rest, orchestrated, peer, rejoined
+from day_two import AGENT, acted, active_node, at_rest, orchestrated, peer, pillar, rejoined
 from guide import AGENT_FILE, wait_for
 from labs import MGMT, booted, own_name
 from mgmt_hosts import wait_for_roles
@@ -103,7 +103,15 @@ def test_an_agent_that_somebody_starts_on_the_standby(lab):
     assert [(each["kind"], each["node"]) for each in new] == [("duplicate", there)]
 
 
-def test_a_takeover_that_fails_until_the_old_host_is_back(lab):
+@pytest.fixture
+def no_healing(lab):
+    """Nothing tries a failed start again."""
+    with pillar(lab, "site: lab", "site: lab\n  self_heal: false"):
+        orchestrated(lab)
+        yield
+
+
+def test_a_takeover_that_fails_until_the_old_host_is_back(lab, no_healing):
     with new_entries(lab) as (here, there, new):
         lab.on(there, "systemctl", "mask", "--runtime", AGENT)
         lab.run("crash", here)
