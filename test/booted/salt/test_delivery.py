@@ -5,6 +5,7 @@ import re
 import subprocess
 import sys
 
+import administrator
 import pytest
 import served
 from cmhalab import settings
@@ -64,6 +65,7 @@ def by_gitfs(lab, shared):
 def lab(ready, request):
     with booted(own_name("sent"), LAB_CM="7") as lab:
         main_job.shorten_claim(lab)
+        administrator.create(lab)
         own = request.param(lab, settings.from_environment(lab.environment).shared)
         lab.run(
             "on", "master", "install", "-D", "/dev/stdin", "/etc/salt/master.d/z.conf", stdin=own
