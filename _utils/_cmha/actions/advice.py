@@ -72,7 +72,13 @@ def advise(opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]]) ->
         report["outlook"] += [*way.notes, *patch_runs.describe(opts, site, pair["pair"])]
         found = (_without_dead_end(each, report, way) for each in report["findings"])
         _put(
-            report, [replace(each, advice=advice) if each.code in cured else each for each in found]
+            report,
+            [
+                replace(each, advice=_cure(each, report, site, advice))
+                if each.code in cured
+                else each
+                for each in found
+            ],
         )
     return advice
 
@@ -87,6 +93,12 @@ def _of_site(site: str, ways: list[Way], reports: list[Report]) -> str | None:
         host for each in reports for host, why in each["silent"].items() if why.code == "host-down"
     ]
     return f"bring {' and '.join(down)} back, then: {command}" if down else None
+
+
+def _cure(finding: Finding, report: Report, site: str, advice: str | None) -> str | None:
+    """A fencing that can't succeed may be pending for minutes."""
+    is_dead = finding.code == "node-unclean" and finding.host in report["silent"]
+    return ask_for_word(site, [str(finding.host)]) if is_dead else advice
 
 
 def _without_dead_end(finding: Finding, report: Report, way: Way) -> Finding:

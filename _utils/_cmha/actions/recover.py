@@ -201,6 +201,7 @@ class _Recover(Rejoin):
             self._refuse_if_alive(peer, must_be_off=peer == self.known.patching)
         recording.note_fencing(peer)
         self._take_alone(node, host, is_down=False)
+        self.known = replace(self.known, has_tried_fencing=True)
 
     def _take_join(self, node: str, host: str) -> None:
         report, peer = self.report, self.peer_of(node)

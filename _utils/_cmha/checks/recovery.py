@@ -69,6 +69,7 @@ class Known:
     off: Collection[str] = ()
     spared: Collection[str] = ()  # nodes whose failures keep the service from moving there
     is_server_new: bool = False  # the site's server has just come back, and the roles need it
+    has_tried_fencing: bool = False
 
 
 class Way:
@@ -172,7 +173,7 @@ class Way:
             return
         elif peer in self._known.off:
             yield Step("alone", node, f"{lead}: {peer} is off, as you say")
-        elif can_fence:
+        elif can_fence and not self._known.has_tried_fencing:
             yield Step("fence", node, f"{lead}: Pacemaker first fences {peer}")
         else:
             self.needs_off = self._host[peer]
@@ -239,6 +240,8 @@ class Way:
 
     def _complete(self) -> Iterator[Step]:
         started = {each.node for each in self.to_service if each.kind in ("alone", "fence")}
+        for off in {*self._known.off} & {*self._report["fencing"]["unclean"]}:
+            yield from self._alone(self._peer[off], can_fence=False)
         if not any(each.kind == "start" for each in self.to_service):
             yield from (self._join(node) for node in self._free if node not in started)
         yield from self._manage()

@@ -4,6 +4,7 @@ import pytest
 from masters import PAIR
 from pair_at_master import FAILURE
 
+from _cmha.actions import advice
 from _cmha.actions import recover as module
 from _cmha.master.client import HostError
 from _cmha.reports import server_version
@@ -130,3 +131,40 @@ def test_only_the_server_of_the_database_starts(recover, pair, monkeypatch, vers
     monkeypatch.setattr(module.clients, "seen", seen)
     monkeypatch.setattr(server_version, "load", lambda *_: {SERVER: "7.4.4"})
     assert len(recover(is_off=["h1"])[1]) == starts
+
+
+@pytest.fixture
+def unfenceable(recover, pair):
+    """h1 has died with its BMC. Pacemaker shows no failure: it still tries, or a clock was wrong."""
+
+    def health(host, known, usual=pair.answers["cmha_host.health"]):
+        answer = usual(host, known)
+        return {**answer, "cluster": {**answer["cluster"], "fencing": True}}
+
+    def alone(host, peer, is_down, _):
+        if is_down:
+            pair.told_off(host, peer)
+
+    lose_h1(pair)
+    pair.running, pair.unfit = {"h2"}, {"cms1": {"unclean": True}}
+    pair.answers.update({"cmha_host.health": health, "cmha_start.alone": alone})
+
+
+def test_a_fencing_without_an_end_leads_to_a_persons_word(recover, unfenceable):
+    assert recover(confirm=False)[0]["needs_off"] is None
+    assert recover()[0]["needs_off"] == "h1"
+
+
+def test_status_names_that_word_while_the_fencing_goes_on(unfenceable, tmp_path):
+    opts = {"cachedir": str(tmp_path)}
+    report = module.clients.seen(opts, [("east", OUTLINE)])[0][0]
+    advice.advise(opts, "east", [(OUTLINE, report)])
+    (said,) = (each.advice for each in report["findings"] if each.code == "node-unclean")
+    assert said.endswith("cmha.recover site=east is_off=h1 confirm=True")
+
+
+def test_a_dead_standby_is_off_on_a_persons_word(recover, unfenceable, pair):
+    pair.where, pair.services["h2"] = ["cms2"], "running"
+    assert recover()[1] == []
+    done, did = recover(is_off=["h1"])
+    assert (done["is_done"], did, pair.unfit) == (True, ["cmha_start.alone h2"], {})
