@@ -92,10 +92,13 @@ class _Plan(cmha_pair.Pair):
                 self.master.need([host], "cmha_host.plan")
             raise HostError.of(Finding("state-failed", ERROR, " ".join(map(str, states))).on(host))
         ran = sorted(states.items(), key=lambda each: each[1].get("__run_num__", 0))
+        # Salt's service states predict a start by their result alone
         return [
             {"state": each["__id__"], "changes": each["changes"], "comment": each["comment"]}
-            for _, each in ran
-            if each["changes"] or each["result"] is False
+            for key, each in ran
+            if each["changes"]
+            or each["result"] is False
+            or (key.startswith("service_|-") and not each["result"])
         ]
 
     def _of_the_cluster(self, hosts):

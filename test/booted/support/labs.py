@@ -259,7 +259,13 @@ class Orchestration:
 
 def changed_ids(states):
     """The ids of the states that changed, or would change, something."""
-    return [name for name, state in by_id(states).items() if state["changes"]]
+    # Salt's service states predict a start by their result alone
+    changing = {
+        key: state
+        for key, state in states.items()
+        if state["changes"] or (key.startswith("service_|-") and state["result"] is None)
+    }
+    return list(by_id(changing))
 
 
 def by_id(states):

@@ -31,6 +31,8 @@ def plan(master, pair, monkeypatch):
                 "pkg_|-c": state(True, {}, 3),
                 "pkg_|-d": state(None, {}, 4),
                 "pkg_|-e": state(False, {}, 5, "fails"),
+                "service_|-f": state(None, {}, 6, "starts"),
+                "service_|-g": state(True, {}, 7),
             },
             "crm.running": lambda host: host == "h2",
             "cmha_host.plan": lambda host: {"changes": {}, "effects": [], "of": host},
@@ -41,7 +43,12 @@ def plan(master, pair, monkeypatch):
 
 def test_plan_tells_what_would_change_and_touches_nothing(plan, actions):
     planned = plan()
-    assert [each["state"] for each in planned["hosts"]["h1"]] == ["first", "second", "fails"]
+    assert [each["state"] for each in planned["hosts"]["h1"]] == [
+        "first",
+        "second",
+        "fails",
+        "starts",
+    ]
     assert planned["restart"] == {"changes": {}, "comment": "nothing"}
     assert planned["cluster"] == {"changes": {}, "effects": [], "of": "h2", "disruptive": False}
     assert (planned["error"], actions) == (None, [])
