@@ -12,6 +12,8 @@ cmha healer:
     - source: salt://cmha/files/heal/heal.jinja
     - template: jinja
     - context: {{ data(cmha.healer) }}
+    - user: root
+    - group: root
     - mode: '0644'
     - dir_mode: '0755'
     - makedirs: true
@@ -29,6 +31,8 @@ cmha healer's service:
     - source: salt://cmha/files/heal/cmha-heal
     - mode: '0755'
 {% endif %}
+    - user: root
+    - group: root
     - require:
       - file: cmha healer
 

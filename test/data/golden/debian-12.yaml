@@ -1100,6 +1100,7 @@ mgmt1:
       file.managed:
         context: [is_unit, library, python, settings]
         dir_mode: '0755'
+        group: root
         makedirs: true
         mode: '0644'
         name: /usr/lib/cmha/heal
@@ -1107,6 +1108,7 @@ mgmt1:
         - {sls: cmha.packages}
         source: salt://cmha/files/heal/heal.jinja
         template: jinja
+        user: root
     cmha healer runs:
       service.running:
         enable: true
@@ -1116,11 +1118,13 @@ mgmt1:
         - {file: cmha healer's service}
     cmha healer's service:
       file.managed:
+        group: root
         mode: '0644'
         name: /etc/systemd/system/cmha-heal.service
         require:
         - {file: cmha healer}
         source: salt://cmha/files/heal/cmha-heal.service
+        user: root
   cmha.identity:
     cmha whose cluster is here:
       corosync.no_other_cluster:

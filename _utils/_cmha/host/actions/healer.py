@@ -102,13 +102,14 @@ class Healer:
         )
 
     def _directories(self) -> set[str]:
-        """Those in use by what this host or its peer knows. Pacemaker watches its own mounts."""
+        """Those in use by what this host or the active one knows. Pacemaker watches its own mounts."""
         paths = {needs_server.DIRECTORY}
         if self._settings["role"] == "agent":
             unused = needs_agent.unused_directories(
                 set(roles.read_note(self._settings["roles_note"]))
             )
-            unused -= self._healing.heard.get("states", {}).keys()
+            if self._cluster and self._cluster.active == [self._cluster.peer]:
+                unused -= self._healing.heard.get("states", {}).keys()
             paths = {*needs_agent.DIRECTORIES, self._prober.lib_dir} - unused
         return {
             path

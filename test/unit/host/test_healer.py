@@ -1,0 +1,20 @@
+"""Which directories cmha-heal looks at."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from _cmha.cloudera import lacks
+from _cmha.host.actions.healer import Healer
+
+NAVIGATOR = "/var/lib/cloudera-scm-navigator"
+
+
+@pytest.mark.parametrize(("active", "counts"), [(["b"], True), (["a"], False), ([], False)])
+def test_only_an_active_peer_adds_a_directory(tmp_path, active, counts):
+    """Else the hosts would keep each other looking at the directory of a role that was removed."""
+    note = str(tmp_path / "roles")
+    healer = Healer({"resource": "cm", "role": "agent", "skipped": [], "roles_note": note})
+    healer._cluster = SimpleNamespace(here="a", peer="b", active=active)
+    healer._healing.heard = {"states": {NAVIGATOR: lacks.UNMOUNTED}}
+    assert (NAVIGATOR in healer._directories()) == counts
