@@ -8,7 +8,7 @@ from day_two import ALERT, SERVER, active_node, configuration, served
 from guide import wait_for
 from labs import CMS, by_id, changed_ids
 
-pytestmark = pytest.mark.lab(begins="bare cms")
+pytestmark = pytest.mark.lab(begins="bare cms", cloudera="7")
 
 SITE = "/srv/pillar/cmha.sls"
 KEY = "/root/.ssh/id_ed25519"
