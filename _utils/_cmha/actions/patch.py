@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 import shlex
 import time
 from collections.abc import Callable, Container, Iterable
@@ -23,6 +22,8 @@ from _cmha.util.findings import ERROR, Finding
 _TIMEOUTS = {"patch": 3600, "reboot": 1800}
 # How long a host holds back its answer for the end of its patch
 _POLL_SECONDS = 5
+# Salt waits 15 s for a host that is down. One of so many unanswered questions leaves a slow host that time.
+_PATIENT_EVERY = 10
 _NO_JAVA: dict[str, Any] = {"named": None, "running": None, "renamed": {}}
 _NO_SURVEY = {"waiting": {}, "left": {}, "unknown": [], "roles": [], "java": _NO_JAVA}
 
@@ -377,14 +378,18 @@ class _Patch(Stepwise):
             raise HostError.of(*faults, lead=self._stays_out(host))
 
     def _reboot(self, host: str, boot_id: str) -> None:
-        # Salt waits 15 s for a host that is down. Every fourth question leaves a slow host that time.
-        masters = itertools.cycle([*[self.master.hurried()] * 3, self.master])
+        silences = 0
 
-        def ask() -> Any:
-            return next(masters).ask([host], "cmha_patch.boot")[host]
+        def ask(function: str = "boot", *words: str) -> Any:
+            nonlocal silences
+            is_patient = silences % _PATIENT_EVERY == _PATIENT_EVERY - 1
+            master = self.master if is_patient else self.master.hurried()
+            answer = master.ask([host], f"cmha_patch.{function}", *words)[host]
+            silences += isinstance(answer, HostError)
+            return answer
 
         def request() -> Any:
-            answer = next(masters).ask([host], "cmha_patch.reboot", boot_id)[host]
+            answer = ask("reboot", boot_id)
             if isinstance(answer, HostError) and not is_silent(answer):
                 raise answer
             return answer

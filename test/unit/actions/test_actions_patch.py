@@ -485,3 +485,21 @@ def test_a_run_that_3f0e83a_has_left_is_continued(patch, pair, opts):
     )
     path.write_text(f'{{"version": 1, {fields}}}')
     assert patch().did == ALL
+
+
+@pytest.mark.parametrize(("silences", "patient_questions"), [(8, 0), (10**6, 1)])
+def test_only_a_long_silence_after_a_reboot_gets_salts_own_timeout(
+    patch, pair, hosts, master, monkeypatch, *, silences, patient_questions
+):
+    def ask(asked, function, *words):
+        if function == "cmha_patch.boot":
+            if next(unanswered, None) is not None:
+                return {"h2": HostError("h2 doesn't answer", host_state.SILENT)}
+            return {"h2": hosts["h2"].boot()}
+        return master.ask(asked, function, *words)
+
+    unanswered, patient, hosts["h1"].updates = iter(range(silences)), [], {}
+    pair.answers["cmha_patch.boot"] = lambda host: patient.append(host) or hosts[host].boot()
+    monkeypatch.setattr(master, "hurried", lambda: SimpleNamespace(ask=ask))
+    monkeypatch.setattr("time.sleep", lambda _: None)
+    assert (patch(reboot="always").error, len(patient)) == (None, patient_questions)
