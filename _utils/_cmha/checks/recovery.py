@@ -167,13 +167,15 @@ class Way:
         peer = self._peer[node]
         lead = f"{'let Pacemaker go on' if self._members else 'start the cluster'} on {node} alone"
         why = self._report["silent"].get(self._host[peer])
+        # Pacemaker fences nobody in maintenance mode
+        is_in_vain = self._known.has_tried_fencing and self._report["maintenance"] == "off"
         if self._states[peer] == "stopped":
             yield Step("alone", node, f"{lead}: nothing of it runs on {peer}")
         elif not why or why.code not in ("host-silent", "host-down"):
             return
         elif peer in self._known.off:
             yield Step("alone", node, f"{lead}: {peer} is off, as you say")
-        elif can_fence and not self._known.has_tried_fencing:
+        elif can_fence and not is_in_vain:
             yield Step("fence", node, f"{lead}: Pacemaker first fences {peer}")
         else:
             self.needs_off = self._host[peer]

@@ -168,3 +168,17 @@ def test_a_dead_standby_is_off_on_a_persons_word(recover, unfenceable, pair):
     assert recover()[1] == []
     done, did = recover(is_off=["h1"])
     assert (done["is_done"], did, pair.unfit) == (True, ["cmha_start.alone h2"], {})
+
+
+def test_a_fencing_that_maintenance_mode_holds_back_isnt_given_up(recover, unfenceable, pair):
+    def leave(host):
+        pair.maintenance = {"on": False, "ours": False}
+        pair.told_off(host, "cms1")
+        pair.where, pair.services[host] = ["cms2"], "running"
+
+    pair.maintenance = {"on": True, "ours": True}
+    pair.answers.update(
+        {"cmha_pause.probe": None, "cmha_maintenance.ends": [], "cmha_maintenance.leave": leave}
+    )
+    done, _ = recover()
+    assert (done["needs_off"], done["is_served"]) == (None, True)
