@@ -166,7 +166,8 @@ class Healer:
         """By node. The tool also fails while no node has said anything."""
         printed = _run("attrd_updater", "--query", "--all", "--name", _MESSAGE, check=False)
         return {
-            node: json.loads(text)
+            # newer Pacemakers print a backslash before each quote
+            node: json.loads(text.replace(r"\"", '"') if text.startswith("{\\") else text)
             for node, text in re.findall(r'host="(.*?)" value="(\{.+\})"', printed)
         }
 
