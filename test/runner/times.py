@@ -14,6 +14,7 @@ from collections import Counter
 from pathlib import Path
 
 import groups
+import pytest
 from xdist.scheduler import LoadFileScheduling
 
 # A report's property: by command how often, and for how many seconds
@@ -52,23 +53,25 @@ class _ByFile(LoadFileScheduling):
         return file_of(nodeid)
 
 
+@pytest.hookimpl(trylast=True)  # once other groups are left out
 def pytest_collection_modifyitems(items):
     """What needs no booted hosts first: it says soonest what is wrong. Of each kind group by group, so that a
     run that is stopped has ended most of those that it began. The longest file first, and a new one before
     it: none is left over when the others are done. But one file with booted hosts is begun before all: it
-    makes the lab's saved states, for which all others would wait."""
+    makes the lab's saved states, for which all others would wait, or else would run alone at the end."""
     noted = read()
     group_of = {file_of(item.nodeid): groups.group_of(item.nodeid) for item in items}
     longest = Counter()
     for file, group in group_of.items():
         longest[group] = max(longest[group], noted.get(file, float("inf")))
     from_converged = sorted({file_of(item.nodeid) for item in items if _begins_converged(item)})
-    makes_states = max(from_converged, key=lambda file: noted.get(file, 0), default=None)
+    booted = sorted(file for file in group_of if file.startswith(OF_BOOTED_HOSTS))
+    first = max(from_converged or booted, key=lambda file: noted.get(file, 0), default=None)
 
     def place(item):
         file = file_of(item.nodeid)
         return (
-            file != makes_states,
+            file != first,
             file.startswith(OF_BOOTED_HOSTS),
             -longest[group_of[file]],
             group_of[file] or "",

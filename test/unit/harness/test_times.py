@@ -197,3 +197,20 @@ def test_each_platform_counts_as_a_file(noted):
     names = [each.nodeid.partition("::")[2] for each in run]
     assert names == ["a[rhel-9]", "b[rhel-9]", "a[trixie]", "b[trixie]"]
     assert times.file_of("slow.py::a[trixie]") == "slow.py"
+
+
+def test_without_saved_states_the_longest_booted_file_is_begun_first(noted):
+    noted.write_text(json.dumps({"test/booted/a.py": 5, "test/booted/b.py": 9, "slow.py": 100}))
+    run = items("slow.py::a", "test/booted/a.py::a", "test/booted/b.py::a")
+    times.pytest_collection_modifyitems(run)
+    assert [each.nodeid for each in run] == [
+        "test/booted/b.py::a",
+        "slow.py::a",
+        "test/booted/a.py::a",
+    ]
+
+
+def test_the_first_file_is_chosen_after_other_groups_are_left_out(pytestconfig):
+    hooks = pytestconfig.hook.pytest_collection_modifyitems.get_hookimpls()
+    called = [each.plugin_name for each in reversed(hooks)]
+    assert called.index("groups") < called.index("times")
