@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage fuzz survival
+.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage fuzz mutants survival
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -51,6 +51,10 @@ cibs:
 
 fuzz:
 	@test/run fuzz
+
+# FILES="checks/recovery.py": only these rows of test/mutants/table.toml
+mutants:
+	@test/run mutants $(FILES)
 
 survival:
 	@CMHA_CHANGES=all test/run try test/booted/status/test_would_it_fail_over.py test/booted/status/test_would_it_work.py
