@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage fuzz mutants survival
+.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -23,6 +23,10 @@ lab-down:
 
 lint:
 	@test/run lint
+
+# The package for Salt's spm, in dist/
+dist:
+	@test/run dist
 
 bench:
 	@test/run bench

@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 import sys
+import tarfile
 from pathlib import Path
 
 import pytest
@@ -46,9 +47,7 @@ def spm(clone, tmp_path):
     return run
 
 
-def test_a_package_holds_the_formula_where_salt_looks_for_it(spm, clone, tmp_path):
-    spm("build", ".")
-    (package,) = (tmp_path / "build").iterdir()
+def assert_it_installs(package, spm, clone, tmp_path):
     spm("local", "install", package)
     installed = tmp_path / "formulas"
     for folder in ("cmha", "_beacons", "_modules", "_output", "_runners", "_states", "_utils"):
@@ -61,3 +60,23 @@ def test_a_package_holds_the_formula_where_salt_looks_for_it(spm, clone, tmp_pat
         assert (installed / "cmha" / page.relative_to(clone)).read_bytes() == page.read_bytes()
     assert not (installed / "test").exists()
     assert (tmp_path / "pillar/cmha.sls.orig").exists()
+
+
+def test_a_package_holds_the_formula_where_salt_looks_for_it(spm, clone, tmp_path):
+    spm("build", ".")
+    (package,) = (tmp_path / "build").iterdir()
+    assert_it_installs(package, spm, clone, tmp_path)
+
+
+def test_make_dist_packs_only_what_git_tracks(spm, clone, tmp_path, formula_yaml):
+    for words in (["init", "--quiet"], ["add", "."]):
+        subprocess.run(["git", *words], cwd=clone, check=True)
+    stray = clone / "_utils/_cmha/stray.pyc"
+    stray.write_bytes(b"\xff\x00")
+    command = [sys.executable, "tools/dist.py", "dist"]
+    printed = subprocess.check_output(command, cwd=clone, text=True).strip()
+    stray.unlink()
+    assert printed == "dist/cmha-{version}-{release}.spm".format(**formula_yaml("FORMULA"))
+    with tarfile.open(clone / printed) as package:
+        assert [name for name in package.getnames() if name.endswith(".pyc")] == []
+    assert_it_installs(clone / printed, spm, clone, tmp_path)
