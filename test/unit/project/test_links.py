@@ -6,7 +6,9 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[3]
-PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/*.md"), *ROOT.glob("test/lab/*.md")])
+PAGES = sorted(
+    page for folder in (".", "docs", "test/lab", "_utils") for page in (ROOT / folder).glob("*.md")
+)
 # Users meet these: in messages, in sys.doc, in files on their hosts
 SOURCES = sorted([*ROOT.glob("_*/**/*.py"), *ROOT.glob("cmha/**/*.*"), ROOT / "pillar.example"])
 
