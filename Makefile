@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival
+.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -7,6 +7,9 @@ demo:
 
 test:
 	@test/run
+
+test-quick:
+	@test/run test-quick
 
 test-lab:
 	@test/run test-lab

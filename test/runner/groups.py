@@ -7,6 +7,7 @@ The name of a folder of test/booted stands for all its tests. Parts of a folder 
 ``test/run`` asks this file for the groups of a row: ``python test/runner/groups.py test``.
 """
 
+import os
 import sys
 from fnmatch import fnmatchcase
 
@@ -105,6 +106,36 @@ for _group, (_pattern, *_) in GROUPS.items():
 ROWS["changes"] += ["status", "cleanups", "server-checks", "environments", "released"]
 ROWS["sites"] = ["sites", "drift"]
 
+# What `make test-quick` leaves out of test/unit: files that wait in real time, for processes, sockets or
+# timeouts, and the fuzzer. They stay in their groups.
+NOT_QUICK = [
+    "test/unit/actions/test_actions_clients.py",
+    "test/unit/actions/test_actions_preflight.py",
+    "test/unit/actions/test_pair.py",
+    "test/unit/agents/test_ocf_*.py",
+    "test/unit/agents/test_strangers.py",
+    "test/unit/checks/test_standby.py",
+    "test/unit/cloudera/test_admission.py",
+    "test/unit/cloudera/test_client_check.py",
+    "test/unit/corosync/test_authkey.py",
+    "test/unit/corosync/test_mtu.py",
+    "test/unit/host/test_bounded.py",
+    "test/unit/host/test_corosync_ports.py",
+    "test/unit/host/test_page.py",
+    "test/unit/master/test_batching.py",
+    "test/unit/master/test_lock.py",
+    "test/unit/project/test_fuzz.py",
+]
+# It also leaves out these tests, which write below /run
+NEED_ROOT = [
+    "test/unit/host/test_cmha_host.py::test_what_both_hosts_must_get_is_tried_by_corosync_before",
+]
+
+
+def is_quick(file):
+    """Whether `make test-quick` runs a file of test/unit, by its path in the checkout."""
+    return not any(fnmatchcase(file, pattern) for pattern in NOT_QUICK)
+
 
 def group_of(test):
     """The group of a test, by its id; ``None`` if it has none."""
@@ -116,14 +147,26 @@ def group_of(test):
 
 def pytest_addoption(parser):
     parser.addoption("--group", action="append", choices=GROUPS, help="see test/runner/groups.py")
+    parser.addoption("--quick", action="store_true", help="leave out the unit tests that wait")
+
+
+def pytest_ignore_collect(collection_path, config):
+    if not config.getoption("quick"):
+        return None
+    file = os.path.relpath(collection_path, config.rootpath)
+    return None if is_quick(file) else True  # False would overrule --ignore
 
 
 def pytest_collection_modifyitems(config, items):
-    wanted = config.getoption("group")
-    if not wanted:
-        return
-    # one without a group runs with all: nothing is passed over because it was forgotten here
-    is_wanted = {item: group_of(item.nodeid) in (*wanted, None) for item in items}
+    if wanted := config.getoption("group"):
+        # one without a group runs with all: nothing is passed over because it was forgotten here
+        _keep(config, items, lambda test: group_of(test) in (*wanted, None))
+    if config.getoption("quick"):
+        _keep(config, items, lambda test: test.partition("[")[0] not in NEED_ROOT)
+
+
+def _keep(config, items, wants):
+    is_wanted = {item: wants(item.nodeid) for item in items}
     config.hook.pytest_deselected(items=[item for item in items if not is_wanted[item]])
     items[:] = [item for item in items if is_wanted[item]]
 
