@@ -152,7 +152,8 @@ def _recover(data):
     for site, pair, done in _pairs(data):
         service = done["service"]
         where = " and ".join(service["seen"] or service["nodes"])
-        how = f"serves on {where}" if done["is_served"] else "doesn't serve"
+        serves = f"serves on {where}" if where else "serves"
+        how = serves if done["is_served"] else "doesn't serve"
         idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
         found.append(
             (

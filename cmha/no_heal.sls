@@ -8,9 +8,13 @@ cmha no healer:
   service.dead:
     - name: cmha-heal
     - enable: false
+  cmd.run:
+    - name: /bin/sh /usr/lib/cmha/heal release
+    - require:
+      - service: cmha no healer
   file.absent:
     - names: [/etc/systemd/system/cmha-heal.service, /etc/init.d/cmha-heal, /var/run/cmha-heal, /usr/lib/cmha/heal]
     - require:
-      - service: cmha no healer
+      - cmd: cmha no healer
 {% endif %}
 {% endif %}

@@ -2,45 +2,34 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
-from _cmha.checks import pause, standby
-from _cmha.checks.recovery import Known, Way
+from _cmha.checks import cures, pause, recovery, situation, standby
+from _cmha.checks.recovery import Kind, Plan, State
+from _cmha.checks.situation import Known
 from _cmha.master import lock
-from _cmha.reports import history, patch_runs, server_version
+from _cmha.reports import history, known_pause, patch_runs, server_version
 from _cmha.util import commands
 from _cmha.util.findings import Finding, lines
 
 Opts = dict[str, Any]
 Report = dict[str, Any]
 
-# By a step of cmha.recover, the findings that it cures
-_OUT = ("node-stopped", "node-half-started", "node-unclean")
-_LOST = (
-    *_OUT,
-    "cluster-stopped",
-    "host-down",
-    "cmha-maintenance",
-    "cmha-maintenance-alone",
-)
-_CURES = {
-    **dict.fromkeys(("start", "alone", "fence"), _LOST),
-    "join": _OUT,
-    "manage": ("cmha-maintenance", "cmha-maintenance-alone"),
-    "cleanup": ("resource-failed", "service-blocked"),
-    "move": ("service-not-answering",),
-}
-_CHANGES_THE_PAIR = re.compile(
-    r"salt-run (?!cmha\.(status|plan|preflight))|crm_resource|orchestrat"
-)
+
+class _Troubled(NamedTuple):
+    pair: str
+    report: Report
+    plan: Plan
 
 
 def recall(opts: Opts, site: str, pair: dict[str, Any]) -> Known:
-    patching = patch_runs.load(opts, site, pair["pair"]).node
+    place = (opts, site, pair["pair"])
     return Known(
-        history.find_left(opts, site, pair), patching, server_version.load(opts, site, pair["pair"])
+        left=history.find_left(opts, site, pair),
+        patching=patch_runs.load(*place).node,
+        pause=known_pause.load(*place),
+        packages=server_version.load(*place),
     )
 
 
@@ -50,76 +39,94 @@ def ask_for_word(site: str, hosts: list[str]) -> str:
     return f"if you have seen that {have} no power: {command}"
 
 
+def list_unclean_and_silent(report: Report) -> list[str]:
+    """The hosts that Pacemaker waits for. A fencing that can't succeed may be pending for minutes."""
+    unclean = (each.host for each in report["findings"] if each.code == "node-unclean")
+    return [host for host in dict.fromkeys(unclean) if host in report["silent"]]
+
+
 def advise(opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]]) -> str | None:
     """Returns the site's advice, and puts it into the reports in place of what it supersedes."""
-    troubled = [
-        ({**pair, "site": site}, report) for pair, report in pairs if report.get("findings")
-    ]
-    holder = lock.find_holder(opts, site)
-    if holder:
-        advice: str | None = f"wait: {holder}"
-        for _, report in troubled:
-            found = report["findings"]
-            _put(report, [replace(each, advice=advice) if _acts(each) else each for each in found])
-        return advice
-    ways = [Way(pair, report, recall(opts, site, pair)) for pair, report in troubled]
-    advice = _of_site(site, ways, [report for _, report in troubled])
-    for (pair, report), way in zip(troubled, ways):
-        cured = {
-            code for each in way.to_service + way.to_good for code in _CURES.get(each.kind, ())
-        }
-        cured.update(_LOST if way.needs_off else ["host-down"])
-        report["outlook"] += [*way.notes, *patch_runs.describe(opts, site, pair["pair"])]
-        found = (_without_dead_end(each, report, way) for each in report["findings"])
-        _put(
-            report,
-            [
-                replace(each, advice=_cure(each, report, site, advice))
-                if each.code in cured
-                else each
-                for each in found
-            ],
-        )
+    with_findings = [(pair, report) for pair, report in pairs if report.get("findings")]
+    if holder := lock.find_holder(opts, site):
+        for _, report in with_findings:
+            _put(report, [_put_off(each, f"wait: {holder}") for each in report["findings"]])
+        return f"wait: {holder}"
+    troubled = []
+    for pair, report in with_findings:
+        seen = situation.read(site, pair, report, recall(opts, site, pair))
+        troubled.append(_Troubled(pair["pair"], report, recovery.plan(seen)))
+    advice = _of_site(site, troubled)
+    for name, report, plan in troubled:
+        report["outlook"] += [note.line for note in plan.notes]
+        report["outlook"] += patch_runs.describe(opts, site, name)
+        word = ask_for_word(site, _list_lost(troubled))
+        _put(report, [_advised(each, report, plan, advice, word) for each in report["findings"]])
     return advice
 
 
-def _of_site(site: str, ways: list[Way], reports: list[Report]) -> str | None:
+def _of_site(site: str, troubled: list[_Troubled]) -> str | None:
     command = f"{commands.recover(site)} confirm=True"
-    if any(each.kind != "wait" for way in ways for each in way.to_service + way.to_good):
+    if any(each.plan.needs_off for each in troubled):
+        return ask_for_word(site, _list_lost(troubled))
+    if any(step.kind is not Kind.WAIT for each in troubled for step in each.plan.steps):
         return command
-    if unknown := [way.needs_off for way in ways if way.needs_off]:
-        return ask_for_word(site, unknown)
     down = [
-        host for each in reports for host, why in each["silent"].items() if why.code == "host-down"
+        host
+        for each in troubled
+        for host, why in each.report["silent"].items()
+        if why.code == "host-down"
     ]
     return f"bring {' and '.join(down)} back, then: {command}" if down else None
 
 
-def _cure(finding: Finding, report: Report, site: str, advice: str | None) -> str | None:
-    """A fencing that can't succeed may be pending for minutes."""
+def _list_lost(troubled: list[_Troubled]) -> list[str]:
+    """The hosts of the whole site that a person may have to declare off: one rack may hold several."""
+    hosts = (
+        host
+        for each in troubled
+        for host in (each.plan.needs_off, *list_unclean_and_silent(each.report))
+    )
+    return [host for host in dict.fromkeys(hosts) if host]
+
+
+def _put_off(finding: Finding, advice: str) -> Finding:
+    is_hasty = finding.advice and finding.code in cures.CHANGE_THE_PAIR
+    return replace(finding, advice=advice) if is_hasty else finding
+
+
+def _advised(
+    finding: Finding, report: Report, plan: Plan, advice: str | None, word: str
+) -> Finding:
+    """``advice`` is the site's; ``word`` asks a person to declare hosts off."""
+    cured = {"host-down"}.union(*(cures.BY_STEP[step.kind] for step in plan.steps))
+    if plan.needs_off:
+        cured |= cures.OF_A_LOSS
+    if finding.code not in cured:
+        return _without_dead_end(finding, report, plan)
     is_dead = finding.code == "node-unclean" and finding.host in report["silent"]
-    return ask_for_word(site, [str(finding.host)]) if is_dead else advice
+    return replace(finding, advice=word if is_dead else advice)
 
 
-def _without_dead_end(finding: Finding, report: Report, way: Way) -> Finding:
+def _without_dead_end(finding: Finding, report: Report, plan: Plan) -> Finding:
     """Of what ``recover`` doesn't cure."""
     if finding.code in ("service-dead", "service-stopped") and report["paused"]:
         resource, paused = report["service"]["resource"], pause.describe(report["paused"])
         return replace(finding, text=f"{resource} is stopped: the pair is {paused}", advice=None)
-    is_moving = any(each.code == "service-in-transition" for each in report["findings"])
+    is_kept_out = any(note.host == finding.host for note in plan.notes)
+    is_unfinished = plan.state is State.UNFINISHED
+    is_unfit = bool(standby.why_unfit(report, str(finding.host)))
     dead_ends = {
-        "node-stopped": report["dc"] is None
-        or any(f"{finding.host} " in each for each in way.notes),
-        "cluster-stopped": way.notes,
-        "paused": way.notes,
-        "move-constraint-left": is_moving,
-        "service-not-answering": _acts(finding) and standby.why_unfit(report, str(finding.host)),
+        "node-stopped": report["dc"] is None or is_kept_out or is_unfinished,
+        "node-unclean": is_unfinished,
+        "cluster-stopped": bool(plan.notes),
+        "paused": bool(plan.notes),
+        "move-constraint-left": any(
+            each.code == "service-in-transition" for each in report["findings"]
+        ),
+        "service-not-answering": is_unfit and report["maintenance"] == "off",
     }
     return replace(finding, advice=None) if dead_ends.get(finding.code) else finding
-
-
-def _acts(finding: Finding) -> bool:
-    return bool(_CHANGES_THE_PAIR.search(finding.advice or ""))
 
 
 def _put(report: Report, findings: list[Finding]) -> None:

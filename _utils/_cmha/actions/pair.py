@@ -5,16 +5,16 @@ What every action with a pair starts from: who asks its hosts, and how the pair 
 import logging
 
 from _cmha.actions import recording, role_notes, second_look
+from _cmha.checks import gate, site_server, standby
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
-from _cmha.checks import site_server, standby, status_heal
 from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
 from _cmha.master.client import HostError, Master
 from _cmha.pacemaker import crm_mon
-from _cmha.reports import server_version
+from _cmha.reports import known_pause, server_version
 from _cmha.util import tcp
 from _cmha.util.findings import ERROR, Finding, summarize
 
@@ -94,9 +94,9 @@ def _facts(master, pairs):
         role_notes.pass_on(master, (_of_pair(pair, answers) for _, pair in pairs))
         second_look.seek_java(master, _by_pair(pairs, answers))
         for site, pair in pairs if "cachedir" in master.opts else ():
-            server_version.note(
-                master.opts, site, pair["pair"], _answered(_of_pair(pair, answers)).values()
-            )
+            facts = _answered(_of_pair(pair, answers)).values()
+            server_version.note(master.opts, site, pair["pair"], facts)
+            known_pause.note(master.opts, site, pair["pair"], facts)
         return answers
 
 
@@ -287,7 +287,7 @@ class Pair:
         self.refuse_unless_it_works(report, self._stays_on(active), target, *back)
         self._refuse_unless_foreseen(report, active, target)
         self.refuse_unless_it_stays(active, target)
-        for line in status_heal.warn_of_hang(report, self.host_of[active]):
+        for line in gate.warn_of_hang(report, active, self.host_of[active]):
             log.warning("%s", line)  # at once: a failover asks for no confirmation
             self.overridden.append(line)
 

@@ -14,8 +14,10 @@ from _cmha.checks import pause as pause_checks
 from _cmha.cib import pause_mark
 from _cmha.master.client import HostError, Interrupted
 from _cmha.pacemaker import crm_mon, crm_simulate
+from _cmha.reports import known_pause
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
+from _cmha.util.host_facts import Pause
 
 Opts = dict[str, Any]
 Report = dict[str, Any]
@@ -87,12 +89,15 @@ class _Pause(Stepwise):
         self.master.sync(hosts)
         since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         self.master.need([host], "cmha_pause.begin", mark=pause_mark.encode(by, since, reason))
+        known_pause.save(*self.memory, {"by": by, "since": since, "reason": reason})
 
 
 class _Resume(Stepwise):
     action = "resume"
 
     def resume(self, report: Report) -> str | None:
+        if not self.members(report) and (remembered := known_pause.load(*self.memory)):
+            return self._forget(remembered)
         host = self.member(report)
         if report["maintenance"] == "off":
             if self.confirm and self.master.need([host], "cmha_pause.end")[host]:
@@ -106,7 +111,7 @@ class _Resume(Stepwise):
             self._prepare(report, host)
             follows = self._what_follows(service["seen"], effects, obstacles)
             line = f"end {_name_mode(report)}: {follows}"
-            self.take(line, [host], lambda: self.master.need([host], "cmha_pause.end"))
+            self.take(line, [host], lambda: self._end(host))
             # it may wait for a person who says that the host is off, and who needs the site's lock
             if any(report["nodes"].get(node) == "silent" for node in service["nodes"]):
                 return (
@@ -114,6 +119,16 @@ class _Resume(Stepwise):
                 )
             self.take(proof.describe(self, report), self.hosts, lambda: self._verify(proven, host))
         return self.outlook(proven)
+
+    def _end(self, host: str) -> None:
+        self.master.need([host], "cmha_pause.end")
+        known_pause.forget(*self.memory)
+
+    def _forget(self, remembered: Pause) -> str | None:
+        """No cluster runs. A host that was out when the pause began knows nothing of it."""
+        line = f"end the pause of {remembered['by'] or 'somebody'}, which this master remembers"
+        self.take(line, [], lambda: known_pause.forget(*self.memory))
+        return f"no cluster runs; see {commands.recover(self.site)}" if self.confirm else None
 
     def _prepare(self, report: Report, host: str) -> None:
         """Pacemaker has to know where the service is. What it can't see, it would start a second time."""

@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Any
 
-from _cmha.actions import advice, clients, proof, recording, start
-from _cmha.actions.pair import AGENT_PORT, refusal
-from _cmha.actions.rejoin import Rejoin
+from _cmha.actions import advice, clients, life_signs, proof, recording, restart, start
+from _cmha.actions.joining import Joining
+from _cmha.actions.pair import Pair, refusal
 from _cmha.actions.stepwise import Outcome, Report
-from _cmha.checks.recovery import Step, Way
-from _cmha.cloudera import client_check
+from _cmha.checks import recovery, situation
+from _cmha.checks.recovery import Kind, Plan, State, Step
+from _cmha.checks.situation import Known, Situation
 from _cmha.master import arguments, lock
 from _cmha.master.client import CURED_BY_SYNC, HostError, Interrupted
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import patch_runs
 
 Opts = dict[str, Any]
+# Which of a plan's steps are meant
+Aim = Callable[[Plan], tuple[Step, ...]]
 
 # Of findings, and of a host's log: the report has to fit on a screen
 _SHOWN = 2
@@ -32,12 +35,12 @@ def recover(
         raise refusal("site-locked", holder, "wait until that has ended")
     pairs = sorted(pairs, key=lambda each: each["role"] != "server")
     reports = clients.seen(opts, [(site, pair) for pair in pairs])[0]
-    actions = [_Recover(opts, site, pair, report, words) for pair, report in zip(pairs, reports)]
+    actions = [_Recover(opts, site, pair, report) for pair, report in zip(pairs, reports)]
     for action in actions:
-        action.prepare()
-    for aim in ("to_service", "to_good") if confirm else ():
-        for action in actions:
-            action.go(aim, is_stale=any(each.taken for each in actions if each is not action))
+        action.prepare(words["is_off"], words["use"])
+    if confirm:
+        _restore_service(actions)
+        _restore_standbys(actions)
     return {action.pair["pair"]: action.outcome(confirm) for action in actions}
 
 
@@ -48,182 +51,231 @@ def what_next(site: str, pairs: dict[str, Outcome], confirm: bool) -> str | None
     return "nothing was touched; confirm=True does it" if is_listed else None
 
 
-class _Recover(Rejoin):
-    action = "recover"
+def _restore_service(actions: list[_Recover]) -> None:
+    """The servers come first, since the roles need them."""
+    for number, action in enumerate(actions):
+        earlier = [each for each in actions[:number] if each.taken]
+        if earlier and action.report["findings"]:
+            action.look()
+            is_back = any(each.pair["role"] == "server" and each.seen.is_served for each in earlier)
+            action.learn(is_server_new=is_back and action.pair["role"] == "agent")
+        action.go(lambda plan: plan.to_service)
+        action.learn(is_server_new=False)
 
-    def __init__(
-        self,
-        opts: Opts,
-        site: str,
-        pair: dict[str, Any],
-        report: Report,
-        words: dict[str, list[str]],
-    ):
+
+def _restore_standbys(actions: list[_Recover]) -> None:
+    for action in actions:
+        if action.report["findings"] and any(each.taken for each in actions if each is not action):
+            action.look()
+        action.go(lambda plan: plan.to_good)
+
+
+class _Recover(Pair):
+    action: Any = "recover"
+
+    def __init__(self, opts: Opts, site: str, pair: dict[str, Any], report: Report):
         super().__init__(opts, site, pair)  # type: ignore[no-untyped-call]
-        self.opts, self.report = opts, report
-        off, self.used = (self._nodes(words[each]) for each in ("is_off", "use"))
-        known = advice.recall(opts, site, pair)
-        kept_out = {node: why for node, why in known.kept_out.items() if node not in self.used}
-        self.known = replace(known, off=off, kept_out=kept_out)
+        self.opts, self.report, self.known = opts, report, Known()
+        self.joining = Joining(self)
         self.happened: list[str] = []
         self.taken: list[Step] = []
         self.error: HostError | None = None
 
     @property
-    def way(self) -> Way:
-        return Way({**self.pair, "site": self.site}, self.report, self.known)
+    def seen(self) -> Situation:
+        return situation.read(self.site, self.pair, self.report, self.known)
+
+    @property
+    def plan(self) -> Plan:
+        return recovery.plan(self.seen)
 
     def apply(self, hosts: list[str], *sls: str, **pillar: Any) -> None:
         super().apply(hosts, *sls, cmha_as_it_is=True, **pillar)  # type: ignore[no-untyped-call]
 
-    def prepare(self) -> None:
+    def learn(self, **facts: Any) -> None:
+        self.known = replace(self.known, **facts)
+
+    def look(self) -> None:
+        self.report = clients.seen(self.opts, [(self.site, self.pair)])[0][0]
+
+    def prepare(self, is_off: Collection[str], use: Collection[str]) -> None:
         """Checks the person's word, and finds out what has happened. Raises ``HostError``."""
+        self.known = advice.recall(self.opts, self.site, self.pair)
+        self.learn(off=self._nodes(is_off), used=self._nodes(use))
         for node in self.known.off:
-            self._refuse_if_alive(node, must_be_off=True)
+            life_signs.refuse_if_any(self, self.report, node, is_thorough=True)
         if outdated := [host for host in self.hosts if self._is_outdated(host)]:
             self.master.sync(outdated)
-            self._look()
+            self.look()
+        self._ask_silent_hosts()
         self.happened = [each.text for each in self.report["findings"][:1]]
         self.happened += map(crm_mon.failure, self.report["failures"][:_SHOWN])
         for node, state in self.report["nodes"].items():
-            if state == "stopped" and node not in (
-                *self.known.kept_out,
-                *self.used,
-                self.known.patching,
-            ):
+            if state == "stopped" and not self._is_taken_out(node):
                 self.happened += self._why_down(node)
 
-    def go(self, aim: str, is_stale: bool) -> None:
-        if is_stale and self.report["findings"]:
-            self._look()
-            self.known = replace(self.known, is_server_new=self.pair["role"] == "agent")
-        if self.error or not getattr(self.way, aim):
+    def go(self, aim: Aim) -> None:
+        if self.error or not self._next(aim):
             return
         cause = "".join(["cmha.recover", *(f" is_off={node}" for node in self.known.off)])
-        place, node = (self.site, self.pair["pair"]), next(iter(self.used), None)
-        with recording.of_action(self.opts, place, "recover", cause, node) as entry:
-            before = len(self.taken)
+        place, used = (self.site, self.pair["pair"]), next(iter(self.known.used), None)
+        before = len(self.taken)
+        with recording.of_action(self.opts, place, "recover", cause, used) as entry:
             try:
                 self._walk(aim)
             except Interrupted:
                 raise
             except HostError as error:
                 self.error = error
-                self._look()
+                self.look()
             entry.end(self.error, "; ".join(each.line for each in self.taken[before:]))
+        has_fenced = any(each.kind is Kind.FENCE for each in self.taken[before:])
+        if used and has_fenced and crm_mon.is_in(self.report["nodes"][used]):
+            self._record_return(used)
 
     def outcome(self, confirm: bool) -> Outcome:
-        way, report = self.way, self.report
-        steps = self.taken if confirm else way.to_service + way.to_good
-        is_open = bool(way.to_service or way.to_good)
-        uncured = [] if is_open and not confirm else report["findings"]
-        found = self.error.findings if self.error else uncured
-        shown = [each.text if way.needs_off or way.notes else each.line for each in found[:_SHOWN]]
+        seen, plan = self.seen, self.plan
+        steps = self.taken if confirm else plan.steps
+        is_open = self._next(lambda each: each.steps) is not None
+        uncured = [] if is_open and not confirm else self.report["findings"]
+        found = list(dict.fromkeys([*(self.error.findings if self.error else ()), *uncured]))
+        is_explained = plan.needs_off or plan.notes
+        shown = [each.text if is_explained else each.line for each in found[:_SHOWN]]
         return {
-            "health": report["health"],
-            "service": report["service"],
-            "is_served": way.is_served,
-            "is_done": way.is_served and not is_open and not self.error,
+            "health": self.report["health"],
+            "service": self.report["service"],
+            "is_served": seen.is_served,
+            "is_done": seen.is_served and not is_open and not self.error,
             "happened": self.happened if steps else [],
             "steps": [each.line for each in steps],
-            "left": [*([] if self.error else shown), *way.notes],
-            "needs_off": way.needs_off,
+            "left": [*([] if self.error else shown), *(note.line for note in plan.notes)],
+            "needs_off": plan.needs_off,
             "error": self.error and str(self.error),
             "findings": found,
         }
 
-    def _walk(self, aim: str) -> None:
+    # --- from step to step -----------------------------------------------------------------------
+
+    def _walk(self, aim: Aim) -> None:
         """No step is taken twice. A proof that fails may show that a move is the next one."""
+        # of a service that lacks a role, a standby's return doesn't have to bring that role back
+        was_incomplete = self.plan.state is State.NOT_SERVING and not self.plan.to_service
         while self._next(aim):
-            while step := self._next(aim):
-                self.taken.append(step)
-                if step.kind == "wait":
-                    self.known = replace(self.known, is_server_new=False)
-                    break
-                with self.step(step.line.partition(": ")[0], [self.host_of[step.node]]):
-                    getattr(self, f"_take_{step.kind}")(step.node, self.host_of[step.node])
-                self.report = self.health()
+            self._take_steps(aim)
+            if was_incomplete:
+                self.look()
+                if self.plan.state is State.NOT_SERVING:
+                    return
             try:
                 self._prove()
             except Interrupted:
                 raise
             except HostError:
-                self._look()
+                self.look()
                 if not self._next(aim):
                     raise
 
-    def _next(self, aim: str) -> Step | None:
-        done = {each[:2] for each in self.taken}
-        steps: list[Step] = getattr(self.way, aim)
-        return next((each for each in steps if each[:2] not in done), None)
+    def _take_steps(self, aim: Aim) -> None:
+        takers = {
+            Kind.START: self._start,
+            Kind.ALONE: self._go_on_alone,
+            Kind.FENCE: self._fence,
+            Kind.JOIN: self._join,
+            Kind.MANAGE: self._end_maintenance,
+            Kind.CLEANUP: self._clean_up,
+            Kind.MOVE: self._move,
+            Kind.RESTART: self._restart,
+        }
+        while step := self._next(aim):
+            self.taken.append(step)
+            if step.kind is Kind.WAIT:  # the proof does that
+                self.learn(is_server_new=False)
+                return
+            with self.step(step.line.partition(": ")[0], [self.host_of[step.node]]):
+                takers[step.kind](step)
+            self._look_at_hosts()
+
+    def _look_at_hosts(self) -> None:
+        """What clients have met is asked again only where a move may follow from it."""
+        if self.seen.service.is_shut_in:
+            self.look()
+        else:
+            self.report = self.health()
+
+    def _next(self, aim: Aim) -> Step | None:
+        return next((step for step in aim(self.plan) if not step.is_among(self.taken)), None)
 
     def _prove(self) -> None:
-        members = [
-            self.host_of[node] for node, its in self.report["nodes"].items() if crm_mon.is_in(its)
-        ]
-        if (
-            members
-            and self.report["maintenance"] == "off"
-            and not self.report["fencing"]["unclean"]
+        """Nobody waits for a start that Pacemaker won't make, or that is certain to fail. And a host
+        whose minion is silent can prove nothing."""
+        seen = self.seen
+        is_held_up = seen.maintenance != "off" or any(each.is_unclean for each in seen.nodes)
+        candidates = [seen.active] if seen.active else seen.members
+        is_hopeless = not seen.is_served and all(each.faults for each in candidates)
+        if is_held_up or is_hopeless or not any(each.is_member for each in candidates):
+            return
+        members = [each.host for each in seen.members]
+        if not self.roles and self.pair["role"] == "agent":
+            self.health()
+        self.roles = dict.fromkeys(self.roles, self.known_roles)
+        with (
+            self.step(proof.describe(self, self.report), members),
+            proof.watching(self, self.report) as proven,
         ):
-            if not self.roles and self.pair["role"] == "agent":
-                self.health()
-            self.roles = dict.fromkeys(self.roles, self.known_roles)
-            with (
-                self.step(proof.describe(self, self.report), members),
-                proof.watching(self, self.report) as proven,
-            ):
-                proven.demand(proven.wait(members))
-            self.report = proven.report
+            proven.demand(proven.wait(members))
+        self.report = proven.report
 
-    def _look(self) -> None:
-        self.report = clients.seen(self.opts, [(self.site, self.pair)])[0][0]
+    # --- the steps -------------------------------------------------------------------------------
 
-    def _take_start(self, _node: str, _host: str) -> None:
+    def _start(self, step: Step) -> None:
+        if not self._is_still_due_after_patch(step):
+            return
         if not self._have_same_files():  # a reconfiguration has come half-way
             self.apply(self.hosts, "cmha.corosync")
         self._start_as_it_is(self.hosts)
 
-    def _take_alone(self, node: str, host: str, is_down: bool = True) -> None:
-        peer = self.peer_of(node)
-        if self._end_patch(node, waits=True):  # that may have taken long, and changed the host
-            self.report = self.health()
-            if self.taken[-1] not in self.way.to_service:
-                return
-        if self.report["nodes"][peer] == "stopped":
-            self.master.need([self.host_of[peer]], "cmha_corosync.leave")
-        self.apply([host], "cmha.firewall")
-        self.master.need([host], "cmha_start.alone", peer, is_down, self.pair["timeouts"]["online"])
+    def _go_on_alone(self, step: Step) -> None:
+        if self._is_still_due_after_patch(step):
+            self._start_alone(step.node, is_peer_off=True)
 
-    def _take_fence(self, node: str, host: str) -> None:
-        peer = self.peer_of(node)
-        if self.report["nodes"][node] == "stopped":  # else Pacemaker has decided already
-            self._refuse_if_alive(peer, must_be_off=peer == self.known.patching)
-        recording.note_fencing(peer)
-        self._take_alone(node, host, is_down=False)
-        self.known = replace(self.known, has_tried_fencing=True)
-
-    def _take_join(self, node: str, host: str) -> None:
-        report, peer = self.report, self.peer_of(node)
-        self._refuse(
-            report, node, peer, "running" if node in report["service"]["seen"] else "stopped"
-        )
-        left = self._drawn_back(report, node)
-        if self._would_move(node, left) or self._end_patch(node, waits=False) is None:
+    def _fence(self, step: Step) -> None:
+        if not self._is_still_due_after_patch(step):
             return
+        self._ask_silent_hosts()  # the other pair may have taken minutes
+        if step not in self.plan.steps:
+            self.taken.pop()
+            return
+        recording.note_fencing(self.peer_of(step.node))
+        self._start_alone(step.node, is_peer_off=False)
+        self.learn(has_tried_fencing=True)
+
+    def _join(self, step: Step) -> None:
+        node, host, peer = step.node, self.host_of[step.node], self.peer_of(step.node)
+        is_needed = step in self.plan.to_service
+        if is_needed and not self._is_still_due_after_patch(step):
+            return
+        report = self.report
+        service = "running" if node in report["service"]["seen"] else "stopped"
+        self.joining.refuse(report, node, peer, service)
+        left = self.joining.drawn_back(report, node)
+        if why := self._why_it_would_move(step, left) or self._why_its_patch_keeps_it(node):
+            self._hold(node, why)
+            return
+        self._take_over_from_patch(node)
         if left:
-            self._clear(node, peer, left, [])
+            self.joining.clear(node, peer, left, [])
         try:
-            self._refuse_drift(report, node, peer)
+            self.joining.refuse_drift(report, node, peer)
         except HostError:
             if not self._have_same_files():
                 raise
             self._start_as_it_is([host])
-            self._clean_up(host, node=node)
+            self.joining.clean_up(host, node=node)
         else:
-            self._bring_back(host, node, True, [])
+            self.joining.bring_back(host, node, True, [])
 
-    def _take_manage(self, node: str, host: str) -> None:
+    def _end_maintenance(self, step: Step) -> None:
+        host = self.host_of[step.node]
         self.master.need([host], "cmha_pause.probe", self.resource)
         if ends := self.master.need([host], "cmha_maintenance.ends", self.resource)[host]:
             raise refusal(
@@ -232,27 +284,61 @@ class _Recover(Rejoin):
                 "see salt-run cmha.plan",
             )
         self.master.need([host], "cmha_maintenance.leave")
-        if self.report["fencing"]["unclean"]:  # Pacemaker fences nobody in that mode
-            self._take_alone(node, host, is_down=False)
+        if any(each.is_unclean and each.may_be_off for each in self.seen.nodes):
+            self._start_alone(step.node, is_peer_off=False)  # Pacemaker fences nobody in that mode
 
-    def _take_cleanup(self, node: str, host: str) -> None:
-        if not self._would_move(node, []):
-            self._clean_up(host, node=node)
+    def _clean_up(self, step: Step) -> None:
+        if why := self._why_it_would_move(step, []):
+            self._hold(step.node, why)
+            return
+        for resource in step.resources:
+            self.joining.clean_up(self.host_of[step.node], resource, node=step.node)
 
-    def _take_move(self, node: str, _host: str) -> None:
-        report, origin = self.health(), self.peer_of(node)
-        self.refuse_unless_it_moves(report, origin, node)
+    def _move(self, step: Step) -> None:
+        before, node, origin = self.seen, step.node, self.peer_of(step.node)
+        report = self.health()
+        try:
+            self.refuse_unless_it_moves(report, origin, node)
+        except Interrupted:
+            raise
+        except HostError as error:
+            self._hold(node, str(error))
+            return
         self.clear_moves(report)
-        self.roles = dict.fromkeys(self.roles, self.known_roles)
+        # with roles, the target would take the move back by itself, whatever speaks against the origin
+        self.roles = {each: [] for each in self.roles}
         try:
             proof.move(self, report, node)
         except HostError as error:
-            if isinstance(error, Interrupted) or self.health()["service"]["nodes"] != [node]:
-                raise
+            self._after_failed_move(before, node, error)
+
+    def _after_failed_move(self, before: Situation, node: str, error: HostError) -> None:
+        """On its old host the service has a new process, which may serve: the proof shows that."""
+        origin = self.peer_of(node)
+        where = [] if isinstance(error, Interrupted) else self.health()["service"]["nodes"]
+        if where == [node] and not recovery.may_move_back(before, origin):
+            raise error.retold(f"{self.resource} has moved to {node}, but {error}") from None
+        if where == [node]:
             self.move(node, origin, [])
-            raise error.retold(
-                f"the move didn't help, and {self.resource} is on {origin} again: {error}"
-            ) from None
+        elif where != [origin]:
+            raise error
+        why = f"the move didn't help, and {self.resource} is on {origin} again: {error}"
+        self.learn(held={**self.known.held, node: why})
+
+    def _restart(self, _step: Step) -> None:
+        done = restart.restart(self.opts, self.site, self.pair, confirm=True)
+        if done["error"]:
+            raise HostError(done["error"], findings=done["findings"])
+
+    # --- what the steps share --------------------------------------------------------------------
+
+    def _start_alone(self, node: str, is_peer_off: bool) -> None:
+        host, peer = self.host_of[node], self.peer_of(node)
+        if self.report["nodes"][peer] == "stopped":
+            self.master.need([self.host_of[peer]], "cmha_corosync.leave")
+        self.apply([host], "cmha.firewall")
+        seconds = self.pair["timeouts"]["online"]
+        self.master.need([host], "cmha_start.alone", peer, is_peer_off, seconds)
 
     def _start_as_it_is(self, hosts: list[str]) -> None:
         start.note_preparation(hosts)
@@ -264,69 +350,85 @@ class _Recover(Rejoin):
         first, second = self.master.need(self.hosts, "cmha_host.pending", planned=True).values()
         return bool(first["unwritten"] == second["unwritten"])
 
-    def _would_move(self, node: str, cleared: list[str]) -> bool:
-        """An outage of a service that serves is for a person to choose."""
-        moves = self.way.is_served and self._moves_back(
-            self.report, node, self.peer_of(node), cleared
-        )
-        if moves:
-            self._keep_out(node, f"{node} is left as it is. {moves}")
-        return bool(moves)
+    def _why_it_would_move(self, step: Step, cleared: list[str]) -> str | None:
+        """To stop a service that runs is for a person to choose, unless its host is at fault."""
+        if step in self.plan.to_service:
+            return None
+        moves = self.joining.moves_back(self.report, step.node, self.peer_of(step.node), cleared)
+        return moves and f"{step.node} is left as it is. {moves}"
 
-    def _end_patch(self, node: str, waits: bool) -> bool | None:
-        """Takes a node over from an unfinished patch. False if it has none, ``None`` if that keeps it."""
-        if node != self.known.patching:
-            return False
-        host, place = self.host_of[node], (self.opts, self.site, self.pair["pair"])
-        run, seconds = patch_runs.load(*place), self.pair["timeouts"].get("patch", _PATCH_SECONDS)
-        seen = self.master.need([host], "cmha_patch.outcome", run.id, seconds * waits)[host]
-        if waits and not seen:
+    def _hold(self, node: str, why: str) -> None:
+        """The last step isn't taken after all."""
+        self.taken.pop()
+        self.learn(held={**self.known.held, node: why})
+
+    def _record_return(self, node: str) -> None:
+        """An entry names one node, and that of this run names the fenced one."""
+        place, cause = (self.site, self.pair["pair"]), f"cmha.recover use={node}"
+        with recording.of_action(self.opts, place, "rejoin", cause, node) as entry:
+            entry.note_step(cause)
+            entry.end(None)
+
+    # --- a host that a patch has out -------------------------------------------------------------
+
+    def _is_still_due_after_patch(self, step: Step) -> bool:
+        """Waits for the node's packages, since no other host can serve. They may change the host."""
+        node = self.known.patching
+        if node is None or (node != step.node and step.kind is not Kind.START):
+            return True
+        host = self.host_of[node]
+        if not self._ask_for_patch(host, self.pair["timeouts"].get("patch", _PATCH_SECONDS)):
             raise refusal(
                 "host-busy", f"{host} still installs its packages", "wait for their end", host
             )
-        if not waits and not (
-            seen and (node in self.used or not (seen["patch"] or {}).get("error"))
-        ):
-            how = "has failed" if seen else "is still running"
-            self._keep_out(
-                node, f"the patch of {node} {how}; to continue: {run.command or 'repeat it'}"
-            )
-            return None
-        patch_runs.save(
-            patch_runs.path_of(*place), replace(run, node=None, boot_id=None, deadline=0)
-        )
-        self.known = replace(self.known, patching=None)
+        self._look_at_hosts()
+        if step not in self.plan.to_service:
+            self.taken.pop()
+            return False
+        self._take_over_from_patch(node)
         return True
 
-    def _keep_out(self, node: str, why: str) -> None:
-        self.taken.pop()
-        self.known = replace(self.known, kept_out={**self.known.kept_out, node: why}, spared=[node])
+    def _why_its_patch_keeps_it(self, node: str) -> str | None:
+        if node != self.known.patching:
+            return None
+        outcome = self._ask_for_patch(self.host_of[node], 0)
+        if outcome and (node in self.known.used or not (outcome["patch"] or {}).get("error")):
+            return None
+        how = "has failed" if outcome else "is still running"
+        command = patch_runs.load(self.opts, self.site, self.pair["pair"]).command
+        return f"the patch of {node} {how}; to continue: {command or 'repeat it'}"
 
-    def _refuse_if_alive(self, node: str, must_be_off: bool) -> None:
-        host, peer_host = self.host_of[node], self.host_of[self.peer_of(node)]
-        (addresses,) = (each["addresses"] for each in self.pair["nodes"] if each["id"] == host)
-        why, port, sign = self.report["silent"].get(host), self.pair["port"] or AGENT_PORT, None
-        if not why or why.code not in ("host-silent", "host-down"):
-            sign = why.text if why else "it answers this master"
-        elif self.takes_connections(host):
-            sign = f"its port {port} takes connections"
-        elif (
-            self.pair.get("clients")
-            and not self.report["service"]["seen"]
-            and not client_check.fault(clients.address_of(self.pair))
-        ):
-            sign = f"clients are served at {clients.address_of(self.pair)}"
-        elif must_be_off and peer_host not in self.report["silent"]:
-            sign = self.master.need([peer_host], "cmha_start.sign_of_life", addresses, port, node)[
-                peer_host
-            ]
-        if sign:
-            raise refusal(
-                "host-is-on",
-                f"{host} may be on: {sign}",
-                "get its salt-minion to answer, or power it off",
-                host,
-            )
+    def _ask_for_patch(self, host: str, seconds: int) -> dict[str, Any] | None:
+        """``None`` while it is still running."""
+        run = patch_runs.load(self.opts, self.site, self.pair["pair"])
+        answers = self.master.need([host], "cmha_patch.outcome", run.id, seconds)
+        outcome: dict[str, Any] | None = answers[host]
+        return outcome
+
+    def _take_over_from_patch(self, node: str) -> None:
+        if node == self.known.patching:
+            place = (self.opts, self.site, self.pair["pair"])
+            run = replace(patch_runs.load(*place), node=None, boot_id=None, deadline=0)
+            patch_runs.save(patch_runs.path_of(*place), run)
+            self.learn(patching=None)
+
+    # --- before the first step -------------------------------------------------------------------
+
+    def _ask_silent_hosts(self) -> None:
+        """A host that has crashed may be fenced though it answers a ping. One that is out may not."""
+        seen = self.seen
+        is_fencing_already = bool(seen.members) and seen.has_fencing and not seen.lacks_quorum
+        signs = {}
+        for node in seen.nodes:
+            is_out = self._is_taken_out(node.name)
+            if node.may_be_off and not seen.active and (is_out or not is_fencing_already):
+                signs[node.name] = life_signs.find(self, self.report, node.name, is_thorough=is_out)
+        found = {node: sign for node, sign in signs.items() if sign}
+        is_reached = bool(found) and life_signs.are_clients_served(self.pair)
+        self.learn(signs_of_life=found, is_reached=is_reached)
+
+    def _is_taken_out(self, node: str) -> bool:
+        return node in self.known.left or node == self.known.patching
 
     def _is_outdated(self, host: str) -> bool:
         if why := self.report["silent"].get(host):
@@ -339,7 +441,7 @@ class _Recover(Rejoin):
     def _why_down(self, node: str) -> list[str]:
         host, fenced = self.host_of[node], self.report["fencing"]["last"].get(node)
         if fenced:
-            return [self._how_fenced(node, self.peer_of(node), fenced)]
+            return [self.joining.how_fenced(node, self.peer_of(node), fenced)]
         causes = self.master.ask([host], "cmha_causes.causes")[host]
         if isinstance(causes, HostError) or not (logs := [*filter(None, causes["logs"].values())]):
             return []

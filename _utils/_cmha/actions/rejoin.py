@@ -7,15 +7,13 @@ from dataclasses import replace
 
 from _cmha.actions import proof
 from _cmha.actions import start as cmha_start
-from _cmha.actions.pair import Pair, refusal
+from _cmha.actions.joining import Joining
+from _cmha.actions.pair import Pair
 from _cmha.checks import outlook as cmha_outlook
-from _cmha.checks import standby, takeover
+from _cmha.checks import standby
 from _cmha.checks import status_fencing as cmha_fenced
-from _cmha.checks import status_service as cmha_service
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_mon
-from _cmha.pacemaker import feature_sets as pacemaker_versions
-from _cmha.util import commands as cmha_advice
 from _cmha.util.findings import ERROR, Finding, join
 
 
@@ -50,7 +48,10 @@ _ON_ITS_WAY = {
 
 class Rejoin(Pair):
     action = "rejoin"
-    _has_tried_start = False
+
+    def __init__(self, opts, site, pair):
+        super().__init__(opts, site, pair)
+        self.joining = Joining(self)
 
     def run(self, host, confirm):
         name, peer = self.name_of[host], self.peer_of(self.name_of[host])
@@ -59,7 +60,7 @@ class Rejoin(Pair):
         failures = [each for each in report["failures"] if each["node"] == name]
         state = report["nodes"][name]
         fenced = None if crm_mon.is_in(state) else report["fencing"]["last"].get(name)
-        done["fenced"] = self._how_fenced(name, peer, fenced) if fenced else None
+        done["fenced"] = self.joining.how_fenced(name, peer, fenced) if fenced else None
         done.update(service=report["service"], failures=failures)
         try:
             if host in report["silent"]:
@@ -88,10 +89,10 @@ class Rejoin(Pair):
             done["causes"] = self.master.need([host], "cmha_causes.causes")[host]
             if fenced and cmha_fenced.is_history(fenced, done["causes"].get("cib_written")):
                 done["fenced"] = None
-            self._refuse(report, name, peer, done["causes"]["service"])
-            self._refuse_drift(report, name, peer)
-            left = self._drawn_back(report, name) if out else []
-            moves = self._moves_back(report, name, peer, left)
+            self.joining.refuse(report, name, peer, done["causes"]["service"])
+            self.joining.refuse_drift(report, name, peer)
+            left = self.joining.drawn_back(report, name) if out else []
+            moves = self.joining.moves_back(report, name, peer, left)
             if moves:
                 lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "
                 self.refuse_if_unfit(report, name, lead)
@@ -101,12 +102,12 @@ class Rejoin(Pair):
                 done["next"] = ". ".join([done["next"], *self._why_unfit(report, name)])
             else:
                 if left:
-                    self._clear(name, peer, left, done["done"])
+                    self.joining.clear(name, peer, left, done["done"])
                 done["done"] += [moves] if moves else []
                 self._take_in(report, host, out, done["done"])
         except HostError as error:
             done.update(error.to_report())
-            if self._has_tried_start:  # the error has the newer log lines
+            if self.joining.has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
         return done
 
@@ -135,160 +136,19 @@ class Rejoin(Pair):
             )
         return f"{line}. {moves}" if moves else line
 
-    def _how_fenced(self, name, peer, event):
-        """With the reason, which the peer's log has: it was the one that decided. Where a person did, that
-        would be the reason of an earlier fencing."""
-        host, line = self.host_of[peer], cmha_fenced.line(name, event)
-        if str(event["asked_by"]).startswith("stonith_admin"):
-            return line
-        why = self.master.ask([host], "cmha_causes.why_fenced", name)[host]
-        return f"{line}; why: {why}" if isinstance(why, str) else line
-
-    def _drawn_back(self, report, name):
-        """What a move to that node has left behind, when the node died: it would be done after all."""
-        return [
-            each["id"]
-            for each in self.move_constraints(report)
-            if each["node"] == name and each["id"].startswith("cli-prefer")
-        ]
-
-    def _moves_back(self, report, name, peer, left):
-        """Whether Pacemaker takes the service away from the peer as soon as the node is there, and no failure
-        counts any more."""
-        if report["service"]["nodes"] != [peer] or report["nodes"][peer] != "online":
-            return None
-        host = self.host_of[peer]
-        then = self.master.need(
-            [host], "crm_forecast.after_return", self.resource, name, cleared=left
-        )[host]
-        if then == [peer]:
-            return None
-        return (
-            f"Pacemaker then moves {self.resource} from {peer} to {' and '.join(then) or 'no host'}, with an "
-            "outage: a constraint prefers that node, with a higher score than resource-stickiness"
-        )
-
-    def _clear(self, name, peer, left, done):
-        host = self.host_of[peer]
-        with self.step(f"clear what a move to {name} has left", [host]):
-            self.master.need([host], "crm_resource.clear", self.resource, node=name)
-        done.append(f"{' and '.join(left)} is cleared, so {self.resource} stays on {peer}")
-
-    def _refuse(self, report, name, peer, service):
-        host, peer_host = self.host_of[name], self.host_of[peer]
-        # Pacemaker still lists what ran there when it left in order
-        elsewhere = [node for node in report["service"]["nodes"] if node != name]
-        if report["nodes"][name] != "stopped":
-            return
-        self._refuse_if_being_fenced(report, name)
-        if report["nodes"][peer] == "stopped":
-            then = pacemaker_versions.apart(report["pacemaker"])
-            start = f"{cmha_advice.recover(self.site)} confirm=True starts both"
-            raise HostError.of(
-                Finding(
-                    "cluster-stopped",
-                    ERROR,
-                    f"the cluster doesn't run on {peer} either, so nothing has failed over",
-                    f"Once you know why both went down: {then or start}",
-                    separator=". ",
-                )
-            )
-        if report["nodes"][peer] == "silent":
-            raise HostError.of(
-                Finding(
-                    "peer-state-unknown",
-                    ERROR,
-                    f"nobody knows whether {self.resource} runs on {peer_host}: "
-                    f"{report['silent'][peer_host]}",
-                    f"{cmha_advice.recover(self.site)} says how {host} can serve alone",
-                    peer_host,
-                    separator=". ",
-                )
-            )
-        if service not in ("running", "stopped") and elsewhere:
-            raise HostError.of(
-                Finding(
-                    "service-state-unknown",
-                    ERROR,
-                    f"nobody can tell whether {self.resource} is stopped on {host}: {service}",
-                    "mend that first",
-                    host,
-                )
-            )
-        if service == "running" and elsewhere:
-            raise HostError.of(
-                Finding(
-                    "service-runs-twice",
-                    ERROR,
-                    f"{self.resource} on {host} is {service}, outside the cluster, while it runs on "
-                    f"{' and '.join(elsewhere)}",
-                    f"stop it there first: {cmha_service.how_to_stop(self.pair)}",
-                    host,
-                )
-            )
-        self._refuse_older(host, peer_host)
-        if elsewhere and not report["paused"]:  # a crash would start a newer server unasked
-            unfit = standby.why_unfit(report, host)
-            other = [each for each in unfit if each.code == "cloudera-version-mismatch"]
-            self.refuse_unless_forced(other, "refused: ")
-
-    def _refuse_drift(self, report, name, peer):
-        if report["nodes"][name] != "stopped":
-            return
-        peer_host = self.host_of[peer]
-        planned = self.master.need([peer_host], "cmha_host.pending", planned=True)[peer_host]
-        # with cmha's corosync.conf the host would count as taken over
-        accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))
-        if accidents:
-            raise HostError.of(*accidents)
-        risks = {
-            "Corosync": f"{name} might not find {peer}",
-            "SBD": f"fencing might not stop {name}",
-        }
-        for daemon, risk in risks.items():
-            if keys := ", ".join(planned.get(daemon.lower()) or ()):
-                text = f"{daemon} on {peer} differs from pillar in {keys}, so {risk}"
-                advice = f"run the orchestration, which starts {name} and changes both hosts"
-                raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
-
-    def _refuse_if_being_fenced(self, report, name):
-        """A fence agent that has timed out is run again, though the host has booted."""
-        event, host = report["fencing"]["last"].get(name), self.host_of[name]
-        if event and event["status"] == "pending":
-            advice = f"rejoin when that has ended, and {host} has booted"
-            raise refusal("fencing-pending", cmha_fenced.line(name, event), advice, host)
-
     def _refuse_small_mtu(self, report, name):
         """A confirmed rejoin tries that later, when the host has its firewall rules."""
         if report["nodes"][name] == "stopped":
             cmha_start.refuse_small_mtu(self.master, self.pair)
 
-    def _refuse_older(self, host, peer_host):
-        """Pacemaker lets nobody join who has become too old, and whose controller ends itself then."""
-        sets = self.master.need([host, peer_host], "crm.feature_set")
-        if pacemaker_versions.may_join(sets[host], sets[peer_host]):
-            return
-        versions = self.master.need([host, peer_host], "crm.version")
-        raise HostError.of(
-            Finding(
-                "pacemaker-too-old-to-join",
-                ERROR,
-                f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), too old for its cluster: "
-                f"{peer_host} has gone on alone, with {versions[peer_host]} (feature set {sets[peer_host]})",
-                f"Upgrade Pacemaker on {host} to at least {versions[peer_host]}, then rejoin",
-                host,
-                separator=". ",
-            )
-        )
-
     def _take_in(self, report, host, start, done):
         name = self.name_of[host]
         if report["paused"]:  # the service may be stopped on purpose
-            self._bring_back(host, name, start, done)
+            self.joining.bring_back(host, name, start, done)
             done += cmha_outlook.outlook(self.health())
             return
         with proof.watching(self, report) as proven:
-            self._bring_back(host, name, start, done)
+            self.joining.bring_back(host, name, start, done)
             way_back = functools.partial(self._leave_again, proven, done)
             try:
                 with self.step(proof.describe(self, report), self.hosts):
@@ -311,37 +171,6 @@ class Rejoin(Pair):
         self.master.need([peer_host], "crm_resource.wait", self.pair["timeouts"]["started"])
         proven.wait([peer_host])
 
-    def _bring_back(self, host, name, start, done):
-        if start:
-            cmha_start.note_preparation([host])
-            with self.step(f"put {host} in order", [host]):
-                self.master.sync([host])  # the formula may have been updated while it was away
-                self.apply([host], "cmha.host", "cmha.corosync")
-            if self._lacks_passwords(host):
-                with self.step(f"keep the passwords of fence devices on {host}", [host]):
-                    self.apply([host], "cmha.fence_passwords")
-            if self.pair.get("has_fence_devices"):
-                self._refuse_if_being_fenced(self.health(), name)
-            self._has_tried_start = True
-            guard = cmha_start.guarded(self.master, self.pair, [host])
-            with guard, self.step(f"start Corosync and Pacemaker on {host}", [host]):
-                self.apply([host], "cmha.start")
-            done.append(f"Corosync and Pacemaker run on {host}, both nodes are online")
-        with self.step(f"clean up the failures on {name}", [host]):
-            self._clean_up(host, node=name)
-        done.append(f"failures on {name} are cleaned up")
-
-    def _clean_up(self, host, *resource, node):
-        """Pacemaker forgets what runs there, too: until it has probed again, status would be wrong."""
-        self.master.need([host], "crm_resource.cleanup", *resource, node=node)
-        self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
-
-    def _lacks_passwords(self, host):
-        """As on a new disk. Others stay as they are: a new one is for both hosts to try."""
-        if not self.pair.get("has_fence_devices"):
-            return False
-        return bool(self.master.need([host], "cmha_fencing.missing_passwords")[host])
-
     def _forgive(self, report, peer, done):
         """The service failed over to the peer: what went wrong there is over, and counts against it."""
         failures = [
@@ -353,7 +182,7 @@ class Rejoin(Pair):
             return
         host = self.host_of[peer]
         with self.step(f"clean up the failures of {self.resource} on {peer}", [host]):
-            self._clean_up(host, self.resource, node=peer)
+            self.joining.clean_up(host, self.resource, node=peer)
         done += [
             f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"
             for each in failures

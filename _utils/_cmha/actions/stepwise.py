@@ -32,6 +32,8 @@ class Stepwise(Pair):
         super().__init__(opts, site, pair, force)  # type: ignore[no-untyped-call]
         self.place, self.confirm = {**pair, "site": site}, confirm
         self.steps: list[str] = []
+        # Where the master keeps what it knows of the pair
+        self.memory: tuple[dict[str, Any], str, str] = (opts, site, pair["pair"])
 
     def run(self, work: Callable[[Report], str | None]) -> Outcome:
         """``work`` gets how the pair is, and returns what to do next."""

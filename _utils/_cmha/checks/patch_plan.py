@@ -16,6 +16,8 @@ HELD, STUCK, PAST_MASTER = (
     "can't be installed: ",
     "newer than the master's Salt ",
 )
+# The one obstacle that a state may overcome. Each release's hosts begin that reason so.
+NEEDS_REMOVAL = "it needs the removal of "
 _UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
 # Salt's words for failures that no earlier state can cure
 _MISTAKES = re.compile(
@@ -79,7 +81,9 @@ def narrow_to_state(survey: dict[str, Any], states: Any) -> dict[str, Any]:
     """The survey of a host that gets this state. pkg.uptodate also foresees what it won't get."""
     left = {**dict.fromkeys(survey["waiting"], "not installed by the state"), **survey["left"]}
     vain = {
-        name for name, why in left.items() if why.startswith((HELD, STUCK)) and "removal" not in why
+        name
+        for name, why in left.items()
+        if why.startswith((HELD, STUCK)) and not why.startswith(STUCK + NEEDS_REMOVAL)
     }
     vain -= set(list_foreseen(states, ("pkg.installed", "pkg.held")))
     waiting = {name for name in list_foreseen(states) if name not in vain}

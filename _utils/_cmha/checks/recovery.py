@@ -1,286 +1,523 @@
-"""From how a pair is to the shortest safe way: to a served client, then to a good pair. Pure.
+"""
+From how a pair is to the shortest safe way: to a served client, then to a good pair. Pure.
 
-``cmha.recover`` goes that way, and status advises by it.
+``cmha.recover`` goes that way, and status advises by it. The first row of ``RULES`` that applies names the
+pair's state, and decides how clients are served again. Each stop, start, move and fencing passes ``gate.py``.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import NamedTuple
 
-from _cmha.checks import pause, standby, status_service
-from _cmha.cloudera.faults_of_software import may_follow
-from _cmha.pacemaker import crm_mon, feature_sets
+from _cmha.checks import gate, pause
+from _cmha.checks.situation import Node, Situation
 from _cmha.util import commands
-from _cmha.util.findings import ERROR
 
-# With one of these, nobody can be sure where the service runs
-_DOUBTS = (
+# With one of these findings, nobody can be sure where the service runs
+_DOUBTS = frozenset((
     "split-brain", "service-runs-twice", "stray-process", "service-state-unknown", "minion-id-shared",
     "service-on-foreign-node", "master-down",
-)  # fmt: skip
-# The service runs, and doesn't serve
-_UNSERVED = (
-    "client-address-not-served",
-    "roles-missing",
-    "service-not-answering",
-    "service-frozen",
+))  # fmt: skip
+# With one of these, time may be all that the service needs
+_ON_ITS_WAY = frozenset(
+    ("service-in-transition", "service-dead", "database-owned", "no-dc", "service-not-answering")
 )
-_ON_ITS_WAY = (
-    "service-in-transition",
-    "service-dead",
-    "database-owned",
-    "no-dc",
-    "service-not-answering",
-)
-_NO_BALANCER = {
-    "connection refused",
-    "no connection",
-    "no route to host",
-    "the name doesn't resolve",
-}
-# Errors beside which clients may be served
-_SERVED_ANYWAY = ("no-dc", "no-quorum", "cluster-stopped", "service-outside-cluster")
+# The service runs, and fails on its own host
+_FAILS_ON_ITS_HOST = frozenset(("roles-missing", "service-not-answering", "service-frozen"))
+
+
+class State(Enum):
+    PAUSED = auto()
+    IN_DOUBT = auto()
+    UNFINISHED = auto()  # the first orchestration hasn't added the service
+    STOP_FAILED = auto()
+    CLUSTER_STOPPED = auto()
+    OUTSIDE = auto()  # the service runs on a host that isn't in the cluster
+    SERVED = auto()
+    STARTING = auto()
+    NOT_SERVING = auto()
+    WRONG_VERSION = auto()  # on each host of the cluster
+    AWAITING_PEER = auto()
+    UNFIT = auto()  # each host of the cluster
+    HELD_BACK = auto()  # by failures, or by cmha's maintenance mode
+    ON_ITS_WAY = auto()
+    NOWHERE = auto()
+
+
+class Kind(Enum):
+    START = auto()  # the cluster, on both hosts
+    ALONE = auto()  # Pacemaker is told that the peer is off
+    FENCE = auto()
+    JOIN = auto()
+    MANAGE = auto()
+    CLEANUP = auto()
+    MOVE = auto()
+    RESTART = auto()
+    WAIT = auto()
 
 
 class Step(NamedTuple):
-    kind: str
+    """``resources``: those whose failures a cleanup is for."""
+
+    kind: Kind
     node: str
     line: str
+    resources: tuple[str, ...] = ()
+
+    def is_among(self, steps: Iterable[Step]) -> bool:
+        """In whatever words."""
+        return any(self._replace(line=each.line) == each for each in steps)
+
+
+class Note(NamedTuple):
+    """What is left alone, and why. ``host`` is the one that stays out of its cluster."""
+
+    line: str
+    host: str | None = None
 
 
 @dataclass(frozen=True)
-class Known:
-    """
-    What the hosts can't tell.
+class Decision:
+    """``needs_off`` is a host that a person has to declare off."""
 
-    kept_out
-        By node, a line on why it stays out of its cluster.
-    patching
-        The node that an unfinished patch has out. It serves only if no other can.
-    packages
-        Cloudera's, of the server that has served last.
-    """
-
-    kept_out: Mapping[str, str] = field(default_factory=dict)
-    patching: str | None = None
-    packages: Mapping[str, str] = field(default_factory=dict)
-    off: Collection[str] = ()
-    spared: Collection[str] = ()  # nodes whose failures keep the service from moving there
-    is_server_new: bool = False  # the site's server has just come back, and the roles need it
-    has_tried_fencing: bool = False
+    steps: tuple[Step, ...] = ()
+    notes: tuple[Note, ...] = ()
+    needs_off: str | None = None
 
 
-class Way:
-    """``notes`` say what is left alone; ``needs_off`` is a host that a person has to declare off."""
+@dataclass(frozen=True)
+class Plan:
+    state: State
+    to_service: tuple[Step, ...]
+    to_good: tuple[Step, ...]
+    notes: tuple[Note, ...]
+    needs_off: str | None
 
-    def __init__(self, pair: Mapping[str, Any], report: Mapping[str, Any], known: Known) -> None:
-        self._pair, self._report, self._known = pair, report, known
-        self._resource = pair["resource"]
-        self._service, self._states = report["service"], report["nodes"]
-        self._host = {node["name"]: node["id"] for node in pair["nodes"]}
-        self._peer = dict(zip(self._host, reversed(self._host)))
-        self._codes = {each.code for each in report["findings"]}
-        self._errors = {each.code for each in report["findings"] if each.severity == ERROR}
-        self._members = [node for node, state in self._states.items() if crm_mon.is_in(state)]
-        self._runs = bool(self._service["seen"]) or (
-            "minion-silent" in self._codes and not self._errors
+    @property
+    def steps(self) -> tuple[Step, ...]:
+        return self.to_service + self.to_good
+
+
+class Rule(NamedTuple):
+    state: State
+    applies: Callable[[Situation], bool]
+    decide: Callable[[Situation], Decision]
+
+
+def plan(pair: Situation) -> Plan:
+    rule = next(each for each in RULES if each.applies(pair))
+    to_service = rule.decide(pair)
+    to_good = _complete(pair, rule.state, to_service)
+    kept_out = (Note(why, node.host) for node in pair.nodes if (why := _why_kept_out(pair, node)))
+    return Plan(
+        state=rule.state,
+        to_service=to_service.steps,
+        to_good=tuple(each for each in to_good.steps if not each.is_among(to_service.steps)),
+        notes=(*kept_out, *to_service.notes, *to_good.notes),
+        needs_off=to_service.needs_off or to_good.needs_off,
+    )
+
+
+def may_move_back(pair: Situation, origin: str) -> bool:
+    """After a move that hasn't helped. ``pair`` is how it was before that move."""
+    return origin in [each.name for each in _fit(pair.nodes)] and not pair.service.is_shut_in
+
+
+# --- which hosts may be used ---------------------------------------------------------------------
+
+
+def _why_kept_out(pair: Situation, node: Node) -> str | None:
+    """Of a node that can't get the service until a person has done something."""
+    if node.state in ("standby", "in maintenance") and pair.maintenance == "off":
+        mode = node.state.removeprefix("in ")
+        command = f"crm_attribute -N {node.name} -n {mode} -D"
+        return f"{node.name} is in {mode}; to end that, run there: {command}"
+    if node.state in ("stopped", "online") and not node.suits_database:
+        return (
+            f"{node.host} has another Cloudera Manager than the database, or a half installed one; "
+            "install the database's version"
         )
-        self.is_served = self._runs and not self._errors - {*_SERVED_ANYWAY}
-        self.notes: list[str] = []
-        self.needs_off: str | None = None
-        self._free = [node for node in self._host if self._is_free(node)]
-        self.to_service: list[Step] = []
-        self.to_good: list[Step] = []
-        if report["maintenance"] == "somebody":
-            self._name_pause()
-        elif not report["hangs"] and not self._codes.intersection(_DOUBTS):
-            self.to_service = list(self._restore() if self._members else self._start())
-            if self.to_service or (self.is_served and self._members):
-                self.to_good = [each for each in self._complete() if each not in self.to_service]
+    if not node.is_stopped or node.name == pair.known.patching:
+        return pair.known.held.get(node.name)
+    why = pair.known.held.get(node.name)
+    if node.name not in pair.known.used:
+        why = why or pair.known.left.get(node.name)
+    return why and f"{why}; to take it in: {_command_to_take_in(pair, node)} confirm=True"
 
-    def _name_pause(self) -> None:
-        paused, resume = self._report["paused"], commands.on_pair("resume", self._pair)
-        lost = [node for node in self._service["nodes"] if self._states.get(node) == "silent"]
-        when = (
-            f"if {lost[0]} has no power: {resume} force=True" if lost else f"to end that: {resume}"
-        )
-        why = pause.describe(paused) if paused else "in somebody's maintenance mode"
-        self.notes.append(f"the pair is {why}; {when} confirm=True")
 
-    def _is_free(self, node: str) -> bool:
-        """Whether its cluster is stopped, and may be started."""
-        state, host, why = self._states.get(node), self._host[node], None
-        if state in ("standby", "in maintenance") and self._report["maintenance"] == "off":
-            name = state.removeprefix("in ")
-            why = (
-                f"{node} is in {name}; to end that, run there: crm_attribute -N {node} -n {name} -D"
-            )
-        elif state in ("stopped", "online") and not self._suits_database(node):
-            why = f"{host} has another Cloudera Manager than the database; install that version"
-        elif state == "stopped" and node in self._known.kept_out:
-            said = "".join(f" is_off={self._host[each]}" for each in self._known.off)
-            use = f"{commands.recover(self._pair['site'])}{said} use={host}"
-            way_in = f"salt-run cmha.rejoin node={host}" if self.is_served else use
-            is_patched = node == self._known.patching
-            why = self._known.kept_out[node] + f"; to take it in: {way_in} confirm=True" * (
-                not is_patched
-            )
-        self.notes += [why] if why else []
-        unable = [
-            each.host
-            for each in self._report["findings"]
-            if each.code == "pacemaker-too-old-to-join"
-        ]
-        return state == "stopped" and not why and not (self._members and host in unable)
+def _command_to_take_in(pair: Situation, node: Node) -> str:
+    if pair.is_served:
+        return f"salt-run cmha.rejoin node={node.host}"
+    words = [f"is_off={each.host}" for each in pair.nodes if each.name in pair.known.off]
+    return " ".join([commands.recover(pair.site), *words, f"use={node.host}"])
 
-    def _suits_database(self, node: str) -> bool:
-        own, other = (self._of_host(each).get("cloudera", {}) for each in (node, self._peer[node]))
-        if self._pair["role"] != "server" or own == other or node in self._service["seen"]:
-            return True
-        if last := self._known.packages or other:
-            return may_follow(own, dict(last))
-        return "cloudera-manager" not in str(
-            (self._report["served"][node]["changed"] or {}).get("packages")
-        )
 
-    def _of_host(self, node: str) -> Any:
-        return self._report["hosts"].get(self._host[node], {})
+def _free_nodes(pair: Situation) -> list[Node]:
+    """Those whose cluster is stopped, and may be started."""
+    stopped = (each for each in pair.nodes if each.is_stopped and not _why_kept_out(pair, each))
+    return [each for each in stopped if not (pair.members and each.is_too_old)]
 
-    def _start(self) -> Iterator[Step]:
-        """Where no cluster runs."""
-        built = [
-            node for node in self._free if self._of_host(node).get("saved", {}).get("has_service")
-        ]
-        busy = {self._known.patching} - set(self._service["seen"])
-        nodes = [node for node in built if node not in busy] or built
-        if not nodes or not set(self._service["seen"]) <= set(nodes):
-            return
-        if len(nodes) == 1:
-            yield from self._alone(nodes[0], self._of_host(nodes[0])["saved"]["fences"])
-        elif not feature_sets.apart(self._report["pacemaker"]):
-            yield Step("start", nodes[0], f"start Corosync and Pacemaker on {' and '.join(nodes)}")
 
-    def _alone(self, node: str, can_fence: bool) -> Iterator[Step]:
-        """Silence isn't "off"."""
-        peer = self._peer[node]
-        lead = f"{'let Pacemaker go on' if self._members else 'start the cluster'} on {node} alone"
-        why = self._report["silent"].get(self._host[peer])
-        # Pacemaker fences nobody in maintenance mode
-        is_in_vain = self._known.has_tried_fencing and self._report["maintenance"] == "off"
-        if self._states[peer] == "stopped":
-            yield Step("alone", node, f"{lead}: nothing of it runs on {peer}")
-        elif not why or why.code not in ("host-silent", "host-down"):
-            return
-        elif peer in self._known.off:
-            yield Step("alone", node, f"{lead}: {peer} is off, as you say")
-        elif can_fence and not is_in_vain:
-            yield Step("fence", node, f"{lead}: Pacemaker first fences {peer}")
-        else:
-            self.needs_off = self._host[peer]
+def _fit(nodes: Iterable[Node]) -> list[Node]:
+    return [each for each in nodes if not gate.why_not_started(each)]
 
-    def _restore(self) -> Iterator[Step]:
-        """Where a cluster runs."""
-        if outside := [node for node in self._free if node in self._service["seen"]]:
-            yield self._join(outside[0])
-        elif self._runs and not self.is_served:
-            yield from self._move()
-        elif not self._runs:
-            yield from self._have_it_started(self._members[0])
 
-    def _have_it_started(self, node: str) -> Iterator[Step]:
-        fencing, peer = self._report["fencing"], self._peer[node]
-        cures = [*self._manage(), *self._clean_up()]
-        is_awaited = peer in fencing["unclean"] or (
-            self._report["quorum"] is False and fencing["on"]
-        )
-        if not any(map(self._suits_database, self._members)):
-            yield from map(self._join, self._free)
-        elif peer not in self._members and (is_awaited or (cures and not fencing["on"])):
-            has_failed = fencing["last"].get(peer, {}).get("status") == "failed"
-            alone = list(self._alone(node, fencing["on"] and not has_failed))
-            yield from (*alone, *cures) if alone else ()
-        elif cures:
-            yield from cures
-        elif self._codes.intersection(_ON_ITS_WAY) or not self._report["unable"]:
-            yield self._wait(node)
-        else:
-            yield from map(self._join, self._free)
+# --- the steps -----------------------------------------------------------------------------------
 
-    def _move(self) -> Iterator[Step]:
-        active = self._service["seen"][0]
-        peer, lacks = self._peer[active], standby.why_unfit(self._report, self._host[active])
-        is_young = status_service.is_young(self._pair, self._service) and not lacks
-        is_starting = is_young or "service-in-transition" in self._codes
-        if self._known.is_server_new or (is_starting and self._errors.intersection(_ON_ITS_WAY)):
-            yield self._wait(active)
-            return
-        if not self._could_move_help({each.code for each in lacks}) or not self._is_fit(peer):
-            return
-        first = [*map(self._join, self._free), *self._manage(), *self._clean_up()]
-        if first or self._report["survival"].get(active, {}).get("takes_over"):
-            yield from first
-            yield Step(
-                "move",
-                peer,
-                f"move {self._resource} from {active} to {peer}: back if that doesn't help",
-            )
 
-    def _could_move_help(self, lacks: set[str]) -> bool:
-        clients = self._report.get("clients", {})
-        faults = set(clients.get("faults", {}).values())
-        is_balancer = bool(faults) and faults <= _NO_BALANCER and not clients.get("blocked")
-        gone = str([each.text for each in self._report["findings"] if each.code == "roles-missing"])
-        is_chosen = any(
-            each["state"] == "STOPPED" and (each["type"] in gone or "no role" in gone)
-            for each in self._service.get("api", {}).get("roles", ())
-        )
-        is_stuck = "mount-hangs" in lacks and not self._report["fencing"]["on"]
-        causes = self._errors.intersection(_UNSERVED) - ({"roles-missing"} if is_chosen else set())
-        return bool(causes) and not is_balancer and not is_stuck
+def _join(nodes: Iterable[Node]) -> tuple[Step, ...]:
+    return tuple(Step(Kind.JOIN, each.name, f"take {each.name} into its cluster") for each in nodes)
 
-    def _complete(self) -> Iterator[Step]:
-        started = {each.node for each in self.to_service if each.kind in ("alone", "fence")}
-        for off in {*self._known.off} & {*self._report["fencing"]["unclean"]}:
-            yield from self._alone(self._peer[off], can_fence=False)
-        if not any(each.kind == "start" for each in self.to_service):
-            yield from (self._join(node) for node in self._free if node not in started)
-        yield from self._manage()
-        yield from self._clean_up()
 
-    def _join(self, node: str) -> Step:
-        return Step("join", node, f"take {node} into its cluster")
+def _wait(pair: Situation) -> Decision:
+    line = f"wait until Pacemaker has {pair.service.resource} started"
+    return Decision((Step(Kind.WAIT, pair.members[0].name, line),))
 
-    def _wait(self, node: str) -> Step:
-        return Step("wait", node, f"wait until Pacemaker has {self._resource} started")
 
-    def _manage(self) -> Iterator[Step]:
-        if (
-            self._members
-            and self._report["maintenance"] == "cmha"
-            and "sbd-unfit" not in self._codes
-        ):
-            yield Step(
-                "manage",
-                self._members[0],
-                "end the maintenance mode that an orchestration has left",
-            )
+def _cures(pair: Situation) -> tuple[Step, ...]:
+    """What lets Pacemaker start the service on the hosts that it has."""
+    return _end_maintenance(pair) + _clean_up(pair)
 
-    def _clean_up(self) -> Iterator[Step]:
-        """Not while the cause is still there, or anything of a stop that has failed."""
-        for node in self._members:
-            tasks = {each["task"] for each in self._report["failures"] if each["node"] == node}
-            is_there = node in (*self._service["seen"], *self._service.get("left", ()))
-            if (
-                tasks
-                and node not in self._known.spared
-                and self._is_fit(node)
-                and not ("stop" in tasks and is_there)
-            ):
-                yield Step("cleanup", node, f"clean up the failures on {node}")
 
-    def _is_fit(self, node: str) -> bool:
-        is_candidate = node in (*self._members, *self._free) and self._suits_database(node)
-        unfit = standby.why_unfit(self._report, self._host[node])
-        return is_candidate and all(each.code == "cloudera-version-mismatch" for each in unfit)
+def _end_maintenance(pair: Situation) -> tuple[Step, ...]:
+    if pair.maintenance != "cmha" or "sbd-unfit" in pair.codes:
+        return ()
+    line = "end the maintenance mode that an orchestration has left"
+    return tuple(Step(Kind.MANAGE, each.name, line) for each in pair.members[:1])
+
+
+def _clean_up(pair: Situation) -> tuple[Step, ...]:
+    """Not while the cause is still there, or anything of a stop that has failed."""
+    steps = []
+    for node in _fit(pair.members):
+        if node.name in pair.known.held or (_has_failed_stop(node) and node.has_remains):
+            continue
+        failures = node.failures
+        if not _do_devices_answer(pair):
+            failures = tuple(each for each in failures if not each.is_of_fence_device)
+        if resources := sorted({each.resource for each in failures}):
+            line = f"clean up the failures on {node.name}"
+            steps.append(Step(Kind.CLEANUP, node.name, line, tuple(resources)))
+    return tuple(steps)
+
+
+def _has_failed_stop(node: Node) -> bool:
+    return any(each.task == "stop" for each in node.failures)
+
+
+def _do_devices_answer(pair: Situation) -> bool:
+    """Status asks them when it foresees a failover. A dead one would only fail again, and slowly."""
+    is_foreseen = any(each.would_take_over for each in pair.nodes)
+    return is_foreseen and "cannot-fence" not in pair.codes
+
+
+def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:
+    """Without the peer. Silence isn't "off"."""
+    peer = pair.peer_of(node)
+    does = "let Pacemaker go on" if pair.members else "start the cluster"
+    lead = f"{does} on {node.name} alone"
+    if peer.is_stopped:
+        line = f"{lead}: nothing of it runs on {peer.name}"
+        return Decision((Step(Kind.ALONE, node.name, line),))
+    if not peer.may_be_off:
+        return Decision()
+    if peer.name in pair.known.off:
+        return Decision((Step(Kind.ALONE, node.name, f"{lead}: {peer.name} is off, as you say"),))
+    if objection := gate.why_not_fenced(peer, node):
+        advice = "; get its salt-minion to answer, or power it off" if peer.sign_of_life else ""
+        line = f"{node.name} doesn't go on alone, since {objection}{advice}"
+        return Decision(notes=(Note(line),))
+    # Pacemaker fences nobody in maintenance mode, so such a try says nothing
+    is_in_vain = pair.known.has_tried_fencing and pair.maintenance == "off"
+    if not can_fence or is_in_vain:
+        return Decision(needs_off=peer.host)
+    return Decision((Step(Kind.FENCE, node.name, f"{lead}: Pacemaker first fences {peer.name}"),))
+
+
+# --- the rules, in their order -------------------------------------------------------------------
+
+
+def _is_paused(pair: Situation) -> bool:
+    return pair.maintenance == "somebody"
+
+
+def _name_the_pause(pair: Situation) -> Decision:
+    return Decision(notes=(_note_on_pause(pair),))
+
+
+def _note_on_pause(pair: Situation) -> Note:
+    mark = pair.paused if _is_paused(pair) else pair.known.pause
+    why = pause.describe(mark) if mark else "in somebody's maintenance mode"
+    resume = commands.on_pair("resume", {"site": pair.site, "pair": pair.pair})
+    when = f"to end that: {resume}"
+    for node in pair.nodes:
+        if node.may_be_off and node.is_listed_active:
+            when = f"if {node.name} has no power: {resume} force=True"
+    return Note(f"the pair is {why}; {when} confirm=True")
+
+
+def _is_in_doubt(pair: Situation) -> bool:
+    has_stranger = any(_runs_unknown_to_pacemaker(pair, each) for each in pair.nodes)
+    return pair.has_hanging_daemon or has_stranger or bool(pair.codes & _DOUBTS)
+
+
+def _runs_unknown_to_pacemaker(pair: Situation, node: Node) -> bool:
+    """Whatever lets Pacemaker go on may then start a second service, unless the peer is off. A node that
+    joins tells Pacemaker what runs there."""
+    is_harmless = node in _free_nodes(pair) or pair.peer_of(node).name in pair.known.off
+    return node.runs_service and not node.is_listed_active and not is_harmless
+
+
+def _leave_alone(_pair: Situation) -> Decision:
+    return Decision()
+
+
+def _is_unfinished(pair: Situation) -> bool:
+    is_new = all(each.is_stopped and not each.saved.has_service for each in pair.nodes)
+    return pair.service.is_missing or is_new
+
+
+def _name_the_orchestration(pair: Situation) -> Decision:
+    command = commands.orchestrate(pair.site, pair.pair)
+    line = f"the pair has no {pair.service.resource} in its cluster yet; to finish it: {command}"
+    return Decision(notes=(Note(line),))
+
+
+def _blocked_nodes(pair: Situation) -> list[Node]:
+    """Pacemaker starts the service nowhere before it knows that such a stop has ended."""
+    online = (each for each in pair.nodes if each.is_member or each.must_be_ended)
+    return [each for each in online if _has_failed_stop(each)]
+
+
+def _is_blocked(pair: Situation) -> bool:
+    return bool(_blocked_nodes(pair)) and not pair.is_whole
+
+
+def _unblock(pair: Situation) -> Decision:
+    """After a cleanup Pacemaker probes again, and needs no fencing where it finds nothing."""
+    node = _blocked_nodes(pair)[0]
+    if node.must_be_ended and node.fencing is gate.Fencing.WORKS and pair.members:
+        return _wait(pair)
+    if any(each.has_remains for each in pair.nodes) or not node.suits_database:
+        return Decision()
+    resources = sorted({each.resource for each in node.failures if each.task == "stop"})
+    line = (
+        f"clean up the failed stop on {node.name}: nothing of {pair.service.resource} is left there"
+    )
+    return Decision((Step(Kind.CLEANUP, node.name, line, tuple(resources)),))
+
+
+def _is_cluster_stopped(pair: Situation) -> bool:
+    return not pair.members
+
+
+def _start_cluster(pair: Situation) -> Decision:
+    built = [each for each in _free_nodes(pair) if each.saved.has_service]
+    if pair.active is not None and pair.active not in built:
+        return Decision()
+    if pair.known.pause or any(each.saved.is_paused for each in built):
+        return _start_in_pause(pair, built)
+    nodes = _first_to_start(pair, built)
+    if len(nodes) == 1:
+        return _go_on_alone(pair, nodes[0], nodes[0].saved.fences)
+    return _start_together(pair, nodes)
+
+
+def _first_to_start(pair: Situation, built: list[Node]) -> list[Node]:
+    """Pacemaker may choose any host that it has, so the others join later."""
+    candidates = built if pair.active is not None else _fit(built) or built
+    idle = [each for each in candidates if each.name != pair.known.patching or each.runs_service]
+    return idle or candidates
+
+
+def _start_together(pair: Situation, nodes: list[Node]) -> Decision:
+    if not nodes or pair.are_versions_apart:
+        return Decision()
+    line = f"start Corosync and Pacemaker on {' and '.join(each.name for each in nodes)}"
+    return Decision((Step(Kind.START, nodes[0].name, line),))
+
+
+def _start_in_pause(pair: Situation, built: list[Node]) -> Decision:
+    """A cluster that has the pause in its CIB starts nothing, and ``cmha.resume`` needs that cluster. Of two
+    CIBs the newer one counts. A host that was out when the pause began would start the service."""
+    idle = [each for each in built if each.name != pair.known.patching]
+    if len(idle) == len(pair.nodes):
+        return _start_together(pair, idle)
+    for node in idle:
+        if node.saved.is_paused:
+            return _go_on_alone(pair, node, can_fence=False)
+    return _name_the_pause(pair)
+
+
+def _is_outside(pair: Situation) -> bool:
+    return pair.active in _free_nodes(pair)
+
+
+def _take_free_nodes_in(pair: Situation) -> Decision:
+    return Decision(_join(_free_nodes(pair)))
+
+
+def _is_served(pair: Situation) -> bool:
+    return pair.is_whole
+
+
+def _is_starting(pair: Situation) -> bool:
+    if pair.active is None or pair.active.faults:
+        return False
+    is_new = pair.service.is_young or "service-in-transition" in pair.codes
+    return pair.known.is_server_new or (is_new and bool(pair.errors & _ON_ITS_WAY))
+
+
+def _is_running(pair: Situation) -> bool:
+    return pair.active is not None
+
+
+def _move_or_restart(pair: Situation) -> Decision:
+    """A process that hangs needs no other host."""
+    active = next(each for each in pair.nodes if each.runs_service)
+    move = _move_if_at_fault(pair, active)
+    if move.steps or not _hangs(pair) or active.state != "online":
+        return move
+    if gate.why_not_started(active) or gate.why_not_ended(active):
+        return move
+    settled = _settle_unclean_standby(pair)
+    if pair.peer_of(active).is_unclean and not settled.steps:
+        return move
+    restart = Step(Kind.RESTART, active.name, f"restart {pair.service.resource} on {active.name}")
+    return Decision((*settled.steps, *_end_maintenance(pair), restart))
+
+
+def _move_if_at_fault(pair: Situation, active: Node) -> Decision:
+    standby, resource = pair.peer_of(active), pair.service.resource
+    is_usable = standby.state == "online" or standby in _free_nodes(pair)
+    if not is_usable or standby.name in pair.known.held:
+        return Decision()
+    objection = gate.why_not_moved(active, standby)
+    if not _is_at_fault(pair, active):
+        return Decision() if objection else _name_the_failover(pair, active)
+    if objection:
+        return Decision(notes=(Note(f"{resource} stays on {active.name}, since {objection}"),))
+    first = _join(_free_nodes(pair)) + _cures(pair)
+    if not first and not standby.would_take_over:
+        return Decision()
+    line = f"move {resource} from {active.name} to {standby.name}"
+    return Decision((*first, Step(Kind.MOVE, standby.name, line)))
+
+
+def _is_at_fault(pair: Situation, active: Node) -> bool:
+    """Whether a finding speaks against the host. A role that is gone, an error page, or a balancer that
+    serves nobody may be the same on the standby."""
+    if pair.service.is_shut_in or _hangs(pair):
+        return True
+    fails_here = bool(pair.errors & _FAILS_ON_ITS_HOST) and not pair.service.has_stopped_roles
+    return fails_here and bool(active.faults)
+
+
+def _hangs(pair: Situation) -> bool:
+    is_mute = "service-not-answering" in pair.errors and not pair.service.has_error_page
+    return is_mute or "service-frozen" in pair.errors
+
+
+def _name_the_failover(pair: Situation, active: Node) -> Decision:
+    command = commands.on_pair("failover", {"site": pair.site, "pair": pair.pair})
+    line = (
+        f"no finding speaks against {active.name}, so {pair.service.resource} stays there; "
+        f"{command} would try {pair.peer_of(active).name}"
+    )
+    return Decision(notes=(Note(line),))
+
+
+def _has_wrong_version(pair: Situation) -> bool:
+    return not any(each.suits_database for each in pair.members)
+
+
+def _awaits_peer(pair: Situation) -> bool:
+    """Without fencing Pacemaker waits for nobody, and a cure would let it start beside a silent peer."""
+    peer = pair.peer_of(pair.members[0])
+    if peer.is_member:
+        return False
+    if pair.has_fencing:
+        return peer.is_unclean or pair.lacks_quorum
+    return bool(_cures(pair))
+
+
+def _go_on_without_peer(pair: Situation) -> Decision:
+    node = pair.members[0]
+    alone = _go_on_alone(pair, node, pair.peer_of(node).fencing is gate.Fencing.WORKS)
+    return Decision(alone.steps + _cures(pair)) if alone.steps else alone
+
+
+def _is_unfit(pair: Situation) -> bool:
+    return not _fit(pair.members)
+
+
+def _take_fit_nodes_in(pair: Situation) -> Decision:
+    fit = _fit(_free_nodes(pair))
+    return Decision(_join(fit) + _end_maintenance(pair)) if fit else Decision()
+
+
+def _is_held_back(pair: Situation) -> bool:
+    return bool(_cures(pair))
+
+
+def _cure(pair: Situation) -> Decision:
+    return Decision(_cures(pair))
+
+
+def _is_on_its_way(pair: Situation) -> bool:
+    return bool(pair.codes & _ON_ITS_WAY) or not pair.service.is_hindered
+
+
+RULES = (
+    Rule(State.PAUSED, _is_paused, _name_the_pause),
+    Rule(State.IN_DOUBT, _is_in_doubt, _leave_alone),
+    Rule(State.UNFINISHED, _is_unfinished, _name_the_orchestration),
+    Rule(State.STOP_FAILED, _is_blocked, _unblock),
+    Rule(State.CLUSTER_STOPPED, _is_cluster_stopped, _start_cluster),
+    # from here on, a cluster runs
+    Rule(State.OUTSIDE, _is_outside, _take_free_nodes_in),
+    Rule(State.SERVED, _is_served, _leave_alone),
+    Rule(State.STARTING, _is_starting, _wait),
+    Rule(State.NOT_SERVING, _is_running, _move_or_restart),
+    # from here on, the service runs nowhere
+    Rule(State.WRONG_VERSION, _has_wrong_version, _take_free_nodes_in),
+    Rule(State.AWAITING_PEER, _awaits_peer, _go_on_without_peer),
+    Rule(State.UNFIT, _is_unfit, _take_fit_nodes_in),
+    Rule(State.HELD_BACK, _is_held_back, _cure),
+    Rule(State.ON_ITS_WAY, _is_on_its_way, _wait),
+    Rule(State.NOWHERE, lambda _pair: True, _take_free_nodes_in),
+)
+
+
+# --- from served clients to a good pair ----------------------------------------------------------
+
+
+def _complete(pair: Situation, state: State, to_service: Decision) -> Decision:
+    """The standby comes back once the service runs, also where it isn't whole."""
+    will_run = bool(to_service.steps) or state in (State.SERVED, State.NOT_SERVING)
+    is_to_pause = state is State.CLUSTER_STOPPED and bool(pair.known.pause)
+    if not will_run or is_to_pause or any(each.kind is Kind.START for each in to_service.steps):
+        return Decision()
+    started = {each.node for each in to_service.steps if each.kind in (Kind.ALONE, Kind.FENCE)}
+    settled = Decision() if started else _settle_unclean_standby(pair)
+    joining = [each for each in _free_nodes(pair) if each.name not in started]
+    waiting = [each for each in joining if each.is_being_fenced and not settled.steps]
+    notes = tuple(
+        Note(f"{each.name} is being fenced, and can rejoin when it has booted", each.host)
+        for each in waiting
+    )
+    steps = settled.steps + _join(each for each in joining if each not in waiting) + _cures(pair)
+    return Decision(steps, notes, settled.needs_off)
+
+
+def _settle_unclean_standby(pair: Situation) -> Decision:
+    """While Pacemaker waits for a fencing that can't succeed, it recovers nothing."""
+    for node in pair.members:
+        peer = pair.peer_of(node)
+        is_hopeless = peer.fencing is gate.Fencing.FAILS or peer.name in pair.known.off
+        if peer.is_unclean and is_hopeless:
+            return _go_on_alone(pair, node, can_fence=False)
+    return Decision()

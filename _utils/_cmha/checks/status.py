@@ -66,7 +66,9 @@ def judge(pair, facts, silent, lacks=()):
         ``seen``, the nodes whose own service manager or agent says that it runs there; ``answers``, by node,
         whether its port gives a page; ``lost``, those of ``nodes`` where it may be no more: Pacemaker waits
         until they are fenced; of the Management Service, ``roles``, by node those that run, and
-        ``api``, see ``cloudera.api.ask``; perhaps ``left``, the nodes where roles run without their agent.
+        ``api``, see ``cloudera.api.ask``; perhaps ``left``, the nodes where roles run without their agent;
+        ``broken``, those whose server answers with an error; and ``is_missing``, if a cluster runs and
+        has no such resource.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
     ``survival``
@@ -106,7 +108,8 @@ def judge(pair, facts, silent, lacks=()):
     ``hosts``
         By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
-        Perhaps ``cloudera``, its packages; and ``saved``, see ``host_facts.Health``.
+        Perhaps ``cloudera``, its packages, and ``unfinished``, those that are half installed; ``saved``,
+        see ``host_facts.Health``; and ``cannot_start``, if the service's own agent says so.
     """
     copies = cmha_presence.copies(pair, facts)
     # of a copy, only a second service counts, or a part of one
@@ -174,6 +177,10 @@ def judge(pair, facts, silent, lacks=()):
     report["service"]["lost"] = cmha_outlook.lost(report)
     if left := cmha_service.half_there(of_node):
         report["service"]["left"] = left
+    if broken := [name for name, each in of_node.items() if each.get("broken")]:
+        report["service"]["broken"] = broken
+    if cluster and not found:
+        report["service"]["is_missing"] = True
     report["fitness"] = standby.judge_hosts(pair, facts, lacks, standby.active_hosts(pair, report))
     report["survival"] = standby.correct_survival(pair, report)
     unfit, doubts = standby.problems_and_warnings(pair, facts, report, lacks)
@@ -229,7 +236,13 @@ def _others(cluster, resource):
 
 def _host(node, fact):
     seen, pacemaker = fact.get("host") or {}, fact.get("pacemaker") or {}
-    more = {"cloudera": (fact.get("needs") or {}).get("packages"), "saved": fact.get("saved")}
+    needs = fact.get("needs") or {}
+    more = {
+        "cloudera": needs.get("packages"),
+        "unfinished": needs.get("unfinished"),
+        "saved": fact.get("saved"),
+        "cannot_start": fact["service"].get("unfit"),
+    }
     return {
         "node": node["name"],
         "booted": _iso(seen.get("booted")),

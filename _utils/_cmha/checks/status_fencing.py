@@ -28,7 +28,8 @@ def seen(cluster, facts=()):
     ``by`` (the node whose device did it), ``asked_by``, ``reason`` and ``when``, texts or ``None``;
     ``unclean``, names of nodes that may be on, so that nothing of theirs starts elsewhere before they are
     fenced; ``to_be_ended``, those of them that are in the cluster, where something didn't stop; ``unable``,
-    by minion id why the host, where the service is, couldn't fence the other, a list of lines.
+    by minion id why the host, where the service is, couldn't fence the other, a list of lines; perhaps
+    ``in_vain``, the unclean nodes whose last fencing that has ended has failed.
     """
     if not cluster:
         cluster, facts = {"resources": {}, "nodes": {}}, ()
@@ -46,7 +47,9 @@ def seen(cluster, facts=()):
     lines = {host: facts[host].get("unfenced") for host in facts}
     unable = {host: each for host, each in lines.items() if each}
     unclean = {name: node for name, node in cluster["nodes"].items() if node["unclean"]}
+    in_vain = [name for name in unclean if _has_failed(name, cluster.get("fencings", []))]
     return {
+        **({"in_vain": in_vain} if in_vain else {}),
         "on": cluster.get("fencing"),
         "devices": {name: each["started"] for name, each in of_them.items()},
         "stopped": stopped,
@@ -55,6 +58,12 @@ def seen(cluster, facts=()):
         "to_be_ended": [name for name, node in unclean.items() if node["online"]],
         "unable": unable,
     }
+
+
+def _has_failed(node, events):
+    """Pacemaker tries again and again, and each try is pending for a while."""
+    ended = (each for each in events if each["node"] == node and each["status"] != "pending")
+    return next((each["status"] == "failed" for each in ended), False)
 
 
 def problems(fencing, nodes, host_of, maintenance=False):

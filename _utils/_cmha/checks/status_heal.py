@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
@@ -31,18 +30,3 @@ def find_unasked(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
             "add self_heal: true below cmha in pillar, which restarts nothing; or self_heal: false"
         )
         yield Finding("self-heal-off", WARNING, text, advice, path="cmha:self_heal")
-
-
-def warn_of_hang(report: Mapping[str, Any], host: str) -> list[str]:
-    """Lines before a move away from that host."""
-    findings = report["fitness"].get(host, {}).get("findings", ())
-    then = (
-        f"and {host} is then fenced"
-        if report["fencing"]["on"]
-        else "and without fencing the service then runs nowhere until that mount is back"
-    )
-    return [
-        f"warning: {each.text}, so the stop may fail, {then}"
-        for each in findings
-        if each.code == "mount-hangs"
-    ][:1]

@@ -24,6 +24,13 @@ def read_seconds(xml: str) -> int:
     return int(value) if value.isdecimal() else 0
 
 
+def has_points(xml: str, node: str) -> bool:
+    """Whether a node has the attribute."""
+    states = ElementTree.fromstring(xml).iterfind("status/node_state")
+    own = (each for each in states if each.get("uname") == node)
+    return any(each.find(f".//nvpair[@name='{ATTRIBUTE}']") is not None for each in own)
+
+
 def declare(pacemaker: dict[str, Any], resource: str, seconds: int) -> dict[str, Any]:
     """A pair's checked declaration with the constraint, or with its absence."""
     others = {name: each for name, each in pacemaker["locations"].items() if name != ID}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import operator
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 
 from _cmha.cloudera import needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
@@ -29,9 +29,19 @@ def newer_server(host: Host, peer: Host) -> Iterator[Fault]:
         )
 
 
-def may_follow(own: dict[str, str], last: dict[str, str]) -> bool:
-    """Whether a server of these packages suits the database that ``last`` has used, and leaves it so."""
-    versions = [(_numbers(own[name]), _numbers(last[name])) for name in own.keys() & last.keys()]
+def half_installed(host: Host, _peer: Host) -> Iterator[Fault]:
+    """Nobody can tell which server would start there."""
+    for name in host.needs.get("unfinished", ()):
+        text = f"{name} is half installed on {host.name}"
+        yield Fault("packages", text, "finish that installation, or undo it")
+
+
+def may_follow(own: Mapping[str, str], last: Mapping[str, str]) -> bool:
+    """Whether a server of these packages is known to suit the database that ``last`` has used, and to leave
+    it so."""
+    if not own.keys() >= last.keys():
+        return False
+    versions = [(_numbers(own[name]), _numbers(last[name])) for name in last]
     return all(new[:2] == old[:2] and new[: len(old)] <= old for new, old in versions)
 
 

@@ -51,6 +51,7 @@ _MAY: Outcome = "may fail"
 ITEMS = (
     Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.older_release),
     Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.newer_server),
+    Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.half_installed),
     Item("packages", _BOTH, _MAY, code="cloudera-version-mismatch", equal=software.other_version),
     Item("java", _BOTH, _FAILS, code="java-missing", equal=software.lacks_running_java),
     Item("java", _BOTH, _MAY, code="java-missing", equal=software.no_java),

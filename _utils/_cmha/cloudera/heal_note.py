@@ -10,6 +10,7 @@ from _cmha.util import private_file, versioned_json
 from _cmha.util.host_facts import SelfHeal
 
 _NOTE = Path("/var/run/cmha-heal/note.json")
+SURVEY = _NOTE.with_name("survey.json")
 _VERSION = 1
 # As in cmha/files/ocf-common.sh
 _FRESH_SECONDS = 60

@@ -14,7 +14,7 @@ from collections.abc import Callable, Collection
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import admission, needs_agent, needs_server, needs_unit, running
+from _cmha.cloudera import admission, needs_agent, needs_server, needs_unit, packages, running
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
 from _cmha.util import patient_glob, tcp
 from _cmha.util.deadline import call_all_within
@@ -29,15 +29,8 @@ JAVA_HOMES = (
     *("/opt/*j[adr][kev]*", "/opt/j[adr][kev]*/*", "/usr/local/*j[adr][kev]*"),
 )
 _DESCRIPTORS = "/opt/cloudera/csd/*.jar"
-_DPKG_ENTRY = re.compile(
-    r"^Package: (cloudera-manager-\S+)\nStatus: \w+ ok installed\n(?:.+\n)*?Version: (\S+)", re.M
-)
 # A connection gives up a little earlier than its look, so that its silence is a fact
 _SHARE_OF_CONNECTION = 0.9
-
-
-def packages_of(role: str) -> tuple[str, str]:
-    return f"cloudera-manager-{role}", "cloudera-manager-daemons"
 
 
 def gather(
@@ -48,7 +41,7 @@ def gather(
     directories = (needs_server.DIRECTORY,) if role == "server" else needs_agent.DIRECTORIES
     of_role = _server_looks if role == "server" else _agent_looks
     looks: Looks = {
-        "packages": partial(debian_packages, host, role),
+        "packages": partial(packages.read_dpkg, host, role),
         "java": partial(_java, host, role),
         "user": _user,
         "running": partial(running.inspect, host, role),
@@ -71,13 +64,15 @@ def gather(
     is_decided = found.get("admission") or (found.get("reach") or {}).get("fault")
     if found.get("server") and (is_decided or "database login" in skipped):
         found["server"] = {**(found["server"] or {}), "password": None, "password_v2": None}
+    installed = found.get("packages") or packages.Installed({}, [])
     late = f"no answer within {seconds:g} s"
     single = ("user", "server", "agent", "reach", "admission", "listening", "identity")
     return {
         **{name: found.get(name) for name in single},
         **{name: found.get(name) for name in ("running", "unit", "likely", "descriptors", "late")},
         **(found.get("java") or {"java": None}),
-        "packages": found.get("packages") or {},
+        "packages": installed.versions,
+        "unfinished": installed.unfinished,
         "addresses": found.get("addresses") or [],
         "files": {**(found.get("auto tls") or {}), **(found.get("files") or {})},
         "directories": {
@@ -120,25 +115,6 @@ def _agent_looks(host: HostFiles, seconds: float) -> Looks:
         "admission": partial(admission.try_handshake, host, seconds / 3),
         "listening": partial(needs_agent.try_listening, host),
     }
-
-
-def rpm_query(role: str) -> list[str]:
-    return [
-        "rpm",
-        "--query",
-        "--queryformat",
-        "%{NAME} %{VERSION}-%{RELEASE}\\n",
-        *packages_of(role),
-    ]
-
-
-def rpm_packages(printed: str) -> dict[str, str]:
-    return {row[0]: row[1] for row in map(str.split, printed.splitlines()) if len(row) == 2}
-
-
-def debian_packages(host: HostFiles, role: str) -> dict[str, str]:
-    found = _DPKG_ENTRY.findall(host.text("/var/lib/dpkg/status"))
-    return {name: version for name, version in found if name in packages_of(role)}
 
 
 def _user() -> User:

@@ -21,7 +21,7 @@ from _cmha.pacemaker import alert_journal
 from _cmha.pillar import site_list
 from _cmha.reports import entries, records, store
 from _cmha.reports.entries import Entry
-from _cmha.reports.records import Alert, Record
+from _cmha.reports.records import Action, Alert, Record
 from _cmha.util import versioned_json
 from _cmha.util.findings import WARNING, Finding
 
@@ -107,17 +107,28 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
 
 def find_left(opts: Opts, site: str, pair: Outline) -> dict[str, str]:
     """By each node that a person has taken out of its cluster, a line on that."""
+    texts = journals.from_mine(opts, _hosts([pair]))
+    found = _of_pair(opts, (site, pair["pair"]), pair, texts).entries
+    has_left = any(each["kind"] == "leave" for each in found)
+    fencings = _fencings(store.path_of(opts, site, pair["pair"])) if has_left else set()
     left: dict[str, str] = {}
-    for each in _of_pair(
-        opts, (site, pair["pair"]), pair, journals.from_mine(opts, _hosts([pair]))
-    ).entries:
-        if each["kind"] == "leave" and each["ok"]:
+    for each in (each for each in found if each["ok"]):
+        if each["kind"] == "leave":
             left[each["node"]] = f"{each['by']} took {each['node']} out at {each['time']}"
-        elif each["kind"] == "orchestration" and each["ok"]:
+        elif each["kind"] == "orchestration":
             left.clear()
-        elif each["kind"] in ("rejoin", "recover") and each["ok"]:
+        elif each["kind"] in ("rejoin", "recover") and (each["time"], each["node"]) not in fencings:
             left.pop(each["node"], None)
     return left
+
+
+def _fencings(path: str) -> set[tuple[str, str | None]]:
+    """Time and node of the actions whose entry names the node that they fenced, not one that they took in."""
+    try:
+        actions = [each for each in store.RecordFile(path).records if isinstance(each, Action)]
+    except OSError:
+        return set()
+    return {(entries.format_time(each.time), each.node) for each in actions if each.fences}
 
 
 def _is_failover(entry: Entry) -> bool:

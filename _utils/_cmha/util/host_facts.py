@@ -93,6 +93,7 @@ class Running(TypedDict):
 
 class Needs(TypedDict):
     packages: dict[str, str]  # Cloudera's, with their versions
+    unfinished: Lately[list[str]]  # those of them that are half installed
     java: Optional[Java]  # the one that the service would take
     user: Optional[User]  # cloudera-scm
     directories: dict[str, Directory]  # by path
@@ -285,7 +286,7 @@ Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
 Ring = TypedDict("Ring", {"hears": Optional[bool], "missing_rules": list[str]})
 SelfHeal = TypedDict("SelfHeal", {"runs": bool, "line": Optional[str]})
-Saved = TypedDict("Saved", {"has_service": bool, "fences": bool})
+Saved = TypedDict("Saved", {"has_service": bool, "fences": bool, "is_paused": Lately[bool]})
 Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
 

@@ -23,6 +23,7 @@ import salt.client
 import salt.config
 import salt.fileserver
 import salt.key
+import salt.loader
 import salt.loader.context
 import salt.loader.lazy
 import salt.pillar
@@ -51,6 +52,14 @@ _ONE_NEW_CLIENT = threading.Lock()
 def unmask(value: Any) -> Any:
     """A value of ``__pillar__`` as plain data."""
     return secret.expose(value) if secret else value
+
+
+def call_as_module(function: Callable[[], Any], grains: dict[str, str], cachedir: str) -> Any:
+    """Call a function as a minion calls an execution module's, with Salt's dunders. No configuration is read,
+    and no master is asked."""
+    local = {"file_client": "local", "cachedir": cachedir, "extension_modules": cachedir}
+    opts = {**salt.config.DEFAULT_MINION_OPTS, **local, "id": grains["id"], "grains": grains}
+    return salt.loader.minion_mods({**opts, "pillar": {}}).run(function)
 
 
 def send_event(opts: Opts, tag: str, data: dict[str, Any], timeout_seconds: float) -> bool:

@@ -61,6 +61,22 @@ def why_unreachable(name: str, port: int, seconds: float) -> str | None:
     return LATE_LOOKUP if why == "no answer" and left < seconds / 2 else why
 
 
+def hangs_up(name: str, port: int, seconds: float) -> bool:
+    """Whether the port takes a connection and closes it without a word, as a proxy does that has no server
+    behind it. Unlike the other probes, this is a whole connection, which the server's program sees."""
+    try:
+        connection = connect(name, port, seconds)
+    except (OSError, OverflowError):
+        return False
+    with connection:
+        try:
+            return not connection.recv(1)
+        except ConnectionResetError:
+            return True
+        except OSError:  # the server waits for its client
+            return False
+
+
 def answering_ports(address: str, ports: Iterable[int], seconds: float) -> set[int]:
     """Those that take a connection in time, or refuse it."""
     found, end = set(), time.monotonic() + seconds

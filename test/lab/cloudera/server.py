@@ -30,13 +30,20 @@ class Server(ThreadingHTTPServer):
         """A client that hangs up, or speaks no TLS, is no news."""
 
 
+class Listener(socketserver.BaseRequestHandler):
+    """On the agents' port, the client speaks first."""
+
+    def handle(self):
+        self.request.recv(1)
+
+
 def listen():
     if database.IS_USED:
         server_needs.require_all()
     claim.begin()
     servers = [Server(("", pages.PORT), pages.Pages)]
     if os.environ["AGENTS_PORT"] == "open":
-        handler = server_needs.Heartbeats if database.IS_USED else socketserver.BaseRequestHandler
+        handler = server_needs.Heartbeats if database.IS_USED else Listener
         servers.append(Server(("", AGENTS_PORT), handler))
     if os.environ["TLS"] == "yes":
         servers.append(_with_tls(Server(("", pages.TLS_PORT), pages.Pages)))

@@ -1,33 +1,32 @@
-"""The service cmha-heal looks every few seconds, and acts by ``checks/self_heal.py``. It needs no Salt."""
+"""The service cmha-heal looks every few seconds, and acts by the rules in ``checks``."""
 
 from __future__ import annotations
 
-import json
 import os
-import re
 import shutil
 import subprocess
 import time
-from dataclasses import asdict, fields
 from typing import Any
 
-from _cmha.checks.self_heal import Cluster, Healing, Message
+from _cmha.checks import heal_check, heal_retry, self_heal
+from _cmha.checks.heal_check import Survey
+from _cmha.checks.heal_memory import Check, Cluster, Failure, Memory, Moves, View
 from _cmha.cib import configuration, dependencies, heal_constraint
-from _cmha.cloudera import heal_note, needs, needs_agent, needs_server, roles
+from _cmha.cloudera import heal_note, lacks, needs_agent, needs_server, packages, roles
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.cloudera.lacks import Prober
 from _cmha.fencing import in_cib
+from _cmha.host.actions import heal_surveyor, heal_tools
 from _cmha.pacemaker import alert_spool, crm_mon
-from _cmha.util.mounts import is_within
+from _cmha.util import mounts
 
-# A private node attribute: it reaches the peer, and neither the CIB nor the scheduler
-_MESSAGE = "cmha-lacks-1"
 _PAUSE_SECONDS, _IDLE_PAUSE_SECONDS = 5, 8
 # How often Pacemaker's status is read while all is well
 _CLUSTER_SECONDS = 30
 # The process then ends when all is well, and its next one has the code of the last sync
 _LIFE_SECONDS = 600
-_TOOL_SECONDS = 20
+# For how long the standby's survey of itself counts, and the one that the active host sends
+_OWN_SURVEY_SECONDS, _SENT_SURVEY_SECONDS = 60, 600
+_NO_PACKAGES = packages.Installed({}, [])
 
 
 def main(settings: dict[str, Any]) -> None:
@@ -44,13 +43,12 @@ class Healer:
 
     def __init__(self, settings: dict[str, Any]) -> None:
         self._settings, self._resource = settings, settings["resource"]
-        self._prober = Prober(HostFiles(), settings["role"], settings["skipped"])
-        noted = heal_note.load().get("healing", {})
-        self._healing = Healing(
-            **{each.name: noted[each.name] for each in fields(Healing) if each.name in noted}
-        )
+        self._prober = lacks.Prober(HostFiles(), settings["role"], settings["skipped"])
+        self._surveyor = heal_surveyor.Surveyor(settings, heal_note.SURVEY)
+        self._memory = Memory.from_json(heal_note.load().get("healing", {}))
         self._cluster: Cluster | None = None
         self._cluster_mounts: list[str] = []
+        self._sent: tuple[int, Survey] | None = None
         self._read_at, self._is_silent, self.is_alert = 0.0, False, False
 
     def step(self) -> None:
@@ -61,71 +59,137 @@ class Healer:
         except (OSError, subprocess.SubprocessError):  # no cluster runs here, or it doesn't answer
             self._cluster = None
         if not self._cluster:
-            self._healing, self.is_alert = Healing(next_move=self._healing.next_move), False
-        heal_note.save(
-            word, self._healing.agent_answered, {"healing": asdict(self._healing), "line": line}
-        )
+            self._memory = Memory(moves=Moves(next_move=self._memory.moves.next_move))
+            self._surveyor.forget()
+            self.is_alert = False
+        note = {"healing": self._memory.to_json(), "line": line}
+        heal_note.save(word, self._memory.agent.agent_answered, note)
 
     def _look_and_act(self) -> tuple[str, str | None]:
-        healing, began = self._healing, heal_note.now()
-        healing.see(self._prober.look(self._directories()), began, heal_note.now())
-        messages = self._read_messages()
+        """Returns the word for the resource agents, and a line for status."""
+        memory, began = self._memory, heal_note.now()
+        memory.looks.see(self._prober.look(self._directories()), began, heal_note.now())
+        messages = heal_tools.read_messages()
         self.is_alert = bool(
-            healing.lacking or healing.takes_over or healing.last_failure or messages
+            memory.looks.lacking or memory.moves.takes_over or memory.tries.last_failure or messages
         )
         if self.is_alert or began - self._read_at >= _CLUSTER_SECONDS:
             self._read_cluster()
         if not (cluster := self._cluster):
-            _set_attribute(0)
             return "off", None
-        if self.is_alert or cluster.failures:
-            healing.packages = self._packages()
-        verdict = healing.decide(cluster, messages.get(cluster.peer, {}))
-        if (message := healing.tell(cluster)) != messages.get(cluster.here, {}):
-            _tell_peer(message)
-        if verdict.cause:
-            self._report("move", cluster.peer, verdict.cause)
-        if self.is_alert:
-            _set_attribute(cluster.seconds * healing.takes_over)
-        if verdict.retry:
-            self._report("retry", cluster.here, healing.last_failure)
-            _run("crm_resource", "--cleanup", "--resource", self._resource, "--node", cluster.here)
-        was_silent, self._is_silent = (
-            self._is_silent,
-            healing.is_agent_silent(cluster, self._prober.agent_answers),
-        )
+        view = self._observe(cluster, messages.get(cluster.peer, {}))
+        move, retry = self_heal.decide(view), heal_retry.decide(view)
+        self._move(cluster, move)
+        self._retry(cluster, retry)
+        self._ask_for_survey(move.needs_check or retry.needs_check)
+        if (message := self_heal.tell(view).to_json()) != messages.get(cluster.here, {}):
+            heal_tools.send_message(message)
+        return self._watch_agent(cluster), retry.line or move.line
+
+    def _observe(self, cluster: Cluster, heard: dict[str, Any]) -> View:
+        memory, now = self._memory, self._memory.looks.now
+        memory.hearing.hear(heard, cluster, now)
+        memory.moves.see(cluster, now)
+        heal_retry.observe(memory, cluster)
+        installed = self._read_packages() if self.is_alert or cluster.failures else _NO_PACKAGES
+        return View(cluster, memory, installed, self._survey(cluster))
+
+    def _move(self, cluster: Cluster, decision: self_heal.Decision) -> None:
+        had_points = cluster.has_points or self._memory.moves.takes_over
+        self_heal.remember(self._memory, decision)
+        if decision.cause:
+            self._report("move", cluster.peer, decision.cause)
+        if decision.draws_service:
+            heal_tools.give_points(cluster.seconds)
+        elif had_points:
+            heal_tools.take_points()
+
+    def _retry(self, cluster: Cluster, decision: heal_retry.Decision) -> None:
+        heal_retry.remember(self._memory, decision)
+        if decision.cleans_up:
+            self._report("retry", cluster.here, self._memory.tries.last_failure)
+            heal_tools.clean_up(self._resource, cluster.here)
+
+    def _watch_agent(self, cluster: Cluster) -> str:
+        was_silent = self._is_silent
+        self._is_silent = self_heal.watch_agent(self._memory, cluster, self._prober.agent_answers)
         if self._is_silent and not was_silent:
             self._report("restart", cluster.here, f"the agent on {cluster.here} has fallen silent")
-        return (
-            "silent" if self._is_silent else "lacking" if healing.lacking else "whole",
-            verdict.line,
-        )
+        if self._is_silent:
+            return "silent"
+        return "lacking" if self._memory.looks.lacking else "whole"
+
+    # --- the costly checks -----------------------------------------------------------------------
+
+    def _ask_for_survey(self, is_needed: bool) -> None:
+        """The next message asks. Its number tells the answer from one to an earlier request."""
+        moves = self._memory.moves
+        if not is_needed:
+            moves.asked_at = 0
+        elif not moves.asked_at:
+            moves.asked_at = int(self._memory.looks.now)
+
+    def _survey(self, cluster: Cluster) -> Check | None:
+        """The standby asks, the active host answers, and the standby compares."""
+        if self._memory.moves.asked_at:
+            return self._check(cluster)
+        if request := self._memory.hearing.message.asks:
+            self._answer(request)
+        else:
+            self._surveyor.forget()
+        return None
+
+    def _check(self, cluster: Cluster) -> Check | None:
+        of_peer = heal_tools.read_survey(cluster.peer, self._memory.moves.asked_at)
+        if of_peer is None:
+            return None
+        running = (of_peer["needs"] or {}).get("running") or {}
+        hangs = lacks.HANGS in self._memory.hearing.message.states.values()
+        question = {"java": running.get("java"), "asks_devices": hangs}
+        own = self._surveyor.take(question, _OWN_SURVEY_SECONDS)
+        if own is None:
+            return None
+        role, skipped = self._settings["role"], self._settings["skipped"]
+        return heal_check.judge(role, skipped, cluster, own, of_peer)
+
+    def _answer(self, request: int) -> None:
+        survey = self._surveyor.take({"java": None, "asks_devices": False}, _SENT_SURVEY_SECONDS)
+        if survey is None or self._sent == (request, survey):
+            return
+        states = self._memory.looks.states
+        unmounted = [path for path, state in states.items() if state == lacks.UNMOUNTED]
+        heal_tools.send_survey(request, heal_check.for_peer(survey, unmounted))
+        self._sent = (request, survey)
+
+    # --- what is there ---------------------------------------------------------------------------
 
     def _directories(self) -> set[str]:
         """Those in use by what this host or the active one knows. Pacemaker watches its own mounts."""
         paths = {needs_server.DIRECTORY}
         if self._settings["role"] == "agent":
-            unused = needs_agent.unused_directories(
-                set(roles.read_note(self._settings["roles_note"]))
-            )
+            known_roles = set(roles.read_note(self._settings["roles_note"]))
+            unused = needs_agent.unused_directories(known_roles)
             if self._cluster and self._cluster.active == [self._cluster.peer]:
-                unused -= self._healing.heard.get("states", {}).keys()
+                unused -= self._memory.hearing.message.states.keys()
             paths = {*needs_agent.DIRECTORIES, self._prober.lib_dir} - unused
         return {
             path
             for path in paths
-            if not any(is_within(path, each) for each in self._cluster_mounts)
+            if not any(mounts.is_within(path, each) for each in self._cluster_mounts)
         }
 
     def _read_cluster(self) -> Cluster | None:
-        xml, self._read_at, self._cluster = _run("cibadmin", "--query"), heal_note.now(), None
+        """``None`` where the CIB has no constraint for healing."""
+        self._cluster = None
+        xml, self._read_at = heal_tools.read_cib(), heal_note.now()
+        here, peer = self._settings["nodes"]
+        has_points = heal_constraint.has_points(xml, here)
         if not (seconds := heal_constraint.read_seconds(xml)):
+            if has_points:
+                heal_tools.take_points()
             return None
-        try:
-            seen = crm_mon.status(_run("crm_mon", "-1", "--inactive", "--output-as=xml"))
-        except subprocess.CalledProcessError:  # before Pacemaker 2.0.3
-            seen = crm_mon.status(_run("crm_mon", "--as-xml", "--inactive"))
-        service, nodes = seen["resources"][self._resource], self._settings["nodes"]
+        seen = heal_tools.read_status()
+        service = seen["resources"][self._resource]
         online = {
             name for name, each in seen["nodes"].items() if crm_mon.condition(each) == "online"
         }
@@ -133,49 +197,36 @@ class Healer:
         is_moved = any(
             each["resource"] == self._resource for each in configuration.move_constraints(xml)
         )
-        broken = {
-            name
-            for name, each in seen["resources"].items()
-            if each["failed"] or not each["started"]
-        }
         # only cmha's agents notice a process that is stuck in its end, and so have the host fenced
         is_ours = configuration.agent(xml, self._resource).startswith("ocf:cm:")
-        devices = set(in_cib.devices(xml))
-        has_device = not devices or bool(devices - broken)
-        self._cluster_mounts = dependencies.list_mounts(
-            list(dependencies.read_primitives(xml).values())
-        )
+        primitives = dependencies.read_primitives(xml)
+        self._cluster_mounts = dependencies.list_mounts(list(primitives.values()))
         self._cluster = Cluster(
-            here=nodes[0],
-            peer=nodes[1],
+            here=here,
+            peer=peer,
             seconds=seconds,
             active=service["nodes"],
             is_started=bool(service["started"]) and not service["failed"],
             is_managed=is_managed,
-            is_settled=is_managed and online >= set(nodes) and not is_moved,
-            can_fence=is_ours and has_device and in_cib.fences(xml, seen["fencing"]),
+            is_settled=is_managed and online >= {here, peer} and not is_moved,
+            has_fencing=is_ours and in_cib.fences(xml, seen["fencing"]),
+            has_points=has_points,
             failures={
-                each["node"]: each
+                each["node"]: Failure(each["task"], crm_mon.failure(each))
                 for each in seen["failures"]
                 if each["resource"] == self._resource
             },
         )
         return self._cluster
 
-    def _read_messages(self) -> dict[str, Message]:
-        """By node. The tool also fails while no node has said anything."""
-        printed = _run("attrd_updater", "--query", "--all", "--name", _MESSAGE, check=False)
-        return {
-            # newer Pacemakers print a backslash before each quote
-            node: json.loads(text.replace(r"\"", '"') if text.startswith("{\\") else text)
-            for node, text in re.findall(r'host="(.*?)" value="(\{.+\})"', printed)
-        }
-
-    def _packages(self) -> dict[str, str]:
+    def _read_packages(self) -> packages.Installed:
         if self._settings["role"] != "server":
-            return {}
-        printed = _run(*needs.rpm_query("server"), check=False) if shutil.which("rpm") else ""
-        return needs.rpm_packages(printed) or needs.debian_packages(HostFiles(), "server")
+            return _NO_PACKAGES
+        if shutil.which("rpm"):
+            found = packages.read_rpm(heal_tools.run(*packages.rpm_query("server"), check=False))
+            if found.versions:
+                return found
+        return packages.read_dpkg(HostFiles(), "server")
 
     def _report(self, task: str, node: str, text: str) -> None:
         print(f"{task} of {self._resource}: {text}", flush=True)
@@ -183,18 +234,3 @@ class Healer:
             alert_spool.leave(
                 spool, kind="heal", task=task, node=node, rsc=self._resource, desc=text
             )
-
-
-def _tell_peer(message: Message) -> None:
-    _run("attrd_updater", "--private", "--name", _MESSAGE, "--update", json.dumps(message))
-
-
-def _set_attribute(seconds: int) -> None:
-    change = ("--update", str(seconds)) if seconds else ("--delete",)
-    _run("attrd_updater", "--name", heal_constraint.ATTRIBUTE, *change)
-
-
-def _run(*command: str, check: bool = True) -> str:
-    return subprocess.run(
-        command, capture_output=True, text=True, timeout=_TOOL_SECONDS, check=check
-    ).stdout

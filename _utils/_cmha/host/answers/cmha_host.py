@@ -201,7 +201,12 @@ def _saved(resource):
         cib = crm.query()
         at_start = cib_values.is_true(_properties(cib).get("startup-fencing", "true"))
         has_service = bool(resource and cib_configuration.agent(cib, resource))
-        return {"has_service": has_service, "fences": at_start and cmha_fencing.on(cib)}
+        maintenance = cib_configuration.maintenance(cib)
+        return {
+            "has_service": has_service,
+            "fences": at_start and cmha_fencing.on(cib),
+            "is_paused": maintenance["on"] and not maintenance["ours"],
+        }
     return None
 
 

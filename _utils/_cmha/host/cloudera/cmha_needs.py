@@ -11,7 +11,7 @@ from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
-from _cmha.cloudera import fitness, needs, needs_unit
+from _cmha.cloudera import fitness, needs, needs_unit, packages
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
@@ -83,7 +83,8 @@ def _of_host(role: str, skipped: Collection[str], units: Sequence[str]) -> dict[
     seconds = cmha_bounded.stretched(_LOOK_SECONDS)
     found = needs.gather(role, seconds, _HOST, skipped, shown)
     if __grains__.get("os_family") in ("RedHat", "Suse"):
-        found["packages"] = needs.rpm_packages(cmha_bounded.run(needs.rpm_query(role))["stdout"])
+        printed = cmha_bounded.run(packages.rpm_query(role))["stdout"]
+        found["packages"], found["unfinished"] = packages.read_rpm(printed)
     return found
 
 

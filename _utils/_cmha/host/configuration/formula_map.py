@@ -315,6 +315,7 @@ def healer(pair: dict, node: dict, spool: str) -> "dict | None":
     settings = {
         "role": pair["role"],
         "resource": pair["resource"],
+        "units": [pair["service"], *_supervisors(pair)],
         "nodes": [
             node["name"],
             *(each["name"] for each in pair["nodes"] if each["id"] != node["id"]),

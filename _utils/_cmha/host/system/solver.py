@@ -7,6 +7,7 @@ import re
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.checks import patch_plan
 from _cmha.host.system import cmha_bounded, updates
 from _cmha.host.system.updates import Salt, Versions
 
@@ -60,7 +61,7 @@ def explain(family: str, names: list[str], kept: Versions) -> dict[str, str]:
         for name in names[:_EXPLAINED]:
             said = _ask(*command, name)
             if removed := re.findall(r"^Remv (\S+)", said, re.M):
-                found[name] = f"it needs the removal of {', '.join(removed)}"
+                found[name] = patch_plan.NEEDS_REMOVAL + ", ".join(removed)
             elif obstacle := re.search(_OBSTACLE, said):
                 found[name] = obstacle[0]
     return found

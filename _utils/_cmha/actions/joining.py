@@ -1,0 +1,202 @@
+"""How a host comes back into its running cluster: what ``cmha.rejoin`` and ``cmha.recover`` both do."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from _cmha.actions import start
+from _cmha.actions.pair import Pair, refusal
+from _cmha.checks import standby, status_fencing, status_service, takeover
+from _cmha.master.client import HostError
+from _cmha.pacemaker import feature_sets
+from _cmha.util import commands
+from _cmha.util.findings import ERROR, Finding
+
+Report = dict[str, Any]
+
+
+class Joining:
+    """Checks and steps of an action. ``name`` is the node that joins; ``done`` gets lines on the steps."""
+
+    def __init__(self, action: Pair) -> None:
+        self._action = action
+        self.has_tried_start = False
+
+    def how_fenced(self, name: str, peer: str, event: Report) -> str:
+        """With the reason, which the peer's log has: it was the one that decided. Where a person did, that
+        would be the reason of an earlier fencing."""
+        host, line = self._action.host_of[peer], status_fencing.line(name, event)
+        if str(event["asked_by"]).startswith("stonith_admin"):
+            return str(line)
+        why = self._action.master.ask([host], "cmha_causes.why_fenced", name)[host]
+        return f"{line}; why: {why}" if isinstance(why, str) else str(line)
+
+    def drawn_back(self, report: Report, name: str) -> list[str]:
+        """What a move to that node has left behind, when the node died: it would be done after all."""
+        return [
+            each["id"]
+            for each in self._action.move_constraints(report)
+            if each["node"] == name and each["id"].startswith("cli-prefer")
+        ]
+
+    def moves_back(self, report: Report, name: str, peer: str, left: list[str]) -> str | None:
+        """Whether Pacemaker takes the service away from the peer as soon as the node is there, and no failure
+        counts any more."""
+        if report["service"]["nodes"] != [peer] or report["nodes"][peer] != "online":
+            return None
+        host = self._action.host_of[peer]
+        then = self._action.master.need(
+            [host], "crm_forecast.after_return", self._action.resource, name, cleared=left
+        )[host]
+        if then == [peer]:
+            return None
+        there = " and ".join(then) or "no host"
+        return (
+            f"Pacemaker then moves {self._action.resource} from {peer} to {there}, with an "
+            "outage: a constraint prefers that node, with a higher score than resource-stickiness"
+        )
+
+    def clear(self, name: str, peer: str, left: list[str], done: list[str]) -> None:
+        host = self._action.host_of[peer]
+        with self._action.step(f"clear what a move to {name} has left", [host]):
+            self._action.master.need([host], "crm_resource.clear", self._action.resource, node=name)
+        done.append(f"{' and '.join(left)} is cleared, so {self._action.resource} stays on {peer}")
+
+    def refuse(self, report: Report, name: str, peer: str, service: str) -> None:
+        host, peer_host = self._action.host_of[name], self._action.host_of[peer]
+        # Pacemaker still lists what ran there when it left in order
+        elsewhere = [node for node in report["service"]["nodes"] if node != name]
+        if report["nodes"][name] != "stopped":
+            return
+        self._refuse_if_being_fenced(report, name)
+        if report["nodes"][peer] == "stopped":
+            then = feature_sets.apart(report["pacemaker"])
+            start = f"{commands.recover(self._action.site)} confirm=True starts both"
+            raise HostError.of(
+                Finding(
+                    "cluster-stopped",
+                    ERROR,
+                    f"the cluster doesn't run on {peer} either, so nothing has failed over",
+                    f"Once you know why both went down: {then or start}",
+                    separator=". ",
+                )
+            )
+        if report["nodes"][peer] == "silent":
+            raise HostError.of(
+                Finding(
+                    "peer-state-unknown",
+                    ERROR,
+                    f"nobody knows whether {self._action.resource} runs on {peer_host}: "
+                    f"{report['silent'][peer_host]}",
+                    f"{commands.recover(self._action.site)} says how {host} can serve alone",
+                    peer_host,
+                    separator=". ",
+                )
+            )
+        if service not in ("running", "stopped") and elsewhere:
+            raise HostError.of(
+                Finding(
+                    "service-state-unknown",
+                    ERROR,
+                    f"nobody can tell whether {self._action.resource} is stopped on {host}: {service}",
+                    "mend that first",
+                    host,
+                )
+            )
+        if service == "running" and elsewhere:
+            raise HostError.of(
+                Finding(
+                    "service-runs-twice",
+                    ERROR,
+                    f"{self._action.resource} on {host} is {service}, outside the cluster, while it runs on "
+                    f"{' and '.join(elsewhere)}",
+                    f"stop it there first: {status_service.how_to_stop(self._action.pair)}",
+                    host,
+                )
+            )
+        self._refuse_older(host, peer_host)
+        if elsewhere and not report["paused"]:  # a crash would start a newer server unasked
+            unfit = standby.why_unfit(report, host)
+            other = [each for each in unfit if each.code == "cloudera-version-mismatch"]
+            self._action.refuse_unless_forced(other, "refused: ")
+
+    def refuse_drift(self, report: Report, name: str, peer: str) -> None:
+        if report["nodes"][name] != "stopped":
+            return
+        peer_host = self._action.host_of[peer]
+        planned = self._action.master.need([peer_host], "cmha_host.pending", planned=True)[
+            peer_host
+        ]
+        # with cmha's corosync.conf the host would count as taken over
+        accidents = list(takeover.to_findings(planned.get("takeover", {}), [peer_host]))
+        if accidents:
+            raise HostError.of(*accidents)
+        risks = {
+            "Corosync": f"{name} might not find {peer}",
+            "SBD": f"fencing might not stop {name}",
+        }
+        for daemon, risk in risks.items():
+            if keys := ", ".join(planned.get(daemon.lower()) or ()):
+                text = f"{daemon} on {peer} differs from pillar in {keys}, so {risk}"
+                advice = f"run the orchestration, which starts {name} and changes both hosts"
+                raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
+
+    def _refuse_if_being_fenced(self, report: Report, name: str) -> None:
+        """A fence agent that has timed out is run again, though the host has booted."""
+        event, host = report["fencing"]["last"].get(name), self._action.host_of[name]
+        if event and event["status"] == "pending":
+            advice = f"rejoin when that has ended, and {host} has booted"
+            raise refusal("fencing-pending", status_fencing.line(name, event), advice, host)
+
+    def _refuse_older(self, host: str, peer_host: str) -> None:
+        """Pacemaker lets nobody join who has become too old, and whose controller ends itself then."""
+        sets = self._action.master.need([host, peer_host], "crm.feature_set")
+        if feature_sets.may_join(sets[host], sets[peer_host]):
+            return
+        versions = self._action.master.need([host, peer_host], "crm.version")
+        raise HostError.of(
+            Finding(
+                "pacemaker-too-old-to-join",
+                ERROR,
+                f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), too old for its cluster: "
+                f"{peer_host} has gone on alone, with {versions[peer_host]} (feature set {sets[peer_host]})",
+                f"Upgrade Pacemaker on {host} to at least {versions[peer_host]}, then rejoin",
+                host,
+                separator=". ",
+            )
+        )
+
+    def bring_back(self, host: str, name: str, is_out: bool, done: list[str]) -> None:
+        if is_out:
+            start.note_preparation([host])
+            with self._action.step(f"put {host} in order", [host]):
+                self._action.master.sync(
+                    [host]
+                )  # the formula may have been updated while it was away
+                self._action.apply([host], "cmha.host", "cmha.corosync")
+            if self._lacks_passwords(host):
+                with self._action.step(f"keep the passwords of fence devices on {host}", [host]):
+                    self._action.apply([host], "cmha.fence_passwords")
+            if self._action.pair.get("has_fence_devices"):
+                self._refuse_if_being_fenced(self._action.health(), name)
+            self.has_tried_start = True
+            guard = start.guarded(self._action.master, self._action.pair, [host])
+            with guard, self._action.step(f"start Corosync and Pacemaker on {host}", [host]):
+                self._action.apply([host], "cmha.start")
+            done.append(f"Corosync and Pacemaker run on {host}, both nodes are online")
+        with self._action.step(f"clean up the failures on {name}", [host]):
+            self.clean_up(host, node=name)
+        done.append(f"failures on {name} are cleaned up")
+
+    def clean_up(self, host: str, *resource: str, node: str) -> None:
+        """Pacemaker forgets what runs there, too: until it has probed again, status would be wrong."""
+        self._action.master.need([host], "crm_resource.cleanup", *resource, node=node)
+        self._action.master.need(
+            [host], "crm_resource.wait", self._action.pair["timeouts"]["started"]
+        )
+
+    def _lacks_passwords(self, host: str) -> bool:
+        """As on a new disk. Others stay as they are: a new one is for both hosts to try."""
+        if not self._action.pair.get("has_fence_devices"):
+            return False
+        return bool(self._action.master.need([host], "cmha_fencing.missing_passwords")[host])

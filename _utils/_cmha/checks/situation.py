@@ -1,0 +1,307 @@
+"""A pair as the rules of ``recovery.py`` read it: status's report, and what the master knows beside. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from _cmha.checks import gate, standby, status_service
+from _cmha.cloudera import packages
+from _cmha.pacemaker import crm_mon, feature_sets
+from _cmha.util.findings import ERROR, Finding
+from _cmha.util.host_facts import Pause
+
+Outline = Mapping[str, Any]  # a pair, as cmha.sites lists it
+Report = Mapping[str, Any]
+
+# Errors beside which clients may be served
+_SERVED_ANYWAY = frozenset(("no-dc", "no-quorum", "cluster-stopped", "service-outside-cluster"))
+# Of a silent host that no cluster sees online
+_MAY_BE_OFF = ("host-silent", "host-down")
+
+
+@dataclass(frozen=True)
+class Known:
+    """
+    What the hosts can't tell.
+
+    left
+        By node that a person has taken out of its cluster, a line on that.
+    patching
+        The node that an unfinished patch has out. It serves only if no other can.
+    pause
+        The one that was in force when a cluster last ran.
+    packages
+        Cloudera's, of the server that has served last.
+    off, used
+        The nodes of ``is_off=`` and ``use=``.
+    signs_of_life
+        By silent node, how it answers. Only ``cmha.recover`` asks.
+    is_reached
+        Clients are served, by a host whose minion is silent.
+    held
+        By node, why this run has found that it has to stay as it is.
+    is_server_new
+        The site's server has just come back, and the roles need it.
+    """
+
+    left: Mapping[str, str] = field(default_factory=dict)
+    patching: str | None = None
+    pause: Pause | None = None
+    packages: Mapping[str, str] = field(default_factory=dict)
+    off: Collection[str] = ()
+    used: Collection[str] = ()
+    signs_of_life: Mapping[str, str] = field(default_factory=dict)
+    is_reached: bool = False
+    held: Mapping[str, str] = field(default_factory=dict)
+    is_server_new: bool = False
+    has_tried_fencing: bool = False
+
+
+@dataclass(frozen=True)
+class Failure:
+    resource: str
+    task: str
+    is_of_fence_device: bool
+
+
+@dataclass(frozen=True)
+class SavedCib:
+    """What a stopped cluster would start with."""
+
+    has_service: bool = False
+    fences: bool = False
+    is_paused: bool = False
+
+
+@dataclass(frozen=True)
+class Node(gate.Node):
+    """
+    state
+        As in status.
+    may_be_off
+        Its minion is silent, and no cluster sees it online.
+    is_listed_active
+        Pacemaker believes that the service is there.
+    has_remains
+        The service runs there, or a part of it.
+    is_unclean, must_be_ended
+        Pacemaker waits until it is fenced; and does so for a stop that has failed, while it is online.
+    would_take_over
+        Pacemaker would start the service there once it has stopped on the peer.
+    """
+
+    host: str = ""
+    state: str = "silent"
+    may_be_off: bool = False
+    is_listed_active: bool = False
+    runs_service: bool = False
+    has_remains: bool = False
+    is_unclean: bool = False
+    must_be_ended: bool = False
+    is_being_fenced: bool = False
+    is_too_old: bool = False
+    would_take_over: bool = False
+    saved: SavedCib = SavedCib()
+    failures: tuple[Failure, ...] = ()
+
+    @property
+    def is_member(self) -> bool:
+        return bool(crm_mon.is_in(self.state))
+
+    @property
+    def is_stopped(self) -> bool:
+        """The host answers, and its cluster doesn't run."""
+        return self.state == "stopped"
+
+
+@dataclass(frozen=True)
+class Service:
+    """
+    is_missing
+        A cluster runs, and has no such resource.
+    is_young
+        It may not answer yet.
+    has_error_page
+        The server answers, with an error.
+    is_shut_in
+        The active host keeps clients out of ports that its peer doesn't shut.
+    has_stopped_roles
+        Cloudera Manager says that somebody has stopped each role that doesn't run.
+    is_hindered
+        Pacemaker or the service's agent names a reason why it starts nowhere.
+    """
+
+    resource: str
+    is_missing: bool = False
+    is_young: bool = False
+    has_error_page: bool = False
+    is_shut_in: bool = False
+    has_stopped_roles: bool = False
+    is_hindered: bool = False
+
+
+@dataclass(frozen=True)
+class Situation:
+    """``codes`` are those of all findings of status; ``errors``, of the findings that make the pair bad."""
+
+    site: str
+    pair: str
+    nodes: tuple[Node, ...]
+    service: Service
+    known: Known
+    codes: frozenset[str] = frozenset()
+    errors: frozenset[str] = frozenset()
+    maintenance: str = "off"
+    paused: Pause | None = None
+    has_fencing: bool = False
+    lacks_quorum: bool = False
+    has_hanging_daemon: bool = False
+    are_versions_apart: bool = False
+
+    @property
+    def members(self) -> list[Node]:
+        return [each for each in self.nodes if each.is_member]
+
+    @property
+    def active(self) -> Node | None:
+        return next((each for each in self.nodes if each.runs_service), None)
+
+    @property
+    def is_whole(self) -> bool:
+        """The service is known to run once, and to work."""
+        return self.active is not None and self.errors <= _SERVED_ANYWAY
+
+    @property
+    def is_served(self) -> bool:
+        return self.is_whole or self.known.is_reached
+
+    def peer_of(self, node: Node) -> Node:
+        return next(each for each in self.nodes if each.name != node.name)
+
+
+def read(site: str, pair: Outline, report: Report, known: Known) -> Situation:
+    first, second = pair["nodes"]
+    findings = report["findings"]
+    return Situation(
+        site=site,
+        pair=pair["pair"],
+        nodes=(
+            _read_node(pair, report, known, first, second),
+            _read_node(pair, report, known, second, first),
+        ),
+        service=_read_service(pair, report),
+        known=known,
+        codes=frozenset(each.code for each in findings),
+        errors=frozenset(each.code for each in findings if each.severity == ERROR),
+        maintenance=report["maintenance"],
+        paused=report["paused"],
+        has_fencing=bool(report["fencing"]["on"]),
+        lacks_quorum=report["quorum"] is False,
+        has_hanging_daemon=bool(report["hangs"]),
+        are_versions_apart=bool(feature_sets.apart(report["pacemaker"])),
+    )
+
+
+def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer: Outline) -> Node:
+    name, host = node["name"], node["id"]
+    service, fencing = report["service"], report["fencing"]
+    silence = report["silent"][host].code if host in report["silent"] else None
+    runs_unseen = silence == "minion-silent" and name in service["nodes"]
+    saved = report["hosts"].get(host, {}).get("saved", {})
+    return Node(
+        name=name,
+        faults=_read_faults(pair, report, host),
+        suits_database=_suits_database(pair, report, known, node, peer),
+        may_stick=bool(silence or gate.find_hangs(report, host)),
+        fencing=gate.read_fencing(report, name),
+        choice=_read_ban(report, name),
+        sign_of_life=known.signs_of_life.get(name),
+        host=host,
+        state=report["nodes"].get(name, "silent"),
+        may_be_off=silence in _MAY_BE_OFF,
+        is_listed_active=name in service["nodes"],
+        runs_service=name in service["seen"] or runs_unseen,
+        has_remains=name in (*service["seen"], *service.get("left", ())),
+        is_unclean=name in fencing["unclean"],
+        must_be_ended=name in fencing["to_be_ended"],
+        is_being_fenced=fencing["last"].get(name, {}).get("status") == "pending",
+        is_too_old=any(
+            (each.code, each.host) == ("pacemaker-too-old-to-join", host)
+            for each in report["findings"]
+        ),
+        would_take_over=_would_take_over_from(report, peer["name"]),
+        saved=SavedCib(*(saved.get(key, False) for key in ("has_service", "fences", "is_paused"))),
+        failures=tuple(
+            Failure(each["resource"], each["task"], each["resource"] in fencing["devices"])
+            for each in report["failures"]
+            if each["node"] == name
+        ),
+    )
+
+
+def _read_faults(pair: Outline, report: Report, host: str) -> tuple[Finding, ...]:
+    """As ``standby.why_not_started``, without what the scheduler holds against the host: a cleanup ends
+    that."""
+    faults = gate.select_faults(standby.why_unfit(report, host))
+    if not report["hosts"].get(host, {}).get("cannot_start"):
+        return faults
+    untold = Finding("service-cannot-start", ERROR, f"{pair['service']} is masked, or missing")
+    said = report["unable"].get(host, [untold])[0]
+    return (said.on(host), *faults)
+
+
+def _suits_database(
+    pair: Outline, report: Report, known: Known, node: Outline, peer: Outline
+) -> bool:
+    is_asked = pair["role"] == "server" and "packages" not in pair.get("skipped", ())
+    if not is_asked or node["name"] in report["service"]["seen"]:
+        return True
+    seen, seen_by_peer = (report["hosts"].get(each["id"], {}) for each in (node, peer))
+    own, other = seen.get("cloudera", {}), seen_by_peer.get("cloudera", {})
+    # what both hosts have is the site's own choice
+    last = own if own == other else known.packages or other
+    if own and not last and _has_server_changed(report, node["name"]):
+        return False
+    return gate.suits_database(own, bool(seen.get("unfinished")), last)
+
+
+def _has_server_changed(report: Report, node: str) -> bool:
+    """Since it last served there. A changed package is listed by its name, and then its versions."""
+    changed = (report["served"][node]["changed"] or {}).get("packages", ())
+    return any(each.split()[0].partition(":")[0] in packages.names_of("server") for each in changed)
+
+
+def _read_ban(report: Report, node: str) -> str | None:
+    """No command of cmha's makes one."""
+    for each in report["leftovers"]:
+        is_here = (each["resource"], each["node"]) == (report["service"]["resource"], node)
+        if is_here and each["id"].startswith("cli-ban"):
+            return f"somebody has banned it from {node} ({each['id']})"
+    return None
+
+
+def _would_take_over_from(report: Report, node: str) -> bool:
+    """A move needs no fencing."""
+    foreseen = report["survival"].get(node)
+    if not foreseen:
+        return False
+    causes = {each.code for each in foreseen["why"]}
+    return bool(foreseen["takes_over"]) or causes == {"cannot-fence"}
+
+
+def _read_service(pair: Outline, report: Report) -> Service:
+    service = report["service"]
+    running = {role for each in service.get("roles", {}).values() for role in each}
+    declared = service.get("api", {}).get("roles", ())
+    states_of_missing = {each["state"] for each in declared if each["type"] not in running}
+    return Service(
+        resource=pair["resource"],
+        is_missing=service.get("is_missing", False),
+        is_young=status_service.is_young(pair, service),
+        has_error_page=bool(service.get("broken")),
+        is_shut_in=bool(report.get("clients", {}).get("blocked")),
+        has_stopped_roles=states_of_missing == {"STOPPED"},
+        is_hindered=bool(report["unable"]),
+    )

@@ -1,0 +1,58 @@
+"""
+The pause that the master has last seen in force. The file lies beside the pair's history.
+
+The pause's mark is in the CIB, and a host that was out of its cluster when the pause began doesn't have it.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from _cmha.checks import outlook
+from _cmha.reports import store
+from _cmha.util import versioned_json
+from _cmha.util.host_facts import Health, Pause
+
+Opts = dict[str, Any]
+
+_VERSION = 1
+# Of maintenance mode that somebody has set by hand
+_UNMARKED: Pause = {"by": None, "since": None, "reason": None}
+
+
+def load(opts: Opts, site: str, pair: str) -> Pause | None:
+    if "cachedir" not in opts:
+        return None
+    noted = versioned_json.load(_path(opts, site, pair), _VERSION)
+    if not noted:
+        return None
+    return {"by": noted.get("by"), "since": noted.get("since"), "reason": noted.get("reason")}
+
+
+def note(opts: Opts, site: str, pair: str, facts: Iterable[Health]) -> None:
+    """Only a cluster that runs can tell."""
+    views = [each for each in facts if each["cluster"]]
+    paused = [each for each in views if outlook.maintenance_of(each) == "somebody"]
+    if paused:
+        save(opts, site, pair, paused[0].get("pause") or _UNMARKED)
+    elif views:
+        forget(opts, site, pair)
+
+
+def save(opts: Opts, site: str, pair: str, pause: Pause) -> None:
+    if "cachedir" in opts and pause != load(opts, site, pair):
+        with contextlib.suppress(OSError), store.locked(store.path_of(opts, site, pair)):
+            versioned_json.save(_path(opts, site, pair), _VERSION, dict(pause))
+
+
+def forget(opts: Opts, site: str, pair: str) -> None:
+    if "cachedir" in opts:
+        with contextlib.suppress(OSError):
+            _path(opts, site, pair).unlink()
+
+
+def _path(opts: Opts, site: str, pair: str) -> Path:
+    return Path(store.path_of(opts, site, pair)).with_suffix(".pause")

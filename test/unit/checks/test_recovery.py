@@ -1,0 +1,238 @@
+"""States of a pair, each with the steps that are right. cms1 is `a`, and cms2 is `b`."""
+# ruff: noqa: E501  (a case is one line)
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from _cmha.checks import recovery
+from _cmha.checks.gate import Fencing
+from _cmha.checks.recovery import State
+from _cmha.checks.situation import Failure, Known, Node, SavedCib, Service, Situation
+from _cmha.util.findings import ERROR, Finding
+
+FAULT = (Finding("jdbc-driver-missing", ERROR, "no driver"),)
+START, STOP = Failure("cm", "start", False), Failure("cm", "stop", False)
+MONITOR, DEVICE = Failure("cm", "monitor", False), Failure("fence-a", "start", True)
+PAUSE = {"by": "ann", "since": None, "reason": None}
+
+ONLINE = {"state": "online", "fencing": Fencing.WORKS}
+ACTIVE = {**ONLINE, "runs_service": True, "is_listed_active": True, "has_remains": True}
+STANDBY = {**ONLINE, "would_take_over": True}
+STOPPED = {"state": "stopped", "saved": SavedCib(has_service=True, fences=True)}
+UNFENCED = {**STOPPED, "saved": SavedCib(has_service=True)}
+PAUSED = {**STOPPED, "saved": SavedCib(has_service=True, fences=True, is_paused=True)}
+BY_HAND = {"runs_service": True, "has_remains": True}
+SILENT = {"state": "silent", "may_be_off": True, "fencing": Fencing.WORKS}
+LOST = {**SILENT, "is_unclean": True}
+UNFENCEABLE = {**LOST, "fencing": Fencing.FAILS}
+UNFIT = {"faults": FAULT}
+BLOCKED = {"state": "unclean", "must_be_ended": True, "is_unclean": True, "failures": (STOP,)}
+BLOCKED |= {"fencing": Fencing.FAILS}
+
+
+def pair(a, b, errors=(), warnings=(), *, service=None, known=None, **more):
+    return Situation(
+        site="east",
+        pair="cms",
+        nodes=(Node("a", host="ha", **a), Node("b", host="hb", **b)),
+        service=Service("cm", **(service or {})),
+        known=Known(**(known or {})),
+        codes=frozenset((*errors, *warnings)),
+        errors=frozenset(errors),
+        **{"has_fencing": True, **more},
+    )
+
+
+def down(a, b, **more):
+    return pair(a, b, **{"errors": ["service-stopped"], **more})
+
+
+def without_a_role(a, b, **more):
+    return pair({**ACTIVE, **a}, b, errors=["roles-missing"], **more)
+
+
+def mute(a, b, **more):
+    return pair({**ACTIVE, **a}, b, errors=["service-not-answering"], **more)
+
+
+def words(steps):
+    return ", ".join(f"{each.kind.name.lower()} {each.node}" for each in steps)
+
+
+def told(plan):
+    """The steps to the service; after a bar those to a good pair; after a question mark who may be off."""
+    to_good = f" | {words(plan.to_good)}" if plan.to_good else ""
+    return f"{words(plan.to_service)}{to_good}{f' ? {plan.needs_off}' if plan.needs_off else ''}".strip()
+
+
+HINDERED, ERROR_PAGE = {"is_hindered": True}, {"has_error_page": True}
+LEFT_B = {"left": {"b": "ann took b out"}}
+
+# By name: the pair, its state, the steps, and a part of each note
+# fmt: off
+CASES = {
+    "a good pair": (pair(ACTIVE, STANDBY), State.SERVED, ""),
+    "a standby has booted": (pair(ACTIVE, STOPPED), State.SERVED, "| join b"),
+    "a standby is still down": (pair(ACTIVE, SILENT), State.SERVED, ""),
+    "a standby is being fenced": (pair(ACTIVE, LOST), State.SERVED, ""),
+    "a dead standby can't be fenced": (pair(ACTIVE, UNFENCEABLE), State.SERVED, "? hb"),
+    "a dead standby is declared off": (pair(ACTIVE, LOST, known={"off": ["b"]}), State.SERVED, "| alone a"),
+    "a standby that is off and fenced is declared off": (pair(ACTIVE, SILENT, known={"off": ["b"]}), State.SERVED, ""),
+    "a booted standby awaits its fencing": (pair(ACTIVE, {**STOPPED, "is_being_fenced": True}), State.SERVED, "", "being fenced"),
+    "a booted standby can't be fenced": (pair(ACTIVE, {**UNFENCEABLE, **STOPPED, "is_being_fenced": True}), State.SERVED, "| alone a, join b"),
+    "a standby's Pacemaker is too old": (pair(ACTIVE, {**STOPPED, "is_too_old": True}), State.SERVED, ""),
+    "a standby has left": (pair(ACTIVE, STOPPED, known=LEFT_B), State.SERVED, "", "cmha.rejoin node=hb"),
+    "a standby that had left is in again": (pair(ACTIVE, STANDBY, known=LEFT_B), State.SERVED, ""),
+    "a standby that has left is to be used": (pair(ACTIVE, STOPPED, known={**LEFT_B, "used": ["b"]}), State.SERVED, "| join b"),
+    "a standby would draw the service": (pair(ACTIVE, STOPPED, known={"held": {"b": "it would move"}, **LEFT_B}), State.SERVED, "", "it would move; to take it in"),
+    "a patch keeps the standby": (pair(ACTIVE, STOPPED, known={"patching": "b", "held": {"b": "it runs"}}), State.SERVED, "", "it runs$"),
+    "a node is in standby": (pair(ACTIVE, {"state": "standby"}), State.SERVED, "", "-N b -n standby -D"),
+    "cmha has a node in maintenance": (pair(ACTIVE, {"state": "in maintenance"}, maintenance="cmha"), State.SERVED, "| manage a"),
+    "SBD keeps maintenance mode on": (pair(ACTIVE, STANDBY, warnings=["sbd-unfit"], maintenance="cmha"), State.SERVED, ""),
+    "a stopped standby has another server": (pair(ACTIVE, {**STOPPED, "suits_database": False}), State.SERVED, "", "another Cloudera"),
+    "a silent standby's server is unknown": (pair(ACTIVE, {**SILENT, "suits_database": False}), State.SERVED, ""),
+    "the standby has a failure": (pair(ACTIVE, {**STANDBY, "failures": (START,)}), State.SERVED, "| cleanup b"),
+    "the cause of a failure is still there": (pair(ACTIVE, {**STANDBY, **UNFIT, "failures": (START,)}), State.SERVED, ""),
+    "a cleanup would draw the service": (pair(ACTIVE, {**STANDBY, "failures": (START,)}, known={"held": {"b": "it would move"}}), State.SERVED, "", "it would move$"),
+    "the active host has a failed monitor": (pair({**ACTIVE, "failures": (MONITOR,)}, STANDBY), State.SERVED, "| cleanup a"),
+    "the active host has a failed stop": (pair({**ACTIVE, "failures": (STOP,)}, STANDBY), State.SERVED, ""),
+    "the standby has an old failed stop": (pair(ACTIVE, {**STANDBY, "failures": (STOP,)}), State.SERVED, "| cleanup b"),
+    "a device works again": (pair(ACTIVE, {**STANDBY, "failures": (DEVICE,)}), State.SERVED, "| cleanup b"),
+    "a device is dead": (pair(ACTIVE, {**STANDBY, "failures": (DEVICE,)}, warnings=["cannot-fence"]), State.SERVED, ""),
+    "a dead host's device has failed": (pair({**ACTIVE, "failures": (DEVICE,)}, SILENT), State.SERVED, ""),
+
+    "a pause": (down(ONLINE, STOPPED, maintenance="somebody", paused=PAUSE), State.PAUSED, "", "paused by ann; to end that"),
+    "maintenance mode by hand": (pair(ACTIVE, ONLINE, maintenance="somebody", known={"pause": PAUSE}), State.PAUSED, "", "somebody's maintenance mode; to end"),
+    "the active host dies in a pause": (down({**SILENT, "is_listed_active": True}, ONLINE, maintenance="somebody"), State.PAUSED, "", "if a has no power: .* force=True"),
+    "the standby dies in a pause": (pair(ACTIVE, SILENT, maintenance="somebody"), State.PAUSED, "", "to end that"),
+    "both hosts have booted in a pause": (down(PAUSED, STOPPED), State.CLUSTER_STOPPED, "start a"),
+    "the paused host boots, and its peer has left": (down(PAUSED, STOPPED, known={**LEFT_B, "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a", "took b out"),
+    "the paused host boots, and its peer is silent": (down(PAUSED, SILENT), State.CLUSTER_STOPPED, "? hb"),
+    "the paused host boots in its peer's patch": (down(PAUSED, STOPPED, known={"patching": "b", "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a"),
+    "only the master knows of the pause": (down(SILENT, STOPPED, known={"pause": PAUSE, "off": ["a"]}), State.CLUSTER_STOPPED, "", "paused by ann; to end that"),
+
+    "a split brain": (pair(ACTIVE, STOPPED, errors=["split-brain"]), State.IN_DOUBT, ""),
+    "a daemon hangs": (pair(ACTIVE, STOPPED, has_hanging_daemon=True), State.IN_DOUBT, ""),
+    "the service runs on a host that has left": (pair({**ONLINE, "failures": (START,)}, {**STOPPED, **BY_HAND}, known=LEFT_B), State.IN_DOUBT, "", "took b out"),
+    "the service was started by hand": (pair(STOPPED, {**ONLINE, **BY_HAND}, errors=["started-by-hand"]), State.IN_DOUBT, ""),
+    "it was started by hand, and the peer is off": (pair(LOST, {**ONLINE, **BY_HAND}, errors=["node-unclean"], known={"off": ["a"]}), State.NOT_SERVING, "| alone b"),
+    "the service runs on a host that may join": (pair(ONLINE, {**STOPPED, **BY_HAND}, errors=["service-outside-cluster"]), State.OUTSIDE, "join b"),
+
+    "the cluster has no service yet": (down(ONLINE, {**STOPPED, "is_unclean": True}, service={"is_missing": True}), State.UNFINISHED, "", "cmha.orchestrate"),
+    "no host has the service yet": (down({"state": "stopped"}, {"state": "stopped"}), State.UNFINISHED, "", "cmha.orchestrate"),
+    "a new disk beside a silent host": (down({"state": "stopped"}, SILENT), State.CLUSTER_STOPPED, ""),
+    "a new disk beside a booted host": (down({"state": "stopped"}, STOPPED), State.CLUSTER_STOPPED, "alone b | join a"),
+
+    "a stop and its fencing have failed": (down({**BLOCKED, "failures": (STOP, DEVICE)}, ONLINE), State.STOP_FAILED, "cleanup a"),
+    "a stop has failed without fencing": (down({**ONLINE, "failures": (STOP,)}, ONLINE), State.STOP_FAILED, "cleanup a"),
+    "something is left of a failed stop": (down({**BLOCKED, "has_remains": True}, ONLINE), State.STOP_FAILED, ""),
+    "a stop has failed on another server": (down({**BLOCKED, "suits_database": False}, ONLINE), State.STOP_FAILED, ""),
+    "the host of a failed stop is being fenced": (down({**BLOCKED, "fencing": Fencing.WORKS}, ONLINE), State.STOP_FAILED, "wait b"),
+    "nobody is left to fence that host": (down({**BLOCKED, "fencing": Fencing.WORKS}, SILENT), State.STOP_FAILED, "cleanup a"),
+    "the host of a failed stop has died": (down({**LOST, "failures": (STOP,)}, ONLINE), State.AWAITING_PEER, "fence b"),
+
+    "both hosts have booted": (down(STOPPED, STOPPED), State.CLUSTER_STOPPED, "start a"),
+    "an older Pacemaker may start with its peer": (down(STOPPED, {**STOPPED, "is_too_old": True}), State.CLUSTER_STOPPED, "start a"),
+    "two Pacemakers are too far apart": (down(STOPPED, STOPPED, are_versions_apart=True), State.CLUSTER_STOPPED, ""),
+    "one booted host is unfit": (down({**STOPPED, **UNFIT}, STOPPED), State.CLUSTER_STOPPED, "alone b | join a"),
+    "both booted hosts are unfit": (down({**STOPPED, **UNFIT}, {**STOPPED, **UNFIT}), State.CLUSTER_STOPPED, "start a"),
+    "the service runs without a cluster": (pair({**STOPPED, **UNFIT, **BY_HAND}, STOPPED, errors=["cluster-stopped"]), State.CLUSTER_STOPPED, "start a"),
+    "it runs on a host without the resource": (pair({"state": "stopped", **BY_HAND}, STOPPED, errors=["cluster-stopped"]), State.CLUSTER_STOPPED, ""),
+    "a patch has the standby": (down(STOPPED, STOPPED, known={"patching": "b"}), State.CLUSTER_STOPPED, "alone a | join b"),
+    "only the patched host is fit": (down({**STOPPED, **UNFIT}, STOPPED, known={"patching": "b"}), State.CLUSTER_STOPPED, "alone b | join a"),
+    "the patched host runs the service": (down(STOPPED, {**STOPPED, **BY_HAND}, known={"patching": "b"}), State.CLUSTER_STOPPED, "start a"),
+    "one host has booted": (down(STOPPED, SILENT), State.CLUSTER_STOPPED, "fence a"),
+    "one host has booted without fencing": (down(UNFENCED, SILENT), State.CLUSTER_STOPPED, "? hb"),
+    "its peer is declared off": (down(UNFENCED, SILENT, known={"off": ["b"]}), State.CLUSTER_STOPPED, "alone a"),
+    "its peer answers with an error": (down(STOPPED, {"state": "silent"}), State.CLUSTER_STOPPED, ""),
+    "its peer has left, and is on": (down(STOPPED, {**SILENT, "sign_of_life": "a ping"}), State.CLUSTER_STOPPED, "", "b is on: a ping; get its salt-minion"),
+    "the booted host is unfit": (down({**STOPPED, **UNFIT}, SILENT), State.CLUSTER_STOPPED, "", "since no driver$"),
+    "the only booted host has left": (down(SILENT, STOPPED, known={**LEFT_B, "off": ["a"]}), State.CLUSTER_STOPPED, "", "site=east is_off=ha use=hb confirm"),
+
+    "a young server doesn't answer yet": (mute({}, STANDBY, service={"is_young": True}), State.STARTING, "wait a"),
+    "Pacemaker is at work on the service": (pair(ACTIVE, STANDBY, errors=["service-in-transition"]), State.STARTING, "wait a"),
+    "a young server lacks its database": (mute(UNFIT, STANDBY, service={"is_young": True}), State.NOT_SERVING, "move b"),
+    "the roles' server is just back": (without_a_role({}, STANDBY, known={"is_server_new": True}), State.STARTING, "wait a"),
+    "a role of a young agent has died": (without_a_role({}, STANDBY, service={"is_young": True}), State.NOT_SERVING, "", "cmha.failover cms site=east would try b"),
+    "a role is gone, and the standby has booted": (without_a_role({}, STOPPED), State.NOT_SERVING, "| join b", "would try b"),
+    "a role is gone, and the standby is unfit": (without_a_role({}, {**STANDBY, **UNFIT}), State.NOT_SERVING, ""),
+    "a role is gone, and the standby is down": (without_a_role({}, SILENT), State.NOT_SERVING, ""),
+    "a role is gone on an unfit host": (without_a_role(UNFIT, STANDBY), State.NOT_SERVING, "move b"),
+    "a role is stopped on an unfit host": (without_a_role(UNFIT, STANDBY, service={"has_stopped_roles": True}), State.NOT_SERVING, "", "would try b"),
+    "a role is gone, and both hosts are unfit": (without_a_role(UNFIT, {**STANDBY, **UNFIT}), State.NOT_SERVING, "", "stays on a, since no driver"),
+    "a mount hangs, and the BMC is dead": (without_a_role({**UNFIT, "may_stick": True, "fencing": Fencing.FAILS}, STANDBY), State.NOT_SERVING, "", "a can't be fenced"),
+    "the standby has to join first": (without_a_role(UNFIT, STOPPED), State.NOT_SERVING, "join b, move b"),
+    "the standby has an old failed start": (without_a_role(UNFIT, {**ONLINE, "failures": (START,)}), State.NOT_SERVING, "cleanup b, move b"),
+    "Pacemaker wouldn't move it": (without_a_role(UNFIT, ONLINE), State.NOT_SERVING, ""),
+    "the move was refused": (without_a_role(UNFIT, STANDBY, known={"held": {"b": "refused"}}), State.NOT_SERVING, "", "refused"),
+    "the balancer is down": (pair({**ACTIVE, **UNFIT}, STANDBY, errors=["client-address-not-served"]), State.NOT_SERVING, "", "would try b"),
+    "a firewall shuts clients out": (pair(ACTIVE, STANDBY, errors=["client-address-not-served"], service={"is_shut_in": True}), State.NOT_SERVING, "move b"),
+    "the server gives an error page": (mute({}, STANDBY, service=ERROR_PAGE), State.NOT_SERVING, "", "would try b"),
+    "the server hangs": (mute({}, STANDBY), State.NOT_SERVING, "move b"),
+    "the process is frozen": (pair(ACTIVE, STANDBY, errors=["service-frozen"]), State.NOT_SERVING, "move b"),
+    "the server hangs, and the standby is down": (mute({}, SILENT), State.NOT_SERVING, "restart a"),
+    "it hangs while the standby is being fenced": (mute({}, LOST), State.NOT_SERVING, ""),
+    "it hangs, and the standby is declared off": (mute({}, LOST, known={"off": ["b"]}), State.NOT_SERVING, "alone a, restart a"),
+    "it hangs on a host where it wouldn't start": (mute(UNFIT, SILENT), State.NOT_SERVING, ""),
+    "it hangs, and might not end": (mute({"may_stick": True, "fencing": Fencing.OFF}, SILENT), State.NOT_SERVING, ""),
+    "it hangs on a node in standby": (mute({"state": "standby"}, SILENT), State.NOT_SERVING, "", "is in standby"),
+
+    "the cluster has only another server": (down({**ONLINE, "suits_database": False}, {**STOPPED, "is_unclean": True}), State.WRONG_VERSION, "join b", "another Cloudera"),
+    "the active host is being fenced": (down(LOST, ONLINE), State.AWAITING_PEER, "fence b"),
+    "the active host can't be fenced": (down(UNFENCEABLE, ONLINE), State.AWAITING_PEER, "? ha"),
+    "a fencing has had no end": (down(LOST, {**ONLINE, "failures": (START,)}, known={"has_tried_fencing": True}), State.AWAITING_PEER, "? ha"),
+    "maintenance mode has held a fencing back": (down(LOST, ONLINE, known={"has_tried_fencing": True}, maintenance="cmha"), State.AWAITING_PEER, "fence b, manage b"),
+    "the lost host is declared off": (down(UNFENCEABLE, {**ONLINE, "failures": (DEVICE,)}, known={"off": ["a"]}), State.AWAITING_PEER, "alone b"),
+    "a host has booted alone, without quorum": (down(SILENT, ONLINE, lacks_quorum=True), State.AWAITING_PEER, "fence b"),
+    "a start has failed beside a silent peer, without fencing": (down({**SILENT, "fencing": Fencing.OFF}, {**ONLINE, "failures": (START,)}, has_fencing=False), State.AWAITING_PEER, "? ha"),
+    "a start has failed beside a fenced peer": (down(SILENT, {**ONLINE, "failures": (START,)}), State.HELD_BACK, "cleanup b"),
+    "both starts have failed, without fencing": (down({**ONLINE, "failures": (START,)}, ONLINE, has_fencing=False), State.HELD_BACK, "cleanup a"),
+    "the standby takes over without fencing": (down(SILENT, ONLINE, has_fencing=False, lacks_quorum=True), State.ON_ITS_WAY, "wait b"),
+    "the only member is unfit": (down({**ONLINE, **UNFIT}, STOPPED, maintenance="cmha"), State.UNFIT, "join b, manage a"),
+    "the booted host is unfit too": (down({**ONLINE, **UNFIT}, {**STOPPED, **UNFIT}, maintenance="cmha"), State.UNFIT, ""),
+    "the service has died": (down(ONLINE, ONLINE, errors=["service-dead"], service=HINDERED), State.ON_ITS_WAY, "wait a"),
+    "a constraint keeps it from the only member": (down(ONLINE, STOPPED, service=HINDERED), State.NOWHERE, "join b"),
+}
+# fmt: on
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_plan_for_a_pair(name):
+    seen, state, steps, *notes = CASES[name]
+    plan = recovery.plan(seen)
+    assert (plan.state, told(plan)) == (state, steps)
+    assert len(plan.notes) == len(notes), plan.notes
+    for note, pattern in zip(plan.notes, notes):
+        assert re.search(pattern, note.line), note.line
+
+
+def test_each_state_has_a_case():
+    assert {case[1] for case in CASES.values()} == set(State)
+
+
+@pytest.mark.parametrize(
+    ("name", "resources"),
+    [("a stop and its fencing have failed", ("cm",)), ("a device works again", ("fence-a",))],
+)
+def test_a_cleanup_is_for_its_resources_alone(name, resources):
+    assert [each.resources for each in recovery.plan(CASES[name][0]).steps] == [resources]
+
+
+@pytest.mark.parametrize(
+    ("name", "line"),
+    [
+        ("one host has booted", "start the cluster on a alone: Pacemaker first fences b"),
+        ("the lost host is declared off", "let Pacemaker go on on b alone: a is off, as you say"),
+    ],
+)
+def test_a_step_says_whether_the_cluster_runs(name, line):
+    assert recovery.plan(CASES[name][0]).steps[0].line == line
+
+
+def test_a_move_goes_back_only_to_a_host_that_could_serve():
+    hung = mute({}, STANDBY)
+    shut_in = replace(hung, service=Service("cm", is_shut_in=True))
+    allowed = [recovery.may_move_back(each, "a") for each in (hung, shut_in, mute(UNFIT, STANDBY))]
+    assert allowed == [True, False, False]
