@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival
+.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival two-faults
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -65,3 +65,6 @@ mutants:
 
 survival:
 	@CMHA_CHANGES=all test/run try test/booted/status/test_would_it_fail_over.py test/booted/status/test_would_it_work.py
+
+two-faults:
+	@test/run two-faults

@@ -1,32 +1,371 @@
-"""Which directories cmha-heal looks at, and how it reads its peer."""
+"""What cmha-heal asks of its host, and tells Pacemaker, on a played pair."""
 
+import subprocess
 from types import SimpleNamespace
 
 import pytest
+from played import healers, stage
+from played.world import Flaw, Process
 
-from _cmha.cloudera import lacks
-from _cmha.host.actions.healer import Healer
+from _cmha.checks.heal_memory import Cluster
+from _cmha.cloudera import heal_note, lacks, packages
+from _cmha.host.actions import heal_tools, healer
 
-NAVIGATOR = "/var/lib/cloudera-scm-navigator"
+NAVIGATOR, STORE = "/var/lib/cloudera-scm-navigator", "/var/lib/cloudera-host-monitor"
+REPORT = healer.Healer._report
+LONG_ENOUGH = healers.SECONDS + 40
 
 
-@pytest.mark.parametrize(("active", "counts"), [(["b"], True), (["a"], False), ([], False)])
-def test_only_an_active_peer_adds_a_directory(tmp_path, active, counts):
-    """Else the hosts would keep each other looking at the directory of a role that was removed."""
+@pytest.fixture
+def name():
+    return "cms"
+
+
+@pytest.fixture
+def played(name, monkeypatch):
+    """``tools`` lists by host what its healer has run; ``reports``, what both have reported."""
+    with stage.staged(name, is_fenced=True) as played, monkeypatch.context() as patch:
+        played.active, played.standby = played.pair.hosts
+        played.tools, played.reports, played.words = {played.active: [], played.standby: []}, [], {}
+        played.edit_cib = lambda xml: xml
+
+        def run(*command, usual=heal_tools.run, **options):
+            played.tools[played.healers._host].append(" ".join(command))
+            printed = usual(*command, **options)
+            return played.edit_cib(printed) if command[0] == "cibadmin" else printed
+
+        def save(word, *rest, usual=heal_note.save):
+            played.words[played.healers._host] = word
+            usual(word, *rest)
+
+        patch.setattr(heal_tools, "run", run)
+        patch.setattr(heal_note, "save", save)
+        patch.setattr(healer.Healer, "_report", lambda _, *words: played.reports.append(words))
+        played.patch = patch
+        live(played, 10)
+        yield played
+
+
+def live(played, seconds):
+    for tools in played.tools.values():
+        tools.clear()
+    played.site.wait(lambda: False, seconds)
+
+
+def count(played, host, words):
+    return sum(words in each for each in played.tools[host])
+
+
+def process_on(played, host):
+    return played.healers._running[host, host.booted]
+
+
+def test_an_idle_healer_only_listens_and_reads_the_cluster_now_and_then(played):
+    played.patch.setattr(packages, "read_dpkg", None)
+    live(played, 60)
+    tools = [each.split()[0] for each in played.tools[played.active]]
+    assert (tools.count("attrd_updater"), tools.count("cibadmin"), len(tools)) == (12, 2, 16)
+    assert (played.healers.surveys, played.words[played.active]) == (0, "whole")
+
+
+def test_a_move_is_reported_once_and_its_points_go_when_the_old_host_is_whole(played):
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, LONG_ENOUGH)
+    cause = f"cms1 didn't reach db.example.com:5432 for {healers.SECONDS} s"
+    assert (played.reports, played.pair.where) == ([("move", "cms1", cause)], played.standby)
+    assert (count(played, played.active, "cmha-survey-1 --update"), played.standby.has_points) == (
+        1,
+        True,
+    )
+    assert played.words == {played.active: "lacking", played.standby: "whole"}
+    played.active.flaws.clear()
+    live(played, 10)
+    assert not played.standby.has_points
+    live(played, 10)
+    assert played.healers.are_idle
+
+
+def test_points_that_the_cib_doesnt_show_yet_are_taken_back_too(played):
+    played.edit_cib = lambda xml: xml.replace("cmha-peer-lacked-seconds", "another")
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, LONG_ENOUGH)
+    played.active.flaws.clear()
+    live(played, 10)
+    assert not played.standby.has_points
+
+
+@pytest.mark.parametrize("has_constraint", [True, False])
+def test_points_that_an_earlier_process_has_left_are_taken_back(played, has_constraint):
+    played.active.attributes["cmha-peer-lacked-seconds"] = "30"
+    played.edit_cib = lambda xml: xml if has_constraint else xml.replace("cmha-self-heal", "other")
+    live(played, 35)
+    assert (played.active.has_points, count(played, played.standby, "--delete")) == (False, 0)
+    assert played.words[played.active] == ("whole" if has_constraint else "off")
+
+
+def test_without_a_cluster_nothing_is_probed_and_only_the_last_move_is_remembered(played):
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, LONG_ENOUGH)
+    played.pair.leave(played.standby)
+    live(played, 10)
+    memory = process_on(played, played.standby)._memory
+    assert (played.words[played.standby], memory.looks.states) == ("off", {})
+    assert (memory.moves.next_move > 0, process_on(played, played.standby).is_alert) == (
+        True,
+        False,
+    )
+
+
+def test_a_pair_without_the_constraint_isnt_probed(played):
+    played.edit_cib = lambda xml: xml.replace("cmha-self-heal", "other")
+    live(played, 35)
+    live(played, 10)
+    assert set(played.tools[played.active]) == {"cibadmin --query"}
+
+
+MOVED = '<rsc_location id="cli-prefer-x" rsc="{}" node="cms1" score="INFINITY"/></constraints>'
+
+
+def edit(old, new):
+    return lambda played: setattr(played, "edit_cib", lambda xml: xml.replace(old, new))
+
+
+def see(**changes):
+    """What crm_mon says of the service, or with ``maintenance`` of the cluster."""
+
+    def change(played):
+        def status(usual=heal_tools.read_status):
+            seen = usual()
+            (seen if "maintenance" in changes else seen["resources"][played.pair.resource]).update(
+                changes
+            )
+            return seen
+
+        played.patch.setattr(heal_tools, "read_status", status)
+
+    return change
+
+
+@pytest.mark.parametrize(
+    ("change", "differs"),
+    [
+        (edit("</constraints>", MOVED.format("cloudera-scm-server")), {"is_settled": False}),
+        (edit("</constraints>", MOVED.format("another")), {}),
+        (edit('class="ocf" provider="cm"', 'class="lsb"'), {"has_fencing": False}),
+        (lambda played: setattr(played.pair, "is_fenced", False), {"has_fencing": False}),
+        (lambda played: setattr(played.standby, "is_in_standby", True), {"is_settled": False}),
+        (see(managed=False), {"is_managed": False, "is_settled": False}),
+        (see(maintenance=True), {"is_managed": False, "is_settled": False}),
+        (see(failed=True), {"is_started": False}),
+        (see(started=[]), {"is_started": False}),
+        (lambda played: played.pair.failures.update({(played.active, "fence-cms2"): "start"}), {}),
+    ],
+)
+def test_what_the_healer_reads_of_its_cluster(played, change, differs):
+    change(played)
+    live(played, 30)
+    expected = Cluster("cms1", "cms2", healers.SECONDS, ["cms1"], **differs)
+    assert process_on(played, played.active)._cluster == expected
+
+
+def test_a_failed_start_is_tried_again_by_its_own_host(played):
+    for host in played.pair.hosts:
+        host.flaws.add(Flaw.START_FAILS)
+    played.active.process = Process.NONE
+    live(played, 40)
+    assert "the next try is in" in played.healers.lines["cms1"]
+    for host in played.pair.hosts:
+        host.flaws.clear()
+    live(played, 60)
+    assert (played.pair.is_served, played.pair.failures) == (True, {})
+    assert ("retry", "cms1", "start failed on cms1: not running") in played.reports
+
+
+def test_a_healer_that_tries_again_is_alert_before_any_message(played):
+    process_on(played, played.active)._memory.tries.last_failure = "start failed"
+    played.healers.look(played.pair, played.active)
+    assert process_on(played, played.active).is_alert
+
+
+def test_a_standby_forgets_its_excused_failure_after_a_check(played):
+    played.standby.flaws.add(Flaw.NO_PORT)
+    played.pair.failures[played.standby, played.pair.resource] = "start"
+    live(played, 10)
+    played.standby.flaws.clear()
+    live(played, 20)
+    assert (played.pair.failures, played.healers.surveys > 0) == ({}, True)
+
+
+def test_the_first_message_after_a_failure_has_the_packages(played):
+    played.pair.failures[played.active, played.pair.resource] = "monitor"
+    live(played, 30)
+    sent = [each for each in played.tools[played.active] if "--update" in each]
+    assert (len(sent), "7.4.4" in sent[0]) == (1, True)
+
+
+@pytest.mark.parametrize("silent", ["active", "standby"])
+def test_nothing_moves_without_the_survey_of_either_host(played, silent):
+    def survey(question, seconds, usual=played.healers._survey):
+        return None if played.healers._host is getattr(played, silent) else usual(question, seconds)
+
+    process_on(played, played.active)._surveyor.take = survey
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, 2 * LONG_ENOUGH)
+    assert (played.pair.where, "once the checks" in played.healers.lines["cms2"]) == (
+        played.active,
+        True,
+    )
+    assert count(played, played.active, "cmha-survey-1 --update") == (silent == "standby")
+
+
+@pytest.mark.parametrize("needs", [None, {"running": {"java": "/jdk", "own": [], "others": []}}])
+def test_the_standby_looks_for_the_java_that_the_service_runs_with(played, needs):
+    questions = []
+
+    def survey(question, seconds, usual=played.healers._survey):
+        questions.append(question["java"])
+        found = usual(question, seconds)
+        return {**found, "needs": needs and {**found["needs"], **needs}}
+
+    process_on(played, played.active)._surveyor.take = survey
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, LONG_ENOUGH)
+    assert (played.pair.where, "/jdk" in questions) == (played.standby, bool(needs))
+
+
+def test_a_mount_that_fstab_doesnt_name_is_lost_and_the_standbys_is_not_the_odd_one(played):
+    def directory(host, path, usual=healers.facts_of.directory):
+        return {**usual(host, path), "unmounted": None}
+
+    played.patch.setattr(healers.facts_of, "directory", directory)
+    played.active.flaws.add(Flaw.UNMOUNTED)
+    live(played, LONG_ENOUGH)
+    assert played.pair.where is played.standby
+
+
+def test_a_survey_is_sent_with_the_mounts_that_are_there(played):
+    played.active.flaws.add(Flaw.NO_PORT)
+    played.standby.flaws.add(Flaw.NO_FILE)
+    live(played, LONG_ENOUGH)
+    sent = heal_tools.read_survey("cms1", process_on(played, played.standby)._memory.moves.asked_at)
+    assert [each["unmounted"] for each in sent["needs"]["directories"].values()] == [None]
+
+
+@pytest.mark.parametrize("name", ["mgmt"])
+def test_an_agent_that_has_fallen_silent_is_reported_once(played):
+    played.active.process = Process.HANGS
+    live(played, LONG_ENOUGH)
+    assert played.reports == [("restart", "mgmt1", "the agent on mgmt1 has fallen silent")]
+    assert played.words == {played.active: "silent", played.standby: "whole"}
+
+
+@pytest.mark.parametrize("name", ["mgmt"])
+def test_an_agents_version_is_not_read(played):
+    assert process_on(played, played.active)._read_packages() == ({}, [])
+
+
+@pytest.mark.parametrize(
+    ("printed", "version"), [("cloudera-manager-server 7.1.4-1\n", "7.1.4-1"), ("", "7.4.4")]
+)
+def test_rpm_is_asked_where_it_has_the_server(played, printed, version):
+    played.patch.setattr(healer, "shutil", SimpleNamespace(which=lambda _: "/usr/bin/rpm"))
+    played.patch.setattr(heal_tools, "run", lambda *_, **__: printed)
+    versions = process_on(played, played.active)._read_packages().versions
+    assert versions == {"cloudera-manager-server": version}
+
+
+def test_without_rpm_it_isnt_asked(played):
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, 5)
+    assert count(played, played.active, "rpm") == 0
+
+
+@pytest.mark.parametrize("has_spool", [True, False])
+def test_a_report_reaches_the_log_and_the_spool(tmp_path, capsys, caplog, has_spool):
+    spool = tmp_path if has_spool else tmp_path / "none"
+    own = healer.Healer({"resource": "cm", "role": "server", "skipped": [], "spool": str(spool)})
+    REPORT(own, "move", "a", "why")
+    assert (capsys.readouterr().out, caplog.records) == ("move of cm: why\n", [])
+    assert len(list(tmp_path.iterdir())) == has_spool
+
+
+# --- the directories -----------------------------------------------------------------------------
+
+
+@pytest.fixture
+def of_agent(tmp_path):
     note = str(tmp_path / "roles")
-    healer = Healer({"resource": "cm", "role": "agent", "skipped": [], "roles_note": note})
-    healer._cluster = SimpleNamespace(here="a", peer="b", active=active)
-    healer._healing.heard = {"states": {NAVIGATOR: lacks.UNMOUNTED}}
-    assert (NAVIGATOR in healer._directories()) == counts
+    return healer.Healer({"resource": "cm", "role": "agent", "skipped": [], "roles_note": note})
+
+
+@pytest.mark.parametrize(
+    ("active", "counts"), [(["b"], True), (["a"], False), ([], False), (None, False)]
+)
+def test_only_an_active_peer_adds_a_directory(of_agent, active, counts):
+    """Else the hosts would keep each other looking at the directory of a role that was removed."""
+    of_agent._cluster = None if active is None else Cluster("a", "b", 90, active)
+    of_agent._memory.hearing.heard = {"states": {NAVIGATOR: lacks.UNMOUNTED}}
+    assert (NAVIGATOR in of_agent._directories()) == counts
+
+
+def test_a_directory_that_pacemaker_mounts_isnt_probed(of_agent):
+    assert STORE in of_agent._directories()
+    of_agent._cluster_mounts = [STORE]
+    assert STORE not in of_agent._directories()
+
+
+# --- the process, and its tools ------------------------------------------------------------------
+
+
+def test_the_process_renews_itself_when_it_is_old_and_idle(monkeypatch):
+    clock = SimpleNamespace(now=0, pauses=[])
+
+    class Played:
+        is_alert = False
+
+        def __init__(self, _settings):
+            pass
+
+        def step(self):
+            self.is_alert = 100 < clock.now < 700
+            assert clock.now < 800
+
+    def sleep(seconds):
+        clock.now += seconds
+        clock.pauses.append(seconds)
+
+    monkeypatch.setattr(healer, "Healer", Played)
+    monkeypatch.setattr(healer, "time", SimpleNamespace(sleep=sleep))
+    monkeypatch.setattr(heal_note, "now", lambda: clock.now)
+    healer.main({})
+    assert (clock.now > 700, clock.pauses[0], clock.pauses[-2]) == (True, 8, 5)
 
 
 @pytest.mark.parametrize(
     "value",
-    [r'{"states": {"/a\"b": "there"}}', r'{\"states\": {\"/a\\"b\": \"there\"}}'],
+    [r'{"states": {"/a\"b": "there"}}', r"{\"states\": {\"/a\\" + r'"b\": \"there\"}}'],
     ids=["pacemaker-2.1.5", "pacemaker-3.0.0"],
 )
 def test_a_message_is_read_as_each_pacemaker_prints_it(monkeypatch, value):
     printed = f'name="n" host="a" value="{{}}"\nname="n" host="b" value="{value}"\n'
-    monkeypatch.setattr(f"{Healer.__module__}._run", lambda *_, **__: printed)
-    healer = Healer({"resource": "cm", "role": "server", "skipped": []})
-    assert healer._read_messages() == {"b": {"states": {'/a"b': "there"}}}
+    monkeypatch.setattr(heal_tools, "run", lambda *_, **__: printed)
+    assert heal_tools.read_messages() == {"b": {"states": {'/a"b': "there"}}}
+
+
+@pytest.mark.parametrize("value", ["6:eJyrrgUAAXUA+Q==", "7:no base 64", "7:AAAA"])
+def test_the_answer_to_another_request_or_a_damaged_one_is_none(monkeypatch, value):
+    monkeypatch.setattr(heal_tools, "run", lambda *_, **__: f'host="a" value="{value}"')
+    assert heal_tools.read_survey("a", 7) is None
+
+
+def test_a_tool_that_is_late_is_killed_with_what_it_has_started(monkeypatch):
+    monkeypatch.setattr(heal_tools, "_TOOL_SECONDS", 0.2)
+    killed = []
+    monkeypatch.setattr(
+        heal_tools.os,
+        "killpg",
+        lambda *words, usual=heal_tools.os.killpg: killed.append(usual(*words)),
+    )
+    with pytest.raises(subprocess.TimeoutExpired):
+        heal_tools.run("sh", "-c", "sleep 600 & wait")
+    assert killed == [None]

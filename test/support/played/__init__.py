@@ -1,0 +1,6 @@
+"""
+A site that is played in memory, for the real healers, status and ``cmha.recover``.
+
+``world`` has what is true. ``facts_of``, ``master`` and ``healers`` have what cmha gets to see of that, and
+``stage`` puts them together. ``cases`` makes every two of the ``faults``, and judges the outcome.
+"""

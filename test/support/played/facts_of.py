@@ -1,0 +1,240 @@
+"""What a played host says of itself, in the forms that real hosts have."""
+
+import functools
+import time
+from types import SimpleNamespace
+from typing import NamedTuple
+
+import facts
+
+from played.world import ROLES, Flaw, Process, place
+
+from _cmha.cloudera import needs_agent, needs_server, packages
+
+SHARED = {"server": needs_server.DIRECTORY, "agent": "/var/lib/cloudera-host-monitor"}
+_NEEDED_PORT = {"server": "db.example.com:5432", "agent": "cms.example.com:7182"}
+_DIRECTORY = facts.NEEDS["directories"][needs_server.DIRECTORY]
+_QUIET = facts.health(None)
+_DRIVER, _KEY = "/usr/share/java/postgresql-connector-java.jar", "/opt/tls/host.key"
+
+
+class Files(NamedTuple):
+    """As much of ``HostFiles`` as tells the packages."""
+
+    dpkg_status: str
+    root = "/nonexistent"
+
+    def text(self, _path):
+        return self.dpkg_status
+
+    def directory(self, _path):
+        raise NotImplementedError("the probes are played")
+
+
+def files(pair, host):
+    state = "unpacked" if Flaw.HALF_INSTALLED in host.flaws else "installed"
+    name = f"cloudera-manager-{pair.role}"
+    return Files(f"Package: {name}\nStatus: install ok {state}\nVersion: {host.version}\n")
+
+
+read_dpkg = functools.cache(packages.read_dpkg)
+
+
+def directory(host, path):
+    is_gone = Flaw.UNMOUNTED in host.flaws or Flaw.HANGING in host.flaws
+    return {
+        **_DIRECTORY,
+        "real": path,
+        "source": None if is_gone else _DIRECTORY["source"],
+        "error": "no answer within 7 s" if Flaw.HANGING in host.flaws else None,
+        "unmounted": path if Flaw.UNMOUNTED in host.flaws else None,
+        "read_only": Flaw.READ_ONLY in host.flaws,
+    }
+
+
+def reach(pair, host):
+    is_lost = Flaw.NO_PORT in host.flaws or Flaw.ISOLATED in host.flaws
+    return {"to": _NEEDED_PORT[pair.role], "fault": "no answer" if is_lost else None}
+
+
+def needs(pair, host):
+    installed = read_dpkg(files(pair, host), pair.role)
+    missing = "is missing" if Flaw.NO_FILE in host.flaws else None
+    found = {
+        **facts.NEEDS,
+        "packages": installed.versions,
+        "unfinished": installed.unfinished,
+        "directories": {SHARED[pair.role]: directory(host, SHARED[pair.role])},
+        "reach": reach(pair, host),
+        "admission": None,
+        "files": {},
+    }
+    if pair.role == "agent":
+        key = {"use": "key", "fault": missing, "ends": None, "keys": []}
+        settings = {**key, "use": "settings", "fault": None}
+        return {**found, "files": {_KEY: key, needs_agent.CONFIG: settings}}
+    driver = {"path": _DRIVER, "fault": missing, "loads": not missing}
+    server = {"database": None, "user": "scm", "password": None, "driver": driver, "variables": {}}
+    return {**found, "server": server}
+
+
+def agents_fault(pair, host):
+    return f"{pair.resource} is masked" if Flaw.MASKED in host.flaws else None
+
+
+def unfenced(pair, host):
+    """Why its peer couldn't fence that host."""
+    is_dead = pair.is_fenced and not pair.can_be_fenced(host)
+    return [f"no fence device that answers can fence {host.name}"] if is_dead else []
+
+
+def survey(pair, host, asks_devices):
+    is_server_down = pair.role == "agent" and not pair.site.pairs["cms"].is_served
+    return {
+        "needs": needs(pair, host),
+        "roles": None,
+        "fault": "the server hangs up" if is_server_down else agents_fault(pair, host),
+        "unfenced": unfenced(pair, pair.peer(host)) if asks_devices else [],
+    }
+
+
+def cluster(pair):
+    """As ``crm_mon.status``."""
+    nodes = {
+        each.name: {
+            **facts.FLAGS,
+            "online": each.is_member,
+            "standby": each.is_in_standby,
+            "unclean": each in pair.unclean,
+        }
+        for each in pair.hosts
+    }
+    fenced_hosts = pair.hosts if pair.is_fenced else ()
+    resources = {f"fence-{each.name}": _device(pair, each) for each in fenced_hosts}
+    return {
+        "dc": pair.members[0].name,
+        "with_quorum": pair.has_quorum,
+        "maintenance": bool(pair.maintenance),
+        "fencing": pair.is_fenced,
+        "goes_on": not pair.is_fenced,
+        "nodes": nodes,
+        "resources": {**resources, pair.resource: _service(pair)} if pair.has_service else {},
+        "failures": [
+            {**facts.FAILURE, "node": host.name, "resource": resource, "task": task}
+            for (host, resource), task in pair.failures.items()
+        ],
+        "fencings": [
+            {"node": host.name, "status": status, "action": "reboot", "by": None}
+            | {"asked_by": None, "reason": None, "when": None}
+            for host, status in pair.fencings
+        ],
+    }
+
+
+def _resource(agent, nodes, **more):
+    usual = {"started": nodes, "failed": False, "blocked": False, "managed": True}
+    return {"agent": agent, "nodes": nodes, **usual, **more}
+
+
+def _device(pair, host):
+    works = pair.can_be_fenced(host) and pair.peer(host).is_member
+    return _resource("stonith:fence_ipmilan", [pair.peer(host).name] if works else [])
+
+
+def _service(pair):
+    nodes = [pair.where.name] if pair.where else []
+    role = {"start": "Starting", "stop": "Stopping"}[pair.operation[0]] if pair.operation else None
+    return _resource(
+        f"ocf:cm:{pair.role}",
+        nodes,
+        started=[] if role else nodes,
+        roles=dict.fromkeys(nodes, role or "Started"),
+        failed=pair.is_blocked,
+        blocked=pair.is_blocked and not pair.is_fenced,
+        managed=not pair.maintenance,
+    )
+
+
+def _forecast(pair, host):
+    """Who takes over from the active host, or why nobody. Only its peer asks the fence devices."""
+    peer = pair.peer(pair.where)
+    code, why = "cannot-fence", unfenced(pair, pair.where) if host is peer else []
+    if not peer.is_member:
+        code, why = "node-not-online", [f"{peer.name} is offline"]
+    elif not place(pair.candidates([peer]), None):
+        code, why = "failover-blocked", [f"Pacemaker keeps it from {peer.name}"]
+    findings = [{"code": code, "text": each, "advice": None, "subject": None} for each in why]
+    return SimpleNamespace(takes_over=None if why else peer.name, why=why, findings=findings)
+
+
+def _of_cluster(pair, host):
+    is_started = pair.where is not None and not pair.operation
+    is_hindered = not pair.where and not pair.maintenance and not pair.candidates([host])
+    fault = agents_fault(pair, host)
+    found = {
+        "cluster": cluster(pair),
+        "maintenance": {"on": bool(host.maintenance), "ours": host.maintenance == "cmha"},
+        "pause": {"by": "alice", "since": None, "reason": None}
+        if host.maintenance == "pause"
+        else None,
+        "unable": [fault] if fault else [],
+        "unfenced": unfenced(pair, pair.peer(host))
+        if host is pair.where and pair.peer(host).is_member
+        else [],
+    }
+    if is_hindered:
+        found["unable"].append(f"Pacemaker keeps {pair.resource} from {host.name}")
+    if is_started:
+        forecast = _forecast(pair, host)
+        found["since"] = {pair.where.name: _epoch(pair, pair.since)}
+        found["survival"] = {
+            pair.where.name: {"takes_over": forecast.takes_over, "why": forecast.why}
+        }
+        found["findings"] = forecast.findings
+    return found
+
+
+def _epoch(pair, moment):
+    return int(time.time()) - (pair.site.now - moment)
+
+
+def _roles(pair, host):
+    now = _epoch(pair, pair.site.now)
+    last_seen = {role: now if role in host.roles else 1 for role in ROLES}
+    return {"running": sorted(host.roles), "last_seen": last_seen, "time": now}
+
+
+def health(pair, host):
+    """As ``cmha_host.health``."""
+    is_server, is_left = pair.role == "server", host.process is Process.STUCK
+    runs = host.process in (Process.RUNS, Process.HANGS)
+    saved = {
+        "has_service": pair.has_service,
+        "fences": pair.is_fenced and pair.has_service,
+        "is_paused": host.maintenance == "pause",
+    }
+    has_error_page = is_server and host.process is Process.RUNS and not pair.gives_page(host)
+    return {
+        **_QUIET,
+        "corosync": host.has_cluster,
+        "service": {
+            "running": None if is_left else runs,
+            "text": "its processes don't end" if is_left else "",
+            "left": is_left,
+            "unfit": Flaw.MASKED in host.flaws,
+            "every": 30,
+            "owner": None,
+        },
+        "answers": pair.gives_page(host) if is_server else None,
+        "broken": "its login page has the status 500" if has_error_page else None,
+        "frozen": "its process is stopped"
+        if host.process is Process.HANGS and not is_server
+        else None,
+        "needs": needs(pair, host),
+        "roles": None if is_server else _roles(pair, host),
+        "host": {"booted": _epoch(pair, host.booted), "corosync": "3.1.7"},
+        "maintenance": None,
+        "since": {},
+        "survival": {},
+        **(_of_cluster(pair, host) if host.has_cluster else {"saved": saved}),
+    }

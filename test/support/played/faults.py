@@ -1,0 +1,162 @@
+"""The faults that the played world can show, and the states in which a person can have left a pair."""
+# ruff: noqa: E501  (a fault is one line)
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from played.world import NEWER, Flaw, Process
+
+ANYWHERE = ("active", "standby", "both")
+CHOICES = ("none", "pause", "left", "pause and left", "patch")
+
+
+class Fault(NamedTuple):
+    """``make`` gets the pair and a host. ``words``: one of them in a report names this cause. One that
+    ``strikes`` has an effect by itself; the others lie in wait."""
+
+    name: str
+    make: Callable
+    words: tuple = ()
+    strikes: bool = False
+    places: tuple = ANYWHERE
+    pairs: tuple = ("cms", "mgmt")
+    needs_fencing: bool = False
+
+
+def _flaw(flaw):
+    return lambda _pair, host: host.flaws.add(flaw)
+
+
+def _newer(_pair, host):
+    host.version = NEWER
+
+
+def _half_installed(pair, host):
+    _newer(pair, host)
+    host.flaws.add(Flaw.HALF_INSTALLED)
+
+
+def _standby(_pair, host):
+    host.is_in_standby = True
+
+
+def _preferred(pair, host):
+    """The standby is preferred only while a failed start keeps the service from it."""
+    host.is_preferred = True
+    if host is not pair.where and host.is_member:
+        pair.failures[host, pair.resource] = "start"
+
+
+def _interrupted_change(pair, _host):
+    pair.set_maintenance(pair.maintenance or "cmha")
+
+
+def _unfinished(pair, _host):
+    pair.has_service, pair.where = False, None
+    for host in pair.hosts:
+        host.process, host.roles = Process.NONE, frozenset()
+
+
+def _stop_role(pair, _host):
+    pair.stopped_roles = frozenset(["HOSTMONITOR"])
+
+
+def _kill(_pair, host):
+    host.process, host.roles = Process.NONE, frozenset()
+
+
+def _hang(_pair, host):
+    if host.process is Process.RUNS:
+        host.process = Process.HANGS
+
+
+def _hang_in_a_stop(pair, host):
+    """A person moves the service while the mount hangs. The stop fails, and then the mount is back."""
+    if pair.where is not host or pair.maintenance or pair.operation or not host.is_member:
+        return
+    host.flaws.add(Flaw.HANGING)
+    pair.begin_stop()
+    pair.site.wait(lambda: not pair.operation and pair.is_at_rest, 60)
+    pair.mend_mount(host)
+
+
+def _start_by_hand(pair, host):
+    if host.is_on:
+        host.process = Process.RUNS
+
+
+def _isolate(pair, host):
+    pair.lose(host)
+    host.flaws.add(Flaw.ISOLATED)
+    host.has_cluster = False
+    pair.leave(host)
+
+
+def _crash(pair, host):
+    pair.cut_power(host)
+
+
+def _crash_and_boot(pair, host):
+    pair.cut_power(host)
+    pair.boot(host)
+
+
+def _lose_with_bmc(pair, host):
+    host.flaws.add(Flaw.DEAD_BMC)
+    pair.cut_power(host)
+
+
+def _lose_rack(pair, host):
+    """It holds the active server too."""
+    servers = pair.site.pairs["cms"]
+    _lose_with_bmc(servers, servers.hosts[0])
+    _lose_with_bmc(pair, host)
+
+
+def _lose_servers(pair, _host):
+    servers = pair.site.pairs["cms"]
+    for host in servers.hosts:
+        host.flaws.add(Flaw.SLOW_START)
+        _crash_and_boot(servers, host)
+
+
+_SILENT = ("doesn't answer this master",)
+_ACTIVE, _STANDBY, _ONE = ("active",), ("standby",), ("active", "standby")
+_CMS, _MGMT = ("cms",), ("mgmt",)
+
+# fmt: off
+FAULTS = (
+    Fault("the BMC is dead", _flaw(Flaw.DEAD_BMC), ("fence", "is_off="), needs_fencing=True),
+    Fault("a needed file is missing", _flaw(Flaw.NO_FILE), ("is missing",)),
+    Fault("the unit is masked", _flaw(Flaw.MASKED), ("is masked",)),
+    Fault("a newer server is installed", _newer, ("7.13.1", "another Cloudera"), places=_STANDBY, pairs=_CMS),
+    Fault("a newer server is half installed", _half_installed, ("7.13.1", "half installed"), places=_STANDBY, pairs=_CMS),
+    Fault("each start fails", _flaw(Flaw.START_FAILS), ("start failed",)),
+    Fault("a start takes minutes", _flaw(Flaw.SLOW_START)),
+    Fault("salt-minion is down", _flaw(Flaw.NO_MINION), _SILENT),
+    Fault("cmha-heal is stopped", _flaw(Flaw.NO_HEALER)),
+    Fault("cmha-heal restarts during a move", _flaw(Flaw.HEALER_RESTARTS)),
+    Fault("the node is in standby", _standby, ("is in standby",), places=_STANDBY),
+    Fault("a constraint prefers the host", _preferred, ("prefer", "wouldn't last"), places=_ONE),
+    Fault("a change has left maintenance mode on", _interrupted_change, ("maintenance mode",), places=_ACTIVE),
+    Fault("the first orchestration is unfinished", _unfinished, ("cmha.orchestrate",), places=_ACTIVE),
+    Fault("a needed port is out of reach", _flaw(Flaw.NO_PORT), ("doesn't reach",), strikes=True),
+    Fault("a needed mount is away", _flaw(Flaw.UNMOUNTED), ("isn't mounted",), strikes=True),
+    Fault("a needed mount hangs", _flaw(Flaw.HANGING), ("hangs",), strikes=True),
+    Fault("a needed mount is read-only", _flaw(Flaw.READ_ONLY), ("read-only",), strikes=True),
+    Fault("the firewall shuts clients out", _flaw(Flaw.FIREWALL), ("clients of",), strikes=True),
+    Fault("a role is stopped in Cloudera Manager", _stop_role, ("HOSTMONITOR",), True, _ACTIVE, _MGMT),
+    Fault("the service is killed", _kill, strikes=True, places=_ACTIVE),
+    Fault("the service hangs", _hang, ("hangs", "doesn't answer on"), True, _ACTIVE),
+    Fault("a stop fails on a mount, which then is back", _hang_in_a_stop, ("stop failed",), True, _ACTIVE),
+    Fault("the service is started by hand", _start_by_hand, (" too", "outside"), True, _STANDBY),
+    Fault("the host is cut off", _isolate, _SILENT, strikes=True),
+    Fault("the host crashes and boots", _crash_and_boot, strikes=True),
+    Fault("the host crashes and stays off", _crash, _SILENT, strikes=True),
+    Fault("the host loses power with its BMC", _lose_with_bmc, _SILENT, strikes=True, needs_fencing=True),
+    Fault("the rack goes dark", _lose_rack, _SILENT, True, _ONE, _MGMT, needs_fencing=True),
+    Fault("both servers crash, and start slowly", _lose_servers, (), True, _ACTIVE, _MGMT),
+)
+# fmt: on
+
+BY_NAME = {each.name: each for each in FAULTS}

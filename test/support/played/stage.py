@@ -1,0 +1,151 @@
+"""A played site with cmha's real code around it, and what a person types there."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import os
+import re
+import tempfile
+import time
+from typing import NamedTuple
+
+from played import healers, master, world
+
+from _cmha.actions import advice, clients, pause, recover
+from _cmha.cib import configuration, dependencies, heal_constraint
+from _cmha.cloudera import database, inspected_host
+from _cmha.master.client import HostError
+from _cmha.reports import patch_runs, store
+from _cmha.reports.records import Action
+from _cmha.util import commands
+
+SITE = "east"
+_MEMORY = "/dev/shm" if os.path.isdir("/dev/shm") else None
+# For so long nothing has to happen. Healers that are alert may be counting, or pausing before a try.
+_QUIET_SECONDS, _QUIET_WHILE_ALERT_SECONDS = 10, healers.SECONDS + 25
+_LONGEST_SECONDS = 600
+# Pure functions that get the same few texts again and again
+_CACHED = [
+    (module, name, functools.cache(getattr(module, name)))
+    for module, names in (
+        (heal_constraint, ("read_seconds", "has_points")),
+        (configuration, ("move_constraints", "agent")),
+        (dependencies, ("read_primitives",)),
+        (inspected_host, ("is_within",)),
+        (database, ("_normal",)),
+        (commands, ("_in_yaml",)),
+    )
+    for name in names
+]
+
+
+class Recovered(NamedTuple):
+    """``told`` is all that the report says."""
+
+    code: int
+    steps: list
+    next: str | None
+    told: str
+
+
+@contextlib.contextmanager
+def staged(pair, is_fenced):
+    """A pair of agents has its pair of servers beside it."""
+    site = world.Site(dict.fromkeys(("cms", pair)), is_fenced)
+    with tempfile.TemporaryDirectory(dir=_MEMORY) as cachedir, contextlib.ExitStack() as undo:
+        played = Stage(site, site.pairs[pair], {"cachedir": cachedir, "cmha_caller": "alice"})
+        for owner, name, value in (*_CACHED, *played.master.patches(), *played.healers.patches()):
+            undo.callback(setattr, owner, name, getattr(owner, name))
+            setattr(owner, name, value)
+        yield played
+
+
+class Stage:
+    def __init__(self, site, pair, opts):
+        self.site, self.pair, self.opts = site, pair, opts
+        self.master, self.healers = master.Master(site, opts), healers.Healers(site)
+        self.outlines = master.outlines(site)
+        site.lookers.append(functools.partial(self.healers.look_on_all, pair))
+
+    @property
+    def is_served(self):
+        return all(each.is_served for each in self.site.pairs.values())
+
+    # --- what happens ----------------------------------------------------------------------------
+
+    def choose(self, choice):
+        """One of ``faults.CHOICES``, about the standby. The master has seen the site well before."""
+        standby, place = self.pair.hosts[1], (self.opts, SITE, self.pair.name)
+        self.reports()
+        self.site.tick()
+        if "left" in choice:
+            self.pair.leave(standby)
+            standby.has_left, now = True, time.time() - 60
+            left = Action("1", "leave", "alice", now, "cmha.leave", now, True, standby.name)
+            store.add(store.path_of(*place), left)
+        if choice == "patch":
+            self.pair.leave(standby)
+            standby.patch = "runs"
+            run = patch_runs.Run(saved=time.time(), node=standby.name)
+            patch_runs.save(patch_runs.path_of(*place), run)
+        if "pause" in choice:
+            pause.pause(self.opts, SITE, self.outlines[-1], by="alice", reason=None, confirm=True)
+
+    def make(self, fault, place):
+        active, standby = self.pair.hosts
+        for host in {"active": [active], "standby": [standby], "both": [active, standby]}[place]:
+            fault.make(self.pair, host)
+
+    def rest(self):
+        """Until nothing more happens; or for ten minutes, while starts are tried again and again."""
+        end, last, since = self.site.now + _LONGEST_SECONDS, None, self.site.now
+        while True:
+            self.site.tick()
+            assert self.site.now < end + _LONGEST_SECONDS, "Pacemaker doesn't come to rest"
+            is_at_rest = all(each.is_at_rest for each in self.site.pairs.values())
+            if not is_at_rest or last != len(self.pair.events):
+                last, since = len(self.pair.events), self.site.now
+            quiet = _QUIET_SECONDS if self.healers.are_idle else _QUIET_WHILE_ALERT_SECONDS
+            if self.site.now - since >= quiet or (is_at_rest and self.site.now >= end):
+                return
+
+    def let_starts_age(self):
+        """Status gives a service time after its start."""
+        for pair in self.site.pairs.values():
+            pair.since -= 2 * master.STARTED_SECONDS
+
+    # --- what a person types ---------------------------------------------------------------------
+
+    def reports(self):
+        return clients.seen(self.opts, [(SITE, each) for each in self.outlines])[0]
+
+    def advice(self):
+        """The next command, by status."""
+        return advice.advise(self.opts, SITE, list(zip(self.outlines, self.reports())))
+
+    def truly_off(self, line):
+        """Of the hosts that a line asks a person to declare off."""
+        asked = re.search(r"is_off=(\S+)", line or "")
+        names = asked[1].split(",") if asked else []
+        return [name for name in names if not self.site.find(name)[1].is_on]
+
+    def resume(self):
+        return pause.resume(self.opts, SITE, self.outlines[-1], force=False, confirm=True)
+
+    def recover(self, is_off=(), use=(), confirm=True):
+        self.pair.actor = "recover"
+        try:
+            done = recover.recover(self.opts, SITE, self.outlines, confirm, is_off=is_off, use=use)
+        except HostError as error:
+            return Recovered(1, [], None, str(error))
+        then = recover.what_next(SITE, done, confirm)
+        told = [
+            str(line)
+            for each in done.values()
+            for line in (each["error"], *each["left"], *each["findings"], then)
+            if line
+        ]
+        code = 0 if all(each["is_done"] for each in done.values()) else 1
+        steps = [step for each in done.values() for step in each["steps"]]
+        return Recovered(code, steps, then, " | ".join(dict.fromkeys(told)))

@@ -1,0 +1,385 @@
+"""What is true of a played site: its hosts, and as much of Pacemaker as the faults need."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from enum import Enum, auto
+
+TICK = 5  # seconds
+VERSION, NEWER = "7.4.4", "7.13.1"
+ROLES = frozenset(("EVENTSERVER", "HOSTMONITOR"))
+SLOW_START_SECONDS = 180
+# The points of a location. test/integration/test_played_placement.py asks crm_simulate whether they fit.
+STICKINESS, PREFERENCE, HEALING = 100, 1000, 100_000
+
+
+class Flaw(Enum):
+    """What may be wrong with a host."""
+
+    DEAD_BMC = auto()
+    NO_FILE = auto()
+    MASKED = auto()
+    HALF_INSTALLED = auto()
+    START_FAILS = auto()
+    SLOW_START = auto()
+    NO_MINION = auto()
+    NO_HEALER = auto()
+    HEALER_RESTARTS = auto()
+    NO_PORT = auto()
+    UNMOUNTED = auto()
+    HANGING = auto()
+    READ_ONLY = auto()
+    FIREWALL = auto()
+    ISOLATED = auto()
+
+
+OF_MOUNTS = {Flaw.UNMOUNTED, Flaw.HANGING, Flaw.READ_ONLY}
+_AGAINST_A_START = OF_MOUNTS | {Flaw.NO_FILE, Flaw.MASKED, Flaw.HALF_INSTALLED, Flaw.START_FAILS}
+_AGAINST_SERVING = _AGAINST_A_START | {Flaw.NO_PORT, Flaw.FIREWALL, Flaw.ISOLATED}
+
+
+class Process(Enum):
+    NONE = auto()
+    RUNS = auto()
+    HANGS = auto()  # and its resource agent doesn't notice
+    STUCK = auto()  # in its end, on a mount that hangs
+
+
+@dataclass(eq=False)
+class Host:
+    name: str
+    address: str
+    flaws: set = field(default_factory=set)
+    is_on: bool = True
+    booted: int = -100_000
+    has_cluster: bool = True
+    process: Process = Process.NONE
+    roles: frozenset = frozenset()
+    version: str = VERSION
+    # In the CIB on its disk
+    maintenance: str | None = None
+    # Transient and private node attributes
+    attributes: dict = field(default_factory=dict)
+    # What a person has chosen
+    has_left: bool = False
+    is_in_standby: bool = False
+    is_preferred: bool = False
+    patch: str | None = None
+
+    @property
+    def is_reachable(self):
+        return self.is_on and Flaw.ISOLATED not in self.flaws
+
+    @property
+    def answers_salt(self):
+        return self.is_reachable and Flaw.NO_MINION not in self.flaws
+
+    @property
+    def is_member(self):
+        return self.is_reachable and self.has_cluster
+
+    @property
+    def has_points(self):
+        return "cmha-peer-lacked-seconds" in self.attributes
+
+
+def place(nodes, current):
+    """Where Pacemaker wants the service. ``nodes`` are the hosts that may have it."""
+
+    def score(host):
+        points = STICKINESS if host is current else 0
+        points += PREFERENCE if host.is_preferred else 0
+        return points + (HEALING if host.has_points else 0)
+
+    return max(nodes, key=score, default=None)
+
+
+class Pair:
+    """``where`` is the host on which Pacemaker has the service. ``events`` are for the judge."""
+
+    def __init__(self, site, name, is_fenced):
+        self.site, self.name, self.is_fenced = site, name, is_fenced
+        self.role = "server" if name == "cms" else "agent"
+        self.resource = f"cloudera-scm-{self.role}"
+        first = 11 if name == "cms" else 21
+        self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
+        self.where, self.since = self.hosts[0], -100_000
+        self.where.process = Process.RUNS
+        self.where.roles = ROLES if self.role == "agent" else frozenset()
+        self.has_service, self.has_quorum, self.is_paused = True, True, False
+        self.database, self.stopped_roles = VERSION, frozenset()
+        self.operation = None  # its name, and when it ends
+        self.moves_to = self.stopped_on = None
+        self.failures, self.unclean, self.fencings = {}, set(), []
+        self.actor, self.events = "Pacemaker", []
+
+    # --- what is so ------------------------------------------------------------------------------
+
+    def peer(self, host):
+        return next(each for each in self.hosts if each is not host)
+
+    def host(self, name):
+        return next(each for each in self.hosts if each.name == name)
+
+    @property
+    def members(self):
+        return [each for each in self.hosts if each.is_member]
+
+    @property
+    def maintenance(self):
+        return next((each.maintenance for each in self.members), None)
+
+    def gives_page(self, host):
+        """The server needs its database for that."""
+        needs_port = self.role == "server" and Flaw.NO_PORT in host.flaws
+        return host.process is Process.RUNS and not needs_port
+
+    def answers_clients(self, host):
+        return host.is_reachable and self.gives_page(host) and Flaw.FIREWALL not in host.flaws
+
+    def has_clients(self, host):
+        """The server, or at least one role."""
+        return self.answers_clients(host) and (self.role == "server" or bool(host.roles))
+
+    def serves(self, host):
+        return self.has_clients(host) and (self.role == "server" or host.roles == ROLES)
+
+    @property
+    def is_served(self):
+        return any(map(self.serves, self.hosts))
+
+    def is_fit(self, host):
+        return host.is_on and not host.flaws & _AGAINST_SERVING and host.version == self.database
+
+    def can_be_fenced(self, host):
+        return self.is_fenced and self.has_service and Flaw.DEAD_BMC not in host.flaws
+
+    def candidates(self, hosts):
+        banned = {
+            host
+            for (host, resource), task in self.failures.items()
+            if task == "start" and resource == self.resource
+        }
+        return [each for each in hosts if each not in banned and not each.is_in_standby]
+
+    @property
+    def is_blocked(self):
+        return self.failures.get((self.where, self.resource)) == "stop"
+
+    @property
+    def target(self):
+        nodes = self.candidates(self.members)
+        return self.moves_to if self.moves_to in nodes else place(nodes, self.where)
+
+    @property
+    def is_at_rest(self):
+        if not self.members or self.maintenance or not self.has_quorum or not self.has_service:
+            return True
+        if self.unclean:
+            return not any(
+                self.can_be_fenced(each) and self.peer(each).is_member for each in self.unclean
+            )
+        is_dead = self.where is not None and self.where.process is Process.NONE
+        is_done = not self.operation and self.target is self.where and not is_dead
+        return self.is_blocked or is_done
+
+    # --- what happens to a host ------------------------------------------------------------------
+
+    def lose(self, host):
+        """Its peer no longer hears it."""
+        if host.has_cluster and self.is_fenced:
+            self.unclean.add(host)
+        elif host.has_cluster:
+            self.take_for_off(host)
+
+    def cut_power(self, host):
+        self.lose(host)
+        host.is_on, host.has_cluster, host.attributes = False, False, {}
+        host.process, host.roles = Process.NONE, frozenset()
+        host.patch = host.patch and "failed"
+        self._forget_if_stopped()
+
+    def boot(self, host):
+        host.is_on, host.booted = True, self.site.now
+        host.flaws -= OF_MOUNTS
+
+    def leave(self, host):
+        host.has_cluster, host.attributes = False, {}
+        self._forget_if_stopped()
+
+    def take_for_off(self, host):
+        self.unclean.discard(host)
+        self.failures = {key: task for key, task in self.failures.items() if key[0] is not host}
+        if self.where is host:
+            self.where, self.operation = None, None
+
+    def confirm_off(self, host):
+        self.take_for_off(host)
+        self.fencings.insert(0, (host, "success"))
+
+    def start_cluster(self, *hosts):
+        """Of two CIBs, the one that a person has changed is the newer."""
+        is_cold = not self.members
+        for host in hosts:
+            host.has_cluster = True
+            self.take_for_off(host)
+            self.events.append(("join", host, self.actor, host.has_left or host.patch == "runs"))
+        self.set_maintenance(next(filter(None, (each.maintenance for each in self.members)), None))
+        if is_cold and self.is_fenced:
+            self.unclean = {each for each in self.hosts if not each.is_member}
+        self.has_quorum = len(self.members) == 2 or not self.is_fenced or not is_cold
+        self.probe()
+
+    def set_maintenance(self, whose):
+        for host in self.members:
+            host.maintenance = whose
+
+    def probe(self):
+        found = [each for each in self.members if each.process is not Process.NONE]
+        if found or (self.where in self.members and not self.operation):
+            self.where = next(iter(found), None)
+
+    def clean_up(self, host, resource=None):
+        gone = [key for key in self.failures if key[0] is host and resource in (None, key[1])]
+        tasks = [self.failures.pop(key) for key in gone]
+        if "stop" in tasks:
+            self.unclean.discard(host)
+            self.probe()
+
+    def mend_mount(self, host):
+        host.flaws -= OF_MOUNTS
+        if host.process is Process.STUCK:
+            host.process = Process.NONE
+
+    def _forget_if_stopped(self):
+        if not self.members:
+            self.where, self.operation = None, None
+            self.failures, self.unclean, self.fencings = {}, set(), []
+
+    # --- what Pacemaker does ---------------------------------------------------------------------
+
+    def tick(self):
+        self._run_roles()
+        if not self.members or self.maintenance or not self.has_quorum or not self.has_service:
+            return
+        self._watch_devices()
+        for host in list(self.unclean):
+            self._fence(host)
+        if self.operation:
+            self._go_on()
+        if not self.unclean and not self.operation and not self.is_blocked:
+            self._schedule()
+
+    def _run_roles(self):
+        for host in self.hosts if self.role == "agent" else ():
+            has_server = Flaw.NO_PORT not in host.flaws and self.site.pairs["cms"].is_served
+            if host.process is Process.RUNS and has_server and not self.operation:
+                host.roles = ROLES
+            host.roles -= self.stopped_roles | (
+                {"HOSTMONITOR"} if Flaw.READ_ONLY in host.flaws else set()
+            )
+
+    def _watch_devices(self):
+        for host in self.members if self.is_fenced else ():
+            if Flaw.DEAD_BMC in self.peer(host).flaws:
+                self.failures[host, f"fence-{self.peer(host).name}"] = "start"
+
+    def _fence(self, host):
+        if not self.peer(host).is_member:
+            return
+        if not self.can_be_fenced(host):  # each new try is pending for a while
+            self.fencings = [(host, "pending"), (host, "failed")]
+            return
+        is_out = host.is_on and (host.has_left or bool(host.patch))
+        self.events.append(("fence", host, self.actor, is_out))
+        if self.has_clients(host):
+            self.events.append(("end", host, self.actor, True))
+        comes_back = host.is_on
+        self.cut_power(host)
+        self.confirm_off(host)
+        if comes_back:
+            self.boot(host)
+
+    def _schedule(self):
+        if self.where and self.where.process is Process.NONE:
+            self.failures[self.where, self.resource] = "monitor"
+            self.where = None
+        target = self.target
+        if self.where and target is not self.where:
+            self.begin_stop()
+        elif target and not self.where:
+            self._begin_start(target)
+
+    def begin_stop(self):
+        if self.has_clients(self.where):
+            is_at_fault = not self.is_fit(self.where)
+            self.events.append(("end", self.where, self.actor, is_at_fault))
+        self.where.roles = frozenset()
+        self.where.process = Process.STUCK if Flaw.HANGING in self.where.flaws else Process.NONE
+        self.operation = ("stop", self.site.now + 2 * TICK)
+
+    def _begin_start(self, host):
+        is_second = self.peer(host).process is not Process.NONE
+        self.events.append(("start", host, self.actor, is_second))
+        could_go_on = self.is_fit(self.peer(host)) and self.candidates(self.members) != [host]
+        if host is self.stopped_on and not self.is_fit(host) and could_go_on:
+            self.events.append(("return", host, self.actor, True))
+        self.stopped_on = None
+        if self.role == "server" and host.version == NEWER != self.database:
+            self.database = NEWER
+            self.events.append(("upgrade", host, self.actor, True))
+        seconds = SLOW_START_SECONDS if Flaw.SLOW_START in host.flaws else TICK
+        self.where, self.operation = host, ("start", self.site.now + seconds)
+
+    def _go_on(self):
+        (task, end), host = self.operation, self.where
+        if self.site.now < end or not host.is_member:
+            return
+        self.operation = None
+        if task == "stop" and host.process is Process.STUCK:
+            self.failures[host, self.resource] = "stop"
+            self.unclean |= {host} if self.is_fenced else set()
+        elif task == "stop":
+            self.where, self.stopped_on = None, host
+        elif self._starts(host):
+            host.process, self.since = Process.RUNS, self.site.now
+            self._run_roles()
+        else:
+            self.failures[host, self.resource], self.where = "start", None
+
+    def _starts(self, host):
+        lacks_database = Flaw.NO_PORT in host.flaws or host.version != self.database
+        return not host.flaws & _AGAINST_A_START and not (self.role == "server" and lacks_database)
+
+
+class Site:
+    """``lookers`` are called at each tick, after Pacemaker."""
+
+    def __init__(self, names, is_fenced):
+        self.now, self.lookers = 0, []
+        self.pairs = {name: Pair(self, name, is_fenced) for name in names}
+
+    def find(self, name):
+        """The pair of a host, and that host; by its name or its address."""
+        return next(
+            (pair, host)
+            for pair in self.pairs.values()
+            for host in pair.hosts
+            if name in (host.name, host.address)
+        )
+
+    def tick(self):
+        self.now += TICK
+        for pair in self.pairs.values():
+            pair.tick()
+        for look in self.lookers:
+            look()
+
+    def wait(self, condition, seconds):
+        """Whether it came true in time."""
+        end = self.now + seconds
+        while not condition():
+            if self.now >= end:
+                return False
+            self.tick()
+        return True

@@ -1,0 +1,109 @@
+"""Healing and cmha.recover on a played site: a seeded part of every two faults, and all with CMHA_CASES=all."""
+# ruff: noqa: E501  (a case is one line)
+
+import os
+import random
+
+import pytest
+from played import cases, faults, stage
+from played.cases import Case
+
+IS_WHOLE = os.environ.get("CMHA_CASES") == "all"
+PARTS, SEEDED, SEED = 8, 600, 1
+
+BMC, HANG = "the BMC is dead", "a needed mount hangs"
+PORT, CRASH = "a needed port is out of reach", "the host crashes and boots"
+
+
+def case(pair, first, second, choice="none", is_fenced=True):
+    """Each fault as ``NAME, PLACE``."""
+    return Case(
+        pair, is_fenced, choice, tuple(tuple(each.rsplit(", ", 1)) for each in (first, second))
+    )
+
+
+# By name: a case, and the host that serves in the end
+# fmt: off
+KNOWN = {
+    "a mount hangs on a host whose BMC is dead": (case("mgmt", f"{BMC}, active", f"{HANG}, active"), "active"),
+    "only the standby's BMC is dead": (case("mgmt", f"{BMC}, standby", f"{HANG}, active"), "standby"),
+    "a stop and its fencing have failed": (case("mgmt", f"{BMC}, active", "a stop fails on a mount, which then is back, active"), "active"),
+    "the standby lacks its driver": (case("cms", "a needed file is missing, standby", "a needed mount is away, active"), "active"),
+    "the host that has left has no minion": (case("cms", "salt-minion is down, standby", f"{CRASH}, active", "left"), None),
+    "a role is stopped": (case("mgmt", "a role is stopped in Cloudera Manager, active", f"{CRASH}, standby"), None),
+    "a rack goes dark": (case("mgmt", "cmha-heal is stopped, standby", "the rack goes dark, active"), "standby"),
+    "a newer server is half installed": (case("cms", "a newer server is half installed, standby", f"{PORT}, active"), None),
+    "the healer restarts during a move": (case("cms", "cmha-heal restarts during a move, standby", "a needed mount is away, active"), "standby"),
+    "the first orchestration is unfinished": (case("cms", "the first orchestration is unfinished, active", f"{CRASH}, active"), None),
+    "the servers are down": (case("mgmt", "a needed mount is away, active", "both servers crash, and start slowly, active"), "standby"),
+    "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
+    "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),
+}
+# fmt: on
+
+
+@pytest.mark.parametrize("name", KNOWN)
+def test_a_known_pair_of_faults(name):
+    known, serves_on = KNOWN[name]
+    outcome = cases.play(known)
+    assert (outcome.broken, outcome.serves_on, outcome.is_excused) == ([], serves_on, False)
+
+
+@pytest.fixture(scope="module")
+def chosen():
+    everything = list(cases.list_all())
+    return everything if IS_WHOLE else random.Random(SEED).sample(everything, SEEDED)
+
+
+@pytest.mark.parametrize("part", range(PARTS))
+def test_every_two_faults_keep_the_rules(chosen, part):
+    outcomes = {each: cases.play(each) for each in chosen[part::PARTS]}
+    assert [f"{each}: {its.broken}" for each, its in outcomes.items() if its.broken] == []
+    assert {its.serves_on for its in outcomes.values()} == {"active", "standby", None}
+
+
+def test_a_pause_that_only_the_master_knows_holds_until_its_resume():
+    with stage.staged("cms", is_fenced=True) as played:
+        played.choose("pause and left")
+        played.make(faults.BY_NAME["the host crashes and stays off"], "active")
+        refused = played.recover(is_off=["cms1"], use=["cms2"])
+        assert (refused.steps, "paused by alice" in refused.told) == ([], True)
+        assert played.resume()["steps"] == ["end the pause of alice, which this master remembers"]
+        assert played.recover(is_off=["cms1"], use=["cms2"]).code == 0
+
+
+def test_use_doesnt_let_a_live_host_that_has_left_be_fenced():
+    with stage.staged("cms", is_fenced=True) as played:
+        played.choose("left")
+        played.make(faults.BY_NAME["salt-minion is down"], "standby")
+        played.make(faults.BY_NAME[CRASH], "active")
+        done = played.recover(use=["cms2"])
+    assert (done.steps, "cms2 is on" in done.told) == ([], True)
+
+
+def test_a_host_that_has_left_stays_out_after_it_was_fenced():
+    with stage.staged("cms", is_fenced=True) as played:
+        played.choose("left")
+        played.make(faults.BY_NAME["the host crashes and stays off"], "standby")
+        played.make(faults.BY_NAME[CRASH], "active")
+        assert (
+            played.recover().steps[0]
+            == "start the cluster on cms1 alone: Pacemaker first fences cms2"
+        )
+        played.pair.boot(played.pair.hosts[1])
+        assert played.recover().steps == []
+
+
+def test_a_host_that_was_used_beside_a_fencing_has_left_no_more():
+    with stage.staged("cms", is_fenced=True) as played:
+        played.choose("left")
+        played.make(faults.BY_NAME["the host crashes and stays off"], "active")
+        assert played.recover(use=["cms2"]).code == 0
+        played.make(faults.BY_NAME[CRASH], "both")
+        assert played.recover().steps[0] == "start Corosync and Pacemaker on cms1 and cms2"
+
+
+def test_one_advice_names_both_hosts_of_a_dark_rack():
+    with stage.staged("mgmt", is_fenced=True) as played:
+        played.make(faults.BY_NAME["the rack goes dark"], "active")
+        assert "is_off=cms1,mgmt1 confirm=True" in played.advice()
