@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import _cmha
 
 _cmha.refresh()
@@ -22,6 +24,18 @@ def java(home: str) -> dict[str, str | None] | None:
     CLI Example: ``salt cms2 cmha_needs.java /srv/jdk-11``
     """
     return cmha_needs.java(home)
+
+
+def database() -> dict[str, Any] | None:
+    """
+    Whether this host reaches the server's database, also behind a proxy that takes connections without one.
+    Where the database answers, further calls connect less and less often.
+
+    Returns a mapping: ``to``, the address, and ``fault``, a line or ``None``. Without an address, ``None``.
+
+    CLI Example: ``salt cms2 cmha_needs.database``
+    """
+    return cmha_needs.database()
 
 
 doors.add_old_names(globals())

@@ -101,6 +101,18 @@ groups:
           summary: "{{ $labels.site }} {{ $labels.pair }}: no start has proven {{ $labels.node }} for 30 days"
           command: salt-run cmha.failover {{ $labels.pair }} site={{ $labels.site }} drill=True
 
+      - alert: CmhaCertificateExpires
+        expr: >-
+          min by (site, pair, certificate) (cmha_node_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.site }} {{ $labels.pair }}: the certificate of {{ $labels.certificate }} expires within 30 days,
+            or has expired
+          command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
+
       - alert: CmhaPausedForLong
         expr: >-
           max by (site, pair) (cmha_pair_paused) == 1

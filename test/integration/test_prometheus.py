@@ -20,6 +20,8 @@ _NOTE = {"last": None, "watched_since": "1969-12-02T02:00:00Z", "changed": None}
 _CHANGED = {**_NOTE, "last": _NOTE["watched_since"], "changed": {"unit": ["/etc/init.d/x"]}}
 UNPROVEN = {"served": {"cms1": _CHANGED, "cms2": _CHANGED}}
 PATCHING = {"patching": {"node": "cms1", "deadline": "1970-01-01T00:30:00Z"}, **DRILLED}
+_HOST = {"node": "cms1", "certificates": {"cm.example.com:7182": 30 * 86400 + 7200}}
+EXPIRING = {"hosts": {"cms1.example.com": _HOST}}
 MINUTES = 600
 CLOCK = f"0+60x{MINUTES}"
 
@@ -70,7 +72,7 @@ def firing(minute, *alerts):
 
 
 def test_promtool_is_content_with_the_metrics(promtool):
-    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING}
+    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING, **EXPIRING}
     every = report({each: {"cms": pair(each, **more)} for each in SITUATIONS}, [BROKEN_PILLAR])
     text = metrics.render(every, None, 1)
     assert text.count("# TYPE") == len(metrics.HELP)
@@ -140,6 +142,11 @@ def test_a_standby_may_be_unproven_for_30_days(check, note):
     check(series, promql_expr_test=[firing(170), firing(190, "CmhaStandbyUnproven")])
 
 
+def test_a_certificate_is_told_of_30_days_ahead(check):
+    series = scraped(east("good", **EXPIRING, **DRILLED))
+    check(series, promql_expr_test=[firing(170), firing(190, "CmhaCertificateExpires")])
+
+
 def test_a_drill_counts_for_90_days(check):
     series = scraped(east("good", last_drill="1969-10-03T02:00:00Z"))
     check(series, promql_expr_test=[firing(170), firing(190, "CmhaNoRecentDrill")])
@@ -164,6 +171,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         "down": {"cms": pair("no answer", **DRILLED)},
         "twice": {"cms": pair("started twice", **PAUSED)},
         "mute": {"cms": pair("active minion silent", **DRILLED)},
+        "old": {"cms": pair("good", **EXPIRING, **DRILLED)},
         "gone": {"cms": pair("both silent", **DRILLED)},
         "east": {"cms": pair("crashed", last_failover="1970-01-01T08:00:00Z", **UNPROVEN)},
     }
@@ -204,6 +212,10 @@ def test_each_alert_names_its_place_and_the_command(check):
             *("warning", "east", "failover cms site=east drill=True"),
             "no start has proven cms1 for 30 days",
         ),
+        "CmhaCertificateExpires": (
+            *("warning", "old", "status site=old pair=cms"),
+            "the certificate of cm.example.com:7182 expires within 30 days, or has expired",
+        ),
         "CmhaPausedForLong": (
             *("warning", "twice", "resume cms site=twice"),
             "paused for more than 8 hours; nothing fails over",
@@ -214,6 +226,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         for name, (severity, site, command, text) in expected.items()
     }
     alerts["CmhaHostOut"][0]["node"] = alerts["CmhaStandbyUnproven"][0]["node"] = "cms1"
+    alerts["CmhaCertificateExpires"][0]["certificate"] = "cm.example.com:7182"
     alerts["CmhaSiteProblem"] = (
         {"severity": "warning", "site": "west", "code": "pillar-invalid"},
         "status",

@@ -114,6 +114,7 @@ NOT_QUICK = [
     "test/unit/actions/test_pair.py",
     "test/unit/agents/test_ocf_*.py",
     "test/unit/agents/test_strangers.py",
+    "test/unit/checks/test_both_hosts.py",
     "test/unit/checks/test_standby.py",
     "test/unit/cloudera/test_admission.py",
     "test/unit/cloudera/test_client_check.py",

@@ -26,7 +26,9 @@ from facts import FLAGS, health
 from _cmha.actions import second_look
 from _cmha.checks import status
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.cloudera.needs import with_replaced
 from _cmha.master import answers
+from _cmha.util import presented_certificate
 from _cmha.util.findings import to_plain
 
 SERVER_STATE, AGENT_STATE = "/var/lib/cloudera-scm-server", "/var/lib/cloudera-scm-agent"
@@ -71,6 +73,7 @@ class ClouderaHost:
         self.volumes, self.declared, self.is_old, self.hangs = {}, {}, False, False
         self.role, self.unit, self.is_lookup_late = role, "", False
         self.entries = {".": {"inode": "2", "changed": 1}}
+        self.replaced = {}
         self.released = threading.Event()
         self.write("/etc/passwd", f"{os.getuid()}:{os.getgid()}")
         self.write("/etc/hosts", "127.0.0.1 db\n127.0.0.1 cms\n127.0.0.1 mgmt\n")
@@ -191,6 +194,10 @@ class ClouderaHost:
         bits = {"r": 4, "w": 2, "x": 1, "e": 0}[right]
         return [has(each, bits) and has(each.parent, 1) for each in map(self._path, paths)]
 
+    def replace(self, paths):
+        """By path, whether it is gone since the service's start, or only changed."""
+        self.replaced.update(paths)
+
     def be_old(self):
         self.is_old = True
 
@@ -242,6 +249,8 @@ class World:
             )
             for name, host in self.hosts.items()
         }
+        for name, host in self.hosts.items():
+            self.needs[name] = with_replaced(self.needs[name], vars(host))
         self.pair = {
             **dict.fromkeys(("pair", "cluster_name", "resource", "service"), "cm"),
             "role": role,
@@ -282,6 +291,7 @@ class World:
             patch.setattr(os, "statvfs", host.statvfs)
             patch.setattr(pwd, "getpwnam", host.getpwnam)
             patch.setattr(socket, "getaddrinfo", host.getaddrinfo)
+            patch.setattr(presented_certificate, "read_end", lambda *_: None)  # the port is mute
             patch.setattr(HostFiles, "permits", host.permits)
             patch.setattr(HostFiles, "_entries", lambda *_: host.entries)
             return getattr(module, function)(*arguments, **options)

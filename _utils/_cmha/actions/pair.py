@@ -93,6 +93,7 @@ def _facts(master, pairs):
         )
         role_notes.pass_on(master, (_of_pair(pair, answers) for _, pair in pairs))
         second_look.seek_java(master, _by_pair(pairs, answers))
+        second_look.try_proxy(master, _by_pair(pairs, answers))
         for site, pair in pairs if "cachedir" in master.opts else ():
             facts = _answered(_of_pair(pair, answers)).values()
             server_version.note(master.opts, site, pair["pair"], facts)

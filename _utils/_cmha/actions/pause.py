@@ -9,7 +9,7 @@ from typing import Any
 
 from _cmha.actions import proof
 from _cmha.actions.stepwise import Outcome, Stepwise
-from _cmha.checks import outlook
+from _cmha.checks import outlook, standby
 from _cmha.checks import pause as pause_checks
 from _cmha.cib import pause_mark
 from _cmha.master.client import HostError, Interrupted
@@ -73,6 +73,9 @@ class _Pause(Stepwise):
         line = f"enter maintenance mode: Pacemaker leaves {self.resource} as it is, and nothing fails over"
         if report["maintenance"] == "somebody":
             line = "turn the maintenance mode that somebody has set by hand into a pause"
+        if stop:
+            running = [self.host_of[node] for node in report["service"]["seen"]]
+            self.steps += standby.warn_of_last_start(report, running)
         if not report["paused"]:
             self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
         if stop:

@@ -32,6 +32,21 @@ def seek_java(master: Any, answers: Answers) -> None:
                 hosts[host]["sought_java"] = home
 
 
+def try_proxy(master: Any, answers: Answers) -> None:
+    """Where one host's database hangs up, the other one has to ask as deeply."""
+    doubted: dict[str, Needs] = {}
+    for _, facts in answers:
+        needs = {host: its for host, each in facts.items() if (its := each.get("needs"))}
+        faults = {host: each["reach"]["fault"] for host, each in needs.items() if each["reach"]}
+        if tcp.HANGS_UP in faults.values():
+            doubted.update({host: needs[host] for host, fault in faults.items() if not fault})
+    for host, reach in (
+        master.ask(list(doubted), "cmha_needs.database") if doubted else {}
+    ).items():
+        if isinstance(reach, dict) and reach["fault"] == tcp.HANGS_UP:
+            doubted[host]["reach"] = {"to": reach["to"], "fault": reach["fault"]}
+
+
 def try_ports(answers: Answers) -> None:
     """A refusal comes from behind the firewall, and silence doesn't."""
 

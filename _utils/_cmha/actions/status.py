@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from _cmha.actions import advice, clients, reports
-from _cmha.checks import last_served
+from _cmha.actions import pair as pair_actions
+from _cmha.checks import certificates, last_served
 from _cmha.master import lookup
 from _cmha.pillar import site_list
 from _cmha.reports import history, patch_runs
 from _cmha.util import commands
-from _cmha.util.findings import UNKNOWN, WARNING
+from _cmha.util.findings import UNKNOWN, WARNING, Finding, lines
 
 EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
 
@@ -47,7 +49,8 @@ def report(
         if sites[site][name].get("served"):
             place = {"site": site} if only or len(known["sites"]) > 1 else {}
             drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
-            last_served.complete(sites[site][name], last_ran, drill)
+            is_risky = _may_fail_to_start(sites[site][name], sites[site].values())
+            last_served.complete(sites[site][name], last_ran, None if is_risky else drill)
     then = {}
     for site, of_site in sites.items():
         pairs = [
@@ -55,6 +58,11 @@ def report(
             for name, each in of_site.items()
             if (site, name) in outlines
         ]
+        for outline, each in pairs:
+            if outline["role"] == "server" and certificates.has_expired_one(each):
+                _add(
+                    each, certificates.blame_server(_of_agents(opts, known["sites"][site], of_site))
+                )
         if line := advice.advise(opts, site, pairs):
             then[site] = f"mend pillar first; {line}" if site in known["seen_anyway"] else line
         for name, of_pair in of_site.items():
@@ -68,3 +76,23 @@ def report(
         **({"next": then} if then else {}),
     }
     return reports.make("status", retcode, findings, sites=sites, errors=errors, **more)
+
+
+def _may_fail_to_start(report: dict[str, Any], of_site: Iterable[dict[str, Any]]) -> bool:
+    """Nobody should try a drill while the other pair is down."""
+    return bool(report.get("fitness")) or any(each["health"] == "bad" for each in of_site)
+
+
+def _of_agents(opts: dict[str, Any], site: dict[str, Any], known: dict[str, Any]) -> list[Any]:
+    """The reports of a site's MGMT pairs, also of one that wasn't asked for."""
+    agents = [each for each in site["pairs"] if each["role"] == "agent"]
+    unasked = [(site["site"], each) for each in agents if each["pair"] not in known]
+    asked = [known[each["pair"]] for each in agents if each["pair"] in known]
+    return [*asked, *(pair_actions.health(opts, unasked) if unasked else ())]
+
+
+def _add(report: dict[str, Any], warnings: list[Finding]) -> None:
+    if warnings:
+        findings = [*report["findings"], *warnings]
+        health = "poor" if report["health"] == "good" else report["health"]
+        report.update(health=health, findings=findings, problems=lines(findings))

@@ -25,13 +25,14 @@ def of_host(note: LastServed | None) -> Served:
     }
 
 
-def complete(report: dict[str, Any], last_ran: Mapping[str, str], drill: str) -> None:
-    """Add to a pair's report what the history knows by node, and say it all in the outlook."""
+def complete(report: dict[str, Any], last_ran: Mapping[str, str], drill: str | None) -> None:
+    """Add to a pair's report what the history knows by node, and say it all in the outlook.
+    ``drill`` is the command that would prove a node, unless a start may fail."""
     remarks = {}
     for node, served in report["served"].items():
         if served["state"] == "unknown":
             served["last"] = last_ran.get(node)
-        remarks[node] = _remark(served) + ("" if served["last"] else f": {drill}")
+        remarks[node] = _remark(served) + (f": {drill}" if drill and not served["last"] else "")
     longer = dict(zip(outlook.harmless(report), outlook.harmless(report, remarks)))
     report["outlook"] = [longer.get(line, line) for line in report["outlook"]]
 

@@ -211,7 +211,8 @@ def _has_failed_stop(node: Node) -> bool:
 def _do_devices_answer(pair: Situation) -> bool:
     """Status asks them when it foresees a failover. A dead one would only fail again, and slowly."""
     is_foreseen = any(each.would_take_over for each in pair.nodes)
-    return is_foreseen and "cannot-fence" not in pair.codes
+    has_dead_one = any(each.fencing is gate.Fencing.FAILS for each in pair.nodes)
+    return is_foreseen and not has_dead_one and "cannot-fence" not in pair.codes
 
 
 def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, cast
 
 from _cmha.checks import roles, site_server
@@ -86,6 +87,39 @@ def problems_and_warnings(
     return _as_warnings(_certain(found)), warnings
 
 
+def find_last_start(
+    pair: Pair, facts: Facts, running: Collection[str], lacks: Sequence[Finding] = ()
+) -> tuple[Finding, list[Finding]] | None:
+    """That the service runs, and has a certain fault on both hosts: one finding, and the two that it tells.
+    A difference between the hosts is the standby's fault alone."""
+    if len(running) != 1 or len(facts) != len(pair["nodes"]):
+        return None
+    active, other = sorted(facts, key=lambda each: each not in running)
+    skipped = _skipped(pair, lacks)
+    of_active = _certain(_judge(pair, facts, active, skipped, compare=False, is_active=True))
+    of_standby = _certain(_judge(pair, facts, other, skipped)) if of_active else []
+    if not of_standby:
+        return None
+    alike = [
+        (own, its)
+        for own in of_active
+        for its in of_standby
+        if (own.code, own.subject) == (its.code, its.subject)
+    ]
+    own, its = alike[0] if alike else (of_active[0], of_standby[0])
+    causes = f"{own.text}; the same on {other}" if alike else f"{own.text}; {its.text}"
+    text = f"{pair['resource']} runs, and wouldn't start again on either host: {causes}"
+    return replace(own, severity=WARNING, text=text, host=None), _as_warnings([own, its])
+
+
+def warn_of_last_start(report: Report, running: Collection[str]) -> list[str]:
+    """Lines before a stop on these hosts that a person has asked for."""
+    faults = [fault for host in running for fault in why_unfit(report, host)]
+    if not faults or not all(why_unfit(report, host) for host in report["hosts"]):
+        return []
+    return [f"warning: the service may not start again on either host: {faults[0].text}"]
+
+
 def compares_databases(facts: Facts) -> bool:
     """A host of the last release says only which database it has."""
     return len(facts) > 1 and all(
@@ -109,6 +143,12 @@ def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding
         for code in ("database-unreachable", "database-refuses")
         if {each.host for each in found if each.code == code} == set(facts)
     }
+    skipping = {**pair, "skipped": pair["preflight"].get("skip", ())}
+    if last := find_last_start(skipping, facts, active):
+        finding, told = last
+        advice = f"{finding.advice}. Until then, make no change that restarts the service"
+        found = [each for each in found if each.with_severity(WARNING) not in told]
+        found.insert(0, replace(finding, advice=advice))
     return [
         each.with_severity(WARNING) if exists or each.code in awaited else each for each in found
     ]

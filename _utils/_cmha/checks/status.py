@@ -9,7 +9,15 @@ import operator
 from dataclasses import replace
 
 from _cmha.checks import api as api_checks
-from _cmha.checks import host_findings, last_served, ring, standby, status_heal, takeover
+from _cmha.checks import (
+    certificates,
+    host_findings,
+    last_served,
+    ring,
+    standby,
+    status_heal,
+    takeover,
+)
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
@@ -108,7 +116,8 @@ def judge(pair, facts, silent, lacks=()):
     ``hosts``
         By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
-        Perhaps ``cloudera``, its packages, and ``unfinished``, those that are half installed; ``saved``,
+        Perhaps ``cloudera``, its packages, and ``unfinished``, those that are half installed;
+        ``certificates``, see ``certificates.list_ends``; ``saved``,
         see ``host_facts.Health``; and ``cannot_start``, if the service's own agent says so.
     """
     copies = cmha_presence.copies(pair, facts)
@@ -188,7 +197,7 @@ def judge(pair, facts, silent, lacks=()):
     bad = [
         *_bad(pair, report, views, silent, found, of_node),
         *_runs_on_copy_of_active(pair, report["service"], copies),
-        *cmha_service.bad(pair, report["service"], found, of_node, survival),
+        *cmha_service.bad(pair, report["service"], found, of_node, report["survival"]),
     ]
     if roles := role_checks.by_node(pair, facts):
         report["service"]["roles"] = roles
@@ -207,6 +216,7 @@ def judge(pair, facts, silent, lacks=()):
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster)
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
+    poor = _with_last_start(pair, facts, report, poor, lacks)
     findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {
         "outlook": cmha_outlook.harmless(report) + server_checks.outlook(pair, facts) + doubts,
@@ -215,6 +225,18 @@ def judge(pair, facts, silent, lacks=()):
         "problems": lines(findings),
         **report,
     }
+
+
+def _with_last_start(pair, facts, report, poor, lacks):
+    """One line takes the place of the two hosts' own, and of the forecast that tells only the standby's."""
+    running = [node["id"] for node in pair["nodes"] if node["name"] in report["service"]["seen"]]
+    last = standby.find_last_start(pair, facts, running, lacks) if report["fitness"] else None
+    if not last:
+        return poor
+    finding, told = last
+    dooms = [each for each in cmha_outlook.doom_findings(report) if each.code == told[1].code]
+    untold = [each for each in cmha_outlook.causes_of_doom(report) if dooms and each not in told]
+    return [finding, *untold, *(each for each in poor if each not in (*told, *dooms))]
 
 
 def _runs_on_copy_of_active(pair, service, copies):
@@ -240,6 +262,7 @@ def _host(node, fact):
     more = {
         "cloudera": needs.get("packages"),
         "unfinished": needs.get("unfinished"),
+        "certificates": certificates.list_ends(fact),
         "saved": fact.get("saved"),
         "cannot_start": fact["service"].get("unfit"),
     }

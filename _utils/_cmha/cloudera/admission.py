@@ -33,6 +33,7 @@ _QUERY = (
     "SELECT extract(epoch FROM pg_postmaster_start_time()), current_setting('transaction_read_only'),"
     " (SELECT bool_or(has_table_privilege(oid, 'UPDATE')) FROM pg_class WHERE relname = 'cm_version')"
 )
+_X509_V_ERR_CERT_HAS_EXPIRED = 10
 
 
 def try_login(host: HostFiles, seconds: float) -> Mapping[str, object] | None:
@@ -95,6 +96,8 @@ def _log_in(
         row = postgresql.fetch_row((name, int(port or 0)), login, _QUERY, seconds)
     except socket.timeout:
         return {**_outcome(name, port, None), "is_silent": True}
+    except postgresql.HangUpError:
+        return {**_outcome(name, port, None), "hangs_up": True}
     except postgresql.RefusedError as error:
         return _outcome(name, port, str(error))
     return _judge_row(name, port, login, row) if row else None
@@ -130,7 +133,13 @@ def try_handshake(host: HostFiles, seconds: float) -> Admission | None:
     except socket.timeout:
         return None
     except OSError as error:
-        return _outcome(name, port, _reason(error))
+        return {**_outcome(name, port, _reason(error)), "has_expired": _is_for_expiry(error)}
+
+
+def _is_for_expiry(error: OSError) -> bool:
+    """Of a certificate of the server's chain, or by the server's alert of this host's own."""
+    code, reason = (getattr(error, name, None) for name in ("verify_code", "reason"))
+    return code == _X509_V_ERR_CERT_HAS_EXPIRED or reason == "SSLV3_ALERT_CERTIFICATE_EXPIRED"
 
 
 def _agents_context(host: HostFiles, files: contextlib.ExitStack) -> ssl.SSLContext:

@@ -9,6 +9,7 @@ from _cmha.cloudera.inspected_host import REACH, Fault, Host
 from _cmha.cloudera.needs_agent import CONFIG
 from _cmha.cloudera.needs_server import PROPERTIES
 
+SERVERS_CERTIFICATE = "the server's certificate"
 _ADMISSION = "admission"
 _ANY_IPV4, _ANY = "0.0.0.0", "::"
 
@@ -66,14 +67,30 @@ def other_instance(host: Host, peer: Host) -> Iterator[Fault]:
 
 
 def server_refuses(host: Host, peer: Host) -> Iterator[Fault]:
-    """Where both handshakes fail, the agent's own library may yet succeed."""
     if peer.admission and not peer.admission["refusal"] and not _has_known_cause(host, peer):
         yield from _failed_handshake(host)
 
 
 def expired_and_refused(host: Host) -> Iterator[Fault]:
-    if host.admission and "expired" in (host.admission["refusal"] or ""):
-        yield from faults_of_settings.expired(host)
+    """The certificate may be the server's, this host's own, or an authority's."""
+    if not host.admission or not host.admission.get("has_expired"):
+        return
+    to, own = host.admission["to"], list(faults_of_settings.expired(host))
+    end = host.needs.get("presented", {}).get(to)
+    is_servers = end is not None and end < host.now
+    if is_servers or not own:
+        which = "the certificate" if is_servers else "a certificate in the chain"
+        when = f"expired on {faults_of_settings.day_of(end or 0)}" if is_servers else "has expired"
+        text = f"{which} of Cloudera Manager Server at {to} {when}, and {host.name} refuses it"
+        yield Fault(SERVERS_CERTIFICATE, text, "renew it on both servers, then restart the server")
+    yield from own
+
+
+def both_refused(host: Host, peer: Host) -> Iterator[Fault]:
+    """The agent's own library may yet succeed. It may also read keys that Python doesn't."""
+    were_tried = all(each.admission and "has_expired" in each.admission for each in (host, peer))
+    if were_tried and not _has_known_cause(host, peer):
+        yield from _failed_handshake(host)
 
 
 def _has_known_cause(host: Host, peer: Host) -> bool:

@@ -13,7 +13,7 @@ from _cmha.cloudera.faults_of_software import is_at_least
 from _cmha.cloudera.inspected_host import REACH, Fault, Host
 from _cmha.cloudera.needs_agent import CONFIG, STATE_DIRECTORY
 from _cmha.cloudera.needs_server import DEFAULTS, PROPERTIES
-from _cmha.util import secret_tags
+from _cmha.util import secret_tags, tcp
 from _cmha.util.ip_addresses import is_address
 
 _EXPIRY_WARNING_SECONDS = 30 * 24 * 60 * 60
@@ -21,13 +21,18 @@ _EXPIRY_WARNING_SECONDS = 30 * 24 * 60 * 60
 
 def unusable_file(host: Host, peer: Host) -> Iterator[Fault]:
     for fault in _unusable(host, peer):
-        path, own = fault.subject, host.files[fault.subject]
-        is_of_shell = own["use"] in ("option", "agent") or (
-            path == DEFAULTS and (own["fault"] or "").startswith(("has the invalid", "is empty"))
-        )
-        # before release 7 these are the agent's alone
-        is_unread = _is_auto_tls(host, path) and not (own["use"] == "key" and is_at_least(host, 7))
-        yield fault._replace(is_guess=is_of_shell or is_unread)
+        yield fault._replace(is_guess=may_be_unread(host, fault.subject))
+
+
+def may_be_unread(host: Host, path: str) -> bool:
+    """Whether the service may start though that file has a fault."""
+    own = host.files[path]
+    is_of_shell = own["use"] in ("option", "agent") or (
+        path == DEFAULTS and (own["fault"] or "").startswith(("has the invalid", "is empty"))
+    )
+    # before release 7 these are the agent's alone
+    is_unread = _is_auto_tls(host, path) and not (own["use"] == "key" and is_at_least(host, 7))
+    return is_of_shell or is_unread
 
 
 def _is_auto_tls(host: Host, path: str) -> bool:
@@ -78,8 +83,22 @@ def expiring(host: Host) -> Iterator[Fault]:
 def _ending(host: Host, before: float, verb: str) -> Iterator[Fault]:
     for path, each in host.files.items():
         if each["ends"] is not None and each["ends"] < before:
-            day = time.strftime("%Y-%m-%d", time.gmtime(each["ends"]))
-            yield Fault(path, f"the certificate {path} on {host.name} {verb} on {day}", "renew it")
+            text = f"the certificate {path} on {host.name} {verb} on {day_of(each['ends'])}"
+            yield Fault(path, text, "renew it")
+
+
+def presents_ending(host: Host) -> Iterator[Fault]:
+    """A renewed certificate counts from the next start. The server's pair tells of the server's."""
+    for port, end in host.needs.get("presented", {}).items():
+        is_own = not host.reach or port != host.reach["to"]
+        if is_own and end < host.now + _EXPIRY_WARNING_SECONDS:
+            verb = "expired" if end < host.now else "expires"
+            text = f"the certificate that {host.name} presents on {port} {verb} on {day_of(end)}"
+            yield Fault(port, text, "renew it, then restart the service")
+
+
+def day_of(moment: float) -> str:
+    return time.strftime("%Y-%m-%d", time.gmtime(moment))
 
 
 def lacks_client_name(host: Host, peer: Host) -> Iterator[Fault]:
@@ -166,7 +185,13 @@ def server_unreachable(host: Host) -> Iterator[Fault]:
 def _unreachable(host: Host, what: str, setting: str) -> Iterator[Fault]:
     if host.reach and host.reach["fault"]:
         text = f"{host.name} doesn't reach {what} at {host.reach['to']} ({host.reach['fault']})"
-        yield Fault(REACH, text, f"check {setting}, DNS and the firewalls")
+        is_proxy = host.reach["fault"] == tcp.HANGS_UP
+        advice = (
+            "check the database behind that proxy"
+            if is_proxy
+            else f"check {setting}, DNS and the firewalls"
+        )
+        yield Fault(REACH, text, advice)
 
 
 def other_password(host: Host, peer: Host) -> Iterator[Fault]:

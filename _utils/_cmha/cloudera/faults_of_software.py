@@ -85,15 +85,25 @@ def _taken_javas(needs: Needs, home: str) -> list[str]:
     return [each for each in javas if stem and not named and each.startswith(stem[0])]
 
 
-def lacks_running_java(host: Host, peer: Host) -> Iterator[Fault]:
-    home = peer.running["java"]
-    if home and host.needs.get("sought_java") == home and not has_java(host.needs, home):
-        is_named = host.needs["java"] and host.needs["java"]["home"] == home and not host.reads_more
-        may_have_other = bool(host.needs.get("javas")) or host.reads_more > peer.reads_more
-        text = f"{host.name} has no Java in {home}, which the service uses on {peer.name}"
-        yield Fault(
-            "java", text, f"install the Java of {peer.name}", may_have_other and not is_named
-        )
+def lacks_running_java(host: Host) -> Iterator[Fault]:
+    """The process shows its Java, on whichever host it runs."""
+    home, java = host.running_java, host.needs["java"]
+    if not home or host.needs.get("javas") is None or has_java(host.needs, home):
+        return
+    is_named = bool(java and java["home"] == home and not host.reads_more)
+    if is_named or host.needs.get("sought_java") == home:
+        may_have_other = bool(host.needs.get("javas")) or host.reads_more > host.runner_reads_more
+        text = f"{host.name} has no Java in {home}, which the running service uses"
+        advice = "install that Java, or name the new one in JAVA_HOME"
+        yield Fault("java", text, advice, may_have_other and not is_named)
+
+
+def names_no_java(host: Host) -> Iterator[Fault]:
+    java = host.needs["java"]
+    if java and java["home"] and not java["found"]:
+        text = f"{host.name} has no Java in its JAVA_HOME, {java['home']}"
+        advice = f"install it, or correct {needs_server.DEFAULTS}"
+        yield Fault("java", text, advice, host.reads_more, (needs_server.DEFAULTS,))
 
 
 def no_java(host: Host, peer: Host) -> Iterator[Fault]:

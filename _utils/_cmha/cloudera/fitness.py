@@ -4,6 +4,9 @@ Whether Cloudera Manager would work on a host: the table of what is looked at. `
 Certain is only what the kernel, systemd, the database or a peer has refused, and a needed file that is
 plainly missing. What rests on names, on shell code or on a guess at a path only may fail.
 
+What the running service needed at its start, and is gone or refused now, is certain on whichever host. So a
+fault that both hosts have is found too.
+
 A new item is a row here, and a row in docs/cloudera-manager.md.
 """
 
@@ -17,12 +20,14 @@ from _cmha.cloudera import faults_of_connections as connections
 from _cmha.cloudera import faults_of_directories as directories
 from _cmha.cloudera import faults_of_settings as settings
 from _cmha.cloudera import faults_of_software as software
+from _cmha.cloudera import faults_since_start
 from _cmha.cloudera.inspected_host import REACH, Fault, Host
 from _cmha.util.findings import ERROR, WARNING, Finding, Severity
 
 # Whether the service fails with the fault. "unless on both": a service that runs with a fault may start with
-# it too, so the fault is certain only where the peer is known not to have it.
-Outcome = Literal["fails", "fails unless on both", "fails on a standby", "may fail"]
+# it too, so the fault is certain only where the peer is known not to have it. "if new": the fault counts only
+# where the note of the running service's start shows that it has come since.
+Outcome = Literal["fails", "fails unless on both", "fails on a standby", "fails if new", "may fail"]
 
 
 @dataclass(frozen=True)
@@ -44,6 +49,7 @@ _SERVER, _AGENT, _BOTH = ("server",), ("agent",), ("server", "agent")
 _FAILS: Outcome = "fails"
 _ALONE: Outcome = "fails unless on both"
 _STANDBY: Outcome = "fails on a standby"
+_NEW: Outcome = "fails if new"
 _MAY: Outcome = "may fail"
 
 # A cause comes before what follows from it: of one subject's faults, the first of the worst counts.
@@ -53,10 +59,13 @@ ITEMS = (
     Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.newer_server),
     Item("packages", _SERVER, _STANDBY, code="cloudera-version-mismatch", equal=software.half_installed),
     Item("packages", _BOTH, _MAY, code="cloudera-version-mismatch", equal=software.other_version),
-    Item("java", _BOTH, _FAILS, code="java-missing", equal=software.lacks_running_java),
+    Item("java", _BOTH, _FAILS, code="java-missing", each=software.lacks_running_java),
+    Item("java", _SERVER, _NEW, code="java-missing", each=software.names_no_java),
     Item("java", _BOTH, _MAY, code="java-missing", equal=software.no_java),
+    Item("java", _SERVER, _MAY, code="java-missing", each=software.names_no_java),
     Item("java", _BOTH, _MAY, code="java-mismatch", equal=software.other_java),
     Item("user", _BOTH, _FAILS, code="user-mismatch", equal=software.no_user),
+    Item("user", _BOTH, _NEW, code="user-mismatch", each=faults_since_start.no_user),
     Item("user", _BOTH, _FAILS, code="user-mismatch", equal=software.other_owner),
     Item("user", _BOTH, _MAY, code="user-mismatch", equal=software.other_ids),
     Item("mounts", _BOTH, _FAILS, code="mount-hangs", each=directories.hanging),
@@ -71,6 +80,7 @@ ITEMS = (
     Item("room", _BOTH, _FAILS, code="directory-full", each=directories.full),
     Item("room", _BOTH, _MAY, code="directory-full", each=directories.nearly_full),
     Item("files", _BOTH, _FAILS, code="file-unusable", equal=settings.unusable_file),
+    Item("files", _BOTH, _NEW, code="file-unusable", each=faults_since_start.unusable_file),
     Item("files", _BOTH, _MAY, code="file-unusable", equal=settings.unusable_likely_path),
     Item("unit", _BOTH, _FAILS, code="unit-cannot-start", each=software.unit_cannot_start),
     Item("ports", _BOTH, _FAILS, code="port-taken", equal=connections.port_taken),
@@ -78,10 +88,12 @@ ITEMS = (
     Item("certificates", _AGENT, _FAILS, code="certificate-expires", each=connections.expired_and_refused),
     Item("certificates", _BOTH, _MAY, code="certificate-expires", each=settings.expired),
     Item("certificates", _BOTH, _MAY, code="certificate-expires", each=settings.expiring),
+    Item("certificates", _BOTH, _MAY, code="certificate-expires", each=settings.presents_ending),
     Item("certificates", _BOTH, _FAILS, code="certificate-mismatch", equal=settings.no_common_authority),
     Item("certificates", _BOTH, _MAY, code="certificate-mismatch", equal=settings.fewer_authorities),
     Item("certificates", _SERVER, _MAY, code="certificate-mismatch", equal=settings.lacks_client_name),
     Item("database", _SERVER, _FAILS, code="database-mismatch", equal=settings.other_database),
+    Item("database", _SERVER, _NEW, code="database-mismatch", each=faults_since_start.no_database),
     Item("database", _SERVER, _FAILS, code="database-mismatch", equal=connections.other_instance),
     Item("database", _SERVER, _FAILS, code="database-unreachable", each=settings.database_unreachable),
     Item("database", _SERVER, _MAY, code="database-unreachable", each=connections.late_lookup),
@@ -90,12 +102,15 @@ ITEMS = (
     Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_password),
     Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_login),
     Item("driver", _SERVER, _FAILS, code="jdbc-driver-missing", equal=software.no_driver),
+    Item("driver", _SERVER, _NEW, code="jdbc-driver-missing", each=faults_since_start.unusable_driver),
     Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_variables),
     Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_descriptors),
     Item("uuid", _AGENT, _FAILS, code="agent-identity-mismatch", equal=settings.other_identity),
+    Item("uuid", _AGENT, _NEW, code="agent-identity-mismatch", each=faults_since_start.no_identity),
     Item("server", _AGENT, _FAILS, code="server-unreachable", each=settings.server_unreachable),
     Item("server", _AGENT, _MAY, code="server-unreachable", each=connections.late_lookup),
     Item("server", _AGENT, _FAILS, code="server-refuses", equal=connections.server_refuses),
+    Item("server", _AGENT, _MAY, code="server-refuses", equal=connections.both_refused),
     Item("own name", _AGENT, _FAILS, code="listening-address-foreign", each=settings.cannot_listen),
     Item("own name", _AGENT, _FAILS, code="listening-address-foreign", equal=settings.listens_on_loopback),
     Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_tls),
@@ -154,6 +169,10 @@ def _of_one_host(
     find: Callable[[Host], Iterable[Fault]], outcome: Outcome, host: Host, peer: Host | None
 ) -> Iterable[tuple[Fault, bool]]:
     for fault in find(host):
+        if outcome == _NEW:
+            if host.replaced.keys() & fault.proofs:
+                yield fault, True
+            continue
         if peer is None:
             yield fault, outcome == _FAILS
             continue

@@ -21,7 +21,7 @@ from _cmha.util.host_facts import Entry, File
 USER = "cloudera-scm"
 PACKAGE_PREFIX = "cloudera-"
 _MOST_BYTES = 16 * 1024 * 1024
-_LATEST = 10**11  # that the master takes for a time; a certificate may end in the year 9999
+LATEST = 10**11  # that the master takes for a time; a certificate may end in the year 9999
 _ACCESS = 'for path; do test "-$0" "$path"; echo $?; done'
 # os.getgrouplist would stop all threads while LDAP is slow; subprocess's own user= copies the whole minion
 _AS_USER = (
@@ -66,7 +66,7 @@ class HostFiles:
         return {
             "use": use,
             "fault": fault,
-            "ends": min(max(0, *(each.ends for each in counted)), _LATEST) if counted else None,
+            "ends": min(max(0, *(each.ends for each in counted)), LATEST) if counted else None,
             "keys": sorted({each.key_digest for each in counted}),
             "names": found[0].names if found and use == "certificate" else [],
         }
@@ -144,7 +144,7 @@ class HostFiles:
                 name = hashlib.sha256(os.fsencode(each.name)).hexdigest()[:8]
                 seen[name] = os.lstat(each.path)  # see util/patient_glob.py
         return {
-            name: {"inode": str(each.st_ino), "changed": min(max(each.st_ctime, 0), _LATEST)}
+            name: {"inode": str(each.st_ino), "changed": min(max(each.st_ctime, 0), LATEST)}
             for name, each in seen.items()
         }
 

@@ -14,12 +14,19 @@ REACH = "connection"
 
 
 class Fault(NamedTuple):
-    """``is_guess``: in this case nothing has refused anything, whatever the row of the table says."""
+    """
+    is_guess
+        In this case nothing has refused anything, whatever the row of the table says.
+    proofs
+        Names in the note of the service's start. If one has been replaced, the service started without this
+        fault.
+    """
 
     subject: str
     text: str
     advice: str
     is_guess: bool = False
+    proofs: tuple[str, ...] = ()
 
 
 class Host:
@@ -57,8 +64,12 @@ class Host:
         self.likely: dict[str, str | None] = self._visible(needs.get("likely") or {})
         self.descriptors: dict[str, int] = self._visible(needs.get("descriptors") or {})
         self.running = needs.get("running") or {"java": None, "own": [], "others": []}
+        # Of the host that runs the service, whichever that is
+        self.running_java = next(filter(None, map(_running_java, both)), None)
+        self.replaced = {name: it for each in both for name, it in each.get("replaced", {}).items()}
         self.late: dict[str, str] = needs.get("late") or {}
-        self.reads_more = bool(needs["server"] and needs["server"].get("reads_more"))
+        self.reads_more = _reads_more(needs)
+        self.runner_reads_more = any(_reads_more(each) for each in both if _running_java(each))
         sees_config = self._sees(needs_agent.CONFIG)
         self.agent = needs["agent"] if sees_config else None
         self.listening = needs["listening"] if sees_config else None
@@ -79,6 +90,15 @@ class Host:
         if _is_below({path}, self._blind):
             return False
         return _is_below({path}, self.directories) or not _is_below({path}, self._managed)
+
+
+def _reads_more(needs: Needs) -> bool:
+    return bool(needs["server"] and needs["server"].get("reads_more"))
+
+
+def _running_java(needs: Needs) -> str | None:
+    running = needs.get("running")
+    return running["java"] if running else None
 
 
 def _is_below(paths: Collection[str], directories: Collection[str]) -> bool:

@@ -10,7 +10,7 @@ from collections.abc import Collection
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera import hang_ups, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.inspected_host import REACH
 from _cmha.cloudera.needs import Looks
@@ -20,7 +20,10 @@ from _cmha.util.deadline import call_all_within
 # The state of a need. A lack is worded for "cms1 … NEED for 90 s".
 THERE, UNKNOWN = "there", "unknown"
 UNREACHED, HANGS = "didn't reach", "got no answer from"
+HUNG_UP = "was hung up on by"
 BROKEN, UNMOUNTED, READ_ONLY = "got errors from", "lacked the mount of", "couldn't write to"
+
+_OF_CONNECTION = {None: THERE, tcp.LATE_LOOKUP: UNKNOWN, tcp.HANGS_UP: HUNG_UP}
 
 _LOOK_SECONDS, _CONNECTION_SECONDS = 7, 6
 
@@ -40,11 +43,12 @@ class Prober:
         self.agent_answers: bool | None = None
         self.lib_dir = needs_agent.STATE_DIRECTORY
 
-    def look(self, directories: Collection[str]) -> dict[str, str]:
-        """The state of the service's connection, by its address, and of each directory that is shared."""
+    def look(self, directories: Collection[str], is_suspected: bool = False) -> dict[str, str]:
+        """The state of the service's connection, by its address, and of each directory that is shared.
+        ``is_suspected``: a proxy before the database may hang up, though the page hasn't failed here."""
         directories = () if "mounts" in self._skipped else directories
         looks: Looks = {
-            **self._of_role(),
+            **self._of_role(is_suspected),
             **{path: partial(self._host.directory, path) for path in directories},
         }
         found = self._run_apart(looks)
@@ -56,14 +60,15 @@ class Prober:
         # without that mount, the address is that of the package's own config.ini
         has_settings = not is_lack(states.get(needs_agent.SETTINGS_DIRECTORY) or THERE)
         if has_settings and (reach := found.get(REACH)):
-            states[reach["to"]] = {None: THERE, tcp.LATE_LOOKUP: UNKNOWN}.get(
-                reach["fault"], UNREACHED
-            )
+            states[reach["to"]] = _OF_CONNECTION.get(reach["fault"], UNREACHED)
         return {need: state for need, state in states.items() if state}
 
-    def _of_role(self) -> Looks:
+    def _of_role(self, is_suspected: bool) -> Looks:
         if self._role == "server":
-            database = partial(needs_server.try_database, self._host, _CONNECTION_SECONDS)
+            is_suspected = is_suspected or hang_ups.has_page_failed()
+            database = partial(
+                needs_server.try_database, self._host, _CONNECTION_SECONDS, is_suspected
+            )
             return {} if "database" in self._skipped else {REACH: database}
         server = partial(needs_agent.try_server, self._host, _CONNECTION_SECONDS)
         return {

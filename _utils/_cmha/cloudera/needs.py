@@ -14,10 +14,18 @@ from collections.abc import Callable, Collection
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import admission, needs_agent, needs_server, needs_unit, packages, running
+from _cmha.cloudera import (
+    admission,
+    needs_agent,
+    needs_server,
+    needs_unit,
+    packages,
+    running,
+    tls_ports,
+)
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
 from _cmha.util import patient_glob, tcp
-from _cmha.util.deadline import call_all_within
+from _cmha.util.deadline import call_all_within, call_within
 from _cmha.util.host_facts import User
 
 Looks = dict[str, Callable[[], Any]]
@@ -34,12 +42,22 @@ _SHARE_OF_CONNECTION = 0.9
 
 
 def gather(
-    role: str, seconds: float, host: HostFiles, skipped: Collection[str] = (), units: str = ""
+    role: str,
+    seconds: float,
+    host: HostFiles,
+    skipped: Collection[str] = (),
+    units: str = "",
+    *,
+    has_page_failed: bool = False,
 ) -> dict[str, Any]:
     """The field ``needs`` of a host's answer, as far as its files and sockets say it. ``units`` is what
     ``needs_unit.command`` has printed."""
     directories = (needs_server.DIRECTORY,) if role == "server" else needs_agent.DIRECTORIES
-    of_role = _server_looks if role == "server" else _agent_looks
+    patience = seconds * _SHARE_OF_CONNECTION
+    if role == "server":
+        of_role = _server_looks(host, patience, has_page_failed)
+    else:
+        of_role = _agent_looks(host, patience, with_server="server" not in skipped)
     looks: Looks = {
         "packages": partial(packages.read_dpkg, host, role),
         "java": partial(_java, host, role),
@@ -47,13 +65,15 @@ def gather(
         "running": partial(running.inspect, host, role),
         "unit": partial(needs_unit.find_faults, host, units),
         "likely": partial(_likely_paths, host, role),
-        **of_role(host, seconds * _SHARE_OF_CONNECTION),
+        **of_role,
         **{path: partial(host.directory, path) for path in directories},
     }
     if ("database login" if role == "server" else "server") in skipped:
         del looks["admission"]
     if ("database" if role == "server" else "server") in skipped:
         del looks["reach"]
+    if "certificates" in skipped:
+        del looks["presented"]
     found = call_all_within(seconds, looks)
     _set_apart_what_is_late(found)
     lib_dir = (found.get("agent") or {}).get("lib_dir", needs_agent.STATE_DIRECTORY)
@@ -71,6 +91,8 @@ def gather(
         **{name: found.get(name) for name in single},
         **{name: found.get(name) for name in ("running", "unit", "likely", "descriptors", "late")},
         **(found.get("java") or {"java": None}),
+        **_seek_own_java(host, found, seconds),
+        "presented": found.get("presented") or {},
         "packages": installed.versions,
         "unfinished": installed.unfinished,
         "addresses": found.get("addresses") or [],
@@ -82,29 +104,50 @@ def gather(
     }
 
 
+def with_replaced(needs: Any, noted: dict[str, Any] | None) -> Any:
+    """``host_facts.Needs`` with what has been replaced below the running service, by ``cmha_served.seen``."""
+    replaced = (noted or {}).get("replaced")
+    return {**needs, "replaced": replaced} if needs and replaced else needs
+
+
 def _set_apart_what_is_late(found: dict[str, Any]) -> None:
     """A master takes each fault in ``reach`` and ``admission`` for certain."""
     reach, late = found.get("reach"), found.setdefault("late", {})
     if reach and reach["fault"] == tcp.LATE_LOOKUP:
         late["lookup"] = found.pop("reach")["to"]
+    if (found.get("admission") or {}).get("hangs_up"):
+        hung_up = {"to": found.pop("admission")["to"], "fault": tcp.HANGS_UP}
+        found.update({"reach": hung_up} if reach and not reach["fault"] else {})
     if (found.get("admission") or {}).get("is_silent"):
         to = found.pop("admission")["to"]
         late.update({"login": to} if reach and not reach["fault"] else {})
 
 
-def _server_looks(host: HostFiles, seconds: float) -> Looks:
+def _seek_own_java(host: HostFiles, found: dict[str, Any], seconds: float) -> dict[str, Any]:
+    """The running service may have its Java where nobody would look."""
+    home, javas = (found.get("running") or {}).get("java"), (found.get("java") or {}).get("javas")
+    if not home or javas is None:
+        return {}
+    if home in javas:
+        return {"sought_java": home}
+    there = call_within(seconds, partial(find_javas, host, glob.escape(home)), None)
+    return {} if there is None else {"javas": {**javas, **there}, "sought_java": home}
+
+
+def _server_looks(host: HostFiles, seconds: float, has_page_failed: bool) -> Looks:
     return {
         "server": lambda: needs_server.read_settings(host, host.read(_KEY_FILE)),
         "files": partial(needs_server.find_files, host),
         "auto tls": partial(needs_server.find_auto_tls_files, host),
-        "reach": partial(needs_server.try_database, host, seconds),
+        "reach": partial(needs_server.try_database, host, seconds, has_page_failed),
+        "presented": partial(tls_ports.of_server, host, seconds / 6),
         "admission": partial(admission.try_login, host, seconds),
         "addresses": partial(needs_server.resolve_database, host),
         "descriptors": partial(_descriptors, host),
     }
 
 
-def _agent_looks(host: HostFiles, seconds: float) -> Looks:
+def _agent_looks(host: HostFiles, seconds: float, with_server: bool) -> Looks:
     return {
         "agent": partial(needs_agent.read_settings, host),
         "files": partial(needs_agent.find_files, host),
@@ -113,6 +156,7 @@ def _agent_looks(host: HostFiles, seconds: float) -> Looks:
         "lib_dir": partial(needs_agent.inspect_lib_dir, host),
         # its silence is no finding, and so needs no patience
         "admission": partial(admission.try_handshake, host, seconds / 3),
+        "presented": partial(tls_ports.of_agent, host, seconds / 6, with_server),
         "listening": partial(needs_agent.try_listening, host),
     }
 

@@ -136,14 +136,20 @@ def try_listening(host: HostFiles) -> Listening | None:
     return {"name": name, "address": address, "is_own": bool(address and tcp.can_listen(address))}
 
 
+def find_own_address(host: HostFiles) -> tuple[str, int] | None:
+    """Where the agent of this host listens; ``None`` if that is no address of this host's."""
+    listening = try_listening(host)
+    port = {**_DEFAULTS, **(read_section(host, "General") or {})}["listening_port"]
+    if (listening and not listening["is_own"]) or not port.isdecimal():
+        return None
+    return listening["name"] if listening else os.uname().nodename, int(port)
+
+
 def try_agent(host: HostFiles, seconds: float) -> bool:
     """Whether the agent here answers. One that speaks TLS hangs up, which is an answer too."""
-    listening = try_listening(host)
-    if listening and not listening["is_own"]:
+    if (address := find_own_address(host)) is None:
         return False
-    port = {**_DEFAULTS, **(read_section(host, "General") or {})}["listening_port"]
-    name = listening["name"] if listening else os.uname().nodename
-    with contextlib.suppress(OSError, ValueError), tcp.connect(name, int(port), seconds) as agent:
+    with contextlib.suppress(OSError, OverflowError), tcp.connect(*address, seconds) as agent:
         with contextlib.suppress(ConnectionResetError):
             agent.sendall(b"HEAD / HTTP/1.0\r\n\r\n")
             agent.recv(4096)

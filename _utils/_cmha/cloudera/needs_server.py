@@ -9,7 +9,7 @@ import subprocess
 import zipfile
 from functools import partial
 
-from _cmha.cloudera import database, java_options, jdbc
+from _cmha.cloudera import database, hang_ups, java_options, jdbc
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import java_properties, patient_glob, regular_file, shell_variables, tcp
 from _cmha.util.deadline import call_all_within
@@ -19,6 +19,7 @@ from _cmha.util.secret_tags import make_options_tag, make_tag
 DIRECTORY = "/var/lib/cloudera-scm-server"
 PROPERTIES = "/etc/cloudera-scm-server/db.properties"
 DEFAULTS = "/etc/default/cloudera-scm-server"
+KEYSTORE = "/var/lib/cloudera-scm-agent/agent-cert/cm-auto-host_keystore.jks"
 
 _BUNDLED_DRIVERS = ("/opt/cloudera/cm/lib/{}-*.jar", "/usr/share/cmf/lib/{}-*.jar")
 URL = "orm.hibernate.connection.url"
@@ -104,19 +105,21 @@ def find_auto_tls_files(host: HostFiles) -> dict[str, File]:
     return {path: host.file(path, use) for path, use in paths.items()}
 
 
-def try_database(host: HostFiles, seconds: float) -> Reach | None:
-    """Of several servers, one is enough."""
+def try_database(host: HostFiles, seconds: float, is_suspected: bool = False) -> Reach | None:
+    """Of several servers, one is enough. ``is_suspected``: see ``hang_ups``."""
     named = read_database(host)
+    servers = [(name, int(port)) for name, port in (list_servers(named) if named else ()) if port]
     tries = {
-        f"{name}:{port}": partial(tcp.why_unreachable, name, int(port), seconds)
-        for name, port in (list_servers(named) if named else ())
-        if port
+        f"{name}:{port}": partial(tcp.why_unreachable, name, port, seconds)
+        for name, port in servers
     }
     if not tries:
         return None
     faults = call_all_within(seconds + 1, tries, is_enough=lambda fault: fault is None)
     found = [faults.get(server, tcp.LATE_LOOKUP) for server in tries]
     fault = tcp.LATE_LOOKUP if tcp.LATE_LOOKUP in found else found[0]
+    if found == [None] and hang_ups.ask(*servers[0], is_suspected):
+        return {"to": ",".join(tries), "fault": tcp.HANGS_UP}
     return {"to": ",".join(tries), "fault": fault if all(found) else None}
 
 

@@ -81,6 +81,7 @@ SHAPES = {
         "corosync": (Text(r"[0-9]{1,5}\.\S{1,100}"), None),
     },
     "cmha_needs.java": (EachOf(OPTIONAL_TEXT), None),
+    "cmha_needs.database": (_shape(host_facts.Reach), None),
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},

@@ -53,6 +53,7 @@ _LONGEST_LOOK = {
     "cmha_roles.expect": 90,
     "cmha_host.ports": 90,
     "cmha_needs.java": 90,
+    "cmha_needs.database": 90,
     "cmha_host.packets": 90,
     "cmha_qnetd.authority": 90,
     "cmha_qdevice.trusted": 90,

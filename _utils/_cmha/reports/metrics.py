@@ -32,6 +32,7 @@ HELP = {
     "cmha_node_unproven_timestamp_seconds": "Since when no start has proven the standby.",
     "cmha_node_changes": "What has changed on the node since its last start that served, by kind.",
     "cmha_node_patch_deadline_timestamp_seconds": "When the step of cmha.patch on the node times out.",
+    "cmha_node_certificate_expiry_timestamp_seconds": "When a certificate in a file or on a port expires.",
 }
 
 _ESCAPES = str.maketrans({"\\": r"\\", '"': r"\""})
@@ -100,6 +101,10 @@ def _samples_of_pair(pair: Report) -> Iterator[Sample]:
     if patching := pair.get("patching"):
         deadline = _to_seconds(patching["deadline"]) or 0
         yield "cmha_node_patch_deadline_timestamp_seconds", {"node": patching["node"]}, deadline
+    for host in pair.get("hosts", {}).values():
+        for name, end in host.get("certificates", {}).items():
+            labels = {"node": host["node"], "certificate": name}
+            yield "cmha_node_certificate_expiry_timestamp_seconds", labels, end
     for node, served in pair["served"].items():
         yield from _samples_of_note({"node": node}, served, node not in running)
 

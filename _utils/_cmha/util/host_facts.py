@@ -37,10 +37,16 @@ Java = TypedDict("Java", {"home": Optional[str], "found": bool, "majors": list[s
 User = TypedDict("User", {"uid": Optional[int], "gid": Optional[int]})
 Listener = TypedDict("Listener", {"address": str, "port": int})
 Reach = TypedDict("Reach", {"to": str, "fault": Optional[str]})
-Admission = TypedDict("Admission", {"to": str, "refusal": Optional[str], "instance": Optional[str]})
 Listening = TypedDict("Listening", {"name": str, "address": Optional[str], "is_own": bool})
 Dependency = TypedDict("Dependency", {"resource": str, "fault": str, "is_certain": bool})
 Protection = TypedDict("Protection", {"loopback": Optional[str], "disabled_in": Optional[str]})
+
+
+class Admission(TypedDict):
+    to: str
+    refusal: Optional[str]
+    instance: Optional[str]
+    has_expired: Lately[bool]  # of a handshake that has failed: whether for a certificate's date
 
 
 class Directory(TypedDict):
@@ -104,8 +110,12 @@ class Needs(TypedDict):
     late: Lately[Optional[dict[str, str]]]  # a lookup or a login that hasn't ended in time
     descriptors: Lately[Optional[dict[str, int]]]  # the size of each CSD
     running: Lately[Optional[Running]]  # the service's Java, and the host's listeners
+    presented: Lately[dict[str, Time]]  # by address, when the certificate of a TLS port expires
+    replaced: Lately[
+        dict[str, bool]
+    ]  # of what the running service found at its start; whether it is gone
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
-    sought_java: Lately[str]  # the master's own too
+    sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
     server: Optional[Server]  # the server's settings
     agent: Optional[Agent]  # the agent's settings
     identity: Optional[dict[str, Optional[str]]]  # the agent's uuid and cm_guid, by path

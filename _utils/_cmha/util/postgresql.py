@@ -46,6 +46,10 @@ class RefusedError(Exception):
     """The server would refuse this login from any program on this host. The text is the server's."""
 
 
+class HangUpError(Exception):
+    """The connection was closed without a word. PostgreSQL answers the first request in any state."""
+
+
 class _NotAllowedError(RefusedError):
     """By ``pg_hba.conf``, which has other lines for connections with TLS and without."""
 
@@ -58,7 +62,7 @@ def fetch_row(
     address: tuple[str, int], login: Login, query: str, seconds: float
 ) -> list[str] | None:
     """The first row of a query, with "" for NULL. ``None`` where neither that nor a refusal came.
-    Raises ``socket.timeout`` where the server is silent."""
+    Raises ``socket.timeout`` where the server is silent, and ``HangUpError``."""
     try:
         try:
             return _fetch_row(address, login, query, seconds, wants_tls=True)
@@ -91,8 +95,13 @@ def _fetch_row(
 
 
 def _offer_tls(plain: socket.socket, name: str, login: Login) -> socket.socket:
-    _send(plain, b"", struct.pack("!I", _TLS_REQUEST))
-    answer = plain.recv(1)
+    try:
+        _send(plain, b"", struct.pack("!I", _TLS_REQUEST))
+        answer = plain.recv(1)
+    except ConnectionError:
+        raise HangUpError from None
+    if not answer:
+        raise HangUpError
     if answer == b"N" and login.sslmode in _TLS_OPTIONAL:
         return plain
     if answer != b"S":

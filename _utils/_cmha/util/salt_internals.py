@@ -54,12 +54,14 @@ def unmask(value: Any) -> Any:
     return secret.expose(value) if secret else value
 
 
-def call_as_module(function: Callable[[], Any], grains: dict[str, str], cachedir: str) -> Any:
+def call_as_module(function: Callable[[], Any], grains: dict[str, str], opts: Opts) -> Any:
     """Call a function as a minion calls an execution module's, with Salt's dunders. No configuration is read,
     and no master is asked."""
-    local = {"file_client": "local", "cachedir": cachedir, "extension_modules": cachedir}
-    opts = {**salt.config.DEFAULT_MINION_OPTS, **local, "id": grains["id"], "grains": grains}
-    return salt.loader.minion_mods({**opts, "pillar": {}}).run(function)
+    local = {"file_client": "local", "extension_modules": os.devnull, "pillar": {}}
+    own = {"id": grains["id"], "grains": grains}
+    return salt.loader.minion_mods({**salt.config.DEFAULT_MINION_OPTS, **local, **own, **opts}).run(
+        function
+    )
 
 
 def send_event(opts: Opts, tag: str, data: dict[str, Any], timeout_seconds: float) -> bool:

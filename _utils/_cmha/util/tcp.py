@@ -13,6 +13,7 @@ from collections.abc import Iterable
 from _cmha.util.deadline import call_within
 
 LATE_LOOKUP = "the name server is late"
+HANGS_UP = "it takes the connection, and hangs up"
 
 
 def resolve(name: str) -> list[str]:

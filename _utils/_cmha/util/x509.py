@@ -2,7 +2,7 @@
 When certificates end, whose keys and names they hold, and what a request asks for.
 Sources: RFC 7468; RFC 5280, 4.1; RFC 2986, 4.
 
-Python's ``ssl`` shows only a peer's certificate or an authority's, and hosts get no other library.
+Python's ``ssl`` shows only a peer's certificate or an authority's, and Salt 3006 may bring no other library.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def read_pem(text: str) -> list[Certificate]:
     found = []
     for encoded in _PEM.findall(text):
         with contextlib.suppress(ValueError, IndexError):
-            found.append(_read(base64.b64decode(encoded)))
+            found.append(read_der(base64.b64decode(encoded)))
     return found
 
 
@@ -55,7 +55,8 @@ def requested_name(request: str) -> str | None:
     return None
 
 
-def _read(der: bytes) -> Certificate:
+def read_der(der: bytes) -> Certificate:
+    """Raises ValueError or IndexError."""
     certificate = _elements(der)[0][1]
     fields = _elements(_elements(certificate)[0][1])
     _, _, _, validity, subject, key, *_ = (each for tag, each in fields if tag != _VERSION_TAG)

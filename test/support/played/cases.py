@@ -74,6 +74,7 @@ class _Judge:
     def __init__(self, case, played):
         self.case, self.played, self.pair = case, played, played.pair
         self.broken = []
+        self.has_ended = False  # a step has ended the service that showed what is needed
 
     def play(self):
         played, pair = self.played, self.pair
@@ -141,7 +142,7 @@ class _Judge:
         return next((line for line, holds in harms.items() if holds), None)
 
     def _harm_of_end(self, host, is_at_fault):
-        peer = self.pair.peer(host)
+        peer, self.has_ended = self.pair.peer(host), True
         if not is_at_fault:
             return "2: the service is ended without a fault"
         if not self.pair.has_clients(peer) and not self._is_unseen():
@@ -211,15 +212,17 @@ class _Judge:
 
     def _is_unseen(self):
         """A start that fails without a sign; a firewall before a port on which nothing listens; what the
-        host that has the service would tell, if its minion ran; a file that neither host has; a schema
-        that a newer server has upgraded, which Pacemaker has started."""
+        host that has the service would tell, if its minion ran; a schema that a newer server has upgraded,
+        which Pacemaker has started; and what no running service shows to be needed."""
         hosts, standby = self.pair.hosts, self.pair.hosts[1]
-        has_no_file = [Flaw.NO_FILE in each.flaws for each in hosts]
-        has_no_comparison = any(has_no_file) and not all(each.answers_salt for each in hosts)
+        is_unproven = not any(each.process in (Process.RUNS, Process.HANGS) for each in hosts)
+        has_no_comparison = not all(each.answers_salt for each in hosts)
+        without_file = [Flaw.NO_FILE in each.flaws for each in hosts]
+        without_java = [Flaw.NO_JAVA in each.flaws for each in hosts]
         return (
             any(Flaw.START_FAILS in each.flaws or self._is_hidden(each) for each in hosts)
             or Flaw.FIREWALL in standby.flaws
-            or all(has_no_file)
-            or has_no_comparison
             or self.pair.database != VERSION
+            or (any(without_file) and has_no_comparison)
+            or ((all(without_file) or any(without_java)) and is_unproven and not self.has_ended)
         )

@@ -14,6 +14,7 @@ from _cmha.cloudera import needs_agent, needs_server, packages
 SHARED = {"server": needs_server.DIRECTORY, "agent": "/var/lib/cloudera-host-monitor"}
 _NEEDED_PORT = {"server": "db.example.com:5432", "agent": "cms.example.com:7182"}
 _DIRECTORY = facts.NEEDS["directories"][needs_server.DIRECTORY]
+_JAVA_HOME = "/usr/java/jdk-11.0.2"
 _QUIET = facts.health(None)
 _DRIVER, _KEY = "/usr/share/java/postgresql-connector-java.jar", "/opt/tls/host.key"
 
@@ -60,6 +61,7 @@ def reach(pair, host):
 def needs(pair, host):
     installed = read_dpkg(files(pair, host), pair.role)
     missing = "is missing" if Flaw.NO_FILE in host.flaws else None
+    runs = host.process in (Process.RUNS, Process.HANGS)
     found = {
         **facts.NEEDS,
         "packages": installed.versions,
@@ -68,14 +70,25 @@ def needs(pair, host):
         "reach": reach(pair, host),
         "admission": None,
         "files": {},
+        "replaced": {_KEY: True, _DRIVER: True} if missing and runs else {},
     }
+    if Flaw.REFUSED in host.flaws and not found["reach"]["fault"]:
+        refusal = {"refusal": "certificate has expired", "has_expired": True, "instance": None}
+        found["admission"] = {"to": found["reach"]["to"], **refusal}
     if pair.role == "agent":
         key = {"use": "key", "fault": missing, "ends": None, "keys": []}
         settings = {**key, "use": "settings", "fault": None}
         return {**found, "files": {_KEY: key, needs_agent.CONFIG: settings}}
     driver = {"path": _DRIVER, "fault": missing, "loads": not missing}
     server = {"database": None, "user": "scm", "password": None, "driver": driver, "variables": {}}
-    return {**found, "server": server}
+    has_java = Flaw.NO_JAVA not in host.flaws
+    return {
+        **found,
+        "server": server,
+        "java": {"home": _JAVA_HOME, "found": has_java, "majors": []},
+        "javas": {_JAVA_HOME: None} if has_java else {},
+        "running": {"java": _JAVA_HOME if runs else None, "own": [], "others": []},
+    }
 
 
 def agents_fault(pair, host):

@@ -128,6 +128,8 @@ _CMS, _MGMT = ("cms",), ("mgmt",)
 FAULTS = (
     Fault("the BMC is dead", _flaw(Flaw.DEAD_BMC), ("fence", "is_off="), needs_fencing=True),
     Fault("a needed file is missing", _flaw(Flaw.NO_FILE), ("is missing",)),
+    Fault("an update has replaced JAVA_HOME", _flaw(Flaw.NO_JAVA), ("no Java",), pairs=_CMS),
+    Fault("the server's certificate has expired", _flaw(Flaw.REFUSED), ("expired",), places=("both",), pairs=_MGMT),
     Fault("the unit is masked", _flaw(Flaw.MASKED), ("is masked",)),
     Fault("a newer server is installed", _newer, ("7.13.1", "another Cloudera"), places=_STANDBY, pairs=_CMS),
     Fault("a newer server is half installed", _half_installed, ("7.13.1", "half installed"), places=_STANDBY, pairs=_CMS),

@@ -20,7 +20,9 @@ ONLINE_SECONDS, STARTED_SECONDS = 120, 300
 _PORTS = {"server": 7180, "agent": 9000}
 # What needs no more than a host that answers
 _CONSTANTS = {
-    **dict.fromkeys(("cmha.firewall", "cmha.host", "cmha_roles.expect", "crm_resource.clear")),
+    **dict.fromkeys(
+        ("cmha.firewall", "cmha.host", "cmha_roles.expect", "crm_resource.clear", "cmha_needs.java")
+    ),
     "cmha_causes.causes": {"logs": {}, "service": "stopped"},
     "cmha_causes.up": 100_000,
     "cmha_causes.why_fenced": None,
@@ -92,6 +94,7 @@ class Master(FakeMaster):
             (journals, "from_mine", lambda *_: {}),
             (client_check, "fault", functools.partial(_fault_of_clients, self.site)),
             (client_check, "_try_ports", self._try_ports),
+            (tcp, "answering_ports", lambda *_: set()),
             (tcp, "why_unreachable", self._why_unreachable),
         ]
 

@@ -18,6 +18,8 @@ class Flaw(Enum):
 
     DEAD_BMC = auto()
     NO_FILE = auto()
+    NO_JAVA = auto()
+    REFUSED = auto()  # an agent, by the server's certificate
     MASKED = auto()
     HALF_INSTALLED = auto()
     START_FAILS = auto()
@@ -34,8 +36,14 @@ class Flaw(Enum):
 
 
 OF_MOUNTS = {Flaw.UNMOUNTED, Flaw.HANGING, Flaw.READ_ONLY}
-_AGAINST_A_START = OF_MOUNTS | {Flaw.NO_FILE, Flaw.MASKED, Flaw.HALF_INSTALLED, Flaw.START_FAILS}
-_AGAINST_SERVING = _AGAINST_A_START | {Flaw.NO_PORT, Flaw.FIREWALL, Flaw.ISOLATED}
+_AGAINST_A_START = OF_MOUNTS | {
+    Flaw.NO_FILE,
+    Flaw.NO_JAVA,
+    Flaw.MASKED,
+    Flaw.HALF_INSTALLED,
+    Flaw.START_FAILS,
+}
+_AGAINST_SERVING = _AGAINST_A_START | {Flaw.NO_PORT, Flaw.REFUSED, Flaw.FIREWALL, Flaw.ISOLATED}
 
 
 class Process(Enum):
@@ -272,7 +280,9 @@ class Pair:
 
     def _run_roles(self):
         for host in self.hosts if self.role == "agent" else ():
-            has_server = Flaw.NO_PORT not in host.flaws and self.site.pairs["cms"].is_served
+            has_server = (
+                not host.flaws & {Flaw.NO_PORT, Flaw.REFUSED} and self.site.pairs["cms"].is_served
+            )
             if host.process is Process.RUNS and has_server and not self.operation:
                 host.roles = ROLES
             host.roles -= self.stopped_roles | (

@@ -379,3 +379,14 @@ def test_a_service_that_runs_on_a_copy_is_not_called_stopped(pair, pause, action
     pair.services["h2"] = "running"
     pair.more["h2"] = {"corosync": False, "cluster": None, **more}
     assert (codes(pause(stop=True)), actions) == (["minion-id-shared"], [])
+
+
+@pytest.mark.parametrize(("unfit", "warns"), [(["h1", "h2"], True), (["h2"], False)])
+def test_a_stop_warns_where_the_service_wouldnt_start_again(pair, master, unfit, warns):
+    lost = {**facts.NEEDS, "reach": {"to": "db:5432", "fault": "no answer"}}
+    pair.more = {host: {"needs": lost} for host in unfit}
+    done = pauses.pause({}, "east", PAIR, by="ann", reason=None, confirm=False, stop=True)
+    assert ("may not start again on either host" in done["steps"][0], done["error"]) == (
+        warns,
+        None,
+    )

@@ -184,7 +184,7 @@ CASES = {
     "the active host can't be fenced": (down(UNFENCEABLE, ONLINE), State.AWAITING_PEER, "? ha"),
     "a fencing has had no end": (down(LOST, {**ONLINE, "failures": (START,)}, known={"has_tried_fencing": True}), State.AWAITING_PEER, "? ha"),
     "maintenance mode has held a fencing back": (down(LOST, ONLINE, known={"has_tried_fencing": True}, maintenance="cmha"), State.AWAITING_PEER, "fence b, manage b"),
-    "the lost host is declared off": (down(UNFENCEABLE, {**ONLINE, "failures": (DEVICE,)}, known={"off": ["a"]}), State.AWAITING_PEER, "alone b"),
+    "the lost host is declared off": (down(UNFENCEABLE, {**STANDBY, "failures": (DEVICE,)}, known={"off": ["a"]}), State.AWAITING_PEER, "alone b"),
     "a host has booted alone, without quorum": (down(SILENT, ONLINE, lacks_quorum=True), State.AWAITING_PEER, "fence b"),
     "a start has failed beside a silent peer, without fencing": (down({**SILENT, "fencing": Fencing.OFF}, {**ONLINE, "failures": (START,)}, has_fencing=False), State.AWAITING_PEER, "? ha"),
     "a start has failed beside a fenced peer": (down(SILENT, {**ONLINE, "failures": (START,)}), State.HELD_BACK, "cleanup b"),

@@ -232,3 +232,11 @@ def test_the_note_confirms_no_guess_without_the_minions_key(cms):
     cms.do("put pki/minion.pem")
     assert tag() != first
     assert {path.stat().st_mode & 0o77 for path in cms.root.glob("cache/**/*")} == {0}
+
+
+def test_what_the_running_process_had_at_its_start_and_has_been_replaced(cms):
+    cms.serve()
+    cms.do(f"rm {JAR}; put {PROPERTIES}; put etc/{SERVER}/new.conf; put etc/resolv.conf")
+    assert cms.module.seen(SERVER)["replaced"] == {f"/{JAR}": True, f"/{PROPERTIES}": False}
+    cms.do(f"rm -r proc/{cms.pid}")  # an upgrade's files are meant to change once it has stopped
+    assert "replaced" not in cms.module.seen(SERVER)

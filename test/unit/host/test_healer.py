@@ -369,3 +369,15 @@ def test_a_tool_that_is_late_is_killed_with_what_it_has_started(monkeypatch):
     with pytest.raises(subprocess.TimeoutExpired):
         heal_tools.run("sh", "-c", "sleep 600 & wait")
     assert killed == [None]
+
+
+@pytest.mark.parametrize("reason", [None, "the peer's proxy hangs up", "a start has failed"])
+def test_when_the_healer_suspects_a_proxy_without_a_failed_page(played, reason):
+    own, suspected = process_on(played, played.standby), []
+    played.patch.setattr(lacks.Prober, "look", lambda _, __, is_so: suspected.append(is_so) or {})
+    if reason == "a start has failed":
+        own._memory.tries.last_failure = "start failed"
+    elif reason:
+        own._memory.hearing.heard = {"states": {"db:5432": lacks.HUNG_UP}}
+    played.healers.look(played.pair, played.standby)
+    assert suspected == [bool(reason)]

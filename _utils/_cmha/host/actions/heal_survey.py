@@ -14,8 +14,9 @@ from typing import Any
 from _cmha.checks.heal_check import Survey
 from _cmha.cib import configuration
 from _cmha.cloudera import faults_of_software, roles
+from _cmha.cloudera.needs import with_replaced
 from _cmha.host.answers import crm_forecast
-from _cmha.host.cloudera import cmha_needs
+from _cmha.host.cloudera import cmha_needs, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
 from _cmha.util import private_file, salt_internals, tcp
@@ -32,9 +33,11 @@ def main() -> None:
         # only the package manager counts
         "os_family": "Debian" if os.path.exists("/etc/debian_version") else "RedHat",
     }
-    survey = salt_internals.call_as_module(
-        lambda: take(settings, **question), grains, str(path.parent)
-    )
+    opts = {
+        "cachedir": os.path.dirname(settings["roles_note"]),
+        "pki_dir": settings.get("pki_dir", ""),
+    }
+    survey = salt_internals.call_as_module(lambda: take(settings, **question), grains, opts)
     private_file.put(str(path), json.dumps(survey).encode(), 0o600)
     os._exit(0)  # a thread may hang on a mount
 
@@ -52,6 +55,9 @@ def take(settings: dict[str, Any], java: str | None, asks_devices: bool) -> Surv
         )
         if needs and java and needs.get("javas") is not None:
             _seek_java(needs, java)
+        needs = with_replaced(
+            needs, cmha_served.seen(units[0], (needs or {}).get("cluster_mounts", ()))
+        )
         primitive = configuration.primitive(cib, resource)
         agent = cmha_resource_agent.seen(primitive["agent"], primitive.get("params"), units[0])
         last_seen: Any = roles.read_note(settings["roles_note"])

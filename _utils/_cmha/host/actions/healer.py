@@ -68,7 +68,11 @@ class Healer:
     def _look_and_act(self) -> tuple[str, str | None]:
         """Returns the word for the resource agents, and a line for status."""
         memory, began = self._memory, heal_note.now()
-        memory.looks.see(self._prober.look(self._directories()), began, heal_note.now())
+        is_suspected = lacks.HUNG_UP in memory.hearing.message.states.values() or bool(
+            memory.tries.last_failure
+        )
+        states = self._prober.look(self._directories(), is_suspected)
+        memory.looks.see(states, began, heal_note.now())
         messages = heal_tools.read_messages()
         self.is_alert = bool(
             memory.looks.lacking or memory.moves.takes_over or memory.tries.last_failure or messages

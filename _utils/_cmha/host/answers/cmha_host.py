@@ -19,6 +19,7 @@ from _cmha.cib import heal_constraint, pause_mark
 from _cmha.cloudera import api as scm_api
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import heal_note
+from _cmha.cloudera.needs import with_replaced
 from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
@@ -121,7 +122,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "own_failover": is_server and scm_settings.own_failover(cmha["service"]),
         "protection": scm_settings.protection(cmha["service"]) if is_server else None,
         **scm_database.as_answer(_database() if is_server else None),
-        "needs": _needs(cmha, cmha, cib, _cluster() if running else None),
+        "needs": _needs_for_preflight(cmha, cib, running),
         "watchdog": _sbd_unfit(cmha, running, cib),
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
         "fenced": cmha_fencing.on(cib),
@@ -174,12 +175,13 @@ def health(known=None, saltenv=None, pillarenv=None):
         of_service = map(given.get, ("resource", "service", "port"))
         with _in_memory(pillar):
             here = cmha_seen.service(seen, *of_service, _FOR_EACH)
+            has_page_failed = bool(here["service"]["running"]) and here["answers"] is False
             compared = _compared(seen, wanted)
             drift = compared["drift"]
             facts = {
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **here,
-                "needs": _needs(given, wanted, seen["cib"], seen["cluster"]),
+                "needs": _needs(given, wanted, seen["cib"], seen["cluster"], has_page_failed),
                 "roles": _roles(given, wanted),
                 "api": _api(pillar, wanted) if here["service"]["running"] else None,
                 "wrong": wrong,
@@ -193,7 +195,8 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "findings": seen["findings"] + here["findings"] + host_findings.to_json(drift),
             }
             served = _served(given.get("service"), wanted, facts)
-            return {**facts, "served": served, "ring": _ring(seen, wanted)}
+            needs = with_replaced(facts["needs"], served)
+            return {**facts, "needs": needs, "served": served, "ring": _ring(seen, wanted)}
 
 
 def _saved(resource):
@@ -503,14 +506,29 @@ def _api(pillar, cmha):
     return login and scm_api.ask(login, cmha_bounded.stretched(_API_SECONDS))
 
 
-def _needs(pair, cmha, cib, cluster):
+def _needs_for_preflight(cmha, cib, running):
+    needs = _needs(cmha, cmha, cib, _cluster() if running else None)
+    if not needs or not running or cmha["node"]["name"] not in _started(cmha):
+        return needs
+    noted = cmha_served.seen(cmha["service"], needs["cluster_mounts"])
+    return with_replaced(needs, noted)
+
+
+def _needs(pair, cmha, cib, cluster, has_page_failed=False):
     role = _role(pair, cmha)
     declared = cmha["pacemaker"]["primitives"] if cmha else None
     skipped = cmha["preflight"].get("skip", ()) if cmha else _ONLY_WITH_PILLAR
     units = [pair.get("service"), *(cmha["supervisors"] if cmha else ())]
     try:
         return role and cmha_needs.gather(
-            role, pair["resource"], cib, declared, cluster, skipped=skipped, units=units
+            role,
+            pair["resource"],
+            cib,
+            declared,
+            cluster,
+            skipped=skipped,
+            units=units,
+            has_page_failed=has_page_failed,
         )
     except CommandExecutionError:  # that a tool fails is told by who asks it first
         return None

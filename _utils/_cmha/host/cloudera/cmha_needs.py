@@ -11,7 +11,7 @@ from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
-from _cmha.cloudera import fitness, needs, needs_unit, packages
+from _cmha.cloudera import fitness, needs, needs_server, needs_unit, packages
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
@@ -34,6 +34,7 @@ def gather(
     *,
     skipped: Collection[str] = (),
     units: Sequence[str] = (),
+    has_page_failed: bool = False,
 ) -> dict[str, Any] | None:
     """
     The facts by which the master judges whether the service would work here. Mounts, names and connections
@@ -51,12 +52,16 @@ def gather(
         nothing is looked at, and ``None`` is returned.
     units
         What systemd starts for the service.
+    has_page_failed
+        The server runs here, and gives no page: see ``cloudera.hang_ups``.
 
     Returns ``host_facts.Needs``.
     """
     if set(fitness.NAMES) <= set(skipped):
         return None
-    found = cmha_bounded.once(("needs", role), lambda: _of_host(role, skipped, units))
+    found = cmha_bounded.once(
+        ("needs", role), lambda: _of_host(role, skipped, units, has_page_failed)
+    )
     in_cib = read_primitives(cib) if cib else {}
     known = [*in_cib.values(), *(declared or {}).values()]
     return {
@@ -77,11 +82,19 @@ def java(home: str) -> dict[str, str | None] | None:
     )
 
 
-def _of_host(role: str, skipped: Collection[str], units: Sequence[str]) -> dict[str, Any]:
+def database() -> dict[str, Any] | None:
+    """The field ``reach``, where the peer's proxy hangs up."""
+    reach = needs_server.try_database(_HOST, _LOOK_SECONDS, is_suspected=True)
+    return dict(reach) if reach else None
+
+
+def _of_host(
+    role: str, skipped: Collection[str], units: Sequence[str], has_page_failed: bool
+) -> dict[str, Any]:
     asks_systemd = units and __grains__.get("init") == "systemd" and "unit" not in skipped
     shown = cmha_bounded.run(needs_unit.command(units))["stdout"] if asks_systemd else ""
     seconds = cmha_bounded.stretched(_LOOK_SECONDS)
-    found = needs.gather(role, seconds, _HOST, skipped, shown)
+    found = needs.gather(role, seconds, _HOST, skipped, shown, has_page_failed=has_page_failed)
     if __grains__.get("os_family") in ("RedHat", "Suse"):
         printed = cmha_bounded.run(packages.rpm_query(role))["stdout"]
         found["packages"], found["unfinished"] = packages.read_rpm(printed)

@@ -24,6 +24,7 @@ _VERSIONS = {"times": 1, "start": 1, "latest": 1}
 _MOST_BYTES = 16 * 1024 * 1024
 # What a process writes at once belongs to its start
 _START_SECONDS = 1
+_NEEDED_KINDS = {"settings", "certificates", "programs", "user"}
 
 
 @dataclass(frozen=True)
@@ -55,18 +56,21 @@ class Note:
     def compare(self) -> dict[str, Any]:
         """See ``cmha_served.seen``."""
         times, start = self.begin(False), self._read("start")
-        changed, unchecked = None, []
+        changed, unchecked, replaced = None, [], {}
         if start and start["process"] == times["process"]:
             now = self._take(start["values"])
             found = {kind: _differences(kind, start["values"][kind], now[kind]) for kind in now}
             changed = {kind: found[kind] for kind in inventory.KINDS if found.get(kind)}
             unchecked = [kind for kind in inventory.KINDS if kind not in now]
+            if start["process"] == self._identify(start["process"]["pid"]):
+                replaced = _replaced(start["values"], now)
         return {
             "last": times["last"],
             "never": times["is_new"] and not times["last"],
             "since": times["since"],
             "changed": changed,
             "unchecked": unchecked,
+            **({"replaced": replaced} if replaced else {}),
         }
 
     def _note_start(self, process: dict[str, Any]) -> None:
@@ -120,6 +124,16 @@ class Note:
 
     def _head(self, part: str, body: str) -> dict[str, Any]:
         return {"version": _VERSIONS[part], "check": self.files.tag(body)}
+
+
+def _replaced(proven: dict[str, Any], now: inventory.Inventory) -> dict[str, bool]:
+    """By each file or user that the process found at its start, and that differs now: whether it is gone."""
+    return {
+        name: name not in now[kind]
+        for kind in now.keys() & _NEEDED_KINDS
+        for name, old in proven[kind].items()
+        if old is not None and (name not in now[kind] or now[kind][name].value not in (old, None))
+    }
 
 
 def _differences(kind: str, proven: dict[str, str | None], now: inventory.Items) -> list[str]:

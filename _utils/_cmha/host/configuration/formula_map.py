@@ -322,6 +322,7 @@ def healer(pair: dict, node: dict, spool: str) -> "dict | None":
         ],
         "skipped": pair["preflight"].get("skip", []),
         "roles_note": os.path.join(__opts__["cachedir"], roles.NOTE),
+        "pki_dir": __opts__.get("pki_dir", ""),
         "spool": spool,
     }
     # an upgrade of Salt's package takes the name with the version away
