@@ -1,6 +1,7 @@
 """A whole site that mends itself after a short time, and what its tests wait for."""
 
 import contextlib
+import shlex
 import time
 
 import whole_site
@@ -50,7 +51,23 @@ def finds(lab, host, verdict):
 
 def says(lab, host, pattern, seconds=120):
     """Until that host has such a line for status."""
-    wait_for(lab, host, f"""grep -qE '"line": "[^"]*{pattern}' {NOTE}""", seconds)
+    wait_for(lab, host, _has_line(pattern), seconds)
+
+
+def _has_line(pattern):
+    line = f'"line": "[^"]*{pattern}'
+    return f"grep -qE {shlex.quote(line)} {NOTE}"
+
+
+def stays(lab, pair, host, why):
+    """Until the standby has said why the service stays on that host, and has gone on looking after that."""
+    standby, pattern = peer(host), f'stays, since [^"]*{why}'
+    is_there = f"crm_mon -1 | grep -q '{whole_site.SERVICES[pair]}.*Started {host}'"
+    wait_for(lab, standby, f"{_has_line(pattern)} || ! {is_there}")
+    assert lab.code(standby, "sh", "-c", is_there) == 0, lab.on(standby, "cat", NOTE)
+    looks_for(lab, standby)
+    assert lab.code(standby, "sh", "-c", is_there) == 0, lab.on(standby, "cat", NOTE)
+    says(lab, standby, pattern)
 
 
 def looks_for(lab, host, seconds=1.5 * SECONDS):

@@ -2,8 +2,10 @@
 
 import re
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from functools import partial
 
+from cmhalab import orders
 from day_two import SERVER, active_node, peer
 from guide import wait_for
 
@@ -17,6 +19,20 @@ def recover(lab, *arguments, code=0):
     print("cmha.recover", *arguments, "\n" + shown)
     assert (exit_code, len(shown.splitlines()) <= _SCREEN) == (code, True), shown
     return shown
+
+
+def steps_of_recover(lab, *arguments):
+    """Its exit code, and the steps of all pairs."""
+    code, data = lab.runner("cmha.recover", *arguments)
+    print("cmha.recover", *arguments, data)
+    return code, [step for pair in data["sites"]["lab"].values() for step in pair["steps"]]
+
+
+def recover_takes_no_step(lab, *arguments):
+    """What it prints, where it is confirmed, leaves all as it is, and fails."""
+    code, steps = steps_of_recover(lab, *arguments, "confirm=True")
+    assert (code, steps) == (1, []), f"exit {code} after {steps}"
+    return recover(lab, *arguments, "confirm=True", code=1)
 
 
 def advice(lab):
@@ -34,6 +50,22 @@ def lose_power(lab, *hosts, back=None):
     with ThreadPoolExecutor() as pool:
         list(pool.map(partial(lab.run, "crash"), hosts))
         list(pool.map(partial(lab.run, "boot"), back or hosts))
+
+
+@contextmanager
+def dead_bmcs(lab, *hosts):
+    for host in hosts:
+        orders.ask(lab.touched(), "bmc", host, how={"answer": []})
+    try:
+        yield
+    finally:
+        for host in hosts:
+            orders.ask(lab.touched(), "bmc", host, how={})
+
+
+def device_has_failed(host, operation):
+    """For a shell: Pacemaker remembers that this operation of the host's fence device has failed."""
+    return f"cibadmin --query | grep -q 'fail-count-fence-{host}#{operation}_'"
 
 
 def server_pid(lab, host):
