@@ -17,6 +17,7 @@ from recovering import (
     crash_during_reconfiguration,
     lose_power,
     recover,
+    recover_takes_no_step,
     server_pid,
 )
 from whole_site import is_served
@@ -63,16 +64,14 @@ def test_one_host_comes_back_and_fences_the_other(lab):
     assert (server_pid(lab, "cms2"), lab.faults("pair=cms")) == (pid, [])
 
 
-def test_a_closed_firewall_moves_the_service_and_back_if_that_is_no_help(lab):
+def test_a_closed_firewall_moves_the_service_unless_both_hosts_have_it(lab):
     here = active_node(lab)
     with during(lab, CLOSED_FIREWALL, here):
         assert COMMAND in advice(lab)[-1]
         recover(lab, "pair=cms", "confirm=True")
         assert (active_node(lab), is_served(lab, "cms")) == (peer(here), True)
-        with during(lab, CLOSED_FIREWALL, peer(here)):
-            assert "didn't help" in recover(lab, "pair=cms", "confirm=True", code=1)
-    assert active_node(lab) == peer(here)
-    whole_site.wait_until_served(lab, "cms")
+        with holding_still(lab, "cms"), during(lab, CLOSED_FIREWALL, peer(here)):
+            assert "cmha.failover" in recover_takes_no_step(lab, "pair=cms")
 
 
 def test_a_start_of_90_s_after_a_crash_stays_pacemakers_failover(lab):
