@@ -8,6 +8,12 @@ has them: FAULT='disk is full, standby|both hosts'. A highstate runs on both hos
 few seconds, but not with HIGHSTATES=0. With LINKS=2 Corosync has a second network, which can be cut, too.
 With KEEP=1 the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S:
 M short``; the exit status is 0 for M = 0 alone.
+
+    make campaign FAULTS=2 ROUNDS=30 SEED=1 [PAIR=cms] [FAULT=words] [LAB=name] [KEEP=1]
+
+draws two faults at a time on the whole site with fencing: see test/campaign/two_faults. FAULT is then sought
+in a round's name, and a whole name repeats that round:
+FAULT='mgmt; none; the BMC is dead, active; a needed mount hangs, active'.
 """
 
 import os
@@ -24,6 +30,7 @@ import table
 from faults import FAULTS, draw
 from field import PROTECTIONS, Field
 from guide import PAIRS
+from two_faults import campaign as two_faults
 
 # Seconds: for what the pair does by itself, which may be a monitor that comes every 30; and for all that a
 # person does
@@ -35,6 +42,9 @@ _CHOICES = {"PAIR": PAIRS, "PROTECTION": PROTECTIONS, "HIGHSTATES": ("0", "1"), 
 
 
 def main(environment):
+    faults = environment.get("FAULTS") or "1"
+    if faults not in ("1", "2"):
+        return _refuse(f"FAULTS={faults}: should be 1 or 2")
     words = {
         "ROUNDS": "20",
         "SEED": str(random.randrange(10**6)),
@@ -45,12 +55,29 @@ def main(environment):
         "FAULT": "",
         "HIGHSTATES": "1",
         "LINKS": "1",
+        **(two_faults.DEFAULTS if faults == "2" else {}),
     }
     words = {name: environment.get(name) or default for name, default in words.items()}
+    if not words["ROUNDS"].isdigit() or not int(words["ROUNDS"]):
+        return _refuse(f"ROUNDS={words['ROUNDS']}: should be a number, 1 or more")
+    return _with_two_faults(words) if faults == "2" else _with_one_fault(words)
+
+
+def _with_two_faults(words):
+    wrong = two_faults.wrong(words)
+    if wrong:
+        return _refuse(wrong)
+    campaign = two_faults.Campaign(words)
+    if campaign.stands():
+        return _refuse_lab(words["LAB"])
+    _until_interrupted(campaign.run)
+    return _sum_up(words, campaign.short)
+
+
+def _with_one_fault(words):
     wrong = _wrong(words)
     if wrong:
-        print(f"campaign: {wrong}", file=sys.stderr)
-        return 64
+        return _refuse(wrong)
     flags = {
         "links": words["LINKS"] == "2",
         "stays": bool(words["KEEP"]),
@@ -58,29 +85,40 @@ def main(environment):
     }
     field = Field(words["LAB"], words["PAIR"], words["PROTECTION"], **flags)
     if field.stands():
-        lab = words["LAB"]
-        print(
-            f"campaign: the lab {lab} is up; make lab-down LAB={lab}, or name another",
-            file=sys.stderr,
-        )
-        return 64
-    rounds, wanted = [], int(words["ROUNDS"])
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    try:
-        _campaign(field, words, rounds)
-    except (KeyboardInterrupt, *BROKEN) as error:
-        print(f"campaign: {str(error) or 'interrupted'}", file=sys.stderr)
+        return _refuse_lab(words["LAB"])
+    rounds = []
+    _until_interrupted(lambda: _campaign(field, words, rounds))
     if rounds:
         print(table.markdown(rounds))
         print(f"{field.highstates.ran} highstates ran meanwhile")
-    short = sum(bool(each.short) for each in rounds)
-    print(f"{len(rounds)} rounds, seed {words['SEED']}: {short} short")
-    return int(short > 0 or len(rounds) < wanted)
+    return _sum_up(words, [each.short for each in rounds])
+
+
+def _refuse(why):
+    print(f"campaign: {why}", file=sys.stderr)
+    return 64
+
+
+def _refuse_lab(lab):
+    return _refuse(f"the lab {lab} is up; make lab-down LAB={lab}, or name another")
+
+
+def _until_interrupted(work):
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        work()
+    except (KeyboardInterrupt, *BROKEN) as error:
+        print(f"campaign: {str(error) or 'interrupted'}", file=sys.stderr)
+
+
+def _sum_up(words, by_round):
+    """Prints the last line, of what fell short in each round. Returns the exit status."""
+    short = len([lines for lines in by_round if lines])
+    print(f"{len(by_round)} rounds, seed {words['SEED']}: {short} short")
+    return 1 if short or len(by_round) < int(words["ROUNDS"]) else 0
 
 
 def _wrong(words):
-    if not words["ROUNDS"].isdigit() or not int(words["ROUNDS"]):
-        return f"ROUNDS={words['ROUNDS']}: should be a number, 1 or more"
     for name, known in _CHOICES.items():
         if words[name] not in known:
             return f"{name}={words[name]}: should be {' or '.join(known)}"

@@ -7,30 +7,41 @@ import sys
 
 from labs import HERE, own_name
 
-ROUNDS, SEED = 2, 1
+SEED = 1
 # By name: with each new fault, a seed chooses others
-FAULTS = "^(the network is cut, active|pacemakerd hangs, standby)$"
+ONE_FAULT = "^(the network is cut, active|pacemakerd hangs, standby)$"
+TWO_FAULTS = "cms; none; salt-minion is down, active; the host loses power with its BMC, active"
 
 
-def test_a_few_rounds(ready):
+def campaign(rounds, **words):
+    """What it prints. No round may fall short."""
     tests = HERE.parent
-    words = {
-        **dict.fromkeys(("PAIR", "PROTECTION", "HIGHSTATES", "KEEP"), ""),
-        "FAULT": FAULTS,
-        "ROUNDS": str(ROUNDS),
+    usual = {
+        **dict.fromkeys(("FAULTS", "PAIR", "PROTECTION", "HIGHSTATES", "LINKS", "KEEP"), ""),
+        "ROUNDS": str(rounds),
         "SEED": str(SEED),
         "LAB": own_name("rounds"),
         "PYTHONPATH": f"{HERE}:{tests}/support:{tests}/booted/support",
     }
     done = subprocess.run(
         [sys.executable, str(tests / "campaign")],
-        env={**os.environ, **words},
+        env={**os.environ, **usual, **words},
         capture_output=True,
         text=True,
         check=False,
     )
     last = done.stdout.splitlines()[-1:]
-    assert (done.returncode, last) == (0, [f"{ROUNDS} rounds, seed {SEED}: 0 short"]), (
+    assert (done.returncode, last) == (0, [f"{rounds} rounds, seed {SEED}: 0 short"]), (
         done.stdout + done.stderr
     )
-    assert re.search(r"^[1-9]\d* highstates ran meanwhile$", done.stdout, re.MULTILINE)
+    return done.stdout
+
+
+def test_a_few_rounds(ready):
+    printed = campaign(2, FAULT=ONE_FAULT)
+    assert re.search(r"^[1-9]\d* highstates ran meanwhile$", printed, re.MULTILINE)
+
+
+def test_a_round_of_two_faults_that_needs_a_persons_word(ready):
+    printed = campaign(1, FAULTS="2", FAULT=TWO_FAULTS)
+    assert re.search(r"recover is_off=cms[12], .*: exit 0, served: cms, mgmt", printed), printed

@@ -86,3 +86,61 @@ def setting(service, line):
     """Of a stand-in."""
     file = f"/etc/default/cloudera-scm-{service}"
     return Fault(f"echo {line} >>{file}", f"sed -i '$d' {file}")
+
+
+def missing(path):
+    return Fault(f"mv {path} {path}.away", f"mv {path}.away {path}")
+
+
+def masked(unit):
+    return Fault(f"systemctl mask {unit}", f"systemctl unmask {unit}")
+
+
+def disabled(unit):
+    """Stopped, also after a boot."""
+    return Fault(f"systemctl disable --now {unit}", f"systemctl enable --now {unit}")
+
+
+def closed(*ports):
+    """To all but the host itself."""
+    rule = f"INPUT ! -i lo -p tcp -m multiport --dports {','.join(map(str, ports))} -j DROP"
+    return Fault(f"iptables -I {rule}", f"iptables -D {rule}")
+
+
+def at_each_boot(name, fault):
+    """A fault that a boot would end, such as a rule of the firewall. Each of its scripts is one command."""
+    unit = (
+        f"[Unit]\nBefore=salt-minion.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+        f"ExecStart={fault.make}\nExecStop={fault.mend}\n[Install]\nWantedBy=multi-user.target\n"
+    )
+    file = f"/etc/systemd/system/{name}.service"
+    return Fault(
+        f"printf %s {shlex.quote(unit)} >{file}; systemctl enable --now {name}",
+        f"systemctl disable --now {name}; rm {file}",
+    )
+
+
+def read_only_if_it_works(path):
+    """A mount that is away, or hangs, stays so."""
+    works = f"grep ' {path} ' /proc/self/mountinfo | tail -n 1 | grep -qv 'fuse silent'"
+    return Fault(*(f"if {works}; then {script}; fi" for script in read_only(path)))
+
+
+_STAND_INS = "/usr/lib/cloudera-stand-in"
+# dpkg has it as unpacked, and it ends soon after its start. The package is empty, as in site-scripts/host.sh.
+_GIVES_UP = '    troubles.give_up("half installed")'
+HALF_INSTALLED_SERVER = Fault(
+    "sed -i 's/^Version: .*/Version: 7.13.1/' /root/package/DEBIAN/control;"
+    " dpkg-deb --build /root/package /root/7.13.1.deb; dpkg --unpack /root/7.13.1.deb;"
+    f" sed -i '/^def require_all/a\\{_GIVES_UP}' {_STAND_INS}/server_needs.py",
+    f"dpkg --install /root/7.4.4.deb; sed -i '/half installed/d' {_STAND_INS}/server_needs.py",
+)
+# The Host Monitor. supervisord starts it again at once.
+KILLED_ROLE = Fault("pkill -f 'cloudera-mgmt-[h]ostmonitor' || true", "true")
+# It starts no more, as after a stop in Cloudera Manager. The stand-in's agent starts each role again and
+# again, so supervisord gets a child in its place without a role's environment or port.
+_NO_ROLE = 'if "hostmonitor" in sys.argv[1]: import os; os.execve("/bin/sleep", ["no-role", "infinity"], {})'
+UNWANTED_ROLE = Fault(
+    f"sed -i '/^import sys$/a {_NO_ROLE}' {_STAND_INS}/role.py",
+    f"sed -i '/no-role/d' {_STAND_INS}/role.py; pkill -f '^no-role' || true",
+)
