@@ -49,6 +49,7 @@ GROUPS = {
     "drift": _booted("changes", "nothing_to_do", "*_drift"),
     "changes": _booted("changes"),
     "survival": _booted("status", "would_it_*"),
+    "both-hosts": _booted("status", "both_hosts"),
     "status": _booted("status"),
     "day-two": _booted("commands", "failover", "rejoin", "masterless"),
     "pause": _booted("commands", "pause"),
