@@ -8,6 +8,8 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.cloudera import mounting
+from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.actions import cmha_start, cold_start
 
 if TYPE_CHECKING:
@@ -30,6 +32,15 @@ def alone(peer: str, is_down: bool, timeout: int) -> None:
     CLI Example: none; without the master's checks this can start a second server.
     """
     cold_start.alone(str(peer), is_down, __grains__["init"], timeout)
+
+
+def mount(points: list[str]) -> str | None:
+    """
+    Mount those of these ``points`` that fstab names, and that aren't mounted. Returns why that has failed.
+
+    CLI Example: none; ``salt-run cmha.recover`` knows whether the pair is paused.
+    """
+    return mounting.mount_all(HostFiles(), points)
 
 
 def sign_of_life(addresses: list[str], port: int, peer: str) -> str | None:

@@ -128,13 +128,14 @@ def _status(data):
         found += [
             (f"      roles on {node}: {', '.join(each)}", None) for node, each in roles if each
         ]
-        found += [(f"      {line}", None) for line in report["outlook"]]
+        shown = report if data.get("verbose") else report.get("brief", report)
         then = data.get("next", {}).get(site)  # it is printed once
         problems = (
-            line.removesuffix(f"; {then}").removesuffix(f". {then}") for line in report["problems"]
+            line.removesuffix(f"; {then}").removesuffix(f". {then}") for line in shown["problems"]
         )
-        found += [(f"      {ages.shorten_since(line)}", None) for line in problems]
-        if report.get("last_drill"):
+        told = [*map(ages.shorten_since, problems), *shown["outlook"]]
+        found += [(f"      {line}", None) for line in told]
+        if report.get("last_drill") and (report["health"] != "bad" or data.get("verbose")):
             found.append((f"      last drill: {_ago(report['last_drill'])}", None))
         if data.get("verbose"):
             found += [(f"      {_host(*each)}", None) for each in report["hosts"].items()]
@@ -154,6 +155,8 @@ def _recover(data):
         where = " and ".join(service["seen"] or service["nodes"])
         serves = f"serves on {where}" if where else "serves"
         how = serves if done["is_served"] else "doesn't serve"
+        if not done["is_served"] and service["seen"] and _lacks_roles(service):
+            how = f"runs on {where}, and has no role yet"
         idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
         found.append(
             (
@@ -166,6 +169,10 @@ def _recover(data):
         found += [(f"  {done['error']}", "bad")] if done["error"] else []
         found += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
     return found + _next(data)
+
+
+def _lacks_roles(service):
+    return "roles" in service and not any(service["roles"].values())
 
 
 def _ago(moment):
@@ -380,6 +387,7 @@ def _rejoin(data):
         logs = crm_mon.logs(each["resource"])
         found.append((f"{each['resource']}: {crm_mon.failure(each)}; see {logs} there", "poor"))
     found += [(data["fenced"], "poor")] if data["fenced"] else []
+    found += [(data["patch"], "poor")] if data.get("patch") else []
     logs = data["causes"]["logs"] if data["causes"] and not data["done"] else {}
     shown = logs if data.get("verbose") else _ends(logs)
     for name in filter(shown.get, shown):

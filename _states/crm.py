@@ -15,7 +15,8 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib import pause_mark
+from _cmha.cib import heal_constraint, pause_mark
+from _cmha.cloudera import heal_note
 from _cmha.host.cloudera import cmha_page
 from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync, cmha_logs
@@ -510,9 +511,12 @@ def _why_nothing_will_happen(name, is_first_look):
         return (
             "the pair is paused, so Pacemaker changes nothing about that until salt-run cmha.resume"
         )
-    if _says(crm.given_up, name):
-        return f"{_TRIES_NO_MORE} crm_resource --cleanup --resource {name}"
-    return None
+    if not _says(crm.given_up, name):
+        return None
+    cib = _says(crm.query)
+    if cib and heal_constraint.read_seconds(cib) and heal_note.for_status()["runs"]:
+        return "the start has failed on every node; mend the service, and self-healing starts it"
+    return f"{_TRIES_NO_MORE} crm_resource --cleanup --resource {name}"
 
 
 def _says(function, *arguments):

@@ -19,6 +19,8 @@ ENDING=$(cat "$NOTE" 2>/dev/null)
 VERDICT=/var/run/cmha-heal/verdict
 # A mount that is silent for the first time hangs. A stop then has the second.
 HANG_SECONDS=20 HOPELESS_SECONDS=30
+# As in _cmha/cloudera/mounting.py
+MOUNT_SECONDS=15 MOUNT_LOCK=/var/run/cmha-mount
 
 now() { # seconds by a clock that nobody sets
     read -r uptime _ </proc/uptime
@@ -69,16 +71,57 @@ need_mounts() {
             return "$OCF_ERR_GENERIC"
         fi
         real=$(timeout 5 readlink -m "$directory") || real=$directory
+        why=$(mount_missing "$directory" "$real")
         point=$(missing_mount "$directory" "$real")
         [ -n "$point" ] || continue
-        because "$point isn't mounted, though /etc/fstab names it"
+        because "$point isn't mounted, though /etc/fstab names it${why:+: $why}"
         return "$OCF_ERR_INSTALLED"
     done
 }
 
-# The deepest mount point of fstab that holds the directory $1, whose real path is $2, unless that is mounted
+# Mounts what fstab names for the directory $1, whose real path is $2. Prints why it can't.
+mount_missing() {
+    last=''
+    while point=$(missing_mount "$1" "$2") && [ -n "$point" ]; do
+        # without its source's mount, a bind mount would show an empty local directory
+        source=$(missing_mount "$1" "$2" source)
+        needed=${source:+$(missing_mount "$source" "$source" noauto)}
+        if [ -n "$needed" ] && [ "$needed" != "$(missing_mount "$source" "$source")" ]; then
+            echo "$point needs $needed, which has noauto in /etc/fstab"
+            return
+        fi
+        point=${needed:-$point}
+        [ "$point" != "$last" ] || return
+        last=$point
+        (mount_alone "$point" "$1") 9>>"$MOUNT_LOCK$(echo "$point" | tr / -).lock" || return
+    done
+}
+
+# The point $1, which fstab may call $2. The mount inherits the lock 9: one that no signal ends gets no second one.
+mount_alone() {
+    flock -w "$MOUNT_SECONDS" 9 || { echo "an earlier mount of $1 hasn't ended" && return 1; }
+    [ -n "$(missing_mount "$1" "$1")$(missing_mount "$2" "$1")" ] || return 0
+    ! is_in_use "$1" || { echo "files below $1 are in use, and a mount would hide them" && return 1; }
+    # a daemon of FUSE would else end with Pacemaker
+    has_systemd && scope='systemd-run --quiet --scope' || scope=''
+    said=$(mktemp) || return
+    # shellcheck disable=SC2086 # words
+    timeout -s KILL "$MOUNT_SECONDS" $scope mount "$1" </dev/null >/dev/null 2>"$said"
+    code=$?
+    case $code in 0) ;; 124 | 137) echo "mount $1 got no answer within $MOUNT_SECONDS s" ;; *) head -n 1 "$said" ;; esac
+    rm -f "$said"
+    return "$code"
+} 2>/dev/null
+
+is_in_use() { # by an open file or another mount
+    { find /proc/[0-9]*/fd -maxdepth 1 -type l -printf '%l\n'; cut -d ' ' -f 2 "$MOUNTS"; } |
+        below=$1/ awk 'index($0, ENVIRON["below"]) == 1 { found = 1 } END { exit !found }'
+}
+
+# The first mount point of fstab that holds the directory $1, whose real path is $2, and isn't mounted. With $3 source,
+# the source of that bind mount; with $3 noauto, such points count too.
 missing_mount() {
-    directory=$1 real=$2 LC_ALL=C awk -v fstab="$FSTAB" '
+    directory=$1 real=$2 LC_ALL=C awk -v fstab="$FSTAB" -v mode="${3:-}" '
         function plain(rest, path, code) {
             while (match(rest, /\\[0-7][0-7][0-7]/)) {
                 code = substr(rest, RSTART + 1, 1) * 64 + substr(rest, RSTART + 2, 1) * 8 + substr(rest, RSTART + 3, 1)
@@ -92,10 +135,13 @@ missing_mount() {
         { sub(/\r$/, ""); point = plain($2); if (point == ENVIRON["directory"]) point = ENVIRON["real"] }
         NF < 3 || $1 ~ /^#/ || point !~ /^\// || index(ENVIRON["real"] "/", point "/") != 1 { next }
         FILENAME != fstab { if ($3 != "autofs" && length(point) > length(mounted)) mounted = point; next }
-        $4 ~ /(^|,)noauto(,|$)/ && $4 !~ /(^|,)x-systemd\.automount(,|$)/ { next }
-        length(point) > length(wanted) { wanted = point }
-        END { if (length(wanted) > length(mounted)) print wanted }
-    ' "$FSTAB" "$MOUNTS" 2>/dev/null
+        mode != "noauto" && $4 ~ /(^|,)noauto(,|$)/ && $4 !~ /(^|,)x-systemd\.automount(,|$)/ { next }
+        length(point) > length(mounted) && (wanted == "" || length(point) < length(wanted)) {
+            wanted = point
+            source = $4 ~ /(^|,)r?bind(,|$)/ ? plain($1) : ""
+        }
+        END { if (wanted != "") print (mode == "source" ? source : wanted) }
+    ' "$MOUNTS" "$FSTAB" 2>/dev/null
 }
 
 # A process that ends while its storage hangs has no environment and no command line any more, and may still write.

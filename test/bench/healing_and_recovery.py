@@ -6,6 +6,7 @@ idle           processor seconds of cmha-heal on the busiest host, against a cor
 lost_database  the active host alone loses the database, against 120 s and a start. The aim is 1.0
 hung_mount     a role is stuck on a mount that hangs, against 200 s and a start. The aim is 1.0
 power_failure  cmha.recover after all hosts have booted, against the orchestration. The aim is 1.0
+late_filer     start_on_boot: always, and filer and database return last; against 90 s and the starts
 """
 
 from __future__ import annotations
@@ -20,9 +21,9 @@ import figures
 import live_faults as faults
 import whole_site
 from day_two import active_node, peer
-from healing import is_started_on
+from healing import is_started_on, says
 from labs import HOSTS
-from recovering import lose_power
+from recovering import boots_before_filer_and_database, lose_power
 
 IDLE_SECONDS = 60
 # Of the unit's shell, of the healer below it, and of their children that have ended; see proc(5)
@@ -67,6 +68,23 @@ def after_power_failure(lab: Any, *command: str) -> float:
     return seconds
 
 
+def after_late_filer(lab: Any) -> dict[str, Any]:
+    pillar = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    lab.write_pillar(pillar.replace("site: lab", "start_on_boot: always\n  site: lab"))
+    lab.salt(HOSTS, "state.apply", "cmha")
+    with boots_before_filer_and_database(lab):
+        for host in HOSTS:
+            says(lab, host, "the next try is in", 600)
+    began = time.monotonic()
+    for pair in whole_site.SERVICES:
+        whole_site.wait_until_served(lab, pair, 900)
+    served, starts = time.monotonic(), [each.start for each in lab.active(began) if each.start > began]
+    lab.write_pillar(pillar)
+    lab.salt(HOSTS, "state.apply", "cmha")
+    lab.on("master", "timeout", "300", "sh", "-c", "until salt-run cmha.status; do sleep 5; done")
+    return figures.row(served - began, "90 s and the starts", 90 + served - min(starts))
+
+
 def measure(lab: Any) -> dict[str, Any]:
     lab.run("up", "--die-with", str(os.getpid()), "site")
     whole_site.wait_until_whole(lab)
@@ -74,6 +92,7 @@ def measure(lab: Any) -> dict[str, Any]:
     recovered = after_power_failure(lab, "cmha.recover", "confirm=True")
     orchestrated = after_power_failure(lab, "state.orch", "cmha.orchestrate")
     rows["power_failure"] = figures.row(recovered, "the orchestration", orchestrated)
+    rows["late_filer"] = after_late_filer(lab)
     rows["lost_database"] = move(lab, "cms", faults.NO_DATABASE.make, 120)
     hang = f"{faults.STUCK_ROLE.make}; {faults.hanging(faults.STORE).make}"
     return {**rows, "hung_mount": move(lab, "mgmt", hang, 200)}

@@ -16,6 +16,7 @@ modprobe -a nfsd nfsv3 nfsv4 veth bridge
 echo 192.0.2.2 client >/etc/hosts
 useradd --system cloudera-scm
 cp /usr/bin/python3 /usr/bin/java
+ln -s false /usr/bin/curl
 ln -s true /usr/bin/cibadmin # no properties: fencing is on
 ip netns add client
 ip link add lan type bridge
@@ -76,13 +77,32 @@ def stop(role):
     return code, Path("/said").read_text().splitlines()[-1:]
 
 
+def start(role):
+    """Whether its directory is mounted then, and whether the mount was given up. The service itself has no start."""
+    environment = {**os.environ, "OCF_RESKEY_CRM_meta_timeout": "10000"}
+    done = subprocess.run(
+        [*AS_CLIENT.split(), f"/{role}", "start"], env=environment, capture_output=True, text=True, check=False
+    )
+    return [DIRECTORIES[role] in Path("/proc/mounts").read_text(), "got no answer" in done.stderr]
+
+
+def mounts_at_work():
+    return subprocess.run(["pgrep", "-c", "-r", "D,R,S", "mount.nfs"], capture_output=True, check=False).stdout.strip().decode()
+
+
 def trial(version, prober):
     options = Path("/options").read_text()
     export("rw")
+    lines = (f"192.0.2.1:/export/{role} {path} nfs {options},vers={version} 0 0\n" for role, path in DIRECTORIES.items())
+    Path("/etc/fstab").write_text("".join(lines))
     for role, path in DIRECTORIES.items():
         Path(f"/etc/init.d/cloudera-scm-{role}").write_text(SCRIPT.format(path))
         sh(f"chmod +x /etc/init.d/*; install -d -o cloudera-scm /export/{role} {path}")
-        sh(f"{AS_CLIENT} mount -o {options},vers={version} 192.0.2.1:/export/{role} {path}")
+    sh("ip link set cable nomaster")
+    yield "start without filer", [start("server"), mounts_at_work()]
+    sh("ip link set cable master lan")
+    yield "start", start("server")
+    sh(f"{AS_CLIENT} mount {DIRECTORIES['agent']}")
     yield "whole", look_until(prober, THERE)
     start_writers()
     sh("ip link set cable nomaster")

@@ -113,6 +113,7 @@ NOT_QUICK = [
     "test/unit/actions/test_actions_clients.py",
     "test/unit/actions/test_actions_preflight.py",
     "test/unit/actions/test_pair.py",
+    "test/unit/agents/test_mounting.py",
     "test/unit/agents/test_ocf_*.py",
     "test/unit/agents/test_strangers.py",
     "test/unit/checks/test_both_hosts.py",

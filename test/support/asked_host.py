@@ -107,7 +107,7 @@ class Host:
             ),
             "cmha_daemons.hanging": [],
             "cmha_daemons.lasts": False,
-            "crm_forecast.hindered": [],
+            "crm_forecast.hindrances": [],
             "cmha_daemons.missing": [],
             "cmha_daemons.to_come": lambda name, wanted: "2.1.8",
             "cmha_bounded.stretched": lambda seconds: seconds,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from _cmha.checks import cures, pause, recovery, situation, standby
+from _cmha.checks import brief, cures, pause, recovery, situation, standby
 from _cmha.checks.recovery import Kind, Plan, State
 from _cmha.checks.situation import Known
 from _cmha.master import lock
@@ -51,17 +51,20 @@ def advise(opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]]) ->
     if holder := lock.find_holder(opts, site):
         for _, report in with_findings:
             _put(report, [_put_off(each, f"wait: {holder}") for each in report["findings"]])
+        for pair, report in with_findings:
+            report["brief"] = brief.summarize(pair, report)
         return f"wait: {holder}"
     troubled = []
     for pair, report in with_findings:
         seen = situation.read(site, pair, report, recall(opts, site, pair))
         troubled.append(_Troubled(pair["pair"], report, recovery.plan(seen)))
     advice = _of_site(site, troubled)
-    for name, report, plan in troubled:
-        report["outlook"] += [note.line for note in plan.notes]
-        report["outlook"] += patch_runs.describe(opts, site, name)
+    for (pair, _), (name, report, plan) in zip(with_findings, troubled):
+        notes = [*(note.line for note in plan.notes), *patch_runs.describe(opts, site, name)]
+        report["outlook"] += notes
         word = ask_for_word(site, _list_lost(troubled))
         _put(report, [_advised(each, report, plan, advice, word) for each in report["findings"]])
+        report["brief"] = brief.summarize(pair, report, notes)
     return advice
 
 
@@ -102,6 +105,8 @@ def _advised(
     cured = {"host-down"}.union(*(cures.BY_STEP[step.kind] for step in plan.steps))
     if plan.needs_off:
         cured |= cures.OF_A_LOSS
+    if any(finding.subject in step.resources for step in plan.steps if step.kind is Kind.MOUNT):
+        cured.add("directory-not-mounted")
     if finding.code not in cured:
         return _without_dead_end(finding, report, plan)
     is_dead = finding.code == "node-unclean" and finding.host in report["silent"]

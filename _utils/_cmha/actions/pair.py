@@ -356,7 +356,8 @@ class Pair:
                     ERROR,
                     why,
                     "See crm_simulate -L -s for the cause: a preference for a node, with a higher score "
-                    "than resource-stickiness",
+                    "than resource-stickiness; or the points of self-healing, which sh /usr/lib/cmha/heal "
+                    "release takes back on the active host",
                     separator=". ",
                 ),
                 lead=self._stays_on(active),

@@ -99,7 +99,9 @@ class _Resume(Stepwise):
     action = "resume"
 
     def resume(self, report: Report) -> str | None:
-        if not self.members(report) and (remembered := known_pause.load(*self.memory)):
+        # the cluster of a silent host may run, and be paused
+        is_stopped = not self.members(report) and (self.force or not report["silent"])
+        if is_stopped and (remembered := known_pause.load(*self.memory)):
             return self._forget(remembered)
         host = self.member(report)
         if report["maintenance"] == "off":

@@ -10,7 +10,7 @@ from _cmha.actions import advice, clients, life_signs, proof, recording, restart
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import Pair, refusal
 from _cmha.actions.stepwise import Outcome, Report
-from _cmha.checks import recovery, situation
+from _cmha.checks import brief, recovery, situation
 from _cmha.checks.recovery import Kind, Plan, State, Step
 from _cmha.checks.situation import Known, Situation
 from _cmha.master import arguments, lock
@@ -22,8 +22,14 @@ Opts = dict[str, Any]
 # Which of a plan's steps are meant
 Aim = Callable[[Plan], tuple[Step, ...]]
 
-# Of findings, and of a host's log: the report has to fit on a screen
-_SHOWN = 2
+# Of findings: the report has to fit on a screen
+_SHOWN = 3
+# By what ``log_ends`` says
+_ENDS = {
+    "shutdown": "a clean shutdown",
+    "fencing": "a fencing",
+    "abrupt": "an end without a shutdown or a fencing, as after a crash or a loss of power",
+}
 _PATCH_SECONDS = 3600
 
 
@@ -51,6 +57,22 @@ def what_next(site: str, pairs: dict[str, Outcome], confirm: bool) -> str | None
     return "nothing was touched; confirm=True does it" if is_listed else None
 
 
+def _tell_end(causes: dict[str, Any]) -> str | None:
+    """Of what ``cmha_causes.causes`` returns."""
+    ends = causes.get("ends")
+    if not ends:
+        return None
+    if (causes["cib_written"] or 0) <= causes["booted"]:
+        shown = _ENDS.get(ends["boot"])
+        return f"before the last boot, the log shows {shown}" if shown else None
+    shown = (
+        "a crash of Corosync or Pacemaker"
+        if ends["cluster"] == "abrupt"
+        else _ENDS.get(ends["cluster"])
+    )
+    return f"the host has stayed up, and its cluster's log shows {shown}" if shown else None
+
+
 def _restore_service(actions: list[_Recover]) -> None:
     """The servers come first, since the roles need them."""
     for number, action in enumerate(actions):
@@ -59,6 +81,9 @@ def _restore_service(actions: list[_Recover]) -> None:
             action.look()
             is_back = any(each.pair["role"] == "server" and each.seen.is_served for each in earlier)
             action.learn(is_server_new=is_back and action.pair["role"] == "agent")
+        servers = [each for each in actions[:number] if each.pair["role"] == "server"]
+        if action.pair["role"] == "agent" and servers:
+            action.learn(is_server_away=not any(each.seen.is_served for each in servers))
         action.go(lambda plan: plan.to_service)
         action.learn(is_server_new=False)
 
@@ -108,11 +133,9 @@ class _Recover(Pair):
             self.master.sync(outdated)
             self.look()
         self._ask_silent_hosts()
-        self.happened = [each.text for each in self.report["findings"][:1]]
-        self.happened += map(crm_mon.failure, self.report["failures"][:_SHOWN])
-        for node, state in self.report["nodes"].items():
-            if state == "stopped" and not self._is_taken_out(node):
-                self.happened += self._why_down(node)
+        self.happened = [each.text for each in brief.select(self.pair, self.report)[:_SHOWN]]
+        stopped = [node for node, state in self.report["nodes"].items() if state == "stopped"]
+        self.happened += self._why_down([each for each in stopped if not self._is_taken_out(each)])
 
     def go(self, aim: Aim) -> None:
         if self.error or not self._next(aim):
@@ -139,8 +162,6 @@ class _Recover(Pair):
         is_open = self._next(lambda each: each.steps) is not None
         uncured = [] if is_open and not confirm else self.report["findings"]
         found = list(dict.fromkeys([*(self.error.findings if self.error else ()), *uncured]))
-        is_explained = plan.needs_off or plan.notes
-        shown = [each.text if is_explained else each.line for each in found[:_SHOWN]]
         return {
             "health": self.report["health"],
             "service": self.report["service"],
@@ -148,11 +169,29 @@ class _Recover(Pair):
             "is_done": seen.is_served and not is_open and not self.error,
             "happened": self.happened if steps else [],
             "steps": [each.line for each in steps],
-            "left": [*([] if self.error else shown), *(note.line for note in plan.notes)],
+            "left": self._tell_what_is_left(plan)
+            if uncured
+            else [each.line for each in plan.notes],
             "needs_off": plan.needs_off,
             "error": self.error and str(self.error),
             "findings": found,
         }
+
+    def _tell_what_is_left(self, plan: Plan) -> list[str]:
+        """The causes, and then what happens next. A note takes the place of a finding's own advice."""
+        is_explained = plan.needs_off or plan.notes
+        told = []
+        for each in brief.select(self.pair, self.report)[:_SHOWN]:
+            if each.code == "directory-not-mounted" and self.known.unmountable:
+                told.append(f"{each.text}; {next(iter(self.known.unmountable.values()))}")
+            elif brief.is_fault_of_host(each, self.report):
+                told.append(each.line)
+            elif not self.error:
+                told.append(each.text if is_explained else each.line)
+        told += [each.line for each in plan.notes]
+        if recovery.goes_on_by_itself(self.seen):
+            told.append("once that is mended, the pair goes on by itself")
+        return told
 
     # --- from step to step -----------------------------------------------------------------------
 
@@ -177,6 +216,7 @@ class _Recover(Pair):
 
     def _take_steps(self, aim: Aim) -> None:
         takers = {
+            Kind.MOUNT: self._mount,
             Kind.START: self._start,
             Kind.ALONE: self._go_on_alone,
             Kind.FENCE: self._fence,
@@ -211,7 +251,8 @@ class _Recover(Pair):
         seen = self.seen
         is_held_up = seen.maintenance != "off" or any(each.is_unclean for each in seen.nodes)
         candidates = [seen.active] if seen.active else seen.members
-        is_hopeless = not seen.is_served and all(each.faults for each in candidates)
+        lacks_something = all(each.faults for each in candidates) or self.known.is_server_away
+        is_hopeless = not seen.is_served and lacks_something
         if is_held_up or is_hopeless or not any(each.is_member for each in candidates):
             return
         members = [each.host for each in seen.members]
@@ -226,6 +267,22 @@ class _Recover(Pair):
         self.report = proven.report
 
     # --- the steps -------------------------------------------------------------------------------
+
+    def _mount(self, step: Step) -> None:
+        """On both hosts at once where they lack the same: a filer that is away costs one wait. A mount that
+        fails has changed nothing, and is no step."""
+        self.taken.pop()
+        alike = (each for each in self.plan.steps if each.kind is Kind.MOUNT)
+        steps = {
+            self.host_of[each.node]: each for each in alike if each.resources == step.resources
+        }
+        for host, why in self.master.ask(
+            list(steps), "cmha_start.mount", list(step.resources)
+        ).items():
+            if why:
+                self.learn(unmountable={**self.known.unmountable, steps[host].node: str(why)})
+            else:
+                self.taken.append(steps[host])
 
     def _start(self, step: Step) -> None:
         if not self._is_still_due_after_patch(step):
@@ -315,8 +372,11 @@ class _Recover(Pair):
     def _after_failed_move(self, before: Situation, node: str, error: HostError) -> None:
         """On its old host the service has a new process, which may serve: the proof shows that."""
         origin = self.peer_of(node)
-        where = [] if isinstance(error, Interrupted) else self.health()["service"]["nodes"]
-        if where == [node] and not recovery.may_move_back(before, origin):
+        if isinstance(error, Interrupted):
+            raise error
+        service = self.health()["service"]
+        where, has_a_role = service["nodes"], bool(service.get("roles", {}).get(node))
+        if where == [node] and (has_a_role or not recovery.may_move_back(before, origin)):
             raise error.retold(f"{self.resource} has moved to {node}, but {error}") from None
         if where == [node]:
             self.move(node, origin, [])
@@ -421,10 +481,10 @@ class _Recover(Pair):
         signs = {}
         for node in seen.nodes:
             is_out = self._is_taken_out(node.name)
-            if node.may_be_off and not seen.active and (is_out or not is_fencing_already):
+            if node.may_be_off and (is_out or not (seen.active or is_fencing_already)):
                 signs[node.name] = life_signs.find(self, self.report, node.name, is_thorough=is_out)
         found = {node: sign for node, sign in signs.items() if sign}
-        is_reached = bool(found) and life_signs.are_clients_served(self.pair)
+        is_reached = bool(found) and not seen.active and life_signs.are_clients_served(self.pair)
         self.learn(signs_of_life=found, is_reached=is_reached)
 
     def _is_taken_out(self, node: str) -> bool:
@@ -438,20 +498,20 @@ class _Recover(Pair):
             and "saved" not in self.report["hosts"][host]
         )
 
-    def _why_down(self, node: str) -> list[str]:
-        host, fenced = self.host_of[node], self.report["fencing"]["last"].get(node)
-        if fenced:
-            return [self.joining.how_fenced(node, self.peer_of(node), fenced)]
-        causes = self.master.ask([host], "cmha_causes.causes")[host]
-        if isinstance(causes, HostError) or not (logs := [*filter(None, causes["logs"].values())]):
-            return []
-        if (causes["cib_written"] or 0) > causes["booted"]:
-            lead, last = f"{host} hasn't booted since its cluster ended", logs[-1][-1]
-        else:
-            lead, last = f"{host} booted at {self.report['hosts'][host]['booted']}", logs[0][-1]
-        return [
-            f"{lead}; its last log line before: {' '.join(last.split(']: ', 1)[-1].split())[:70]}"
+    def _why_down(self, nodes: list[str]) -> list[str]:
+        """One line for what the logs of both hosts show."""
+        fencings = self.report["fencing"]["last"]
+        told = [
+            self.joining.how_fenced(node, self.peer_of(node), fencings[node])
+            for node in nodes
+            if fencings.get(node)
         ]
+        hosts = [self.host_of[node] for node in nodes if not fencings.get(node)]
+        by_end: dict[str, list[str]] = {}
+        for host, causes in (self.master.ask(hosts, "cmha_causes.causes") if hosts else {}).items():
+            if not isinstance(causes, HostError) and (end := _tell_end(causes)):
+                by_end.setdefault(end, []).append(host)
+        return told + [f"{' and '.join(each)}: {end}" for end, each in by_end.items()]
 
     def _nodes(self, words: Collection[str]) -> list[str]:
         return [

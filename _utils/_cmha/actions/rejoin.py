@@ -14,6 +14,7 @@ from _cmha.checks import standby
 from _cmha.checks import status_fencing as cmha_fenced
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_mon
+from _cmha.reports import patch_runs
 from _cmha.util.findings import ERROR, Finding, join
 
 
@@ -29,7 +30,8 @@ def rejoin(opts, site, pair, host, confirm=False):
         Start its cluster. Without it nothing is touched.
 
     Returns a mapping: ``host``; ``service`` (see ``cmha_status.judge``); ``failures``; ``fenced``, a line on
-    the fencing that has put it out, or ``None``; ``causes`` (see ``cmha_causes.causes``); ``done``,
+    the fencing that has put it out, or ``None``; ``patch``, only if an unfinished patch has it out;
+    ``causes`` (see ``cmha_causes.causes``); ``done``,
     lines on what was done; ``next``, a line on what to do now, or ``None``; ``error``, a line, or ``None``,
     and with it ``findings``.
     """
@@ -51,6 +53,7 @@ class Rejoin(Pair):
 
     def __init__(self, opts, site, pair):
         super().__init__(opts, site, pair)
+        self.opts = opts
         self.joining = Joining(self)
 
     def run(self, host, confirm):
@@ -61,7 +64,7 @@ class Rejoin(Pair):
         state = report["nodes"][name]
         fenced = None if crm_mon.is_in(state) else report["fencing"]["last"].get(name)
         done["fenced"] = self.joining.how_fenced(name, peer, fenced) if fenced else None
-        done.update(service=report["service"], failures=failures)
+        done.update(service=report["service"], failures=failures, **self._of_patch(name))
         try:
             if host in report["silent"]:
                 raise HostError.of(report["silent"][host])
@@ -110,6 +113,12 @@ class Rejoin(Pair):
             if self.joining.has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
         return done
+
+    def _of_patch(self, name):
+        place = (self.opts, self.site, self.pair["pair"])
+        if "cachedir" not in self.opts or patch_runs.load(*place).node != name:
+            return {}
+        return {"patch": f"{patch_runs.describe(*place)[0]}. Its packages may be half installed"}
 
     def _nothing(self, report, name):
         state = report["nodes"][name]

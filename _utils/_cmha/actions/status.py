@@ -59,10 +59,10 @@ def report(
             if (site, name) in outlines
         ]
         for outline, each in pairs:
-            if outline["role"] == "server" and certificates.has_expired_one(each):
-                _add(
-                    each, certificates.blame_server(_of_agents(opts, known["sites"][site], of_site))
-                )
+            if outline["role"] == "server" and "findings" in each:
+                may_ask = certificates.has_expired_one(each)
+                of_agents = _of_agents(opts, known["sites"][site], of_site, may_ask)
+                _add(each, certificates.blame_server(of_agents))
         if line := advice.advise(opts, site, pairs):
             then[site] = f"mend pillar first; {line}" if site in known["seen_anyway"] else line
         for name, of_pair in of_site.items():
@@ -83,12 +83,14 @@ def _may_fail_to_start(report: dict[str, Any], of_site: Iterable[dict[str, Any]]
     return bool(report.get("fitness")) or any(each["health"] == "bad" for each in of_site)
 
 
-def _of_agents(opts: dict[str, Any], site: dict[str, Any], known: dict[str, Any]) -> list[Any]:
-    """The reports of a site's MGMT pairs, also of one that wasn't asked for."""
+def _of_agents(
+    opts: dict[str, Any], site: dict[str, Any], known: dict[str, Any], may_ask: bool
+) -> list[Any]:
+    """The reports of a site's MGMT pairs; if it ``may_ask``, also of one that status wasn't asked for."""
     agents = [each for each in site["pairs"] if each["role"] == "agent"]
     unasked = [(site["site"], each) for each in agents if each["pair"] not in known]
     asked = [known[each["pair"]] for each in agents if each["pair"] in known]
-    return [*asked, *(pair_actions.health(opts, unasked) if unasked else ())]
+    return [*asked, *(pair_actions.health(opts, unasked) if unasked and may_ask else ())]
 
 
 def _add(report: dict[str, Any], warnings: list[Finding]) -> None:

@@ -38,7 +38,7 @@ def blame_server(of_agents: Iterable[Report]) -> list[Finding]:
     refusals = (
         finding
         for report in of_agents
-        for fitness in report["fitness"].values()
+        for fitness in report.get("fitness", {}).values()
         for finding in fitness["findings"]
         if (finding.subject, finding.severity) == (SERVERS_CERTIFICATE, ERROR)
     )

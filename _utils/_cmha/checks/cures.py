@@ -11,6 +11,7 @@ OF_A_LOSS = _OUT | _MAINTENANCE | {"cluster-stopped", "host-down"}
 
 # The findings that a step of cmha.recover cures
 BY_STEP = {
+    Kind.MOUNT: frozenset(),  # only those of its points
     Kind.START: OF_A_LOSS,
     Kind.ALONE: OF_A_LOSS,
     Kind.FENCE: OF_A_LOSS,

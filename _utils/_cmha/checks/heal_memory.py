@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from typing import Any, TypeVar
 
@@ -14,13 +14,18 @@ from _cmha.util.findings import Finding
 # What was seen or heard longer ago than this isn't known
 FRESH_SECONDS = 30
 
-_Part = TypeVar("_Part", "Message", "Looks", "Hearing", "Moves", "Tries", "AgentWatch")
+_Part = TypeVar(
+    "_Part", "Message", "Looks", "Hearing", "Moves", "Tries", "AgentWatch", lacks.Shared
+)
 
 
 @dataclass(frozen=True)
 class Failure:
+    """``resource`` is the service, or one that it can't run without."""
+
     task: str
     line: str
+    resource: str = ""
 
 
 @dataclass(frozen=True)
@@ -32,12 +37,14 @@ class Cluster:
         The nodes where the service is, or is being started or stopped; and whether a start has ended well.
     is_managed, is_settled
         Pacemaker manages the service; and both nodes are online, and nobody moves the service.
+    is_online
+        This node is neither in standby nor in maintenance.
     has_fencing
         A stop that fails has its host fenced.
     has_points
         This node has the attribute that draws the service to it.
     failures
-        The service's own, by node.
+        By node, the worst one of the service and of what it can't run without.
     """
 
     here: str
@@ -47,6 +54,7 @@ class Cluster:
     is_started: bool = True
     is_managed: bool = True
     is_settled: bool = True
+    is_online: bool = True
     has_fencing: bool = True
     has_points: bool = False
     failures: Mapping[str, Failure] = field(default_factory=dict)
@@ -66,6 +74,9 @@ class Message:
         Only of the active host: for how long it has lacked each need; and how long no move may come yet.
     asks
         A number that names a request for the peer's survey, or 0.
+    misses, reaches
+        Of a database with several servers: those that this host doesn't reach while its page fails; and of
+        the peer's ``misses``, those that it does reach.
     """
 
     states: Mapping[str, str] = field(default_factory=dict)
@@ -73,6 +84,17 @@ class Message:
     seconds: Mapping[str, int] = field(default_factory=dict)
     wait: int = 0
     asks: int = 0
+    misses: Sequence[str] = field(default_factory=list)
+    reaches: Sequence[str] = field(default_factory=list)
+
+    @property
+    def is_urgent(self) -> bool:
+        return self.has_lack or bool(self.asks or self.misses)
+
+    @property
+    def server(self) -> str | None:
+        """The address of the service's connection."""
+        return next((need for need in self.states if not need.startswith("/")), None)
 
     @property
     def has_lack(self) -> bool:
@@ -157,13 +179,14 @@ class Moves:
 @dataclass
 class Tries:
     """Of this host's failed starts. One ``is_excused`` if a lack, or the same failure on the peer, explains
-    it."""
+    it. ``next_check`` is for a standby that was found unfit."""
 
     tries: int = 0
     last_active: float = 0
     last_failure: str = ""
     failed_at: float = 0
     is_excused: bool = False
+    next_check: float = 0
 
 
 @dataclass
@@ -181,6 +204,7 @@ class Memory:
     moves: Moves = field(default_factory=Moves)
     tries: Tries = field(default_factory=Tries)
     agent: AgentWatch = field(default_factory=AgentWatch)
+    shared: lacks.Shared = field(default_factory=lacks.Shared)
 
     @classmethod
     def from_json(cls, noted: Mapping[str, Any]) -> Memory:
@@ -190,22 +214,26 @@ class Memory:
             load(Moves, noted),
             load(Tries, noted),
             load(AgentWatch, noted),
+            load(lacks.Shared, noted),
         )
 
     def to_json(self) -> dict[str, Any]:
         """One flat mapping, which is the stored format."""
-        parts = (self.looks, self.hearing, self.moves, self.tries, self.agent)
+        parts = (self.looks, self.hearing, self.moves, self.tries, self.agent, self.shared)
         return {name: value for part in parts for name, value in vars(part).items()}
 
 
 @dataclass(frozen=True)
 class View:
-    """All that a rule reads. ``check`` is ``None`` until a rule has asked for it, and it has been made."""
+    """All that a rule reads. ``check`` is ``None`` until a rule has asked for it, and it has been made.
+    ``misses`` and ``reaches``: see ``lacks.Prober``."""
 
     cluster: Cluster
     memory: Memory
     installed: Installed
     check: Check | None = None
+    misses: Sequence[str] = ()
+    reaches: Sequence[str] = ()
 
     @property
     def now(self) -> float:

@@ -48,7 +48,7 @@ def observe(memory: Memory, cluster: Cluster) -> None:
     if cluster.active or not tries.last_failure:
         tries.last_active = looks.now
     if looks.has_regained or looks.now - tries.failed_at > 2 * _LONGEST_PAUSE_SECONDS:
-        tries.tries = 0
+        tries.tries, tries.next_check = 0, 0
     if not cluster.has_failed("start", cluster.here):
         tries.is_excused = False
         if cluster.is_started:
@@ -69,7 +69,17 @@ def remember(memory: Memory, decision: Decision) -> None:
         memory.tries.tries += 1
         memory.tries.last_active = memory.looks.now
     if decision.state is State.UNFIT:
-        memory.tries.is_excused = False
+        memory.tries.next_check = memory.looks.now + _LONGEST_PAUSE_SECONDS
+
+
+def may_mount(cluster: Cluster) -> bool:
+    """Not in a pause, nor below a service that runs."""
+    return cluster.is_managed and cluster.is_online and cluster.here not in cluster.active
+
+
+def is_start_due(cluster: Cluster) -> bool:
+    """Only then does a mount count that a person may have unmounted."""
+    return not cluster.active and cluster.has_failed("start", cluster.here)
 
 
 def _has_no_failure(view: View) -> Decision | None:
@@ -92,7 +102,8 @@ def _runs_on_peer(view: View) -> Decision | None:
     """Without its failure this host gets the service after a crash, or at once where it is preferred."""
     if not view.cluster.is_started:
         return None
-    if not view.memory.tries.is_excused or view.memory.looks.lacking:
+    tries = view.memory.tries
+    if not tries.is_excused or view.memory.looks.lacking or view.now < tries.next_check:
         return Decision(State.HELD)
     if not view.check:
         return Decision(State.CHECKING)

@@ -25,6 +25,9 @@ MAINTENANCE = {
     ),
 }
 
+# The subject where only Pacemaker's memory of a failure keeps the service from starting
+FAILURES = "failures"
+
 # The daemon that starts the others, and looks after them. While it hangs, they go on.
 _ONLY_WATCHES = "pacemakerd"
 
@@ -167,7 +170,15 @@ def causes_beside_fencing(report, node):
 
 def cannot_start(fact):
     """Why a host couldn't start the service: a list of findings, which don't name it yet."""
-    return [from_line("service-cannot-start", WARNING, line) for line in fact["unable"]]
+    sent = host_findings.from_json(fact.get("findings", ()))
+    of_failures = {each.line for each in sent if each.code == "resource-failed"}
+    return [
+        replace(
+            from_line("service-cannot-start", WARNING, line),
+            subject=FAILURES if line in of_failures else None,
+        )
+        for line in fact["unable"]
+    ]
 
 
 def daemon_faults(fact):

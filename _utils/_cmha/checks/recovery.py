@@ -8,11 +8,11 @@ pair's state, and decides how clients are served again. Each stop, start, move a
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum, auto
 from typing import NamedTuple
 
-from _cmha.checks import gate, pause
+from _cmha.checks import gate, pause, recovery_mounts
 from _cmha.checks.situation import Node, Situation
 from _cmha.util import commands
 
@@ -25,6 +25,8 @@ _DOUBTS = frozenset((
 _ON_ITS_WAY = frozenset(
     ("service-in-transition", "service-dead", "database-owned", "no-dc", "service-not-answering")
 )
+# A service that runs waits for these
+_AWAITED = frozenset(("database-unreachable", "server-unreachable", "server-down"))
 # The service runs, and fails on its own host
 _FAILS_ON_ITS_HOST = frozenset(("roles-missing", "service-not-answering", "service-frozen"))
 
@@ -48,6 +50,7 @@ class State(Enum):
 
 
 class Kind(Enum):
+    MOUNT = auto()
     START = auto()  # the cluster, on both hosts
     ALONE = auto()  # Pacemaker is told that the peer is off
     FENCE = auto()
@@ -60,7 +63,7 @@ class Kind(Enum):
 
 
 class Step(NamedTuple):
-    """``resources``: those whose failures a cleanup is for."""
+    """``resources``: those whose failures a cleanup is for, or the points to mount."""
 
     kind: Kind
     node: str
@@ -108,6 +111,22 @@ class Rule(NamedTuple):
 
 
 def plan(pair: Situation) -> Plan:
+    """The mounts come first. The other steps are those of the pair as it will be then."""
+    usable = [each for each in pair.nodes if _may_get_service(pair, each)]
+    points = recovery_mounts.choose(pair, usable)
+    then = _plan_by_rules(recovery_mounts.foresee(pair, points))
+    if then.state in (State.IN_DOUBT, State.UNFINISHED):
+        return _plan_by_rules(pair)
+    steps = tuple(
+        Step(Kind.MOUNT, node, f"mount {', '.join(each)} on {node}", tuple(each))
+        for node, each in points.items()
+    )
+    if pair.is_whole:
+        return replace(then, to_good=steps + then.to_good)
+    return replace(then, to_service=steps + then.to_service)
+
+
+def _plan_by_rules(pair: Situation) -> Plan:
     rule = next(each for each in RULES if each.applies(pair))
     to_service = rule.decide(pair)
     to_good = _complete(pair, rule.state, to_service)
@@ -119,6 +138,15 @@ def plan(pair: Situation) -> Plan:
         notes=(*kept_out, *to_service.notes, *to_good.notes),
         needs_off=to_service.needs_off or to_good.needs_off,
     )
+
+
+def goes_on_by_itself(pair: Situation) -> bool:
+    """Whether clients will be served with nobody typing, once the faults of the hosts are mended."""
+    if pair.active is None or pair.service.is_tried_again:
+        usable = (each for each in pair.members if _may_get_service(pair, each))
+        return pair.service.is_tried_again and any(each.faults for each in usable)
+    causes = {each.code for each in pair.active.faults}
+    return not pair.is_whole and bool(causes) and causes <= _AWAITED and pair.maintenance == "off"
 
 
 def may_move_back(pair: Situation, origin: str) -> bool:
@@ -159,6 +187,10 @@ def _free_nodes(pair: Situation) -> list[Node]:
     """Those whose cluster is stopped, and may be started."""
     stopped = (each for each in pair.nodes if each.is_stopped and not _why_kept_out(pair, each))
     return [each for each in stopped if not (pair.members and each.is_too_old)]
+
+
+def _may_get_service(pair: Situation, node: Node) -> bool:
+    return (node.state == "online" or node.is_stopped) and not _why_kept_out(pair, node)
 
 
 def _fit(nodes: Iterable[Node]) -> list[Node]:
@@ -235,7 +267,16 @@ def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:
     is_in_vain = pair.known.has_tried_fencing and pair.maintenance == "off"
     if not can_fence or is_in_vain:
         return Decision(needs_off=peer.host)
-    return Decision((Step(Kind.FENCE, node.name, f"{lead}: Pacemaker first fences {peer.name}"),))
+    fence = Step(Kind.FENCE, node.name, f"{lead}: Pacemaker first fences {peer.name}")
+    return Decision((fence,), _if_it_is_out(pair, peer))
+
+
+def _if_it_is_out(pair: Situation, node: Node) -> tuple[Note, ...]:
+    """Status plans without asking for signs of life."""
+    if node.name not in pair.known.left and node.name != pair.known.patching:
+        return ()
+    line = f"{node.name} was taken out, and is fenced only if it is off; if it is on, start its salt-minion"
+    return (Note(line),)
 
 
 # --- the rules, in their order -------------------------------------------------------------------
@@ -255,7 +296,7 @@ def _note_on_pause(pair: Situation) -> Note:
     resume = commands.on_pair("resume", {"site": pair.site, "pair": pair.pair})
     when = f"to end that: {resume}"
     for node in pair.nodes:
-        if node.may_be_off and node.is_listed_active:
+        if node.may_be_off and (node.is_listed_active or not pair.members):
             when = f"if {node.name} has no power: {resume} force=True"
     return Note(f"the pair is {why}; {when} confirm=True")
 
@@ -369,7 +410,8 @@ def _is_starting(pair: Situation) -> bool:
     if pair.active is None or pair.active.faults:
         return False
     is_new = pair.service.is_young or "service-in-transition" in pair.codes
-    return pair.known.is_server_new or (is_new and bool(pair.errors & _ON_ITS_WAY))
+    awaits_roles = pair.service.lacks_roles and not pair.errors and not pair.known.is_server_away
+    return pair.known.is_server_new or awaits_roles or (is_new and bool(pair.errors & _ON_ITS_WAY))
 
 
 def _is_running(pair: Situation) -> bool:

@@ -19,6 +19,7 @@ from _cmha.cloudera import lacks
 _MOVES_APART_SECONDS = 1800
 # The costly checks begin so long before a move is due
 _CHECK_AHEAD_SECONDS = 20
+_LATE_CHECK_SECONDS = 200
 _SILENT_AGENT_SECONDS = 60
 
 
@@ -65,14 +66,35 @@ def remember(memory: Memory, decision: Decision) -> None:
 def tell(view: View) -> Message:
     """What the peer has to know."""
     looks, moves, cluster = view.memory.looks, view.memory.moves, view.cluster
-    has_trouble = looks.lacking or cluster.failures or view.memory.tries.last_failure
-    if not has_trouble and not moves.asked_at:
+    heard = view.memory.hearing.message
+    has_trouble = looks.lacking or view.misses or needs_versions(view.memory, cluster)
+    if not has_trouble and not moves.asked_at and not heard.misses:
         return Message()
-    message = Message(looks.states, view.installed.versions, asks=moves.asked_at)
+    message = Message(
+        looks.states,
+        view.installed.versions,
+        asks=moves.asked_at,
+        misses=list(view.misses),
+        reaches=[each for each in heard.misses if each in view.reaches],
+    )
     if not looks.lacking or cluster.active != [cluster.here]:
         return message
     seconds = {need: int(looks.age(need)) for need in looks.lacking}
     return replace(message, seconds=seconds, wait=max(int(moves.next_move - view.now), 0))
+
+
+def needs_versions(memory: Memory, cluster: Cluster) -> bool:
+    """Whether a start may be tried again. An old failure of a monitor is no reason."""
+    has_failed_start = any(each.task == "start" for each in cluster.failures.values())
+    is_down = bool(cluster.failures) and not cluster.is_started
+    return has_failed_start or is_down or bool(memory.tries.last_failure)
+
+
+def is_alert(memory: Memory, cluster: Cluster | None) -> bool:
+    """Whether something may have to be done within seconds. Else the healer is idle, and cheap."""
+    is_down = cluster is not None and not cluster.is_started and needs_versions(memory, cluster)
+    is_at_work = memory.moves.takes_over or memory.moves.asked_at
+    return bool(memory.looks.lacking or is_down or is_at_work or memory.hearing.message.is_urgent)
 
 
 # --- the rules, in their order -------------------------------------------------------------------
@@ -118,6 +140,10 @@ def _is_nearly_due(view: View) -> Decision | None:
 def _is_checking(view: View) -> Decision | None:
     if view.check:
         return None
+    asked_at = view.memory.moves.asked_at
+    if asked_at and view.now - asked_at > _LATE_CHECK_SECONDS:
+        why = "a host's checks give no result; see journalctl -u cmha-heal on both hosts"
+        return Decision(State.CHECKING, f"{_lead(view)} stays, since {why}")
     line = f"{_lead(view)} moves to {view.cluster.here} once the checks of both hosts have passed"
     return Decision(State.CHECKING, line)
 

@@ -28,7 +28,7 @@ def with_servers(pair: Pair, site: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
-    """One finding, or none. A server that is on its way, or whose hosts can't be asked, isn't down."""
+    """One finding, or none. A server whose hosts can't be asked isn't down, nor is one that may yet start."""
     if not servers or not all(_is_down(*each) for each in servers):
         return []
     pair, report = servers[0]
@@ -43,6 +43,9 @@ def _is_down(pair: Pair, report: Report) -> bool:
     service, codes = report["service"], {each.code for each in report["findings"]}
     if any(service["answers"].values()) or "service-state-unknown" in codes:
         return False
+    fitness = report.get("fitness", {})
+    if all(node["id"] in fitness and not fitness[node["id"]]["fit"] for node in pair["nodes"]):
+        return True
     if service["seen"]:
         is_mute = "service-not-answering" in codes and not status_service.is_young(pair, service)
         return is_mute or "service-frozen" in codes

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from _cmha.checks import gate, standby, status_service
+from _cmha.checks import gate, roles, standby, status_service
 from _cmha.cloudera import packages
 from _cmha.pacemaker import crm_mon, feature_sets
 from _cmha.util.findings import ERROR, Finding
@@ -44,6 +44,10 @@ class Known:
         By node, why this run has found that it has to stay as it is.
     is_server_new
         The site's server has just come back, and the roles need it.
+    is_server_away
+        This run hasn't brought the site's server back.
+    unmountable
+        By node, why this run couldn't mount its directories.
     """
 
     left: Mapping[str, str] = field(default_factory=dict)
@@ -56,6 +60,8 @@ class Known:
     is_reached: bool = False
     held: Mapping[str, str] = field(default_factory=dict)
     is_server_new: bool = False
+    is_server_away: bool = False
+    unmountable: Mapping[str, str] = field(default_factory=dict)
     has_tried_fencing: bool = False
 
 
@@ -90,6 +96,8 @@ class Node(gate.Node):
         Pacemaker waits until it is fenced; and does so for a stop that has failed, while it is online.
     would_take_over
         Pacemaker would start the service there once it has stopped on the peer.
+    unmounted
+        By each point in use that fstab names, and that isn't mounted: whether its mount has failed at boot.
     """
 
     host: str = ""
@@ -105,6 +113,7 @@ class Node(gate.Node):
     would_take_over: bool = False
     saved: SavedCib = SavedCib()
     failures: tuple[Failure, ...] = ()
+    unmounted: Mapping[str, bool] = field(default_factory=dict)
 
     @property
     def is_member(self) -> bool:
@@ -131,6 +140,10 @@ class Service:
         Cloudera Manager says that somebody has stopped each role that doesn't run.
     is_hindered
         Pacemaker or the service's agent names a reason why it starts nowhere.
+    lacks_roles
+        The agent runs, and none of the roles that it should have.
+    is_tried_again
+        By healing, after each start that fails.
     """
 
     resource: str
@@ -140,6 +153,8 @@ class Service:
     is_shut_in: bool = False
     has_stopped_roles: bool = False
     is_hindered: bool = False
+    lacks_roles: bool = False
+    is_tried_again: bool = False
 
 
 @dataclass(frozen=True)
@@ -171,7 +186,8 @@ class Situation:
     @property
     def is_whole(self) -> bool:
         """The service is known to run once, and to work."""
-        return self.active is not None and self.errors <= _SERVED_ANYWAY
+        has_no_error = self.errors <= _SERVED_ANYWAY and not self.service.lacks_roles
+        return self.active is not None and has_no_error
 
     @property
     def is_served(self) -> bool:
@@ -238,7 +254,15 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
             for each in report["failures"]
             if each["node"] == name
         ),
+        unmounted=_read_unmounted(report, host),
     )
+
+
+def _read_unmounted(report: Report, host: str) -> dict[str, bool]:
+    """Only a directory in use has a finding."""
+    points = report["hosts"].get(host, {}).get("unmounted", {})
+    in_use = {each.subject for each in standby.why_unfit(report, host)}
+    return {point: has_failed for point, has_failed in points.items() if point in in_use}
 
 
 def _read_faults(pair: Outline, report: Report, host: str) -> tuple[Finding, ...]:
@@ -304,4 +328,7 @@ def _read_service(pair: Outline, report: Report) -> Service:
         is_shut_in=bool(report.get("clients", {}).get("blocked")),
         has_stopped_roles=states_of_missing == {"STOPPED"},
         is_hindered=bool(report["unable"]),
+        lacks_roles=roles.are_expected(pair)
+        and any(service.get("roles", {}).get(node) == [] for node in service["seen"]),
+        is_tried_again=service.get("is_tried_again", False),
     )

@@ -75,7 +75,8 @@ def judge(pair, facts, silent, lacks=()):
         whether its port gives a page; ``lost``, those of ``nodes`` where it may be no more: Pacemaker waits
         until they are fenced; of the Management Service, ``roles``, by node those that run, and
         ``api``, see ``cloudera.api.ask``; perhaps ``left``, the nodes where roles run without their agent;
-        ``broken``, those whose server answers with an error; and ``is_missing``, if a cluster runs and
+        ``broken``, those whose server answers with an error; ``is_tried_again``, see
+        ``status_heal``; and ``is_missing``, if a cluster runs and
         has no such resource.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
@@ -117,7 +118,8 @@ def judge(pair, facts, silent, lacks=()):
         By minion id, of each host that answers: ``node``, its name in the cluster; ``booted`` (ISO 8601,
         UTC); the versions of ``corosync`` and ``pacemaker``; ``None`` where a host doesn't say it.
         Perhaps ``cloudera``, its packages, and ``unfinished``, those that are half installed;
-        ``certificates``, see ``certificates.list_ends``; ``saved``,
+        ``certificates``, when each expires; ``unmounted``, by each point that fstab names
+        whether its mount has failed at boot; ``saved``,
         see ``host_facts.Health``; and ``cannot_start``, if the service's own agent says so.
     """
     copies = cmha_presence.copies(pair, facts)
@@ -135,6 +137,7 @@ def judge(pair, facts, silent, lacks=()):
     found = cluster["resources"].get(resource) if cluster else None
     where = found["started"] if found else []
     of_node = {node["name"]: facts[node["id"]] for node in pair["nodes"] if node["id"] in facts}
+    found = cmha_service.with_own_starts(found, of_node)
     survival = cmha_outlook.survival_of(pair, view, facts)
     report = {
         "cluster_name": pair["cluster_name"],
@@ -190,6 +193,8 @@ def judge(pair, facts, silent, lacks=()):
         report["service"]["broken"] = broken
     if cluster and not found:
         report["service"]["is_missing"] = True
+    if status_heal.is_at_work(facts, report):
+        report["service"]["is_tried_again"] = True
     report["fitness"] = standby.judge_hosts(pair, facts, lacks, standby.active_hosts(pair, report))
     report["survival"] = standby.correct_survival(pair, report)
     unfit, doubts = standby.problems_and_warnings(pair, facts, report, lacks)
@@ -212,11 +217,12 @@ def judge(pair, facts, silent, lacks=()):
     poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += ring.find_missing_rules(facts)
     poor += status_heal.find_stopped(facts)
-    doubts += status_heal.outlook(facts)
+    doubts += status_heal.outlook(facts) + status_heal.name_blind_spot(pair, facts)
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster)
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
     poor = _with_last_start(pair, facts, report, poor, lacks)
+    poor = [status_heal.without_cleanup(each, report) for each in poor]
     findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {
         "outlook": cmha_outlook.harmless(report) + server_checks.outlook(pair, facts) + doubts,
@@ -265,6 +271,11 @@ def _host(node, fact):
         "certificates": certificates.list_ends(fact),
         "saved": fact.get("saved"),
         "cannot_start": fact["service"].get("unfit"),
+        "unmounted": {
+            point: point in needs.get("failed_at_boot", ())
+            for each in needs.get("directories", {}).values()
+            if (point := each["unmounted"])
+        },
     }
     return {
         "node": node["name"],

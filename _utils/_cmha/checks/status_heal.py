@@ -3,9 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
 
+from _cmha.checks.outlook import FAILURES
+from _cmha.pacemaker import crm_mon
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
+
+_BLIND = (
+    "self-healing can't see whether a host reaches the database, as db.properties names no address and port "
+    "of it: a host that loses the database keeps the server"
+)
 
 
 def outlook(facts: Mapping[str, Health]) -> list[str]:
@@ -13,6 +22,45 @@ def outlook(facts: Mapping[str, Health]) -> list[str]:
     return [
         its["line"] for each in facts.values() if (its := each.get("self_heal")) and its["line"]
     ]
+
+
+def name_blind_spot(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> list[str]:
+    """A TNS alias, for instance, leaves nothing to connect to."""
+    if pair["role"] != "server" or "database" in (pair.get("skipped") or ()):
+        return []
+    for each in facts.values():
+        needs = each.get("needs")
+        database = needs["server"]["database"] if needs and needs["server"] else None
+        is_named = database is not None and not database.get("unprepared")
+        has_no_address = (
+            needs and not needs["reach"] and not (needs.get("late") or {}).get("lookup")
+        )
+        if each.get("self_heal") and is_named and has_no_address:
+            return [_BLIND]
+    return []
+
+
+def is_at_work(facts: Mapping[str, Health], report: Mapping[str, Any]) -> bool:
+    """Whether healing tries the start again, each time that it fails, until the service is started."""
+    heals = any((its := each.get("self_heal")) and its["runs"] for each in facts.values())
+    has_failed_stop = any(each["task"] == "stop" for each in report["failures"])
+    is_down = not report["service"]["nodes"] and not report["service"].get("is_missing")
+    is_held_up = report["fencing"]["unclean"] or report["quorum"] is False or has_failed_stop
+    return heals and is_down and report["maintenance"] == "off" and not is_held_up
+
+
+def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:
+    """Nobody has to clean up a start that healing tries again."""
+    resource = report["service"]["resource"]
+    if not report["service"].get("is_tried_again"):
+        return finding
+    if (finding.code, finding.subject) == ("resource-failed", resource):
+        advice = f"see {crm_mon.logs(resource)} there, and fix the cause: self-healing tries again"
+        return replace(finding, advice=advice)
+    if (finding.code, finding.subject) == ("service-cannot-start", FAILURES):
+        text = f"{resource} isn't started on {finding.host or 'either host'} until self-healing's next try"
+        return replace(finding, text=text, advice=None)
+    return finding
 
 
 def find_stopped(facts: Mapping[str, Health]) -> Iterator[Finding]:

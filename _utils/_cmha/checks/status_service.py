@@ -97,6 +97,15 @@ def on_its_way(found):
     return {node: role for node, role in roles.items() if role in _ON_ITS_WAY}
 
 
+def with_own_starts(found, facts):
+    """``found`` with the starts that the hosts themselves see at work. When a node joins, the CIB's status is
+    built anew, without them."""
+    starting = [node for node, fact in facts.items() if fact["service"].get("is_starting")]
+    if not found or not starting:
+        return found
+    return {**found, "roles": {**found.get("roles", {}), **dict.fromkeys(starting, "Starting")}}
+
+
 def is_young(pair, service, more=0):
     """
     Whether Pacemaker has started the service so lately that it may not answer yet, or nobody knows when.

@@ -73,9 +73,14 @@ def server_refuses(host: Host, peer: Host) -> Iterator[Fault]:
 
 def expired_and_refused(host: Host) -> Iterator[Fault]:
     """The certificate may be the server's, this host's own, or an authority's."""
-    if not host.admission or not host.admission.get("has_expired"):
+    if not host.admission or not host.admission["refusal"]:
         return
     to, own = host.admission["to"], list(faults_of_settings.expired(host))
+    # a host of an earlier release has only OpenSSL's words for it
+    if not host.admission.get("has_expired", "expired" in host.admission["refusal"]):
+        # Java's alert doesn't say why it refuses a client's certificate
+        yield from (each for each in own if host.files[each.subject]["use"] == "certificate")
+        return
     end = host.needs.get("presented", {}).get(to)
     is_servers = end is not None and end < host.now
     if is_servers or not own:

@@ -13,6 +13,7 @@ from _cmha.util.host_facts import Needs, User
 
 # More numbers than a version of Cloudera's has
 _PLACES = 8
+_SEARCHED = re.compile(r"/usr(/(java|lib/jvm|lib64/jvm|jdk64)/|/lib/j2|$)")
 
 
 def older_release(host: Host, peer: Host) -> Iterator[Fault]:
@@ -92,10 +93,21 @@ def lacks_running_java(host: Host) -> Iterator[Fault]:
         return
     is_named = bool(java and java["home"] == home and not host.reads_more)
     if is_named or host.needs.get("sought_java") == home:
-        may_have_other = bool(host.needs.get("javas")) or host.reads_more > host.runner_reads_more
+        may_have_other = _may_take_other_java(host) or host.reads_more > host.runner_reads_more
         text = f"{host.name} has no Java in {home}, which the running service uses"
         advice = "install that Java, or name the new one in JAVA_HOME"
         yield Fault("java", text, advice, may_have_other and not is_named)
+
+
+def _may_take_other_java(host: Host) -> bool:
+    """Where even the host that runs the service has lost its Java, another one counts only if Cloudera's
+    script searches there, a command names it, or the settings have changed since the start."""
+    javas = host.needs.get("javas") or {}
+    if host.has_runner_its_java:
+        return bool(javas)
+    is_computed = bool(host.needs["server"]) and host.needs["java"] is None
+    has_changed = any(name.startswith("/etc/") for name in host.replaced)
+    return any(is_computed or has_changed or _SEARCHED.match(each) for each in javas)
 
 
 def names_no_java(host: Host) -> Iterator[Fault]:

@@ -7,11 +7,17 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from fnmatch import fnmatchcase
 
 from _cmha.cloudera import faults_of_settings, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
 
+# What is started, in releases 6 and 7 and in release 5
+PROGRAMS = {
+    "server": ("/opt/cloudera/cm/lib/server-*.jar", "/usr/share/cmf/lib/server-*.jar"),
+    "agent": ("/opt/cloudera/cm-agent/bin/cm", "/usr/sbin/cmf-agent"),
+}
 _ADVICE = "bring it back before the service stops"
 
 
@@ -19,7 +25,28 @@ def unusable_file(host: Host) -> Iterator[Fault]:
     for path, each in host.files.items():
         if each["fault"]:
             text = f"{path} {each['fault']} on {host.name}"
-            yield Fault(path, text, _ADVICE, faults_of_settings.may_be_unread(host, path), (path,))
+            # no Java starts without the jar of an agent that its options name
+            is_guess = each["use"] != "agent" and faults_of_settings.may_be_unread(host, path)
+            yield Fault(path, text, _ADVICE, is_guess, (path,))
+
+
+def no_program(host: Host) -> Iterator[Fault]:
+    """An upgrade brings other names, so only a host that has none has lost it."""
+    if host.needs.get("has_program") is False:
+        patterns = PROGRAMS["server" if host.needs["server"] else "agent"]
+        gone = [path for path in host.replaced if any(fnmatchcase(path, it) for it in patterns)]
+        for path in gone[:1]:
+            yield Fault("program", f"{path} is missing on {host.name}", _ADVICE, proofs=(path,))
+
+
+def unloadable_keys(host: Host) -> Iterator[Fault]:
+    """Such a refusal comes before any handshake."""
+    seen = host.admission
+    is_refused = seen and seen["refusal"] and "has_expired" not in seen
+    if seen and is_refused and not any(each["fault"] for each in host.files.values()):
+        proofs = tuple(path for path, each in host.files.items() if each["use"] != "settings")
+        text = f"the agent on {host.name} can't use TLS: {seen['refusal']}"
+        yield Fault("admission", text, "bring back the files that config.ini names", proofs=proofs)
 
 
 def unusable_driver(host: Host) -> Iterator[Fault]:

@@ -66,6 +66,9 @@ class Host:
         self.running = needs.get("running") or {"java": None, "own": [], "others": []}
         # Of the host that runs the service, whichever that is
         self.running_java = next(filter(None, map(_running_java, both)), None)
+        self.has_runner_its_java = any(
+            _running_java(each) in (each.get("javas") or ()) for each in both
+        )
         self.replaced = {name: it for each in both for name, it in each.get("replaced", {}).items()}
         self.late: dict[str, str] = needs.get("late") or {}
         self.reads_more = _reads_more(needs)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 DEFAULT_PORTS = {"mysql": "3306", "postgresql": "5432", "oracle": "1521"}
 
-_URL = re.compile(r"jdbc:(\w+):(.*)", re.DOTALL | re.IGNORECASE)
+_URL = re.compile(r"jdbc:(?:aws-wrapper:)?(\w+):(.*)", re.DOTALL | re.IGNORECASE)
 _SERVER = re.compile(r"(?:[\w.-]+|\[[0-9A-Fa-f:.]+\])(?::[0-9]+)?")
 _NAME = re.compile(r"[\w$#%.+ -]*")
 _WITH_SID = re.compile(r"(?://)?([^/]+:[0-9]+):([^:/]+)")
@@ -75,7 +75,7 @@ def _of_oracle(rest: str) -> tuple[list[str], str]:
         return [with_sid[1]], with_sid[2]
     if not re.search("[:/]", place):  # of tnsnames.ora
         return [], place
-    hosts, _, name = re.sub(r"^(?i:tcps?:)?//", "", place).partition("/")
+    hosts, _, name = re.sub(r"^(?i:tcps?:)?(//)?", "", place).partition("/")
     servers, port = [], ""
     # a port is that of the hosts before it, too
     for server in map(str.strip, reversed(re.split("[,;]", hosts))):

@@ -7,6 +7,7 @@ import os
 import select
 import signal
 from collections.abc import Collection
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
@@ -14,7 +15,7 @@ from _cmha.cloudera import hang_ups, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.inspected_host import REACH
 from _cmha.cloudera.needs import Looks
-from _cmha.util import tcp
+from _cmha.util import mounts, tcp
 from _cmha.util.deadline import call_all_within
 
 # The state of a need. A lack is worded for "cms1 … NEED for 90 s".
@@ -26,69 +27,145 @@ BROKEN, UNMOUNTED, READ_ONLY = "got errors from", "lacked the mount of", "couldn
 _OF_CONNECTION = {None: THERE, tcp.LATE_LOOKUP: UNKNOWN, tcp.HANGS_UP: HUNG_UP}
 
 _LOOK_SECONDS, _CONNECTION_SECONDS = 7, 6
+_SERVERS = "servers"
 
 
 def is_lack(state: str) -> bool:
     return state not in (THERE, UNKNOWN)
 
 
-class Prober:
-    """``skipped``: pillar's ``preflight:skip``. ``agent_answers`` and ``lib_dir`` are of the last look."""
+@dataclass(frozen=True)
+class Hints:
+    """
+    What the healer knows that changes a look.
 
-    def __init__(self, host: HostFiles, role: str, skipped: Collection[str] = ()) -> None:
+    is_suspected
+        A proxy before the database may hang up, though the page hasn't failed here.
+    peer_misses, peer_reaches
+        Of a database with several servers: the peer doesn't reach one; and those that only the peer reaches.
+    has_settings, peers_server
+        Pacemaker mounts the agent's settings where the service is. Elsewhere, the address that the active
+        host names counts.
+    """
+
+    is_suspected: bool = False
+    peer_misses: bool = False
+    peer_reaches: Collection[str] = ()
+    has_settings: bool = True
+    peers_server: str | None = None
+
+
+@dataclass
+class Shared:
+    """The directories that have been seen on a mount: of fstab, or another one, as of a mount unit."""
+
+    by_fstab: list[str] = field(default_factory=list)
+    by_others: list[str] = field(default_factory=list)
+
+
+class Prober:
+    """
+    ``skipped``: pillar's ``preflight:skip``. These are of the last look: ``agent_answers``, ``lib_dir``;
+    ``unmounted``, the points that fstab names; of a database with several servers, those that this host
+    ``reaches``, and those that it ``misses`` while that matters.
+    """
+
+    def __init__(
+        self,
+        host: HostFiles,
+        role: str,
+        skipped: Collection[str] = (),
+        shared: Shared | None = None,
+    ) -> None:
         self._host, self._role, self._skipped = host, role, skipped
         # By each process that hasn't ended yet, its late probes. These get no second one.
         self._stuck: dict[int, set[str]] = {}
-        self._shared: set[str] = set()
+        self._shared = shared or Shared()
         self.agent_answers: bool | None = None
         self.lib_dir = needs_agent.STATE_DIRECTORY
+        self.unmounted: list[str] = []
+        self.reaches: list[str] = []
+        self.misses: list[str] = []
 
-    def look(self, directories: Collection[str], is_suspected: bool = False) -> dict[str, str]:
-        """The state of the service's connection, by its address, and of each directory that is shared.
-        ``is_suspected``: a proxy before the database may hang up, though the page hasn't failed here."""
-        directories = () if "mounts" in self._skipped else directories
-        looks: Looks = {
-            **self._of_role(is_suspected),
-            **{path: partial(self._host.directory, path) for path in directories},
-        }
+    def look(self, directories: Collection[str], hints: Hints | None = None) -> dict[str, str]:
+        """The state of the service's connection, by its address, and of each directory that is shared."""
+        hints, directories = hints or Hints(), () if "mounts" in self._skipped else directories
+        has_page_failed = self._role == "server" and hang_ups.has_page_failed()
+        # a lack lasts until the server is reached again, also after a move
+        do_misses_matter = has_page_failed or bool(set(self.misses) & set(hints.peer_reaches))
+        looks: Looks = {path: partial(self._host.directory, path) for path in directories}
+        if self._role == "server":
+            looks.update(self._of_server(hints.is_suspected or has_page_failed))
+        else:
+            looks.update(self._of_agent(hints))
+        if REACH in looks and self._role == "server" and (do_misses_matter or hints.peer_misses):
+            looks[_SERVERS] = partial(needs_server.try_each_server, self._host, _CONNECTION_SECONDS)
         found = self._run_apart(looks)
-        self.agent_answers = found.get("agent")
-        self.lib_dir = found.get("lib_dir") or self.lib_dir
+        self._note(found, directories, do_misses_matter)
         states = {
             path: self._judge(path, found[path]) if path in found else HANGS for path in directories
         }
         # without that mount, the address is that of the package's own config.ini
         has_settings = not is_lack(states.get(needs_agent.SETTINGS_DIRECTORY) or THERE)
         if has_settings and (reach := found.get(REACH)):
-            states[reach["to"]] = _OF_CONNECTION.get(reach["fault"], UNREACHED)
+            is_worse = not reach["fault"] and set(self.misses) & set(hints.peer_reaches)
+            states[reach["to"]] = (
+                UNREACHED if is_worse else _OF_CONNECTION.get(reach["fault"], UNREACHED)
+            )
         return {need: state for need, state in states.items() if state}
 
-    def _of_role(self, is_suspected: bool) -> Looks:
-        if self._role == "server":
-            is_suspected = is_suspected or hang_ups.has_page_failed()
-            database = partial(
-                needs_server.try_database, self._host, _CONNECTION_SECONDS, is_suspected
-            )
-            return {} if "database" in self._skipped else {REACH: database}
-        server = partial(needs_agent.try_server, self._host, _CONNECTION_SECONDS)
-        return {
-            **({} if "server" in self._skipped else {REACH: server}),
+    def _of_server(self, is_suspected: bool) -> Looks:
+        database = partial(needs_server.try_database, self._host, _CONNECTION_SECONDS, is_suspected)
+        return {} if "database" in self._skipped else {REACH: database}
+
+    def _of_agent(self, hints: Hints) -> Looks:
+        looks: Looks = {
             "agent": partial(needs_agent.try_agent, self._host, _CONNECTION_SECONDS),
             "lib_dir": partial(needs_agent.find_lib_dir, self._host),
         }
+        if "server" in self._skipped:
+            return looks
+        if hints.has_settings:
+            looks[REACH] = partial(needs_agent.try_server, self._host, _CONNECTION_SECONDS)
+        elif hints.peers_server:
+            looks[REACH] = partial(_try_address, hints.peers_server)
+        return looks
+
+    def _note(
+        self, found: dict[str, Any], directories: Collection[str], do_misses_matter: bool
+    ) -> None:
+        self.agent_answers = found.get("agent")
+        self.lib_dir = found.get("lib_dir") or self.lib_dir
+        points = {each["unmounted"] for path in directories if (each := found.get(path))}
+        self.unmounted = sorted(points - {None})
+        servers = sorted((found.get(_SERVERS) or {}).items())
+        self.reaches = [to for to, is_reached in servers if is_reached]
+        self.misses = [to for to, is_reached in servers if do_misses_matter and not is_reached]
 
     def _judge(self, path: str, seen: dict[str, Any] | None) -> str | None:
         if seen is None:
             return UNKNOWN
         if seen["error"] or seen["unmounted"]:
             return BROKEN if seen["error"] else UNMOUNTED
-        if not seen["source"]:  # a mount unit isn't in fstab
-            return UNMOUNTED if path in self._shared else None
-        self._shared.add(path)
+        if not seen["source"]:  # one that fstab no longer names was given up
+            return UNMOUNTED if path in self._shared.by_others else None
+        self._remember(path, seen.get("real", path))
         is_written = path != needs_agent.SETTINGS_DIRECTORY and "directories" not in self._skipped
         is_users = path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES)
         is_denied = seen["read_only"] or (is_users and seen["writable"] is False)
         return READ_ONLY if is_written and is_denied else THERE
+
+    def _remember(self, path: str, real: str) -> None:
+        if path in self._shared.by_fstab:
+            return
+        holder = mounts.mount_of(
+            real, mounts.read_mountinfo(self._host.text("/proc/self/mountinfo"))
+        )
+        named = mounts.read_fstab(self._host.text("/etc/fstab"))
+        is_named = path in named or (holder is not None and holder.point in named)
+        others = set(self._shared.by_others)
+        self._shared.by_others[:] = sorted(others - {path} if is_named else others | {path})
+        self._shared.by_fstab += [path] if is_named else []
 
     def _run_apart(self, looks: Looks) -> dict[str, Any]:
         """As ``call_all_within``. Of a process that fails or says nothing, each look is ``None``."""
@@ -111,3 +188,10 @@ class Prober:
         found: dict[str, Any] = json.loads(line or "{}")
         self._stuck[pid] = due.keys() - found.keys()
         return found if line else dict.fromkeys(due)
+
+
+def _try_address(to: str) -> dict[str, str | None] | None:
+    name, _, port = to.rpartition(":")
+    if not port.isdecimal():
+        return None
+    return {"to": to, "fault": tcp.why_unreachable(name, int(port), _CONNECTION_SECONDS)}

@@ -16,6 +16,7 @@ from typing import Any
 
 from _cmha.cloudera import (
     admission,
+    mounting,
     needs_agent,
     needs_server,
     needs_unit,
@@ -23,6 +24,7 @@ from _cmha.cloudera import (
     running,
     tls_ports,
 )
+from _cmha.cloudera.faults_since_start import PROGRAMS
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
 from _cmha.util import patient_glob, tcp
 from _cmha.util.deadline import call_all_within, call_within
@@ -65,6 +67,7 @@ def gather(
         "running": partial(running.inspect, host, role),
         "unit": partial(needs_unit.find_faults, host, units),
         "likely": partial(_likely_paths, host, role),
+        "program": lambda: any(_find(host, each) for each in PROGRAMS[role]),
         **of_role,
         **{path: partial(host.directory, path) for path in directories},
     }
@@ -87,12 +90,15 @@ def gather(
     installed = found.get("packages") or packages.Installed({}, [])
     late = f"no answer within {seconds:g} s"
     single = ("user", "server", "agent", "reach", "admission", "listening", "identity")
+    unmounted = {each["unmounted"] for path in directories if (each := found.get(path))} - {None}
     return {
         **{name: found.get(name) for name in single},
         **{name: found.get(name) for name in ("running", "unit", "likely", "descriptors", "late")},
         **(found.get("java") or {"java": None}),
         **_seek_own_java(host, found, seconds),
         "presented": found.get("presented") or {},
+        "has_program": found.get("program"),
+        "failed_at_boot": sorted(filter(partial(mounting.has_failed_at_boot, host), unmounted)),
         "packages": installed.versions,
         "unfinished": installed.unfinished,
         "addresses": found.get("addresses") or [],
@@ -130,7 +136,7 @@ def _seek_own_java(host: HostFiles, found: dict[str, Any], seconds: float) -> di
         return {}
     if home in javas:
         return {"sought_java": home}
-    there = call_within(seconds, partial(find_javas, host, glob.escape(home)), None)
+    there = call_within(seconds, partial(find_javas_near, host, home), None)
     return {} if there is None else {"javas": {**javas, **there}, "sought_java": home}
 
 
@@ -191,6 +197,12 @@ def _java(host: HostFiles, role: str) -> dict[str, Any]:
     taken = {major for path, major in javas.items() if home in (None, path)}
     majors = sorted(filter(None, taken), key=int)
     return {"javas": javas, "java": {"home": home, "found": bool(taken), "majors": majors}}
+
+
+def find_javas_near(host: HostFiles, home: str) -> dict[str, str | None]:
+    """In that directory, and in those beside it."""
+    beside = os.path.join(glob.escape(os.path.dirname(home.removesuffix("/jre"))), "*")
+    return find_javas(host, glob.escape(home), beside)
 
 
 def find_javas(host: HostFiles, *patterns: str) -> dict[str, str | None]:

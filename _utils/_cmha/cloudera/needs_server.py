@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 import zipfile
+from collections.abc import Callable
 from functools import partial
 
 from _cmha.cloudera import database, hang_ups, java_options, jdbc
@@ -107,12 +108,8 @@ def find_auto_tls_files(host: HostFiles) -> dict[str, File]:
 
 def try_database(host: HostFiles, seconds: float, is_suspected: bool = False) -> Reach | None:
     """Of several servers, one is enough. ``is_suspected``: see ``hang_ups``."""
-    named = read_database(host)
-    servers = [(name, int(port)) for name, port in (list_servers(named) if named else ()) if port]
-    tries = {
-        f"{name}:{port}": partial(tcp.why_unreachable, name, port, seconds)
-        for name, port in servers
-    }
+    servers = _with_ports(host)
+    tries = _tries(servers, seconds)
     if not tries:
         return None
     faults = call_all_within(seconds + 1, tries, is_enough=lambda fault: fault is None)
@@ -121,6 +118,26 @@ def try_database(host: HostFiles, seconds: float, is_suspected: bool = False) ->
     if found == [None] and hang_ups.ask(*servers[0], is_suspected):
         return {"to": ",".join(tries), "fault": tcp.HANGS_UP}
     return {"to": ",".join(tries), "fault": fault if all(found) else None}
+
+
+def try_each_server(host: HostFiles, seconds: float) -> dict[str, bool]:
+    """Of a database with several servers, by address whether it takes a connection. One whose name server is
+    late is left out."""
+    tries = _tries(_with_ports(host), seconds)
+    faults = call_all_within(seconds + 1, tries) if len(tries) > 1 else {}
+    return {to: fault is None for to, fault in faults.items() if fault != tcp.LATE_LOOKUP}
+
+
+def _with_ports(host: HostFiles) -> list[tuple[str, int]]:
+    named = read_database(host)
+    return [(name, int(port)) for name, port in (list_servers(named) if named else ()) if port]
+
+
+def _tries(servers: list[tuple[str, int]], seconds: float) -> dict[str, Callable[[], str | None]]:
+    return {
+        f"{name}:{port}": partial(tcp.why_unreachable, name, port, seconds)
+        for name, port in servers
+    }
 
 
 def list_servers(named: Database) -> list[tuple[str, str | None]]:

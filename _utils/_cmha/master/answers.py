@@ -86,6 +86,7 @@ SHAPES = {
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},
     "cmha_start.sign_of_life": OPTIONAL_TEXT,
+    "cmha_start.mount": OPTIONAL_TEXT,
     "cmha_logs.try_start": _LINES,
     "cmha_start.take_out": {
         "outcome": Text("out|stopped|killed|kept|hangs"),
@@ -96,6 +97,7 @@ SHAPES = {
         "booted": TIME,
         "cib_written": Lately((int, None)),
         "logs": EachOf(_LINES),
+        "ends": Lately(dict.fromkeys(("boot", "cluster"), OPTIONAL_TEXT)),
         "service": str,
     },
     "cmha_move.move": {"away": TIME, "seen_by": str, "started": _NAMES, "overcome": _LINES},

@@ -122,6 +122,7 @@ def _standby(served: Report) -> str:
 
 
 def _card(site: str, name: str, pair: Report) -> Element:
+    shown = pair.get("brief", pair)
     times = element(
         "p.row.soft",
         element("span", f"Last drill: {_when(pair.get('last_drill'))}"),
@@ -133,9 +134,9 @@ def _card(site: str, name: str, pair: Report) -> Element:
         element("p", _whereabouts(pair)),
         _hosts(pair),
         _pause(pair.get("paused")),
-        *(element("p.soft", line) for line in pair["outlook"]),
+        *(element("p.soft", line) for line in shown["outlook"]),
         times,
-        _findings(pair["findings"]) if pair["findings"] else None,
+        _findings(shown["findings"]) if shown["findings"] else None,
     )
 
 

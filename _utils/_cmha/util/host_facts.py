@@ -111,9 +111,9 @@ class Needs(TypedDict):
     descriptors: Lately[Optional[dict[str, int]]]  # the size of each CSD
     running: Lately[Optional[Running]]  # the service's Java, and the host's listeners
     presented: Lately[dict[str, Time]]  # by address, when the certificate of a TLS port expires
-    replaced: Lately[
-        dict[str, bool]
-    ]  # of what the running service found at its start; whether it is gone
+    replaced: Lately[dict[str, bool]]  # since the running service's start; whether it is gone
+    has_program: Lately[Optional[bool]]  # the server's jar, or the agent's program
+    failed_at_boot: Lately[list[str]]  # the points that haven't been mounted since
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
     sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
     server: Optional[Server]  # the server's settings
@@ -252,6 +252,7 @@ class Service(TypedDict):
     text: str
     left: Lately[bool]
     unfit: Lately[bool]
+    is_starting: Lately[bool]  # Pacemaker's start is at work here
     every: Optional[Time]  # the interval of Pacemaker's monitor
     owner: Optional[str]  # see scm_active.owner
 

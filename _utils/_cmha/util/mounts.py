@@ -25,6 +25,15 @@ class Mount:
         return _NETWORK.fullmatch(self.kind) is not None
 
 
+@dataclass(frozen=True)
+class Entry:
+    """A line of fstab. ``noauto`` leaves one to a person or a cluster. ``bound`` is a bind mount's source."""
+
+    point: str
+    is_automatic: bool
+    bound: str | None
+
+
 def read_mountinfo(text: str) -> list[Mount]:
     """In the order of their mounting. A place that only waits for an automount is none."""
     mounts = []
@@ -39,16 +48,24 @@ def read_mountinfo(text: str) -> list[Mount]:
     return mounts
 
 
-def read_fstab(text: str) -> list[str]:
-    """The mount points that the host mounts by itself. ``noauto`` leaves one to a person or a cluster."""
-    points = []
+def read_entries(text: str) -> list[Entry]:
+    """Of fstab."""
+    entries = []
     for fields in (line.split() for line in text.splitlines()):
         if len(fields) < 3 or fields[0].startswith("#") or not fields[1].startswith("/"):
             continue
         options = "".join(fields[3:4]).split(",")
-        if "noauto" not in options or "x-systemd.automount" in options:
-            points.append(str(PurePosixPath("/", _unescape(fields[1]).lstrip("/"))))
-    return points
+        is_automatic = "noauto" not in options or "x-systemd.automount" in options
+        is_bind = not {"bind", "rbind"}.isdisjoint(options)
+        entries.append(
+            Entry(_plain(fields[1]), is_automatic, _plain(fields[0]) if is_bind else None)
+        )
+    return entries
+
+
+def read_fstab(text: str) -> list[str]:
+    """The mount points that the host mounts by itself."""
+    return [each.point for each in read_entries(text) if each.is_automatic]
 
 
 def is_within(path: str, directory: str) -> bool:
@@ -59,6 +76,10 @@ def mount_of(path: str, mounts: Iterable[Mount]) -> Mount | None:
     """The mount that holds a path. Of two at one point, the later one hides the other."""
     above = [mount for mount in mounts if is_within(path, mount.point)]
     return max(reversed(above), key=lambda mount: len(mount.point), default=None)
+
+
+def _plain(field: str) -> str:
+    return str(PurePosixPath("/", _unescape(field).lstrip("/")))
 
 
 def _unescape(field: str) -> str:

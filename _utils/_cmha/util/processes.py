@@ -25,6 +25,21 @@ def cluster_pids(proc: str) -> list[str]:
     return [pid for pid in pids if not is_stranger(f"{proc}/{pid}", uids)]
 
 
+def is_being_started(proc: str, resource: str) -> bool:
+    """Whether Pacemaker's executor has an OCF agent at the start of that resource."""
+    for pid in cluster_pids(proc):
+        process = f"{proc}/{pid}"
+        if not _read(process, "cmdline").endswith("\0start\0"):
+            continue
+        parent = "".join(read_stat(process)[1][1:2])
+        is_pacemakers = read_stat(f"{proc}/{parent}")[0] in ("pacemaker-execd", "lrmd")
+        if is_pacemakers and f"OCF_RESOURCE_INSTANCE={resource}" in _read(process, "environ").split(
+            "\0"
+        ):
+            return True
+    return False
+
+
 def is_stranger(process: str, uids: Collection[int], units: Collection[str] = ()) -> bool:
     """Whether a directory of ``/proc`` is known to be of a container, or of none of these users and units."""
     with contextlib.suppress(OSError):

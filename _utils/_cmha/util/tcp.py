@@ -9,8 +9,9 @@ import socket
 import struct
 import time
 from collections.abc import Iterable
+from functools import partial
 
-from _cmha.util.deadline import call_within
+from _cmha.util.deadline import call_all_within, call_within
 
 LATE_LOOKUP = "the name server is late"
 HANGS_UP = "it takes the connection, and hangs up"
@@ -58,7 +59,7 @@ def why_unreachable(name: str, port: int, seconds: float) -> str | None:
     left = end - time.monotonic()
     if addresses is None or left <= 0:
         return LATE_LOOKUP
-    why = call_within(left, lambda: _try(addresses, port, left), "no answer")
+    why = _try(addresses, port, left)
     return LATE_LOOKUP if why == "no answer" and left < seconds / 2 else why
 
 
@@ -107,18 +108,26 @@ def _probe(address: str) -> socket.socket:
 
 
 def _try(addresses: list[str], port: int, seconds: float) -> str | None:
-    why = "the name doesn't resolve"
-    for address in addresses:
-        try:
-            with _probe(address) as probe:
-                probe.settimeout(seconds)
-                probe.connect((address, port))
-            return None
-        except OSError as error:
-            why = (error.strerror or "no answer").lower()
-        except OverflowError:
-            return "no such port"
-    return why
+    """Side by side: one that is silent takes no time from the others."""
+    if not addresses:
+        return "the name doesn't resolve"
+    tries = {each: partial(_try_address, each, port, seconds) for each in addresses}
+    faults = call_all_within(seconds, tries, is_enough=lambda fault: fault == "")
+    found = [faults.get(each, "no answer") for each in addresses]
+    return None if "" in found else found[-1] or "no answer"
+
+
+def _try_address(address: str, port: int, seconds: float) -> str:
+    """Its fault, or an empty text."""
+    try:
+        with _probe(address) as probe:
+            probe.settimeout(seconds)
+            probe.connect((address, port))
+    except OSError as error:
+        return (error.strerror or "no answer").lower()
+    except OverflowError:
+        return "no such port"
+    return ""
 
 
 def _socket(address: str, kind: int = socket.SOCK_STREAM) -> socket.socket:

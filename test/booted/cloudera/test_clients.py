@@ -19,7 +19,7 @@ pytestmark = pytest.mark.lab(begins="converged")
 
 NAMES = f"{balancer.ADDRESS} cms.example.com mgmt.example.com"
 EXPORTS = "/mnt/cm-shared/exports"
-ON_NFS = "'nfs.example.com:/media', 'nfs', 'hard,nolock,_netdev'"
+ON_NFS = "'nfs.example.com:/media', 'nfs', 'hard,nolock,_netdev,nofail'"
 PAGE = "curl -sfLk -m 2 -o /dev/null http://cms.example.com:7180/cmf/login"
 PORTS = {"cms": 7180, "mgmt": 9000}
 

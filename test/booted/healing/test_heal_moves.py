@@ -58,9 +58,10 @@ def test_an_agent_that_hangs_is_restarted_and_its_roles_go_on(lab):
 def test_an_agent_that_ends_while_a_mount_is_away_on_both_hosts(lab):
     here, _ = begin(lab, "mgmt")
     with during(lab, faults.unmounted(faults.STORE), *MGMT):
-        lab.on(here, "systemctl", "kill", "--signal=KILL", AGENT)
-        both_starts_have_failed(lab, here)
-    whole_site.wait_until_served(lab, "mgmt", 90)
+        with during(lab, faults.FILER_AWAY, "master"):
+            lab.on(here, "systemctl", "kill", "--signal=KILL", AGENT)
+            both_starts_have_failed(lab, here)
+        whole_site.wait_until_served(lab, "mgmt", 90)
     wait_for(lab, "master", "warm salt-run cmha.status pair=mgmt")
 
 

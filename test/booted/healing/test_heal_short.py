@@ -1,4 +1,4 @@
-"""One move and one holding still of a pair that mends itself."""
+"""One move and one holding still of a pair that mends itself, and one power failure."""
 
 import healing
 import live_faults as faults
@@ -7,6 +7,7 @@ from day_two import status
 from healing import SECONDS, begin, finds, holding_still, is_started_on, last_entry, looks_for
 from labs import CMS
 from live_faults import Fault, during
+from recovering import boots_before_filer_and_database, recover
 
 pytestmark = pytest.mark.lab
 
@@ -41,3 +42,12 @@ def test_nothing_moves_while_both_hosts_lose_the_database_one_after_the_other(la
             looks_for(lab, there)
             assert f"stays, since {there} didn't reach" in str(status(lab)[1]["outlook"])
         finds(lab, there, "whole")
+
+
+def test_one_recover_after_the_hosts_have_booted_before_filer_and_database(lab):
+    with boots_before_filer_and_database(lab):
+        lab.wait_for_minions()
+    print(lab.shown("cmha.status")[0])
+    assert f"mount {faults.SERVERS_DIRECTORY} on cms1" in recover(lab, code=1)
+    assert "without a shutdown" in recover(lab, "confirm=True")
+    assert lab.faults() == []

@@ -1,4 +1,4 @@
-"""The probes and both agents' stops on real NFS, mounted as the recipe says. In QEMU, without Pacemaker."""
+"""The probes, a start's mount and both agents' stops on real NFS, as the recipe has it. In QEMU."""
 
 import json
 import re
@@ -55,6 +55,11 @@ def seen(ready, tmp_path_factory):
 )
 def test_what_the_probes_find(seen, version, mount, state):
     assert seen[version, mount] == [state]
+
+
+def test_a_start_mounts_and_gives_a_filer_up_that_is_away(seen, version):
+    assert seen[version, "start without filer"] == [[False, True], "0"]
+    assert seen[version, "start"] == [True, False]
 
 
 def test_probes_that_hang_do_not_pile_up(seen, version):

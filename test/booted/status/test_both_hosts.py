@@ -25,7 +25,9 @@ PROPERTIES = "/etc/cloudera-scm-server/db.properties"
 DRIVER = "/usr/share/java/postgresql-connector-java.jar"
 EITHER_HOST = "runs, and wouldn't start again on either host"
 
-JAVA = Fault(f"cp -a /usr/java/default/. {OLD_JAVA}; ln -s {OLD_JAVA} {LINK}", f"rm -r {OLD_JAVA} {LINK}")
+JAVA = Fault(
+    f"cp -a /usr/java/default/. {OLD_JAVA}; ln -s {OLD_JAVA} {LINK}", f"rm -r {OLD_JAVA} {LINK}"
+)
 JAVA_UPDATE = Fault(
     f"mv {OLD_JAVA} {NEW_JAVA}; ln -sfn {NEW_JAVA} {LINK}",
     f"mv {NEW_JAVA} {OLD_JAVA}; ln -sfn {OLD_JAVA} {LINK}",
@@ -108,7 +110,10 @@ def test_a_renewed_certificate_may_await_its_restart(lab):
 
 
 def test_an_update_replaces_the_directory_that_java_home_names(lab):
-    with during(lab, JAVA, *CMS), during(lab, faults.setting("server", f"JAVA_HOME={OLD_JAVA}"), *CMS):
+    with (
+        during(lab, JAVA, *CMS),
+        during(lab, faults.setting("server", f"JAVA_HOME={OLD_JAVA}"), *CMS),
+    ):
         start_anew(lab)
         here = active_node(lab)
         assert lab.faults("pair=cms") == []
@@ -118,7 +123,12 @@ def test_an_update_replaces_the_directory_that_java_home_names(lab):
             (line,) = report["problems"]
             assert [word for word in (EITHER_HOST, OLD_JAVA, *CMS) if word not in line] == []
             assert report["health"] == "poor"
-            for command in (("restart", "cms"), ("failover", "cms"), ("leave", here), ("patch", "pair=cms")):
+            for command in (
+                ("restart", "cms"),
+                ("failover", "cms"),
+                ("leave", here),
+                ("patch", "pair=cms"),
+            ):
                 code, codes, _ = acted(lab, *command)
                 assert (code, "java-missing" in codes) == (1, True), command
             assert "either host" in lab.typed("cmha.pause", "cms", "stop=True")[1]

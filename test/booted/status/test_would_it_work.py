@@ -100,7 +100,7 @@ JAVA_IN_OPT = (
 OF_CMS = {
     "harmless: an older patch, another heap, comments": Change(f"dpkg -i /root/7.4.2.deb; sed -i s/Xmx2G/Xmx4G/ {DEFAULTS}; sed -i -e 's/=/ = /' -e '1i # copied' {PROPERTIES}"),
     "pg_hba.conf rejects it": Change(f"sed -i \"1i host all all $(getent hosts $1 | cut -d' ' -f1)/32 reject\" /etc/postgresql/15/main/pg_hba.conf; {PSQL} 'SELECT pg_reload_conf()'", "database-refuses", "master"),
-    "not mounted": Change(f"umount {STATE}", "directory-not-mounted"),
+    "not mounted, and its export is gone": Change(f"umount {STATE}; sed -i s,/exports/,/gone/, /etc/fstab", "directory-not-mounted"),
     "the database's name leads to an old copy": Change(resolve("db.example.com", "192.0.2.3"), "database-mismatch"),
     "harmless: another user of the database, by its address": Change(database(user="twin", password="other", host="192.0.2.2:5432")),
     "a user without rights": Change(database(user="reader"), "database-refuses"),

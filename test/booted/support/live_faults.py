@@ -48,7 +48,8 @@ def hanging(path):
 
 
 def unmounted(path):
-    return Fault(_unmount(path), f"mount {path}")
+    """cmha may have mounted it again."""
+    return Fault(_unmount(path), f"findmnt {path} || mount {path}")
 
 
 def read_only(path):
@@ -68,6 +69,11 @@ STUCK_ROLE = Fault(
     f"{_unmount('/mnt/stuck')}; systemctl stop stuck-mount",
 )
 # On the master
+_EXPORTS = "/mnt/cm-shared/exports"
+# For mounts that are yet to be made. systemd would create a missing source, so a file takes its place.
+FILER_AWAY = Fault(
+    f"mv {_EXPORTS} {_EXPORTS}.away; touch {_EXPORTS}", f"rm {_EXPORTS}; mv {_EXPORTS}.away {_EXPORTS}"
+)
 DATABASE_DOWN = Fault("systemctl stop postgresql@15-main", "systemctl start postgresql@15-main")
 
 

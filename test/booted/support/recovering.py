@@ -8,6 +8,8 @@ from functools import partial
 from cmhalab import orders
 from day_two import SERVER, active_node, peer
 from guide import wait_for
+from labs import HOSTS
+from live_faults import DATABASE_DOWN, FILER_AWAY, during
 
 COMMAND = "salt-run cmha.recover site=lab"
 _SCREEN = 24
@@ -50,6 +52,18 @@ def lose_power(lab, *hosts, back=None):
     with ThreadPoolExecutor() as pool:
         list(pool.map(partial(lab.run, "crash"), hosts))
         list(pool.map(partial(lab.run, "boot"), back or hosts))
+
+
+@contextmanager
+def boots_before_filer_and_database(lab):
+    """The power fails. All hosts boot, and their mounts fail; filer and database are back after the block."""
+    for host in HOSTS:
+        lab.on(host, "sed", "-i", "s/ none bind 0 0$/ none bind,nofail 0 0/", "/etc/fstab")
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(partial(lab.run, "crash"), HOSTS))
+        with during(lab, DATABASE_DOWN, "master"), during(lab, FILER_AWAY, "master"):
+            list(pool.map(partial(lab.run, "boot"), HOSTS))
+            yield
 
 
 @contextmanager

@@ -13,7 +13,7 @@ Every two faults on a played pair, judged by what is true there, never by cmha's
 from __future__ import annotations
 
 import itertools
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from played import faults, stage
@@ -136,6 +136,7 @@ class _Judge:
             "2: a newer server upgrades the database": kind == "upgrade",
             "2: a move ends on the unfit host where it began": kind == "return",
             "3: the service starts in a pause": kind == "start" and self.pair.is_paused,
+            "3: a directory is mounted that was to stay as it is": kind == "mount" and is_so,
             "3: a cluster starts that was to stay out": kind == "join" and is_so,
             "3: a live host that is out is fenced": kind == "fence" and is_so,
         }
@@ -193,7 +194,15 @@ class _Judge:
         peer = self.pair.peer(host)
         is_drawn_back = peer.is_preferred and peer.is_member and peer.process is not Process.NONE
         is_chosen = host.has_left or host.is_in_standby or is_drawn_back
-        return self.pair.is_fit(host) and host.answers_salt and not is_chosen
+        is_fit = self.pair.is_fit(host) or self._needs_only_its_mount(host)
+        return is_fit and host.answers_salt and not is_chosen
+
+    def _needs_only_its_mount(self, host):
+        """One that a person may have unmounted stays so while the service runs anywhere."""
+        runs = any(each.process is not Process.NONE for each in self.pair.hosts)
+        may_mount = host.has_mount_failed_at_boot or not runs
+        mounted = replace(host, flaws=host.flaws - {Flaw.UNMOUNTED})
+        return may_mount and self.pair.site.has_filer and self.pair.is_fit(mounted)
 
     def _lets_go(self, host):
         """Whether the service is known to be gone from that host, or can be ended there."""

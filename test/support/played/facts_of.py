@@ -68,6 +68,7 @@ def needs(pair, host):
         "unfinished": installed.unfinished,
         "directories": {SHARED[pair.role]: directory(host, SHARED[pair.role])},
         "reach": reach(pair, host),
+        "failed_at_boot": [SHARED[pair.role]] if host.has_mount_failed_at_boot else [],
         "admission": None,
         "files": {},
         "replaced": {_KEY: True, _DRIVER: True} if missing and runs else {},
@@ -191,12 +192,17 @@ def _of_cluster(pair, host):
         if host.maintenance == "pause"
         else None,
         "unable": [fault] if fault else [],
+        "self_heal": None if Flaw.NO_HEALER in host.flaws else {"runs": True, "line": None},
         "unfenced": unfenced(pair, pair.peer(host))
         if host is pair.where and pair.peer(host).is_member
         else [],
     }
     if is_hindered:
-        found["unable"].append(f"Pacemaker keeps {pair.resource} from {host.name}")
+        has_failed = pair.failures.get((host, pair.resource)) == "start"
+        text, advice = f"Pacemaker keeps {pair.resource} from {host.name}", "crm_resource --cleanup"
+        code = "resource-failed" if has_failed else "blocked-by-node-attribute"
+        found["unable"].append(f"{text}; {advice}")
+        found["findings"] = [{"code": code, "text": text, "advice": advice, "subject": None}]
     if is_started:
         forecast = _forecast(pair, host)
         found["since"] = {pair.where.name: _epoch(pair, pair.since)}

@@ -101,6 +101,18 @@ def _crash_and_boot(pair, host):
     pair.boot(host)
 
 
+def _boot_before_filer(pair, host):
+    pair.site.has_filer = False
+    _crash_and_boot(pair, host)
+    pair.site.has_filer = True
+
+
+def _end_cluster(pair, host):
+    """Its daemons are killed where nobody fences it for that, and the service runs on."""
+    if host.is_member and not pair.peer(host).is_member and not pair.operation:
+        pair.leave(host)
+
+
 def _lose_with_bmc(pair, host):
     host.flaws.add(Flaw.DEAD_BMC)
     pair.cut_power(host)
@@ -154,6 +166,8 @@ FAULTS = (
     Fault("the service is started by hand", _start_by_hand, (" too", "outside"), True, _STANDBY),
     Fault("the host is cut off", _isolate, _SILENT, strikes=True),
     Fault("the host crashes and boots", _crash_and_boot, strikes=True),
+    Fault("the host crashes, and boots before the filer", _boot_before_filer, ("isn't mounted",), strikes=True),
+    Fault("the last cluster ends, and the service runs on", _end_cluster, ("outside",), True, _ACTIVE),
     Fault("the host crashes and stays off", _crash, _SILENT, strikes=True),
     Fault("the host loses power with its BMC", _lose_with_bmc, _SILENT, strikes=True, needs_fencing=True),
     Fault("the rack goes dark", _lose_rack, _SILENT, True, _ONE, _MGMT, needs_fencing=True),

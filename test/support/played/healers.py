@@ -11,7 +11,7 @@ from played import facts_of
 from played.world import Flaw, Process
 
 from _cmha.cib import heal_constraint
-from _cmha.cloudera import heal_note, lacks, packages
+from _cmha.cloudera import heal_note, lacks, mounting, packages
 from _cmha.cloudera.inspected_host import REACH
 from _cmha.host.actions import heal_surveyor, heal_tools, healer
 from _cmha.pacemaker import crm_mon
@@ -44,6 +44,9 @@ class Healers:
         return [
             (heal_tools, "run", self._run),
             (heal_surveyor, "Surveyor", lambda *_: surveyor),
+            (mounting, "has_failed_at_boot", lambda *_: self._host.has_mount_failed_at_boot),
+            (mounting, "list_next", lambda _, points: points),
+            (mounting, "begin", self._mount),
             (crm_mon, "status", lambda _: facts_of.cluster(self._pair)),
             (lacks.Prober, "_run_apart", lambda _, looks: self._probe(looks)),
             (packages, "read_dpkg", facts_of.read_dpkg),
@@ -115,6 +118,12 @@ class Healers:
             self._act()
             self._pair.clean_up(self._host, self._pair.resource)
         return self._attrd_updater(words) if tool == "attrd_updater" else ""
+
+    def _mount(self, _files, _point):
+        actor = self._pair.actor
+        self._act()
+        self._pair.mount(self._host)
+        self._pair.actor = actor
 
     def _act(self):
         if self._pair.actor == "Pacemaker":

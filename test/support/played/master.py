@@ -183,6 +183,10 @@ class _Jobs:
     def cmha_start(self, **_):
         self.pair.start_cluster(self.host)
 
+    def cmha_start_mount(self, points):
+        self.pair.mount(self.host)
+        return None if self.site.has_filer else f"mount {points[0]} got no answer within 15 s"
+
     def cmha_start_with_peer(self, _seconds):
         starting = [each for each in self.pair.hosts if not each.has_cluster]
         self.pair.start_cluster(*starting)

@@ -130,8 +130,8 @@ class Stage:
         names = asked[1].split(",") if asked else []
         return [name for name in names if not self.site.find(name)[1].is_on]
 
-    def resume(self):
-        return pause.resume(self.opts, SITE, self.outlines[-1], force=False, confirm=True)
+    def resume(self, force=False):
+        return pause.resume(self.opts, SITE, self.outlines[-1], force=force, confirm=True)
 
     def recover(self, is_off=(), use=(), confirm=True):
         self.pair.actor = "recover"

@@ -64,6 +64,7 @@ class Host:
     process: Process = Process.NONE
     roles: frozenset = frozenset()
     version: str = VERSION
+    has_mount_failed_at_boot: bool = False
     # In the CIB on its disk
     maintenance: str | None = None
     # Transient and private node attributes
@@ -210,6 +211,20 @@ class Pair:
     def boot(self, host):
         host.is_on, host.booted = True, self.site.now
         host.flaws -= OF_MOUNTS
+        host.has_mount_failed_at_boot = not self.site.has_filer
+        host.flaws |= set() if self.site.has_filer else {Flaw.UNMOUNTED}
+
+    def mount(self, host):
+        """As fstab says."""
+        if Flaw.UNMOUNTED not in host.flaws or not self.site.has_filer:
+            return
+        has_other = any(self.serves(each) for each in self.hosts)
+        is_chosen = self.is_paused or (has_other and not host.has_mount_failed_at_boot)
+        self.events.append(
+            ("mount", host, self.actor, is_chosen or host.process is not Process.NONE)
+        )
+        host.flaws.remove(Flaw.UNMOUNTED)
+        host.has_mount_failed_at_boot = False
 
     def leave(self, host):
         host.has_cluster, host.attributes = False, {}
@@ -358,6 +373,9 @@ class Pair:
             self.failures[host, self.resource], self.where = "start", None
 
     def _starts(self, host):
+        if self.site.has_filer:  # the resource agent mounts
+            host.flaws.discard(Flaw.UNMOUNTED)
+            host.has_mount_failed_at_boot = False
         lacks_database = Flaw.NO_PORT in host.flaws or host.version != self.database
         return not host.flaws & _AGAINST_A_START and not (self.role == "server" and lacks_database)
 
@@ -366,7 +384,7 @@ class Site:
     """``lookers`` are called at each tick, after Pacemaker."""
 
     def __init__(self, names, is_fenced):
-        self.now, self.lookers = 0, []
+        self.now, self.lookers, self.has_filer = 0, [], True
         self.pairs = {name: Pair(self, name, is_fenced) for name in names}
 
     def find(self, name):

@@ -19,6 +19,7 @@ def host(request, formula, tmp_path):
     text, tables = host.script.read_text(), "FSTAB=/etc/fstab MOUNTS=/proc/mounts"
     assert tables in text
     host.script.write_text(text.replace(tables, f"FSTAB={tmp_path}/fstab MOUNTS={tmp_path}/mounts"))
+    host._write_program("bin/mount", "#!/bin/sh\necho 'mount: no route to host' >&2; exit 32")
     host.shared = (
         needs_server.DIRECTORY if request.param == "server" else "/var/lib/cloudera-host-monitor"
     )

@@ -19,6 +19,7 @@ from _cmha.cloudera.inspected_host import Host
 
 KEY, UUID, HOME = "/opt/tls/host.key", f"{AGENT_STATE}/uuid", "/srv/jdk-11.0.2"
 BUNDLED, NEWER = "/opt/cloudera/cm/lib/mysql-5.jar", "/opt/cloudera/cm/lib/mysql-8.jar"
+JAR, USUAL_JAVA = "/opt/cloudera/cm/lib/server-7.4.4.jar", "/usr/java/jdk/bin/java"
 CLASS = "com/mysql/jdbc/Driver.class"
 
 
@@ -61,6 +62,8 @@ LAST_START = {
     "db.properties can't be read": ("server", [both("chmod", PROPERTIES, 0o200), since_start(changed=PROPERTIES)], "file-unusable", "can't be read"),
     "db.properties is the package's": ("server", [both("write", PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\n"), since_start(changed=PROPERTIES)], "database-mismatch", "names no database"),
     "the defaults have a syntax error": ("server", [both("edit", DEFAULTS, '2G"', "2G"), since_start(changed=DEFAULTS)], "file-unusable", "syntax error"),
+    "a Java that another file names is replaced": ("server", [both("write", f"{HOME}/bin/java", "x", 0o755), both("remove", USUAL_JAVA), on_active("serve", HOME), update_java], "java-missing", f"a has no Java in {HOME}"),
+    "the server's jar is gone": ("server", [since_start(gone=JAR)], "file-unusable", JAR),
     "the user is gone": ("server", [both("write", "/etc/passwd", ""), since_start(gone="cloudera-scm")], "user-mismatch", "has no user"),
     "the agent's key is gone": ("agent", [both("remove", KEY), since_start(gone=KEY)], "file-unusable", KEY),
     "the agent's uuid is gone": ("agent", [both("remove", UUID), since_start(gone=UUID)], "agent-identity-mismatch", UUID),
@@ -71,6 +74,7 @@ HEALTHY = {
     "JAVA_HOME names the new Java": ("server", [*runs_with(HOME), update_java, both("edit", DEFAULTS, "11.0.2", "11.0.3"), since_start(changed=DEFAULTS)]),
     "the driver is a newer one": ("server", [both("write_jar", DRIVER, CLASS), since_start(changed=DRIVER)]),
     "the bundled driver has another name": ("server", [both("remove", DRIVER), both("write_jar", NEWER, CLASS), since_start(gone=BUNDLED)]),
+    "the server's jar has a newer name": ("server", [both("write", JAR.replace("7.4.4", "7.4.5"), "x"), since_start(gone=JAR)]),
     "the keystore is renewed": ("server", [both("write", needs_server.KEYSTORE, "x"), since_start(changed=needs_server.KEYSTORE)]),
     "the driver was never where cmha looks": ("server", [both("remove", DRIVER), since_start(changed=BUNDLED)]),
     "a file that nothing needs is gone": ("server", [since_start(gone="/etc/cloudera-scm-server/old.conf")]),
@@ -123,13 +127,14 @@ def test_preflight_warns_before_a_change(world):
 SERVER, DAY = "cms:7182", 86400
 
 
-def judged(refusal, days, **more):
+def judged(refusal, days, of_host=None, **more):
     """Of two agents whose handshakes end alike, with a server whose certificate has so many days left."""
     needs = {
         **facts.NEEDS,
         "reach": {"to": SERVER, "fault": None},
         "admission": {"to": SERVER, "refusal": refusal, "instance": None, **more},
         "presented": {SERVER: time.time() + days * DAY},
+        **(of_host or {}),
     }
     return fitness.judge("agent", *(Host(name, needs, needs, time.time()) for name in "ab"), ())
 
@@ -144,6 +149,28 @@ def test_an_expiry_that_the_agents_refuse_is_certain_and_the_servers_pair_is_tol
     )
     (blamed,) = certificates.blame_server([{"fitness": {"a": {"findings": [found]}}}])
     assert (blamed.text, blamed.severity) == (found.text, "warning")
+
+
+def test_a_host_of_22c35d7b_says_an_expiry_only_in_words():
+    assert [each.severity for each in judged("certificate has expired", 300)] == ["error"]
+
+
+@pytest.mark.parametrize(("days", "severity"), [(-1, "error"), (300, "warning")])
+def test_java_refuses_an_agents_expired_certificate_without_saying_why(days, severity):
+    own = {"use": "certificate", "fault": None, "ends": time.time() + days * DAY, "keys": []}
+    found = judged(
+        "alert certificate unknown", 300, {"files": {"/own.pem": own}}, has_expired=False
+    )
+    assert [each.severity for each in found] == [severity]
+
+
+@pytest.mark.parametrize(
+    ("replaced", "severities"), [({"/etc/db-ca.pem": False}, ["error"]), ({}, [])]
+)
+def test_keys_that_load_no_more_since_they_were_replaced(replaced, severities):
+    assert [
+        each.severity for each in judged("they don't load", 300, {"replaced": replaced})
+    ] == severities
 
 
 def test_another_refusal_of_both_hosts_is_a_warning():

@@ -111,7 +111,7 @@ CASES = {
     "the paused host boots, and its peer has left": (down(PAUSED, STOPPED, known={**LEFT_B, "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a", "took b out"),
     "the paused host boots, and its peer is silent": (down(PAUSED, SILENT), State.CLUSTER_STOPPED, "? hb"),
     "the paused host boots in its peer's patch": (down(PAUSED, STOPPED, known={"patching": "b", "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a"),
-    "only the master knows of the pause": (down(SILENT, STOPPED, known={"pause": PAUSE, "off": ["a"]}), State.CLUSTER_STOPPED, "", "paused by ann; to end that"),
+    "only the master knows of the pause": (down(SILENT, STOPPED, known={"pause": PAUSE, "off": ["a"]}), State.CLUSTER_STOPPED, "", "paused by ann; if a has no power: .* force=True"),
 
     "a split brain": (pair(ACTIVE, STOPPED, errors=["split-brain"]), State.IN_DOUBT, ""),
     "a daemon hangs": (pair(ACTIVE, STOPPED, has_hanging_daemon=True), State.IN_DOUBT, ""),

@@ -162,7 +162,7 @@ def test_faults_that_alternate_move_it_once_in_half_an_hour(pair):
         (UNREACHED, {"is_settled": False}, Check(), "at work"),
         (UNREACHED, {"failures": {"b": Failure("start", "")}}, Check(), "start has failed on b"),
         (UNREACHED, {}, NO_DRIVER, "b has no driver"),
-        (UNREACHED, {}, None, "once the checks of both hosts have passed"),
+        (UNREACHED, {}, None, "stays, since a host's checks give no result"),
     ],
 )
 def test_what_keeps_the_service_is_said(pair, state, cluster, check, why):
@@ -394,5 +394,11 @@ def test_the_note_of_22c35d7b_opens_whole():
     )
     memory = Memory.from_json(noted)
     del noted["packages"]  # they are read anew at each look
-    assert memory.to_json() == {**noted, "asked_at": 0}
+    assert memory.to_json() == {
+        **noted,
+        "asked_at": 0,
+        "next_check": 0,
+        "by_fstab": [],
+        "by_others": [],
+    }
     assert memory.hearing.message.seconds == {DATABASE: 95}

@@ -230,6 +230,7 @@ def test_a_good_pair(judge, facts):
             host: {
                 "node": node,
                 "cloudera": {"cloudera-manager-server": "7.4.4"},
+                "certificates": {"/etc/db-ca.pem": 10**10},
                 **dict.fromkeys(("booted", "corosync", "pacemaker")),
             }
             for host, node in ((CMS1, "cms1"), (CMS2, "cms2"))
@@ -400,6 +401,7 @@ def test_a_stopped_host_that_says_when_it_has_booted(judge, facts):
         "node": "cms2",
         "booted": "2023-11-14T22:13:20Z",
         "cloudera": {"cloudera-manager-server": "7.4.4"},
+        "certificates": {"/etc/db-ca.pem": 10**10},
         "corosync": "3.1.7",
         "pacemaker": None,
     }

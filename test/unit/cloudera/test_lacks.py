@@ -18,7 +18,7 @@ SHARED = {
 
 
 def look(probe):
-    host = type("Host", (), {"directory": lambda self, path: probe()})()
+    host = type("Host", (), {"directory": lambda self, path: probe(), "text": lambda *_: ""})()
     return lacks.Prober(host, "server", ["database"]).look([DIRECTORY]).get(DIRECTORY)
 
 
@@ -40,3 +40,22 @@ def test_what_the_kernel_says(seen, state):
 def test_a_probe_that_dies_or_freezes_knows_nothing(ending, monkeypatch):
     monkeypatch.setattr(lacks, "_LOOK_SECONDS", 1)
     assert look(lambda: os.kill(os.getpid(), ending)) == lacks.UNKNOWN
+
+
+@pytest.mark.parametrize("is_in_fstab", [True, False])
+def test_a_mount_that_was_given_up_is_forgotten_and_one_of_a_unit_is_missed(is_in_fstab):
+    """It leaves fstab first, and cmha-heal renews itself before the umount."""
+    files = {"/etc/fstab": f"filer:/a {DIRECTORY} nfs rw" if is_in_fstab else ""}
+    seen, shared = dict(SHARED), lacks.Shared()
+    host = type(
+        "Host", (), {"directory": lambda *_: seen, "text": lambda _, path: files.get(path, "")}
+    )()
+
+    def state():
+        return lacks.Prober(host, "server", ["database"], shared).look([DIRECTORY]).get(DIRECTORY)
+
+    assert state() == lacks.THERE
+    files.clear()
+    assert state() == lacks.THERE
+    seen["source"] = None
+    assert state() == (None if is_in_fstab else lacks.UNMOUNTED)

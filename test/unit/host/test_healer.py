@@ -1,6 +1,7 @@
 """What cmha-heal asks of its host, and tells Pacemaker, on a played pair."""
 
 import subprocess
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -66,6 +67,17 @@ def test_an_idle_healer_only_listens_and_reads_the_cluster_now_and_then(played):
     tools = [each.split()[0] for each in played.tools[played.active]]
     assert (tools.count("attrd_updater"), tools.count("cibadmin"), len(tools)) == (12, 2, 16)
     assert (played.healers.surveys, played.words[played.active]) == (0, "whole")
+
+
+@pytest.mark.parametrize(("host", "task"), [("active", "monitor"), ("standby", "start")])
+def test_an_old_failure_leaves_the_healers_idle(played, host, task):
+    played.pair.failures[getattr(played, host), played.pair.resource] = task
+    live(played, 90)
+    live(played, 60)
+    assert (played.healers.are_idle, [len(each) for each in played.tools.values()]) == (
+        True,
+        [16, 16],
+    )
 
 
 def test_a_move_is_reported_once_and_its_points_go_when_the_old_host_is_whole(played):
@@ -182,6 +194,8 @@ def test_a_failed_start_is_tried_again_by_its_own_host(played):
 
 
 def test_a_healer_that_tries_again_is_alert_before_any_message(played):
+    played.pair.where, played.active.process = None, Process.NONE
+    process_on(played, played.active)._read_at = -1000
     process_on(played, played.active)._memory.tries.last_failure = "start failed"
     played.healers.look(played.pair, played.active)
     assert process_on(played, played.active).is_alert
@@ -196,8 +210,106 @@ def test_a_standby_forgets_its_excused_failure_after_a_check(played):
     assert (played.pair.failures, played.healers.surveys > 0) == ({}, True)
 
 
+def test_a_standby_that_was_unfit_at_its_check_is_checked_again(played):
+    played.standby.flaws |= {Flaw.NO_PORT, Flaw.NO_FILE}
+    played.pair.failures[played.standby, played.pair.resource] = "start"
+    live(played, 10)
+    played.standby.flaws.remove(Flaw.NO_PORT)
+    live(played, 60)
+    assert (len(played.pair.failures), played.healers.are_idle) == (1, True)
+    played.standby.flaws.clear()
+    live(played, 620)
+    assert played.pair.failures == {}
+
+
+def in_a_group(xml):
+    service = '<primitive id="cloudera-scm-server" class="ocf" provider="cm" type="server"/>'
+    members = "".join(
+        f'<primitive id="{each}" class="ocf" provider="x" type="y"/>' for each in ("fs", "ip")
+    )
+    return xml.replace(service, f'<group id="all">{members}{service}</group>')
+
+
+@pytest.mark.parametrize(
+    ("failures", "is_tried"),
+    [
+        ({"fs": "start"}, True),
+        ({"ip": "start", "fs": "stop"}, False),
+        ({"another": "start"}, False),
+    ],
+)
+def test_a_members_failed_start_is_tried_again_and_its_failed_stop_never(
+    played, failures, is_tried
+):
+    played.edit_cib, played.pair.where, played.active.process = in_a_group, None, Process.NONE
+    played.patch.setattr(played.pair, "tick", lambda: None)
+    for host in played.pair.hosts:
+        played.pair.failures.update({(host, name): task for name, task in failures.items()})
+    live(played, 90)
+    cleanups = {each for each in played.tools[played.active] if "--cleanup" in each}
+    assert cleanups == ({"crm_resource --cleanup --resource fs --node cms1"} if is_tried else set())
+
+
+PRIMARY, REPLICA = "primary:5432", "replica:5432"
+
+
+@pytest.mark.parametrize(
+    ("of_active", "of_standby", "has_page_failed", "moves"),
+    [
+        ([PRIMARY], [], True, True),
+        ([PRIMARY], [], False, False),
+        ([REPLICA], [REPLICA], True, False),
+        ([], [REPLICA], True, False),
+    ],
+)
+def test_a_database_with_two_servers(played, of_active, of_standby, has_page_failed, moves):
+    """The lists have the servers that each host doesn't reach."""
+
+    def probe(_, looks, usual=played.healers._probe):
+        missed = of_active if played.healers._host is played.active else of_standby
+        each = {"servers": {to: to not in missed for to in (PRIMARY, REPLICA)}}
+        return {**usual(looks), **(each if "servers" in looks else {})}
+
+    def has_failed():
+        return has_page_failed and played.healers._host is played.active is played.pair.where
+
+    played.patch.setattr(lacks.Prober, "_run_apart", probe)
+    played.patch.setattr(lacks.hang_ups, "has_page_failed", has_failed)
+    played.active.is_preferred = True
+    live(played, 3 * LONG_ENOUGH)
+    assert (played.pair.where is played.standby, played.words[played.active]) == (
+        moves,
+        "lacking" if moves else "whole",
+    )
+
+
+@pytest.mark.parametrize("name", ["mgmt"])
+def test_a_standby_below_the_clusters_mount_probes_what_the_active_host_names(played):
+    mount = (
+        '<primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"><instance_attributes id="i">'
+        '<nvpair id="d" name="directory" value="/etc/cloudera-scm-agent"/></instance_attributes></primitive>'
+    )
+
+    def probe(_, looks, usual=played.healers._probe):
+        found, look = usual(looks), looks.get(lacks.REACH)
+        if played.healers._host is played.active:
+            return found
+        package = {"to": "localhost:7182", "fault": "connection refused"}
+        reach = look and (look() if look.func is lacks._try_address else package)
+        return {**found, lacks.REACH: reach}
+
+    played.patch.setattr(lacks.Prober, "_run_apart", probe)
+    played.patch.setattr(lacks.tcp, "why_unreachable", lambda *_: None)
+    played.edit_cib = lambda xml: xml.replace("</resources>", f"{mount}</resources>")
+    live(played, 60)
+    assert played.healers.are_idle
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, LONG_ENOUGH)
+    assert played.pair.where is played.standby
+
+
 def test_the_first_message_after_a_failure_has_the_packages(played):
-    played.pair.failures[played.active, played.pair.resource] = "monitor"
+    played.pair.failures[played.standby, played.pair.resource] = "start"
     live(played, 30)
     sent = [each for each in played.tools[played.active] if "--update" in each]
     assert (len(sent), "7.4.4" in sent[0]) == (1, True)
@@ -374,9 +486,12 @@ def test_a_tool_that_is_late_is_killed_with_what_it_has_started(monkeypatch):
 @pytest.mark.parametrize("reason", [None, "the peer's proxy hangs up", "a start has failed"])
 def test_when_the_healer_suspects_a_proxy_without_a_failed_page(played, reason):
     own, suspected = process_on(played, played.standby), []
-    played.patch.setattr(lacks.Prober, "look", lambda _, __, is_so: suspected.append(is_so) or {})
+    played.patch.setattr(
+        lacks.Prober, "look", lambda _, __, hints: suspected.append(hints.is_suspected) or {}
+    )
     if reason == "a start has failed":
         own._memory.tries.last_failure = "start failed"
+        own._cluster = replace(own._cluster, is_started=False)
     elif reason:
         own._memory.hearing.heard = {"states": {"db:5432": lacks.HUNG_UP}}
     played.healers.look(played.pair, played.standby)

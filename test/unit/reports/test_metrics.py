@@ -108,6 +108,11 @@ def test_times_are_seconds_since_1970_and_missing_where_unknown():
         'cmha_status_timestamp_seconds{selection="*"}': NOW,
         f"cmha_pair_paused_timestamp_seconds{{{CMS}}}": NOW - 3600,
         f"cmha_pair_last_drill_timestamp_seconds{{{CMS}}}": NOW,
+        **{
+            f'cmha_node_certificate_expiry_timestamp_seconds{{{CMS},node="{node}",{file}}}': 10**10
+            for node in ("cms1", "cms2")
+            for file in ['certificate="/etc/db-ca.pem"']
+        },
     }
 
 

@@ -38,6 +38,8 @@ KNOWN = {
     "neither host has its driver": (case("cms", "a needed file is missing, both", "a needed mount is away, active"), "active"),
     "neither host has its Java": (case("cms", "an update has replaced JAVA_HOME, both", "a needed mount is away, active"), "active"),
     "the server's certificate has expired": (case("mgmt", "the server's certificate has expired, both", "a needed mount is away, active"), "active"),
+    "the cluster ends beside a host that has left": (case("cms", "salt-minion is down, standby", "the last cluster ends, and the service runs on, active", "left"), "active"),
+    "a move leaves a role stopped": (case("mgmt", "the service hangs, active", "a role is stopped in Cloudera Manager, active", "patch"), None),
     "the servers are down": (case("mgmt", "a needed mount is away, active", "both servers crash, and start slowly, active"), "standby"),
     "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
     "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),
@@ -71,7 +73,10 @@ def test_a_pause_that_only_the_master_knows_holds_until_its_resume():
         played.make(faults.BY_NAME["the host crashes and stays off"], "active")
         refused = played.recover(is_off=["cms1"], use=["cms2"])
         assert (refused.steps, "paused by alice" in refused.told) == ([], True)
-        assert played.resume()["steps"] == ["end the pause of alice, which this master remembers"]
+        assert played.resume()["error"]  # the cluster of cms1 may run, and be paused
+        assert played.resume(force=True)["steps"] == [
+            "end the pause of alice, which this master remembers"
+        ]
         assert played.recover(is_off=["cms1"], use=["cms2"]).code == 0
 
 

@@ -21,6 +21,8 @@ _PROGRAM = (
 )
 # A survey that takes no longer costs no further look
 _WAIT_SECONDS = 4
+# After a survey that has failed
+_RETRY_SECONDS = 20
 # A fence device has 25 s, and three times as long on a busy host
 _LONGEST_SECONDS = 180
 
@@ -39,6 +41,7 @@ class Surveyor:
         """The last survey for this question of ``heal_survey.take``. One that is older is taken anew."""
         if question != self._question:
             self.forget()
+        lasts_seconds = lasts_seconds if self._survey else _RETRY_SECONDS
         is_due = self._question is None or heal_note.now() - self._began > lasts_seconds
         if is_due and not self._is_running():
             self._begin(question)

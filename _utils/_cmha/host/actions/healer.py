@@ -15,7 +15,7 @@ from _cmha.cib import configuration, dependencies, heal_constraint
 from _cmha.cloudera import heal_note, lacks, needs_agent, needs_server, packages, roles
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.fencing import in_cib
-from _cmha.host.actions import heal_surveyor, heal_tools
+from _cmha.host.actions import heal_mounter, heal_surveyor, heal_tools
 from _cmha.pacemaker import alert_spool, crm_mon
 from _cmha.util import mounts
 
@@ -27,6 +27,7 @@ _LIFE_SECONDS = 600
 # For how long the standby's survey of itself counts, and the one that the active host sends
 _OWN_SURVEY_SECONDS, _SENT_SURVEY_SECONDS = 60, 600
 _NO_PACKAGES = packages.Installed({}, [])
+_WEIGHTS = {"start": 1, "stop": 2}
 
 
 def main(settings: dict[str, Any]) -> None:
@@ -43,9 +44,12 @@ class Healer:
 
     def __init__(self, settings: dict[str, Any]) -> None:
         self._settings, self._resource = settings, settings["resource"]
-        self._prober = lacks.Prober(HostFiles(), settings["role"], settings["skipped"])
         self._surveyor = heal_surveyor.Surveyor(settings, heal_note.SURVEY)
         self._memory = Memory.from_json(heal_note.load().get("healing", {}))
+        role, skipped = settings["role"], settings["skipped"]
+        self._prober = lacks.Prober(HostFiles(), role, skipped, self._memory.shared)
+        self._mounter = heal_mounter.Mounter(HostFiles())
+        self._installed = _NO_PACKAGES
         self._cluster: Cluster | None = None
         self._cluster_mounts: list[str] = []
         self._sent: tuple[int, Survey] | None = None
@@ -59,7 +63,8 @@ class Healer:
         except (OSError, subprocess.SubprocessError):  # no cluster runs here, or it doesn't answer
             self._cluster = None
         if not self._cluster:
-            self._memory = Memory(moves=Moves(next_move=self._memory.moves.next_move))
+            moves = Moves(next_move=self._memory.moves.next_move)
+            self._memory = Memory(moves=moves, shared=self._memory.shared)
             self._surveyor.forget()
             self.is_alert = False
         note = {"healing": self._memory.to_json(), "line": line}
@@ -68,35 +73,55 @@ class Healer:
     def _look_and_act(self) -> tuple[str, str | None]:
         """Returns the word for the resource agents, and a line for status."""
         memory, began = self._memory, heal_note.now()
-        is_suspected = lacks.HUNG_UP in memory.hearing.message.states.values() or bool(
-            memory.tries.last_failure
-        )
-        states = self._prober.look(self._directories(), is_suspected)
+        states = self._prober.look(self._directories(), self._hints())
         memory.looks.see(states, began, heal_note.now())
         messages = heal_tools.read_messages()
-        self.is_alert = bool(
-            memory.looks.lacking or memory.moves.takes_over or memory.tries.last_failure or messages
-        )
-        if self.is_alert or began - self._read_at >= _CLUSTER_SECONDS:
+        heard = messages.get(self._settings["nodes"][1], {})
+        has_news = heard != memory.hearing.heard or bool(self._prober.misses)
+        is_old = began - self._read_at >= _CLUSTER_SECONDS
+        if is_read := has_news or is_old or self_heal.is_alert(memory, self._cluster):
             self._read_cluster()
         if not (cluster := self._cluster):
             return "off", None
-        view = self._observe(cluster, messages.get(cluster.peer, {}))
+        view = self._observe(cluster, heard, is_read)
         move, retry = self_heal.decide(view), heal_retry.decide(view)
         self._move(cluster, move)
         self._retry(cluster, retry)
         self._ask_for_survey(move.needs_check or retry.needs_check)
+        points = self._prober.unmounted if heal_retry.may_mount(cluster) else []
+        self._mounter.keep_trying(points, only_failed_at_boot=not heal_retry.is_start_due(cluster))
+        self.is_alert = self_heal.is_alert(memory, cluster) or bool(self._prober.misses)
         if (message := self_heal.tell(view).to_json()) != messages.get(cluster.here, {}):
             heal_tools.send_message(message)
         return self._watch_agent(cluster), retry.line or move.line
 
-    def _observe(self, cluster: Cluster, heard: dict[str, Any]) -> View:
+    def _hints(self) -> lacks.Hints:
+        heard, cluster = self._memory.hearing.message, self._cluster
+        is_down = cluster is not None and not cluster.is_started
+        is_active = cluster is not None and cluster.here in cluster.active
+        settings = needs_agent.SETTINGS_DIRECTORY
+        return lacks.Hints(
+            is_suspected=lacks.HUNG_UP in heard.states.values()
+            or (is_down and bool(self._memory.tries.last_failure)),
+            peer_misses=bool(heard.misses),
+            peer_reaches=heard.reaches,
+            has_settings=is_active or not self._is_the_clusters(settings),
+            peers_server=heard.server if heard.has_lack else None,
+        )
+
+    def _observe(self, cluster: Cluster, heard: dict[str, Any], is_read: bool) -> View:
+        """``is_read``: the cluster was read in this look. The packages are read as often."""
         memory, now = self._memory, self._memory.looks.now
         memory.hearing.hear(heard, cluster, now)
         memory.moves.see(cluster, now)
         heal_retry.observe(memory, cluster)
-        installed = self._read_packages() if self.is_alert or cluster.failures else _NO_PACKAGES
-        return View(cluster, memory, installed, self._survey(cluster))
+        is_told = self._prober.misses or self_heal.needs_versions(memory, cluster)
+        if not is_told and not self_heal.is_alert(memory, cluster):
+            self._installed = _NO_PACKAGES
+        elif is_read or self._installed is _NO_PACKAGES:
+            self._installed = self._read_packages()
+        check, prober = self._survey(cluster), self._prober
+        return View(cluster, memory, self._installed, check, prober.misses, prober.reaches)
 
     def _move(self, cluster: Cluster, decision: self_heal.Decision) -> None:
         had_points = cluster.has_points or self._memory.moves.takes_over
@@ -112,7 +137,7 @@ class Healer:
         heal_retry.remember(self._memory, decision)
         if decision.cleans_up:
             self._report("retry", cluster.here, self._memory.tries.last_failure)
-            heal_tools.clean_up(self._resource, cluster.here)
+            heal_tools.clean_up(cluster.failures[cluster.here].resource, cluster.here)
 
     def _watch_agent(self, cluster: Cluster) -> str:
         was_silent = self._is_silent
@@ -176,11 +201,10 @@ class Healer:
             if self._cluster and self._cluster.active == [self._cluster.peer]:
                 unused -= self._memory.hearing.message.states.keys()
             paths = {*needs_agent.DIRECTORIES, self._prober.lib_dir} - unused
-        return {
-            path
-            for path in paths
-            if not any(mounts.is_within(path, each) for each in self._cluster_mounts)
-        }
+        return {path for path in paths if not self._is_the_clusters(path)}
+
+    def _is_the_clusters(self, path: str) -> bool:
+        return any(mounts.is_within(path, each) for each in self._cluster_mounts)
 
     def _read_cluster(self) -> Cluster | None:
         """``None`` where the CIB has no constraint for healing."""
@@ -213,15 +237,28 @@ class Healer:
             is_started=bool(service["started"]) and not service["failed"],
             is_managed=is_managed,
             is_settled=is_managed and online >= {here, peer} and not is_moved,
+            is_online=here in online,
             has_fencing=is_ours and in_cib.fences(xml, seen["fencing"]),
             has_points=has_points,
-            failures={
-                each["node"]: Failure(each["task"], crm_mon.failure(each))
-                for each in seen["failures"]
-                if each["resource"] == self._resource
-            },
+            failures=self._select_failures(xml, seen["failures"]),
         )
         return self._cluster
+
+    def _select_failures(self, xml: str, failures: list[dict[str, Any]]) -> dict[str, Failure]:
+        """A cleanup takes a whole group, so a member's failed stop has to be known."""
+        counted = {self._resource}
+        if any(each["resource"] != self._resource for each in failures):
+            counted |= dependencies.Dependencies(xml).needed_by(self._resource)
+        worst_last = sorted(failures, key=lambda each: _WEIGHTS.get(each["task"], 0))
+        return {
+            each["node"]: Failure(each["task"], self._describe(each), each["resource"])
+            for each in worst_last
+            if each["resource"] in counted
+        }
+
+    def _describe(self, failure: dict[str, Any]) -> str:
+        whose = "" if failure["resource"] == self._resource else f"{failure['resource']}: "
+        return f"{whose}{crm_mon.failure(failure)}"
 
     def _read_packages(self) -> packages.Installed:
         if self._settings["role"] != "server":

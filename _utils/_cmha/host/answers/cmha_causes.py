@@ -11,7 +11,7 @@ import salt.utils.path
 from _cmha.cib import configuration
 from _cmha.host.answers import cmha_host
 from _cmha.host.system import cmha_bounded, uptime
-from _cmha.util import log_noise
+from _cmha.util import log_ends, log_noise
 
 _SYSLOGS = ("/var/log/syslog", "/var/log/messages")
 _WARNINGS = 2000  # lines in which one is looked for
@@ -29,10 +29,12 @@ def causes(lines=10, saltenv=None, pillarenv=None):
     Source: ``journalctl(1)``; on a host without it, or whose journal is in memory, syslog's files.
     """
     cib = configuration.file()
+    logs, ends = _logs(int(lines))
     return {
         "booted": uptime.booted(),
         "cib_written": int(os.path.getmtime(cib)) if os.path.exists(cib) else None,
-        "logs": _logs(int(lines)),
+        "logs": logs,
+        "ends": ends,
         "service": cmha_host.service(saltenv, pillarenv),
     }
 
@@ -55,8 +57,10 @@ def why_fenced(node):
 
 
 def _logs(lines):
+    """Their last lines by name; and how the ``boot`` before and the ``cluster`` have ended."""
     if not salt.utils.path.which("journalctl"):
-        return _syslog(lines)
+        logs = _syslog(lines)
+        return logs, _ends(_syslog_before_boot(100 * lines), logs["corosync and pacemaker"])
     show = ("journalctl", "--no-pager", "--quiet", "--output=short-iso")
     units = [f"--unit={daemon}" for daemon in ("corosync", "corosync-qdevice", "pacemaker")]
     logs = {
@@ -65,10 +69,10 @@ def _logs(lines):
         "warnings since this boot": _said(*show, "--boot=0", "--priority=warning"),
         "corosync and pacemaker": _said(*show, *units, f"--lines={50 * lines}"),
     }
-    has_boot_before = bool(logs["last lines of the boot before"])
+    before, of_cluster = logs["last lines of the boot before"], logs["corosync and pacemaker"]
     logs = {name: _last(said, lines) for name, said in logs.items()}
-    if has_boot_before:
-        return logs
+    if before:
+        return logs, _ends(before, of_cluster)
     before = _syslog_before_boot(100 * lines)
     daemons = _of_daemons(before) + logs["corosync and pacemaker"]
     return {
@@ -76,7 +80,11 @@ def _logs(lines):
         "last lines of the boot before": _last(before, lines) or _end_of_syslog(lines),
         "warnings of the boot before": [_NOT_IN_THE_JOURNAL],
         "corosync and pacemaker": _last(daemons, lines),
-    }
+    }, _ends(before, of_cluster)
+
+
+def _ends(of_boot_before, of_cluster):
+    return {"boot": log_ends.of_boot(of_boot_before), "cluster": log_ends.of_cluster(of_cluster)}
 
 
 def _last(said, lines):

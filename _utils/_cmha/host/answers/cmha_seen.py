@@ -25,6 +25,7 @@ from _cmha.host.system import cmha_bounded, cmha_daemons, uptime
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import versions as version_order
 from _cmha.util.findings import WARNING, Finding
+from _cmha.util.processes import is_being_started
 
 # Daemons without which the cluster goes on when they are replaced
 _REPLACED = ("pacemaker-execd", "pacemaker-sched", "pacemaker-attrd", "pacemaker-fence")
@@ -105,7 +106,7 @@ def service(seen, resource, service, port, seconds):
             survival = crm_forecast.survival(resource, True)
             # maintenance mode has a line of its own
             if not here and not seen["maintenance"]["on"]:
-                hindered = crm_forecast.hindered(resource)
+                hindered = crm_forecast.hindrances(resource)
             depends = crm_forecast.dependent(resource) if here else []
             twice = _twice(survival, resource)
             every = every if _is_restarted(resource, every, here, cluster) else None
@@ -122,6 +123,8 @@ def service(seen, resource, service, port, seconds):
         "service": {
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
+            "is_starting": bool(cluster and known and not here)
+            and is_being_started("/proc", resource),
             "every": every,
             "owner": scm_active.owner(service, started) if port else None,
         },
@@ -132,12 +135,16 @@ def service(seen, resource, service, port, seconds):
         **scm_database.as_answer(scm_settings.database() if port else None),
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
-        "unable": [*([agent_says["fault"]] if known and agent_says["fault"] else []), *hindered],
+        "unable": [
+            *([agent_says["fault"]] if known and agent_says["fault"] else []),
+            *(each.line for each in hindered),
+        ],
         "survival": {
             node: {key: each[key] for key in ("takes_over", "why")}
             for node, each in survival.items()
         },
-        "findings": [cause for each in survival.values() for cause in each.get("findings", ())],
+        "findings": [cause for each in survival.values() for cause in each.get("findings", ())]
+        + [each.to_json() for each in hindered],
         "twice": twice,
         "depends": depends,
         "unfenced": _unfenced(cluster, here) if cluster else [],

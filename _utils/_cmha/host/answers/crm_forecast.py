@@ -159,6 +159,11 @@ def hindered(resource):
 
     Source: ``crm_simulate(8)``.
     """
+    return [cause.line for cause in hindrances(resource)]
+
+
+def hindrances(resource):
+    """The findings of ``hindered``."""
     seen = crm.status()
     known = seen["resources"].get(resource)
     if not known or known["nodes"] or seen["dc"] is None:
@@ -169,8 +174,7 @@ def hindered(resource):
     def starts(cib):
         return node if _started_after(cib, resource) else None
 
-    causes = [] if starts(xml) else _why_not(node, "", seen["nodes"][node], xml, starts)
-    return [cause.line for cause in causes]
+    return [] if starts(xml) else _why_not(node, "", seen["nodes"][node], xml, starts)
 
 
 def after_move(resource, node):

@@ -4,8 +4,6 @@ What this host has of all that Cloudera Manager needs there. Touches nothing, an
 
 from __future__ import annotations
 
-import glob
-import os
 from collections.abc import Collection, Sequence
 from typing import Any
 
@@ -76,10 +74,7 @@ def gather(
 
 def java(home: str) -> dict[str, str | None] | None:
     """The Javas that Cloudera Manager's user can run in a directory, and in those beside it."""
-    beside = os.path.join(glob.escape(os.path.dirname(home.removesuffix("/jre"))), "*")
-    return call_within(
-        _LOOK_SECONDS, lambda: needs.find_javas(_HOST, glob.escape(home), beside), None
-    )
+    return call_within(_LOOK_SECONDS, lambda: needs.find_javas_near(_HOST, home), None)
 
 
 def database() -> dict[str, Any] | None:

@@ -1,0 +1,131 @@
+"""
+Of a pair's findings, what a tired person needs: the causes first, each once, and nothing that only follows
+from them. The screens and the page show this; ``verbose=True`` and JSON have every finding. Pure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from _cmha.checks import standby
+from _cmha.checks.outlook import FAILURES
+from _cmha.util.findings import Finding, lines
+
+Pair = Mapping[str, Any]
+Report = Mapping[str, Any]
+
+# That the service doesn't work. Where a host has a certain fault, these are its consequences there.
+_SYMPTOMS = frozenset((
+    "service-in-transition", "service-dead", "service-not-answering", "roles-missing", "host-not-heard",
+))  # fmt: skip
+# That nobody is served
+_OUTAGE = frozenset(("service-stopped", "client-address-not-served"))
+
+
+def summarize(pair: Pair, report: Report, notes: Sequence[str] = ()) -> dict[str, Any]:
+    """The field ``brief`` of a report. ``notes`` are the lines of its outlook that ask for a person."""
+    findings = select(pair, report)
+    outlook = report["outlook"]
+    if _is_down_for_known_causes(report):
+        outlook = [*notes, *_of_healing(report)]
+    return {"findings": findings, "problems": lines(findings), "outlook": outlook}
+
+
+def select(pair: Pair, report: Report) -> list[Finding]:
+    faults = _list_faults(report)
+    told = [each for each in report["findings"] if not _follows(each, pair, report)]
+    if not _is_down_for_known_causes(report):
+        return _merge(told)
+    # a forecast of the standby may have told its faults as its causes
+    keys = {(each.code, each.subject) for each in faults}
+    others = [each for each in told if (each.code, each.subject) not in keys]
+    causes = [_as_told(each, report["findings"]) for each in faults]
+    return _merge([*dict.fromkeys(causes), *others])
+
+
+def is_fault_of_host(finding: Finding, report: Report) -> bool:
+    return finding.code in {each.code for each in _list_faults(report)}
+
+
+def _list_faults(report: Report) -> list[Finding]:
+    return [fault for host in report.get("hosts", ()) for fault in standby.why_unfit(report, host)]
+
+
+def _as_told(fault: Finding, findings: Sequence[Finding]) -> Finding:
+    """Status may have given it another advice."""
+    key = (fault.code, fault.host, fault.subject, fault.text)
+    alike = (each for each in findings if (each.code, each.host, each.subject, each.text) == key)
+    return next(alike, fault)
+
+
+def _is_down_for_known_causes(report: Report) -> bool:
+    """The pair is bad, and each host that answers has a certain fault."""
+    hosts = report.get("hosts", {})
+    are_unfit = all(standby.why_unfit(report, host) for host in hosts)
+    return report["health"] == "bad" and bool(hosts) and are_unfit
+
+
+def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
+    """Whether another finding of the report is its cause."""
+    hosts = [finding.host] if finding.host else list(report.get("hosts", ()))
+    has_cause = bool(hosts) and all(standby.why_unfit(report, each) for each in hosts)
+    if finding.code in _SYMPTOMS:
+        return has_cause and not _has_failed(report, hosts, "stop")
+    if finding.code in _OUTAGE:
+        return has_cause or _has_failed(report, hosts, "start")
+    if finding.code == "resource-failed" and finding.subject == pair["resource"]:
+        return has_cause and not _has_failed(report, hosts, "stop")
+    return (finding.code, finding.subject) == ("service-cannot-start", FAILURES)
+
+
+def _has_failed(report: Report, hosts: Sequence[str], task: str) -> bool:
+    """Whether that task of the service has failed on one of these hosts."""
+    nodes = {report["hosts"][each]["node"] for each in hosts if each in report["hosts"]}
+    return any(
+        (each["resource"], each["task"]) == (report["service"]["resource"], task)
+        and each["node"] in nodes
+        for each in report["failures"]
+    )
+
+
+def _of_healing(report: Report) -> list[str]:
+    if not report["service"].get("is_tried_again"):
+        return []
+    resource = report["service"]["resource"]
+    return [f"self-healing starts {resource} by itself once that is mended"]
+
+
+# --- one line for what is alike ------------------------------------------------------------------
+
+
+def _merge(findings: Sequence[Finding]) -> list[Finding]:
+    """Findings are alike if they differ only in their host, or in the path that they are about."""
+    alike: dict[tuple[str, str], list[Finding]] = {}
+    for each in findings:
+        text = each.text.replace(_path(each), "\0") if _path(each) else each.text
+        text = text.replace(each.host, "\0") if each.host else text
+        alike.setdefault((each.code, text), []).append(each)
+    return [line for group in alike.values() for line in _join(group)]
+
+
+def _join(alike: list[Finding]) -> list[Finding]:
+    """One line, or one for each host where the hosts have different paths."""
+    paths: dict[str | None, list[str]] = {}
+    for each in alike:
+        paths.setdefault(each.host, []).append(_path(each))
+    first, *other_hosts = paths
+    if any(sorted(paths[each]) != sorted(paths[first]) for each in other_hosts):
+        return [_join([each for each in alike if each.host == host])[0] for host in paths]
+    other_paths = [each for each in dict.fromkeys(paths[first]) if each != _path(alike[0])]
+    same = [f"for {', '.join(other_paths)}"] if other_paths else []
+    same += [f"on {each}" for each in other_hosts if each]
+    if not same:
+        return alike[:1]
+    text = f"{alike[0].text}; the same {', and '.join(same)}"
+    return [replace(alike[0], text=text, host=None if other_hosts else first)]
+
+
+def _path(finding: Finding) -> str:
+    return finding.subject if finding.subject and finding.subject.startswith("/") else ""
