@@ -4,7 +4,8 @@ Puts Pacemaker's alerts on the master's event bus.
 Pacemaker's alert agent (``cmha/files/alert.sh``) leaves each alert as a file in a spool directory. This
 beacon sends them in their order, as events with the tag ``cmha/SITE/PAIR/alert/KIND``, where the kind is
 ``node``, ``fencing`` or ``resource``, or one of those that the beacon ``cmha_watch`` leaves there. A file
-goes once the master has taken its event: while there is no master, alerts wait.
+goes once the master has taken its event: while there is no master, alerts wait. If many do, healing's equal
+tries make room; the journal has their count.
 
 What a beacon returns gets tags that begin with ``salt/beacon/``, and is lost without a master. So this
 one returns nothing and sends by itself, in a process of its own, as the minion runs its jobs: to wait for a
@@ -132,8 +133,16 @@ def _send_all(settings, opts):
             continue
         event = _event(path, settings, opts["id"])
         if event is not None and not _sent(event, opts):
+            _make_room(settings["spool"])
             return
         os.unlink(path)
+
+
+def _make_room(spool):
+    try:
+        alert_journal.thin_spool(spool)
+    except OSError as error:
+        log.error("no room is made for further alerts in %s: %s", spool, error)
 
 
 def _send_journal(settings, opts):

@@ -128,6 +128,7 @@ NOT_QUICK = [
     "test/unit/master/test_batching.py",
     "test/unit/master/test_lock.py",
     "test/unit/project/test_fuzz.py",
+    "test/unit/reports/test_series_of_tries.py",
     "test/unit/two_faults/test_*.py",
 ]
 # It also leaves out these tests, which write below /run

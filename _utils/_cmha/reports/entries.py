@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from _cmha.reports import happenings
+from _cmha.reports import happenings, tries
 from _cmha.reports.happenings import Happening
 from _cmha.reports.records import Action, Alert, Record
 
@@ -30,7 +30,8 @@ def of_pair(
     site: str, pair: str, records: Sequence[Record], has_roles: bool = False
 ) -> list[Entry]:
     """Of records in their order; the oldest first."""
-    left = happenings.find([each for each in records if isinstance(each, Alert)], has_roles)
+    alerts = [each for each in records if isinstance(each, Alert)]
+    left = happenings.find(alerts, has_roles)
     actions = [each for each in records if isinstance(each, Action)]
     caused: dict[Action, list[Happening]] = {}
     for action, following in zip(actions, [*actions[1:], None]):
@@ -52,10 +53,12 @@ def of_pair(
     told: list[Action | Happening] = [*(_completed(each, caused[each]) for each in actions), *left]
     # the hosts' alerts give only the least that such an action has cost
     unwatched = {each.key for each in actions if has_roles and each.away_seconds is None}
-    return [
+    found = [
         _entry(site, pair, each, isinstance(each, Action) and each.key in unwatched)
         for each in sorted(told, key=lambda each: each.time)
     ]
+    found += [_entry_of_tries(site, pair, each) for each in tries.find(alerts)]
+    return sorted(found, key=lambda each: each["time"])
 
 
 def _began_earlier(action: Action, happening: Happening) -> bool:
@@ -133,6 +136,16 @@ def _completed(action: Action, caused: list[Happening]) -> Action:
     return replace(
         action, source=starts[0].source, target=target, away_seconds=sum(away) if away else None
     )
+
+
+def _entry_of_tries(site: str, pair: str, series: tries.Tries) -> Entry:
+    nodes, told = series
+    until, cause = format_time(told.time), told.text
+    if told.alerts > 1:
+        cause = f"{told.alerts} times on {' and '.join(nodes)} until {until}, last: {cause}"
+    node = nodes[0] if len(nodes) == 1 else None
+    happening = Happening(told.first, "retry", cause, False, node=node)
+    return {**_entry(site, pair, happening, False), "count": told.alerts, "until": until}
 
 
 def _entry(site: str, pair: str, action: Action | Happening, is_least: bool) -> Entry:

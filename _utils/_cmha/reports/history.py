@@ -32,7 +32,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 4
+_CACHE_VERSION = 5
 _NAMED_HOSTS = 10
 
 
@@ -78,7 +78,7 @@ def of_pairs(opts: Opts, pairs: dict[Place, Outline | None], since: float | None
     first = entries.format_time(since or 0)
     for place in sorted(pairs):
         part = _of_pair(opts, place, pairs[place], texts)
-        whole.entries += [each for each in part.entries if each["time"] >= first]
+        whole.entries += [each for each in part.entries if _latest_time(each) >= first]
         whole.warnings += [each.at(*place) for each in part.warnings]
     whole.entries.sort(key=lambda each: each["time"])
     return whole
@@ -129,6 +129,10 @@ def _fencings(path: str) -> set[tuple[str, str | None]]:
     except OSError:
         return set()
     return {(entries.format_time(each.time), each.node) for each in actions if each.fences}
+
+
+def _latest_time(entry: Entry) -> str:
+    return str(entry.get("until", entry["time"]))
 
 
 def _is_failover(entry: Entry) -> bool:

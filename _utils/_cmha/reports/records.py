@@ -8,6 +8,7 @@ from dataclasses import dataclass, fields, replace
 from typing import Any, Union
 
 from _cmha.pacemaker import alert_journal
+from _cmha.pacemaker.alert_series import Told
 from _cmha.util import printable
 
 VERSION = 1
@@ -39,6 +40,15 @@ class Alert:
     target_rc: int
     text: str
     since: float | None = None  # of kind ``back``: when the host first missed the service
+    # Of the last of a series: for how many equal alerts it stands, and the time of the first of these
+    count: int | None = None
+    first: float | None = None
+
+    @property
+    def told(self) -> Told:
+        what = self.kind, self.node, self.resource, self.task, self.rc, self.text
+        first = self.time if self.first is None else self.first
+        return Told(*what, self.time, first, self.count or 1)
 
     @property
     def key(self) -> tuple[object, ...]:
@@ -153,7 +163,16 @@ def _checked(kind: type[Record], values: dict[str, Any]) -> dict[str, Any]:
         if type(value) not in types or (is_number and not least <= values[name] < _LARGEST_NUMBER):
             raise ValueError(f"its {name} is wrong")
         checked[name] = _as_text(value)
+    if not _is_count_right(checked):
+        raise ValueError("its count is wrong")
     return checked
+
+
+def _is_count_right(values: dict[str, Any]) -> bool:
+    count, first = values.get("count"), values.get("first")
+    if count is None or first is None:
+        return count is None and first is None
+    return bool(count > 1 and first <= values["time"])
 
 
 def _as_text(value: object) -> object:

@@ -13,9 +13,11 @@ import os
 import re
 import time
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import Any
 from urllib.parse import quote, unquote
 
+from _cmha.pacemaker import alert_series
 from _cmha.reports import records
 from _cmha.reports.records import Action, Alert, Record
 from _cmha.util import private_file
@@ -115,11 +117,36 @@ class RecordFile:
         return sorted((record for record, _ in self._kept.values()), key=lambda each: each.time)
 
     def add(self, new: Iterable[Record]) -> None:
+        """``new``: actions, or the alerts of whole journals."""
+        oldest: dict[str, float] = {}
         for record in new:
-            if isinstance(record, Action) or record.key not in self._kept:
-                self._kept[record.key] = record, records.to_line(record)
+            if isinstance(record, Action) or self._is_news(record):
+                self._put(record)
+            if isinstance(record, Alert):
+                oldest[record.teller] = min(record.time, oldest.get(record.teller, record.time))
+        for teller, moment in oldest.items():
+            self._fold(teller, moment)
         for record in _surplus(self.records):
             self._kept.pop(record.key, None)
+
+    def _is_news(self, alert: Alert) -> bool:
+        """An earlier release has stored the last alert of a series without its count."""
+        known, _ = self._kept.get(alert.key, (None, b""))
+        return not isinstance(known, Alert) or (alert.count or 1) > (known.count or 1)
+
+    def _put(self, record: Record) -> None:
+        self._kept[record.key] = record, records.to_line(record)
+
+    def _fold(self, teller: str, before: float) -> None:
+        """What the journal still has is the host's to sum up: two sums that overlap can't be added."""
+        alerts = (each for each in self.records if isinstance(each, Alert))
+        told = {each: each.told for each in alerts if each.teller == teller}
+        left = alert_series.fold(told, before)
+        for alert, as_stored in told.items():
+            if alert not in left:
+                del self._kept[alert.key]
+            elif left[alert] != as_stored:
+                self._put(replace(alert, count=left[alert].alerts, first=left[alert].first))
 
     def save(self) -> None:
         lines = [*self._unread, *(self._kept[record.key][1] for record in self.records)]
