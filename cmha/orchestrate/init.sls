@@ -1,64 +1,44 @@
-#!py
+#!jinja|yaml
 # salt-run state.orch cmha.orchestrate [pillar='{cmha_only: {sites: [east], pair: cms}}']
 # Takes the hosts of every site to verified pairs, in the pillar's order of pairs: CMS first, then MGMT.
 # Preflight comes first: a site where it finds something wrong isn't begun. Several sites are worked at side by
 # side: by the first of their states, and each step's own state says what was done.
+{#  How data go into a state file, as cmha.data does it on a minion; this master has no modules of cmha's. #}
+{% macro data(value) %}{{ salt['slsutil.serialize']('yaml', value, default_flow_style=True, default_style='"',
+    width=2147483647, sort_keys=False) }}{% endmacro %}
 
-import json
-import sys
+{% macro failure(reason) %}
+cmha.orchestration failed at this master:
+  test.fail_without_changes:
+    - comment: {{ data(reason) }}
+{#  In a test run Salt replaces the comment. #}
+{% if opts['test'] %}
+    - name: {{ data(reason) }}
+{% endif %}
+{% endmacro %}
 
-from salt.runner import RunnerClient
-
-try:
-    from salt.utils.secret import expose
-except ImportError:  # before Salt 3008, which masks pillar
-    from copy import copy as expose
-
-
-def run():
-    if sys.version_info < (3, 9):
-        reason = (
-            "this master runs Salt under Python {}.{}, and cmha needs 3.9 or later; install Salt 3006 or later "
-            "from the Salt Project's packages, which bring their own Python"
-        )
-        return {reason.format(*sys.version_info): {"test.fail_without_changes": []}}  # noqa: 206
-    if __opts__.get("__role") == "minion":
-        return _failure("nothing was done; on the master, run salt-run state.orch cmha.orchestrate")
-    of_site = __pillar__.get("cmha")
-    question = {
-        "said": expose(__pillar__.get("cmha_only")),
-        "keys": list(__pillar__),
-        "of_site": list(of_site) if isinstance(of_site, dict) else [],
-        "pillarenv": __opts__["pillarenv"],
-        "alone": not __opts__["test"],
-    }
-    has_runner = _defines("runners/cmha.py", "orchestration") and _defines("utils/_cmha/__init__.py", "refresh")
-    found = _runner("cmha.orchestration", **question) if has_runner else None
-    # This master hasn't got the formula's modules yet, or has others. To sync takes longer than to ask.
-    if not isinstance(found, dict):
-        _runner("saltutil.sync_runners")
-        for kind in ("utils", "states", "output"):
-            __salt__["saltutil.sync_" + kind](saltenv=__env__, refresh=False)
-        found = _runner("cmha.orchestration", synced=True, **question)
-    if not isinstance(found, dict):
-        return _failure("nothing was done; salt-run cmha.preflight may say more: {}".format(found))
-    # plain data, of which no two states share a part
-    return json.loads(json.dumps(found["high"]))
-
-
-def _defines(file, function):
-    path = __opts__["extension_modules"] + "/" + file
-    return __salt__["file.search"](path, "def " + function, ignore_if_missing=True)
-
-
-def _runner(name, **arguments):
-    """state.orch puts its caller into the option "user". saltutil.runner would become a user of that name."""
-    caller = {"user": __opts__["user"]}
-    arguments["saltenv"] = __env__
-    return RunnerClient(__opts__).cmd(name, pub_data=caller, kwarg=arguments, print_event=False)
-
-
-def _failure(reason):
-    # In a test run Salt replaces the comment.
-    arguments = [{"comment": reason}] + ([{"name": reason}] if __opts__["test"] else [])
-    return {"cmha.orchestration failed at this master": {"test.fail_without_changes": arguments}}  # noqa: 206
+{% set python = opts.get('grains', {}).get('pythonversion', [3, 9])[:2] | list %}
+{% if python < [3, 9] %}
+{% set reason = 'this master runs Salt under Python ' ~ python | join('.') ~ ', and cmha needs 3.9 or later; install '
+    ~ "Salt 3006 or later from the Salt Project's packages, which bring their own Python" %}
+{{ data(reason) }}:
+  test.fail_without_changes: []
+{% elif opts.get('__role') == 'minion' %}
+{{ failure('nothing was done; on the master, run salt-run state.orch cmha.orchestrate') }}
+{% else %}
+{% set of_site = pillar.get('cmha') if pillar.get('cmha') is mapping else {} %}
+{% set question = {'said': salt['pillar.get']('cmha_only', None), 'keys': pillar | list, 'of_site': of_site | list,
+    'pillarenv': opts['pillarenv'], 'alone': not opts['test']} %}
+{% if not salt['file.file_exists'](opts['extension_modules'] ~ '/states/cmha_orchestration.py') %}
+{% do salt['saltutil.sync_states'](saltenv=saltenv, refresh=False) %}
+{% endif %}
+{#  This run is the one that Salt would wait for. #}
+{% set returned = salt['state.single']('cmha_orchestration.planned', 'cmha.orchestrate', question=question,
+    saltenv=saltenv, test=opts['test'], queue=False, concurrent=True) %}
+{% set found = returned.values() | first if returned is mapping else {'comment': returned} %}
+{% if 'high' in found %}
+{{ data(found['high']) }}
+{% else %}
+{{ failure('nothing was done; salt-run cmha.preflight may say more: ' ~ found['comment']) }}
+{% endif %}
+{% endif %}

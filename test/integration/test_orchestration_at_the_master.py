@@ -2,9 +2,18 @@
 
 import json
 import shutil
+import subprocess
+import sys
 
 import pytest
 from pillars import SITE, with_
+
+# As salt-master runs it for a user of salt-api
+FOR_A_USER = """
+import sys, salt.config, salt.runner
+client = salt.runner.RunnerClient(salt.config.master_config(sys.argv[1]))
+print(client.cmd("state.orch", ["cmha.orchestrate"], {"user": sys.argv[2]}, print_event=False))
+"""
 
 
 @pytest.fixture(scope="module")
@@ -17,6 +26,8 @@ def master(salt_factories, file_root, tmp_path_factory):
             "file_roots": {"base": [str(file_root)]},
             "pillar_roots": {"base": [str(pillar)]},
             "open_mode": True,
+            # as a hardened master has it
+            "renderer_whitelist": ["jinja", "yaml", "gpg"],
             # seconds that a command may take: the first one syncs over 300 files, one by one
             "timeout": 300,
         },
@@ -69,6 +80,19 @@ def test_a_site_whose_hosts_are_not_all_enrolled_is_not_begun(orchestrate):
     assert "Traceback" not in printed
 
 
+def test_the_orchestration_runs_by_sudo(master, orchestrate):
+    _, (line,), _ = orchestrate(SITE, env={**master.salt_run_cli().environ, "SUDO_USER": "ann"})
+    assert line.startswith("site east: cms2 is in the pair cms")
+
+
+def test_the_orchestration_does_not_become_the_user_who_called_it(master, minion):
+    """The user nobody can read neither the master's keys nor its cache."""
+    (master.pillar / "cmha.sls").write_text(json.dumps({"cmha": SITE}))
+    command = [sys.executable, "-c", FOR_A_USER, master.config_file, "nobody"]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=300, check=True)
+    assert "site east: cms2 is in the pair cms" in done.stdout
+
+
 def test_what_belongs_under_cmha_only_is_no_orchestration_of_all(orchestrate):
     for typed, where in (
         ({"sites": ["east"]}, "sites"),
@@ -81,6 +105,12 @@ def test_what_belongs_under_cmha_only_is_no_orchestration_of_all(orchestrate):
     _, failed, printed = orchestrate(SITE, theirs={"sites": ["nginx"]})
     assert "isn't read there" not in printed
     assert failed[0].startswith("site east: cms2 is in the pair cms")
+
+
+def test_a_test_run_reads_the_site_that_was_typed(orchestrate):
+    """Salt 3008 masks the texts in pillar."""
+    _, _, printed = orchestrate(SITE, pillar={"cmha_only": {"sites": ["north"]}}, test=True)
+    assert "no minion's pillar names the site north" in printed
 
 
 def test_no_site_at_all(master, orchestrate):

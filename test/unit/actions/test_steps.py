@@ -4,7 +4,10 @@ import itertools
 import json
 from types import SimpleNamespace
 
+import jinja2
 import pytest
+import salt.serializers.yaml as salt_yaml
+import salt.utils.yaml
 
 from _cmha.actions import steps as cmha_steps
 
@@ -16,7 +19,7 @@ SYNCED_HERE = ("saltutil.sync_utils", "saltutil.sync_states", "saltutil.sync_out
 def render(formula):
     """The states that the master gets when the runner answers so."""
 
-    def render(found, pillar=None, test=False, python=(3, 10)):
+    def render(found, pillar=None, test=False, python=(3, 10), role="master", **setting):
         if isinstance(found, dict):
             found = {"high": cmha_steps.high(found)}
 
@@ -29,28 +32,38 @@ def render(formula):
         def syncs(name):
             return lambda **options: asked.append((name, options))
 
-        sls = {}
-        exec((formula / "cmha/orchestrate/init.sls").read_text(), sls)
-        sls.update(
-            __salt__={
-                **{name: syncs(name) for name in SYNCED_HERE},
-                "file.search": lambda *_, **__: render.has_runner,
-            },
-            __env__="prod",
-            __opts__={
-                "pillarenv": "dev",
-                "extension_modules": "/extmods",
-                "test": test,
-                "user": "ana",
-            },
-            __pillar__=pillar or {"x": 1},
-            RunnerClient=lambda opts: SimpleNamespace(cmd=runner),
-            sys=SimpleNamespace(version_info=python),
+        opts = {"pillarenv": "dev", "extension_modules": "/extmods", "test": test, "user": "ana"}
+        opts.update(grains={"pythonversion": [*python, 1, "final", 0]}, __role=role)
+        state = {}
+        exec((formula / "_states/cmha_orchestration.py").read_text(), state)
+
+        def single(function, name, *, saltenv, **options):
+            assert function == "cmha_orchestration.planned"
+            assert (options["concurrent"], options["queue"]) == (True, False)
+            state["__env__"] = saltenv
+            return {"its tag": state["planned"](name, **options)}
+
+        functions = {
+            **{name: syncs(name) for name in SYNCED_HERE},
+            "file.file_exists": lambda path: render.has_state,
+            "file.search": lambda *_, **__: render.has_runner,
+            "pillar.get": lambda name, default: default,
+            "slsutil.serialize": lambda _, value, **options: salt_yaml.serialize(value, **options),
+            "state.single": single,
+        }
+        state.update(
+            __salt__=functions, __opts__=opts, RunnerClient=lambda _: SimpleNamespace(cmd=runner)
         )
-        return sls["run"]()
+        environment = jinja2.Environment(
+            loader=jinja2.FileSystemLoader(formula), extensions=["jinja2.ext.do"], **setting
+        )
+        text = environment.get_template("cmha/orchestrate/init.sls").render(
+            salt=functions, saltenv="prod", opts=opts, pillar=pillar or {"x": 1}
+        )
+        return salt.utils.yaml.safe_load(text) or {}
 
     asked, render.current, render.has_runner = [], True, True
-    render.asked = asked
+    render.asked, render.has_state = asked, True
     return render
 
 
@@ -76,6 +89,32 @@ def test_modules_are_synced_where_the_master_has_others(render, has_runner, curr
     assert names.count("cmha.orchestration") == asked
     assert render.asked[-1][1].get("synced", False) is not current
     assert (names[-1], list(states)) == ("cmha.orchestration", ["a line"])
+
+
+def test_a_new_master_first_gets_the_state_that_asks(render):
+    render.has_state = False
+    render({"errors": [], "warnings": [], "summary": [], "states": []})
+    assert render.asked[0] == ("saltutil.sync_states", {"saltenv": "prod", "refresh": False})
+
+
+def test_a_minion_asks_no_runner(render):
+    (state,) = render("", role="minion").values()
+    assert "on the master, run salt-run" in state["test.fail_without_changes"][0]["comment"]
+    assert render.asked == []
+
+
+@pytest.mark.parametrize("found", ["KeyError: 1", {"errors": ["a line"], "states": []}])
+def test_a_masters_settings_of_jinja_change_no_state(render, found):
+    if isinstance(found, dict):
+        found = {**found, "warnings": [], "summary": []}
+    trimmed = render(found, test=True, trim_blocks=True, lstrip_blocks=True)
+    assert trimmed == render(found, test=True)
+
+
+def test_no_state_file_needs_another_renderer_than_jinja_and_yaml(formula):
+    """A site's renderer_whitelist may allow no other."""
+    first_lines = {path.read_text().partition("\n")[0] for path in formula.glob("cmha/**/*.sls")}
+    assert {line for line in first_lines if line.startswith("#!")} == {"#!jinja|yaml"}
 
 
 def test_what_was_typed_below_cmha_is_passed_on(render):
