@@ -55,17 +55,15 @@ def read(opts, also=(), only=None, doubted=None):
     guessed = set() if doubted is None else _held(kept, wanted - set(doubted))
     fresh = compiled(opts, wanted - guessed)
     strange = [] if only else _strange(opts, fresh, kept, any_found=bool(guessed))
-    absent = set()
-    if strange:
-        # it may need their grains, which come with the question for their pillar
-        answers = ask(opts, strange, "saltutil.refresh_pillar", wait=True)
-        absent = {minion for minion, answer in answers.items() if _is_absent(answer)}
-        fresh.update(compiled(opts, set(strange) - absent))
+    absent = _compile_with_grains(opts, strange, fresh)
     found = {**fresh, **{minion: kept[minion] for minion in guessed}}
     # a site's new host, whose pillar was kept before it had one of cmha's
     sites = [pillar.get("cmha") for pillar in found.values()]
     new = {host for host in named(sites) if host in kept and host not in found}
     fresh.update(compiled(opts, new))
+    at_odds = _at_odds(opts, {**found, **fresh}, kept)
+    absent |= _compile_with_grains(opts, sorted(at_odds - set(strange)), fresh)
+    fresh.update(_as_their_sites(at_odds & absent, {**found, **fresh}))
     found.update(fresh)
     pillars = {
         minion: pillar["cmha"]
@@ -129,6 +127,43 @@ def named(sites):
     for site in sites:
         for pair in mapping(mapping(site).get("pairs")).values():
             yield from mapping(mapping(pair).get("nodes"))
+
+
+def _compile_with_grains(opts: dict, minions: list[str], pillars: dict) -> set[str]:
+    """Compile the minions' ``pillars`` anew. Their grains come with their question for their pillar.
+    Returns those that don't answer."""
+    if not minions:
+        return set()
+    answers = ask(opts, minions, "saltutil.refresh_pillar", wait=True)
+    absent = {minion for minion, answer in answers.items() if _is_absent(answer)}
+    pillars.update(compiled(opts, set(minions) - absent))
+    return absent
+
+
+def _at_odds(opts: dict, pillars: dict, kept: dict) -> set[str]:
+    """Of the sites whose hosts' pillars differ, the hosts whose grains this master hasn't kept."""
+    if not opts.get("minion_data_cache"):
+        return set()
+    uncached = set()
+    for pillar in pillars.values():
+        hosts = pillars.keys() & named([pillar.get("cmha")])
+        if any(pillars[host].get("cmha") != pillar["cmha"] for host in hosts):
+            uncached.update(host for host in hosts if kept[host] is None)
+    if not uncached:
+        return set()
+    return uncached - salt_internals.minions_with_cached_grains(opts, uncached)
+
+
+def _as_their_sites(silent: set[str], pillars: dict) -> dict:
+    """For each silent host, the pillar of another host of its site: its own can't be known without grains."""
+    taken: dict = {}
+    for minion in sorted(pillars.keys() - silent):
+        site = pillars[minion].get("cmha")
+        hosts = set(named([site]))
+        if minion in hosts:
+            for host in hosts & silent:
+                taken.setdefault(host, {"cmha": site})
+    return taken
 
 
 def _is_absent(answer):

@@ -264,6 +264,74 @@ def test_a_pillar_that_needs_grains_of_which_nothing_is_kept(master_of, without)
     assert runner.hosts.asked == ["saltutil.refresh_pillar"]
 
 
+# What a host's pillar may be without its grains
+WITHOUT_GRAINS = {
+    "an error": NEEDS_GRAINS,
+    "nothing": None,
+    "another value": with_("timeouts", {"online": 1}),
+}
+
+
+@pytest.fixture
+def new_master(master_of):
+    """Has kept nothing of the hosts, until they ask for their pillar."""
+
+    def make(without, down, site=None, utils=GOOD):
+        site = site or of(SITE)
+        pillars, forgotten = dict.fromkeys(site, without), set(site)
+        if isinstance(without, dict):  # a file that reads a grain only for some
+            pillars.update(mgmt1=SITE)
+
+        def refresh(minion, wait):
+            pillars[minion] = site[minion]
+            forgotten.discard(minion)
+            return wait
+
+        return master_of(
+            pillars,
+            answering=site.keys() - down,
+            utils=utils,
+            configured=KEPT,
+            forgotten=forgotten,
+            **{"saltutil.refresh_pillar": refresh},
+        )
+
+    return make
+
+
+@pytest.mark.parametrize("only", [None, "east"])
+@pytest.mark.parametrize("down", [{"cms1"}, {"cms2", "mgmt2"}], ids=["one", "two"])
+@pytest.mark.parametrize("without", WITHOUT_GRAINS)
+def test_a_new_master_takes_a_site_from_the_hosts_that_answer(new_master, without, down, only):
+    runner = new_master(WITHOUT_GRAINS[without], down)
+    for _ in ("without a cache", "with the cache of those that answer"):
+        report = runner.status(site=only)
+        assert (list(report["sites"]), report["errors"]) == (["east"], [])
+
+
+def test_a_new_master_acts_on_a_pair_with_a_host_that_is_down(new_master, noted):
+    runner = new_master(NEEDS_GRAINS, {"cms1"}, utils=noted[1])
+    assert runner.fence("cms1", is_off=True, confirm=True)["error"] is None
+    assert [each[:4] for each in noted[0]] == [("fence", "east", "cms", "cms1")]
+
+
+def test_a_new_master_calls_a_host_that_is_down_silent(new_master):
+    (error,) = new_master(NEEDS_GRAINS, {"cms1"}).sites()["errors"]
+    assert error.startswith("site east: nothing was done there: cms1 doesn't answer this master")
+
+
+def test_a_new_master_sees_the_wrong_pillar_of_a_host_that_answers(new_master):
+    site = {**of(SITE), "cms2": "it is broken"}
+    (error,) = new_master(NEEDS_GRAINS, {"cms1"}, site).status()["errors"][:1]
+    assert "cms2 is in the pair cms, and its own pillar doesn't render: it is broken" in error
+
+
+def test_a_host_that_is_down_with_kept_grains_has_its_own_pillar(master_of):
+    pillars = {**of(SITE), "cms2": "it is broken"}
+    runner = master_of(pillars, answering={"cms1"}, utils=GOOD, configured=KEPT)
+    assert "its own pillar doesn't render: it is broken" in runner.status()["errors"][0]
+
+
 def test_a_known_minion_whose_pillar_does_not_render_is_an_error(master_of):
     pillars = {**of(SITE), "stranger": NEEDS_GRAINS}
     runner = master_of(pillars, utils=GOOD, configured=KEPT)
