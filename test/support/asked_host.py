@@ -86,6 +86,7 @@ class Host:
             "crm.hears": True,
             "beacons.list": {"cmha_alerts": [], "cmha_watch": []},
             "state.show_lowstate": [],
+            "automatic_reboots.find_settings": [],
             "crm_forecast.stays": lambda node, resource: False,
             "crm_forecast.unfenced": [],
             "crm_forecast.dependent": [],

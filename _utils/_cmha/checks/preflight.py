@@ -639,6 +639,7 @@ _CHECKS = (
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
+    _Check("upgrades", _NEVER, lambda case: preflight_salt.find_upgrades(case.facts)),
     _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("takeover", _UNLESS_IGNORED, _accidents),

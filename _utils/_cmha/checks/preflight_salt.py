@@ -23,3 +23,11 @@ def find_rivals(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
             text = f"{line}, so a highstate can start a second service, or stop the only one"
             advice = "take that state out for the pair's hosts"
             yield Finding("rival-state", WARNING, text, advice).on(host)
+
+
+def find_upgrades(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
+    for host, each in facts.items():
+        for line in each.get("upgraders", ()):
+            text = f"{line}, so both hosts can stop the service at once"
+            advice = "take that out for the pair's hosts, and patch them with salt-run cmha.patch"
+            yield Finding("uncoordinated-upgrade", WARNING, text, advice).on(host)

@@ -194,6 +194,7 @@ class Fitness(ClouderaFacts):
     test_mode: Lately[Optional[str]]  # see site_salt.find_test_mode
     could_heal: Lately[bool]  # only its age keeps the pair from mending itself
     rivals: Lately[list[str]]  # see site_salt.find_rival_states
+    upgraders: Lately[list[str]]  # see site_salt.find_upgrading_states and automatic_reboots
 
 
 class Node(TypedDict):

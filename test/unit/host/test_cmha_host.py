@@ -170,6 +170,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "paused": None,
         "test_mode": None,
         "rivals": [],
+        "upgraders": [],
         "authenticated": False,
         "own_key": None,
         "corosync_lacks": [],

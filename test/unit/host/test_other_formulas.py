@@ -32,6 +32,57 @@ def test_a_state_that_controls_the_service(host, there, *, sls, function, name, 
     assert found == ["take that state out for the pair's hosts"] * is_rival
 
 
+@pytest.mark.parametrize(
+    ("function", "arguments", "is_named"),
+    [
+        ("pkg.uptodate", {}, True),
+        ("pkg.uptodate", {"pkgs": ["openssl"]}, False),
+        ("pkg.uptodate", {"pkgs": ["openssl", "pacemaker"]}, True),
+        ("pkg.latest", {"name": "corosync"}, True),
+        ("pkg.latest", {"pkgs": ["vim", "cloudera-manager-daemons"]}, True),
+        ("pkg.latest", {"name": "corosync", "pkgs": ["vim"]}, False),
+        ("pkg.latest", {"name": "vim"}, False),
+        ("pkg.installed", {"name": "pacemaker"}, False),
+        ("pkg.installed", {"name": "pacemaker", "version": "latest"}, True),
+        ("pkg.installed", {"pkgs": [{"pacemaker": "latest"}]}, True),
+        ("pkg.installed", {"pkgs": [{"pacemaker": "2.1.5"}, {"vim": "latest"}]}, False),
+        ("module.run", {"name": "pkg.upgrade"}, True),
+        ("module.run", {"pkg.upgrade": [{"refresh": True}]}, True),
+        ("module.run", {"name": "pkg.refresh_db"}, False),
+        ("cmd.run", {"name": "apt-get update && apt-get -y dist-upgrade"}, True),
+        ("cmd.run", {"name": "dnf -y update --security"}, True),
+        ("cmd.run", {"name": "zypper --non-interactive patch; true"}, True),
+        ("cmd.run", {"name": "apt-get update"}, False),
+        ("cmd.run", {"name": "dnf -y update tzdata"}, False),
+    ],
+)
+def test_a_state_that_upgrades_the_cluster(host, there, function, arguments, is_named):
+    state, fun = function.split(".")
+    chunk = {"__sls__": "base", "__id__": "x", "state": state, "fun": fun, "name": "x"}
+    there.says["state.show_lowstate"] = [
+        {**chunk, **arguments},
+        {**chunk, **arguments, "__sls__": "cmha.packages"},
+    ]
+    found = [each.text for each in preflight_salt.find_upgrades({"cms1": host.fitness()})]
+    line = (
+        f"cms1: the state x of base ({function}) upgrades the cluster's or Cloudera's packages, "
+        "so both hosts can stop the service at once"
+    )
+    assert found == [line] * is_named
+    assert [each[0] for each in there.asked].count("state.show_lowstate") == 1
+
+
+def test_a_setting_that_reboots_is_named_also_on_an_idle_host(host, there):
+    there.says["automatic_reboots.find_settings"] = ["a setting reboots this host"]
+    (found,) = preflight_salt.find_upgrades({"cms1": host.fitness(is_idle=True)})
+    assert (found.code, found.severity) == ("uncoordinated-upgrade", "warning")
+    assert "a setting reboots this host" in found.text
+
+
+def test_a_host_of_an_earlier_release_names_no_upgrades():
+    assert list(preflight_salt.find_upgrades({"cms1": {}})) == []
+
+
 def test_a_highstate_that_does_not_render_refuses_nothing(host, there):
     there.says["state.show_lowstate"] = ["Rendering SLS 'base:site' failed"]
     assert host.fitness()["rivals"] == []

@@ -40,7 +40,7 @@ from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import cib_disk, cmha_resource_agent, crm, crm_agents
 from _cmha.host.sbd import cmha_sbd, sbd_devices
-from _cmha.host.system import cmha_bounded, cmha_daemons, cmha_services
+from _cmha.host.system import automatic_reboots, cmha_bounded, cmha_daemons, cmha_services
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import api_login, spelling
 from _cmha.pillar import platform as cmha_platform
@@ -80,6 +80,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "corosync": cmha_corosync.version(),
         "pacemaker": crm.version(),
     }
+    other_states = [] if is_idle else site_salt.read_other_states(__salt__)
     return {
         "pillar": cmha_site.digest(pillar),
         "time": now,
@@ -139,7 +140,9 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "paused": pause_mark.in_force(cib),
         "test_mode": site_salt.find_test_mode(__opts__, __grains__, __pillar__),
         "could_heal": cmha["could_heal"],
-        "rivals": [] if is_idle else site_salt.find_rival_states(__salt__, _controlled(cmha)),
+        "rivals": site_salt.find_rival_states(other_states, _controlled(cmha)),
+        "upgraders": site_salt.find_upgrading_states(other_states)
+        + automatic_reboots.find_settings(__grains__.get("os_family")),
     }
 
 

@@ -13,8 +13,15 @@ from _cmha.util.findings import WARNING, Finding
 log = logging.getLogger(__name__)
 
 Salt = Mapping[str, Callable[..., Any]]
+Chunk = dict[str, Any]
 
 _BEACONS = ("cmha_alerts", "cmha_watch")
+_STOPS_THE_SERVICE = re.compile(r"corosync$|pacemaker$|sbd$|cloudera-manager-")
+# A package manager's upgrade that names no package
+_UPGRADE_COMMAND = re.compile(
+    r"\b(apt(-get|itude)? [^;&|\n]*upgrade|(yum|dnf|zypper) ([^;&|\n]* )?(update|upgrade|up|dup|patch))"
+    r"( +-\S+)* *($|[;&|>\n])"
+)
 
 
 def find_test_mode(opts: Mapping[str, Any], grains: Mapping[str, Any], pillar: Any) -> str | None:
@@ -23,23 +30,64 @@ def find_test_mode(opts: Mapping[str, Any], grains: Mapping[str, Any], pillar: A
     return next((name for name, each in places.items() if each.get("test") is True), None)
 
 
-def find_rival_states(salt: Salt, services: Collection[str]) -> list[str]:
-    """Lines on the highstate's states, other than cmha's, that start, stop or enable these services."""
+def read_other_states(salt: Salt) -> list[Chunk]:
+    """The highstate's states, other than cmha's."""
     try:
         chunks = salt["state.show_lowstate"](queue=False)
     except Exception:  # whatever another formula raises is no reason to refuse a pair
         log.warning("cmha can't read this host's highstate", exc_info=True)
         return []
     return [
-        f"the state {each['__id__']} of {each['__sls__']} ({each['state']}.{each['fun']}) controls {name}"
+        each
         for each in chunks
         if isinstance(each, dict) and each.get("__sls__", "cmha").split(".")[0] != "cmha"
+    ]
+
+
+def find_rival_states(states: list[Chunk], services: Collection[str]) -> list[str]:
+    """Lines on the states that start, stop or enable these services."""
+    return [
+        f"{_describe(each)} controls {name}"
+        for each in states
         for name in services
         if _controls(each, re.escape(name) + r"(\.service)?")
     ]
 
 
-def _controls(chunk: dict[str, Any], unit: str) -> bool:
+def find_upgrading_states(states: list[Chunk]) -> list[str]:
+    """Lines on the states that install each new version of a package whose upgrade stops the service."""
+    return [
+        f"{_describe(each)} upgrades the cluster's or Cloudera's packages"
+        for each in states
+        if _upgrades_all(each) or any(map(_STOPS_THE_SERVICE.match, _list_upgraded(each)))
+    ]
+
+
+def _describe(chunk: Chunk) -> str:
+    return f"the state {chunk['__id__']} of {chunk['__sls__']} ({chunk['state']}.{chunk['fun']})"
+
+
+def _upgrades_all(chunk: Chunk) -> bool:
+    if chunk["state"] == "cmd":
+        return bool(_UPGRADE_COMMAND.search(str(chunk.get("name"))))
+    if chunk["state"] == "module":
+        return "pkg.upgrade" in (chunk.get("name"), *chunk)
+    return (chunk["state"], chunk["fun"]) == ("pkg", "uptodate") and not chunk.get("pkgs")
+
+
+def _list_upgraded(chunk: Chunk) -> list[str]:
+    """The packages that a state names, and keeps at their newest version."""
+    if chunk["state"] != "pkg":
+        return []
+    listed = chunk.get("pkgs") or [{chunk.get("name"): chunk.get("version")}]
+    versions: dict[Any, Any] = {}
+    for each in listed if isinstance(listed, list) else [listed]:
+        versions.update(each if isinstance(each, dict) else {str(each): None})
+    takes_newest = chunk["fun"] in ("latest", "uptodate")
+    return [str(name) for name, version in versions.items() if takes_newest or version == "latest"]
+
+
+def _controls(chunk: Chunk, unit: str) -> bool:
     name = str(chunk.get("name"))
     if chunk["state"] == "service":
         return chunk["fun"] not in ("disabled", "unmasked") and bool(re.fullmatch(unit, name))
