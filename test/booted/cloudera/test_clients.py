@@ -7,7 +7,7 @@ import jinja2
 import pytest
 import recipes
 import yaml
-from day_two import SERVER, active_node, orchestrated, peer, served, status
+from day_two import SERVER, active_node, at_rest, orchestrated, peer, served, status
 from guide import wait_for
 from labs import CMS, HOSTS, MGMT
 from mgmt_hosts import wait_for_roles
@@ -183,6 +183,29 @@ def test_a_floating_ip_moves_with_the_service(lab, use_recipe):
         assert move["clients"]["away"] > 0
         assert f"{address}/24" in lab.on(move["to"], "ip", "address")
         assert who_is_served(lab, pair) == ["the master"]
+
+
+@pytest.mark.parametrize(("pair", "address"), [("cms", "192.0.2.10"), ("mgmt", "192.0.2.20")])
+def test_a_pruned_floating_ip_returns_and_the_service_runs_on(lab, use_recipe, pair, address):
+    """A restart of systemd-networkd takes away the addresses that it doesn't know."""
+    use_recipe("A floating IP")
+    orchestrated(lab)
+    host = active_node(lab, pair)
+    service = {"cms": SERVER, "mgmt": "cloudera-scm-agent"}[pair]
+    last_start = f"//node_state[@uname='{host}']//lrm_rsc_op[@id='{service}_last_0']"
+    before = lab.on(host, "cibadmin", "--query", "--xpath", last_start)
+    assert 'operation="start"' in before
+
+    device = lab.on(host, "ip", "-oneline", "address", "show", "to", address).split()[1]
+    lab.on(host, "ip", "address", "delete", f"{address}/24", "dev", device)
+    wait_for(lab, host, f"ip address | grep -qF {address}/24")
+    at_rest(lab, host)
+
+    assert active_node(lab, pair) == host
+    assert lab.on(host, "cibadmin", "--query", "--xpath", last_start) == before
+    assert who_is_served(lab, pair) == ["the master"]
+    lab.on(host, "crm_resource", "--cleanup", "--resource", f"{pair}-ip")
+    at_rest(lab, host)
 
 
 def test_haproxy_follows_a_crash(lab, use_recipe):
