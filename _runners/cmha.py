@@ -55,6 +55,13 @@ _LOOKS = {
     "history": 1,
 }
 
+# What each word for a patch's reboot means
+_REBOOTS = {
+    "auto": "auto",
+    **dict.fromkeys(("always", "true", "yes"), "always"),
+    **dict.fromkeys(("never", "false", "no"), "never"),
+}
+
 # What people type, in the order of this file: ``help`` lists it
 _COMMANDS = []
 
@@ -76,28 +83,31 @@ def _typed(function):
     def called(*positional, **named):
         terminal.prepare_exit(__opts__)
         passed = {name: named.pop(name) for name in list(named) if name.startswith("__")}
+        words = cmha_typed.typed_words(__opts__, function.__name__)
         if __opts__.get("__cli") != "salt-run" or "__pub_user" in passed:
+            words = positional
             positional, named = cmha_typed.as_typed(own.parameters, positional, named)
         if named.get("test") is False:
             passed["test"] = named.pop("test")
         token = caller.passed.set(passed)
         try:
             _with_exit_code({"retcode": 1})  # Salt takes a TypeError for success
-            return _with_exit_code(checked(positional, named))
+            return _with_exit_code(checked(words, positional, named))
         finally:
             caller.passed.reset(token)
 
-    def checked(positional, named):
+    def checked(words, positional, named):
         positional, named = cmha_typed.with_reason(
             __opts__, function.__name__, known, positional, named
         )
+        named, twice = cmha_typed.with_repeated(function.__name__, words, named)
         line = cmha_typed.misunderstood(function.__name__, known, needed, positional, named)
         typed = cmha_typed.verbatim(
             __opts__, function.__name__, known, {**dict(zip(known, positional)), **named}
         )
         # what is a flag of one command may be a name for another
         texts = [name for name, each in own.parameters.items() if each.default is None]
-        line = line or cmha_typed.mistyped(typed, texts)
+        line = line or twice or cmha_typed.mistyped(typed, texts)
         if not line and "site" not in named:
             unnamed = dict(zip(known, positional))
             line = cmha_typed.misplaced(unnamed, known, lambda: cmha_memory.recall(__opts__))
@@ -757,9 +767,7 @@ def patch(  # noqa: PLR0917
     """
     pace = {"batch": batch, "fail_fast": fail_fast}
     wrong = cmha_only.wrong_pace(pace)
-    reboot = {"true": "always", "yes": "always", "false": "never", "no": "never"}.get(
-        str(reboot).lower(), reboot
-    )
+    reboot = _REBOOTS.get(str(reboot).lower(), reboot)
     if keep and state:
         wrong = ["keep has no effect on a state; hold the packages there. Nothing was done"]
     if reboot not in ("auto", "always", "never"):

@@ -20,6 +20,9 @@ _NAMED = 12
 # What is a name, and of whatever kind
 _NAMES = ("site", "only", "pair", "node", "to", "keep")
 
+# By command, the lists whose values add up
+_LISTS = {"patch": ("keep",), "recover": ("is_off", "use")}
+
 # What salt-api and reactors give every runner beside its arguments
 _OF_OTHER_CLIENTS = ("arg", "full_return", "print_event", "timeout")
 
@@ -42,8 +45,9 @@ def names(said):
 
 
 def split(said: object) -> list[str]:
-    """Of a list, or of a text with commas."""
-    return [word for each in names(said) or () for word in each.replace(",", " ").split()]
+    """Of a list, or of a text with commas. Salt leaves a list as text if it is no YAML, as ``[*a,*b]``."""
+    texts = (re.sub(r"^\[([^][]*)\]$", r"\1", each) for each in names(said) or ())
+    return [word.strip("'\"") for each in texts for word in each.replace(",", " ").split()]
 
 
 def pillar_of(opts, orchestration):
@@ -83,28 +87,56 @@ def verbatim(opts, function, known, options):
     options
         The arguments as Salt gives them, by name.
     """
-    typed = _typed_texts(opts, function, known)
+    typed = dict(_typed_texts(opts, function, known))
     numbers = {
         option for option in _NAMES if type(options.get(option)) in (int, float) and option in typed
     }
     return {**options, **{option: typed[option] for option in numbers}}
 
 
-def _typed_texts(opts: dict, function: str, known: Iterable[str]) -> dict:
-    """By argument, the text that was typed at ``salt-run``."""
+def typed_words(opts: dict, function: str) -> list[str]:
+    """The arguments as they were typed at ``salt-run``."""
     if opts.get("__cli") != "salt-run" or opts.get("fun") != f"cmha.{function}":
-        return {}
-    typed, positional = {}, iter(known)
-    for each in map(str, opts.get("arg") or ()):
+        return []
+    return [str(each) for each in opts.get("arg") or ()]
+
+
+def _typed_texts(opts: dict, function: str, known: Iterable[str]) -> list[tuple]:
+    """Each argument's name, and the text that was typed at ``salt-run``."""
+    typed, positional = [], iter(known)
+    for each in typed_words(opts, function):
         option, value = salt.utils.args.parse_kwarg(each)
-        typed[option or next(positional, None)] = value if option else each
+        typed.append((option or next(positional, None), value if option else each))
     return typed
+
+
+def with_repeated(function: str, words: Iterable, named: dict) -> tuple[dict, "str | None"]:
+    """
+    The arguments by name, with all values of a list that is among the ``words`` several times: Salt passes
+    only the last. And a line on another name that has several values there.
+    """
+    texts: dict[str, list[str]] = {}
+    for word in words:
+        option, text = salt.utils.args.parse_kwarg(str(word))
+        if option in named and text not in texts.setdefault(option, []):
+            texts[option].append(text)
+    lists = {}
+    for option, several in texts.items():
+        if len(several) > 1 and option in _LISTS.get(function, ()):
+            lists[option] = "" if "" in several else several  # for ``mistyped`` to refuse
+        elif len(several) > 1 and option in (*_NAMES, "state"):
+            return named, _given_twice(option, function)
+    return {**named, **lists}, None
+
+
+def _given_twice(option: str, function: str) -> str:
+    return f"{option} is given twice to salt-run cmha.{function}; nothing was done"
 
 
 def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None":
     """A line on one of the ``first`` arguments that is null on the command line, as jq prints what it
     hasn't found. Left out, each of these means all."""
-    for option, word in _typed_texts(opts, function, first).items():
+    for option, word in _typed_texts(opts, function, first):
         if option in (*first, "keep") and salt.utils.args.yamlify_arg(word) is None:
             return f"{option} is {word}; say what it should be, or leave it out; nothing was done"
     return None
@@ -143,8 +175,7 @@ def with_reason(opts, function, known, positional, named):
     """
     if "reason" not in known:
         return positional, named
-    is_typed = opts.get("__cli") == "salt-run" and opts.get("fun") == f"cmha.{function}"
-    words = [str(each) for each in opts.get("arg") or ()] if is_typed else []
+    words = typed_words(opts, function)
     reasons = [word.removeprefix("reason=") for word in words if word.startswith("reason=")]
     unnamed = [word for word in words if salt.utils.args.parse_kwarg(word)[0] is None]
     if len(unnamed) != len(positional):  # as for another client
@@ -224,8 +255,8 @@ def misplaced(unnamed: dict, known: list[str], sites: Callable[[], Container[str
     site = str(unnamed.get("site"))
     if "path" in known and ("/" in site or site.endswith((".prom", ".html", ".txt"))):
         return f"{site} would be the name of a site (did you mean path={site}?); nothing was done"
-    if (word := str(unnamed.get("reason"))) in ("stop", "confirm"):
-        return f"{word} would be the reason (did you mean {word}=True?); nothing was done"
+    if (word := str(unnamed.get("reason"))).lower() in ("stop", "confirm"):
+        return f"{word} would be the reason (did you mean {word.lower()}=True?); nothing was done"
     for option in unnamed.keys() & {"reason", "path"}:
         if "site" not in unnamed and (word := str(unnamed[option])) in sites():
             return f"{word} is a site: write site={word}, or {option}={word}; nothing was done"
@@ -251,7 +282,7 @@ def misunderstood(function, known, needed, positional, named):
         return f"{unknown[0]} is no argument of {command}{meant} Nothing was done"
     twice = [name for name in known[: len(positional)] if name in named]
     if twice:
-        return f"{twice[0]} is given twice to {command}; nothing was done"
+        return _given_twice(twice[0], function)
     if len(positional) > len(known):
         return f"{command} takes {len(known)} arguments at most; nothing was done"
     missing = [name for name in needed if name not in typed]

@@ -46,6 +46,7 @@ def test_since(monkeypatch, since, hours):
         ("pause", ["cms", "east"], "site=east"),
         ("metrics", ["cmha.txt"], "path=cmha.txt"),
         ("pause", ["cms", "stop"], "stop=True"),
+        ("pause", ["cms", "Stop"], "stop=True"),
         ("report", ["east"], "site=east"),
     ],
 )
