@@ -131,6 +131,26 @@ def test_the_hosts_own_rules_count_and_stay(salt, tmp_path, family, variable, fi
 
 
 @pytest.mark.parametrize(
+    ("files", "read"),
+    [
+        (["etc/zypp/zypp.conf"], [0]),
+        (["usr/etc/zypp/zypp.conf"], [0]),
+        (["usr/etc/zypp/zypp.conf", "etc/zypp/zypp.conf"], [1]),
+        (["usr/etc/zypp/zypp.conf.d/b.conf", "etc/zypp/zypp.conf.d/a.conf"], [1, 0]),
+        (["usr/etc/zypp/zypp.conf.d/a.conf", "etc/zypp/zypp.conf.d/a.conf"], [1]),
+        (["etc/zypp/zypp.conf.d/a.conf", "usr/etc/zypp/zypp.conf"], [1, 0]),
+    ],
+)
+def test_a_patch_keeps_all_settings_of_libzypp(salt, tmp_path, files, read):
+    """Without the vendor's multiversion, a new kernel would replace the running one."""
+    for number, file in enumerate(files):
+        write(tmp_path / file, f"[main]\nfile = {number}")
+    with updates.keeping("Suse", {}):
+        lines = Path(os.environ["ZYPP_CONF"]).read_text().splitlines()
+    assert [line for line in lines if line.startswith("file")] == [f"file = {n}" for n in read]
+
+
+@pytest.mark.parametrize(
     ("file", "due"),
     [
         ("run/reboot-required", True),

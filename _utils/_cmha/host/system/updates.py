@@ -103,13 +103,22 @@ def keeping(family: str, kept: Versions) -> Iterator[None]:
         else:
             rules.write_text("".join(map(_LOCK.format, kept)) + _read("etc/zypp/locks"))
             more = f"\n[main]\nlocksfile.path = {rules}\n"
-            settings.write_text(_read(own or "etc/zypp/zypp.conf") + more)
+            settings.write_text((_read(own) if own else _read_zypp_conf()) + more)
         os.environ[variable] = str(settings)
         try:
             yield
         finally:
             del os.environ[variable]
             os.environ.update({variable: own} if own else {})
+
+
+def _read_zypp_conf() -> str:
+    """All that libzypp reads without ``ZYPP_CONF``, as one file. Source: zypp.conf(5) of libzypp 17.38."""
+    # of two files with one name, the one in the later folder counts
+    folders = [_ROOT / each / "zypp" for each in ("usr/etc", "run", "etc")]
+    main = [file for folder in folders for file in folder.glob("zypp.conf")][-1:]
+    more = {file.name: file for folder in folders for file in folder.glob("zypp.conf.d/*.conf")}
+    return "\n".join(_read(str(file)) for file in [*main, *(more[name] for name in sorted(more))])
 
 
 def _read(path: str) -> str:
