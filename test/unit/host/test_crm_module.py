@@ -633,6 +633,12 @@ def test_the_dc_where_crmadmin_knows_no_units(crm, cluster, monkeypatch):
     assert crm.dc() == "cms1"
 
 
+@pytest.mark.parametrize(("code", "hears"), [(0, True), (124, False), (113, False), (253, False)])
+def test_a_silent_controller_in_all_versions_codes(crm, cluster, monkeypatch, code, hears):
+    monkeypatch.setattr(cluster, "_crmadmin", lambda command, stdin: (code, ""))
+    assert crm.hears("cms2") is hears
+
+
 def test_status_and_started(crm):
     assert crm.status()["dc"] == "cms1"
     assert crm.started("cm") == ["cms1"]

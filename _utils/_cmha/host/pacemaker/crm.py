@@ -26,8 +26,8 @@ from _cmha.util import limits, regular_file
 
 # CRM_EX_USAGE, of sysexits.h
 _USAGE = 64
-# CRM_EX_TIMEOUT, and timeout(1)'s own
-_TIMEOUT = 124
+# How crmadmin ends without an answer: CRM_EX_TIMEOUT, and timeout(1)'s own; from 2.1.6 on; in 1.1
+_TIMEOUTS = (124, 113, 253)
 
 # cmap_keys(7), since Corosync 2
 _THIS_NODE = re.compile(r"^runtime\.votequorum\.this_node_id \(u32\) = (\d+)$", re.MULTILINE)
@@ -209,7 +209,7 @@ def settled():
 
 def hears(peer: str) -> bool:
     """Whether a message gets to a node's controller, and its answer back. Membership needs only the token."""
-    return any(_crmadmin(f"--status={peer}")["retcode"] != _TIMEOUT for _ in range(2))
+    return any(_crmadmin(f"--status={peer}")["retcode"] not in _TIMEOUTS for _ in range(2))
 
 
 def given_up(resource):
