@@ -478,7 +478,7 @@ class _Patch(Stepwise):
         names = {"site": self.site, "pair": self.pair["pair"], **environment(self.opts)}
         words = [f"{key}={commands.argument(name)}" for key, name in names.items()]
         words += [
-            f"{key}={shlex.quote(','.join(each)) if key == 'keep' else each}"
+            f"{key}={shlex.quote(','.join(each) if key == 'keep' else str(each))}"
             for key, each in vars(self.options).items()
             if each != getattr(Options, key) and key != "confirm"
         ]

@@ -15,7 +15,7 @@ from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
-from _cmha.master import caller
+from _cmha.master import caller, client
 from _cmha.reports import store
 from _cmha.reports.records import Action
 
@@ -94,7 +94,7 @@ def of_action(
     try:
         yield recording
     except BaseException as error:
-        recording.end(repr(error) if isinstance(error, Exception) else "interrupted")
+        recording.end(client.line_on(error) if isinstance(error, Exception) else "interrupted")
         raise
     finally:
         _current.reset(token)

@@ -190,6 +190,11 @@ def test_a_pair_that_is_not_good(patch, pair, fault):
     assert (done.did, done.error.partition(": ")[0]) == ("", NOT_GOOD)
 
 
+def test_the_command_that_continues_quotes_its_states(patch, hosts):
+    hosts["h2"].error = "no space"
+    assert patch(state="a, b").error.endswith(" pair=cms state='a, b' confirm=True")
+
+
 def test_a_patch_that_fails_is_continued(patch, hosts):
     hosts["h2"].error = "no space"
     done = patch()

@@ -371,6 +371,15 @@ def test_an_interrupted_action_has_failed(ask, act):
     assert [(each["ok"], each["cause"]) for each in ask()["entries"]] == [(False, "interrupted")]
 
 
+def test_an_interrupted_wait_is_in_the_history_in_its_own_words(ask, act):
+    def interrupted(*arguments):
+        there_and_back(*arguments)
+        raise client.Interrupted("interrupted while cms2 starts")
+
+    act("failover", interrupted)
+    assert [each["cause"] for each in ask()["entries"]] == ["interrupted while cms2 starts"]
+
+
 def test_a_history_that_cannot_be_written_fails_no_action(ask, act, opts, file, caplog):
     file.parents[1].write_text("no directory")
     assert act("failover", there_and_back)["retcode"] == 0
