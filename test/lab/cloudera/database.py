@@ -1,4 +1,7 @@
-"""With DATABASE=yes, the server's PostgreSQL, as db.properties names it. psycopg2 stands for the driver."""
+"""With DATABASE=yes, the server's PostgreSQL or MariaDB, as db.properties names it.
+
+psycopg2 and PyMySQL stand for the drivers.
+"""
 
 from __future__ import annotations
 
@@ -6,28 +9,32 @@ import functools
 import os
 import re
 import subprocess
+import threading
 import zipfile
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 IS_USED = os.environ.get("DATABASE") == "yes"
 PROPERTIES = Path("/etc/cloudera-scm-server/db.properties")
-DRIVERS = "/usr/share/java/postgresql-connector-java.jar"
+DRIVER_CLASSES = {"postgresql": "org.postgresql.Driver", "mysql": "com.mysql.jdbc.Driver"}
+
+# Threads can't share a connection of PyMySQL
+_ONE_QUERY = threading.Lock()
 
 
 def query(statement: str, *values: str | None) -> tuple[Any, ...]:
     """Its first row; an empty one where it has none. As a pool does, it replaces a connection that broke."""
-    if connect().closed:
+    if _is_closed(connect()):
         connect.cache_clear()
-    with connect().cursor() as cursor:
+    connection = connect()
+    with _ONE_QUERY, connection.cursor() as cursor:
         cursor.execute(statement, values)
         return tuple(cursor.fetchone() or ()) if cursor.description else ()
 
 
 @functools.cache
 def connect() -> Any:
-    import psycopg2  # noqa: PLC0415  # only the hosts of these tests have it
-
     found = re.findall(
         r"^\s*com\.cloudera\.cmf\.(\S+?)\s*=[ \t]*(.*)", PROPERTIES.read_text(), re.M
     )
@@ -37,15 +44,38 @@ def connect() -> Any:
     url = url or f"jdbc:{settings['db.type']}://{settings['db.host']}/{settings['db.name']}"
     script = settings.get("db.password_script")
     password = _output(*script.split()) if script else settings["db.password"]
+    log_in = _log_in_to_mariadb if settings["db.type"] == "mysql" else _log_in_to_postgresql
+    return log_in(url.removeprefix("jdbc:"), settings["db.user"], password)
+
+
+def _log_in_to_postgresql(url: str, user: str, password: str) -> Any:
+    import psycopg2  # noqa: PLC0415  # only the hosts of these tests have it
+
     connection = psycopg2.connect(
-        url.removeprefix("jdbc:"),
-        user=settings["db.user"],
-        password=password,
-        connect_timeout=5,
-        tcp_user_timeout=3000,
+        url, user=user, password=password, connect_timeout=5, tcp_user_timeout=3000
     )
     connection.autocommit = True
     return connection
+
+
+def _log_in_to_mariadb(url: str, user: str, password: str) -> Any:
+    import pymysql  # noqa: PLC0415  # only the hosts of these tests have it
+
+    place = urlsplit(url)
+    return pymysql.connect(
+        host=place.hostname,
+        port=place.port or 3306,
+        database=place.path.removeprefix("/"),
+        user=user,
+        password=password,
+        connect_timeout=5,
+        read_timeout=5,
+        autocommit=True,
+    )
+
+
+def _is_closed(connection: Any) -> bool:
+    return bool(connection.closed) if hasattr(connection, "closed") else not connection.open
 
 
 def check_schema() -> None:
@@ -67,12 +97,13 @@ class ClaimRow:
 
 
 def _load_driver(kind: str) -> None:
-    for path in os.environ.get("CMF_JDBC_DRIVER_JAR", DRIVERS).split(":"):
+    name, usual = DRIVER_CLASSES[kind], f"/usr/share/java/{kind}-connector-java.jar"
+    for path in os.environ.get("CMF_JDBC_DRIVER_JAR", usual).split(":"):
         if zipfile.is_zipfile(path):
             with zipfile.ZipFile(path) as jar:
-                if f"org/{kind}/Driver.class" in jar.namelist():
+                if f"{name.replace('.', '/')}.class" in jar.namelist():
                     return
-    raise RuntimeError(f"ClassNotFoundException: org.{kind}.Driver")
+    raise RuntimeError(f"ClassNotFoundException: {name}")
 
 
 def _release(version: str) -> list[int]:
