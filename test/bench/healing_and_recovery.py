@@ -78,7 +78,10 @@ def after_late_filer(lab: Any) -> dict[str, Any]:
     began = time.monotonic()
     for pair in whole_site.SERVICES:
         whole_site.wait_until_served(lab, pair, 900)
-    served, starts = time.monotonic(), [each.start for each in lab.active(began) if each.start > began]
+    served, starts = (
+        time.monotonic(),
+        [each.start for each in lab.active(began) if each.start > began],
+    )
     lab.write_pillar(pillar)
     lab.salt(HOSTS, "state.apply", "cmha")
     lab.on("master", "timeout", "300", "sh", "-c", "until salt-run cmha.status; do sleep 5; done")

@@ -78,22 +78,35 @@ def stop(role):
 
 
 def start(role):
-    """Whether its directory is mounted then, and whether the mount was given up. The service itself has no start."""
+    """Whether its directory is mounted then, and whether the mount was given up. No service starts."""
     environment = {**os.environ, "OCF_RESKEY_CRM_meta_timeout": "10000"}
     done = subprocess.run(
-        [*AS_CLIENT.split(), f"/{role}", "start"], env=environment, capture_output=True, text=True, check=False
+        [*AS_CLIENT.split(), f"/{role}", "start"],
+        env=environment,
+        capture_output=True,
+        text=True,
+        check=False,
     )
     return [DIRECTORIES[role] in Path("/proc/mounts").read_text(), "got no answer" in done.stderr]
 
 
 def mounts_at_work():
-    return subprocess.run(["pgrep", "-c", "-r", "D,R,S", "mount.nfs"], capture_output=True, check=False).stdout.strip().decode()
+    return (
+        subprocess.run(
+            ["pgrep", "-c", "-r", "D,R,S", "mount.nfs"], capture_output=True, check=False
+        )
+        .stdout.strip()
+        .decode()
+    )
 
 
 def trial(version, prober):
     options = Path("/options").read_text()
     export("rw")
-    lines = (f"192.0.2.1:/export/{role} {path} nfs {options},vers={version} 0 0\n" for role, path in DIRECTORIES.items())
+    lines = (
+        f"192.0.2.1:/export/{role} {path} nfs {options},vers={version} 0 0\n"
+        for role, path in DIRECTORIES.items()
+    )
     Path("/etc/fstab").write_text("".join(lines))
     for role, path in DIRECTORIES.items():
         Path(f"/etc/init.d/cloudera-scm-{role}").write_text(SCRIPT.format(path))

@@ -103,7 +103,7 @@ if [ -e busy ]; then # it says nothing, once
     exit 1
 fi
 case $1-$2 in
-    start-*-agent) start ;;
+    start-*-agent | restart-*-agent) start ;;
     start-*supervisord) rm -f "state-$2" ;;
     stop-*-agent) sed -i s/running/stopped/ agent ;;
     stop-*supervisord)
@@ -210,15 +210,19 @@ class AgentHost(PlayedHost):
         (self._directory / "init.d/cloudera-scm-agent").unlink(missing_ok=True)
         self.set("missing", "cloudera-scm-agent")
 
-    def spawn(self, program, *arguments, ignores_term=False):
-        """A process of a program in Python that no service manager knows."""
+    def spawn(self, program, *arguments, ignores_term=False, sockets=()):
+        """A process of a program in Python that no service manager knows. It holds the ``sockets``."""
         program.parent.mkdir(parents=True, exist_ok=True)
         term = "SIG_IGN" if ignores_term else "SIG_DFL"
         program.write_text(
             f"import signal\nsignal.signal(signal.SIGTERM, signal.{term})\n"
             "print(flush=True)\nsignal.pause()\n"
         )
-        process = subprocess.Popen([sys.executable, program, *arguments], stdout=subprocess.PIPE)
+        process = subprocess.Popen(
+            [sys.executable, program, *arguments],
+            stdout=subprocess.PIPE,
+            pass_fds=[each.fileno() for each in sockets],
+        )
         self._others.append(process)
         with process.stdout:
             process.stdout.readline()

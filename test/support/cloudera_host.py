@@ -183,6 +183,11 @@ class ClouderaHost:
             self._path("/proc/7/fd").mkdir(exist_ok=True)
             self._path(f"/proc/7/fd/{port}").symlink_to(f"socket:[{inode}]")
 
+    def be_status_server(self):
+        """The service's process."""
+        program = "/opt/cloudera/cm-agent/bin/../bin/cm"
+        self.write("/proc/7/cmdline", f"/usr/bin/python2\0{program}\0status_server\0")
+
     def permits(self, right, *paths):
         if not self.text("/etc/passwd"):
             return [None] * len(paths)

@@ -137,7 +137,8 @@ def try_listening(host: HostFiles) -> Listening | None:
 
 
 def find_own_address(host: HostFiles) -> tuple[str, int] | None:
-    """Where the agent of this host listens; ``None`` if that is no address of this host's."""
+    """Where the agent of this host listens; ``None`` if that is no address of this host's.
+    ``ocf:cm:agent`` reads the port alike."""
     listening = try_listening(host)
     port = {**_DEFAULTS, **(read_section(host, "General") or {})}["listening_port"]
     if (listening and not listening["is_own"]) or not port.isdecimal():
@@ -146,7 +147,8 @@ def find_own_address(host: HostFiles) -> tuple[str, int] | None:
 
 
 def try_agent(host: HostFiles, seconds: float) -> bool:
-    """Whether the agent here answers. One that speaks TLS hangs up, which is an answer too."""
+    """Whether the agent's port here answers, be it by the agent or by its status server. One that speaks
+    TLS hangs up, which is an answer too."""
     if (address := find_own_address(host)) is None:
         return False
     with contextlib.suppress(OSError, OverflowError), tcp.connect(*address, seconds) as agent:

@@ -21,7 +21,7 @@ from _cmha.util.processes import is_stranger, uids_with
 
 _COMMANDS = {
     "server": r"\0com\.cloudera\.server\.cmf\.Main\0",
-    "agent": r"(/cm-agent/bin/cm\0agent|/cmf-agent|/src/cmf/agent\.py)\0",
+    "agent": r"(/cm-agent/(bin/\.\./)?bin/cm\0(agent|status_server)|/cmf-agent|/src/cmf/agent\.py)\0",
 }
 _UNITS = ("cloudera-scm-server", "cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
 _JAVA = re.compile(r"(/(?!usr/bin/).+)/bin/java")

@@ -72,7 +72,8 @@ STUCK_ROLE = Fault(
 _EXPORTS = "/mnt/cm-shared/exports"
 # For mounts that are yet to be made. systemd would create a missing source, so a file takes its place.
 FILER_AWAY = Fault(
-    f"mv {_EXPORTS} {_EXPORTS}.away; touch {_EXPORTS}", f"rm {_EXPORTS}; mv {_EXPORTS}.away {_EXPORTS}"
+    f"mv {_EXPORTS} {_EXPORTS}.away; touch {_EXPORTS}",
+    f"rm {_EXPORTS}; mv {_EXPORTS}.away {_EXPORTS}",
 )
 DATABASE_DOWN = Fault("systemctl stop postgresql@15-main", "systemctl start postgresql@15-main")
 

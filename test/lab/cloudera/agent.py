@@ -26,13 +26,15 @@ HEARTBEAT_SECONDS = 1 if agent_needs.ASKS_SERVER else 5
 RETRY_SECONDS = 0.2
 
 
-def main(supervisord=None):
-    """``supervisord``: the program to start where none runs; without it, a unit has to."""
+def main(supervisord=None, has_status_server=False):
+    """``supervisord``: the program to start where none runs; without it, a unit has to.
+    ``has_status_server``: a child of the supervisor holds the agent's port."""
     if os.environ.get("FAIL_START") == "yes":
         sys.exit("cloudera-scm-agent: told to fail (/etc/default/cloudera-scm-agent)")
 
     def begin():
-        threading.Thread(target=_serve, daemon=True).start()
+        hold_port = _start_status_server if has_status_server else serve
+        threading.Thread(target=hold_port, daemon=True).start()
         if supervisord and not _start_roles():
             subprocess.run(prepare_supervisor(supervisord), check=True)
             while not _start_roles():  # so that a stop finds its pid file
@@ -58,7 +60,7 @@ class _Page(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def _serve():
+def serve():
     """On the agent's own port, by which a load balancer knows the active host."""
     address = troubles.require(agent_needs.read_address) if agent_needs.ASKS_SERVER else ("", PORT)
     with socketserver.ThreadingTCPServer(address, _Page, bind_and_activate=False) as server:
@@ -72,6 +74,14 @@ def _serve():
         server.serve_forever()
 
 
+def _start_status_server():
+    while True:
+        with _supervisor() as supervisor:
+            supervisor.startProcessGroup("status_server", False)
+            return
+        time.sleep(RETRY_SECONDS)
+
+
 def _keep_roles_started():
     while True:
         time.sleep(HEARTBEAT_SECONDS if _start_roles() else RETRY_SECONDS)
@@ -79,11 +89,18 @@ def _keep_roles_started():
 
 def _start_roles():
     """Starts those that don't run; returns whether a supervisor took the order."""
-    with contextlib.suppress(OSError, http.client.HTTPException, xmlrpc.client.Error):
-        with xmlrpc.client.ServerProxy(SUPERVISOR) as proxy:
-            if agent_needs.ASKS_SERVER:
-                agent_needs.start_roles(proxy.supervisor)
-            else:
-                proxy.supervisor.startProcessGroup("cm", False)
+    with _supervisor() as supervisor:
+        if agent_needs.ASKS_SERVER:
+            agent_needs.start_roles(supervisor)
+        else:
+            supervisor.startProcessGroup("cm", False)
         return True
     return False
+
+
+@contextlib.contextmanager
+def _supervisor():
+    """The body ends where the supervisor doesn't take an order."""
+    failures = contextlib.suppress(OSError, http.client.HTTPException, xmlrpc.client.Error)
+    with failures, xmlrpc.client.ServerProxy(SUPERVISOR) as proxy:
+        yield proxy.supervisor

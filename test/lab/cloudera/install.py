@@ -64,6 +64,8 @@ def _packages(service, version, switches):
         yield "redhat"
     if switches.get("script") == "yes":
         yield "handwritten"
+    if service == "agent" and switches.get("status_server") == "yes":
+        yield "status-server"
 
 
 def _words(service, version, switches):

@@ -9,8 +9,8 @@ SERVES = {
     "server": "curl -sf -m 5 -o /dev/null http://127.0.0.1:7180/cmf/login",
     "agent": '[ "$(pgrep -fc "[r]ole.py cloudera-mgmt-")" = 2 ]',
 }
-# For pgrep -f: the server and the roles, the agent, its supervisor
-PROCESSES = "^/usr/java/|bin/cm agent$|bin/cmf-agent$|bin/supervisord "
+# For pgrep -f: the server and the roles, the agent, its status server, its supervisor
+PROCESSES = "^/usr/java/|bin/cm (agent|status_server)$|bin/cmf-agent$|bin/supervisord "
 
 
 def install(lab, among, choice=None):

@@ -35,6 +35,7 @@ _UNITS = {
     "restart": ("on-failure", "always", "no"),
     "agent_restart": ("no", "on-failure", "always"),
     "script": SWITCH,
+    "status_server": SWITCH,
 }
 CLOUDERA = {"5": {"status": ("host", "ubuntu", "redhat", "pidfile")}, "6": _UNITS, "7": _UNITS}
 # What the guide describes: init scripts whose status is true
