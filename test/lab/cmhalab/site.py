@@ -55,7 +55,8 @@ def install(lab, host, *packages):
     debs = subprocess.run([LAB / "debs", *packages], stdout=subprocess.PIPE, text=True, check=True)
     fetched = Path(debs.stdout.strip())
     shutil.copytree(fetched, lab.shared / fetched.name, dirs_exist_ok=True)
-    command = f"apt-get -qq install /mnt/cm-shared/{fetched.name}/*.deb"
+    # apt calls it a downgrade where another program has brought the same file
+    command = f"apt-get -qq install --allow-downgrades /mnt/cm-shared/{fetched.name}/*.deb"
     inside.run(lab, host, "env", "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", command)
     shutil.rmtree(lab.shared / fetched.name)
 
