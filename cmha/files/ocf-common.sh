@@ -63,8 +63,8 @@ is_in_unit() {
 
 # Without its mount a directory is empty and local, and the service would start on it. No check of validate-all:
 # on the standby, the cluster may have yet to mount it.
-need_mounts() {
-    for directory in $(shared_directories); do
+need_mounts() { # of the directories that the function $1 prints
+    for directory in $("$1"); do
         # Nothing could stop what is started there. cmha-heal has the start tried again.
         if hangs "$directory" && read_verdict; then
             because "$directory doesn't answer"
@@ -83,17 +83,23 @@ need_mounts() {
 mount_missing() {
     last=''
     while point=$(missing_mount "$1" "$2") && [ -n "$point" ]; do
-        # without its source's mount, a bind mount would show an empty local directory
-        source=$(missing_mount "$1" "$2" source)
-        needed=${source:+$(missing_mount "$source" "$source" noauto)}
-        if [ -n "$needed" ] && [ "$needed" != "$(missing_mount "$source" "$source")" ]; then
-            echo "$point needs $needed, which has noauto in /etc/fstab"
-            return
-        fi
-        point=${needed:-$point}
+        name=$1 # as fstab may call it
+        # without its source's mount, a bind mount would show a local directory
+        for _ in 1 2 3; do
+            source=$(missing_mount "$name" "$point" source)
+            [ -n "$source" ] || break
+            source=$(timeout -s KILL 5 readlink -m "$source") || return
+            needed=$(missing_mount "$source" "$source" noauto)
+            [ -n "$needed" ] || break
+            if [ "$needed" != "$(missing_mount "$source" "$source")" ]; then
+                echo "$point needs $needed, which has noauto in /etc/fstab"
+                return
+            fi
+            point=$needed name=$needed
+        done
         [ "$point" != "$last" ] || return
         last=$point
-        (mount_alone "$point" "$1") 9>>"$MOUNT_LOCK$(echo "$point" | tr / -).lock" || return
+        (mount_alone "$point" "$name") 9>>"$MOUNT_LOCK$(echo "$point" | tr / -).lock" || return
     done
 }
 
@@ -102,6 +108,11 @@ mount_alone() {
     flock -w "$MOUNT_SECONDS" 9 || { echo "an earlier mount of $1 hasn't ended" && return 1; }
     [ -n "$(missing_mount "$1" "$1")$(missing_mount "$2" "$1")" ] || return 0
     ! is_in_use "$1" || { echo "files below $1 are in use, and a mount would hide them" && return 1; }
+    source=$(missing_mount "$2" "$1" source)
+    if [ -n "$source" ] && [ -z "$(timeout -s KILL 5 ls -A "$source/.")" ]; then
+        echo "the source $source is empty or away"
+        return 1
+    fi
     # a daemon of FUSE would else end with Pacemaker
     has_systemd && scope='systemd-run --quiet --scope' || scope=''
     said=$(mktemp) || return

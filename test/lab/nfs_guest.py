@@ -112,7 +112,7 @@ def trial(version, prober):
         Path(f"/etc/init.d/cloudera-scm-{role}").write_text(SCRIPT.format(path))
         sh(f"chmod +x /etc/init.d/*; install -d -o cloudera-scm /export/{role} {path}")
     sh("ip link set cable nomaster")
-    yield "start without filer", [start("server"), mounts_at_work()]
+    yield "unanswered", [start("server"), mounts_at_work()]
     sh("ip link set cable master lan")
     yield "start", start("server")
     sh(f"{AS_CLIENT} mount {DIRECTORIES['agent']}")

@@ -258,6 +258,7 @@ _ANSWERS = {
     "cmha_patch.survey": {"waiting": {"libc6": "2.36-9"}, "left": {"java": "kept"}, "roles": []},
     "cmha_patch.roles": ["hive-HIVEMETASTORE"],
     "cmha_start.sign_of_life": "192.0.2.11 answers a ping",
+    "cmha_start.mount": "mount /srv got no answer within 15 s",
     "cmha_patch.outcome": {"patch": None, "boot_id": "a", "reboot_due": None},
     "cmha_patch.boot": {"id": "a", "is_complete": True},
 }

@@ -17,6 +17,7 @@ from _cmha.master import arguments, lock
 from _cmha.master.client import CURED_BY_SYNC, HostError, Interrupted
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import patch_runs
+from _cmha.util.findings import Finding
 
 Opts = dict[str, Any]
 # Which of a plan's steps are meant
@@ -182,8 +183,8 @@ class _Recover(Pair):
         is_explained = plan.needs_off or plan.notes
         told = []
         for each in brief.select(self.pair, self.report)[:_SHOWN]:
-            if each.code == "directory-not-mounted" and self.known.unmountable:
-                told.append(f"{each.text}; {next(iter(self.known.unmountable.values()))}")
+            if why := self._why_not_mounted(each):
+                told.append(f"{each.text}; {why}")
             elif brief.is_fault_of_host(each, self.report):
                 told.append(each.line)
             elif not self.error:
@@ -192,6 +193,19 @@ class _Recover(Pair):
         if recovery.goes_on_by_itself(self.seen):
             told.append("once that is mended, the pair goes on by itself")
         return told
+
+    def _why_not_mounted(self, finding: Finding) -> str | None:
+        """What this run has met, where it has tried the mount that a finding is about."""
+        reasons = {
+            node.name: self.known.unmountable[node.name]
+            for node in self.seen.nodes
+            if finding.host in (None, node.host)
+            and finding.subject in node.unmounted
+            and node.name in self.known.unmountable
+        }
+        if len(set(reasons.values())) > 1:
+            return "; ".join(f"on {node}: {why}" for node, why in reasons.items())
+        return next(iter(reasons.values()), None)
 
     # --- from step to step -----------------------------------------------------------------------
 
@@ -254,6 +268,7 @@ class _Recover(Pair):
         lacks_something = all(each.faults for each in candidates) or self.known.is_server_away
         is_hopeless = not seen.is_served and lacks_something
         if is_held_up or is_hopeless or not any(each.is_member for each in candidates):
+            self.look()
             return
         members = [each.host for each in seen.members]
         if not self.roles and self.pair["role"] == "agent":

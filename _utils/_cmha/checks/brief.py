@@ -20,6 +20,15 @@ Report = Mapping[str, Any]
 _SYMPTOMS = frozenset((
     "service-in-transition", "service-dead", "service-not-answering", "roles-missing", "host-not-heard",
 ))  # fmt: skip
+# What may keep a service from working that runs. Other faults only matter at its next start.
+_AT_RUN_TIME = frozenset((
+    "database-unreachable", "database-refuses", "server-down", "server-unreachable", "server-refuses",
+    "certificate-expires", "mount-hangs", "directory-not-mounted", "directory-unusable", "directory-full",
+))  # fmt: skip
+# The service may run twice, or can't be ended. These come before any cause.
+_URGENT = frozenset((
+    "split-brain", "service-runs-twice", "stray-process", "service-outside-cluster", "service-blocked",
+))  # fmt: skip
 # That nobody is served
 _OUTAGE = frozenset(("service-stopped", "client-address-not-served"))
 
@@ -36,13 +45,17 @@ def summarize(pair: Pair, report: Report, notes: Sequence[str] = ()) -> dict[str
 def select(pair: Pair, report: Report) -> list[Finding]:
     faults = _list_faults(report)
     told = [each for each in report["findings"] if not _follows(each, pair, report)]
+    urgent = [each for each in told if each.code in _URGENT]
+    told = [each for each in told if each not in urgent]
     if not _is_down_for_known_causes(report):
-        return _merge(told)
+        return [*urgent, *_merge(told)]
     # a forecast of the standby may have told its faults as its causes
     keys = {(each.code, each.subject) for each in faults}
     others = [each for each in told if (each.code, each.subject) not in keys]
     causes = [_as_told(each, report["findings"]) for each in faults]
-    return _merge([*dict.fromkeys(causes), *others])
+    symptoms = [each for each in others if each.code in _SYMPTOMS]  # these have no known cause
+    rest = [each for each in others if each not in symptoms]
+    return [*urgent, *_merge([*symptoms, *dict.fromkeys(causes), *rest])]
 
 
 def is_fault_of_host(finding: Finding, report: Report) -> bool:
@@ -70,7 +83,7 @@ def _is_down_for_known_causes(report: Report) -> bool:
 def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
     """Whether another finding of the report is its cause."""
     hosts = [finding.host] if finding.host else list(report.get("hosts", ()))
-    has_cause = bool(hosts) and all(standby.why_unfit(report, each) for each in hosts)
+    has_cause = bool(hosts) and all(_has_cause(report, each) for each in hosts)
     if finding.code in _SYMPTOMS:
         return has_cause and not _has_failed(report, hosts, "stop")
     if finding.code in _OUTAGE:
@@ -78,6 +91,13 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
     if finding.code == "resource-failed" and finding.subject == pair["resource"]:
         return has_cause and not _has_failed(report, hosts, "stop")
     return (finding.code, finding.subject) == ("service-cannot-start", FAILURES)
+
+
+def _has_cause(report: Report, host: str) -> bool:
+    """Whether a certain fault of that host explains that the service doesn't work there."""
+    codes = {each.code for each in standby.why_unfit(report, host)}
+    runs = report["hosts"].get(host, {}).get("node") in report["service"]["seen"]
+    return bool(codes & _AT_RUN_TIME if runs else codes)
 
 
 def _has_failed(report: Report, hosts: Sequence[str], task: str) -> bool:
@@ -124,7 +144,10 @@ def _join(alike: list[Finding]) -> list[Finding]:
     if not same:
         return alike[:1]
     text = f"{alike[0].text}; the same {', and '.join(same)}"
-    return [replace(alike[0], text=text, host=None if other_hosts else first)]
+    advice = alike[0].advice
+    if advice and any(each.advice != advice for each in alike):
+        advice += ", and likewise for the others"
+    return [replace(alike[0], text=text, advice=advice, host=None if other_hosts else first)]
 
 
 def _path(finding: Finding) -> str:

@@ -88,10 +88,6 @@ class Message:
     reaches: Sequence[str] = field(default_factory=list)
 
     @property
-    def is_urgent(self) -> bool:
-        return self.has_lack or bool(self.asks or self.misses)
-
-    @property
     def server(self) -> str | None:
         """The address of the service's connection."""
         return next((need for need in self.states if not need.startswith("/")), None)

@@ -121,7 +121,7 @@ def plan(pair: Situation) -> Plan:
         Step(Kind.MOUNT, node, f"mount {', '.join(each)} on {node}", tuple(each))
         for node, each in points.items()
     )
-    if pair.is_whole:
+    if pair.active is not None and not then.to_service:
         return replace(then, to_good=steps + then.to_good)
     return replace(then, to_service=steps + then.to_service)
 

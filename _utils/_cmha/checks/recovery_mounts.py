@@ -23,7 +23,8 @@ def choose(pair: Situation, usable: Sequence[Node]) -> dict[str, list[str]]:
     ]
     points = {each.name: _failed_at_boot(each) for each in nodes}
     can_start = any(_is_fit_with(each, points.get(each.name, ())) for each in usable)
-    if pair.active is None and not can_start:
+    may_run = pair.active is not None or any(each.sign_of_life for each in pair.nodes)
+    if not may_run and not can_start:
         points.update(
             {
                 each.name: list(each.unmounted)

@@ -91,10 +91,15 @@ def needs_versions(memory: Memory, cluster: Cluster) -> bool:
 
 
 def is_alert(memory: Memory, cluster: Cluster | None) -> bool:
-    """Whether something may have to be done within seconds. Else the healer is idle, and cheap."""
-    is_down = cluster is not None and not cluster.is_started and needs_versions(memory, cluster)
-    is_at_work = memory.moves.takes_over or memory.moves.asked_at
-    return bool(memory.looks.lacking or is_down or is_at_work or memory.hearing.message.is_urgent)
+    """Whether something may have to be done within seconds. Else the healer is idle, and cheap: a standby's
+    lack may last for days."""
+    heard, is_lacking = memory.hearing.message, bool(memory.looks.lacking)
+    if memory.moves.asked_at or heard.asks or heard.seconds:
+        return True
+    if cluster is None or not cluster.is_started:
+        has_failed = cluster is not None and needs_versions(memory, cluster)
+        return is_lacking or memory.moves.takes_over or has_failed
+    return is_lacking if cluster.here in cluster.active else memory.moves.takes_over
 
 
 # --- the rules, in their order -------------------------------------------------------------------

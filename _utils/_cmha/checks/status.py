@@ -108,6 +108,8 @@ def judge(pair, facts, silent, lacks=()):
         ``off``, ``cmha`` or ``somebody``.
     ``paused``
         ``by``, ``since`` and ``reason``, where that somebody has used ``cmha.pause``; else ``None``.
+    ``brief``
+        Added with the advice, see ``brief.summarize``.
     ``drift``, ``at_boot``
         By minion id, lists of what isn't as pillar says, and of what starts at boot.
     ``device``

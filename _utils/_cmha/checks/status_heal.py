@@ -42,7 +42,12 @@ def name_blind_spot(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> lis
 
 def is_at_work(facts: Mapping[str, Health], report: Mapping[str, Any]) -> bool:
     """Whether healing tries the start again, each time that it fails, until the service is started."""
-    heals = any((its := each.get("self_heal")) and its["runs"] for each in facts.values())
+    online = (
+        each.get("self_heal")
+        for host, each in facts.items()
+        if report["nodes"].get(report["hosts"][host]["node"]) == "online"
+    )
+    heals = any(each and each["runs"] for each in online)
     has_failed_stop = any(each["task"] == "stop" for each in report["failures"])
     is_down = not report["service"]["nodes"] and not report["service"].get("is_missing")
     is_held_up = report["fencing"]["unclean"] or report["quorum"] is False or has_failed_stop

@@ -39,6 +39,8 @@ class Hints:
     """
     What the healer knows that changes a look.
 
+    is_started_here
+        Pacemaker's start has ended well, and no stop has begun.
     is_suspected
         A proxy before the database may hang up, though the page hasn't failed here.
     peer_misses, peer_reaches
@@ -48,6 +50,7 @@ class Hints:
         host names counts.
     """
 
+    is_started_here: bool = False
     is_suspected: bool = False
     peer_misses: bool = False
     peer_reaches: Collection[str] = ()
@@ -91,8 +94,9 @@ class Prober:
         """The state of the service's connection, by its address, and of each directory that is shared."""
         hints, directories = hints or Hints(), () if "mounts" in self._skipped else directories
         has_page_failed = self._role == "server" and hang_ups.has_page_failed()
-        # a lack lasts until the server is reached again, also after a move
-        do_misses_matter = has_page_failed or bool(set(self.misses) & set(hints.peer_reaches))
+        # after a move, the lack lasts until that server is reached again
+        is_still_missed = bool(set(self.misses) & set(hints.peer_reaches))
+        do_misses_matter = has_page_failed if hints.is_started_here else is_still_missed
         looks: Looks = {path: partial(self._host.directory, path) for path in directories}
         if self._role == "server":
             looks.update(self._of_server(hints.is_suspected or has_page_failed))

@@ -20,12 +20,14 @@ from typing import IO
 
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util import mounts
+from _cmha.util.deadline import call_within
 
 # As in cmha/files/ocf-common.sh
 SECONDS = 15
 _LOCK = "/var/run/cmha-mount"
 _SYSTEMD = "/run/systemd/system"
-_SYSTEMCTL_SECONDS = 5
+_ASK_SECONDS = 5
+_MOST_BINDS = 3
 
 
 class NotMountedError(Exception):
@@ -83,19 +85,20 @@ def mount_all(host: HostFiles, points: Collection[str]) -> str | None:
 
 def list_next(host: HostFiles, points: Iterable[str]) -> list[str]:
     """The mounts to make now. One that holds a point, or the source of its bind mount, comes first."""
+    return sorted({entry.point for point in points if (entry := _find_next(host, point))})
+
+
+def _find_next(host: HostFiles, point: str) -> mounts.Entry | None:
     mounted = mounts.read_mountinfo(host.text("/proc/self/mountinfo"))
     entries = [_resolved(host, each, mounted) for each in mounts.read_entries(_fstab(host))]
-    automatic = [each for each in entries if each.is_automatic]
-    found = set()
-    for point in points:
-        entry = _first_missing(point, automatic, mounted)
-        # without its source's mount, a bind mount would show an empty local directory
-        if entry and entry.bound:
-            entry = _first_missing(entry.bound, entries, mounted) or entry
-        if entry and not entry.is_automatic:
-            raise NotMountedError(f"{point} needs {entry.point}, which has noauto in /etc/fstab")
-        found |= {entry.point} if entry else set()
-    return sorted(found)
+    entry = _first_missing(point, [each for each in entries if each.is_automatic], mounted)
+    # without its source's mount, a bind mount would show a local directory
+    for _ in range(_MOST_BINDS):
+        source = _resolve(host, entry.bound, mounted) if entry and entry.bound else None
+        entry = (source and _first_missing(source, entries, mounted)) or entry
+    if entry and not entry.is_automatic:
+        raise NotMountedError(f"{point} needs {entry.point}, which has noauto in /etc/fstab")
+    return entry
 
 
 def begin(host: HostFiles, point: str) -> Try | None:
@@ -105,8 +108,11 @@ def begin(host: HostFiles, point: str) -> Try | None:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise BusyError(f"an earlier mount of {point} hasn't ended") from None
-        if point not in list_next(host, [point]):
+        entry = _find_next(host, point)
+        if not entry or entry.point != point:
             return None
+        if entry.bound and not _has_files(host, entry.bound, lock):
+            raise NotMountedError(f"the source {entry.bound} is empty or away")
         if _is_in_use(host, point):
             raise NotMountedError(f"files below {point} are in use, and a mount would hide them")
         return Try(host, point, lock)
@@ -122,7 +128,7 @@ def has_failed_at_boot(host: HostFiles, point: str) -> bool:
             ["systemctl", "show", asked, point],
             stderr=subprocess.DEVNULL,
             text=True,
-            timeout=_SYSTEMCTL_SECONDS,
+            timeout=_ASK_SECONDS,
         ).split()
         is_untried = {"LoadState=loaded", "ActiveEnterTimestampMonotonic=0"} <= set(said)
         return is_untried and "ActiveState=activating" not in said
@@ -154,11 +160,30 @@ def _first_missing(
 
 
 def _resolved(host: HostFiles, entry: mounts.Entry, mounted: list[mounts.Mount]) -> mounts.Entry:
+    return replace(entry, point=_resolve(host, entry.point, mounted))
+
+
+def _resolve(host: HostFiles, path: str, mounted: list[mounts.Mount]) -> str:
     """fstab may name a link. To look for one may hang on a mount."""
-    holder = mounts.mount_of(entry.point, mounted)
-    if not holder or holder.is_network or holder.point == entry.point or holder.kind == "fuse":
-        return entry
-    return replace(entry, point=host.resolve(entry.point))
+    holder = mounts.mount_of(path, mounted)
+    if not holder or holder.is_network or holder.point == path or holder.kind == "fuse":
+        return path
+    return call_within(_ASK_SECONDS, lambda: host.resolve(path), path)
+
+
+def _has_files(host: HostFiles, directory: str, lock: IO[str]) -> bool:
+    """What fstab doesn't name may be missing below it too, such as a mount unit."""
+    command = ["timeout", "-s", "KILL", str(_ASK_SECONDS), "ls", "-A", f"{host.root}{directory}/."]
+    with contextlib.suppress(subprocess.SubprocessError):
+        return bool(
+            subprocess.check_output(
+                command,
+                stderr=subprocess.DEVNULL,
+                pass_fds=[lock.fileno()],
+                timeout=2 * _ASK_SECONDS,
+            )
+        )
+    return False
 
 
 def _is_in_use(host: HostFiles, point: str) -> bool:

@@ -58,7 +58,7 @@ def test_what_the_probes_find(seen, version, mount, state):
 
 
 def test_a_start_mounts_and_gives_a_filer_up_that_is_away(seen, version):
-    assert seen[version, "start without filer"] == [[False, True], "0"]
+    assert seen[version, "unanswered"] == [[False, True], "0"]
     assert seen[version, "start"] == [True, False]
 
 

@@ -27,7 +27,9 @@ class Host:
         self.by, self.folder = by, folder
         self.agent, self.directory = ServerHost(formula, folder), f"{folder}/shared/server"
         Path(self.directory).mkdir(parents=True)
-        (folder / "run").mkdir(exist_ok=True)
+        for name in ("run", "nas/a/data", "local/data", "empty", "srv/data"):
+            (folder / name).mkdir(parents=True, exist_ok=True)
+        (folder / "link").symlink_to(folder / "nas")
         (folder / "mounts").write_text("/dev/sda / ext4 rw 0 0\n")
         (folder / "mountinfo").write_text("1 1 0:1 / / rw - ext4 /dev/sda rw\n")
         self.agent._write_program("bin/mount", MOUNT.format(folder))
@@ -72,6 +74,11 @@ def host(request, formula, tmp_path, monkeypatch):
         ("nas:/a {0} nfs nofail 0 0\nnas:/b {1}/other nfs rw", ["/shared/server"]),
         ("nas:/a {0} nfs rw\nnas:/b {1}/shared nfs rw", ["/shared", "/shared/server"]),
         ("{1}/nas/a {0} none bind\nnas:/b {1}/nas nfs rw", ["/nas", "/shared/server"]),
+        ("{1}/link/a {0} none bind\nnas:/b {1}/nas nfs rw", ["/nas", "/shared/server"]),
+        (
+            "{1}/srv {0} none bind\n{1}/nas/a {1}/srv none bind\nnas:/b {1}/nas nfs rw",
+            ["/nas", "/srv", "/shared/server"],
+        ),
         ("{1}/local {0} none rw,bind", ["/shared/server"]),
         ("nas:/a {0} nfs noauto", []),
         ("", []),
@@ -93,6 +100,10 @@ def test_a_link_in_fstab_counts_for_its_target(host):
 def test_no_bind_mount_is_made_of_a_source_that_is_left_to_a_person(host):
     why = host.mount("{1}/nas/a {0} none bind\nnas:/b {1}/nas nfs noauto")
     assert ("has noauto" in why, host.asked) == (True, [])
+
+
+def test_no_bind_mount_is_made_of_an_empty_directory(host):
+    assert ("is empty" in host.mount("{1}/empty {0} none bind"), host.asked) == (True, [])
 
 
 def test_nothing_is_mounted_over_an_open_file(host):

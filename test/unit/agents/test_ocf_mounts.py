@@ -1,5 +1,7 @@
 """Neither resource agent starts on a directory that fstab names, that is in use, and that isn't mounted."""
 
+import re
+
 import pytest
 from agent_host import AgentHost
 from server_host import ServerHost
@@ -85,6 +87,16 @@ def test_only_the_directories_of_roles_in_use_count(host, tmp_path, in_use, need
         host.set("fstab", f"nas:/a {path} nfs rw 0 0")
         assert host.run("start").returncode == (INSTALLED if is_needed else SUCCESS), path
         assert (path in judged) == is_needed
+
+
+@pytest.mark.parametrize("host", ["agent"], indirect=True)
+def test_the_agents_lib_dir_counts_too(host, tmp_path):
+    text = host.script.read_text()
+    host.script.write_text(re.sub("(?m)^CONFIG=.*", f"CONFIG={tmp_path}/config.ini", text))
+    host.set("config.ini", "[General]\nlib_dir = /srv/agent\n")
+    host.set("mounts", ROOT)
+    host.set("fstab", "nas:/a /srv/agent nfs rw 0 0")
+    assert "/srv/agent isn't mounted" in host.run("start").stderr
 
 
 @pytest.mark.parametrize(

@@ -63,3 +63,23 @@ def test_status_says_where_healing_is_blind(more, heals, is_told):
 )
 def test_more_urls_have_an_address(url):
     assert jdbc.parse(url)[1:] == (["db:2484"], "scm")
+
+
+def with_fault_of_both(situation, code):
+    report = pair(situation)
+    faults = {host: Finding(code, "error", f"{host} has a fault", None, host) for host in HOSTS}
+    fitness = {host: {"fit": False, "findings": [each]} for host, each in faults.items()}
+    return {**report, "fitness": fitness, "findings": [*report["findings"], *faults.values()]}
+
+
+@pytest.mark.parametrize(
+    ("situation", "fault", "first"),
+    [
+        ("started twice", "database-unreachable", "service-runs-twice"),
+        ("no answer", "java-missing", "service-not-answering"),
+        ("no answer", "database-unreachable", "database-unreachable"),
+        ("runs nowhere", "java-missing", "java-missing"),
+    ],
+)
+def test_what_comes_first(situation, fault, first):
+    assert brief.select(PAIR, with_fault_of_both(situation, fault))[0].code == first

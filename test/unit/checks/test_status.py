@@ -102,7 +102,7 @@ def test_each_field_is_documented(judge, facts, formula):
         for line in table.splitlines()[2:]
         for name in re.findall(r"`(\w+)`", line.split("|")[1])
     }
-    added_at_the_master = {"last_drill", "last_failover", "clients", "patching"}
+    added_at_the_master = {"brief", "last_drill", "last_failover", "clients", "patching"}
     fields = {*judge(facts, device="h3"), *added_at_the_master}
     assert fields == documented, "say the same in docs/commands.md"
 

@@ -89,7 +89,8 @@ def test_causes_on_a_host_without_a_journal(logs):
         "syslog": ["cron: 6", "cron: 7", "cron: 8"],
         "corosync and pacemaker": ["pacemakerd: 3", "pacemakerd: 4", "corosync[7]: bye"],
     }
-    assert commands == [["tail", "--quiet", "--lines=300", "/var/log/syslog", "/var/log/messages"]]
+    assert commands[0] == ["tail", "--quiet", "--lines=300", "/var/log/syslog", "/var/log/messages"]
+    assert [each[0] for each in commands[1:]] == ["grep"]  # for how the boot before has ended
 
 
 @pytest.fixture

@@ -80,6 +80,12 @@ def test_an_old_failure_leaves_the_healers_idle(played, host, task):
     )
 
 
+def test_a_standbys_lasting_lack_leaves_the_healers_idle(played):
+    played.standby.flaws.add(Flaw.UNMOUNTED)
+    live(played, 30)
+    assert (played.healers.are_idle, played.words[played.standby]) == (True, "lacking")
+
+
 def test_a_move_is_reported_once_and_its_points_go_when_the_old_host_is_whole(played):
     played.active.flaws.add(Flaw.NO_PORT)
     live(played, LONG_ENOUGH)
@@ -258,6 +264,7 @@ PRIMARY, REPLICA = "primary:5432", "replica:5432"
     [
         ([PRIMARY], [], True, True),
         ([PRIMARY], [], False, False),
+        ([REPLICA], [], "for a moment", False),
         ([REPLICA], [REPLICA], True, False),
         ([], [REPLICA], True, False),
     ],
@@ -271,7 +278,9 @@ def test_a_database_with_two_servers(played, of_active, of_standby, has_page_fai
         return {**usual(looks), **(each if "servers" in looks else {})}
 
     def has_failed():
-        return has_page_failed and played.healers._host is played.active is played.pair.where
+        is_over = has_page_failed == "for a moment" and played.site.now > 35
+        is_there = played.healers._host is played.active is played.pair.where
+        return has_page_failed and is_there and not is_over
 
     played.patch.setattr(lacks.Prober, "_run_apart", probe)
     played.patch.setattr(lacks.hang_ups, "has_page_failed", has_failed)

@@ -17,13 +17,17 @@ class Mounter:
         self._tries: list[mounting.Try] = []
         self._next_try = 0.0
 
+    @property
+    def is_due(self) -> bool:
+        return heal_note.now() >= self._next_try
+
     def keep_trying(self, points: Collection[str], only_failed_at_boot: bool) -> None:
         """At each look. Status tells of a mount that stays away."""
         if any(each.is_running for each in self._tries):
             return
         while self._tries:
             self._tries.pop().finish()
-        if not points or heal_note.now() < self._next_try:
+        if not points or not self.is_due:
             return
         self._next_try = heal_note.now() + _PAUSE_SECONDS
         if only_failed_at_boot:

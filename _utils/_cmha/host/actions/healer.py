@@ -74,10 +74,12 @@ class Healer:
         """Returns the word for the resource agents, and a line for status."""
         memory, began = self._memory, heal_note.now()
         states = self._prober.look(self._directories(), self._hints())
+        has_changed = states != memory.looks.states
         memory.looks.see(states, began, heal_note.now())
         messages = heal_tools.read_messages()
         heard = messages.get(self._settings["nodes"][1], {})
-        has_news = heard != memory.hearing.heard or bool(self._prober.misses)
+        may_act = self._prober.misses or (self._prober.unmounted and self._mounter.is_due)
+        has_news = has_changed or heard != memory.hearing.heard or bool(may_act)
         is_old = began - self._read_at >= _CLUSTER_SECONDS
         if is_read := has_news or is_old or self_heal.is_alert(memory, self._cluster):
             self._read_cluster()
@@ -101,6 +103,7 @@ class Healer:
         is_active = cluster is not None and cluster.here in cluster.active
         settings = needs_agent.SETTINGS_DIRECTORY
         return lacks.Hints(
+            is_started_here=is_active and not is_down,
             is_suspected=lacks.HUNG_UP in heard.states.values()
             or (is_down and bool(self._memory.tries.last_failure)),
             peer_misses=bool(heard.misses),
@@ -115,7 +118,8 @@ class Healer:
         memory.hearing.hear(heard, cluster, now)
         memory.moves.see(cluster, now)
         heal_retry.observe(memory, cluster)
-        is_told = self._prober.misses or self_heal.needs_versions(memory, cluster)
+        has_lack = memory.looks.lacking or memory.hearing.message.has_lack or self._prober.misses
+        is_told = has_lack or self_heal.needs_versions(memory, cluster)
         if not is_told and not self_heal.is_alert(memory, cluster):
             self._installed = _NO_PACKAGES
         elif is_read or self._installed is _NO_PACKAGES:

@@ -118,13 +118,13 @@ def service(seen, resource, service, port, seconds):
     is_server = bool(port) and service != "cloudera-scm-agent"
     since = {node: cib_configuration.since(cib, resource, node) for node in here}
     started = min(filter(None, since.values()), default=None)
+    is_starting = cluster and known and not here and is_being_started("/proc", resource)
     return {
         "since": since,
         "service": {
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
-            "is_starting": bool(cluster and known and not here)
-            and is_being_started("/proc", resource),
+            **({"is_starting": True} if is_starting else {}),
             "every": every,
             "owner": scm_active.owner(service, started) if port else None,
         },
