@@ -1,4 +1,4 @@
-"""Gives the servers of a whole site Debian's MariaDB in the place of PostgreSQL, behind the master's HAProxy."""
+"""Gives the servers of a whole site Debian's MariaDB, behind the master's HAProxy, and stops PostgreSQL."""
 
 import balancer
 import live_faults
