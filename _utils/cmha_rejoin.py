@@ -4,6 +4,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions.rejoin import *
+from _cmha.released.cmha_rejoin import *
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_rejoin", globals())

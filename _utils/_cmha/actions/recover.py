@@ -139,7 +139,9 @@ class _Recover(Pair):
         self.happened += self._why_down([each for each in stopped if not self._is_taken_out(each)])
 
     def go(self, aim: Aim) -> None:
-        if self.error or not self._next(aim):
+        # a service that lacks a role still needs its standby
+        runs_on = self.plan.state is State.NOT_SERVING and not self.plan.to_service
+        if (self.error and not runs_on) or not self._next(aim):
             return
         cause = "".join(["cmha.recover", *(f" is_off={node}" for node in self.known.off)])
         place, used = (self.site, self.pair["pair"]), next(iter(self.known.used), None)
@@ -163,16 +165,18 @@ class _Recover(Pair):
         is_open = self._next(lambda each: each.steps) is not None
         uncured = [] if is_open and not confirm else self.report["findings"]
         found = list(dict.fromkeys([*(self.error.findings if self.error else ()), *uncured]))
+        left = self._tell_what_is_left(plan) if uncured else [each.line for each in plan.notes]
+        happened = [
+            line for line in self.happened if not any(each.startswith(line) for each in left)
+        ]
         return {
             "health": self.report["health"],
             "service": self.report["service"],
             "is_served": seen.is_served,
             "is_done": seen.is_served and not is_open and not self.error,
-            "happened": self.happened if steps else [],
+            "happened": happened if steps else [],
             "steps": [each.line for each in steps],
-            "left": self._tell_what_is_left(plan)
-            if uncured
-            else [each.line for each in plan.notes],
+            "left": left,
             "needs_off": plan.needs_off,
             "error": self.error and str(self.error),
             "findings": found,

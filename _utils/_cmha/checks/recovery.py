@@ -206,6 +206,8 @@ def _join(nodes: Iterable[Node]) -> tuple[Step, ...]:
 
 def _wait(pair: Situation) -> Decision:
     line = f"wait until Pacemaker has {pair.service.resource} started"
+    if pair.service.lacks_roles:
+        line = f"wait until {pair.service.resource} has its roles"
     return Decision((Step(Kind.WAIT, pair.members[0].name, line),))
 
 
@@ -455,8 +457,8 @@ def _is_at_fault(pair: Situation, active: Node) -> bool:
     serves nobody may be the same on the standby."""
     if pair.service.is_shut_in or _hangs(pair):
         return True
-    fails_here = bool(pair.errors & _FAILS_ON_ITS_HOST) and not pair.service.has_stopped_roles
-    return fails_here and bool(active.faults)
+    fails_here = bool(pair.errors & _FAILS_ON_ITS_HOST) or pair.service.lacks_roles
+    return fails_here and not pair.service.has_stopped_roles and bool(active.faults)
 
 
 def _hangs(pair: Situation) -> bool:

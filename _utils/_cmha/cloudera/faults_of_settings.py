@@ -189,7 +189,7 @@ def _unreachable(host: Host, what: str, setting: str) -> Iterator[Fault]:
         advice = (
             "check the database behind that proxy"
             if is_proxy
-            else f"check {setting}, DNS and the firewalls"
+            else f"check that it runs, then {setting}, DNS and the firewalls"
         )
         yield Fault(REACH, text, advice)
 

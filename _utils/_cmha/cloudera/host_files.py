@@ -93,7 +93,8 @@ class HostFiles:
             return error.strerror if isinstance(error, regular_file.RefusedError) else None
         return None
 
-    def directory(self, path: str) -> dict[str, Any]:
+    def directory(self, path: str, is_quick: bool = False) -> dict[str, Any]:
+        """``is_quick`` leaves out its entries, and the rights of a local directory."""
         real = self.resolve(path)
         found = {**unseen_directory(path, None), "real": real}
         try:
@@ -101,11 +102,13 @@ class HostFiles:
             room = os.statvfs(self.root + real)
             found.update(
                 owner=os.stat(self.root + real).st_uid,
-                writable=self.permits("w", f"{real}/.")[0],
-                entries=self._entries(real),
                 read_only=bool(room.f_flag & os.ST_RDONLY),
                 free=_free_bytes(room),
             )
+            if not is_quick or self._mount(path, real).get("source"):
+                found["writable"] = self.permits("w", f"{real}/.")[0]
+            if not is_quick:
+                found["entries"] = self._entries(real)
         except OSError as error:
             if error.errno not in (errno.ENOENT, errno.ENOTDIR, errno.EACCES):
                 return unseen_directory(path, os.strerror(error.errno or errno.EIO).lower())

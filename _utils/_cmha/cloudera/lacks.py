@@ -97,7 +97,7 @@ class Prober:
         # after a move, the lack lasts until that server is reached again
         is_still_missed = bool(set(self.misses) & set(hints.peer_reaches))
         do_misses_matter = has_page_failed if hints.is_started_here else is_still_missed
-        looks: Looks = {path: partial(self._host.directory, path) for path in directories}
+        looks: Looks = {path: partial(self._host.directory, path, True) for path in directories}
         if self._role == "server":
             looks.update(self._of_server(hints.is_suspected or has_page_failed))
         else:

@@ -28,7 +28,7 @@ class Files(NamedTuple):
     def text(self, _path):
         return self.dpkg_status
 
-    def directory(self, _path):
+    def directory(self, _path, _is_quick):
         raise NotImplementedError("the probes are played")
 
 

@@ -18,7 +18,7 @@ SHARED = {
 
 
 def look(probe):
-    host = type("Host", (), {"directory": lambda self, path: probe(), "text": lambda *_: ""})()
+    host = type("Host", (), {"directory": lambda *_: probe(), "text": lambda *_: ""})()
     return lacks.Prober(host, "server", ["database"]).look([DIRECTORY]).get(DIRECTORY)
 
 

@@ -376,7 +376,7 @@ def test_a_survey_is_sent_with_the_mounts_that_are_there(played):
 def test_an_agent_that_has_fallen_silent_is_reported_once(played):
     played.active.process = Process.HANGS
     live(played, LONG_ENOUGH)
-    assert played.reports == [("restart", "mgmt1", "the agent on mgmt1 has fallen silent")]
+    assert played.reports == [("restart", "mgmt1", "the agent's port on mgmt1 has fallen silent")]
     assert played.words == {played.active: "silent", played.standby: "whole"}
 
 

@@ -40,6 +40,7 @@ KNOWN = {
     "the server's certificate has expired": (case("mgmt", "the server's certificate has expired, both", "a needed mount is away, active"), "active"),
     "the cluster ends beside a host that has left": (case("cms", "salt-minion is down, standby", "the last cluster ends, and the service runs on, active", "left"), "active"),
     "a move leaves a role stopped": (case("mgmt", "the service hangs, active", "a role is stopped in Cloudera Manager, active", "patch"), None),
+    "the old host returns though a role is stopped": (case("mgmt", f"{HANG}, active", "a role is stopped in Cloudera Manager, active", "patch"), None),
     "the servers are down": (case("mgmt", "a needed mount is away, active", "both servers crash, and start slowly, active"), "standby"),
     "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
     "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),

@@ -147,7 +147,9 @@ class Healer:
         was_silent = self._is_silent
         self._is_silent = self_heal.watch_agent(self._memory, cluster, self._prober.agent_answers)
         if self._is_silent and not was_silent:
-            self._report("restart", cluster.here, f"the agent on {cluster.here} has fallen silent")
+            self._report(
+                "restart", cluster.here, f"the agent's port on {cluster.here} has fallen silent"
+            )
         if self._is_silent:
             return "silent"
         return "lacking" if self._memory.looks.lacking else "whole"
