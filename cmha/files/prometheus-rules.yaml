@@ -103,14 +103,15 @@ groups:
 
       - alert: CmhaCertificateExpires
         expr: >-
-          min by (site, pair, certificate) (cmha_node_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+          min by (site, pair, certificate) (cmha_node_certificate_expiry_timestamp_seconds)
+          - time() < 30 * 86400
         for: 1h
         labels:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.site }} {{ $labels.pair }}: the certificate of {{ $labels.certificate }} expires within 30 days,
-            or has expired
+            {{ $labels.site }} {{ $labels.pair }}: the certificate of {{ $labels.certificate }}
+            expires within 30 days, or has expired
           command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
 
       - alert: CmhaPausedForLong
