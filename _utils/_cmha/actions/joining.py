@@ -42,9 +42,12 @@ class Joining:
     def moves_back(self, report: Report, name: str, peer: str, left: list[str]) -> str | None:
         """Whether Pacemaker takes the service away from the peer as soon as the node is there, and no failure
         counts any more."""
-        if report["service"]["nodes"] != [peer] or report["nodes"][peer] != "online":
+        # either member foresees that, and the peer's minion may be silent
+        asked = [each for each in (peer, name) if report["nodes"][each] == "online"]
+        is_there = report["nodes"][peer] in ("online", "silent")
+        if report["service"]["nodes"] != [peer] or not is_there or not asked:
             return None
-        host = self._action.host_of[peer]
+        host = self._action.host_of[asked[0]]
         then = self._action.master.need(
             [host], "crm_forecast.after_return", self._action.resource, name, cleared=left
         )[host]

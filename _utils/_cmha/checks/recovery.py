@@ -261,6 +261,14 @@ def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:
         return Decision()
     if peer.name in pair.known.off:
         return Decision((Step(Kind.ALONE, node.name, f"{lead}: {peer.name} is off, as you say"),))
+    return _fence_or_ask(pair, node, lead, can_fence)
+
+
+def _fence_or_ask(pair: Situation, node: Node, lead: str, can_fence: bool) -> Decision:
+    """About a silent peer. Where Pacemaker waits in vain, a person is asked, whatever else is wrong."""
+    peer = pair.peer_of(node)
+    if peer.is_unclean and not can_fence and not peer.sign_of_life:
+        return Decision(needs_off=peer.host)
     if objection := gate.why_not_fenced(peer, node):
         advice = "; get its salt-minion to answer, or power it off" if peer.sign_of_life else ""
         line = f"{node.name} doesn't go on alone, since {objection}{advice}"

@@ -146,7 +146,7 @@ class _Jobs:
 
     def crm_forecast_after_return(self, _resource, node, cleared):
         returned = [each for each in [self.pair.host(node)] if not each.is_in_standby]
-        return [place([self.host, *returned], self.host).name]
+        return [place([self.pair.where, *returned], self.pair.where).name]
 
     def cmha_restart_effects(self, resource):
         return [{"action": "Restart", "what": resource, "where": self.host.name}]

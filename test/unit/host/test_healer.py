@@ -505,3 +505,59 @@ def test_when_the_healer_suspects_a_proxy_without_a_failed_page(played, reason):
         own._memory.hearing.heard = {"states": {"db:5432": lacks.HUNG_UP}}
     played.healers.look(played.pair, played.standby)
     assert suspected == [bool(reason)]
+
+
+@pytest.mark.parametrize(
+    ("active", "is_started", "heard", "hints"),
+    [
+        (None, True, {}, {"has_settings": False}),
+        (["a"], True, {}, {"is_started_here": True}),
+        (["a"], False, {}, {"is_suspected": True}),
+        (["b"], True, {"states": {"cms:7182": lacks.THERE}}, {"has_settings": False}),
+        (
+            ["b"],
+            True,
+            {"states": {STORE: lacks.HANGS, "cms:7182": lacks.THERE}},
+            {"has_settings": False, "peers_server": "cms:7182"},
+        ),
+    ],
+)
+def test_what_the_probes_are_told(of_agent, active, is_started, heard, hints):
+    of_agent._cluster = active and Cluster("a", "b", 90, active, is_started)
+    of_agent._cluster_mounts, of_agent._memory.hearing.heard = ["/etc"], heard
+    of_agent._memory.tries.last_failure = "start failed"
+    assert of_agent._hints() == lacks.Hints(peer_reaches=[], **hints)
+
+
+def test_a_host_with_its_own_settings_probes_by_them_and_suspects_no_proxy_without_a_failure(
+    of_agent,
+):
+    of_agent._cluster = Cluster("a", "b", 90, [], is_started=False)
+    assert of_agent._hints() == lacks.Hints(peer_reaches=[])
+
+
+def test_a_pause_that_has_just_begun_is_seen_before_a_mount(played):
+    played.standby.flaws.add(Flaw.UNMOUNTED)
+    played.standby.has_mount_failed_at_boot, played.site.has_filer = True, False
+    live(played, 45)
+    played.pair.set_maintenance("pause")
+    played.site.has_filer = True
+    live(played, 60)
+    assert Flaw.UNMOUNTED in played.standby.flaws
+
+
+def test_a_new_lack_is_told_at_once_with_the_packages_and_the_peer_reads_its_cluster(played):
+    played.standby.flaws.add(Flaw.NO_PORT)
+    live(played, 10)
+    assert [count(played, each, "cibadmin") for each in played.pair.hosts] == [1, 1]
+    assert count(played, played.standby, "7.4.4") == 1
+    played.standby.version = "7.4.5"
+    live(played, 10)
+    assert count(played, played.standby, "7.4.5") == 0
+    live(played, 30)
+    assert count(played, played.standby, "7.4.5") == 1
+
+
+def test_a_members_failure_is_told_with_its_name(of_agent):
+    failure = {"resource": "fs", "task": "start", "node": "a", "reason": "error"}
+    assert of_agent._describe(failure) == "fs: start failed on a: error"

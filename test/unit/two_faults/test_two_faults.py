@@ -41,6 +41,7 @@ KNOWN = {
     "the cluster ends beside a host that has left": (case("cms", "salt-minion is down, standby", "the last cluster ends, and the service runs on, active", "left"), "active"),
     "a move leaves a role stopped": (case("mgmt", "the service hangs, active", "a role is stopped in Cloudera Manager, active", "patch"), None),
     "the old host returns though a role is stopped": (case("mgmt", f"{HANG}, active", "a role is stopped in Cloudera Manager, active", "patch"), None),
+    "a BMC is lost while the servers are down": (case("mgmt", "both servers crash, and start slowly, active", "the host loses power with its BMC, standby"), "active"),
     "the servers are down": (case("mgmt", "a needed mount is away, active", "both servers crash, and start slowly, active"), "standby"),
     "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
     "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),
@@ -79,6 +80,13 @@ def test_a_pause_that_only_the_master_knows_holds_until_its_resume():
             "end the pause of alice, which this master remembers"
         ]
         assert played.recover(is_off=["cms1"], use=["cms2"]).code == 0
+
+
+def test_no_cleanup_draws_the_service_from_a_host_whose_minion_is_down():
+    outcome = cases.play(
+        case("cms", "salt-minion is down, active", "a constraint prefers the host, standby")
+    )
+    assert (outcome.broken, outcome.steps, outcome.serves_on) == ([], [], "active")
 
 
 def test_use_doesnt_let_a_live_host_that_has_left_be_fenced():
