@@ -38,6 +38,12 @@ def readme_in_the_lab():
     return text.replace(".example.com", "").replace("site: east", "site: lab")
 
 
+def example():
+    """pillar.example with its defaults in force: they are the comments without a blank after the sign."""
+    text = (_ROOT / "pillar.example").read_text()
+    return re.sub(r"^( *)#(?=\w)", r"\1", text, flags=re.MULTILINE)
+
+
 def first():
     """The recipe that people see first, in docs/install.md."""
     (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)

@@ -4,6 +4,8 @@ import base64
 import copy
 
 import pytest
+import recipes
+import yaml
 from pillars import REMOVED, SITE, WRONG, with_
 
 
@@ -204,8 +206,15 @@ def test_the_pillar_given_is_not_changed(site_model):
     assert pillar == before
 
 
-def test_pillar_example_says_what_the_defaults_are(cmha_site, site_model, formula_yaml, defaults):
+def test_a_copy_of_pillar_example_sets_no_default(site_model, formula_yaml):
+    """A default in pillar is a decision: secauth: 'off' would keep a key from encrypting."""
     example = formula_yaml("pillar.example")["cmha"]
+    assert list(example) == ["site", "pairs"]
+    site_model(example)
+
+
+def test_pillar_example_says_what_the_defaults_are(site_model, defaults):
+    example = yaml.safe_load(recipes.example())["cmha"]
     settings = {key: value for key, value in example.items() if key not in ("site", "pairs")}
     conditional = ("with_device", "agents", "fencing")  # that is for older modules
     assert settings == {key: defaults[key] for key in defaults if key not in conditional}

@@ -4,6 +4,7 @@ import base64
 import copy
 
 import pytest
+import recipes
 import yaml
 from pillars import IPMI, PASSWORD, SITE, with_
 
@@ -128,8 +129,8 @@ def test_an_address_resource_of_the_site_may_get_its_address_at_each_pair(site_m
     assert all("vip" in pair["pacemaker"]["primitives"] for pair in site_model(pillar)["pairs"])
 
 
-def test_a_pillar_that_is_right_stays_as_it_is(pure, formula):
-    pillar = yaml.safe_load((formula / "pillar.example").read_text())["cmha"]
+def test_a_pillar_that_is_right_stays_as_it_is(pure):
+    pillar = yaml.safe_load(recipes.example())["cmha"]
     pillar.update(agent_processes="^A=b ", fencing={**IPMI, "params": {"password": " 1 "}})
     pillar["pacemaker"] = {"primitives": {"x": {"params": {"a": " 1 "}, "description": "b "}}}
     assert pure("pillar.spelling").normalize(pillar) == pillar

@@ -134,7 +134,7 @@ def test_every_key_of_pillar_is_in_the_example(leaves, formula):
     """But for those of corosync.conf, which have a page of their own."""
     text = (formula / "pillar.example").read_text()
     own = [leaf for leaf in leaves if leaf[0] != "corosync"]
-    begin_a_line = re.findall(r"^ +(?:# )?(\w+):", text, re.MULTILINE)
+    begin_a_line = re.findall(r"^ +(?:# ?)?(\w+):", text, re.MULTILINE)
     missing = sorted(
         ":".join(leaf)
         for leaf in own
