@@ -82,8 +82,10 @@ def test_each_code_that_is_asked_for_is_given(given, nodes):
     assert asked and asked <= given
 
 
-def test_each_check_of_preflight_is_linked_to_its_codes(formula, pure, rows):
+def test_each_check_of_preflight_names_its_codes(formula, pure, rows):
     table = (formula / "docs/codes.md").read_text().partition("\n## Preflight checks\n")[2]
-    cells = dict(re.findall(r"^\| `([a-z ]+)` \| (\[.*)", table, re.MULTILINE))
+    cells = dict(re.findall(r"^\| `([a-z ]+)` \| ([\[`].*)", table, re.MULTILINE))
     for check in pure("checks.preflight")._CHECKS:
-        assert set(re.findall(r"`([\w-]+)`\]\(#", cells[check.name])) <= {row[0] for row in rows}
+        codes = re.findall(r"`([\w-]+)`", cells[check.name].partition(". ")[0])
+        assert codes or cells[check.name].startswith("[several]")
+        assert set(codes) <= {row[0] for row in rows}
