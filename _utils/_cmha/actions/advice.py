@@ -107,6 +107,8 @@ def _advised(
         cured |= cures.OF_A_LOSS
     if any(finding.subject in step.resources for step in plan.steps if step.kind is Kind.MOUNT):
         cured.add("directory-not-mounted")
+    if report["service"].get("is_tried_again") and finding.subject == report["service"]["resource"]:
+        cured.discard("resource-failed")  # its own advice names the logs
     if finding.code not in cured:
         return _without_dead_end(finding, report, plan)
     is_dead = finding.code == "node-unclean" and finding.host in report["silent"]
@@ -126,6 +128,7 @@ def _without_dead_end(finding: Finding, report: Report, plan: Plan) -> Finding:
         "node-unclean": is_unfinished,
         "cluster-stopped": bool(plan.notes),
         "paused": bool(plan.notes),
+        "resource-failed": bool(plan.needs_off) and finding.subject in report["fencing"]["devices"],
         "move-constraint-left": any(
             each.code == "service-in-transition" for each in report["findings"]
         ),

@@ -3,7 +3,7 @@
 import itertools
 
 import pytest
-from played import stage
+from played import faults, stage
 from played.world import TICK, Flaw
 
 from _cmha.actions import advice
@@ -139,3 +139,21 @@ def test_a_standby_gets_its_mount_only_if_that_has_failed_at_boot(by, has_failed
         played.site.wait(lambda: False, 60)
         assert bool(played.recover().steps) == (by == "recover" and has_failed_at_boot)
         assert played.pair.is_fit(standby) == has_failed_at_boot
+
+
+@pytest.mark.parametrize(
+    ("made", "said"),
+    [
+        ([("each start fails", "both"), ("the service is killed", "active")], "see /var/log/"),
+        ([("the host loses power with its BMC", "active")], "fence-cms1: start failed"),
+    ],
+)
+def test_a_failure_keeps_its_logs_and_gets_no_needless_cleanup(made, said):
+    with stage.staged("cms", is_fenced=True) as played:
+        for name, place in made:
+            played.make(faults.BY_NAME[name], place)
+        played.site.wait(lambda: False, 25)
+        (report,) = played.reports()
+        advice.advise(played.opts, stage.SITE, [(played.outlines[0], report)])
+    shown = str(report["brief"]["problems"])
+    assert (said in shown, "--cleanup" in shown) == (True, False)
