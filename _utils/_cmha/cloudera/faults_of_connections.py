@@ -79,7 +79,8 @@ def expired_and_refused(host: Host) -> Iterator[Fault]:
     # a host of an earlier release has only OpenSSL's words for it
     if not host.admission.get("has_expired", "expired" in host.admission["refusal"]):
         # Java's alert doesn't say why it refuses a client's certificate
-        yield from (each for each in own if host.files[each.subject]["use"] == "certificate")
+        refused = own if "has_expired" in host.admission else []
+        yield from (each for each in refused if host.files[each.subject]["use"] == "certificate")
         return
     end = host.needs.get("presented", {}).get(to)
     is_servers = end is not None and end < host.now

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import itertools
 import selectors
 import socket
 import struct
@@ -108,9 +109,20 @@ def _probe(address: str) -> socket.socket:
 
 
 def _try(addresses: list[str], port: int, seconds: float) -> str | None:
-    """Side by side: one that is silent takes no time from the others."""
-    if not addresses:
-        return "the name doesn't resolve"
+    """IPv4 first, as in ``resolve``."""
+    end, why = time.monotonic() + seconds, "the name doesn't resolve"
+    for _, of_family in itertools.groupby(addresses, key=lambda each: ":" in each):
+        if (left := end - time.monotonic()) <= 0:
+            break
+        fault = _try_side_by_side(list(of_family), port, left)
+        if fault is None:
+            return None
+        why = fault
+    return why
+
+
+def _try_side_by_side(addresses: list[str], port: int, seconds: float) -> str | None:
+    """One that is silent takes no time from the others."""
     tries = {each: partial(_try_address, each, port, seconds) for each in addresses}
     faults = call_all_within(seconds, tries, is_enough=lambda fault: fault == "")
     found = [faults.get(each, "no answer") for each in addresses]
