@@ -41,11 +41,12 @@ class Surveyor:
         """The last survey for this question of ``heal_survey.take``. One that is older is taken anew."""
         if question != self._question:
             self.forget()
+        if self._question is not None:  # first, since a new survey removes the last one's file
+            self._collect()
         lasts_seconds = lasts_seconds if self._survey else _RETRY_SECONDS
         is_due = self._question is None or heal_note.now() - self._began > lasts_seconds
         if is_due and not self._is_running():
             self._begin(question)
-        if self._question is not None:
             self._collect()
         return self._survey
 
