@@ -90,7 +90,8 @@ def list_next(host: HostFiles, points: Iterable[str]) -> list[str]:
 
 def _find_next(host: HostFiles, point: str) -> mounts.Entry | None:
     mounted = mounts.read_mountinfo(host.text("/proc/self/mountinfo"))
-    entries = [_resolved(host, each, mounted) for each in mounts.read_entries(_fstab(host))]
+    named = mounts.read_entries(host.text("/etc/fstab"))
+    entries = [replace(each, point=_resolve(host, each.point, mounted)) for each in named]
     entry = _first_missing(point, [each for each in entries if each.is_automatic], mounted)
     # without its source's mount, a bind mount would show a local directory
     for _ in range(_MOST_BINDS):
@@ -159,10 +160,6 @@ def _first_missing(
     return min(missing, key=lambda each: len(each.point), default=None)
 
 
-def _resolved(host: HostFiles, entry: mounts.Entry, mounted: list[mounts.Mount]) -> mounts.Entry:
-    return replace(entry, point=_resolve(host, entry.point, mounted))
-
-
 def _resolve(host: HostFiles, path: str, mounted: list[mounts.Mount]) -> str:
     """fstab may name a link. To look for one may hang on a mount."""
     holder = mounts.mount_of(path, mounted)
@@ -194,10 +191,6 @@ def _is_in_use(host: HostFiles, point: str) -> bool:
         with contextlib.suppress(OSError):
             used.append(os.readlink(link))
     return any(each.startswith(f"{point}/") for each in used)
-
-
-def _fstab(host: HostFiles) -> str:
-    return host.text("/etc/fstab")
 
 
 def _has_systemd(host: HostFiles) -> bool:
