@@ -407,7 +407,7 @@ def _ends(logs):
 def _where(service):
     resource, lost = service["resource"], service["lost"]
     if lost:
-        return f"{resource} ran on {' and '.join(lost)}, which is lost: nobody is served", "bad"
+        return f"{resource} ran on {' and '.join(lost)}, which is lost: the service is down", "bad"
     if not service["nodes"]:
         return f"{resource} runs on no host", "bad"
     since = f" {_since(service['since'])}" if service["since"] else ""

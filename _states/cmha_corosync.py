@@ -203,7 +203,7 @@ def applied(name):
     ret = {"name": name, "result": True, "changes": {}}
     try:
         if __opts__["test"]:
-            return {**ret, "comment": "is looked at when it has started"}
+            return {**ret, "comment": "is checked when it has started"}
         left = cmha_corosync.note_refused()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}

@@ -201,7 +201,7 @@ def known(name):
             "name": name,
             "result": None,
             "changes": {},
-            "comment": f"{name} would be read anew",
+            "comment": f"{name} would be reloaded",
         }
     __salt__["service.systemctl_reload"]()
     result = not _is_out_of_date(name)

@@ -176,7 +176,7 @@ def _why_it_would_end(resource):
 
 def _way_back(resource):
     return (
-        f"The cluster stays in maintenance mode: {resource} is left as it is, and nothing fails over. Mend "
+        f"The cluster stays in maintenance mode: {resource} is left as it is, and nothing fails over. Fix "
         "the host, then run the orchestration again: when it goes well, the cluster leaves maintenance mode. "
         + crm_commands.by_hand_out_of_maintenance()
     )

@@ -31,7 +31,7 @@ _PAUSE, _SHORT_PAUSE = 1, 0.4
 _PATIENCE = 10
 
 _TRIES_NO_MORE = (
-    "the cluster has tried on every node and makes no further attempt; mend the service, then run:"
+    "the cluster has tried on every node and makes no further attempt; fix the service, then run:"
 )
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
@@ -515,7 +515,7 @@ def _why_nothing_will_happen(name, is_first_look):
         return None
     cib = _says(crm.query)
     if cib and heal_constraint.read_seconds(cib) and heal_note.for_status()["runs"]:
-        return "the start has failed on every node; mend the service, and self-healing starts it"
+        return "the start has failed on every node; fix the service, and self-healing starts it"
     return f"{_TRIES_NO_MORE} crm_resource --cleanup --resource {name}"
 
 

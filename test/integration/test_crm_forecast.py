@@ -352,7 +352,7 @@ def test_what_a_node_in_maintenance_runs_dies_with_it(began_with):
 def test_an_agent_that_wasnt_there_at_the_probe(survival, cib_file):
     cib_file.path.write_text(cib(there=("monitor", 5)))
     assert survival()["why"][0].startswith(
-        "cm has failed on cms2; when that is mended: crm_resource --cleanup --resource cm"
+        "cm has failed on cms2; when that is fixed: crm_resource --cleanup --resource cm"
     )
 
 
@@ -1012,7 +1012,7 @@ def test_what_had_died_is_a_failure(began_with):
     watched = {"monitor": {"interval": "10s", "on-fail": "standby"}}
     declared = {"primitives": {"vip": {"agent": "ocf:pacemaker:Dummy", "operations": watched}}}
     (line,) = began_with(text, declared)["why"]
-    assert line.startswith("vip has failed on cms2; when that is mended")
+    assert line.startswith("vip has failed on cms2; when that is fixed")
 
 
 def test_what_a_copy_refers_to_is_found(began_with):

@@ -217,7 +217,7 @@ def test_who_interrupts_preflight_has_nothing_done(tmp_path_factory):
             process.send_signal(signal.SIGINT)
             printed, _ = process.communicate()
         assert process.returncode != 0
-        assert "interrupted while preflight looked at the hosts; nothing was done" in printed
+        assert "interrupted while preflight checked the hosts; nothing was done" in printed
         assert {function for function, *_ in master.jobs} == {LOOK}
 
 

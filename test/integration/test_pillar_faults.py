@@ -32,10 +32,10 @@ def opts(place, tmp_path_factory):
         ("cmha:\n\tsite: east\n", 2, "a tab indents it"),
         ("cmha:\n  password: 'it's'\n", 2, "the key doesn't stand below"),
         ("{% for a in (1, 2) %}\na{{ a }}: 1\n{% endfor %}\ncmha: a: b\n", 6, COLON),
-        ("cmha:\n  site: east\n   pairs:\n", 3, f"{COLON}the key stands too far right"),
+        ("cmha:\n  site: east\n   pairs:\n", 3, f"{COLON}the key is indented too far"),
         ("cmha:\n  site: east\n  pairs\n    cms:\n", 4, "the line above has no colon"),
-        ("cmha:\n  site: east\n pairs: {}\n", 3, "the key doesn't stand below those beside it"),
-        ("cmha:\n  password: a: b\n", 2, f"{COLON}the key stands too far right"),
+        ("cmha:\n  site: east\n pairs: {}\n", 3, "the key isn't indented as those beside it are"),
+        ("cmha:\n  password: a: b\n", 2, f"{COLON}the key is indented too far"),
         (
             "cmha:\n  password: %ab\n",
             2,

@@ -1000,7 +1000,7 @@ WRONG = [
         (
             f"pairs:{key}",
             value,
-            f"pairs:{key}: stands among the pairs; indent it less, so that it is cmha:{key}",
+            f"pairs:{key}: is among the pairs; indent it less, so that it is cmha:{key}",
         )
         for key, value in (
             ("fencing", {"agent": "fence_ipmilan"}),
@@ -1063,7 +1063,7 @@ WRONG = [
             ),
             (
                 {"pacemaker": {"fencing": {"agent": "fence_ipmilan"}}},
-                "pacemaker:fencing: stands below pacemaker; indent it less, so that it is cmha:pairs:cms",
+                "pacemaker:fencing: is below pacemaker; indent it less, so that it is cmha:pairs:cms",
             ),
             (
                 {"corosync": {"totem": {"token": "10k"}}},

@@ -1,12 +1,16 @@
 """What the documentation tells people to write into their pillar, and into other files."""
 
 import re
+import textwrap
 from pathlib import Path
 
 import yaml
 
 _ROOT = Path(__file__).parents[2]
 _BLOCK = re.compile(r"^```yaml\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+_MESSAGE = re.compile(
+    r"^( +)-----BEGIN PGP MESSAGE-----\n.*?-----END PGP MESSAGE-----\n", re.DOTALL | re.MULTILINE
+)
 
 
 def fencing():
@@ -48,6 +52,19 @@ def first():
     """The recipe that people see first, in docs/install.md."""
     (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)
     return found
+
+
+def production():
+    """The last section of docs/install.md: its three commands, and its pillar."""
+    place = "docs/install.md", "Go to production"
+    (commands,), (pillar,) = blocks(*place, "sh"), blocks(*place, "sls")
+    return commands.splitlines(), pillar
+
+
+def paste(pillar, messages):
+    """The pillar with these PGP messages for those that it only hints at, in their order."""
+    messages = iter(messages)
+    return _MESSAGE.sub(lambda found: textwrap.indent(next(messages), found[1]), pillar)
 
 
 def in_pacemakers_words(key):

@@ -100,7 +100,7 @@ class _Clean(Pair):
             return ""
         return (
             f". The cluster stays in maintenance mode: {self.resource} is left as it is, and nothing fails "
-            "over. Mend what is wrong, and clean again; or run the orchestration: the pair stays, and its "
+            "over. Fix what is wrong, and clean again; or run the orchestration: the pair stays, and its "
             "cluster leaves that mode"
         )
 

@@ -88,7 +88,7 @@ class _Fence(Pair):
                 raise refusal(
                     "qdevice-no-vote",
                     f"{peer} has no quorum, as the quorum device doesn't vote",
-                    "mend that first",
+                    "fix that first",
                 )
             # without quorum it may wait for the node, and not say so
             if name not in report["fencing"]["unclean"] and report["quorum"] is not False:

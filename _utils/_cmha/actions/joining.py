@@ -102,7 +102,7 @@ class Joining:
                     "service-state-unknown",
                     ERROR,
                     f"nobody can tell whether {self._action.resource} is stopped on {host}: {service}",
-                    "mend that first",
+                    "fix that first",
                     host,
                 )
             )
@@ -172,7 +172,7 @@ class Joining:
     def bring_back(self, host: str, name: str, is_out: bool, done: list[str]) -> None:
         if is_out:
             start.note_preparation([host])
-            with self._action.step(f"put {host} in order", [host]):
+            with self._action.step(f"apply the states of cmha on {host}", [host]):
                 self._action.master.sync(
                     [host]
                 )  # the formula may have been updated while it was away

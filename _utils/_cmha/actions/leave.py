@@ -80,7 +80,7 @@ class _Leave(Pair):
             raise refusal(
                 "service-outside-cluster",
                 f"{self.resource} runs on {host}, outside the cluster",
-                "the orchestration takes it in",
+                "the orchestration puts it under Pacemaker's control",
                 host,
             )
         if confirm:

@@ -23,7 +23,7 @@ def find(action: Pair, report: Report, node: str, is_thorough: bool) -> str | No
     if action.takes_connections(host):
         return f"its port {port} takes connections"
     if not report["service"]["seen"] and are_clients_served(action.pair):
-        return f"clients are served at {clients.address_of(action.pair)}"
+        return f"the service answers at {clients.address_of(action.pair)}"
     if not is_thorough or peer_host in report["silent"]:
         return None
     (addresses,) = (each["addresses"] for each in action.pair["nodes"] if each["id"] == host)

@@ -28,7 +28,7 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
     except BaseException as error:  # Salt would make a text of it, and the orchestration go on
         if not preflight.is_interrupted(error):
             raise
-        plan = _refusal("interrupted while preflight looked at the hosts; nothing was done")
+        plan = _refusal("interrupted while preflight checked the hosts; nothing was done")
     is_printed = terminal.is_printed(opts, "state.orch", "state.orchestrate", "state.sls")
     warnings = repeated_lines.merge(plan["warnings"]) if is_printed else plan["warnings"]
     return {**plan, "high": steps.high({**plan, "warnings": warnings})}

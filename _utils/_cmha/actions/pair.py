@@ -186,7 +186,7 @@ def side_by_side(opts, pairs, work):
     Returns a list of what ``work`` returned.
     """
     of_name = {f"{site} {pair['pair']}": (site, pair) for site, pair in pairs}
-    what = "pairs looked at" if len({site for site, _ in pairs}) > 1 else None
+    what = "pairs checked" if len({site for site, _ in pairs}) > 1 else None
     done = cmha_together.each(opts, what, of_name, lambda _, where: work(*where))
     return [done[name] for name in of_name]
 

@@ -292,7 +292,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
             "taken": bool(taken),
         }
 
-    return each(opts, "sites looked at", chosen, at)
+    return each(opts, "sites checked", chosen, at)
 
 
 def silent(opts, minions):

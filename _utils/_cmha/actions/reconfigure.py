@@ -215,7 +215,7 @@ class _Reconfiguration(Pair):
                     f"{self.resource} has failed on {peer}, and a constraint prefers that node: after a "
                     f"restart Pacemaker would move it from {active} to {' and '.join(then) or 'no host'}; "
                     "nothing was restarted",
-                    f"Mend what failed on {peer}, then salt-run cmha.failover moves it there; or take the "
+                    f"Fix what failed on {peer}, then salt-run cmha.failover moves it there; or take the "
                     "constraint away",
                     separator=". ",
                 )
@@ -262,7 +262,7 @@ class _Reconfiguration(Pair):
                     ERROR,
                     f"{self.resource} runs on {' and '.join(where) or 'no host'}, not on one; nothing was "
                     "restarted",
-                    "Mend that first, then run the orchestration again; or stop the cluster on both hosts, "
+                    "Fix that first, then run the orchestration again; or stop the cluster on both hosts, "
                     "to start it with what is new",
                     separator=". ",
                 )
@@ -358,7 +358,7 @@ class _Reconfiguration(Pair):
 def _way_back(pair, left):
     by_hand = crm_commands.by_hand_out_of_maintenance(commands.on_pair("resume", pair))
     return (
-        f"The cluster stays in maintenance mode: {left}, and nothing fails over. Mend what is wrong, then "
+        f"The cluster stays in maintenance mode: {left}, and nothing fails over. Fix what is wrong, then "
         "run the orchestration again: it goes on from here, and the cluster leaves maintenance mode. To go "
         "back, give pillar the old values first; of Pacemaker there is no way back to an earlier version. "
         f"{by_hand}"

@@ -195,7 +195,7 @@ class _Recover(Pair):
                 told.append(each.text if is_explained else each.line)
         told += [each.line for each in plan.notes]
         if recovery.goes_on_by_itself(self.seen):
-            told.append("once that is mended, the pair goes on by itself")
+            told.append("once that is fixed, the pair goes on by itself")
         return told
 
     def _why_not_mounted(self, finding: Finding) -> str | None:

@@ -93,9 +93,7 @@ def _refuse_booted(master: Master, hosts: Sequence[str]) -> None:
         if is_silent(up):
             raise _NotStartedError.of(*up.findings, lead="refused, nothing was started: ")
         if isinstance(up, (int, float)) and up < asked - since[host]:
-            text = (
-                f"{host} has booted since its states were applied, and may lack its firewall rules"
-            )
+            text = f"{host} has booted since its states were applied, and its firewall rules may be missing"
             advice = "see why, then run this command again"
             finding = Finding("host-rebooted", ERROR, text, advice, host)
             raise _NotStartedError.of(finding, lead="refused, nothing was started: ")

@@ -64,7 +64,7 @@ def report(
                 of_agents = _of_agents(opts, known["sites"][site], of_site, may_ask)
                 _add(each, certificates.blame_server(of_agents))
         if line := advice.advise(opts, site, pairs):
-            then[site] = f"mend pillar first; {line}" if site in known["seen_anyway"] else line
+            then[site] = f"fix pillar first; {line}" if site in known["seen_anyway"] else line
         for name, of_pair in of_site.items():
             if of_pair.get("findings"):
                 of_pair["findings"] = [finding.at(site, name) for finding in of_pair["findings"]]

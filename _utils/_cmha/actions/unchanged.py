@@ -41,7 +41,7 @@ def of_sites(opts, sites, seen):
         for site in sites
         for pair in site["pairs"]
     }
-    what = "pairs looked at" if len(sites) > 1 else None
+    what = "pairs checked" if len(sites) > 1 else None
     said = each(opts, what, of_all, lambda _, pair: _said_or_not(opts, *pair))
     return {site["site"]: _until_one_has_something_to_do(site, said) for site in sites}
 

@@ -114,7 +114,7 @@ def _of_healing(report: Report) -> list[str]:
     if not report["service"].get("is_tried_again"):
         return []
     resource = report["service"]["resource"]
-    return [f"self-healing starts {resource} by itself once that is mended"]
+    return [f"self-healing starts {resource} by itself once that is fixed"]
 
 
 # --- one line for what is alike ------------------------------------------------------------------

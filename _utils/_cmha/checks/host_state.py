@@ -42,7 +42,7 @@ _FINDINGS = {
         "host-down",
         findings.ERROR,
         "{host} doesn't answer this master, and {peer} sees it offline: it is down, or cut off",
-        "see to it, then salt-run cmha.recover",
+        "bring it back, then salt-run cmha.recover",
     ),
     ALONE: Finding(
         "host-silent",

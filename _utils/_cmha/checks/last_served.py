@@ -39,12 +39,12 @@ def complete(report: dict[str, Any], last_ran: Mapping[str, str], drill: str | N
 
 def _remark(served: Served) -> str:
     if served["state"] == "never":
-        return ", where it has never served"
+        return ", where it has never run"
     if not served["last"]:
-        return "; whether it has ever served there is not known"
+        return "; whether it has ever run there is not known"
     age = ages.age(served["last"])
     when = f"{age} ago" if age else f"at {served['last']}"
-    verb = "it last served" if served["state"] == "served" else "it last ran"
+    verb = "it last worked" if served["state"] == "served" else "it last ran"
     parts = [f", where {verb} {when}"]
     if served["changed"] is None:
         parts.append("what has changed there since is not known")

@@ -233,7 +233,7 @@ def _failures(root, node):
     for resource, elements in by_resource.items():
         yield (
             f"{resource} has failed on {node}{_count(elements)}{_end(declared, resource, elements)}",
-            f"when that is mended: crm_resource --cleanup --resource {resource}",
+            f"when that is fixed: crm_resource --cleanup --resource {resource}",
             elements,
             None,
         )
@@ -310,7 +310,7 @@ def measured(root):
 def _mends_itself(name, agents_own):
     """What to do about such an attribute; ``None`` of one that a person has set."""
     if name.startswith("#health") or name in agents_own:
-        return f"mend what {name} measures there"
+        return f"fix what {name} measures there"
     return None
 
 

@@ -49,7 +49,7 @@ def judge_state(host: str, states: Any, left: dict[str, str]) -> Iterator[Findin
                     host
                 )
             else:
-                yield Finding("state-failed", ERROR, text, "mend the state").on(host)
+                yield Finding("state-failed", ERROR, text, "fix the state").on(host)
         may_be_cured |= each.get("result") is None
     # pkg.uptodate also foresees what it excludes, or what an earlier state will hold
     certain = list_foreseen(states, ("pkg.installed", "pkg.latest"))

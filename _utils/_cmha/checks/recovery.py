@@ -173,7 +173,7 @@ def _why_kept_out(pair: Situation, node: Node) -> str | None:
     why = pair.known.held.get(node.name)
     if node.name not in pair.known.used:
         why = why or pair.known.left.get(node.name)
-    return why and f"{why}; to take it in: {_command_to_take_in(pair, node)} confirm=True"
+    return why and f"{why}; to let it rejoin: {_command_to_take_in(pair, node)} confirm=True"
 
 
 def _command_to_take_in(pair: Situation, node: Node) -> str:
@@ -201,7 +201,9 @@ def _fit(nodes: Iterable[Node]) -> list[Node]:
 
 
 def _join(nodes: Iterable[Node]) -> tuple[Step, ...]:
-    return tuple(Step(Kind.JOIN, each.name, f"take {each.name} into its cluster") for each in nodes)
+    return tuple(
+        Step(Kind.JOIN, each.name, f"let {each.name} rejoin its cluster") for each in nodes
+    )
 
 
 def _wait(pair: Situation) -> Decision:
@@ -477,7 +479,7 @@ def _hangs(pair: Situation) -> bool:
 def _name_the_failover(pair: Situation, active: Node) -> Decision:
     command = commands.on_pair("failover", {"site": pair.site, "pair": pair.pair})
     line = (
-        f"no finding speaks against {active.name}, so {pair.service.resource} stays there; "
+        f"status finds no fault on {active.name}, so {pair.service.resource} stays there; "
         f"{command} would try {pair.peer_of(active).name}"
     )
     return Decision(notes=(Note(line),))

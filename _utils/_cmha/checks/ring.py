@@ -30,6 +30,6 @@ def find_missing_rules(facts: Mapping[str, Health]) -> Iterator[Finding]:
     }
     for host, its in deaf.items():
         if len(deaf) > 1 and its["missing_rules"]:
-            text = f"the firewall lacks cmha's rules ({', '.join(its['missing_rules'])})"
+            text = f"cmha's rules are missing from the firewall ({', '.join(its['missing_rules'])})"
             advice = f"salt {host} state.apply cmha.firewall, and add them to the tool that has removed them"
             yield Finding("firewall-rules-missing", WARNING, text, advice).on(host)

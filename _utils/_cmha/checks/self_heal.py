@@ -206,7 +206,7 @@ def _own_lack(view: View) -> str | None:
 
 def _of_cluster(cluster: Cluster) -> str | None:
     if not cluster.is_settled:
-        return "a node isn't online, or somebody is at work"
+        return "the pair is paused, a move is under way, or a node isn't online"
     if cluster.has_failed("start", cluster.here):
         return f"its start has failed on {cluster.here}"
     return None

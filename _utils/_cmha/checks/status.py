@@ -386,7 +386,7 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
         for node in where
         if node not in known
     ]
-    nobody = "" if report["service"]["seen"] else ", and nobody is served"
+    nobody = "" if report["service"]["seen"] else ", and the service is down"
     findings += [
         Finding(
             "active-node-lost",

@@ -87,7 +87,7 @@ def problems(fencing, nodes, host_of, maintenance=False):
             "fencing-failed",
             WARNING,
             line(node, event),
-            f"when that is mended: stonith_admin --cleanup --history {node}",
+            f"when that is fixed: stonith_admin --cleanup --history {node}",
             host_of.get(node),
         )
         for node, event in fencing["last"].items()

@@ -71,7 +71,7 @@ def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:
 def find_stopped(facts: Mapping[str, Health]) -> Iterator[Finding]:
     for host, each in facts.items():
         if (its := each.get("self_heal")) and not its["runs"]:
-            text = "the service cmha-heal doesn't work, so the pair doesn't mend itself"
+            text = "the service cmha-heal doesn't work, so there is no self-healing"
             advice = f"salt {host} state.apply cmha; if this line stays, see journalctl -u cmha-heal there"
             yield Finding("self-heal-stopped", WARNING, text, advice).on(host)
 

@@ -219,12 +219,12 @@ def _elsewhere(pair, where, running, found, to_tell):
             yield Finding(code, ERROR, text, stop, host)
         elif node in fact["cluster"]["resources"].get(resource, {}).get("started", ()):
             # the network is cut, and neither Pacemaker sees what the other does
-            ends = "mend the network"
+            ends = "fix the network"
             if where:
                 # what Pacemaker doesn't manage runs on without it
                 then = "" if _is_managed(fact, resource) else f", then {how_to_stop(pair)}"
                 ends = (
-                    f"stop it on {node}: service pacemaker stop{then}. Then mend the network, and rejoin "
+                    f"stop it on {node}: service pacemaker stop{then}. Then fix the network, and rejoin "
                     f"{node}"
                 )
             text = f"{resource} runs on {node}{too}, in a cluster of its own"
@@ -272,7 +272,7 @@ def _to_tell(pair, lost, facts):
     managed = f"crm_resource --resource {resource} --meta"
     advice = (
         f"So that it runs on while that changes, in this order: {managed} --set-parameter is-managed "
-        f"--parameter-value false; {refresh}; mend what keeps it from starting"
+        f"--parameter-value false; {refresh}; fix what keeps it from starting"
         f"{' (' + '; '.join(hindered) + ')' if hindered else ''}; {managed} --delete-parameter is-managed"
     )
     return partial(Finding, "started-by-hand-blocked", ERROR, advice=advice, separator=". ")
@@ -385,7 +385,7 @@ def _failed(pair, found, facts):
         return Finding("fencing-pending", ERROR, text, host=host)
     if any(node in facts and facts[node]["service"]["every"] is None for node in nodes):
         text = f"{failed}, and Pacemaker won't restart it: no enabled monitor does that (on-fail)"
-        return Finding("no-monitor", ERROR, text, f"when that is mended: {clean_up}", host)
+        return Finding("no-monitor", ERROR, text, f"when that is fixed: {clean_up}", host)
     text, logs = f"{failed}; Pacemaker is recovering it", crm_mon.logs(pair["service"])
     return Finding("service-in-transition", ERROR, text, f"see {logs} there", host)
 

@@ -152,7 +152,7 @@ def _refuse_two_places(declared, path):
                 if there != here:
                     raise InvalidCib(
                         at(path, at(here, key)),
-                        f"{resource} is in {there} already, and stands in one place",
+                        f"{resource} is in {there} already, and can be in only one place",
                     )
 
 

@@ -137,7 +137,7 @@ class Nvpairs:
                 elif not cib_values.is_name(name):
                     yield name, "is no name that could be declared"
                 elif name in seen:
-                    yield name, "stands there twice; the first counts"
+                    yield name, "is there twice; the first counts"
                 seen.add(name)
         for name in self._unsettled():
             yield (

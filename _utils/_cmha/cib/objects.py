@@ -442,7 +442,7 @@ class UserKind(Kind):
         for identifier in sorted(map(str, doubles)):
             yield (
                 at(self.key, identifier),
-                "stands there twice; Pacemaker gives it the roles of both",
+                "is there twice; Pacemaker gives it the roles of both",
             )
         yield from super().unread(document)
 

@@ -171,8 +171,8 @@ class Operations:
             if fault:
                 yield fault.path, fault.message
             elif each not in readable:
-                neither = "stands there twice, and Pacemaker runs neither"
-                first = "stands there twice; Pacemaker takes the first"
+                neither = "is there twice, and Pacemaker runs neither"
+                first = "is there twice; Pacemaker takes the first"
                 yield label, neither if _recurs(operation) else first
             for name in set(each.attrib) - {"id", "name", *_OP_ATTRIBUTES}:
                 yield label, f"has an attribute {name}"

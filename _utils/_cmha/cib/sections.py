@@ -209,7 +209,7 @@ def _refuse_twice(members, path, why):
     seen = set()
     for key, *member in members:
         if tuple(member) in seen:
-            raise InvalidCib(at(path, key), f"{member[0]} stands there twice, and {why}")
+            raise InvalidCib(at(path, key), f"{member[0]} is there twice, and {why}")
         seen.add(tuple(member))
 
 

@@ -42,7 +42,7 @@ def _is_auto_tls(host: Host, path: str) -> bool:
 def unusable_likely_path(host: Host, peer: Host) -> Iterator[Fault]:
     for path, fault in host.likely.items():
         if fault and path in peer.likely and not peer.likely[path]:
-            text = f"{path} {fault} on {host.name}, and is in order on {peer.name}"
+            text = f"{path} {fault} on {host.name}, and is fine on {peer.name}"
             yield Fault(path, text, f"provide it as on {peer.name}, with the same owner and mode")
 
 
@@ -60,7 +60,7 @@ def _unusable(host: Host, peer: Host) -> Iterator[Fault]:
         if not own["fault"]:
             continue
         if other and not other["fault"]:
-            text = f"{path} {own['fault']} on {host.name}, and is in order on {peer.name}"
+            text = f"{path} {own['fault']} on {host.name}, and is fine on {peer.name}"
             yield Fault(path, text, f"provide it as on {peer.name}, with the same owner and mode")
         elif not other and _is_only_named_by(host, peer, path):
             text = f"{path} {own['fault']} on {host.name}, whose settings name it"
@@ -110,7 +110,7 @@ def lacks_client_name(host: Host, peer: Host) -> Iterator[Fault]:
         is_used = not is_address(name) or (other and name in other.get("names", ()))
         lacks_it = own.get("names") and fitting.isdisjoint(own["names"])
         if name and is_used and lacks_it and _is_auto_tls(host, path):
-            text = f"the certificate {path} on {host.name} lacks the name {name}, which clients use"
+            text = f"the certificate {path} on {host.name} isn't valid for the name {name}, which clients use"
             yield Fault(name, text, "have it issued with that name too")
 
 
@@ -132,9 +132,7 @@ def no_common_authority(host: Host, peer: Host) -> Iterator[Fault]:
 def fewer_authorities(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _authorities(host, peer):
         if other - own:
-            text = (
-                f"{path} on {host.name} lacks {len(other - own)} of the certificates on {peer.name}"
-            )
+            text = f"{path} on {host.name} is missing {len(other - own)} of the certificates that are on {peer.name}"
             yield Fault(path, text, f"copy it from {peer.name}")
 
 

@@ -22,7 +22,7 @@ from _cmha.util.deadline import call_all_within
 THERE, UNKNOWN = "there", "unknown"
 UNREACHED, HANGS = "didn't reach", "got no answer from"
 HUNG_UP = "was hung up on by"
-BROKEN, UNMOUNTED, READ_ONLY = "got errors from", "lacked the mount of", "couldn't write to"
+BROKEN, UNMOUNTED, READ_ONLY = "got errors from", "had no mount at", "couldn't write to"
 
 _OF_CONNECTION = {None: THERE, tcp.LATE_LOOKUP: UNKNOWN, tcp.HANGS_UP: HUNG_UP}
 

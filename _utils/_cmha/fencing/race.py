@@ -64,7 +64,7 @@ def at_once(pair, devices, times=None):
                 f"{loser.device} took {takes / 1000:.1f} s to say whether {loser.node} is on. When the "
                 f"network is cut, {survivor.node} is fenced {apart / 1000:g} s after {loser.node}, maybe "
                 "before that is off. Nobody would be left",
-                f"set {fence_device.DELAY}: {_enough(takes)}s on {survivor.device}. To measure anew: "
+                f"set {fence_device.DELAY}: {_enough(takes)}s on {survivor.device}. To measure again: "
                 f"crm_resource --refresh --resource {loser.device}",
             ),
         )

@@ -128,7 +128,7 @@ def unknown_to(version, word):
     """
     if any(_is_in(version, *span) for span in KNOWN[word]):
         return None
-    return f"Pacemaker {version} doesn't know {word}, which there is {', '.join(map(_span, KNOWN[word]))}"
+    return f"Pacemaker {version} doesn't know {word}, which exists {', '.join(map(_span, KNOWN[word]))}"
 
 
 def _is_in(version, first, last):

@@ -34,7 +34,7 @@ def beside(pillar):
         if is_ours(pillar.get(key)) and not any(key in mapping(layer) for layer in layers):
             raise SiteError(
                 key,
-                f"stands beside cmha, where nothing reads it; indent it, so that it is cmha:{key}",
+                f"is beside cmha, where nothing reads it; indent it, so that it is cmha:{key}",
             )
 
 

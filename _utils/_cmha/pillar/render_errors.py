@@ -22,9 +22,9 @@ _NO_BREAK_SPACE = re.compile(r" *(?:-|[\w.-]+:)?\xa0")
 _MEANT = {
     r"found conflicting ID '(?P<key>[a-z_]+)'": "the key {key} is there a second time; write what is "
     "below it to the first",
-    r"mapping values are not allowed.*": "no colon may be there: the key stands too far right, the line "
+    r"mapping values are not allowed.*": "no colon may be there: the key is indented too far, the line "
     "above has none, or the value needs quotes",
-    r"did not find expected key": "the key doesn't stand below those beside it, or text follows a "
+    r"did not find expected key": "the key isn't indented as those beside it are, or text follows a "
     "closing quote",
     r"could not find expected ':'": "the line above has no colon",
     r"found character that cannot start any token": "a tab indents it, or a value that begins with "
@@ -36,7 +36,7 @@ _MEANT = {
     "needs quotes",
     r"did not find expected alphabetic or numeric character": "a value that begins with * or & needs quotes",
     r"'utf-8' codec can't decode.*": "the file isn't UTF-8; save it in that encoding",
-    r"maximum recursion depth exceeded.*": "it is nested too deeply, or an alias stands within its "
+    r"maximum recursion depth exceeded.*": "it is nested too deeply, or an alias is within its "
     "own anchor",
     r"found a tab character.*": "a tab indents it, where YAML knows only spaces",
     r"found unexpected end of stream": "the file ends within quotes",

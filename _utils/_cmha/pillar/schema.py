@@ -172,7 +172,7 @@ def _pairs(value, path):
         if name in _SETTINGS and not is_pair:
             raise SiteError(
                 below(path, name),
-                f"stands among the pairs; indent it less, so that it is cmha:{name}",
+                f"is among the pairs; indent it less, so that it is cmha:{name}",
             )
     return _mapping_of(pillar_values.name, _PAIR)(value, path)
 
@@ -196,7 +196,7 @@ def _section(value, path):
         beside = f"{path.rpartition(':')[0]}:fencing"
         raise SiteError(
             below(path, "fencing"),
-            f"stands below pacemaker; indent it less, so that it is {beside}",
+            f"is below pacemaker; indent it less, so that it is {beside}",
         )
     # what the roles' own are laid over
     primitives = below(path, "primitives")

@@ -117,7 +117,7 @@ def _line(site: str, name: str, pair: Report) -> Element:
 
 def _standby(served: Report) -> str:
     if served.get("state") == "never":
-        return "standby, never served"
+        return "standby, never active"
     return "standby, changed" if served.get("changed") else "standby"
 
 

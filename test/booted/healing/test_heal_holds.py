@@ -60,7 +60,7 @@ def test_a_pause(lab):
     with holding_still(lab, "cms"):
         assert acted(lab, "pause", "cms")[0] == 0
         with during(lab, faults.NO_DATABASE, here):
-            says(lab, there, "for [3-9][0-9] s.*somebody is at work")
+            says(lab, there, "for [3-9][0-9] s.*the pair is paused")
         whole_site.wait_until_served(lab, "cms")
         assert acted(lab, "resume", "cms")[0] == 0
 

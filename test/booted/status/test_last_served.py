@@ -26,7 +26,7 @@ ADD_DROP_IN = (
     f"mkdir -p $(dirname {DROP_IN}); printf '[Service]\\nEnvironment=PW=hunter2\\n' >{DROP_IN}"
 )
 CHAIN, RULE = "ip filter OUTPUT", "OUTPUT -p tcp --dport 88 -j DROP"
-AGO = r", where it last served \d+ (s|min) ago"
+AGO = r", where it last worked \d+ (s|min) ago"
 
 
 def standby_of(lab, pair="cms"):
@@ -46,7 +46,7 @@ def it_is_proven(lab, pair="cms"):
 
 @pytest.mark.parametrize(("pair", "resource"), [("cms", SERVER), ("mgmt", AGENT)])
 def test_a_move_and_back_that_nobody_watches_is_noted(lab, pair, resource):
-    never = f", where it has never served: salt-run cmha.failover {pair} drill=True"
+    never = f", where it has never run: salt-run cmha.failover {pair} drill=True"
     assert standby_of(lab, pair) == (never, None)
     here, tool = active_node(lab, pair), ("crm_resource", "--resource", resource)
     lab.on(here, *tool, "--move", "--node", peer(here))

@@ -52,16 +52,23 @@ def listen():
 
 
 def _with_tls(server):
-    """With a certificate that no client trusts, for a name that isn't the host's: a balancer's."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    with tempfile.NamedTemporaryFile() as pem:
-        pem.write(subprocess.run(NEW_CERTIFICATE.split(), check=True, capture_output=True).stdout)
-        pem.flush()
-        context.load_cert_chain(pem.name)
+    if database.IS_USED:
+        server_needs.load_own_certificate(context)
+    else:
+        _load_new_certificate(context)
     server.socket = context.wrap_socket(
         server.socket, server_side=True, do_handshake_on_connect=False
     )
     return server
+
+
+def _load_new_certificate(context):
+    """One that no client trusts, for a name that isn't the host's: a balancer's."""
+    with tempfile.NamedTemporaryFile() as pem:
+        pem.write(subprocess.run(NEW_CERTIFICATE.split(), check=True, capture_output=True).stdout)
+        pem.flush()
+        context.load_cert_chain(pem.name)
 
 
 def die_after(seconds):

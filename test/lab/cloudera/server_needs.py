@@ -51,9 +51,13 @@ def _open_state() -> None:
     STATE.with_name("new").unlink()
 
 
-def _load_certificates() -> None:
-    _TLS.load_cert_chain(
+def load_own_certificate(context: ssl.SSLContext) -> None:
+    context.load_cert_chain(
         CERTIFICATES / "cm-auto-host_cert_chain.pem", CERTIFICATES / "cm-auto-host_keystore.jks"
     )
+
+
+def _load_certificates() -> None:
+    load_own_certificate(_TLS)
     _TLS.load_verify_locations(CERTIFICATES / "cm-auto-global_truststore.jks")
     _TLS.verify_mode = ssl.CERT_REQUIRED

@@ -187,7 +187,7 @@ def test_only_the_hosts_own_failures_are_cleaned_up(rejoin, out):
         ),
         (
             {"running": {"h1"}, "services": {"h1": "running", "h2": "cm: exit code 4"}},
-            "nobody can tell whether cm is stopped on h2: cm: exit code 4; mend that first",
+            "nobody can tell whether cm is stopped on h2: cm: exit code 4; fix that first",
         ),
         (
             {"running": {"h1"}, "planned": {"totem.transport": {}, "totem.secauth": {}}},

@@ -36,15 +36,15 @@ def report(monkeypatch, tmp_path):
 @pytest.mark.parametrize(
     ("note", "past", "end"),
     [
-        (SERVED, [], ", where it last served 12 d ago"),
-        (CHANGED, [], ", where it last served 12 d ago; changed there since: unit, firewall"),
+        (SERVED, [], ", where it last worked 12 d ago"),
+        (CHANGED, [], ", where it last worked 12 d ago; changed there since: unit, firewall"),
         (
             {**SERVED, "unchecked": ["user"]},
             [],
-            ", where it last served 12 d ago; not compared: user",
+            ", where it last worked 12 d ago; not compared: user",
         ),
-        (NEVER, MOVES, f", where it has never served: {DRILL}"),
-        (UNKNOWN, [], f"; whether it has ever served there is not known: {DRILL}"),
+        (NEVER, MOVES, f", where it has never run: {DRILL}"),
+        (UNKNOWN, [], f"; whether it has ever run there is not known: {DRILL}"),
         (None, MOVES, ", where it last ran 12 d ago; what has changed there since is not known"),
     ],
 )
@@ -58,7 +58,7 @@ def test_one_line_says_it_and_the_pair_stays_good(report, note, past, end):
 def test_at_many_sites_the_drill_names_its_site_and_the_page_is_brief(report):
     found = report(NEVER, names="abcdefghi")
     assert found["sites"]["b"]["cms"]["outlook"][0].endswith("failover cms site=b drill=True")
-    assert page.render(found, [], [], 0).count("standby, never served") == 9
+    assert page.render(found, [], [], 0).count("standby, never active") == 9
     assert "standby, changed" in page.render(report(CHANGED, names="abcdefghi"), [], [], 0)
 
 

@@ -50,7 +50,7 @@ CASES = {
     "a failure": (
         with_status(xml(), state(2, pair("fail-count-vip#start_0", "INFINITY"), FAILED.format(1))),
         "vip has failed on cms2 (fail count INFINITY); "
-        "when that is mended: crm_resource --cleanup --resource vip",
+        "when that is fixed: crm_resource --cleanup --resource vip",
     ),
     "a meta attribute": (
         xml(resources=primitive(content=meta("m", target_role="Stopped"))),
@@ -71,7 +71,7 @@ CASES = {
     ),
     "one until it boots": (
         with_status(xml(), state(2, pair("#health-disk", "red"))),
-        "cms2 has the attribute #health-disk=red; mend what #health-disk measures there",
+        "cms2 has the attribute #health-disk=red; fix what #health-disk measures there",
     ),
     "maintenance of the one that dies": (
         xml(nodes=node(1, pair("maintenance", "true") + pair("rack", "7")) + node(2)),

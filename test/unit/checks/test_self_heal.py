@@ -159,7 +159,7 @@ def test_faults_that_alternate_move_it_once_in_half_an_hour(pair):
     [
         (HANGS, {"has_fencing": False}, Check(), "fencing is off"),
         (HANGS, {}, Check(can_fence=False), "a can't be fenced"),
-        (UNREACHED, {"is_settled": False}, Check(), "at work"),
+        (UNREACHED, {"is_settled": False}, Check(), "is paused"),
         (UNREACHED, {"failures": {"b": Failure("start", "")}}, Check(), "start has failed on b"),
         (UNREACHED, {}, NO_DRIVER, "b has no driver"),
         (UNREACHED, {}, None, "stays, since a host's checks give no result"),

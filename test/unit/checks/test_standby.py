@@ -397,7 +397,10 @@ def test_only_a_java_in_an_odd_place_costs_a_job(world, home, asked):
 def test_the_certificate_has_the_name_that_clients_use(world, address, names, is_told):
     change = on("write", CHAIN, certificate("cms.example.com", names=names))
     report = world.status("server", [change], clients={"host": address})
-    assert (report["health"], "lacks the name" in report["outlook"][-1]) == ("good", is_told)
+    assert (report["health"], "isn't valid for the name" in report["outlook"][-1]) == (
+        "good",
+        is_told,
+    )
 
 
 @pytest.mark.parametrize(("silent", "is_told"), [((), False), ((2,), True), ((1, 2), False)])

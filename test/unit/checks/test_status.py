@@ -760,7 +760,7 @@ def test_on_each_side_of_a_cut_network_one_runs(judge, facts):
     problems = judge(facts)["problems"]
     assert "Is the network between them cut?" in problems[0]
     assert problems[1] == (
-        "cm runs on cms2 too, in a cluster of its own; stop it on cms2: service pacemaker stop. Then mend "
+        "cm runs on cms2 too, in a cluster of its own; stop it on cms2: service pacemaker stop. Then fix "
         "the network, and rejoin cms2"
     )
     assert not any("--refresh" in line for line in problems)
@@ -1118,7 +1118,7 @@ def test_devices_and_who_was_fenced_last(judge, facts):
         (
             {"status": "failed", "reason": "no route"},
             "cms1 was to be fenced (reboot) at noon by cms2, as pacemaker-controld.1 on cms2 asked, which "
-            "failed: no route; when that is mended: stonith_admin --cleanup --history cms1",
+            "failed: no route; when that is fixed: stonith_admin --cleanup --history cms1",
         ),
         (
             {"status": "pending", "by": None, "when": None},
@@ -1203,7 +1203,7 @@ def test_an_active_node_that_is_lost_and_not_fenced_serves_nobody(judge, facts, 
     report = judge(facts, {CMS1: "cms1 is mute"})
     assert (report["health"], report["service"]["nodes"]) == ("bad", ["cms1"])
     assert report["problems"][0] == (
-        f"cms1, where cm ran, is lost, and nobody is served: Pacemaker {then}"
+        f"cms1, where cm ran, is lost, and the service is down: Pacemaker {then}"
     )
     assert not [line for line in report["problems"] + report["outlook"] if "if cms1 dies" in line]
     assert any(f"node={CMS1} is_off=True" in line for line in report["problems"])
@@ -1235,7 +1235,7 @@ def test_on_one_side_of_a_cut_network_it_has_ended_itself(judge, facts):
     facts[CMS1]["service"], facts[CMS2]["service"] = service(False), service(True)
     facts[CMS2]["cluster"].update(dc="cms2", resources={"cm": run_by("cms2")})
     problems = judge(facts)["problems"]
-    assert "cm runs on cms2, in a cluster of its own; mend the network" in problems
+    assert "cm runs on cms2, in a cluster of its own; fix the network" in problems
 
 
 def test_a_service_that_nobody_manages_is_not_recovered(judge, facts):
@@ -1374,7 +1374,7 @@ def test_a_side_that_pacemaker_does_not_manage_is_stopped_by_hand_too(judge, fac
     for managed, then in ((True, ""), (False, ", then service cm-service stop")):
         facts[CMS2]["cluster"]["resources"] = {"cm": run_by("cms2", managed=managed)}
         (line,) = (line for line in judge(facts)["problems"] if "in a cluster of its own" in line)
-        assert f"service pacemaker stop{then}. Then mend the network" in line
+        assert f"service pacemaker stop{then}. Then fix the network" in line
 
 
 def test_a_node_where_a_stop_has_failed_is_not_lost(judge, facts):
@@ -1413,7 +1413,7 @@ def test_a_host_that_was_lost_and_has_booted_is_no_host_without_power(judge, fac
     report = judge(facts)
     said = " ".join(report["problems"])
     assert report["service"]["lost"] == ["cms2"]
-    assert "cms2, where cm ran, is lost, and nobody is served" in said
+    assert "cms2, where cm ran, is lost, and the service is down" in said
     assert "the cluster of cms2 is stopped" in said
     assert f"salt-run cmha.rejoin node={CMS2} says why" in said
     assert "is_off" not in said

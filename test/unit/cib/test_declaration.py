@@ -103,20 +103,20 @@ BAD = [
     ),
     (
         {"orders": {"o": {"first": "a", "then": "a"}}},
-        "orders:o:then: a stands there twice, and would wait for itself",
+        "orders:o:then: a is there twice, and would wait for itself",
     ),
     (
         {"orders": {"o": {"first": "a", "first-action": "stop", "then": "a"}}},
-        "orders:o:then: a stands there twice",
+        "orders:o:then: a is there twice",
     ),
-    ({"orders": {"o": {"sets": [["b", "a"], ["a"]]}}}, "orders:o:sets:1: a stands there twice"),
+    ({"orders": {"o": {"sets": [["b", "a"], ["a"]]}}}, "orders:o:sets:1: a is there twice"),
     (
         {"orders": {"o": {"sets": [["a", "b"], {"resources": ["a"], "action": "start"}]}}},
-        "orders:o:sets:1: a stands there twice",
+        "orders:o:sets:1: a is there twice",
     ),
     (
         {"colocations": {"c": {"rsc": "a", "with-rsc": "a", "with-rsc-role": "Started"}}},
-        "colocations:c:with-rsc: a stands there twice, and is where it is",
+        "colocations:c:with-rsc: a is there twice, and is where it is",
     ),
     ({"colocations": {"c": {"sets": [["a"], ["a"]]}}}, "colocations:c:sets:1: a stands there"),
     (

@@ -264,7 +264,7 @@ def test_two_operations_that_are_alike(cib, exported):
     found = exported(xml)
     assert found["primitives"]["x"]["operations"]["start"]["timeout"] == "1s"
     assert found["left_out"] == [
-        "primitives:x:operations:start: stands there twice; Pacemaker takes the first"
+        "primitives:x:operations:start: is there twice; Pacemaker takes the first"
     ]
     # … and is the one that a change changes
     start = {"start": {"interval": 0, "timeout": "3s"}}
@@ -282,7 +282,7 @@ def test_an_operation_that_is_like_one_without_words(cib, exported):
     found = exported(xml)
     assert "operations" not in found["primitives"]["x"]
     assert found["left_out"][1:] == [
-        "primitives:x:operations:monitor 10s: stands there twice, and Pacemaker runs neither"
+        "primitives:x:operations:monitor 10s: is there twice, and Pacemaker runs neither"
     ]
     found.pop("left_out")
     assert cib.difference(xml, found)["xml"] is None
@@ -293,7 +293,7 @@ def test_one_name_twice_in_one_set(cib, exported):
     xml = cib_of(dummy("x", f'<meta_attributes id="m">{twice}</meta_attributes>'))
     found = exported(xml)
     assert found["primitives"]["x"]["meta"] == {"priority": "1"}
-    assert found["left_out"] == ["primitives:x:meta:priority: stands there twice; the first counts"]
+    assert found["left_out"] == ["primitives:x:meta:priority: is there twice; the first counts"]
     declared = {"primitives": {"x": {"agent": "ocf:pacemaker:Dummy", "meta": {"priority": 3}}}}
     after = cib.difference(xml, declared)["xml"]
     assert cib.difference(after, declared)["xml"] is None
@@ -530,7 +530,7 @@ def test_what_makes_no_sense_is_left_out(cib):
     order = '<rsc_order id="o" first="x" then="x"/>'
     found = cib.export(cib_of(dummy("x"), order, nodes=NODES))
     assert "orders" not in found
-    assert found["left_out"] == ["orders:o:then: x stands there twice, and would wait for itself"]
+    assert found["left_out"] == ["orders:o:then: x is there twice, and would wait for itself"]
 
 
 @pytest.mark.parametrize(
@@ -690,8 +690,7 @@ def test_a_user_that_stands_there_twice(cib):
     found = cib.export(cib_of(rest=acls))
     assert list(found["acl_users"]) == ["bob"]
     assert (
-        "acl_users:alice: stands there twice; Pacemaker gives it the roles of both"
-        in found["left_out"]
+        "acl_users:alice: is there twice; Pacemaker gives it the roles of both" in found["left_out"]
     )
     assert cib.difference(cib_of(rest=acls), found)["changes"] == {}
 

@@ -166,7 +166,7 @@ def test_a_bundle_of_any_number_of_containers(cib):
         ),
         (
             {"groups": {"g": ["vip"], "h": ["vip"]}},
-            "groups:h:members: vip is in groups:g already, and stands in one place",
+            "groups:h:members: vip is in groups:g already, and can be in only one place",
         ),
         (
             {"groups": {"g": ["vip"]}, "clones": {"c": "vip"}},

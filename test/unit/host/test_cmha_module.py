@@ -137,7 +137,7 @@ DEVICE = {"model": "net", "net": {"host": "192.0.2.9", "algorithm": "ffsplit"}}
 def test_what_is_indented_too_little_is_refused(cmha, defaults, formula_yaml, key, value):
     minion = cmha("cms1", SITE, other_keys={key: value})
     error = minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))["error"]
-    assert error.startswith(f"pillar {key}: stands beside cmha, where nothing reads it")
+    assert error.startswith(f"pillar {key}: is beside cmha, where nothing reads it")
 
 
 @pytest.mark.parametrize(

@@ -475,7 +475,7 @@ def test_what_an_agent_would_not_understand_is_refused(crm, cluster):
 PENDING = {"properties": {"node-pending-timeout": "2h"}}
 SINCE = (
     "properties:node-pending-timeout: Pacemaker 2.1.5 doesn't know node-pending-timeout, "
-    "which there is since 2.1.7"
+    "which exists since 2.1.7"
 )
 
 

@@ -375,7 +375,7 @@ def test_fence(cmha, data, lines):
 def test_a_service_whose_host_is_lost_serves_nobody(cmha, kind):
     lost = {"resource": "cm", "nodes": ["cms2"], "since": None, "lost": ["cms2"]}
     said = cmha.lines({**REJOIN, "report": kind, "service": lost, "next": None})
-    assert said[0] == ("cm ran on cms2, which is lost: nobody is served", "bad")
+    assert said[0] == ("cm ran on cms2, which is lost: the service is down", "bad")
 
 
 @pytest.mark.parametrize("kind", ["failover", "leave", "rejoin", "fence", "clean"])

@@ -452,7 +452,7 @@ def test_what_is_allowed_is_not_told(pure):
 )
 def test_since_when_and_until_when_there_is_a_word(pure, version, word, said):
     line = pure("pacemaker.unknown_words").unknown_to(version, word)
-    assert line == (said and f"Pacemaker {version} doesn't know {word}, which there is {said}")
+    assert line == (said and f"Pacemaker {version} doesn't know {word}, which exists {said}")
 
 
 def test_each_word_of_some_versions_is_one_that_is_known(pure):

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import re
 import shutil
 import subprocess
-import textwrap
 from collections.abc import Iterator
 from typing import Any
 
@@ -19,11 +17,7 @@ from _cmha.checks import preflight
 from _cmha.corosync import authkey
 from _cmha.pillar import api_login, corosync_settings
 
-PLACE = "docs/install.md", "Go to production"
 FENCE_PASSWORD, API_PASSWORD = "the fencer's: #1", "0815"
-_MESSAGE = re.compile(
-    r"^( +)-----BEGIN PGP MESSAGE-----\n.*?-----END PGP MESSAGE-----\n", re.M | re.S
-)
 
 
 @pytest.fixture(scope="module")
@@ -31,23 +25,21 @@ def pillar(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]
     """As the hosts get it from Salt's renderer."""
     if not shutil.which("gpg"):
         pytest.skip("needs gpg")
-    (commands,), (text,) = recipes.blocks(*PLACE, "sh"), recipes.blocks(*PLACE, "sls")
+    commands, text = recipes.production()
     assert text.startswith("#!yaml|gpg\n")
     home = tmp_path_factory.mktemp("g")  # an agent's socket has a short path
     home.chmod(0o700)
-    generate, encrypt, keygen = commands.replace("/etc/salt/gpgkeys", str(home)).splitlines()
+    generate, encrypt, keygen = (each.replace("/etc/salt/gpgkeys", str(home)) for each in commands)
     try:
         _type(generate)
         recipient = keygen.removeprefix("salt-run cmha.keygen gpg=")
         printed = yaml.safe_load(authkey.made(recipient=recipient, gnupghome=str(home)))
-        messages = iter(
-            [
-                _type(encrypt, f"{FENCE_PASSWORD}\n"),
-                _type(encrypt, f"{API_PASSWORD}\n"),
-                printed["cmha"]["corosync"]["authkey"],
-            ]
-        )
-        pasted = _MESSAGE.sub(lambda found: textwrap.indent(next(messages), found[1]), text)
+        messages = [
+            _type(encrypt, f"{FENCE_PASSWORD}\n"),
+            _type(encrypt, f"{API_PASSWORD}\n"),
+            printed["cmha"]["corosync"]["authkey"],
+        ]
+        pasted = recipes.paste(text, messages)
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(gpg, "_get_key_dir", lambda: str(home))
             patch.setattr(gpg, "__opts__", {}, raising=False)

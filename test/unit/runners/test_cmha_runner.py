@@ -85,7 +85,7 @@ def test_who_interrupts_preflight_has_nothing_done(master_of):
     runner = master_of(of(SITE), utils={"actions.preflight.preflighted": interrupted})
     found = runner.orchestration(synced=True)
     assert (found["sites"], found["states"]) == ([], [])
-    assert found["errors"] == ["interrupted while preflight looked at the hosts; nothing was done"]
+    assert found["errors"] == ["interrupted while preflight checked the hosts; nothing was done"]
 
 
 def test_who_interrupts_a_question_to_hosts_has_nothing_done(master_of):
@@ -96,7 +96,7 @@ def test_who_interrupts_a_question_to_hosts_has_nothing_done(master_of):
 
     utils = {"actions.preflight.preflighted": interrupted}
     found = master_of(of(SITE), utils=utils).orchestration(synced=True)
-    assert found["errors"] == ["interrupted while preflight looked at the hosts; nothing was done"]
+    assert found["errors"] == ["interrupted while preflight checked the hosts; nothing was done"]
     utils["actions.preflight.preflighted"] = lambda *_, **__: 1 / 0
     with pytest.raises(ZeroDivisionError):
         master_of(of(SITE), utils=utils).orchestration(synced=True)

@@ -203,7 +203,7 @@ def test_a_full_disk_is_a_line(keyed):
             False,
             "Corosync on cms1 was started with this, and doesn't apply it: totem.token 3000 (it holds",
         ),
-        ({}, True, True, "is looked at when it has started"),
+        ({}, True, True, "is checked when it has started"),
         (CommandExecutionError("cms1: Corosync hangs"), False, False, "cms1: Corosync hangs"),
     ],
 )

@@ -317,7 +317,7 @@ def test_no_waiting_for_what_the_cluster_has_given_up(state, cluster):
     assert result["result"] is False
     assert "start failed on cms2: no disk" in result["comment"]
     assert (
-        "makes no further attempt; mend the service, then run: crm_resource --cleanup --resource cm"
+        "makes no further attempt; fix the service, then run: crm_resource --cleanup --resource cm"
         in result["comment"]
     )
     assert state.time.monotonic() == 0

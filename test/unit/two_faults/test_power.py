@@ -99,7 +99,7 @@ def test_status_names_each_cause_once_and_no_cleanup(played):
     assert [line.partition("; ")[0] for line in servers] == [
         f"{DIRECTORY} isn't mounted on cms1, though /etc/fstab names it",
         "cms1 doesn't reach its database at db.example.com:5432 (no answer)",
-        "self-healing starts cloudera-scm-server by itself once that is mended",
+        "self-healing starts cloudera-scm-server by itself once that is fixed",
     ]
     assert all("the same on cms2" in line for line in servers[:2])
     assert (len(agents), "for the pair cms" in agents[0]) == (3, True)

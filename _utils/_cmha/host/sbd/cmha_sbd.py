@@ -266,7 +266,7 @@ def in_the_way(properties, has_device):
     if disks and not any(map(_head, disks)):
         return [
             f"SBD starts with Corosync here, and {' and '.join(disks)} isn't there, or not prepared: "
-            "Corosync can't start either; mend that, or do without SBD: systemctl disable sbd"
+            "Corosync can't start either; fix that, or do without SBD: systemctl disable sbd"
         ]
     return []
 
