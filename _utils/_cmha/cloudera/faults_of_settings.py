@@ -132,7 +132,8 @@ def no_common_authority(host: Host, peer: Host) -> Iterator[Fault]:
 def fewer_authorities(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _authorities(host, peer):
         if other - own:
-            text = f"{path} on {host.name} is missing {len(other - own)} of the certificates that are on {peer.name}"
+            missing = f"{len(other - own)} of the certificates that are on {peer.name}"
+            text = f"{path} on {host.name} is missing {missing}"
             yield Fault(path, text, f"copy it from {peer.name}")
 
 

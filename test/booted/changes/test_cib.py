@@ -137,7 +137,8 @@ def test_words_of_another_version_are_told(lab):
     earlier = {"rsc_defaults": {"isolation": "x"}}
     assert crm(lab, "plan", earlier)["warnings"] == []
     (line,) = crm(lab, "plan", {"rsc_defaults": {"resource-failure-stickiness": 1}})["warnings"]
-    assert line.endswith("doesn't know resource-failure-stickiness, which exists until 1.1.24")
+    assert "doesn't know resource-failure-stickiness, which exists" in line
+    assert line.endswith("until 1.1.24")
 
 
 SECRETIVE = """

@@ -4,9 +4,11 @@ import pytest
 from masters import PAIR
 from pair_at_master import FAILURE, fails
 
+from _cmha.actions import rejoin as cmha_rejoin
 from _cmha.actions import start
 from _cmha.checks import host_state
 from _cmha.master.client import HostError
+from _cmha.reports import patch_runs
 
 
 def test_a_rejoin_of_a_host_that_its_peer_does_not_hear(rejoin, pair, actions):
@@ -35,6 +37,19 @@ def test_rejoin_unconfirmed_shows_and_touches_nothing(rejoin, out, actions):
         "h2 can rejoin; once you know why it went down, run: salt-run cmha.rejoin node=h2 confirm=True"
     )
     assert (done["done"], done["error"], actions) == ([], None, [])
+
+
+@pytest.mark.parametrize(("patched", "is_told"), [("cms2", True), ("cms1", False), (None, False)])
+def test_a_patch_that_has_stopped_on_that_host_is_named(out, master, tmp_path, patched, is_told):
+    opts = {"cachedir": str(tmp_path)}
+    run = patch_runs.Run(saved=1_800_000_000, node=patched, by="ann")
+    patch_runs.save(patch_runs.path_of(opts, "east", PAIR["pair"]), run)
+    line = (
+        "cmha.patch of ann stopped at 2027-01-15T08:00:00Z with cms2 out. "
+        "Its packages may be half installed"
+    )
+    done = cmha_rejoin.rejoin(opts, "east", PAIR, "h2")
+    assert done.get("patch") == (line if is_told else None)
 
 
 def test_rejoin_confirmed(rejoin, out, master, actions):

@@ -54,7 +54,7 @@ CASES = {
     "a standby has left": (pair(ACTIVE, STOPPED, known=LEFT_B), State.SERVED, "", "cmha.rejoin node=hb"),
     "a standby that had left is in again": (pair(ACTIVE, STANDBY, known=LEFT_B), State.SERVED, ""),
     "a standby that has left is to be used": (pair(ACTIVE, STOPPED, known={**LEFT_B, "used": ["b"]}), State.SERVED, "| join b"),
-    "a standby would draw the service": (pair(ACTIVE, STOPPED, known={"held": {"b": "it would move"}, **LEFT_B}), State.SERVED, "", "it would move; to take it in"),
+    "a standby would draw the service": (pair(ACTIVE, STOPPED, known={"held": {"b": "it would move"}, **LEFT_B}), State.SERVED, "", "it would move; to let it rejoin"),
     "a patch keeps the standby": (pair(ACTIVE, STOPPED, known={"patching": "b", "held": {"b": "it runs"}}), State.SERVED, "", "it runs$"),
     "a node is in standby": (pair(ACTIVE, {"state": "standby"}), State.SERVED, "", "-N b -n standby -D"),
     "cmha has a node in maintenance": (pair(ACTIVE, {"state": "in maintenance"}, maintenance="cmha"), State.SERVED, "| manage a"),

@@ -118,7 +118,7 @@ BAD = [
         {"colocations": {"c": {"rsc": "a", "with-rsc": "a", "with-rsc-role": "Started"}}},
         "colocations:c:with-rsc: a is there twice, and is where it is",
     ),
-    ({"colocations": {"c": {"sets": [["a"], ["a"]]}}}, "colocations:c:sets:1: a stands there"),
+    ({"colocations": {"c": {"sets": [["a"], ["a"]]}}}, "colocations:c:sets:1: a is there"),
     (
         declared_vip(operations={"monitor": [{"interval": "60s"}, {"interval": None}]}),
         "primitives:vip:operations:monitor:1:interval: ",
