@@ -189,6 +189,11 @@ def _free_nodes(pair: Situation) -> list[Node]:
     return [each for each in stopped if not (pair.members and each.is_too_old)]
 
 
+def _nodes_with_cluster(pair: Situation) -> list[Node]:
+    """After a failed stop a node is unclean, and its cluster runs on."""
+    return [each for each in pair.nodes if each.is_member or each.must_be_ended]
+
+
 def _may_get_service(pair: Situation, node: Node) -> bool:
     return (node.state == "online" or node.is_stopped) and not _why_kept_out(pair, node)
 
@@ -254,7 +259,7 @@ def _do_devices_answer(pair: Situation) -> bool:
 def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:
     """Without the peer. Silence isn't "off"."""
     peer = pair.peer_of(node)
-    does = "let Pacemaker go on" if pair.members else "start the cluster"
+    does = "start the cluster" if node.is_stopped else "let Pacemaker go on"
     lead = f"{does} on {node.name} alone"
     if peer.is_stopped:
         line = f"{lead}: nothing of it runs on {peer.name}"
@@ -342,8 +347,7 @@ def _name_the_orchestration(pair: Situation) -> Decision:
 
 def _blocked_nodes(pair: Situation) -> list[Node]:
     """Pacemaker starts the service nowhere before it knows that such a stop has ended."""
-    online = (each for each in pair.nodes if each.is_member or each.must_be_ended)
-    return [each for each in online if _has_failed_stop(each)]
+    return [each for each in _nodes_with_cluster(pair) if _has_failed_stop(each)]
 
 
 def _is_blocked(pair: Situation) -> bool:
@@ -570,7 +574,7 @@ def _complete(pair: Situation, state: State, to_service: Decision) -> Decision:
 
 def _settle_unclean_standby(pair: Situation) -> Decision:
     """While Pacemaker waits for a fencing that can't succeed, it recovers nothing."""
-    for node in pair.members:
+    for node in _nodes_with_cluster(pair):
         peer = pair.peer_of(node)
         is_hopeless = peer.fencing is gate.Fencing.FAILS or peer.name in pair.known.off
         if peer.is_unclean and is_hopeless:

@@ -99,6 +99,8 @@ CASES = {
     "a stop has failed on another server": (down({**BLOCKED, "suits_database": False}, ONLINE), State.STOP_FAILED, ""),
     "the host of a failed stop is being fenced": (down({**BLOCKED, "fencing": Fencing.WORKS}, ONLINE), State.STOP_FAILED, "wait b"),
     "nobody is left to fence that host": (down({**BLOCKED, "fencing": Fencing.WORKS}, SILENT), State.STOP_FAILED, "cleanup a"),
+    "a failed stop beside a dead host that can't be fenced": (down(BLOCKED, UNFENCEABLE), State.STOP_FAILED, "cleanup a ? hb"),
+    "a failed stop beside a host that is declared off": (down(BLOCKED, UNFENCEABLE, known={"off": ["b"]}), State.STOP_FAILED, "cleanup a | alone a"),
     "the host of a failed stop has died": (down({**LOST, "failures": (STOP,)}, ONLINE), State.AWAITING_PEER, "fence b"),
 
     "both hosts have booted": (down(STOPPED, STOPPED), State.CLUSTER_STOPPED, "start a"),

@@ -44,6 +44,7 @@ KNOWN = {
     "a BMC is lost while the servers are down": (case("mgmt", "both servers crash, and start slowly, active", "the host loses power with its BMC, standby"), "active"),
     "the servers are down": (case("mgmt", "a needed mount is away, active", "both servers crash, and start slowly, active"), "standby"),
     "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
+    "a stop fails after the standby is lost with its BMC": (case("cms", "the host loses power with its BMC, standby", "a stop fails on a mount, which then is back, active")._replace(is_in_turn=True), "active"),
     "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),
 }
 # fmt: on
