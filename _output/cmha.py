@@ -153,8 +153,8 @@ def _recover(data):
     for site, pair, done in _pairs(data):
         service = done["service"]
         where = " and ".join(service["seen"] or service["nodes"])
-        serves = f"serves on {where}" if where else "serves"
-        how = serves if done["is_served"] else "doesn't serve"
+        works = f"works on {where}" if where else "works"
+        how = works if done["is_served"] else "doesn't work"
         if not done["is_served"] and service["seen"] and _lacks_roles(service):
             how = f"runs on {where}, and has no role yet"
         idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""

@@ -74,7 +74,8 @@ need_mounts() { # of the directories that the function $1 prints
         why=$(mount_missing "$directory" "$real")
         point=$(missing_mount "$directory" "$real")
         [ -n "$point" ] || continue
-        because "$point isn't mounted, though /etc/fstab names it${why:+: $why}"
+        # Pacemaker keeps 128 characters of a reason
+        because "$point isn't mounted: ${why:-/etc/fstab names it}"
         return "$OCF_ERR_INSTALLED"
     done
 }

@@ -460,11 +460,11 @@ def topology(*levels):
         ({}, []),
         ({"1": ["fd"]}, []),
         ({"1": ["fd", "nope"], "2": ["fd"]}, []),
-        ({"1": ["fd", "nope"]}, ["level 1 lacks nope"]),
-        ({"1": ["a", "b"], "2": ["c"]}, ["level 1 lacks a and b, level 2 lacks c"]),
+        ({"1": ["fd", "nope"]}, ["level 1 is missing nope"]),
+        ({"1": ["a", "b"], "2": ["c"]}, ["level 1 is missing a and b, level 2 is missing c"]),
         # ping only says whether fd may
         ({"1": ["ping", "fd"]}, []),
-        ({"1": ["ping"], "2": ["ping", "a"]}, ["level 1 lacks ping, level 2 lacks a"]),
+        ({"1": ["ping"], "2": ["ping", "a"]}, ["level 1 is missing ping, level 2 is missing a"]),
     ],
 )
 def test_what_a_topology_lacks(load_file, levels, why):
@@ -641,7 +641,9 @@ def test_a_cluster_without_fencing_fences_nobody(cib_file, salt_modules):
 def test_a_level_needs_all_of_its_devices_to_answer(unfenced):
     one = topology(("1", "fd,fe", "target", "cms1"))
     (line,) = unfenced([WORKS, FAILS], one)
-    assert line.startswith("no level of the fencing topology can fence cms1: level 1 lacks fe; see")
+    assert line.startswith(
+        "no level of the fencing topology can fence cms1: level 1 is missing fe; see"
+    )
     assert unfenced([WORKS, WORKS], one) == []
     two = topology(("1", "fe", "target", "cms1"), ("2", "fd", "target", "cms1"))
     assert unfenced([WORKS, FAILS], two) == []

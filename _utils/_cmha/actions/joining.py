@@ -91,7 +91,7 @@ class Joining:
                     ERROR,
                     f"nobody knows whether {self._action.resource} runs on {peer_host}: "
                     f"{report['silent'][peer_host]}",
-                    f"{commands.recover(self._action.site)} says how {host} can serve alone",
+                    f"{commands.recover(self._action.site)} says how {host} can run the service alone",
                     peer_host,
                     separator=". ",
                 )

@@ -432,7 +432,10 @@ class _Patch(Stepwise):
     def _need_peer_serving(self, host: str) -> None:
         service, peer = self.health()["service"], self.peer_of(self.name_of[host])
         if service["seen"] != [peer] or service["answers"].get(peer) is False:
-            raise self._lost(self.host_of[peer], f"isn't seen to serve, so {host} isn't rebooted")
+            raise self._lost(
+                self.host_of[peer],
+                f"doesn't run the service or doesn't answer, so {host} isn't rebooted",
+            )
 
     def _lost(self, host: str, what: str) -> HostError:
         text = f"the active host {host} {what}"

@@ -197,6 +197,7 @@ def judge(pair, facts, silent, lacks=()):
         report["service"]["is_missing"] = True
     if status_heal.is_at_work(facts, report):
         report["service"]["is_tried_again"] = True
+        report["survival"] = {}  # no node has the service, so no crash can move it
     report["fitness"] = standby.judge_hosts(pair, facts, lacks, standby.active_hosts(pair, report))
     report["survival"] = standby.correct_survival(pair, report)
     unfit, doubts = standby.problems_and_warnings(pair, facts, report, lacks)

@@ -49,9 +49,20 @@ def is_at_work(facts: Mapping[str, Health], report: Mapping[str, Any]) -> bool:
     )
     heals = any(each and each["runs"] for each in online)
     has_failed_stop = any(each["task"] == "stop" for each in report["failures"])
-    is_down = not report["service"]["nodes"] and not report["service"].get("is_missing")
+    is_down = not _list_started(report) and not report["service"].get("is_missing")
     is_held_up = report["fencing"]["unclean"] or report["quorum"] is False or has_failed_stop
     return heals and is_down and report["maintenance"] == "off" and not is_held_up
+
+
+def _list_started(report: Mapping[str, Any]) -> list[str]:
+    """Pacemaker lists a service as started where its start has failed, until it has stopped it there."""
+    service = report["service"]
+    failed = {
+        each["node"]
+        for each in report["failures"]
+        if (each["resource"], each["task"]) == (service["resource"], "start")
+    }
+    return [node for node in service["nodes"] if node in service["seen"] or node not in failed]
 
 
 def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:

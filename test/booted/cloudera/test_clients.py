@@ -170,6 +170,9 @@ def test_haproxy_passes_tls_through(lab):
     assert asked == {"fault": "connection refused on port 7183, to which it redirects"}
     for host in CMS:
         lab.on(host, "sed", "-i", "/^TLS=yes/d", f"/etc/default/{SERVER}")
+    # port 7183 has to close, or the next move fails: the standby wouldn't open it
+    lab.on(active_node(lab), "crm_resource", "--restart", "--resource", SERVER)
+    served(lab, active_node(lab))
 
 
 def test_a_floating_ip_moves_with_the_service(lab, use_recipe):
@@ -203,9 +206,13 @@ def test_a_pruned_floating_ip_returns_and_the_service_runs_on(lab, use_recipe, p
 
     assert active_node(lab, pair) == host
     assert lab.on(host, "cibadmin", "--query", "--xpath", last_start) == before
+    report = status(lab, pair)[1]
+    found = [(each["code"], each["subject"]) for each in report["findings"]]
+    assert (found, report["clients"]["answers"]) == ([("resource-failed", f"{pair}-ip")], True)
+
+    assert lab.runner("cmha.recover", f"pair={pair}", "confirm=True")[0] == 0
+    assert lab.on(host, "cibadmin", "--query", "--xpath", last_start) == before
     assert who_is_served(lab, pair) == ["the master"]
-    lab.on(host, "crm_resource", "--cleanup", "--resource", f"{pair}-ip")
-    at_rest(lab, host)
 
 
 def test_haproxy_follows_a_crash(lab, use_recipe):

@@ -221,7 +221,9 @@ def test_status_says_when_both_levels_are_lost(lab):
     assert code == 1
     assert report["survival"][active]["takes_over"] is None
     (why,) = report["survival"][active]["why"]
-    assert why.startswith(f"no level of the fencing topology can fence {active}: level 1 lacks ")
+    assert why.startswith(
+        f"no level of the fencing topology can fence {active}: level 1 is missing "
+    )
     change_bmc(lab, active)
     told_to_clean_up(lab, active)
     it_is_good(lab)

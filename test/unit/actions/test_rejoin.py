@@ -274,7 +274,9 @@ def test_a_move_to_the_host_that_died_is_not_done_after_all(rejoin, out, actions
 
 def test_the_way_out_when_the_other_host_is_dead_for_good(rejoin, pair):
     pair.silent, pair.running = {"h1": "h1 is mute"}, set()
-    assert "salt-run cmha.recover site=east says how h2 can serve alone" in rejoin()["error"]
+    assert (
+        "salt-run cmha.recover site=east says how h2 can run the service alone" in rejoin()["error"]
+    )
 
 
 def test_a_start_that_fails_is_reported(rejoin, out, actions):

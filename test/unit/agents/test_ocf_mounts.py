@@ -63,7 +63,7 @@ def test_a_start_and_status_read_fstab_alike(host, monkeypatch, fstab, mounts, c
     assert host.run("validate-all").returncode == SUCCESS
     done = host.run("start")
     assert done.returncode == code
-    assert ("isn't mounted, though /etc/fstab names it" in done.stderr) == (code == INSTALLED)
+    assert ("isn't mounted: " in done.stderr) == (code == INSTALLED)
     assert (host.run("monitor").returncode == SUCCESS) == (code == SUCCESS)
 
 

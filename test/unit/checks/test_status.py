@@ -122,6 +122,26 @@ def test_each_field_of_a_field_is_documented(judge, formula):
             assert not missing, f"say it in docs/commands.md, at {key}"
 
 
+@pytest.mark.parametrize("has_failed_there", [True, False])
+def test_no_cleanup_is_advised_between_a_failed_try_and_its_stop(judge, has_failed_there):
+    """Pacemaker lists the service as started on that node until it has stopped it."""
+    obstacle = "cm has failed on cms1; when that is fixed: crm_resource --cleanup --resource cm"
+    said = {
+        "self_heal": {"runs": True, "line": None},
+        "survival": {"cms2": {"takes_over": None, "why": [obstacle]}},
+    }
+    facts = {CMS1: view(**said), CMS2: view(runs=not has_failed_there, **said)}
+    nodes = ["cms1", "cms2"] if has_failed_there else ["cms1"]
+    see(
+        facts,
+        resources={"cm": run_by("cms2", failed=has_failed_there)},
+        failures=[{**FAILURE, "task": "start", "node": node} for node in nodes],
+    )
+    report = judge(facts)
+    assert report["service"].get("is_tried_again", False) == has_failed_there
+    assert ("--cleanup" in str(report["problems"])) != has_failed_there
+
+
 def test_a_service_that_nobody_would_start_again(judge, facts):
     facts[CMS1]["service"] = service(True, every=None)
     report = judge(facts)

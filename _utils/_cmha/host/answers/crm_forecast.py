@@ -442,7 +442,9 @@ def _lacking(dead, levels, running, helps=frozenset()):
     }
     if not lacks or not all(lacks.values()):
         return []
-    said = ", ".join(f"level {index} lacks {' and '.join(each)}" for index, each in lacks.items())
+    said = ", ".join(
+        f"level {index} is missing {' and '.join(each)}" for index, each in lacks.items()
+    )
     return [
         f"no level of the fencing topology can fence {dead}: {said}; see stonith_admin --list {dead}"
     ]
