@@ -434,7 +434,7 @@ class _Patch(Stepwise):
         if service["seen"] != [peer] or service["answers"].get(peer) is False:
             raise self._lost(
                 self.host_of[peer],
-                f"doesn't run the service or doesn't answer, so {host} isn't rebooted",
+                f"has no working service, so {host} isn't rebooted",
             )
 
     def _lost(self, host: str, what: str) -> HostError:
