@@ -89,7 +89,7 @@ class Node(gate.Node):
     may_be_off
         Its minion is silent, and no cluster sees it online.
     is_listed_active
-        Pacemaker believes that the service is there.
+        Pacemaker believes that the service is there, or is starting or stopping it there.
     has_remains
         The service runs there, or a part of it.
     is_unclean, must_be_ended
@@ -237,7 +237,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         host=host,
         state=report["nodes"].get(name, "silent"),
         may_be_off=silence in _MAY_BE_OFF,
-        is_listed_active=name in service["nodes"],
+        is_listed_active=name in service["nodes"] or _is_in_transition_on(report, host),
         runs_service=name in service["seen"] or runs_unseen,
         has_remains=name in (*service["seen"], *service.get("left", ())),
         is_unclean=name in fencing["unclean"],
@@ -255,6 +255,12 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
             if each["node"] == name
         ),
         unmounted=_read_unmounted(report, host),
+    )
+
+
+def _is_in_transition_on(report: Report, host: str) -> bool:
+    return any(
+        (each.code, each.host) == ("service-in-transition", host) for each in report["findings"]
     )
 
 

@@ -226,7 +226,9 @@ def _roles(pair, host):
 def health(pair, host):
     """As ``cmha_host.health``."""
     is_server, is_left = pair.role == "server", host.process is Process.STUCK
-    runs = host.process in (Process.RUNS, Process.HANGS)
+    # the process is there long before a slow start has ended
+    is_starting = pair.where is host and pair.operation and pair.operation[0] == "start"
+    runs = host.process in (Process.RUNS, Process.HANGS) or bool(is_starting)
     saved = {
         "has_service": pair.has_service,
         "fences": pair.is_fenced and pair.has_service,

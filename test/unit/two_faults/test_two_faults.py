@@ -70,6 +70,19 @@ def test_every_two_faults_keep_the_rules(chosen, part):
     assert {its.serves_on for its in outcomes.values()} == {"active", "standby", None}
 
 
+@pytest.mark.parametrize("pair", ["cms", "mgmt"])
+def test_recover_waits_for_a_slow_start_that_is_under_way(pair):
+    with stage.staged(pair, is_fenced=True) as played:
+        played.choose("none")
+        played.make(faults.BY_NAME["a start takes minutes"], "standby")
+        played.make(faults.BY_NAME[CRASH], "active")
+        standby = played.pair.hosts[1]
+        assert played.site.wait(lambda: played.pair.where is standby and played.pair.operation, 60)
+        done = played.recover()
+        assert (done.code, played.pair.serves(standby)) == (0, True), done.told
+        assert all(each.is_member for each in played.pair.hosts)
+
+
 def test_a_pause_that_only_the_master_knows_holds_until_its_resume():
     with stage.staged("cms", is_fenced=True) as played:
         played.choose("pause and left")
