@@ -30,7 +30,7 @@ def opts(place, tmp_path_factory):
     [
         ("cmha:\n  site: east\n\tpairs: {}\n", 3, "a tab indents it"),
         ("cmha:\n\tsite: east\n", 2, "a tab indents it"),
-        ("cmha:\n  password: 'it's'\n", 2, "the key doesn't stand below"),
+        ("cmha:\n  password: 'it's'\n", 2, "the key isn't indented as"),
         ("{% for a in (1, 2) %}\na{{ a }}: 1\n{% endfor %}\ncmha: a: b\n", 6, COLON),
         ("cmha:\n  site: east\n   pairs:\n", 3, f"{COLON}the key is indented too far"),
         ("cmha:\n  site: east\n  pairs\n    cms:\n", 4, "the line above has no colon"),
