@@ -53,7 +53,8 @@ class Pair:
         move, retry = self_heal.decide(view), heal_retry.decide(view)
         self_heal.remember(memory, move)
         heal_retry.remember(memory, retry)
-        memory.moves.asked_at = int(move.needs_check or retry.needs_check)
+        needs_check = move.needs_check or retry.needs_check
+        memory.moves.asked_at = (memory.moves.asked_at or uptime) if needs_check else 0
         self.checked += [self.now] if memory.moves.asked_at else []
         self.told[node] = json.loads(json.dumps(self_heal.tell(view).to_json()))
         self.lines[node], self.states[node] = retry.line or move.line, move.state
@@ -172,6 +173,23 @@ def test_what_keeps_the_service_is_said(pair, state, cluster, check, why):
     assert (pair.moves, why in pair.lines["b"]) == ([], True)
 
 
+def test_a_move_that_cant_be_made_is_never_announced_and_costs_no_check(pair):
+    pair.cluster["has_fencing"] = False
+    pair.live(10, a=HANGS)
+    assert (pair.states["b"], "fencing is off" in pair.lines["b"]) == (State.HELD, True)
+    pair.live(200, a=HANGS)
+    assert pair.checked == []
+
+
+def test_slow_checks_are_waited_for(pair):
+    pair.check = None
+    pair.live(200, a=UNREACHED)
+    assert pair.lines["b"].endswith("once the checks of both hosts have passed")
+    pair.check = Check()
+    pair.live(5, a=UNREACHED)
+    assert pair.times_of_moves == [205]
+
+
 @pytest.mark.parametrize(
     ("state", "check"), [(HANGS, Check()), (UNREACHED, Check(can_fence=False))]
 )
@@ -261,6 +279,13 @@ def test_tries_slow_down_until_what_was_lacking_is_back(pair):
     assert pair.tries[-1] == pair.now
     pair.live(60)
     assert pair.tries[-2:] == [pair.now - 60, pair.now]
+
+
+def test_a_database_that_is_back_ends_even_the_shortest_pause(pair):
+    pair.fail(a="start", b="start")
+    pair.live(40, UNREACHED, UNREACHED)
+    pair.live(5)
+    assert pair.tries == [35, 45]
 
 
 def test_a_long_time_without_a_failure_ends_the_slowing_down(pair):
