@@ -25,7 +25,9 @@ def test_only_the_directory_of_a_role_in_use_stops_a_start(pair):
         line = f"/srv/missing {NAVIGATOR} none bind,nofail 0 0"
         pair.on(host, "sh", "-c", f"echo '{line}' >>/etc/fstab")
     pair.salt(MGMT, "cmha_roles.expect", "[NAVIGATORMETASERVER]")
-    assert f"{NAVIGATOR} isn't mounted on {peer(here)}" in " ".join(faults(pair, "mgmt"))
+    (said,) = faults(pair, "mgmt")
+    assert f"{NAVIGATOR} isn't mounted on {here}" in said
+    assert f"the same on {peer(here)}" in said
     assert call_agent(pair, peer(here), "start") == INSTALLED
 
     pair.salt(MGMT, "cmha_roles.forget")
