@@ -1,7 +1,6 @@
 """The `crm` module and state with Salt's loader and Pacemaker's real tools, on a CIB in a file."""
 
 import json
-import threading
 from xml.etree import ElementTree
 
 import pytest
@@ -695,20 +694,16 @@ def test_an_absent_primitive_leaves_a_valid_cib(crm, cib_file):
         assert gone not in shown
 
 
-def test_two_hosts_apply_at_once(crm, cib, cib_file):
-    """Both hosts of a pair run their highstate: whoever comes second finds it done."""
-    results = []
-
-    def apply():
-        results.append(crm("apply", DECLARED))
-
-    threads = [threading.Thread(target=apply) for _ in range(2)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    assert len(results) == 2
-    assert crm("plan", DECLARED)["changes"] == {}
+def test_two_hosts_apply_at_once(spied):
+    """Both hosts of a pair have read the old CIB: whoever writes second finds the change made."""
+    # No threads: a cluster takes one request at a time, but a tool can read a CIB's file half written.
+    faster = {}
+    spied.before_patch.append(lambda: faster.update(spied.crm.apply(DECLARED)))
+    slower = spied.crm.apply(DECLARED)
+    assert len(spied.writes()) == 2
+    assert len(faster["changes"]) == 4
+    assert slower == {"changes": {}}
+    assert spied.crm.plan(DECLARED)["changes"] == {}
 
 
 def test_no_log_tells_a_secret(crm, salt_modules, caplog):
