@@ -68,6 +68,7 @@ start() {{
     ./java server.py {play} {main} >/dev/null 2>&1 &
     echo $! | tee -a pids > pid
     until [ -e listens ]; do sleep 0.05; done
+    [ ! -e ends-during-start ] || wait
 }}
 
 stop() {{

@@ -178,7 +178,8 @@ def test_an_old_claim_is_not_why_a_start_fails(host):
 
 def test_a_server_that_goes_on_ending_itself_says_why(host):
     host.set("page", "refused")
-    host.set("lives", "0.3")
+    host.set("lives", 0)
+    host.set("ends-during-start")  # else the last try may still run when the time is up
     host.set("claims", 9)
     done = host.run("start", seconds=8)
     assert done.returncode == GENERIC
