@@ -18,8 +18,9 @@ BY_STEP = {
     Kind.JOIN: _OUT,
     Kind.MANAGE: _MAINTENANCE,
     Kind.CLEANUP: frozenset(("resource-failed", "service-blocked")),
-    Kind.MOVE: frozenset(("service-not-answering", "service-frozen")),
-    Kind.RESTART: frozenset(("service-not-answering", "service-frozen")),
+    # Not service-frozen: its own advice wakes the process at once, and a stop may wait for minutes
+    Kind.MOVE: frozenset(("service-not-answering",)),
+    Kind.RESTART: frozenset(("service-not-answering",)),
     Kind.WAIT: frozenset(),
 }
 

@@ -163,6 +163,29 @@ def test_status_names_that_word_while_the_fencing_goes_on(unfenceable, tmp_path)
     assert said.endswith("cmha.recover site=east is_off=h1 confirm=True")
 
 
+@pytest.mark.parametrize(
+    ("standby", "step"),
+    [({}, "move cm from cms1 to cms2"), ({"standby": True}, "restart cm on cms1")],
+)
+def test_status_keeps_the_signal_that_wakes_a_stopped_process(
+    recover, pair, tmp_path, standby, step
+):
+    """A stopped process doesn't end when it is told to, so a move or a restart may wait for minutes."""
+
+    def health(host, known, usual=pair.answers["cmha_host.health"]):
+        frozen = {"answers": False, "frozen": "its process 7 is stopped"}
+        return {**usual(host, known), **(frozen if host == "h1" else {})}
+
+    pair.answers["cmha_host.health"] = health
+    pair.unfit["cms2"] = standby
+    assert recover(confirm=False)[0]["steps"] == [step]
+    opts = {"cachedir": str(tmp_path)}
+    report = module.clients.seen(opts, [("east", OUTLINE)])[0][0]
+    advice.advise(opts, "east", [(OUTLINE, report)])
+    (said,) = (each.advice for each in report["findings"] if each.code == "service-frozen")
+    assert said.startswith("on cms1: kill -CONT 7; ")
+
+
 def test_a_dead_standby_is_off_on_a_persons_word(recover, unfenceable, pair):
     pair.where, pair.services["h2"] = ["cms2"], "running"
     assert recover()[1] == []
