@@ -232,6 +232,7 @@ _ANSWERS = {
         "booted": 1_700_000_000,
         "cib_written": 1_699_999_000,
         "logs": {"syslog": ["a"]},
+        "ends": {"boot": None, "cluster": None},
         "service": "stopped",
     },
     "cmha_move.move": {

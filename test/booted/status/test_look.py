@@ -53,8 +53,9 @@ def test_with_nothing_to_do_the_master_compiles_each_hosts_pillar_once(lab):
         lab.on("master", "rm", "/run/compiled")
         done = lab.orchestrate()
         compiled = lab.on("master", "sort", "/run/compiled").split()
-    # Salt compiles the master's own for each orchestration
-    assert (done.code, done.changed, compiled) == (0, {}, [*CMS, "master_master", *MGMT])
+    # Salt compiles the master's own for each orchestration, and again for the template's state.single
+    of_master = ["master_master", "master_master"]
+    assert (done.code, done.changed, compiled) == (0, {}, [*CMS, *of_master, *MGMT])
 
 
 # --- preflight -----------------------------------------------------------------------------------

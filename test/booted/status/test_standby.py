@@ -63,8 +63,8 @@ def test_a_directory_of_fstab_is_mounted_on_the_active_host_only(lab):
 
 
 def test_the_standby_names_a_database_host_that_does_not_resolve(lab):
-    """The master's port for returns stands for the database's: something listens there."""
-    lines = ("type=postgresql", "host=192.0.2.2:4506", "name=scm", "user=scm", "password=hunter2")
+    """The master's port for returns stands for MySQL's: something listens there, and cmha tries no login."""
+    lines = ("type=mysql", "host=192.0.2.2:4506", "name=scm", "user=scm", "password=hunter2")
     text = "".join(f"com.cloudera.cmf.db.{line}\n" for line in lines)
     write = f"mkdir -p /etc/cloudera-scm-server; printf '{text}' > {PROPERTIES}"
     with changed(lab, CMS, write, f"rm {PROPERTIES}"):
