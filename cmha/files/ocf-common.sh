@@ -108,6 +108,10 @@ mount_missing() {
 mount_alone() {
     flock -w "$MOUNT_SECONDS" 9 || { echo "an earlier mount of $1 hasn't ended" && return 1; }
     [ -n "$(missing_mount "$1" "$1")$(missing_mount "$2" "$1")" ] || return 0
+    if [ -n "$(missing_mount "$2" "$1" disk)$(missing_mount "$1" "$1" disk)" ]; then
+        echo "cmha mounts no disk, which the other host may have mounted"
+        return 1
+    fi
     ! is_in_use "$1" || { echo "files below $1 are in use, and a mount would hide them" && return 1; }
     source=$(missing_mount "$2" "$1" source)
     if [ -n "$source" ] && [ -z "$(timeout -s KILL 5 ls -A "$source/.")" ]; then
@@ -131,7 +135,8 @@ is_in_use() { # by an open file or another mount
 }
 
 # The first mount point of fstab that holds the directory $1, whose real path is $2, and isn't mounted. With $3 source,
-# the source of that bind mount; with $3 noauto, such points count too.
+# the source of that bind mount; with $3 disk, its device, unless two hosts may mount it at once (as in
+# _cmha/util/mounts.py); with $3 noauto, such points count too.
 missing_mount() {
     directory=$1 real=$2 LC_ALL=C awk -v fstab="$FSTAB" -v mode="${3:-}" '
         function plain(rest, path, code) {
@@ -151,8 +156,14 @@ missing_mount() {
         length(point) > length(mounted) && (wanted == "" || length(point) < length(wanted)) {
             wanted = point
             source = $4 ~ /(^|,)r?bind(,|$)/ ? plain($1) : ""
+            is_shareable = $3 ~ /^(fuse\.)?(nfs4?|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)$/
+            disk = is_shareable || source != "" || $1 ~ "^[^/=]+:/" ? "" : $1
         }
-        END { if (wanted != "") print (mode == "source" ? source : wanted) }
+        END {
+            if (mode == "source") print source
+            else if (mode == "disk") print disk
+            else print wanted
+        }
     ' "$MOUNTS" "$FSTAB" 2>/dev/null
 }
 

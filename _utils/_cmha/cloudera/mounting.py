@@ -1,5 +1,5 @@
 """
-Mounts what fstab names for a directory in use. Nothing here unmounts.
+Mounts what fstab names for a directory in use, unless that is a disk's own file system. Nothing here unmounts.
 
 The resource agents do the same before a start, see ``mount_missing`` in cmha/files/ocf-common.sh. Each mount
 point has a lock, which its ``mount`` inherits: one that no signal ends gets no second one beside it.
@@ -99,6 +99,11 @@ def _find_next(host: HostFiles, point: str) -> mounts.Entry | None:
         entry = (source and _first_missing(source, entries, mounted)) or entry
     if entry and not entry.is_automatic:
         raise NotMountedError(f"{point} needs {entry.point}, which has noauto in /etc/fstab")
+    if entry and not entry.is_shareable:
+        raise NotMountedError(
+            f"cmha doesn't mount the disk at {entry.point} ({entry.kind}), "
+            "which the other host may have mounted"
+        )
     return entry
 
 
@@ -117,6 +122,11 @@ def begin(host: HostFiles, point: str) -> Try | None:
         if _is_in_use(host, point):
             raise NotMountedError(f"files below {point} are in use, and a mount would hide them")
         return Try(host, point, lock)
+
+
+def is_mounted(host: HostFiles, point: str) -> bool:
+    mounted = mounts.read_mountinfo(host.text("/proc/self/mountinfo"))
+    return any(each.point == point for each in mounted)
 
 
 def has_failed_at_boot(host: HostFiles, point: str) -> bool:

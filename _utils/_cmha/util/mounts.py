@@ -8,6 +8,11 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 _NETWORK = re.compile(r"nfs4?|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|fuse\..+")
+# What two hosts may mount at once, as in cmha/files/ocf-common.sh. FUSE also has drivers for disks.
+_SHAREABLE_KIND = re.compile(
+    r"(fuse\.)?(nfs4?|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)"
+)
+_ON_A_SERVER = re.compile(r"[^/=]+:/")
 
 
 @dataclass(frozen=True)
@@ -32,6 +37,15 @@ class Entry:
     point: str
     is_automatic: bool
     bound: str | None
+    device: str
+    kind: str
+
+    @property
+    def is_shareable(self) -> bool:
+        """A disk's own file system, such as ext4, is destroyed when a second host mounts it."""
+        return bool(
+            self.bound or _SHAREABLE_KIND.fullmatch(self.kind) or _ON_A_SERVER.match(self.device)
+        )
 
 
 def read_mountinfo(text: str) -> list[Mount]:
@@ -57,8 +71,9 @@ def read_entries(text: str) -> list[Entry]:
         options = "".join(fields[3:4]).split(",")
         is_automatic = "noauto" not in options or "x-systemd.automount" in options
         is_bind = not {"bind", "rbind"}.isdisjoint(options)
+        bound = _plain(fields[0]) if is_bind else None
         entries.append(
-            Entry(_plain(fields[1]), is_automatic, _plain(fields[0]) if is_bind else None)
+            Entry(_plain(fields[1]), is_automatic, bound, _unescape(fields[0]), fields[2])
         )
     return entries
 

@@ -10,6 +10,7 @@ from server_host import ServerHost
 
 from _cmha.cloudera import mounting
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.host.actions import heal_mounter
 
 # Notes its point, and adds it to the kernel's tables as each reader has them
 MOUNT = """#!/bin/sh
@@ -80,12 +81,53 @@ def host(request, formula, tmp_path, monkeypatch):
             ["/nas", "/srv", "/shared/server"],
         ),
         ("{1}/local {0} none rw,bind", ["/shared/server"]),
+        ("nas:/a {0} auto rw", ["/shared/server"]),
+        ("//nas/a {0} cifs rw", ["/shared/server"]),
+        ("nas:volume {0} glusterfs rw", ["/shared/server"]),
+        ("none {0} fuse.ceph rw", ["/shared/server"]),
+        ("/dev/mapper/lun {0} gfs2 rw", ["/shared/server"]),
+        ("UUID=0a1b {0} ocfs2 _netdev", ["/shared/server"]),
+        ("{1}/local {0} ext4 bind", ["/shared/server"]),
         ("nas:/a {0} nfs noauto", []),
         ("", []),
     ],
 )
 def test_what_fstab_names_is_mounted_in_its_order(host, fstab, asked):
     assert (host.mount(fstab), host.asked) == (None, asked)
+
+
+@pytest.mark.parametrize(
+    "fstab",
+    [
+        "/dev/mapper/lun {0} ext4 nofail 0 0",
+        "UUID=0a1b {0} xfs _netdev 0 0",
+        "LABEL=a:/b {0} auto rw",
+        "/dev/disk/by-path/ip-192.0.2.1:3260-lun-0 {0} auto rw",
+        "pool/server {0} zfs rw",
+        "/dev/sdb {0} fuse.ext4 rw",
+        "{1}/nas/disk.img {0} ext4 loop",
+        "/dev/sdb {1}/shared ext4 rw\nnas:/a {0} nfs rw",
+        "{1}/nas/a {0} none bind\n/dev/sdb {1}/nas ext4 rw",
+    ],
+)
+def test_a_disks_own_file_system_is_never_mounted(host, fstab):
+    why = host.mount(fstab)
+    assert host.asked == []
+    assert "the other host may have" in why
+
+
+@pytest.mark.parametrize("host", ["library"], indirect=True)
+def test_healing_logs_each_mount_and_a_lasting_refusal_once(host, capsys, monkeypatch):
+    disk = f"{host.folder}/local"
+    (host.folder / "fstab").write_text(f"nas:/a {host.directory} nfs rw\n/dev/sdb {disk} ext4 rw")
+    monkeypatch.setattr(heal_mounter, "_PAUSE_SECONDS", 0)
+    monkeypatch.setattr(mounting.Try, "is_running", False)  # the next look waits for the mount
+    mounter = heal_mounter.Mounter(HostFiles())
+    for _ in range(3):
+        mounter.keep_trying([disk, host.directory], only_failed_at_boot=False)
+    refusal, mount = capsys.readouterr().out.splitlines()
+    assert refusal.startswith(f"{disk} isn't mounted: ")
+    assert (mount, host.asked) == (f"mounted {host.directory}", ["/shared/server"])
 
 
 def test_a_link_in_fstab_counts_for_its_target(host):
