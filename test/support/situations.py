@@ -12,6 +12,7 @@ PAUSE = {"by": "ann", "since": None, "reason": None}
 ONLINE = {"state": "online", "fencing": Fencing.WORKS}
 ACTIVE = {**ONLINE, "runs_service": True, "is_listed_active": True, "has_remains": True}
 STANDBY = {**ONLINE, "would_take_over": True}
+FAILED = {**ONLINE, "failures": (START,)}
 STOPPED = {"state": "stopped", "saved": SavedCib(has_service=True, fences=True)}
 UNFENCED = {**STOPPED, "saved": SavedCib(has_service=True)}
 PAUSED = {**STOPPED, "saved": SavedCib(has_service=True, fences=True, is_paused=True)}

@@ -44,6 +44,7 @@ class State(Enum):
     WRONG_VERSION = auto()  # on each host of the cluster
     AWAITING_PEER = auto()
     UNFIT = auto()  # each host of the cluster
+    UNTRIED = auto()  # a fit host is out of the cluster, and a start has failed on its peer
     HELD_BACK = auto()  # by failures, or by cmha's maintenance mode
     ON_ITS_WAY = auto()
     NOWHERE = auto()
@@ -221,6 +222,32 @@ def _wait(pair: Situation) -> Decision:
 def _cures(pair: Situation) -> tuple[Step, ...]:
     """What lets Pacemaker start the service on the hosts that it has."""
     return _end_maintenance(pair) + _clean_up(pair)
+
+
+def _cures_for_a_start(pair: Situation) -> tuple[Step, ...]:
+    """A start takes minutes, so a failed one keeps its host from the next while the peer is untried."""
+    passed_over = [each.name for each in pair.members if _gives_way(pair, each)]
+    cleanups = (each for each in _clean_up(pair) if each.node not in passed_over)
+    return (*_end_maintenance(pair), *cleanups)
+
+
+def _gives_way(pair: Situation, node: Node) -> bool:
+    return _has_failed_start(pair, node) and _is_untried(pair, pair.peer_of(node))
+
+
+def _has_failed_start(pair: Situation, node: Node) -> bool:
+    failed = [(each.resource, each.task) for each in node.failures]
+    return (pair.service.resource, "start") in failed
+
+
+def _is_untried(pair: Situation, node: Node) -> bool:
+    """Whether nothing speaks against a start there. A patch may go on for an hour."""
+    if gate.why_not_started(node) or node.choice:
+        return False
+    if node.state == "online":
+        return not node.is_hindered and not _has_failed_start(pair, node)
+    is_due = node.name != pair.known.patching and not node.is_being_fenced
+    return is_due and node in _free_nodes(pair)
 
 
 def _end_maintenance(pair: Situation) -> tuple[Step, ...]:
@@ -500,13 +527,13 @@ def _awaits_peer(pair: Situation) -> bool:
         return False
     if pair.has_fencing:
         return peer.is_unclean or pair.lacks_quorum
-    return bool(_cures(pair))
+    return bool(_cures_for_a_start(pair))
 
 
 def _go_on_without_peer(pair: Situation) -> Decision:
     node = pair.members[0]
     alone = _go_on_alone(pair, node, pair.peer_of(node).fencing is gate.Fencing.WORKS)
-    return Decision(alone.steps + _cures(pair)) if alone.steps else alone
+    return Decision(alone.steps + _cures_for_a_start(pair)) if alone.steps else alone
 
 
 def _is_unfit(pair: Situation) -> bool:
@@ -518,16 +545,23 @@ def _take_fit_nodes_in(pair: Situation) -> Decision:
     return Decision(_join(fit) + _end_maintenance(pair)) if fit else Decision()
 
 
+def _has_untried_host(pair: Situation) -> bool:
+    return any(_gives_way(pair, pair.peer_of(each)) for each in _free_nodes(pair))
+
+
 def _is_held_back(pair: Situation) -> bool:
-    return bool(_cures(pair))
+    return bool(_cures_for_a_start(pair))
 
 
 def _cure(pair: Situation) -> Decision:
-    return Decision(_cures(pair))
+    """If that start fails too, a host that a patch has out is the last that can serve."""
+    patched = [each for each in _fit(_free_nodes(pair)) if each.name == pair.known.patching]
+    return Decision(_cures_for_a_start(pair) + _join(patched))
 
 
 def _is_on_its_way(pair: Situation) -> bool:
-    return bool(pair.codes & _ON_ITS_WAY) or not pair.service.is_hindered
+    is_peers_turn = any(_gives_way(pair, each) for each in pair.members)
+    return is_peers_turn or bool(pair.codes & _ON_ITS_WAY) or not pair.service.is_hindered
 
 
 RULES = (
@@ -545,6 +579,7 @@ RULES = (
     Rule(State.WRONG_VERSION, _has_wrong_version, _take_free_nodes_in),
     Rule(State.AWAITING_PEER, _awaits_peer, _go_on_without_peer),
     Rule(State.UNFIT, _is_unfit, _take_fit_nodes_in),
+    Rule(State.UNTRIED, _has_untried_host, _take_fit_nodes_in),
     Rule(State.HELD_BACK, _is_held_back, _cure),
     Rule(State.ON_ITS_WAY, _is_on_its_way, _wait),
     Rule(State.NOWHERE, lambda _pair: True, _take_free_nodes_in),

@@ -96,6 +96,8 @@ class Node(gate.Node):
         Pacemaker waits until it is fenced; and does so for a stop that has failed, while it is online.
     would_take_over
         Pacemaker would start the service there once it has stopped on the peer.
+    is_hindered
+        Pacemaker or the service's agent names a reason why the service doesn't start there.
     unmounted
         By each point in use that fstab names, and that isn't mounted: whether its mount has failed at boot.
     """
@@ -111,6 +113,7 @@ class Node(gate.Node):
     is_being_fenced: bool = False
     is_too_old: bool = False
     would_take_over: bool = False
+    is_hindered: bool = False
     saved: SavedCib = SavedCib()
     failures: tuple[Failure, ...] = ()
     unmounted: Mapping[str, bool] = field(default_factory=dict)
@@ -248,6 +251,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
             for each in report["findings"]
         ),
         would_take_over=_would_take_over_from(report, peer["name"]),
+        is_hindered=host in report["unable"],
         saved=SavedCib(*(saved.get(key, False) for key in ("has_service", "fences", "is_paused"))),
         failures=tuple(
             Failure(each["resource"], each["task"], each["resource"] in fencing["devices"])

@@ -1,0 +1,49 @@
+"""A start takes minutes: cmha.recover spends none on a host that has failed while a fit one is untried."""
+
+import pytest
+from played import faults, stage
+from played.world import Flaw
+
+CRASH = faults.BY_NAME["the host crashes and boots"]
+
+
+def fail_over_in_vain(played, choice="none"):
+    played.choose(choice)
+    played.make(faults.BY_NAME["each start fails"], "standby")
+    played.make(CRASH, "active")
+    played.rest()
+    played.pair.events.clear()
+
+
+def starts(played):
+    return [host.name for kind, host, *_ in played.pair.events if kind == "start"]
+
+
+@pytest.mark.parametrize("is_fenced", [True, False])
+@pytest.mark.parametrize("pair", ["cms", "mgmt"])
+def test_the_booted_host_gets_the_only_start_after_the_standby_has_failed(pair, is_fenced):
+    with stage.staged(pair, is_fenced) as played:
+        fail_over_in_vain(played)
+        planned = played.recover(confirm=False)
+        done = played.recover()
+    assert (done.code, starts(played)) == (0, [f"{pair}1"]), done.told
+    assert planned.steps[0] == done.steps[0] == f"let {pair}1 rejoin its cluster"
+
+
+def test_a_mended_standby_gets_the_start_if_the_booted_host_is_unfit():
+    with stage.staged("cms", is_fenced=True) as played:
+        played.make(faults.BY_NAME["the unit is masked"], "active")
+        fail_over_in_vain(played)
+        played.pair.hosts[1].flaws.remove(Flaw.START_FAILS)
+        done = played.recover()
+    assert (done.code, starts(played)) == (0, ["cms2"]), done.told
+
+
+def test_a_host_that_a_patch_has_out_serves_when_its_peer_fails_again():
+    with stage.staged("cms", is_fenced=True) as played:
+        played.choose("patch")
+        played.make(faults.BY_NAME["each start fails"], "active")
+        played.make(faults.BY_NAME["the service is killed"], "active")
+        played.rest()
+        done = played.recover()
+    assert (done.code, played.pair.serves(played.pair.hosts[1])) == (0, True), done.told
