@@ -277,7 +277,7 @@ def _host(node, fact):
         "unmounted": {
             point: point in needs.get("failed_at_boot", ())
             for each in needs.get("directories", {}).values()
-            if (point := each["unmounted"])
+            if (point := each["unmounted"]) and not each.get("disk")
         },
     }
     return {

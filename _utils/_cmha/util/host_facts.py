@@ -31,6 +31,7 @@ class Database(TypedDict):
 Mount = TypedDict(
     "Mount", {"device": str, "path": str, "address": Optional[str], "kind": Lately[str]}
 )
+Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str})
 Entry = TypedDict("Entry", {"inode": str, "changed": Time})
 Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Lately[bool]})
 Java = TypedDict("Java", {"home": Optional[str], "found": bool, "majors": list[str]})
@@ -38,6 +39,7 @@ User = TypedDict("User", {"uid": Optional[int], "gid": Optional[int]})
 Listener = TypedDict("Listener", {"address": str, "port": int})
 Reach = TypedDict("Reach", {"to": str, "fault": Optional[str]})
 Listening = TypedDict("Listening", {"name": str, "address": Optional[str], "is_own": bool})
+Lookups = TypedDict("Lookups", {"reach": Optional[Reach], "listening": Optional[Listening]})
 Dependency = TypedDict("Dependency", {"resource": str, "fault": str, "is_certain": bool})
 Protection = TypedDict("Protection", {"loopback": Optional[str], "disabled_in": Optional[str]})
 
@@ -60,6 +62,7 @@ class Directory(TypedDict):
     read_only: bool
     source: Optional[Mount]
     entries: Lately[dict[str, Entry]]
+    disk: Lately[Disk]  # fstab mounts it by itself from a disk's own file system
 
 
 class File(TypedDict):
@@ -70,6 +73,12 @@ class File(TypedDict):
     names: Lately[list[str]]
 
 
+class JavaTrial(TypedDict):
+    refusals: dict[str, list[str]]  # by each Java's home, what it says against the server's options
+    tolerated: Optional[list[str]]  # those that the running server has started with, if one runs
+    new_javas: list[str]  # the homes that have come since its start
+
+
 class Server(TypedDict):
     database: Optional[Database]
     user: Optional[str]
@@ -78,6 +87,7 @@ class Server(TypedDict):
     driver: Optional[Driver]
     variables: dict[str, str]
     reads_more: Lately[bool]
+    java_trial: Lately[JavaTrial]
 
 
 class Agent(TypedDict):
@@ -170,6 +180,7 @@ class Fitness(ClouderaFacts):
     takeover: Lately[dict[str, list[str]]]  # see cmha_takeover.changes
     conf: str  # whose corosync.conf: none, cmha, this pair, packaged or another
     running: bool  # Corosync runs
+    pacemaker_runs: Lately[bool]
     members: list[str]  # the addresses that have joined
     ports: dict[str, str]  # see corosync_ports.reaches; a further link's have its number
     packets: Lately[list[Probe]]  # see corosync_mtu.probe; tried where a port is heard

@@ -108,6 +108,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "conf": cmha_conf.whose(cmha["nodes"]),
         "takeover": cmha_takeover.changes(cmha, pillar),
         "running": running,
+        "pacemaker_runs": crm.running(),
         "members": [each["address"] for each in members if each["status"] == "joined"],
         "ports": heard,
         "packets": probed,
