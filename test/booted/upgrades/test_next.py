@@ -11,7 +11,7 @@ from day_two import active_node, it_is_good, orchestrated, peer, status
 from labs import CMS, booted_pair
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
-RELEASES = ("ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b")
+RELEASES = ("ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40")
 FIRST_RELEASE = RELEASES[0]
 ON_MASTER = "/srv/older"
 

@@ -1,4 +1,4 @@
-"""A master and a host understand each other's health while one of them has the modules of 067bcce."""
+"""A master and a host understand each other's health while one of them has the modules of a release."""
 
 import json
 import subprocess
@@ -6,6 +6,7 @@ import sys
 
 import facts
 import pytest
+import releases
 from asked_host import TOLD
 from masters import PAIR
 from salt.exceptions import CommandExecutionError
@@ -13,8 +14,8 @@ from salt.exceptions import CommandExecutionError
 from _cmha.checks import status
 from _cmha.master import answers
 
-RELEASE = "067bcce"
-GAINED = ("findings", "frozen_pid")
+RELEASES = ("067bcce", "6eddfa40")
+GAINED = ("findings", "frozen_pid")  # since 067bcce
 KNOWN = {"resource": "cm", "service": "cm-service", "port": 7180}
 CIB = (
     '<cib><configuration><crm_config/><nodes/><resources><primitive id="cm" class="lsb" type="cm">'
@@ -29,6 +30,15 @@ pair, cases = json.load(sys.stdin)
 json.dump([
     [cmha_answers.problem("cmha_host.health", facts["h1"]), cmha_status.judge(pair, facts, {})["problems"]]
     for facts in cases
+], sys.stdout)
+"""
+# The answers, with only the fields that the release's hosts have
+RELEASED_HOSTS = """
+import json, sys
+from _cmha.util.host_facts import Health
+json.dump([
+    {host: {key: said[key] for key in said.keys() & Health.__annotations__} for host, said in case.items()}
+    for case in json.load(sys.stdin)
 ], sys.stdout)
 """
 
@@ -106,18 +116,17 @@ def cases(host, there):
     return found
 
 
-@pytest.fixture
-def released_master(formula, tmp_path, cases):
-    archive = subprocess.run(
-        ["git", "archive", RELEASE, "_utils"], cwd=formula, capture_output=True, check=False
-    )
-    if archive.returncode:
-        pytest.skip(f"this clone doesn't reach back to {RELEASE}")
-    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive.stdout, check=True)
-    command, asked = [sys.executable, "-c", RELEASED_MASTER], json.dumps([PAIR, cases])
+def printed_by(release, folder, program, given):
+    library = releases.unpack_utils(release, folder)
+    command = [sys.executable, "-c", program]
     return json.loads(
-        subprocess.check_output(command, input=asked, text=True, cwd=tmp_path / "_utils")
+        subprocess.check_output(command, input=json.dumps(given), text=True, cwd=library)
     )
+
+
+@pytest.fixture(params=RELEASES)
+def released_master(request, tmp_path, cases):
+    return printed_by(request.param, tmp_path, RELEASED_MASTER, [PAIR, cases])
 
 
 def test_a_host_gives_the_code_of_each_fault(cases):
@@ -135,6 +144,14 @@ def test_todays_master_takes_a_released_hosts_answers_and_says_the_same(cases):
         assert answers.problem("cmha_host.health", released) is None
         before, today = (status.judge(PAIR, each, {}) for each in ({**case, "h1": released}, case))
         assert (before["health"], before["problems"]) == (today["health"], today["problems"])
+
+
+def test_todays_master_finds_the_same_faults_on_hosts_of_6eddfa40(cases, tmp_path):
+    codes = []
+    for case in printed_by("6eddfa40", tmp_path, RELEASED_HOSTS, cases):
+        assert answers.problem("cmha_host.health", case["h1"]) is None
+        codes.append([each.code for each in status.judge(PAIR, case, {})["findings"]])
+    assert codes == [expected for *_, expected in FAULTS]
 
 
 def test_the_code_decides_and_not_the_wording():

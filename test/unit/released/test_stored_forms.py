@@ -2,15 +2,18 @@
 
 import fcntl
 import json
+from pathlib import Path
 
 import pytest
 import salt.cache
 import salt.config
+from masters import PAIR
 from processes import Processes
 
 from _cmha.cib import configuration
 from _cmha.master import lock, site_cache
 from _cmha.pillar import site_list
+from _cmha.reports import history, known_pause, store
 from _cmha.util import salt_internals
 
 
@@ -125,3 +128,33 @@ def test_the_notes_of_the_watching_beacon(load_file, tmp_path):
 def test_the_mark_of_a_clean_shutdown_has_its_path(formula):
     for name in ("cmha-boot.service", "cmha-boot.init", "pacemaker-stopped"):
         assert "/var/lib/cmha/clean-shutdown" in (formula / "cmha/files/boot" / name).read_text()
+
+
+@pytest.fixture
+def history_file(opts):
+    path = Path(store.path_of(opts, "east", "cms"))
+    path.parent.mkdir(parents=True, exist_ok=True)
+    return path
+
+
+def test_the_pause_that_a_master_of_6eddfa40_remembers(opts, history_file):
+    history_file.with_name("cms.pause").write_text(
+        '{"version": 1, "by": "sudo_admin", "since": "2026-12-01T03:00:00Z", "reason": "upgrade to 7.13"}'
+    )
+    pause = {"by": "sudo_admin", "since": "2026-12-01T03:00:00Z", "reason": "upgrade to 7.13"}
+    assert known_pause.load(opts, "east", "cms") == pause
+
+
+@pytest.mark.parametrize("kept_by", [["master"], ["hosts"], ["master", "hosts"]], ids="+".join)
+def test_the_history_of_6eddfa40_with_a_series_of_tries(formula, opts, history_file, kept_by):
+    stored, journals = formula / "test/data/released/stored", {}
+    if "master" in kept_by:
+        history_file.write_text((stored / "history-6eddfa40.jsonl").read_text())
+    if "hosts" in kept_by:
+        for node in PAIR["nodes"]:
+            journals[node["id"]] = (stored / f"{node['name']}-6eddfa40.journal").read_text().strip()
+    then = json.loads((stored / "entries-6eddfa40.json").read_text())
+    now = history._merged(opts, ("east", "cms"), PAIR, journals)
+    assert (len(now.entries), now.warnings) == (len(then), [])
+    assert [{key: new[key] for key in old} for old, new in zip(then, now.entries)] == then
+    assert (now.entries[-1]["kind"], now.entries[-1]["count"]) == ("retry", 40)
