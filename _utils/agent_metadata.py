@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.agent_metadata import *
+from _cmha.pacemaker.agent_metadata import (
+    actions,
+    faults,
+    parameters,
+    wrong_action,
+)

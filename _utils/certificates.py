@@ -3,4 +3,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.certificates import *
+from _cmha.util.certificates import (
+    encoded,
+    in_file,
+)

@@ -3,5 +3,34 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.configuration import *
-from _cmha.released.cib import *
+from _cmha.cib.configuration import (
+    MASK,
+    difference,
+    empty,
+    export,
+    file,
+    inherited,
+    into_maintenance,
+    maintenance,
+    masked,
+    masked_xml,
+    model,
+    monitored_every,
+    move_constraints,
+    out_of_maintenance,
+    primitive,
+    since,
+    with_templates,
+)
+from _cmha.released.cib import (
+    agent,
+    at,
+    check,
+    check_absent,
+    check_purge,
+    check_whole,
+    leftovers,
+    nodes,
+    patch_onto,
+    sections,
+)

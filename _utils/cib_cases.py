@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.scenarios import *
+from _cmha.checks.scenarios import (
+    belongs,
+    held,
+    released,
+    resolved,
+    without_node,
+)

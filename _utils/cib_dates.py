@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.dates import *
+from _cmha.cib.dates import (
+    InvalidCib,
+    is_reversed,
+    moment,
+    span,
+)

@@ -3,4 +3,16 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.declaration import *
+from _cmha.cib.declaration import (
+    InvalidCib,
+    at,
+    check,
+    check_absent,
+    check_each,
+    check_purge,
+    check_whole,
+    check_words,
+    refuse_both,
+    sections,
+    words_of_some_versions,
+)

@@ -3,4 +3,12 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.document import *
+from _cmha.cib.document import (
+    Document,
+    InvalidCib,
+    NEW_NAMES,
+    NO_IDS,
+    nodes,
+    older_names,
+    too_large,
+)

@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.edit import *
+from _cmha.cib.edit import (
+    Edit,
+    InvalidCib,
+    at,
+    parts_of,
+)

@@ -3,4 +3,8 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.export import *
+from _cmha.cib.export import (
+    LEFT_OUT,
+    at,
+    export,
+)

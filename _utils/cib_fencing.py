@@ -3,4 +3,18 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.in_cib import *
+from _cmha.fencing.in_cib import (
+    agents,
+    concerned,
+    devices,
+    fence_devices,
+    fences,
+    fencing_levels,
+    gives_watchdog_up,
+    goes_on_without_quorum,
+    has_watchdog,
+    is_about,
+    levels_for,
+    times,
+    waits_for_it,
+)

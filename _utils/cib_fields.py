@@ -3,5 +3,25 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.fields import *
-from _cmha.released.cib_fields import *
+from _cmha.cib.fields import (
+    Agent,
+    Attribute,
+    InvalidCib,
+    Items,
+    Lifetime,
+    Nested,
+    Objects,
+    References,
+    Rules,
+    Select,
+    at,
+    checked,
+    put,
+    put_quietly,
+    read,
+    stated,
+    unread,
+)
+from _cmha.released.cib_fields import (
+    whole,
+)

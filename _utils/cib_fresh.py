@@ -3,4 +3,12 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.cold_start import *
+from _cmha.checks.cold_start import (
+    in_use,
+    just_come,
+    kept_stopped,
+    lost,
+    nodes,
+    only_ordered,
+    primitives,
+)

@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.meta_attributes import *
+from _cmha.pacemaker.meta_attributes import (
+    listed,
+    mapping,
+    nearest,
+    stopped_at,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.nvpairs import *
+from _cmha.cib.nvpairs import (
+    InvalidCib,
+    Nvpairs,
+    is_apart,
+    is_special,
+    own_values,
+)

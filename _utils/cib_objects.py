@@ -3,4 +3,23 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.objects import *
+from _cmha.cib.objects import (
+    ADMINISTRATORS_OWN,
+    CloneKind,
+    CollectionKind,
+    Held,
+    InvalidCib,
+    Kind,
+    MAINTENANCE,
+    NodeAttribute,
+    NodeSection,
+    PACEMAKERS_OWN,
+    PrimitiveKind,
+    RESOURCE_TAGS,
+    ResourceKind,
+    TemplateKind,
+    UserKind,
+    ValueSection,
+    at,
+    check_each,
+)

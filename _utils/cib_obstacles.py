@@ -3,4 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.obstacles import *
+from _cmha.checks.obstacles import (
+    Obstacle,
+    forgiven,
+    measured,
+    obstacles,
+    search,
+    without,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.operations import *
+from _cmha.cib.operations import (
+    InvalidCib,
+    Operations,
+    at,
+    refuse_contradiction,
+    without_doubles,
+)

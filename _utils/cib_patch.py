@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.patch import *
+from _cmha.pacemaker.patch import (
+    comparable,
+    onto,
+    version,
+    would_overwrite,
+)

@@ -3,4 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.references import *
+from _cmha.cib.references import (
+    InvalidCib,
+    at,
+    chosen,
+    ids,
+    nodes,
+    nowhere,
+    refuse_nowhere,
+    refuse_taken,
+    taken,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.roles import *
+from _cmha.cib.roles import (
+    InvalidCib,
+    at,
+    chosen,
+    never,
+    refuse_never,
+)

@@ -3,4 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.rules import *
+from _cmha.cib.rules import (
+    InvalidCib,
+    at,
+    check,
+    check_plain,
+    read,
+    write,
+)

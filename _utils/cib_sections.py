@@ -3,4 +3,8 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.sections import *
+from _cmha.cib.sections import (
+    InvalidCib,
+    SECTIONS,
+    at,
+)

@@ -3,4 +3,17 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.nvsets import *
+from _cmha.cib.nvsets import (
+    InvalidCib,
+    META,
+    META_SETS,
+    PARAMS,
+    PARAMS_SETS,
+    Sets,
+    UTILIZATION,
+    UTILIZATION_SETS,
+    Values,
+    at,
+    refuse_contradiction,
+    without_doubles,
+)

@@ -3,4 +3,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cib.id_refs import *
+from _cmha.cib.id_refs import (
+    apart,
+    copied,
+)

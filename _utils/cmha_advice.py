@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.commands import *
+from _cmha.util.commands import (
+    argument,
+    no_pillar,
+    on_pair,
+    orchestrate,
+    recover,
+)

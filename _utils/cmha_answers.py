@@ -3,4 +3,15 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.answers import *
+from _cmha.master.answers import (
+    CONFIGURATION,
+    EachOf,
+    Lately,
+    OPTIONAL_TEXT,
+    SHAPES,
+    Seconds,
+    TIME,
+    Text,
+    problem,
+    taken,
+)

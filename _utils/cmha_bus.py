@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.bus import *
+from _cmha.master.bus import (
+    Listener,
+)

@@ -3,7 +3,12 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.clean import *
+from _cmha.actions.clean import (
+    HostError,
+    clean,
+    in_our_maintenance,
+    refusal,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_clean", globals())

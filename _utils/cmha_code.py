@@ -3,4 +3,13 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.code_digest import *
+from _cmha.util.code_digest import (
+    KINDS,
+    OF_MASTER,
+    PACKAGE,
+    digest,
+    forget,
+    of_tables,
+    synced,
+    tables,
+)

@@ -3,8 +3,17 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.drills import *
-from _cmha.released.cmha_drills import *
+from _cmha.actions.drills import (
+    HostError,
+    at_once,
+    at_sites,
+    cause,
+    each,
+    in_turns,
+)
+from _cmha.released.cmha_drills import (
+    line_on,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_drills", globals())

@@ -3,7 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.failover import *
+from _cmha.actions.failover import (
+    HostError,
+    failover,
+    refusal,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_failover", globals())

@@ -3,7 +3,15 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.fence import *
+from _cmha.actions.fence import (
+    HostError,
+    drill,
+    fence,
+    from_line,
+    is_silent,
+    not_online,
+    refusal,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fence", globals())

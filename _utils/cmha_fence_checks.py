@@ -3,7 +3,18 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.preflight_fencing import *
+from _cmha.checks.preflight_fencing import (
+    forgotten,
+    from_line,
+    missing_devices,
+    off,
+    only_host,
+    open_passwords,
+    others,
+    strangers,
+    watchdogs,
+    weak,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fence_checks", globals())

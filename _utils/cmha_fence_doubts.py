@@ -3,7 +3,12 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.risks import *
+from _cmha.fencing.risks import (
+    has_watchdog,
+    in_pillar,
+    lines,
+    misread_times,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fence_doubts", globals())

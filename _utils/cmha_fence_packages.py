@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.packages import *
+from _cmha.fencing.packages import (
+    by_program,
+    knows,
+    meant,
+    spelled,
+)

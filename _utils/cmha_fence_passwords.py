@@ -3,4 +3,22 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.passwords import *
+from _cmha.fencing.passwords import (
+    called,
+    device_of,
+    in_files,
+    in_use,
+    is_open,
+    is_ours,
+    is_there,
+    kept,
+    left,
+    mapping,
+    named_twice,
+    overlaid,
+    passwords,
+    place,
+    reading,
+    said,
+    without,
+)

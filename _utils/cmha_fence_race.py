@@ -3,7 +3,13 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.race import *
+from _cmha.fencing.race import (
+    at_once,
+    levels_for,
+    missing_delay,
+    narrow,
+    priority,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fence_race", globals())

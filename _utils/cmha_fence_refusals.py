@@ -3,4 +3,17 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.conflicts import *
+from _cmha.fencing.conflicts import (
+    SiteError,
+    described,
+    mapping,
+    misread,
+    named_otherwise,
+    network_port,
+    other_than_meant,
+    params,
+    shared,
+    times,
+    unable,
+    unused,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.short_form import *
+from _cmha.fencing.short_form import (
+    SiteError,
+    layer,
+    mapping,
+    names,
+    nearest,
+)

@@ -3,7 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.status_fencing import *
+from _cmha.checks.status_fencing import (
+    from_line,
+    is_history,
+    line,
+    problems,
+    seen,
+    unable,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fenced", globals())

@@ -3,7 +3,31 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.devices import *
+from _cmha.fencing.devices import (
+    SiteError,
+    delays,
+    devices,
+    duel,
+    has_devices,
+    in_pillar,
+    judged,
+    leaves_off,
+    lines,
+    mapping,
+    missing_delay,
+    narrow_race,
+    of_other_sites,
+    open_passwords,
+    packages,
+    processors,
+    proves_devices,
+    refuse_shared,
+    refuse_turned_off,
+    refuse_unused,
+    said,
+    with_devices,
+    without_votes,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fencing", globals())

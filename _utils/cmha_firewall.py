@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.firewall_rules import *
+from _cmha.corosync.firewall_rules import (
+    rules,
+)

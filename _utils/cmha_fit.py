@@ -3,7 +3,26 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.preflight import *
+from _cmha.actions.preflight import (
+    HostError,
+    Interrupted,
+    Preflighted,
+    ask,
+    each,
+    fitness,
+    from_line,
+    how_many,
+    in_pillar,
+    is_interrupted,
+    is_late,
+    is_silent,
+    lines,
+    look,
+    lost,
+    preflighted,
+    silent,
+    summarize,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_fit", globals())

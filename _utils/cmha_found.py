@@ -3,7 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.discovery import *
+from _cmha.master.discovery import (
+    Found,
+    Search,
+    begin,
+    mapping,
+    renamed,
+    search,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_found", globals())

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.unchanged import *
+from _cmha.actions.unchanged import (
+    HostError,
+    Interrupted,
+    each,
+    of_sites,
+    seen_again,
+)

@@ -3,5 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.authkey import *
-from _cmha.released.cmha_key import *
+from _cmha.released.cmha_key import (
+    made,
+)

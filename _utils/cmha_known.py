@@ -3,8 +3,25 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.lookup import *
-from _cmha.released.cmha_known import *
+from _cmha.master.lookup import (
+    PairSearch,
+    errors,
+    found,
+    hosts,
+    mapping,
+    meant,
+    missing,
+    names,
+    now,
+    nowhere,
+    remember,
+    settled,
+    sought,
+)
+from _cmha.released.cmha_known import (
+    health,
+    with_reports,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_known", globals())

@@ -3,7 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.leave import *
+from _cmha.actions.leave import (
+    HostError,
+    in_maintenance,
+    join,
+    leave,
+    not_online,
+    refusal,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_leave", globals())

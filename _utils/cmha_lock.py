@@ -3,8 +3,16 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.lock import *
-from _cmha.released.cmha_lock import *
+from _cmha.master.lock import (
+    find_holder,
+    give_back,
+    held,
+    lasts,
+    take,
+)
+from _cmha.released.cmha_lock import (
+    user,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_lock", globals())

@@ -3,5 +3,28 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.client import *
-from _cmha.released.cmha_master import *
+from _cmha.master.client import (
+    CURED_BY_SYNC,
+    HostError,
+    Interrupted,
+    Master,
+    ask,
+    busy,
+    environment,
+    from_line,
+    is_late,
+    is_master_down,
+    is_outdated,
+    is_silent,
+    join,
+    line_on,
+    only_host,
+)
+from _cmha.released.cmha_master import (
+    Trouble,
+    code,
+    fitness,
+    shown,
+    tell,
+    told,
+)

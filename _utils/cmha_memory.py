@@ -3,4 +3,8 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.site_cache import *
+from _cmha.master.site_cache import (
+    forget,
+    recall,
+    remember,
+)

@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.nodes import *
+from _cmha.pillar.nodes import (
+    SiteError,
+    of_pair,
+    refuse_all,
+    refuse_shared,
+)

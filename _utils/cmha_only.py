@@ -3,4 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.selection import *
+from _cmha.pillar.selection import (
+    SiteError,
+    meant,
+    nearest,
+    need_read,
+    no_canary,
+    wrong_pace,
+)

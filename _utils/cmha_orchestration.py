@@ -3,4 +3,18 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.orchestrate import *
+from _cmha.actions.orchestrate import (
+    HostError,
+    Interrupted,
+    announced,
+    apply,
+    at_once,
+    at_sites,
+    busy,
+    certify,
+    do,
+    idle,
+    line_on,
+    reconfigure,
+    verify,
+)

@@ -3,8 +3,30 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.outlook import *
-from _cmha.released.cmha_outlook import *
+from _cmha.checks.outlook import (
+    FAILURES,
+    MAINTENANCE,
+    as_standby,
+    cannot_start,
+    causes_beside_fencing,
+    causes_of_doom,
+    daemon_faults,
+    doom_findings,
+    doomed,
+    from_line,
+    harmless,
+    join,
+    lost,
+    maintenance_finding,
+    maintenance_of,
+    outlook,
+    summarize,
+    survival_of,
+    twice,
+)
+from _cmha.released.cmha_outlook import (
+    after_fencing,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_outlook", globals())

@@ -3,8 +3,23 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.pair import *
-from _cmha.released.cmha_pair import *
+from _cmha.actions.pair import (
+    AGENT_PORT,
+    HostError,
+    Pair,
+    exports,
+    in_maintenance,
+    in_our_maintenance,
+    not_online,
+    refusal,
+    seen,
+    side_by_side,
+    summarize,
+)
+from _cmha.released.cmha_pair import (
+    health,
+    plan,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_pair", globals())

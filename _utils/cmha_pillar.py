@@ -3,5 +3,23 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.schema import *
-from _cmha.released.cmha_pillar import *
+from _cmha.pillar.schema import (
+    FAILOVER,
+    IGNORABLE_CHECKS,
+    SITE,
+    SiteError,
+    check_each,
+    checked,
+    described,
+    need_mapping,
+    need_printable,
+    need_values,
+    settings,
+    takes,
+)
+from _cmha.released.cmha_pillar import (
+    PREFLIGHT_CHECKS,
+    authkey,
+    below,
+    nearest,
+)

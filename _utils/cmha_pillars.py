@@ -3,4 +3,15 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.pillar_cache import *
+from _cmha.master.pillar_cache import (
+    HostError,
+    ask,
+    broken,
+    compiled,
+    is_meant,
+    mapping,
+    name_in,
+    named,
+    read,
+    rendered,
+)

@@ -3,4 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.paths import *
+from _cmha.pillar.paths import (
+    of_corosync,
+    of_device,
+    of_fencing,
+    of_pacemaker,
+    of_setting,
+    place_of,
+)

@@ -3,7 +3,12 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.plan import *
+from _cmha.actions.plan import (
+    HostError,
+    lines,
+    plans,
+    report,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_plan", globals())

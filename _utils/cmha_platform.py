@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.platform import *
+from _cmha.pillar.platform import (
+    need_place_to_save,
+    overlaid,
+    packages,
+    platform,
+    service,
+)

@@ -3,4 +3,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.postponed import *
+from _cmha.actions.postponed import (
+    looked_at,
+    put_off,
+)

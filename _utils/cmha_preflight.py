@@ -3,7 +3,13 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.preflight import *
+from _cmha.checks.preflight import (
+    from_line,
+    ignorable,
+    is_unheard,
+    judge,
+    only_host,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_preflight", globals())

@@ -3,7 +3,26 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.host_state import *
+from _cmha.checks.host_state import (
+    ALONE,
+    ANOTHER_VERSION,
+    COPY,
+    ERROR,
+    LATE,
+    NO_KEY,
+    NO_MASTER,
+    OFF,
+    OLD_PYTHON,
+    SEEN,
+    SILENT,
+    WITHOUT_MODULES,
+    copies,
+    finding,
+    foreign_cluster,
+    line,
+    of_another_cluster,
+    seen_by_peer,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_presence", globals())

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.progress import *
+from _cmha.master.progress import (
+    Many,
+    announced,
+    printed,
+    tell,
+    waiting_for,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.certify import *
+from _cmha.actions.certify import (
+    HostError,
+    Interrupted,
+    certify,
+    trust_it,
+    was_set_up,
+)

@@ -3,4 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.reconfigure import *
+from _cmha.actions.reconfigure import (
+    HostError,
+    attempt,
+    in_our_maintenance,
+    nothing_waits,
+    reconfigure,
+    way_back,
+)

@@ -3,4 +3,22 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.corosync_conflicts import *
+from _cmha.pillar.corosync_conflicts import (
+    SiteError,
+    alike,
+    alone_at_start,
+    beside,
+    device,
+    heard_by_others,
+    heuristics,
+    left_alone,
+    mapping,
+    own_alert,
+    reserved,
+    rings,
+    shared_cluster_names,
+    shared_names,
+    tie_breakers,
+    times,
+    votes,
+)

@@ -3,8 +3,15 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.rejoin import *
-from _cmha.released.cmha_rejoin import *
+from _cmha.actions.rejoin import (
+    HostError,
+    Rejoin,
+    join,
+    rejoin,
+)
+from _cmha.released.cmha_rejoin import (
+    refusal,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_rejoin", globals())

@@ -3,4 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.resource_conflicts import *
+from _cmha.pillar.resource_conflicts import (
+    SiteError,
+    check_each,
+    gives_up_at_once,
+    held_twice,
+    mapping,
+    operations,
+    others_for,
+    refuse,
+    second_manager,
+)

@@ -3,7 +3,23 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.fencing.sbd import *
+from _cmha.fencing.sbd import (
+    MORE,
+    SiteError,
+    as_devices,
+    device,
+    disks,
+    layer,
+    least_timeout,
+    listed,
+    matching,
+    named_disks,
+    need_disks,
+    not_shared,
+    set_up,
+    two_disks,
+    writes_to_disk,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_sbd", globals())

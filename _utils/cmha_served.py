@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.fileserver import *
+from _cmha.master.fileserver import (
+    code,
+    defaults,
+    environments,
+    modules,
+)

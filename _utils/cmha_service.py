@@ -3,7 +3,17 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.status_service import *
+from _cmha.checks.status_service import (
+    bad,
+    half_there,
+    host_of,
+    how_to_stop,
+    is_young,
+    on_its_way,
+    untold,
+    unwatched,
+    with_own_starts,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_service", globals())

@@ -3,5 +3,27 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.site import *
-from _cmha.released.cmha_site import *
+from _cmha.pillar.site import (
+    SiteError,
+    at_boot,
+    authkey,
+    daemons,
+    digest,
+    mapping,
+    of_host,
+    pair_of,
+    parts_of,
+    refuse_all,
+    site,
+    with_agent,
+    without_alerts,
+)
+from _cmha.released.cmha_site import (
+    device,
+    device_port,
+    firewall_rules,
+    overlaid,
+    place_of,
+    taken_at_device,
+    wants_certificate,
+)

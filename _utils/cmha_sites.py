@@ -3,8 +3,29 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.site_list import *
-from _cmha.released.cmha_sites import *
+from _cmha.pillar.site_list import (
+    OUTLINED,
+    SiteError,
+    called,
+    did_you_mean,
+    from_line,
+    is_glob,
+    is_meant,
+    lost,
+    mapping,
+    mistakes_of,
+    name_in,
+    nodes,
+    only_host,
+    outline,
+    outlined,
+    read,
+    unread_lines,
+)
+from _cmha.released.cmha_sites import (
+    known,
+    wrong_with,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_sites", globals())

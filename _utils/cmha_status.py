@@ -3,7 +3,13 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.checks.status import *
+from _cmha.checks.status import (
+    from_line,
+    judge,
+    lines,
+    only_host,
+    warnings,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("cmha_status", globals())

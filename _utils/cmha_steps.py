@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.actions.steps import *
+from _cmha.actions.steps import (
+    high,
+    of_site,
+    planned_state_files,
+    state_files,
+    states,
+)

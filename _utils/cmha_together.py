@@ -3,4 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.batching import *
+from _cmha.master.batching import (
+    FOR_A_HOST,
+    LATE,
+    NotBegun,
+    Together,
+    alone,
+    asked,
+    each,
+    given_up,
+    how_many,
+)

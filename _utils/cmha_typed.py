@@ -3,4 +3,23 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.master.arguments import *
+from _cmha.master.arguments import (
+    ambiguous,
+    as_typed,
+    mapping,
+    misplaced,
+    mistyped,
+    misunderstood,
+    name,
+    names,
+    names_of,
+    nodes,
+    not_one,
+    pillar_of,
+    split,
+    typed_null,
+    typed_words,
+    verbatim,
+    with_reason,
+    with_repeated,
+)

@@ -3,4 +3,14 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.conf import *
+from _cmha.corosync.conf import (
+    ONE_BY_ONE,
+    RELOAD,
+    TOGETHER,
+    addresses,
+    difference,
+    keys,
+    memory,
+    shows_key,
+    way,
+)

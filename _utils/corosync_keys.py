@@ -3,5 +3,38 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.keys import *
-from _cmha.released.corosync_keys import *
+from _cmha.corosync.keys import (
+    ADDRESS,
+    ALL,
+    BYTE,
+    COMMAND,
+    COUNT,
+    FILE,
+    HOST,
+    INSTEAD,
+    IN_MILLISECONDS,
+    LOG,
+    MULTICAST,
+    ONE_ZERO,
+    ONLY_1,
+    ONLY_2,
+    ONLY_3,
+    ON_OFF,
+    PASSED_OVER,
+    PORT,
+    PRIORITY,
+    RANGES,
+    READ_AT_START,
+    SECTIONS,
+    SINCE,
+    SINCE_2,
+    SUBSYSTEMS,
+    TIE_BREAKER,
+    TIE_BREAKER_OF_DEVICE,
+    UNTIL_2,
+    WORD,
+    YES_NO,
+)
+from _cmha.released.corosync_keys import (
+    unknown,
+)

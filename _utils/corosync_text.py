@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.render import *
+from _cmha.corosync.render import (
+    text,
+)

@@ -3,5 +3,19 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.totem import *
-from _cmha.released.corosync_totem import *
+from _cmha.corosync.totem import (
+    KEY_SIZES,
+    KEY_SIZE_UNTIL_2,
+    QNETD_PORT,
+    groups,
+    key_file,
+    links,
+    meet,
+    port,
+    wrong_ping,
+    wrong_time,
+)
+from _cmha.released.corosync_totem import (
+    KEY_FILE,
+    is_authenticated,
+)

@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.votes import *
+from _cmha.corosync.votes import (
+    quorate_without,
+)

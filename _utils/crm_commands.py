@@ -3,4 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.cli import *
+from _cmha.pacemaker.cli import (
+    ALL_IS_SEEN,
+    by_hand_out_of_maintenance,
+    how_to_start,
+    is_unknown,
+    on_a_file,
+    said,
+)

@@ -3,4 +3,12 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.crm_mon import *
+from _cmha.pacemaker.crm_mon import (
+    after_simulation,
+    condition,
+    failure,
+    how_to_mend,
+    is_in,
+    logs,
+    status,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.crm_simulate import *
+from _cmha.pacemaker.crm_simulate import (
+    described,
+    disruptive,
+    effects,
+    starts_after_fencing,
+    unvalidated,
+)

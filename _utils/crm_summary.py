@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.change_summary import *
+from _cmha.pacemaker.change_summary import (
+    lines,
+)

@@ -3,4 +3,37 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.fence_agents import *
+from _cmha.pacemaker.fence_agents import (
+    KEPT_BY_PACEMAKER,
+    PLUGS,
+    TIMES,
+    answer,
+    asks_the_network,
+    delay,
+    for_node,
+    goes_by_name,
+    has_others_beside,
+    has_secrets_of_pacemaker,
+    host_map,
+    in_full,
+    is_for,
+    is_one,
+    is_possible,
+    leaves_off,
+    misread_in_map,
+    nodes,
+    of_level,
+    of_one_agent,
+    only_helps,
+    own_params,
+    plugin,
+    plugs_said,
+    plugs_twice,
+    program,
+    question,
+    question_to_plugin,
+    switches_an_outlet,
+    switches_nobody_off,
+    time_for,
+    time_that_counts,
+)

@@ -3,4 +3,25 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.fence_device import *
+from _cmha.pacemaker.fence_device import (
+    ADDRESSES,
+    DELAY,
+    DELAYS,
+    LONGEST_DELAY,
+    OWN_DELAY,
+    Target,
+    as_ip,
+    delay,
+    delays,
+    delays_of_nodes,
+    each_switched,
+    known_delays,
+    mapping,
+    plug,
+    processor,
+    span,
+    switched,
+    switched_anywhere,
+    template,
+    unlisted,
+)

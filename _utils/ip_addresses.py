@@ -3,4 +3,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.ip_addresses import *
+from _cmha.util.ip_addresses import (
+    family,
+    is_address,
+)

@@ -3,4 +3,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.mappings import *
+from _cmha.util.mappings import (
+    mapping,
+    overlaid,
+)

@@ -3,4 +3,37 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.vocabulary import *
+from _cmha.pacemaker.vocabulary import (
+    ACTIONS,
+    AGENTS_OWN,
+    AGENTS_OWN_OF_A_NODE,
+    ALERT_META,
+    BOOLEAN,
+    CLONE_META,
+    COLOURS,
+    DURATION,
+    FENCING,
+    FENCING_ACTIONS,
+    GROUP_META,
+    HEALTH,
+    INTEGER,
+    KNOWN,
+    MAINTENANCE_MARK,
+    OF_A_NODE,
+    OF_A_NODE_FOR_NOW,
+    OF_THE_FENCER,
+    OPERATION,
+    OPTIONS,
+    PAUSE_MARK,
+    PERCENTAGE,
+    POSITIVE,
+    PROPERTIES,
+    REQUIRES,
+    RESOURCE_META,
+    ROLES,
+    SCORE,
+    SPAN,
+    TEXT,
+    THRESHOLD,
+    TIMEOUT,
+)

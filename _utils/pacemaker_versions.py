@@ -3,7 +3,11 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.feature_sets import *
+from _cmha.pacemaker.feature_sets import (
+    apart,
+    may_join,
+    mixed,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("pacemaker_versions", globals())

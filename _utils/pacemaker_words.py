@@ -3,4 +3,17 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pacemaker.unknown_words import *
+from _cmha.pacemaker.unknown_words import (
+    ALLOW,
+    InvalidCib,
+    WRITTEN_BY_ITSELF,
+    at,
+    check,
+    faults,
+    is_before,
+    of_some_versions,
+    place,
+    refuse_all,
+    unknown,
+    unknown_to,
+)

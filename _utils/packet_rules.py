@@ -3,4 +3,22 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.firewall_syntax import *
+from _cmha.corosync.firewall_syntax import (
+    choose,
+    fault,
+    iptables_dropped,
+    iptables_rule,
+    iptables_saved,
+    nft_chains,
+    nft_commented,
+    nft_dropped,
+    nft_handles,
+    nft_rule,
+    nft_script,
+    rich_rules,
+    ufw_added,
+    ufw_enabled,
+    ufw_prepends,
+    ufw_rule,
+    zones,
+)

@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.pillar.render_errors import *
+from _cmha.pillar.render_errors import (
+    in_a_line,
+)

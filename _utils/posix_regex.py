@@ -3,4 +3,8 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.posix_regex import *
+from _cmha.util.posix_regex import (
+    as_python,
+    costly,
+    finds,
+)

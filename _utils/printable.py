@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.printable import *
+from _cmha.util.printable import (
+    JINJA,
+    data,
+    line,
+    without_jinja,
+)

@@ -3,4 +3,10 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.private_file import *
+from _cmha.util.private_file import (
+    beside,
+    digest,
+    open_directory,
+    put,
+    writing,
+)

@@ -3,4 +3,13 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.corosync.quorum_device import *
+from _cmha.corosync.quorum_device import (
+    decides,
+    declared,
+    is_held,
+    mapping,
+    port,
+    sync_timeout,
+    taken_for_another,
+    wants_certificate,
+)

@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.replaced_file import *
+from _cmha.util.replaced_file import (
+    replaced,
+)

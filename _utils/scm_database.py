@@ -3,7 +3,16 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.cloudera.database import *
+from _cmha.cloudera.database import (
+    as_answer,
+    different,
+    mortal,
+    named,
+    of_answer,
+    place,
+    places,
+    without_options,
+)
 from _cmha.released import lines as _lines
 
 _lines.wrap("scm_database", globals())

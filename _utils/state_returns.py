@@ -3,4 +3,9 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.state_returns import *
+from _cmha.util.state_returns import (
+    files_to_do,
+    first_failed,
+    to_do,
+    why_failed,
+)

@@ -3,4 +3,6 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.util.versions import *
+from _cmha.util.versions import (
+    is_before,
+)

@@ -70,6 +70,10 @@ def test_nothing_is_gone_and_nothing_needs_a_new_argument(offered, release):
     assert not broken, "forward the old name in _utils/_cmha/released/:\n" + "\n".join(broken)
 
 
+def test_the_forwarders_offer_the_functions_of_6eddfa40_and_no_others(offered):
+    assert set(offered["_utils"]) == set(RELEASES["6eddfa40"]["_utils"])
+
+
 @pytest.mark.parametrize(
     ("then", "now", "why"),
     [

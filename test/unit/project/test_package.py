@@ -38,6 +38,17 @@ def test_the_forwarders_are_current(formula, generator):
     assert there == wanted, "run tools/forwarders.py"
 
 
+def test_a_new_function_of_the_library_is_in_no_forwarder(formula, monkeypatch):
+    monkeypatch.setattr("_cmha.util.mappings.brand_new", lambda: None, raising=False)
+    assert "brand_new" not in runpy.run_path(str(formula / "_utils/mappings.py"))
+
+
+def test_the_generator_names_a_released_function_that_is_gone(generator, monkeypatch):
+    monkeypatch.delattr("_cmha.checks.status.judge")
+    with pytest.raises(SystemExit, match="judge.*released/cmha_status.py"):
+        generator["forwarder"]("cmha_status")
+
+
 def test_nothing_of_the_formula_uses_a_forwarder(formula, generator, doors):
     for path in [*doors, *formula.glob("_utils/_cmha/**/*.py")]:
         assert not set(imported_by(path)) & set(generator["PLACES"]), path
