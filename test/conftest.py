@@ -13,7 +13,7 @@ import yaml
 FORMULA = Path(__file__).resolve().parent.parent
 LIBRARY = FORMULA / "_utils/_cmha"
 
-pytest_plugins = ["asked_host", "groups", "loader", "results", "times"]
+pytest_plugins = ["asked_host", "groups", "loader", "results", "times", "stories"]
 
 
 def pytest_configure():
@@ -133,9 +133,11 @@ def _beside(module, *names):
 def _unbounded(salt):
     """bounded.run, whose limit isn't the matter of a test that gives commands another answer."""
 
-    def run(command, seconds=None, stdin=None, env=None, rstrip=True):
+    def run(command, seconds=None, stdin=None, env=None, rstrip=True, **more):
         options = {"stdin": stdin, "env": env, "output_loglevel": "quiet", "rstrip": rstrip}
-        return salt["cmd.run_all"](command, python_shell=False, ignore_retcode=True, **options)
+        return salt["cmd.run_all"](
+            command, python_shell=False, ignore_retcode=True, **options, **more
+        )
 
     return run
 

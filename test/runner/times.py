@@ -29,6 +29,7 @@ BY_PARAMETER = tuple(
         "salt/test_elsewhere",
         "upgrades/test_next",
         "commands/test_unreachable_standby",
+        "commands/test_master_down",
         "smoke/test_main_job",
         "salt/test_delivery",
     )
