@@ -56,6 +56,7 @@ GROUPS = {
     "patch": _booted("commands", "patch_*"),
     "recovery": _booted("commands", "recover_*"),
     "cleanups": _booted("commands", "clean", "failed_start"),
+    "master-down": _booted("commands", "master_down"),
     "commands": _booted("commands"),
     "campaign": _booted("fencing", "campaign"),
     "fencing-levels": _booted("fencing", "fencing_levels"),
@@ -65,9 +66,11 @@ GROUPS = {
     "fencing": _booted("fencing"),
     "healing-short": _booted("healing", "heal_short"),
     "nfs": _booted("healing", "nfs"),
+    "slow-starts": _booted("healing", "slow_*"),
     "healing": _booted("healing"),
     "clients": _booted("cloudera", "clients"),
     "server-checks": _booted("cloudera", "claim", "page"),
+    "jvm": _booted("cloudera", "real_jvm"),
     "cloudera": _booted("cloudera"),
     "alerts": _booted("monitoring", "alerts"),
     "history": _booted("monitoring", "history*"),
@@ -80,8 +83,10 @@ GROUPS = {
     "mixed": _booted("upgrades", "mixed"),
     "next": _booted("upgrades", "next"),
     "released": _booted("upgrades", "released"),
+    "rollback": _booted("upgrades", "rollback"),
     "upgrade": _booted("upgrades"),
     "lab": _booted("harness"),
+    "old-tools": _booted("platforms", "old_tools"),
     "other-hosts": _booted("platforms", "other_hosts"),
     **{
         name: [f"test/booted/platforms/test_platforms.py::*[[]{name}*"]
@@ -89,8 +94,8 @@ GROUPS = {
     },
 }
 
-# Groups that test/run runs by themselves, with another Salt
-OF_OTHER_SALTS = ["older-salt", "older-salt-daemons", "salt-releases"]
+# Groups that test/run runs by themselves: with another Salt, with all cases, or on changed source
+BY_THEMSELVES = ["older-salt", "older-salt-daemons", "salt-releases", "two-faults", "mutants"]
 
 ROWS = {
     "test": ["unit", "integration", "main-job"],
@@ -98,7 +103,7 @@ ROWS = {
         *("salt-daemons", "real-tools", "older-salt"),
         *("demo", "day-two", "main-job-rhel", "short-cases", "takeover", "healing-short"),
     ],
-    "test-all": [*GROUPS, *OF_OTHER_SALTS],
+    "test-all": [*GROUPS, *BY_THEMSELVES],
 }
 for _group, (_pattern, *_) in GROUPS.items():
     if _pattern.startswith("test/booted/"):

@@ -76,6 +76,12 @@ def test_all_tests_are_those_of_the_other_rows_too(row):
     assert set() < set(asked(row).stdout.split()) < set(asked("test-all").stdout.split())
 
 
+@pytest.mark.parametrize("group", ["two-faults", "mutants", "slow-starts", "jvm"])
+def test_a_long_group_is_part_of_a_release_and_not_of_ci(group):
+    assert group in groups.ROWS["test-all"]
+    assert group not in groups.ROWS["test"] + groups.ROWS["test-lab"]
+
+
 def test_a_mistyped_group_is_one_line():
     done = asked("fencng")
     assert (done.returncode, done.stdout) == (1, "")
