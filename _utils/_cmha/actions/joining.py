@@ -6,9 +6,10 @@ from typing import Any
 
 from _cmha.actions import start
 from _cmha.actions.pair import Pair, refusal
-from _cmha.checks import standby, status_fencing, status_service, takeover
+from _cmha.checks import joiners, status_fencing, status_service, takeover
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets
+from _cmha.reports import server_version
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
 
@@ -118,10 +119,17 @@ class Joining:
                 )
             )
         self._refuse_older(host, peer_host)
-        if elsewhere and not report["paused"]:  # a crash would start a newer server unasked
-            unfit = standby.why_unfit(report, host)
-            other = [each for each in unfit if each.code == "cloudera-version-mismatch"]
-            self._action.refuse_unless_forced(other, "refused: ")
+        self.refuse_wrong_servers(report, [name])
+
+    def refuse_wrong_servers(self, report: Report, names: list[str]) -> None:
+        """Before a step after which Pacemaker may start the service on these nodes."""
+        action, opts = self._action, self._action.master.opts
+        last_served = {}
+        if "cachedir" in opts:
+            last_served = server_version.load(opts, action.site, action.pair["pair"])
+        hosts = [action.host_of[name] for name in names]
+        wrong = joiners.find_in_report(action.pair, report, hosts, last_served)
+        action.refuse_unless_forced(wrong, "refused: ")
 
     def refuse_drift(self, report: Report, name: str, peer: str) -> None:
         if report["nodes"][name] != "stopped":

@@ -18,10 +18,11 @@ from _cmha.master import arguments as cmha_typed
 from _cmha.master import fileserver as cmha_served
 from _cmha.master import lock as cmha_lock
 from _cmha.master import lookup as cmha_known
-from _cmha.master.batching import each, how_many
+from _cmha.master.batching import each
 from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
+from _cmha.reports import server_version
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import salt_internals
 from _cmha.util.errors import in_pillar
@@ -397,7 +398,10 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
             if pair["nodes"][0]["id"] in hosts:
                 answers.update(_tried_among_few(opts, pair, answers, longest))
                 answers.update(_with_packets(opts, pair, answers, longest))
-                _judge(site, pair, answers, (digest, asked, answered, opts.get("cmha_test")), found)
+                known = _with_last_served(opts, site, pair)
+                _judge(
+                    site, known, answers, (digest, asked, answered, opts.get("cmha_test")), found
+                )
         found["silent"].update(
             {host: each.findings[0] for host, each in answers.items() if is_silent(each)}
         )
@@ -405,11 +409,18 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
     return found
 
 
+def _with_last_served(opts, site, pair):
+    if "cachedir" not in opts:
+        return pair
+    return {**pair, "last_served": server_version.load(opts, site, pair["pair"])}
+
+
 def _tried_among_few(opts, pair, answers, longest):
     """Facts of hosts that didn't hear each other, with another try. Each begins to listen when it has its
-    pillar: among hundreds, one may be done before the other one has it."""
+    pillar: among hundreds, one may be done before the other one has it. And only now is it known that no
+    Corosync runs, whose port the first try has spared."""
     here, _ = _of_pair(pair, answers)
-    if how_many() == 1 or not cmha_preflight.is_unheard(pair, here):
+    if not cmha_preflight.is_unheard(pair, here):
         return {}
     if not _FEW_PAIRS.acquire(timeout=longest):
         said = "has had no turn yet to try once more whether it hears its peer"

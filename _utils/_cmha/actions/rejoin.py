@@ -38,6 +38,9 @@ def rejoin(opts, site, pair, host, confirm=False):
     return Rejoin(opts, site, pair).run(host, confirm)
 
 
+# After this exit code of a resource agent, Pacemaker starts the resource on no node
+_NOT_CONFIGURED = 6
+
 # Of a node that is neither in its cluster nor out of it: what it does, and the advice
 _ON_ITS_WAY = {
     "pending": (
@@ -93,6 +96,7 @@ class Rejoin(Pair):
             if fenced and cmha_fenced.is_history(fenced, done["causes"].get("cib_written")):
                 done["fenced"] = None
             self.joining.refuse(report, name, peer, done["causes"]["service"])
+            self.joining.refuse_wrong_servers(report, _freed_by_cleanup(report, name, peer))
             self.joining.refuse_drift(report, name, peer)
             left = self.joining.drawn_back(report, name) if out else []
             moves = self.joining.moves_back(report, name, peer, left)
@@ -196,6 +200,19 @@ class Rejoin(Pair):
             f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"
             for each in failures
         ]
+
+
+def _freed_by_cleanup(report, name, peer):
+    """The nodes from which the failures on ``name`` may be keeping the service."""
+    failures = [
+        each
+        for each in report["failures"]
+        if each["node"] == name and each["resource"] not in report["fencing"]["devices"]
+    ]
+    bars_all = any(each["task"] == "stop" or each["rc"] == _NOT_CONFIGURED for each in failures)
+    if bars_all and report["nodes"][peer] == "online":
+        return [name, peer]
+    return [name] if failures else []
 
 
 def _why_it_takes_nothing_over(report):

@@ -8,6 +8,7 @@ import re
 from collections import namedtuple
 
 from _cmha.checks import (
+    joiners,
     mtu,
     pause,
     preflight_corosync,
@@ -39,7 +40,7 @@ def judge(pair, facts, pillar, asked, answered, test=None):  # noqa: PLR0917
     What is wrong with a pair before anything is touched.
 
     pair
-        The pair, as ``cmha_site.site`` makes it.
+        The pair, as ``cmha_site.site`` makes it; perhaps with ``last_served``, see ``server_version.load``.
     facts
         By minion id, what ``cmha_host.fitness`` returned, of those hosts that answered.
     pillar
@@ -102,6 +103,17 @@ def _peer(pair, host):
 
 
 # --- each check: findings of one pair ------------------------------------------------------------
+
+
+def _wrong_servers(case):
+    return joiners.find_for_preflight(case.pair, case.facts, case.pair.get("last_served", {}))
+
+
+def _unfit_hosts(case):
+    """Without a warning of what is refused."""
+    refused = {each.code for each in _wrong_servers(case)}
+    found = standby.find_for_preflight(case.pair, case.facts)
+    return [each for each in found if each.code not in refused]
 
 
 def _foreign(case):
@@ -657,9 +669,8 @@ _CHECKS = (
     _Check("versions", _UNLESS_IGNORED, _versions),
     _Check("service", _UNLESS_IGNORED, _services),
     _Check("database", _UNLESS_IGNORED, _databases),
-    _Check(
-        "standby", _UNLESS_IGNORED, lambda case: standby.find_for_preflight(case.pair, case.facts)
-    ),
+    _Check("standby", _UNLESS_IGNORED, _unfit_hosts),
+    _Check("server version", _ALWAYS, _wrong_servers),
     _Check("other sites", _UNLESS_IGNORED, _shared_devices),
     _Check("clock", _UNLESS_IGNORED, _clocks),
     _Check("fence devices", _UNLESS_IGNORED, _doubtful_fencing),

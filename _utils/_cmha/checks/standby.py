@@ -127,16 +127,27 @@ def compares_databases(facts: Facts) -> bool:
     )
 
 
-def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding]:
-    """A fault stops only a new pair. One that exists needs its orchestration, whatever its standby lacks."""
+def find_running_hosts(pair: Pair, facts: Mapping[str, Fitness]) -> set[str]:
+    """Where the service runs by preflight's facts, in a cluster or outside."""
     started = {name for each in facts.values() for name in each.get("started", ())}
     active = {node["id"] for node in pair["nodes"] if node["name"] in started}
-    active |= {host for host, each in facts.items() if each.get("outside")}
+    return active | {host for host, each in facts.items() if each.get("outside")}
+
+
+def is_new(pair: Pair, facts: Mapping[str, Fitness]) -> bool:
+    has_cluster = any(each["cluster"]["is"] == "this pair" for each in facts.values())
+    return not has_cluster and not find_running_hosts(pair, facts)
+
+
+def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding]:
+    """A fault stops only a new pair. One that exists needs its orchestration, whatever its standby lacks;
+    ``joiners.py`` has the exception."""
+    active = find_running_hosts(pair, facts)
     found = _of_pair(pair, facts, active, pair["preflight"].get("skip", ()))
     # the check `database` compares them
     if all(map(scm_database.of_answer, facts.values())):
         found = [each for each in found if each.code != "database-mismatch"]
-    exists = active or any(each["cluster"]["is"] == "this pair" for each in facts.values())
+    exists = not is_new(pair, facts)
     # at a new site, the orchestration starts the server after this check, and its database may come later too
     awaited = {"server-unreachable"} | {
         code

@@ -420,6 +420,16 @@ def test_hosts_that_have_missed_each_other_among_many_try_again(
     assert said in errors[0] if said else errors == []
 
 
+def test_the_port_that_a_first_try_has_spared_is_judged_by_a_second(master_of, pure):
+    spared, tried = ({"ports": {"5404": "silent", "5405": each}} for each in ("silent", "heard"))
+    functions = {
+        "cmha_host.fitness": lambda host: facts(pure, SITE)(host, **spared),
+        "cmha_host.ports": lambda host: tried,
+    }
+    errors = " ".join(master_of(of(SITE), **functions).preflight()["errors"])
+    assert "5404" in errors and "5405" not in errors
+
+
 @pytest.mark.parametrize("why", ["no turn", "slow"])
 def test_no_other_site_waits_long_for_such_a_try(master_of, one_pair_unheard, monkeypatch, why):
     over = threading.Event()
@@ -432,9 +442,9 @@ def test_no_other_site_waits_long_for_such_a_try(master_of, one_pair_unheard, mo
     assert [site["site"] for site in found["sites"] if site.get("late")] == ["west"]
 
 
-@pytest.mark.parametrize("why", ["one site", "firewall", "ignored", "port in use"])
+@pytest.mark.parametrize("why", ["firewall", "ignored", "port in use"])
 def test_nobody_tries_again_where_that_would_tell_nothing(master_of, pure, why):
-    pillars = {**of(SITE), **(west() if why != "one site" else {})}
+    pillars = {**of(SITE), **west()}
     for pillar in pillars.values() if why == "ignored" else ():
         pillar["preflight"] = {"ignore": ["reach"]}
     outcome = "can't be used on 192.0.2.11" if why == "port in use" else "silent"
