@@ -8,19 +8,16 @@ from collections.abc import Iterator, Sequence
 
 from _cmha.cloudera.host_files import HostFiles, find_user
 
-_PROPERTIES = (
-    "Id,EnvironmentFiles,ExecStartPre,ExecStart,WorkingDirectory,ReadWritePaths,User,FragmentPath,"
-    "DropInPaths,StandardOutput,StandardError,RootDirectory,StateDirectory,LogsDirectory,CacheDirectory"
-)
 _PATHS = (
     r"^(EnvironmentFile)s?=(/[^*?[\n]*) \(ignore_errors=no\)$",
-    r"^(Exec\w+)=\{ path=(/.*?) ; .* ; ignore_errors=no ;",
+    r"^(ExecStartPre|ExecStart)=\{ path=(/.*?) ; .* ; ignore_errors=no ;",
     r"^(WorkingDirectory)=(/.*)",
 )
 
 
 def command(units: Sequence[str]) -> list[str]:
-    return ["systemctl", "show", f"--property={_PROPERTIES}", "--", *units]
+    """It names no properties: at one that it doesn't know, systemd 219 leaves out the further units."""
+    return ["systemctl", "show", "--", *units]
 
 
 def find_faults(host: HostFiles, shown: str) -> dict[str, str]:
@@ -53,8 +50,8 @@ def _is_usable(host: HostFiles, path: str, mode: int) -> bool:
 def _paths(host: HostFiles, text: str, unit: dict[str, str]) -> Iterator[tuple[str, str]]:
     for pattern in _PATHS:
         yield from re.findall(pattern, text, re.M)
-    for path in re.findall(r"(?<!\S)/\S*", unit.get("ReadWritePaths", "")):
-        yield "ReadWritePaths", path
+    for name in ("ReadWritePaths", "ReadWriteDirectories"):  # the second is systemd 219's
+        yield from ((name, path) for path in re.findall(r"(?<!\S)/\S*", unit.get(name, "")))
     # systemd shows that the output goes to a file, and not to which
     files = [unit.get("FragmentPath", ""), *unit.get("DropInPaths", "").split()]
     for name in ("StandardOutput", "StandardError"):

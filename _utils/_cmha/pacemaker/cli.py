@@ -4,6 +4,7 @@ What Pacemaker's command line tools say and take.
 
 import os
 import re
+from xml.parsers import expat
 
 # What getopt says of an option that a tool doesn't know; the exit code may be 0 all the same
 _UNKNOWN_OPTION = ("unrecognized option", "invalid option", "Unknown option")
@@ -34,6 +35,19 @@ def is_unknown(answer):
     """
     text = answer["stderr"] + answer["stdout"]
     return any(words in text for words in _UNKNOWN_OPTION)
+
+
+def is_xml(text: str) -> bool:
+    """Whether a tool has printed one whole document, and nothing else."""
+    try:
+        expat.ParserCreate().Parse(text, True)
+    except (expat.ExpatError, ValueError):
+        return False
+    return True
+
+
+def is_whole_cib(text: str) -> bool:
+    return "<cib" in text and is_xml(text)
 
 
 def how_to_start(host):

@@ -4,6 +4,8 @@ What ``crm_mon`` says, as data.
 Pure functions: text in, mappings out. Source: ``crm_mon(8)``; ``/usr/share/pacemaker/api/*.rng``.
 """
 
+import datetime
+import email.utils
 import html
 import re
 from xml.etree import ElementTree
@@ -14,6 +16,11 @@ _RUNNING_ROLES = ("Started", "Promoted", "Unpromoted")
 # Its name up to Pacemaker 3.0.1, and since
 _FENCING = ("stonith-enabled", "fencing-enabled")
 _PENDING = ("Starting", "Stopping", "Migrating")
+_IN_WORDS = re.compile(r"\w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d \d{4}")
+
+
+class UnreadableError(cib_values.InvalidCib):
+    """What a tool has printed is no answer, whatever its exit code was. It is a ``ValueError``."""
 
 
 def status(xml):
@@ -39,14 +46,16 @@ def status(xml):
       ``reason``, ``when``
     - ``fencings``: list of mappings, the newest first, with ``node``, ``action``, ``status`` (``success``,
       ``failed`` or ``pending``), ``by`` (whose device did it), ``asked_by``, ``reason``, ``when``; what the
-      fencer remembers, from Pacemaker 2.0.3 on
+      fencer remembers
+
+    Raises ``UnreadableError`` where the text is no status.
     """
     try:
         root = ElementTree.fromstring(xml)
     except ElementTree.ParseError as error:
-        raise cib_values.InvalidCib(
-            "", f"crm_mon's output is not well-formed XML: {error}"
-        ) from None
+        raise UnreadableError("", f"crm_mon's output is not well-formed XML: {error}") from None
+    if root.find("status") is not None and len(root) == 1:
+        raise UnreadableError("", "crm_mon's output has only the outcome of the call")
     dc = _attributes(root.find("summary/current_dc"))
     options = _attributes(root.find("summary/cluster_options"))
     return {
@@ -157,12 +166,25 @@ def _fencing_event(element):
     return {
         "node": element.get("target") or "",
         "action": element.get("action"),
-        "status": element.get("status"),
+        "status": element.get("status") or element.get("state"),  # before Pacemaker 2.0.3
         "by": element.get("delegate"),
         "asked_by": " on ".join(filter(None, asked_by)) or None,
         "reason": html.unescape(element.get("exit-reason", "")) or None,
-        "when": element.get("completed"),
+        "when": _with_time_zone(element.get("completed")),
     }
+
+
+def _with_time_zone(when):
+    """Older versions print local time in words, and only this host knows its zone."""
+    # unlike strptime, this reads English in any locale
+    parts = email.utils.parsedate(when) if _IN_WORDS.fullmatch(when or "") else None
+    if not parts:
+        return when
+    try:
+        moment = datetime.datetime(*parts[:6]).astimezone().isoformat(" ")
+    except (ValueError, OverflowError):
+        return when
+    return f"{moment[:19]} {moment[19:]}"
 
 
 def _number(element, name):

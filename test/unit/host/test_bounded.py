@@ -410,3 +410,10 @@ def test_where_nothing_can_be_kept_it_is_asked_each_time(bounded, program, tmp_p
     assert bounded.run(["corosync", "-v"])["stdout"].strip() == "3.1.7"
     assert bounded.run(["corosync", "-v"])["stdout"].strip() == "3.1.7"
     assert program.calls() == (2 if note is None else 1)
+
+
+def test_a_program_that_names_no_version_is_asked_again(bounded, program):
+    program("try again later")
+    for _ in range(2):
+        bounded.run(["corosync", "-v"])
+    assert program.calls() == 2

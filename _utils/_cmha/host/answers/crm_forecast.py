@@ -30,13 +30,14 @@ from _cmha.util.findings import WARNING, Finding, from_line
 _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
 _LEFT_ALONE = (
-    "SBD runs without a disk: with Corosync's two_node, its watchdog also ends the host that is left; give "
-    "the pair a quorum device, or give SBD a disk, or end the use of SBD (docs/fencing.md)"
+    "SBD runs without a disk: when one host dies, the watchdog also resets the other one, since SBD ignores "
+    "Corosync's two_node; give the pair a quorum device, or give SBD a disk, or end the use of SBD "
+    "(docs/fencing.md)"
 )
 _WAITS_FOR_WATCHDOGS = "2.1.8"
 _GIVES_UP = (
-    "Pacemaker gives the fencing up before the watchdog has had its time (stonith-watchdog-timeout); set a "
-    "longer stonith-timeout in pillar"
+    "Pacemaker gives the fencing up before stonith-watchdog-timeout is over, so a lost host never counts as "
+    "reset; set a longer stonith-timeout in pillar"
 )
 # The words have changed, the sense hasn't
 _NO_DEVICE = re.compile(
@@ -551,4 +552,4 @@ def _cib():
         raise CommandExecutionError(
             f"{__grains__['id']}: no configuration: {answer['stderr'].strip()}"
         )
-    return answer["stdout"]
+    return answer["stdout"] if crm_commands.is_whole_cib(answer["stdout"]) else crm.query_live()

@@ -124,7 +124,7 @@ def _patch(before, after):
                 file.write(text)
         answer = cmha_bounded.run(["crm_diff", "--original", old, "--new", new], rstrip=False)
     # 1 means that they differ
-    if answer["retcode"] != 1:
+    if answer["retcode"] != 1 or not crm_commands.is_xml(answer["stdout"]):
         raise CommandExecutionError(
             f"{__grains__['id']}: crm_diff failed: {crm_commands.said(answer)}"
         )

@@ -22,7 +22,7 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
-from _cmha.util import limits, regular_file
+from _cmha.util import limits, polling, regular_file
 
 # CRM_EX_USAGE, of sysexits.h
 _USAGE = 64
@@ -34,6 +34,10 @@ _THIS_NODE = re.compile(r"^runtime\.votequorum\.this_node_id \(u32\) = (\d+)$", 
 
 # Seconds for what a controller is asked, where it waits for its answer itself
 _CONTROLLER = 6
+
+# For how long a tool is asked again whose output can't be read; and in a hurried look. Pacemaker 1.1's
+# crm_mon prints an error, and exits with 0, for a second after the cluster's start.
+_UNREADABLE_SECONDS, _UNREADABLE_SECONDS_IN_A_HURRY = 10, 3
 
 # How often a DC is asked for, before there is none
 _QUESTIONS = 3
@@ -96,9 +100,7 @@ def node():
     Source: ``crm_node(8)``.
     """
     without_pacemaker()
-    return (
-        _node_by_number() or _command(["crm_node", "--name"], "asking for this node's name").strip()
-    )
+    return _node_by_number() or _node_by_name()
 
 
 def agent(resource):
@@ -171,10 +173,7 @@ def status(file=None):
     """
     without_pacemaker()
     env = {"CIB_file": file} if file else None
-    answer = _run(["crm_mon", "-1", "--inactive", "--output-as=xml"], env=env)
-    if not answer.get("late") and not answer["stdout"].lstrip().startswith("<"):
-        # before Pacemaker 2.0.3; some then print their help, without a word on what they don't know
-        answer = _run(["crm_mon", "--as-xml", "--inactive"], env=env)
+    answer = _ask_until_readable("crm_mon", lambda run: _crm_mon(run, env), _is_status)
     _require_in_time(answer, "Pacemaker")
     if answer["retcode"] != 0:
         how = crm_commands.how_to_start(__grains__["id"])
@@ -250,16 +249,62 @@ def _run(command, env=None, seconds=None):
     return cmha_bounded.run(command, seconds, env=env, rstrip=False)
 
 
+def _run_anew(command, env=None):
+    """A look keeps no answer of a tool that gets an input."""
+    return cmha_bounded.run(command, stdin="", env=env, rstrip=False)
+
+
+def _ask_until_readable(tool, ask, is_readable):
+    """
+    The answer of ``ask``, which gets a function that runs a command. Output that can't be read, in spite of
+    the exit code 0, is no answer yet: it is neither a state of the cluster, nor a sign that none runs.
+    """
+    answers = []
+
+    def has_answered():
+        answers.append(ask(_run_anew if answers else _run))
+        return answers[-1]["retcode"] != 0 or is_readable(answers[-1]["stdout"])
+
+    seconds = _UNREADABLE_SECONDS_IN_A_HURRY if cmha_bounded.hurried() else _UNREADABLE_SECONDS
+    if not polling.until(has_answered, seconds):
+        raise CommandExecutionError(
+            f"{__grains__['id']}: {tool} has given no readable answer for {seconds} s "
+            f"({_said(answers[-1])}); see journalctl -u pacemaker"
+        )
+    return answers[-1]
+
+
+def _crm_mon(run, env):
+    answer = run(["crm_mon", "-1", "--inactive", "--output-as=xml"], env=env)
+    if answer.get("late") or answer["stdout"].lstrip().startswith("<"):
+        return answer
+    # before Pacemaker 2.0.3; some then print their help, without a word on what they don't know
+    older = run(["crm_mon", "--as-xml", "--inactive"], env=env)
+    return answer if crm_commands.is_unknown(older) else older
+
+
+def _is_status(text):
+    try:
+        crm_mon.status(text)
+    except ValueError:
+        return False
+    return True
+
+
 def _require_in_time(answer, who):
     if answer.get("late"):
         raise CommandExecutionError(f"{__grains__['id']}: {who} hangs: {_said(answer)}")
 
 
-def _command(command, doing):
-    answer = _run(command)
+def _node_by_name():
+    answer = _ask_until_readable(
+        "crm_node", lambda run: run(["crm_node", "--name"]), lambda text: len(text.split()) == 1
+    )
     if answer["retcode"] != 0:
-        raise CommandExecutionError(f"{__grains__['id']}: {doing} failed: {_said(answer)}")
-    return answer["stdout"]
+        raise CommandExecutionError(
+            f"{__grains__['id']}: asking for this node's name failed: {_said(answer)}"
+        )
+    return answer["stdout"].strip()
 
 
 def _crmadmin(question):
@@ -315,9 +360,13 @@ def query_live():
 
 
 def _query_cluster():
-    answer = _run(["cibadmin", "--query"])
+    answer = _ask_until_readable("cibadmin", lambda run: run(["cibadmin", "--query"]), _is_cib)
     _require_in_time(answer, "Pacemaker's CIB manager")
-    return _within_limits(answer["stdout"]) if answer["retcode"] == 0 else None
+    return answer["stdout"] if answer["retcode"] == 0 else None
+
+
+def _is_cib(text):
+    return crm_commands.is_whole_cib(_within_limits(text))
 
 
 def _within_limits(xml):

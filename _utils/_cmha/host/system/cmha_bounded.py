@@ -8,6 +8,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 import threading
 import time
 
@@ -46,6 +47,7 @@ _TELL_OF_SERVICES = (("systemctl", "show"), ("systemctl", "is-enabled"))
 _INIT_SCRIPTS = "/etc/init.d/"
 # Of these, what a program says of itself: that stays until its file is another one
 _OF_ITSELF = (("corosync", "-v"), ("pacemakerd", "--features"))
+_VERSION = re.compile(r"\d\.\d")
 _KEPT = "cmha-programs.json"  # in the minion's own cache
 
 # Where in __context__ is, by thread, what they have said in the look that is on. Salt may run jobs as
@@ -62,7 +64,7 @@ _STILL_TRUE = 10
 _ENDED, _KILLED, _FAILED = 124, (137, -9), 125
 
 
-def run(command, seconds=None, stdin=None, env=None, rstrip=True):
+def run(command, seconds=None, stdin=None, env=None, rstrip=True, *, clean_env=False):
     """
     Run a tool without a shell, and end it, with all that it has started, when it takes too long. What it
     reads and says isn't logged: it may hold secrets.
@@ -77,6 +79,8 @@ def run(command, seconds=None, stdin=None, env=None, rstrip=True):
         What is added to its environment.
     rstrip
         Whether white space is removed from the end of its output.
+    clean_env
+        Whether ``env`` is its whole environment.
 
     Returns what ``cmd.run_all`` does. Of a tool that was ended, ``retcode`` is 124, ``stdout`` empty,
     ``stderr`` says so, and there is ``late``, which is true.
@@ -86,6 +90,8 @@ def run(command, seconds=None, stdin=None, env=None, rstrip=True):
 
     Source: ``timeout(1)``.
     """
+    if clean_env:
+        return _answer(command, seconds, stdin=stdin, env=env, rstrip=rstrip, clean_env=True)
     if stdin is not None or not _only_tells(command):
         return _answer(command, seconds, stdin=stdin, env=env, rstrip=rstrip)
     asked = (*command, *sorted((env or {}).items()), rstrip)
@@ -105,7 +111,7 @@ def _of_itself(command, find):
     kept = _kept()
     if name not in kept:
         answer = find()
-        if answer["retcode"] != 0:
+        if answer["retcode"] != 0 or not _VERSION.search(answer["stdout"]):
             return answer
         others = {each: said for each, said in kept.items() if not each.startswith(f"{path} ")}
         kept = {**others, name: [answer["stdout"], answer["stderr"]]}
