@@ -9,7 +9,14 @@ from __future__ import annotations
 
 from typing import Any
 
+from _cmha.util import versions
+
 NAME, VALUE, ID = "dc-deadtime", "2s", "cmha-first-start"
+
+
+def choose_value(pacemaker: str | None) -> str:
+    """By Pacemaker's version. 1.1 and the first 2.0 log an error at less than 5 s, and wait their 20 s."""
+    return "5s" if versions.is_before(pacemaker, "2.0.5") else VALUE
 
 
 def add_to_absent(xml: str, declared: Any, absent: Any) -> Any:

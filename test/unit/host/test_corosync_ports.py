@@ -120,3 +120,17 @@ def test_a_port_that_is_in_use(reaches, ports):
         taken.bind((ONE, port))
         (outcome,) = reaches(ONE, TWO, [port], seconds=0.2).values()
     assert outcome == "can't be used on 127.0.0.1: Address already in use"
+
+
+def test_a_corosync_that_may_run_gets_no_packet(reaches, ports):
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as corosync:
+        corosync.bind((TWO, max(ports)))
+        assert reaches(ONE, TWO, ports, 0.3, may_run=True) == every(ports, "silent")
+        with pytest.raises(BlockingIOError):
+            corosync.recv(64, socket.MSG_DONTWAIT)
+
+
+def test_a_peer_that_answers_on_the_lower_port_is_tried_on_both(reaches, ports):
+    with ThreadPoolExecutor() as pool:
+        there = pool.submit(reaches, TWO, ONE, ports, may_run=True)
+        assert reaches(ONE, TWO, ports, may_run=True) == there.result() == every(ports, "heard")

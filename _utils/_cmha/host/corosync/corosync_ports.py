@@ -12,7 +12,7 @@ _HERE, _HEARD = b"cmha: here", b"cmha: heard"
 _BETWEEN_WORDS = 0.2
 
 
-def reaches(own, peer, ports, seconds=5):
+def reaches(own, peer, ports, seconds=5, may_run=False):
     """
     Whether this host and its peer hear each other on Corosync's UDP ports, tried with packets while no
     Corosync runs. Both have to try at the same time.
@@ -25,6 +25,9 @@ def reaches(own, peer, ports, seconds=5):
         List of ports.
     seconds
         How long to try.
+    may_run
+        Whether the peer's Corosync may run after all. Corosync 2 logs three alerts for each foreign packet,
+        and doesn't read the lower of its two ports. So only that one gets packets until the peer answers.
 
     Returns a mapping of port to ``heard`` (both directions work), ``silent``, ``one way`` (the peer's
     packets come, and ours don't reach it), or why nothing could be tried.
@@ -37,7 +40,7 @@ def reaches(own, peer, ports, seconds=5):
                 lines[stack.enter_context(_line(own, port))] = port
             except OSError as error:
                 tried[port] = f"can't be used on {own}: {error.strerror}"
-        _converse(lines, peer, seconds, tried)
+        _converse(lines, peer, seconds, tried, may_run)
     return {str(port): outcome for port, outcome in tried.items()}
 
 
@@ -51,11 +54,14 @@ def _line(own, port):
     return line
 
 
-def _converse(lines, peer, seconds, tried):
+def _converse(lines, peer, seconds, tried, may_run):
     """Say what is heard, on each line, until both sides hear each other on all, or the time is over."""
     end = time.monotonic() + seconds
     while lines and time.monotonic() < end:
+        is_spared = may_run and all(tried[port] == "silent" for port in lines.values())
         for line, port in lines.items():
+            if is_spared and port != min(tried):
+                continue
             with contextlib.suppress(OSError):  # a firewall's way to say no
                 line.sendto(_HERE if tried[port] == "silent" else _HEARD, (peer, port))
         for line in select.select(list(lines), [], [], _BETWEEN_WORDS)[0]:

@@ -75,7 +75,8 @@ def begin() -> bool:
     if not is_new():
         return False
     run, path = cmha_bounded.run, cib_configuration.file()
-    setting = ["--name", first_start.NAME, "--update", first_start.VALUE, "--id", first_start.ID]
+    value = first_start.choose_value(crm.version())
+    setting = ["--name", first_start.NAME, "--update", value, "--id", first_start.ID]
     # not beside its place, which is hacluster's
     with tempfile.TemporaryDirectory() as own:
         draft = os.path.join(own, "draft.xml")
