@@ -82,9 +82,7 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if wrong:
-        nothing = (
-            "nothing was configured: fencing that doesn't work stops the cluster at the next crash"
-        )
+        nothing = "nothing was configured: fencing that doesn't work would block the failover after a crash"
         said = [*wrong, nothing, *(f"as the cluster is now: {line}" for line in unsafe)]
         return {**ret, "result": False, "comment": "; ".join(said)}
     if not new:
@@ -164,6 +162,34 @@ def passwords_kept(name):
     return ret
 
 
+def passwords_present(name):
+    """
+    Before Pacemaker starts, write the passwords that this host lacks, as on a new disk. Pacemaker starts the
+    cluster's fence devices as soon as the host has joined, and doesn't repeat a start that has failed.
+
+    name
+        The cluster_name.
+
+    .. code-block:: yaml
+
+        cmf:
+          cmha_fencing.passwords_present: []
+    """
+    ret = {"name": name, "result": True, "changes": {}, "comment": "no start waits for a password"}
+    try:
+        missing = cmha_fencing.missing_passwords()
+        if not missing or crm.running():
+            return ret
+        if not __opts__["test"]:
+            cmha_fencing.add_missing_passwords()
+    except CommandExecutionError as error:
+        return {**ret, "result": False, "comment": str(error)}
+    ret["changes"] = {each: {"password": "(secret)"} for each in missing}
+    if __opts__["test"]:
+        return {**ret, "result": None, "comment": "the missing passwords would be written"}
+    return {**ret, "comment": "the missing passwords are written"}
+
+
 def _had(there, delays):
     """With the agents that they have: another one has to be proven first."""
     agents = {name: there[name]["agent"] for name in delays if name in there}
@@ -208,7 +234,7 @@ def _left_lines(left):
         f"device needs none any more: crm_resource --resource {device} --delete-parameter {param}"
         if is_password
         else f"{device} has the parameter {param} in the cluster, which pillar doesn't have: "
-        f"crm_resource --resource {device} --delete-parameter {param}, or say it in pillar"
+        f"crm_resource --resource {device} --delete-parameter {param}, or add it to pillar"
         for device, param, is_password in left
     ]
 

@@ -19,6 +19,16 @@ cmha certificate for the quorum device:
     - require_in:
       - {{ cmha.states.daemons }}: cmha corosync runs
 {% endif %}
+{% if cmha.fence_devices %}
+
+cmha passwords before the start:
+  {{ cmha.states.fencing }}.passwords_present:
+    - name: {{ data(cmha.cluster_name) }}
+    - require:
+      - {{ cmha.states.corosync }}: cmha packaged cluster
+    - require_in:
+      - {{ cmha.states.daemons }}: cmha corosync runs
+{% endif %}
 {% for daemon in cmha.daemons %}
 {% if loop.last %}
 

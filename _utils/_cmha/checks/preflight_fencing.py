@@ -30,8 +30,9 @@ def off(case):
         Finding(
             "no-fencing",
             WARNING,
-            "fencing is off (stonith-enabled): a cut network gives two active servers, as the guide says",
-            "see docs/fencing.md",
+            "fencing is off (stonith-enabled): a cut network gives two active servers, since each host "
+            "takes the other for dead",
+            "set up fencing, see docs/fencing.md",
         )
     ]
 
@@ -49,8 +50,8 @@ def weak(case):
             Finding(
                 "no-watchdog",
                 WARNING,
-                f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): a host that hangs is taken for "
-                "dead, nothing resets it, and its service may go on",
+                f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): nothing resets a host that "
+                "hangs, so its service may run on after the other host has taken over",
                 "load a watchdog's driver, see docs/fencing.md, SBD",
             )
         )
@@ -65,8 +66,8 @@ def open_passwords(case):
             "fence-password-in-cib",
             WARNING,
             f"the password of {name} is in the CIB, which everybody in the group haclient can read",
-            "write it into the device itself, not into its template, and without password_script or "
-            "passwd_method",
+            "set the password in the device's own params in pillar, not in a template, and without "
+            "password_script or passwd_method: cmha then keeps it in a file",
             subject=name,
         )
         for name in cmha_fencing.open_passwords(case.pair)
@@ -96,7 +97,7 @@ def others(case):
             "fence-device-not-in-pillar",
             WARNING,
             f"the cluster also has the fence device{'s' * (len(left) > 1)} {' and '.join(left)}, which "
-            "pillar doesn't have, and goes on using what it has",
+            "pillar doesn't have: Pacemaker still uses a device that was only taken out of pillar",
             "docs/fencing.md says how to take a device away",
         )
     ]

@@ -116,8 +116,8 @@ def problems(fencing, nodes, host_of, maintenance=False):
             Finding(
                 "fencing-pending",
                 WARNING,
-                f"Pacemaker waits until {node} is fenced, since something didn't stop there; its resources "
-                "start nowhere before that",
+                f"Pacemaker waits until {node} is fenced, since a resource has failed to stop there; until "
+                f"then the resources of {node} start nowhere else",
                 host=host_of.get(node),
             )
             for node in fencing["to_be_ended"]

@@ -309,9 +309,17 @@ def plugs_said(params):
     return [name for name in PLUGS if str(params.get(name, _DYNAMIC)).lower() != _DYNAMIC]
 
 
+# fence-agents end many failures with this line, also that a device is away
+_USAGE_HINT = "Please use '-h' for usage"
+# Its address differs in each call, and one fault would look like many
+_PYTHON_OBJECT = re.compile(r"<[\w.]+ object at 0x[0-9a-f]+>[:,] ")
+_LOGIN_IN_URL = re.compile(r"(?<=://)[^/\s]+(?=@)")
+
+
 def answer(said, params, secrets=()):
     """
-    What of an agent's output says why it failed: its last line, without the time, and without secrets.
+    What of an agent's output says why it failed: its last error, or else its last line; without the
+    time, and without secrets.
 
     said
         What it printed on standard error, or else on standard output.
@@ -321,13 +329,15 @@ def answer(said, params, secrets=()):
         More text that isn't shown.
     """
     lines = [line.strip() for line in said.splitlines() if line.strip()]
-    last = lines[-1].partition("ERROR: ")[2] or lines[-1] if lines else "it says nothing"
+    lines = [line for line in lines if not line.endswith(_USAGE_HINT)]
+    errors = [error for line in lines if (error := line.partition("ERROR: ")[2])]
+    last = (errors or lines or ["it says nothing"])[-1]
     secret = {
         str(value) for name, value in params.items() if cib_values.masked(value, name) != value
     }
     for each in sorted({*secret, *secrets}, key=len, reverse=True):
         last = last.replace(each, "****") if each else last
-    return last
+    return _LOGIN_IN_URL.sub("****", _PYTHON_OBJECT.sub("", last))
 
 
 def has_secrets_of_pacemaker(params):

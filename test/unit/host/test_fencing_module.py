@@ -35,8 +35,9 @@ def module(load_file, pure, tmp_path, monkeypatch):
     ):
         asked = []
 
-        def run(command, stdin, seconds, env):
-            assert env == {"PCMK_service": "pacemaker-fenced"}
+        def run(command, stdin, seconds, env, clean_env):
+            assert env == {"https_proxy": "the fencer's", "PCMK_service": "pacemaker-fenced"}
+            assert clean_env
             said = dict(line.split("=", 1) for line in stdin.splitlines())
             program = said.get("password_script")
             password = program and subprocess.run(
@@ -50,6 +51,7 @@ def module(load_file, pure, tmp_path, monkeypatch):
             "host/fencing/cmha_fencing.py",
             salt={
                 "cmha_bounded.run": run,
+                "fencer_environment.read": lambda init: {"https_proxy": "the fencer's"},
                 "crm_change.plan": lambda declared: {"changes": dict.fromkeys(changes)},
                 "crm.query": lambda: pure("cib.configuration").masked_xml(cib or EMPTY_CIB),
                 "crm.export": lambda secrets: pure("cib.configuration").export(cib, secrets),
@@ -178,8 +180,8 @@ def test_a_device_that_pacemaker_would_send_two_plugs_does_not_work(module):
     answer = host.ask("stonith:fence_x", {"plug": "vm1"}, "cms2")
     assert (answer["works"], host.asked) == (False, [])
     assert answer["why"] == (
-        "it has plug=vm1, and Pacemaker would send port, the node's name, beside it; add "
-        "pcmk_host_argument: plug"
+        "the device has plug=vm1, and Pacemaker would also send the node's name as port, so the agent may "
+        "switch the wrong machine; add pcmk_host_argument: plug to the device's params"
     )
 
 
@@ -192,7 +194,7 @@ def test_pacemaker_sends_plug_from_3_0_1_on(module, version, takes, other):
     host.__salt__["crm.version"] = lambda: version
     host.__salt__["crm_agents.parameters"] = lambda agent: {"plug": {}, "port": {}}
     assert host.ask("stonith:fence_x", {takes: "3"}, "cms2")["works"]
-    assert f"would send {takes}" in host.ask("stonith:fence_x", {other: "3"}, "cms2")["why"]
+    assert f"name as {takes}" in host.ask("stonith:fence_x", {other: "3"}, "cms2")["why"]
     host.ask("stonith:fence_x", {}, "cms2")
     assert host.asked[-1][1] == {takes: "cms2", "action": "status"}
 
@@ -269,7 +271,8 @@ def test_the_agent_of_sbd_gets_its_settings_as_from_pacemaker(module, tmp_path, 
 
 def test_an_agent_that_is_not_asked(module):
     host, agent = module(1), "stonith:reboot"
-    assert ask(host, agent) == {"works": None, "why": f"{agent} isn't asked", "late": False}
+    answer = ask(host, agent)
+    assert (answer["works"], answer["late"], agent in answer["why"]) == (None, False, True)
     assert host.asked == []
 
 
@@ -478,7 +481,7 @@ def test_corosync_waits_no_longer_for_a_node_that_is_off(module):
         "a\nruntime.votequorum.wait_for_all_status (u8) = 1\nb"
     )
     with pytest.raises(
-        host.CommandExecutionError, match="^cms1: it has no quorum still: no access"
+        host.CommandExecutionError, match="^cms1: Corosync still waits .*: no access"
     ):
         host.confirm_off("cms2")
     assert asked[1] == ["corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"]
@@ -642,3 +645,35 @@ def test_one_that_was_stopped_is_not_asked_beside_others(module, pure, section, 
     host = module(0, cib=pure("cib.configuration").difference(EMPTY_CIB, there)["xml"])
     host.__salt__["crm.node"] = lambda: "cms1"
     assert list(host.there(["cms1", "cms2"])) == asked
+
+
+def test_a_password_that_was_added_before_the_start_is_still_to_be_tried(module):
+    host = module(0)
+    host.add_missing_passwords()
+    printed = subprocess.run(
+        [host.place / "fence-cms2"], capture_output=True, text=True, check=True
+    )
+    assert (printed.stdout.rstrip("\n"), host.missing_passwords()) == (PASSWORD, [])
+    assert "fence-cms2" in host.keep_passwords()
+    assert host.unkept_passwords() == []
+
+
+def test_a_password_that_is_there_isnt_replaced_before_the_start(module):
+    host = module(0)
+    host.keep_passwords()
+    (host.place / "fence-cms2").write_text("the old one")
+    host.add_missing_passwords()
+    assert (host.place / "fence-cms2").read_text() == "the old one"
+
+
+@pytest.mark.parametrize(
+    ("printed", "why"),
+    [
+        ("12:00 ERROR: Failed: away\n\n12:00 ERROR: Please use '-h' for usage\n", "Failed: away"),
+        ("12:00 ERROR: Failed: away\n  warnings.warn(\n", "Failed: away"),
+        ("ERROR: E('<urllib3.Connection object at 0x7f3a>: refused')", "E('refused')"),
+        ("ERROR: no proxy at http://me:secret@proxy:1", "no proxy at http://****@proxy:1"),
+    ],
+)
+def test_the_reason_is_the_agents_last_error(module, printed, why):
+    assert ask(module(1, printed))["why"] == why

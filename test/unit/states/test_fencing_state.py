@@ -109,7 +109,7 @@ def test_what_the_cluster_would_go_on_using_is_told(state, test):
     assert ret["result"] is False
     assert ret["comment"].startswith(
         "fence-cms1 has the parameter password in the cluster, which pillar doesn't have: crm_resource "
-        "--resource fence-cms1 --delete-parameter password, or say it in pillar"
+        "--resource fence-cms1 --delete-parameter password"
     )
 
 
@@ -159,7 +159,7 @@ def test_what_pacemaker_would_pass_over_is_refused(state, test):
 def test_a_device_that_fails_the_proof_is_told_with_what_the_old_ones_would_do(state):
     host, _ = state(DEVICES, ANSWERS["fails"], unsafe=["old: it writes to /dev/a"])
     assert host.proven("cmf", DEVICES)["comment"].endswith(
-        "at the next crash; as the cluster is now: old: it writes to /dev/a"
+        "; as the cluster is now: old: it writes to /dev/a"
     )
 
 
@@ -256,3 +256,27 @@ def test_a_device_that_pillar_takes_away_need_not_work(state):
     module, _ = state(new=[], answer=None, misses="SBD here watches no disk")
     assert module.proven("cmf", {}, NODES)["result"] is False
     assert module.proven("cmf", {}, NODES, absent=list(DEVICES))["result"] is True
+
+
+@pytest.mark.parametrize(
+    ("missing", "running", "test", "outcome"),
+    [
+        (["fence-cms2"], False, False, (True, ["fence-cms2"], 1)),
+        (["fence-cms2"], False, True, (None, ["fence-cms2"], 0)),
+        (["fence-cms2"], True, False, (True, [], 0)),
+        ([], False, False, (True, [], 0)),
+    ],
+)
+def test_missing_passwords_are_written_only_before_a_start(
+    load_file, missing, running, test, outcome
+):
+    written = []
+    salt = {
+        "crm.running": lambda: running,
+        "cmha_fencing.missing_passwords": lambda: missing,
+        "cmha_fencing.add_missing_passwords": lambda: written.append(True),
+    }
+    ret = load_file("_states/cmha_fencing.py", salt=salt, opts={"test": test}).passwords_present(
+        "a"
+    )
+    assert (ret["result"], list(ret["changes"]), len(written)) == outcome

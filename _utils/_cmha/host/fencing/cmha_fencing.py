@@ -20,6 +20,7 @@ from _cmha.fencing import sbd as fencing_sbd
 from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__, __pillar__
+from _cmha.host.fencing import fencer_environment
 from _cmha.host.pacemaker import crm, crm_agents
 from _cmha.host.sbd import cmha_sbd
 from _cmha.host.system import cmha_bounded
@@ -167,9 +168,7 @@ def unconfigured(xml=None):
     held = {line.strip() for line in answer["stdout"].splitlines()} - {"", _OF_A_WATCHDOG}
     there = _primitives(xml)
     return sorted(
-        name
-        for name in held
-        if not _COUNTED.fullmatch(name) and name.partition(":")[0] not in there
+        name for name in held if len(name.split()) == 1 and name.partition(":")[0] not in there
     )
 
 
@@ -210,7 +209,7 @@ def ask(  # noqa: PLR0917
     agent, params, target, device=None, online=True, seconds=_PATIENCE, with_cib=False
 ):
     """
-    Ask the agent of a fence device whether a node is on. Nothing is switched.
+    Ask the agent of a fence device whether a node is on, in the fencer's environment. Nothing is switched.
 
     agent
         As in a primitive: ``stonith:fence_ipmilan``.
@@ -245,7 +244,7 @@ def ask(  # noqa: PLR0917
     program = fence_agents.program(agent)
     plugin = fence_agents.plugin(agent)
     if not program and not plugin:
-        return _answer(None, f"{agent} isn't asked")
+        return _answer(None, f"{agent} isn't asked: cmha can't run that kind of agent")
     path = salt.utils.path.which(program or _CALLS_PLUGINS)
     if path is None:
         return _answer(False, _there_is_no(program or plugin))
@@ -254,7 +253,7 @@ def ask(  # noqa: PLR0917
     if twice:
         return _answer(False, _twice_line(params, twice))
     of_sbd = cmha_sbd.environment() if fencing_sbd.writes_to_disk(agent) else {}
-    env = {**of_sbd, **_AS_PACEMAKER}
+    env = {**fencer_environment.read(__grains__.get("init")), **of_sbd, **_AS_PACEMAKER}
     with _with_passwords(params, device) as tried:
         if program:
             actions = crm_agents.actions(agent)
@@ -262,7 +261,7 @@ def ask(  # noqa: PLR0917
         else:
             question = fence_agents.question_to_plugin(agent, tried)
         limit = cmha_bounded.stretched(seconds)
-        said = cmha_bounded.run([path], stdin=question, seconds=limit, env=env)
+        said = cmha_bounded.run([path], stdin=question, seconds=limit, env=env, clean_env=True)
     return _judged(said, params, target, online)
 
 
@@ -333,8 +332,8 @@ def _takes():
 def _twice_line(params, sent):
     (own,) = {"port", "plug"} - {sent}
     return (
-        f"it has {own}={params[own]}, and Pacemaker would send {sent}, the node's name, beside it; add "
-        f"pcmk_host_argument: {own}"
+        f"the device has {own}={params[own]}, and Pacemaker would also send the node's name as {sent}, so "
+        f"the agent may switch the wrong machine; add pcmk_host_argument: {own} to the device's params"
     )
 
 
@@ -357,7 +356,10 @@ def fence(node, seconds=1200):
         raise CommandExecutionError(f"{__grains__['id']}: {node} wasn't fenced: {said}")
     history = cmha_bounded.run(["stonith_admin", "--history", node])
     lines = [line.strip() for line in history["stdout"].splitlines() if node in line]
-    return {"seconds": took, "said": lines[0] if lines else "Pacemaker remembers nothing of it"}
+    return {
+        "seconds": took,
+        "said": lines[0] if lines else "Pacemaker's history has no such fencing",
+    }
 
 
 def _for_a_device():
@@ -400,7 +402,9 @@ def stop_waiting_for_all() -> None:
         answer = cmha_bounded.run(["corosync-cmapctl", "-s", *_NO_MORE_WAITING])
         if answer["retcode"] != 0:
             said = crm_commands.said(answer)
-            raise CommandExecutionError(f"{__grains__['id']}: it has no quorum still: {said}")
+            raise CommandExecutionError(
+                f"{__grains__['id']}: Corosync still waits for the other host, and gives no quorum: {said}"
+            )
 
 
 def keep_passwords():
@@ -412,17 +416,32 @@ def keep_passwords():
     """
     wanted = {kept["file"]: kept for kept in _passwords()}
     changed = unkept_passwords()
-    try:
+    with _writing_passwords():
         for name in changed:
             if name in wanted:
                 private_file.put(_path(name), *_to_write(wanted[name]))
             else:
                 os.unlink(_path(name))
+    return changed
+
+
+def add_missing_passwords() -> None:
+    """Each file is read-only, and so isn't yet as pillar has it: its device is still tried from this host."""
+    with _writing_passwords():
+        for kept in _passwords():
+            if _read(_path(kept["file"])) is None:
+                read_only = {**kept, "mode": kept["mode"] & ~stat.S_IWUSR}
+                private_file.put(_path(kept["file"]), *_to_write(read_only))
+
+
+@contextlib.contextmanager
+def _writing_passwords():
+    try:
+        yield
     except OSError as error:
         raise CommandExecutionError(
             f"{__grains__['id']}: {error.filename}: {error.strerror}; the password can't be kept there"
         ) from None
-    return changed
 
 
 def unkept_passwords():
