@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from _cmha.cloudera import needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
-from _cmha.util.host_facts import Directory, Mount
+from _cmha.util.host_facts import Directory, Disk, Mount
 from _cmha.util.ip_addresses import is_address
 
 _MIB = 1024 * 1024
@@ -16,20 +16,56 @@ _FULL_BYTES, _LOW_BYTES = 64 * 1024, 100 * _MIB
 _SETTLED_SECONDS = 300
 # Others may number their files anew on each host
 _WITH_STABLE_INODES = ("nfs", "fuse.glusterfs", "ceph", "gfs2", "ocfs2", "gpfs", "ext", "xfs")
+_OF_DISKS = ("ext", "xfs", "btrfs", "zfs", "jfs", "reiserfs", "f2fs", "fuseblk")
+_FOR_A_DISK = (
+    "never mount one disk on both hosts, which destroys its files. Let a Filesystem resource of "
+    "Pacemaker mount the disk, with noauto in /etc/fstab, or share the directory by NFS"
+)
+
+
+def disk_of_its_own(host: Host) -> Iterator[Fault]:
+    """Hosts may name one LUN differently. A directory that Pacemaker mounts counts too."""
+    for path, each in host.needs["directories"].items():
+        if (disk := each.get("disk")) and disk["point"] in (path, each["real"]):
+            yield _in_fstab(host.name, path, disk)
+
+
+def same_disk(host: Host, peer: Host) -> Iterator[Fault]:
+    """A disk that a link or a bind mount leads to may be a local one, unless both hosts name it alike."""
+    others = [
+        disk["device"] for it in peer.needs["directories"].values() if (disk := it.get("disk"))
+    ]
+    for path, each in host.needs["directories"].items():
+        if (disk := each.get("disk")) and disk["device"] in others:
+            yield _in_fstab(f"{host.name} and on {peer.name}", path, disk)
+
+
+def _in_fstab(hosts: str, path: str, disk: Disk) -> Fault:
+    text = f"/etc/fstab on {hosts} mounts the disk {disk['device']} ({disk['kind']}) for {path}"
+    return Fault(f"disk {disk['point']}", text, _FOR_A_DISK)
+
+
+def _unless_disk(advice: str, *directories: Directory) -> str:
+    """An advice to mount is only for what two hosts may mount at once."""
+    kinds = (each["source"].get("kind", "") for each in directories if each["source"])
+    is_named = any(each.get("disk") for each in directories)
+    return _FOR_A_DISK if is_named or any(it.startswith(_OF_DISKS) for it in kinds) else advice
 
 
 def hanging(host: Host) -> Iterator[Fault]:
     for path, each in host.directories.items():
         if each["error"]:
             text = f"{path} hangs or is broken on {host.name} ({each['error']})"
-            yield Fault(path, text, "check its file server, then mount it again")
+            yield Fault(
+                path, text, _unless_disk("check its file server, then mount it again", each)
+            )
 
 
 def unmounted(host: Host) -> Iterator[Fault]:
     for each in host.directories.values():
         if point := each["unmounted"]:
             text = f"{point} isn't mounted on {host.name}, though /etc/fstab names it"
-            yield Fault(point, text, f"on {host.name}: mount {point}")
+            yield Fault(point, text, _unless_disk(f"on {host.name}: mount {point}", each))
 
 
 def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
@@ -38,7 +74,9 @@ def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
             text = (
                 f"{path} is local on {host.name}, and mounted from {_source(mount)} on {peer.name}"
             )
-            advice = f"add that mount to /etc/fstab on {host.name}, and mount it"
+            advice = _unless_disk(
+                f"add that mount to /etc/fstab on {host.name}, and mount it", other
+            )
             yield Fault(path, text, advice, bool(_show_the_same(own, other, host.now)))
 
 
@@ -60,7 +98,8 @@ def other_source(host: Host, peer: Host) -> Iterator[Fault]:
         here, there = _source(one), _source(two)
         text = f"{path} is mounted from {here} on {host.name}, and from {there} on {peer.name}"
         text += "" if is_same is None else ", and shows other files"
-        yield Fault(path, text, "mount the same source on both", not _are_two(own, other))
+        advice = _unless_disk("mount the same source on both", own, other)
+        yield Fault(path, text, advice, not _are_two(own, other))
 
 
 def _show_the_same(own: Directory, other: Directory, now: float) -> bool | None:
@@ -86,13 +125,15 @@ def missing(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _on_both(host, peer):
         if own["exists"] is False and other["exists"] and path in host.usable_directories():
             text = f"{path} is missing on {host.name}, and is there on {peer.name}"
-            yield Fault(path, text, "create it, and mount the shared storage there")
+            advice = _unless_disk("create it, and mount the shared storage there", other)
+            yield Fault(path, text, advice)
 
 
 def read_only(host: Host) -> Iterator[Fault]:
     for path, each in _written(host).items():
         if each["read_only"]:
-            yield Fault(path, f"{path} is read-only on {host.name}", "mount and export it with rw")
+            advice = _FOR_A_DISK if each.get("disk") else "mount and export it with rw"
+            yield Fault(path, f"{path} is read-only on {host.name}", advice)
 
 
 def forbidden(host: Host) -> Iterator[Fault]:

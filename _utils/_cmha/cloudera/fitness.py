@@ -7,7 +7,7 @@ plainly missing. What rests on names, on shell code or on a guess at a path only
 What the running service needed at its start, and is gone or refused now, is certain on whichever host. So a
 fault that both hosts have is found too.
 
-A new item is a row here, and a row in docs/cloudera-manager.md.
+A new item is a row here, and a row in docs/standby-checks.md.
 """
 
 from __future__ import annotations
@@ -73,6 +73,8 @@ ITEMS = (
     Item("mounts", _BOTH, _FAILS, code="directory-not-mounted", equal=directories.not_shared),
     Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.other_source),
     Item("mounts", _BOTH, _FAILS, code="mount-source-mismatch", equal=directories.local_on_peer),
+    Item("mounts", _BOTH, _MAY, code="disk-in-fstab", each=directories.disk_of_its_own),
+    Item("mounts", _BOTH, _MAY, code="disk-in-fstab", equal=directories.same_disk),
     Item("directories", _SERVER, _FAILS, code="directory-unusable", equal=directories.missing),
     Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.read_only),
     Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.forbidden_on_mount),

@@ -14,6 +14,7 @@ import time
 from dataclasses import dataclass
 from typing import Any
 
+from _cmha.cloudera.disks import Disks
 from _cmha.util import mounts, regular_file, x509
 from _cmha.util.deadline import call_within
 from _cmha.util.host_facts import Entry, File
@@ -93,8 +94,20 @@ class HostFiles:
             return error.strerror if isinstance(error, regular_file.RefusedError) else None
         return None
 
+    def disks(self) -> Disks:
+        return Disks(self.root, self.text("/etc/fstab"), self.text("/proc/self/mountinfo"))
+
     def directory(self, path: str, is_quick: bool = False) -> dict[str, Any]:
         """``is_quick`` leaves out its entries, and the rights of a local directory."""
+        disks = self.disks()
+        if (entry := disks.find(path)) is None:
+            return self._inspect(path, is_quick)
+        disk = {"point": entry.point, "device": entry.device, "kind": entry.kind}
+        if disks.is_mounted_by_access(path):
+            return {**unseen_directory(path, None), "unmounted": entry.point, "disk": disk}
+        return {**self._inspect(path, is_quick), "disk": disk}
+
+    def _inspect(self, path: str, is_quick: bool) -> dict[str, Any]:
         real = self.resolve(path)
         found = {**unseen_directory(path, None), "real": real}
         try:

@@ -6,7 +6,7 @@ import json
 import os
 import select
 import signal
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
@@ -14,7 +14,7 @@ from typing import Any
 from _cmha.cloudera import hang_ups, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.inspected_host import REACH
-from _cmha.cloudera.needs import Looks
+from _cmha.cloudera.needs import Looks, list_mountable
 from _cmha.util import mounts, tcp
 from _cmha.util.deadline import call_all_within
 
@@ -124,24 +124,26 @@ class Prober:
 
     def _of_agent(self, hints: Hints) -> Looks:
         looks: Looks = {
-            "agent": partial(needs_agent.try_agent, self._host, _CONNECTION_SECONDS),
-            "lib_dir": partial(needs_agent.find_lib_dir, self._host),
+            "agent": partial(self._with_settings, needs_agent.try_agent, _CONNECTION_SECONDS),
+            "lib_dir": partial(self._with_settings, needs_agent.find_lib_dir),
         }
         if "server" in self._skipped:
             return looks
         if hints.has_settings:
-            looks[REACH] = partial(needs_agent.try_server, self._host, _CONNECTION_SECONDS)
+            looks[REACH] = partial(self._with_settings, needs_agent.try_server, _CONNECTION_SECONDS)
         elif hints.peers_server:
             looks[REACH] = partial(_try_address, hints.peers_server)
         return looks
+
+    def _with_settings(self, look: Callable[..., Any], *arguments: float) -> Any:
+        return None if needs_agent.would_mount_disk(self._host) else look(self._host, *arguments)
 
     def _note(
         self, found: dict[str, Any], directories: Collection[str], do_misses_matter: bool
     ) -> None:
         self.agent_answers = found.get("agent")
         self.lib_dir = found.get("lib_dir") or self.lib_dir
-        points = {each["unmounted"] for path in directories if (each := found.get(path))}
-        self.unmounted = sorted(points - {None})
+        self.unmounted = list_mountable(found.get(path) for path in directories)
         servers = sorted((found.get(_SERVERS) or {}).items())
         self.reaches = [to for to, is_reached in servers if is_reached]
         self.misses = [to for to, is_reached in servers if do_misses_matter and not is_reached]

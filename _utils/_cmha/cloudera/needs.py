@@ -10,7 +10,7 @@ from __future__ import annotations
 import glob
 import os
 import re
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import partial
 from typing import Any
 
@@ -77,6 +77,8 @@ def gather(
         del looks["reach"]
     if "certificates" in skipped:
         del looks["presented"]
+    if role == "agent" and needs_agent.would_mount_disk(host):
+        looks = {name: it for name, it in looks.items() if name not in (*of_role, "likely")}
     found = call_all_within(seconds, looks)
     _set_apart_what_is_late(found)
     lib_dir = (found.get("agent") or {}).get("lib_dir", needs_agent.STATE_DIRECTORY)
@@ -90,7 +92,7 @@ def gather(
     installed = found.get("packages") or packages.Installed({}, [])
     late = f"no answer within {seconds:g} s"
     single = ("user", "server", "agent", "reach", "admission", "listening", "identity")
-    unmounted = {each["unmounted"] for path in directories if (each := found.get(path))} - {None}
+    unmounted = list_mountable(found.get(path) for path in directories)
     return {
         **{name: found.get(name) for name in single},
         **{name: found.get(name) for name in ("running", "unit", "likely", "descriptors", "late")},
@@ -108,6 +110,12 @@ def gather(
             for path in directories
         },
     }
+
+
+def list_mountable(directories: Iterable[Mapping[str, Any] | None]) -> list[str]:
+    """The points of these directories that aren't mounted, and that cmha may mount."""
+    points = {each["unmounted"] for each in directories if each and not each.get("disk")}
+    return sorted(points - {None})
 
 
 def with_replaced(needs: Any, noted: dict[str, Any] | None) -> Any:

@@ -61,6 +61,11 @@ def without_unused_directories(needs: Needs, roles: set[str]) -> Needs:
     return {**needs, "directories": used}
 
 
+def would_mount_disk(host: HostFiles) -> bool:
+    """Whether to read the agent's files would set off the automount of a disk, which the peer may have."""
+    return host.disks().is_mounted_by_access(SETTINGS_DIRECTORY, STATE_DIRECTORY)
+
+
 def find_lib_dir(host: HostFiles) -> str:
     named = (read_section(host, "General") or {}).get("lib_dir", "")
     return os.path.normpath(named) if named.startswith("/") else STATE_DIRECTORY

@@ -7,6 +7,8 @@ import os
 from collections.abc import Collection
 from typing import Any
 
+from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.cloudera import cmha_roles
 from _cmha.host.cloudera.inventory_files import Files
 from _cmha.host.cloudera.served_note import Note
@@ -20,6 +22,9 @@ _LOOK_SECONDS = 2
 
 def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] | None:
     """This host's note, compared with the host as it is now."""
+    # an inventory looks into each of Cloudera's directories
+    if HostFiles().disks().is_mounted_by_access(needs_server.DIRECTORY, *needs_agent.DIRECTORIES):
+        return None
     note = _note(service, cluster_mounts)
     return note.compare() if note else None
 

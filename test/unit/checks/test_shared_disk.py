@@ -1,0 +1,121 @@
+"""A shared directory on a disk's own file system, which a second mount destroys: what cmha says of it."""
+# ruff: noqa: F811 (the fixture is imported)
+
+import os
+
+import pytest
+from cloudera_host import AGENT_STATE, SERVER_STATE, world  # noqa: F401 (a fixture)
+
+from _cmha.checks import standby
+
+FSTAB, MOUNTS = "/etc/fstab", "/proc/self/mountinfo"
+LUN = f"/dev/mapper/lun {SERVER_STATE} ext4 defaults 0 2\n"
+BOUND = f"UUID=1 /lun xfs rw\n/lun/cm {SERVER_STATE} none bind\n"
+
+
+def with_fstab(of_active, of_standby=None, path=SERVER_STATE):
+    """The active host has the directory on a disk. The standby hasn't mounted it."""
+
+    def change(active, other):
+        for host, text in ((active, of_active), (other, of_standby)):
+            host.unmount(path)
+            host.write(FSTAB, of_active if text is None else text)
+        active.add(MOUNTS, f"2 1 8:2 / {path} rw - ext4 /dev/mapper/lun rw\n")
+        other.show("3")
+
+    return change
+
+
+def link_to(target):
+    def change(*hosts):
+        for host in hosts:
+            host.remove(SERVER_STATE)
+            (host.root / SERVER_STATE[1:]).symlink_to(f"../..{target}")
+
+    return change
+
+
+def warned_hosts(world, *changes):
+    world.status("server", changes)
+    facts = {host: {"needs": world.needs[host], "cluster": {"is": "none"}} for host in "ab"}
+    found = standby.find_for_preflight({**world.pair, "preflight": {}}, facts)
+    return [
+        each.host for each in found if (each.code, each.severity) == ("disk-in-fstab", "warning")
+    ]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [LUN, LUN.replace("ext4", "auto"), LUN.replace("defaults", "noauto,x-systemd.automount")],
+)
+def test_preflight_warns_of_a_disk_that_both_hosts_mount_by_themselves(world, line):
+    assert warned_hosts(world, with_fstab(line)) == ["a", "b"]
+
+
+def test_preflight_warns_of_a_disk_behind_a_bind_mount(world):
+    assert warned_hosts(world, with_fstab(BOUND))
+
+
+def test_preflight_warns_of_a_disk_behind_a_link(world):
+    assert warned_hosts(world, with_fstab("UUID=1 /lun xfs rw\n"), link_to("/lun/cm"))
+
+
+def test_preflight_warns_of_an_old_line_for_a_disk_that_pacemaker_mounts(world):
+    def declare(active, _):
+        active.declare("Filesystem", {"directory": SERVER_STATE})
+
+    assert warned_hosts(world, with_fstab("", LUN), declare) == ["b"]
+
+
+@pytest.mark.parametrize(
+    "fstabs",
+    [
+        ["UUID=1 /var xfs rw\nUUID=2 /var/lib xfs rw\n"],
+        [LUN.replace("defaults", "noauto")],
+        [LUN.replace("ext4", "gfs2")],
+        [f"tmpfs {SERVER_STATE} tmpfs rw\n"],
+        [f"{BOUND}nas:/cm /lun/cm nfs rw\n"],
+        [BOUND, BOUND.replace("UUID=1", "UUID=2")],
+    ],
+    ids=["/var of clones", "noauto", "GFS2", "tmpfs", "NFS on a local disk", "two local disks"],
+)
+def test_preflight_leaves_other_lines_of_fstab_alone(world, fstabs):
+    assert warned_hosts(world, with_fstab(*fstabs)) == []
+
+
+@pytest.mark.parametrize(
+    ("fstabs", "mounted", "code"),
+    [
+        ([LUN], None, "directory-not-mounted"),
+        ([BOUND], None, "directory-not-mounted"),
+        ([LUN, ""], None, "directory-not-mounted"),
+        (["", ""], None, "directory-not-mounted"),
+        (["", ""], "/dev/sdb", "mount-source-mismatch"),
+        ([LUN], "/dev/mapper/lun", "directory-unusable"),
+    ],
+)
+def test_status_never_advises_to_mount_the_active_hosts_disk(world, fstabs, mounted, code):
+    def mount(_, other):
+        other.add(MOUNTS, f"2 1 8:2 / {SERVER_STATE} rw - ext4 {mounted} rw\n")
+        if code == "directory-unusable":
+            other.show()
+            other.volume(SERVER_STATE, f_flag=os.ST_RDONLY)
+
+    report = world.status("server", [with_fstab(*fstabs), *([mount] if mounted else [])])
+    (found,) = report["findings"]
+    assert (report["health"], found["code"]) == ("poor", code)
+    assert "Filesystem resource" in found["advice"]
+
+
+@pytest.mark.parametrize(("role", "path"), [("server", SERVER_STATE), ("agent", AGENT_STATE)])
+def test_status_sets_off_no_automount_of_a_disk(world, role, path):
+    touches = []
+
+    def wait_for_access(_, other):
+        other.add(MOUNTS, f"3 1 0:7 / {path} rw - autofs systemd-1 rw\n")
+        other.volume(path, wait=lambda: touches.append(path))
+
+    line = f"/dev/mapper/lun {path} ext4 x-systemd.automount\n"
+    report = world.status(role, [with_fstab(line, path=path), wait_for_access])
+    assert (touches, world.needs["b"]["identity"]) == ([], None)
+    assert [each["code"] for each in report["findings"]] == ["directory-not-mounted"]
