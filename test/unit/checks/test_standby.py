@@ -288,7 +288,7 @@ def test_each_code_of_the_table_has_a_case():
 
 
 def test_each_item_is_documented(formula):
-    page = (formula / "docs/cloudera-manager.md").read_text()
+    page = (formula / "docs/standby-checks.md").read_text()
     assert [name for name in fitness.NAMES if f"\n| `{name}` |" not in page] == []
 
 
