@@ -38,4 +38,19 @@ def database() -> dict[str, Any] | None:
     return cmha_needs.database()
 
 
+def names(role: str) -> dict[str, Any]:
+    """
+    Whether the names resolve that the service needs here. Waits up to two minutes for silent name servers.
+
+    role
+        ``server`` or ``agent``.
+
+    Returns a mapping: ``reach``, with the address of the database or of the server and its ``fault``; and
+    ``listening``, with the agent's own name and its ``address``. Each may be ``None``.
+
+    CLI Example: ``salt cms2 cmha_needs.names server``
+    """
+    return cmha_needs.names(role)
+
+
 doors.add_old_names(globals())

@@ -25,6 +25,7 @@ from facts import FLAGS, health
 
 from _cmha.actions import second_look
 from _cmha.checks import status
+from _cmha.cloudera import host_files
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.needs import with_replaced
 from _cmha.master import answers
@@ -61,6 +62,12 @@ def certificate(name, days=20000, names=()):
     if names:
         made = made.add_extension(x509.SubjectAlternativeName(map(x509.DNSName, names)), False)
     return made.sign(_key(name), hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
+
+
+def private_key(name):
+    """Of ``certificate(name)``."""
+    form = (serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8)
+    return _key(name).private_bytes(*form, serialization.NoEncryption()).decode()
 
 
 def _family(address):
@@ -245,6 +252,10 @@ class World:
 
     def status(self, role, changes, **settings):
         self.hosts = {name: ClouderaHost(self._directory / name, role, self._port) for name in "ab"}
+        return self.status_after(role, changes, **settings)
+
+    def status_after(self, role, changes, **settings):
+        """Of the same hosts, after more changes."""
         self.skipped = settings.get("skipped", ())
         for change in changes:
             change(*self.hosts.values())
@@ -268,7 +279,7 @@ class World:
             ],
             **settings,
         }
-        facts = {name: self._health(name) for name in "ab"}
+        facts = self.facts = {name: self._health(name) for name in "ab"}
         second_look.seek_java(self, [(self.pair, facts)])
         if settings.get("knocks"):
             second_look.try_ports([(self.pair, facts)])
@@ -298,6 +309,7 @@ class World:
             patch.setattr(socket, "getaddrinfo", host.getaddrinfo)
             patch.setattr(presented_certificate, "read_end", lambda *_: None)  # the port is mute
             patch.setattr(HostFiles, "permits", host.permits)
+            patch.setattr(host_files, "_become_user", list)
             patch.setattr(HostFiles, "_entries", lambda *_: host.entries)
             return getattr(module, function)(*arguments, **options)
 

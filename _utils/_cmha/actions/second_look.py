@@ -1,4 +1,4 @@
-"""What can be asked of a standby only when the active host has said what the service uses."""
+"""What is asked of a host only when the first answers of its pair give a reason."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 
 from _cmha.cloudera.faults_of_software import has_java
 from _cmha.util import tcp
-from _cmha.util.host_facts import Health, Needs, Running
+from _cmha.util.host_facts import Health, Lookups, Needs, Running
 
 # Each pair, with its hosts' ``cmha_host.health`` by minion id. What is found is added to their ``needs``.
 Answers = Iterable[tuple[Mapping[str, Any], Mapping[str, Health]]]
@@ -45,6 +45,39 @@ def try_proxy(master: Any, answers: Answers) -> None:
     ).items():
         if isinstance(reach, dict) and reach["fault"] == tcp.HANGS_UP:
             doubted[host]["reach"] = {"to": reach["to"], "fault": reach["fault"]}
+
+
+def await_names(
+    master: Any, pair: Mapping[str, Any], facts: Mapping[str, Health], known: dict[str, Any]
+) -> None:
+    """
+    For an action: the resolver's own verdict, where a name server was too late for status.
+
+    ``known`` keeps the answers by host, so that an action waits once while the name server stays late. A host
+    of an earlier release can't be asked, and keeps its warning.
+    """
+    late = {
+        host: needs
+        for host, each in facts.items()
+        if (needs := each.get("needs"))
+        and (needs.get("late") or {}).keys() & {"lookup", "own name"}
+    }
+    for host in known.keys() - late.keys():
+        del known[host]
+    if due := [host for host in late if host not in known]:
+        with master.printed(f"{pair['pair']}: wait for the name servers of {' and '.join(due)}"):
+            known.update(master.ask(due, "cmha_needs.names", pair["role"]))
+    for host, needs in late.items():
+        if not isinstance(known[host], Exception):
+            _add_lookups(needs, known[host])
+
+
+def _add_lookups(needs: Needs, found: Lookups) -> None:
+    late = needs["late"] = dict(needs.get("late") or {})
+    if found["reach"] and late.pop("lookup", None):
+        needs["reach"] = found["reach"]
+    if found["listening"] and late.pop("own name", None):
+        needs["listening"] = found["listening"]
 
 
 def try_ports(answers: Answers) -> None:

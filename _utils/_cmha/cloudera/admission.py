@@ -15,7 +15,7 @@ from urllib.parse import parse_qsl
 
 from _cmha.cloudera import java_options, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import postgresql, regular_file, tcp
+from _cmha.util import postgresql, regular_file, tcp, tls_handshake
 from _cmha.util.host_facts import Admission
 
 # The driver's options that have no part in a login. With any other that cmha doesn't follow, it doesn't try.
@@ -112,7 +112,7 @@ def _judge_row(name: str, port: str | None, login: postgresql.Login, row: list[s
     return {**_outcome(name, port, None), "instance": f"{login.database} {started}"}
 
 
-def try_handshake(host: HostFiles, seconds: float) -> Admission | None:
+def try_handshake(host: HostFiles, seconds: float) -> Mapping[str, object] | None:
     general = needs_agent.read_section(host, "General")
     needs_command = (needs_agent.read_section(host, "Security") or {}).get("client_keypw_cmd")
     if general is None or needs_command or not needs_agent.uses_tls(host):
@@ -123,17 +123,25 @@ def try_handshake(host: HostFiles, seconds: float) -> Admission | None:
             context = _agents_context(host, files)
     except (OSError, ValueError) as error:
         return _outcome(name, port, f"its key and certificates don't load: {_reason(error)}")
-    try:
-        plain = tcp.connect(name, int(port), seconds)
-    except (OSError, ValueError, OverflowError):
-        return None
-    try:
-        with plain, context.wrap_socket(plain, server_hostname=name):
-            return _outcome(name, port, None)
-    except socket.timeout:
-        return None
-    except OSError as error:
-        return {**_outcome(name, port, _reason(error)), "has_expired": _is_for_expiry(error)}
+    with contextlib.suppress(OSError, ValueError, OverflowError):
+        return _judge_handshake(context, name, port, seconds)
+    return None
+
+
+def _judge_handshake(
+    context: ssl.SSLContext, name: str, port: str, seconds: float
+) -> Mapping[str, object]:
+    """TLS 1.2 comes first, since its handshake ends with the server's verdict on the client."""
+    context.maximum_version = ssl.TLSVersion.TLSv1_2
+    error = tls_handshake.find_error(context, name, int(port), seconds)
+    if tls_handshake.is_hang_up(error) and tcp.hangs_up(name, int(port), seconds / 2):
+        return {**_outcome(name, port, None), "has_no_server": True}
+    if tls_handshake.may_be_of_version(error):
+        context.maximum_version = ssl.TLSVersion.MAXIMUM_SUPPORTED
+        error = tls_handshake.find_error(context, name, int(port), seconds)
+    if error is None:
+        return _outcome(name, port, None)
+    return {**_outcome(name, port, _reason(error)), "has_expired": _is_for_expiry(error)}
 
 
 def _is_for_expiry(error: OSError) -> bool:
@@ -153,8 +161,6 @@ def _agents_context(host: HostFiles, files: contextlib.ExitStack) -> ssl.SSLCont
         for name in ("verify_cert_file", "verify_cert_dir", "client_cert_file", "client_key_file")
     )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # with 1.3 the handshake ends before the server has judged the client's certificate
-    context.maximum_version = ssl.TLSVersion.TLSv1_2
     if authorities or directory:
         context.load_verify_locations(authorities and checked(authorities), directory)
     else:

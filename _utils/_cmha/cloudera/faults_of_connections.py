@@ -34,6 +34,24 @@ def late_lookup(host: Host) -> Iterator[Fault]:
         yield Fault(REACH, text, "check /etc/resolv.conf there", is_guess=True)
 
 
+def late_own_name(host: Host) -> Iterator[Fault]:
+    if name := host.late.get("own name"):
+        text = f"whether the agent of {host.name} can listen on {name} isn't known: its name server is late"
+        yield Fault("listening address", text, "map that name in /etc/hosts there")
+
+
+def balancer_hangs_up(host: Host, peer: Host) -> Iterator[Fault]:
+    """A server that starts is no fault of this pair's. ``site_server.py`` tells of one that is down."""
+    if not (to := host.late.get("server")):
+        return
+    if peer.admission and not peer.admission["refusal"]:
+        text = f"the balancer at {to} hangs up on {host.name}, while {peer.name} reaches the server"
+        yield Fault(_ADMISSION, text, f"check the balancer's rules, and server_host in {CONFIG}")
+    else:
+        text = f"no Cloudera Manager Server answers behind {to}, as while the server starts"
+        yield Fault(_ADMISSION, text, host.where_server_is_told, is_guess=True)
+
+
 def port_taken(host: Host, peer: Host) -> Iterator[Fault]:
     """The standby's service may be set to another address, and ``::`` may be for IPv6 alone."""
     own = host.listening and host.listening["address"]

@@ -174,22 +174,24 @@ def _reaches(host: Host) -> bool | None:
 
 
 def database_unreachable(host: Host) -> Iterator[Fault]:
-    return _unreachable(host, "its database", PROPERTIES)
+    advice = f"check that it runs, then {PROPERTIES}, DNS and the firewalls"
+    if host.reach and host.reach["fault"] == tcp.HANGS_UP:
+        advice = "check the database behind that proxy"
+    return _unreachable(host, "its database", advice)
 
 
 def server_unreachable(host: Host) -> Iterator[Fault]:
-    return _unreachable(host, "Cloudera Manager Server", f"server_host in {CONFIG}")
+    advice = (
+        f"{host.where_server_is_told}, then check server_host in {CONFIG}, DNS and the firewalls"
+    )
+    return _unreachable(host, "Cloudera Manager Server", advice)
 
 
-def _unreachable(host: Host, what: str, setting: str) -> Iterator[Fault]:
+def _unreachable(host: Host, what: str, advice: str) -> Iterator[Fault]:
     if host.reach and host.reach["fault"]:
         text = f"{host.name} doesn't reach {what} at {host.reach['to']} ({host.reach['fault']})"
-        is_proxy = host.reach["fault"] == tcp.HANGS_UP
-        advice = (
-            "check the database behind that proxy"
-            if is_proxy
-            else f"check that it runs, then {setting}, DNS and the firewalls"
-        )
+        if host.reach["fault"] == tcp.UNRESOLVED:
+            advice = "check that name, /etc/resolv.conf and its name servers"
         yield Fault(REACH, text, advice)
 
 

@@ -6,14 +6,13 @@ import operator
 import re
 from collections.abc import Callable, Iterator, Mapping
 
-from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera import java_trial, needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
-from _cmha.util.host_facts import Needs, User
+from _cmha.util.host_facts import JavaTrial, Needs, User
 
 # More numbers than a version of Cloudera's has
 _PLACES = 8
-_SEARCHED = re.compile(r"/usr(/(java|lib/jvm|lib64/jvm|jdk64)/|/lib/j2|$)")
 
 
 def older_release(host: Host, peer: Host) -> Iterator[Fault]:
@@ -107,7 +106,7 @@ def _may_take_other_java(host: Host) -> bool:
         return bool(javas)
     is_computed = bool(host.needs["server"]) and host.needs["java"] is None
     has_changed = any(name.startswith("/etc/") for name in host.replaced)
-    return any(is_computed or has_changed or _SEARCHED.match(each) for each in javas)
+    return any(is_computed or has_changed or java_trial.SEARCHED.match(each) for each in javas)
 
 
 def names_no_java(host: Host) -> Iterator[Fault]:
@@ -116,6 +115,51 @@ def names_no_java(host: Host) -> Iterator[Fault]:
         text = f"{host.name} has no Java in its JAVA_HOME, {java['home']}"
         advice = f"install it, or correct {needs_server.DEFAULTS}"
         yield Fault("java", text, advice, host.reads_more, (needs_server.DEFAULTS,))
+
+
+def java_refuses(host: Host) -> Iterator[Fault]:
+    """Cloudera's script may leave an option out, and only a running server shows that."""
+    trial, of_runner = _find_trial(host.needs), _find_trial(host.runner)
+    if not trial:
+        return
+    tolerated = of_runner["tolerated"] if of_runner else None
+    taken = _taken_javas(host.needs, host.running_java or "")
+    refusals = {
+        home: [each for each in trial["refusals"].get(home, ()) if each not in (tolerated or ())]
+        for home in taken or trial["refusals"]
+    }
+    if refusals and all(refusals.values()):
+        home = min(refusals)
+        quoted = ", ".join(f'"{each}"' for each in refusals[home])
+        text = f"the Java in {home} on {host.name} refuses the server's options: {quoted}"
+        advice = f"correct {needs_server.DEFAULTS}"
+        yield Fault(needs_server.DEFAULTS, text, advice, is_guess=tolerated is None)
+
+
+def may_take_newer_java(host: Host) -> Iterator[Fault]:
+    """Some releases of Cloudera's script prefer the newest. One that the running server has passed over
+    doesn't count."""
+    java, of_runner = host.needs["java"], _find_trial(host.runner)
+    if not java or java["home"] or not host.runner or not of_runner:
+        return
+    runners = host.runner.get("javas") or {}
+    used = runners.get(host.running_java or "")
+    # a Java from any other place was named, be it in the unit
+    if not used or not java_trial.SEARCHED.match(host.running_java or ""):
+        return
+    passed_over = {major for home, major in runners.items() if home not in of_runner["new_javas"]}
+    for home, major in sorted((host.needs.get("javas") or {}).items()):
+        is_newer = major and _numbers(major) > _numbers(used)
+        if is_newer and major not in passed_over and java_trial.SEARCHED.match(home):
+            text = (
+                f"the server runs with Java {used}, and its next start on {host.name} may take "
+                f"Java {major} in {home}"
+            )
+            yield Fault("java", text, f"set JAVA_HOME in {needs_server.DEFAULTS} on both hosts")
+
+
+def _find_trial(needs: Needs | None) -> JavaTrial | None:
+    return needs["server"].get("java_trial") if needs and needs["server"] else None
 
 
 def no_java(host: Host, peer: Host) -> Iterator[Fault]:
@@ -129,7 +173,7 @@ def no_java(host: Host, peer: Host) -> Iterator[Fault]:
 
 
 def other_java(host: Host, peer: Host) -> Iterator[Fault]:
-    own, other = (_majors(each, peer.running["java"]) for each in (host, peer))
+    own, other = (_majors(each, host.running_java) for each in (host, peer))
     if own and other and own != other:
         text = (
             f"Java is {' and '.join(own)} on {host.name}, and {' and '.join(other)} on {peer.name}"

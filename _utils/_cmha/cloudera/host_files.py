@@ -171,28 +171,36 @@ class HostFiles:
         return [each == b"0" for each in said or ()] or [None] * len(paths)
 
     def _test(self, right: str, paths: tuple[str, ...]) -> list[bytes] | None:
-        if paths and (user := find_user()):
-            as_user = (
-                "sh",
-                "-c",
-                _AS_USER,
-                user.pw_name,
-                f"--reuid={user.pw_uid}",
-                f"--regid={user.pw_gid}",
-            )
-            source = right == "w" and self._mount("", os.path.normpath(paths[0])).get("source")
-            fresh = {"FRESH": str(_UNUSED_GIDS + int(time.time()) // _GID_SECONDS)}
-            test = ("sh", "-c", _ACCESS, right, *(f"./{each}" for each in paths))
-            with contextlib.suppress(OSError, subprocess.SubprocessError):
-                return subprocess.check_output(
-                    ["timeout", "--signal=KILL", str(_ACCESS_SECONDS), *as_user, *test],
-                    cwd=self.root or "/",
-                    env=fresh if source and source["kind"].startswith("nfs") else {},
-                    stdin=subprocess.DEVNULL,
-                    stderr=subprocess.DEVNULL,
-                    start_new_session=True,
-                ).split()
+        if not paths:
+            return None
+        source = right == "w" and self._mount("", os.path.normpath(paths[0])).get("source")
+        fresh = {"FRESH": str(_UNUSED_GIDS + int(time.time()) // _GID_SECONDS)}
+        variables = fresh if source and source["kind"].startswith("nfs") else {}
+        test = ["sh", "-c", _ACCESS, right, *(f"./{each}" for each in paths)]
+        with contextlib.suppress(OSError):
+            done = self.run_as_user(test, _ACCESS_SECONDS, variables)
+            return None if done.returncode else done.stdout.split()
         return None
+
+    def run_as_user(
+        self, command: list[str], seconds: int, variables: dict[str, str] | None = None
+    ) -> subprocess.CompletedProcess[bytes]:
+        """A command that is late is killed. Raises OSError, also where the user is missing."""
+        return subprocess.run(
+            ["timeout", "--signal=KILL", str(seconds), *_become_user(), *command],
+            cwd=self.root or "/",
+            env=variables or {},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            start_new_session=True,
+            check=False,
+        )
+
+
+def _become_user() -> list[str]:
+    if (user := find_user()) is None:
+        raise OSError(f"there is no user {USER}")
+    return ["sh", "-c", _AS_USER, user.pw_name, f"--reuid={user.pw_uid}", f"--regid={user.pw_gid}"]
 
 
 def unseen_directory(path: str, error: str | None) -> dict[str, Any]:

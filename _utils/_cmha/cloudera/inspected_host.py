@@ -42,8 +42,11 @@ class Host:
         peer_needs: Needs | None,
         now: float,
         client_name: str | None = None,
+        *,
+        server_pair: str | None = None,
     ) -> None:
         self.name, self.needs, self.now, self.client_name = name, needs, now, client_name
+        self.server_pair = server_pair
         both = (needs, peer_needs or needs)
         managed = {path for each in both for path in each["cluster_mounts"]}
         self.floating = {address for each in both for address in each["cluster_addresses"]}
@@ -69,11 +72,12 @@ class Host:
         self.has_runner_its_java = any(
             _running_java(each) in (each.get("javas") or ()) for each in both
         )
+        self.runner = next(filter(_running_java, both), None)
         self.replaced = {name: it for each in both for name, it in each.get("replaced", {}).items()}
-        self.late: dict[str, str] = needs.get("late") or {}
         self.reads_more = _reads_more(needs)
         self.runner_reads_more = any(_reads_more(each) for each in both if _running_java(each))
         sees_config = self._sees(needs_agent.CONFIG)
+        self.late: dict[str, str] = (needs.get("late") or {}) if sees_config else {}
         self.agent = needs["agent"] if sees_config else None
         self.listening = needs["listening"] if sees_config else None
         self.reach = needs["reach"] if sees_config else None
@@ -81,6 +85,12 @@ class Host:
         is_of_database = needs["server"] is not None
         self.admission = needs.get("admission") if sees_all or is_of_database else None
         self.instance: str | None = self.admission["instance"] if self.admission else None
+
+    @property
+    def where_server_is_told(self) -> str:
+        """An advice for an agent's host."""
+        pair = f"the pair {self.server_pair}" if self.server_pair else "the server's pair"
+        return f"see what salt-run cmha.status says of {pair}"
 
     def usable_directories(self) -> dict[str, Directory]:
         """Those that the service would get as they are now."""

@@ -2,15 +2,53 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable
+
 from _cmha.util import shell_variables
 
 # In the order in which Java gets them
 _VARIABLES = ("JAVA_TOOL_OPTIONS", "CMF_OPTS", "CMF_JAVA_OPTS", "_JAVA_OPTIONS")
+_SIZE = re.compile(r"-X(?:mx|ms|mn|ss)(?P<value>[\w.,=:]{0,20})")
+_SWITCH = re.compile(r"-XX:[+-]?\w{1,80}")
+_NUMBER = re.compile(r"-XX:(?P<name>[+-]?\w{1,80})=(-?\d[\w.,%]{0,20}|true|false)")
+# Switches by which even "java -version" would write, print, wait, listen or take memory
+_ACTS = re.compile(
+    r"Dump|Log|Print|Trace|Perf|Record|Shared|Crash|Abort|PauseAt|MessageBox|Management|Attach"
+    r"|Touch|Pages|HugeTLB|SHM|UseZGC"
+)
+# Some Javas know these only as switched on; or each Java knows them
+_LEFT_OUT = re.compile(r"AggressiveHeap|JVMCI|AlwaysPreTouch$")
+_TAKES_TEXT = re.compile(
+    r"(File|Path|Dir|At|AtExit|Error|Flags|Options|Recording|Cache|Output|To)$"
+)
 
 
 def split(settings: str) -> list[str]:
     variables = shell_variables.parse(settings)
     return [word for name in _VARIABLES for word in variables.get(name, "").split()]
+
+
+def select_harmless(options: Iterable[str], settings: str = "") -> list[str]:
+    """Those that Java may be tried with: no secret, path or command is among them. A switch that would do
+    something is turned off, so that Java still judges its name."""
+    # what a command or another file gives is empty here
+    may_be_cut = re.search(r"""^[^#\n]*-X[^\s$`]{0,80}[$`]""", settings, re.M) is not None
+    selected = []
+    for option in options:
+        size, number = _SIZE.fullmatch(option), _NUMBER.fullmatch(option)
+        if _LEFT_OUT.search(option) or (size and may_be_cut and not size["value"][:1].isdigit()):
+            continue
+        if size or (number and not _TAKES_TEXT.search(number["name"])):
+            selected.append(option)
+        elif _SWITCH.fullmatch(option):
+            selected.append(option.replace("+", "-") if _ACTS.search(option) else option)
+    return selected
+
+
+def is_named_in(option: str, refusal: str) -> bool:
+    name = re.sub(r"^-XX:[+-]?", "", option).partition("=")[0]
+    return re.search(rf"(?<!\w){re.escape(name)}(?!\w)", refusal) is not None
 
 
 def system_properties(settings: str) -> dict[str, str]:

@@ -2,29 +2,44 @@
 
 from __future__ import annotations
 
-import json
 import os
-import select
-import signal
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import hang_ups, needs_agent, needs_server
+from _cmha.cloudera import hang_ups, lookups, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.inspected_host import REACH
 from _cmha.cloudera.needs import Looks, list_mountable
 from _cmha.util import mounts, tcp
 from _cmha.util.deadline import call_all_within
+from _cmha.util.forked_call import ForkedCall
+from _cmha.util.host_facts import Reach
 
-# The state of a need. A lack is worded for "cms1 … NEED for 90 s".
+# The states of a need. Healers of all releases send them to each other and store them, so none may be
+# reworded. Earlier releases print them as they are, and take one that they don't know for a lack.
 THERE, UNKNOWN = "there", "unknown"
 UNREACHED, HANGS = "didn't reach", "got no answer from"
-HUNG_UP = "was hung up on by"
+HUNG_UP, UNRESOLVED = "was hung up on by", "couldn't resolve"
 BROKEN, UNMOUNTED, READ_ONLY = "got errors from", "had no mount at", "couldn't write to"
 
-_OF_CONNECTION = {None: THERE, tcp.LATE_LOOKUP: UNKNOWN, tcp.HANGS_UP: HUNG_UP}
+# What people read, as in "cms1 … for 90 s"
+_WORDS = {
+    UNREACHED: "didn't reach {}",
+    UNRESOLVED: "couldn't resolve the name of {}",
+    HUNG_UP: "found no database behind the proxy at {}",
+    HANGS: "got no answer from {}",
+    BROKEN: "got errors from {}",
+    UNMOUNTED: "had no mount at {}",
+    READ_ONLY: "couldn't write to {}",
+}
+_OF_CONNECTION = {
+    None: THERE,
+    tcp.LATE_LOOKUP: UNKNOWN,
+    tcp.UNRESOLVED: UNRESOLVED,
+    tcp.HANGS_UP: HUNG_UP,
+}
 
 _LOOK_SECONDS, _CONNECTION_SECONDS = 7, 6
 _SERVERS = "servers"
@@ -32,6 +47,20 @@ _SERVERS = "servers"
 
 def is_lack(state: str) -> bool:
     return state not in (THERE, UNKNOWN)
+
+
+def describe(state: str, need: str) -> str:
+    """A lack, as the words after a host's name. A later release may send states of its own."""
+    return _WORDS.get(state, "couldn't use {}").format(need)
+
+
+def continues(state: str, before: str | None) -> bool:
+    """Whether a need's time goes on from the look before. A mount that hangs and then gives errors has been
+    lacking all the time, and so has a name while the resolver's verdict was awaited."""
+    if before is None:
+        return False
+    are_lacks = is_lack(state) and is_lack(before)
+    return state == before or are_lacks or (before, state) == (UNKNOWN, UNRESOLVED)
 
 
 @dataclass(frozen=True)
@@ -83,6 +112,9 @@ class Prober:
         self._host, self._role, self._skipped = host, role, skipped
         # By each process that hasn't ended yet, its late probes. These get no second one.
         self._stuck: dict[int, set[str]] = {}
+        # While the name server is late: the probe that waits for it, and the last result of one
+        self._patient: ForkedCall | None = None
+        self._awaited: Reach | None = None
         self._shared = shared or Shared()
         self.agent_answers: bool | None = None
         self.lib_dir = needs_agent.STATE_DIRECTORY
@@ -111,12 +143,25 @@ class Prober:
         }
         # without that mount, the address is that of the package's own config.ini
         has_settings = not is_lack(states.get(needs_agent.SETTINGS_DIRECTORY) or THERE)
-        if has_settings and (reach := found.get(REACH)):
+        reach = self._await_resolver(found.get(REACH), looks.get(REACH))
+        if has_settings and reach:
             is_worse = not reach["fault"] and set(self.misses) & set(hints.peer_reaches)
             states[reach["to"]] = (
                 UNREACHED if is_worse else _OF_CONNECTION.get(reach["fault"], UNREACHED)
             )
         return {need: state for need, state in states.items() if state}
+
+    def _await_resolver(self, reach: Reach | None, probe: Any) -> Reach | None:
+        """A late lookup may yet succeed. The same probe then keeps waiting for it beside the looks."""
+        is_late = reach is not None and reach["fault"] == tcp.LATE_LOOKUP
+        if self._patient and (not is_late or self._patient.is_over()):
+            self._stuck[self._patient.pid] = set()
+            self._awaited, self._patient = self._patient.end(), None
+        if not is_late:
+            self._awaited = None
+        elif not self._patient:
+            self._patient = ForkedCall(partial(probe, lookup_seconds=lookups.SECONDS))
+        return self._awaited or reach
 
     def _of_server(self, is_suspected: bool) -> Looks:
         database = partial(needs_server.try_database, self._host, _CONNECTION_SECONDS, is_suspected)
@@ -135,8 +180,10 @@ class Prober:
             looks[REACH] = partial(_try_address, hints.peers_server)
         return looks
 
-    def _with_settings(self, look: Callable[..., Any], *arguments: float) -> Any:
-        return None if needs_agent.would_mount_disk(self._host) else look(self._host, *arguments)
+    def _with_settings(self, look: Callable[..., Any], *arguments: float, **options: float) -> Any:
+        if needs_agent.would_mount_disk(self._host):
+            return None
+        return look(self._host, *arguments, **options)
 
     def _note(
         self, found: dict[str, Any], directories: Collection[str], do_misses_matter: bool
@@ -179,25 +226,15 @@ class Prober:
             pid: late for pid, late in self._stuck.items() if not os.waitpid(pid, os.WNOHANG)[0]
         }
         due = {name: looks[name] for name in set(looks).difference(*self._stuck.values())}
-        reading, writing = os.pipe()
-        with open(reading, "rb") as answer:
-            with open(writing, "wb", buffering=0) as pipe:
-                if not (pid := os.fork()):
-                    try:
-                        pipe.write(json.dumps(call_all_within(_LOOK_SECONDS, due)).encode() + b"\n")
-                    finally:
-                        os._exit(0)
-            line = (
-                answer.readline() if select.select([answer], [], [], 2 * _LOOK_SECONDS)[0] else b""
-            )
-        os.kill(pid, signal.SIGKILL)
-        found: dict[str, Any] = json.loads(line or "{}")
-        self._stuck[pid] = due.keys() - found.keys()
-        return found if line else dict.fromkeys(due)
+        call = ForkedCall(partial(call_all_within, _LOOK_SECONDS, due))
+        found: dict[str, Any] | None = call.end(2 * _LOOK_SECONDS)
+        self._stuck[call.pid] = due.keys() - (found or {}).keys()
+        return dict.fromkeys(due) if found is None else found
 
 
-def _try_address(to: str) -> dict[str, str | None] | None:
+def _try_address(to: str, lookup_seconds: float = 0) -> dict[str, str | None] | None:
     name, _, port = to.rpartition(":")
     if not port.isdecimal():
         return None
-    return {"to": to, "fault": tcp.why_unreachable(name, int(port), _CONNECTION_SECONDS)}
+    fault = tcp.why_unreachable(name, int(port), _CONNECTION_SECONDS, lookup_seconds)
+    return {"to": to, "fault": fault}

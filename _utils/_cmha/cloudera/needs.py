@@ -11,11 +11,13 @@ import glob
 import os
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
+from concurrent.futures import Future
 from functools import partial
 from typing import Any
 
 from _cmha.cloudera import (
     admission,
+    java_trial,
     mounting,
     needs_agent,
     needs_server,
@@ -28,7 +30,7 @@ from _cmha.cloudera.faults_since_start import PROGRAMS
 from _cmha.cloudera.host_files import HostFiles, find_user, unseen_directory
 from _cmha.util import patient_glob, tcp
 from _cmha.util.deadline import call_all_within, call_within
-from _cmha.util.host_facts import User
+from _cmha.util.host_facts import JavaTrial, User
 
 Looks = dict[str, Callable[[], Any]]
 
@@ -62,7 +64,7 @@ def gather(
         of_role = _agent_looks(host, patience, with_server="server" not in skipped)
     looks: Looks = {
         "packages": partial(packages.read_dpkg, host, role),
-        "java": partial(_java, host, role),
+        **_java_looks(host, role, with_trial=role == "server" and "java" not in skipped),
         "user": _user,
         "running": partial(running.inspect, host, role),
         "unit": partial(needs_unit.find_faults, host, units),
@@ -89,6 +91,8 @@ def gather(
     is_decided = found.get("admission") or (found.get("reach") or {}).get("fault")
     if found.get("server") and (is_decided or "database login" in skipped):
         found["server"] = {**(found["server"] or {}), "password": None, "password_v2": None}
+    if found.get("server") and found.get("java trial"):
+        found["server"] = {**(found["server"] or {}), "java_trial": found["java trial"]}
     installed = found.get("packages") or packages.Installed({}, [])
     late = f"no answer within {seconds:g} s"
     single = ("user", "server", "agent", "reach", "admission", "listening", "identity")
@@ -129,6 +133,10 @@ def _set_apart_what_is_late(found: dict[str, Any]) -> None:
     reach, late = found.get("reach"), found.setdefault("late", {})
     if reach and reach["fault"] == tcp.LATE_LOOKUP:
         late["lookup"] = found.pop("reach")["to"]
+    if (agent := found.get("agent")) and "listening" not in found:
+        late["own name"] = agent["listening_hostname"]
+    if (found.get("admission") or {}).get("has_no_server"):
+        late["server"] = found.pop("admission")["to"]
     if (found.get("admission") or {}).get("hangs_up"):
         hung_up = {"to": found.pop("admission")["to"], "fault": tcp.HANGS_UP}
         found.update({"reach": hung_up} if reach and not reach["fault"] else {})
@@ -146,6 +154,24 @@ def _seek_own_java(host: HostFiles, found: dict[str, Any], seconds: float) -> di
         return {"sought_java": home}
     there = call_within(seconds, partial(find_javas_near, host, home), None)
     return {} if there is None else {"javas": {**javas, **there}, "sought_java": home}
+
+
+def _java_looks(host: HostFiles, role: str, with_trial: bool) -> Looks:
+    """Two looks, so that a Java that is late with its answer is still known to be there."""
+    search: Future[dict[str, Any]] = Future()
+
+    def find() -> dict[str, Any]:
+        try:
+            search.set_result(_java(host, role))
+        except Exception as error:
+            search.set_exception(error)
+        return search.result()
+
+    def try_out() -> JavaTrial:
+        found = search.result()
+        return java_trial.take(host, found["java"] and found["java"]["home"], found["javas"])
+
+    return {"java": find, "java trial": try_out} if with_trial else {"java": find}
 
 
 def _server_looks(host: HostFiles, seconds: float, has_page_failed: bool) -> Looks:

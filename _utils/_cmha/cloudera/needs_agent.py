@@ -122,12 +122,14 @@ def find_server(general: dict[str, str]) -> tuple[str, str]:
     return settings["server_host"], settings["server_port"]
 
 
-def try_server(host: HostFiles, seconds: float) -> Reach | None:
+def try_server(host: HostFiles, seconds: float, lookup_seconds: float = 0) -> Reach | None:
     general = read_section(host, "General")
     if general is None:
         return None
     name, port = find_server(general)
-    fault = tcp.why_unreachable(name, int(port), seconds) if port.isdecimal() else "no such port"
+    fault: str | None = "no such port"
+    if port.isdecimal():
+        fault = tcp.why_unreachable(name, int(port), seconds, lookup_seconds)
     return {"to": f"{name}:{port}", "fault": fault}
 
 

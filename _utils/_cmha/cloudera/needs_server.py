@@ -106,13 +106,17 @@ def find_auto_tls_files(host: HostFiles) -> dict[str, File]:
     return {path: host.file(path, use) for path, use in paths.items()}
 
 
-def try_database(host: HostFiles, seconds: float, is_suspected: bool = False) -> Reach | None:
+def try_database(
+    host: HostFiles, seconds: float, is_suspected: bool = False, lookup_seconds: float = 0
+) -> Reach | None:
     """Of several servers, one is enough. ``is_suspected``: see ``hang_ups``."""
     servers = _with_ports(host)
-    tries = _tries(servers, seconds)
+    tries = _tries(servers, seconds, lookup_seconds)
     if not tries:
         return None
-    faults = call_all_within(seconds + 1, tries, is_enough=lambda fault: fault is None)
+    faults = call_all_within(
+        lookup_seconds + seconds + 1, tries, is_enough=lambda fault: fault is None
+    )
     found = [faults.get(server, tcp.LATE_LOOKUP) for server in tries]
     fault = tcp.LATE_LOOKUP if tcp.LATE_LOOKUP in found else found[0]
     if found == [None] and hang_ups.ask(*servers[0], is_suspected):
@@ -133,9 +137,11 @@ def _with_ports(host: HostFiles) -> list[tuple[str, int]]:
     return [(name, int(port)) for name, port in (list_servers(named) if named else ()) if port]
 
 
-def _tries(servers: list[tuple[str, int]], seconds: float) -> dict[str, Callable[[], str | None]]:
+def _tries(
+    servers: list[tuple[str, int]], seconds: float, lookup_seconds: float = 0
+) -> dict[str, Callable[[], str | None]]:
     return {
-        f"{name}:{port}": partial(tcp.why_unreachable, name, port, seconds)
+        f"{name}:{port}": partial(tcp.why_unreachable, name, port, seconds, lookup_seconds)
         for name, port in servers
     }
 

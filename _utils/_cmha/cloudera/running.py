@@ -9,15 +9,16 @@ import itertools
 import os
 import re
 import struct
+import time
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from _cmha.cloudera import roles
 from _cmha.cloudera.client_check import USUAL_PORTS
 from _cmha.cloudera.host_files import USER, HostFiles
 from _cmha.util.host_facts import Running
-from _cmha.util.processes import is_stranger, uids_with
+from _cmha.util.processes import is_stranger, read_stat, uids_with
 
 _COMMANDS = {
     "server": r"\0com\.cloudera\.server\.cmf\.Main\0",
@@ -28,13 +29,32 @@ _JAVA = re.compile(r"(/(?!usr/bin/).+)/bin/java")
 _LISTEN = "0A"
 
 
+class Server(NamedTuple):
+    """``java`` is the home that it was started by, and ``program`` the file that runs. It ``began`` so many
+    seconds after 1970."""
+
+    java: str | None
+    program: str
+    words: list[str]
+    began: float
+
+
+def find_server(host: HostFiles) -> Server | None:
+    for process, program in find_processes(host, "server"):
+        if program.endswith("java") and (stat := read_stat(process)[1]):
+            booted = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
+            began = booted + int(stat[19]) / os.sysconf("SC_CLK_TCK")
+            words = _read(f"{process}/cmdline").split("\0")
+            return Server(_find_java(process, program), _target(f"{process}/exe"), words, began)
+    return None
+
+
 def inspect(host: HostFiles, role: str) -> Running:
     """``java``, the home of the service's; ``own``, what it listens on at each start; the ``others``."""
-    listeners, homes, sockets = list(_listeners(host)), [], set()
-    for process, program in _processes(host, role):
-        # the path that the service is started by outlives an update of Java, and its target doesn't
-        java = _JAVA.fullmatch(program) or _JAVA.fullmatch(_target(f"{process}/exe"))
-        homes += [os.path.normpath(java[1])] if java else []
+    listeners, sockets = list(_listeners(host)), set()
+    homes: list[str] = []
+    for process, program in find_processes(host, role):
+        homes += filter(None, [_find_java(process, program)])
         sockets |= set(map(_target, glob.glob(f"{glob.escape(process)}/fd/*")))
     low, high = host.settings("/proc/sys/net/ipv4/ip_local_port_range").split() or (32768, 60999)
     found: Running = {"java": min(homes, default=None), "own": [], "others": []}
@@ -46,7 +66,13 @@ def inspect(host: HostFiles, role: str) -> Running:
     return found
 
 
-def _processes(host: HostFiles, role: str) -> Iterator[tuple[str, str]]:
+def _find_java(process: str, program: str) -> str | None:
+    """The path that the service is started by outlives an update of Java, and its target doesn't."""
+    java = _JAVA.fullmatch(program) or _JAVA.fullmatch(_target(f"{process}/exe"))
+    return os.path.normpath(java[1]) if java else None
+
+
+def find_processes(host: HostFiles, role: str) -> Iterator[tuple[str, str]]:
     uids = uids_with(USER)
     for process in glob.glob(f"{glob.escape(host.root)}/proc/[0-9]*"):
         command = _read(f"{process}/cmdline")

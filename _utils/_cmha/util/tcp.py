@@ -15,6 +15,7 @@ from functools import partial
 from _cmha.util.deadline import call_all_within, call_within
 
 LATE_LOOKUP = "the name server is late"
+UNRESOLVED = "the name doesn't resolve"
 HANGS_UP = "it takes the connection, and hangs up"
 
 
@@ -39,7 +40,7 @@ def can_listen(address: str) -> bool:
 
 def connect(name: str, port: int, seconds: float) -> socket.socket:
     """As ``socket.create_connection``, but in the order of ``resolve``. Raises OSError."""
-    failure = OSError("the name doesn't resolve")
+    failure = OSError(UNRESOLVED)
     for address in resolve(name):
         try:
             with contextlib.ExitStack() as on_failure:
@@ -53,8 +54,12 @@ def connect(name: str, port: int, seconds: float) -> socket.socket:
     raise failure
 
 
-def why_unreachable(name: str, port: int, seconds: float) -> str | None:
-    """Why a port takes no connection from this host; ``None`` if it does."""
+def why_unreachable(name: str, port: int, seconds: float, lookup_seconds: float = 0) -> str | None:
+    """Why a port takes no connection from this host; ``None`` if it does. With ``lookup_seconds``, the
+    resolver has that time of its own, and is never just late."""
+    if lookup_seconds:
+        awaited = call_within(lookup_seconds, lambda: resolve(name), None)
+        return _try(awaited or [], port, seconds)
     end = time.monotonic() + seconds
     addresses = call_within(seconds, lambda: resolve(name), None)
     left = end - time.monotonic()
@@ -110,7 +115,7 @@ def _probe(address: str) -> socket.socket:
 
 def _try(addresses: list[str], port: int, seconds: float) -> str | None:
     """IPv4 first, as in ``resolve``."""
-    end, why = time.monotonic() + seconds, "the name doesn't resolve"
+    end, why = time.monotonic() + seconds, UNRESOLVED
     for _, of_family in itertools.groupby(addresses, key=lambda each: ":" in each):
         if (left := end - time.monotonic()) <= 0:
             break

@@ -283,7 +283,7 @@ def test_a_server_of_another_release_may_restart_where_it_runs(world, version):
 def test_each_code_of_the_table_has_a_case():
     tried = {case[2] for case in (*CERTAIN.values(), *POSSIBLE.values())}
     elsewhere = {"dependency-cannot-start", "database-refuses", "server-refuses", "port-filtered"}
-    elsewhere |= {"disk-in-fstab"}
+    elsewhere |= {"disk-in-fstab", "java-refuses"}
     assert {item.code for item in fitness.ITEMS} - tried == elsewhere
 
 

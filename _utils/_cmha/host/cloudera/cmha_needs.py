@@ -9,7 +9,7 @@ from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
-from _cmha.cloudera import fitness, needs, needs_server, needs_unit, packages
+from _cmha.cloudera import fitness, lookups, needs, needs_server, needs_unit, packages
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
@@ -81,6 +81,11 @@ def database() -> dict[str, Any] | None:
     """The field ``reach``, where the peer's proxy hangs up."""
     reach = needs_server.try_database(_HOST, _LOOK_SECONDS, is_suspected=True)
     return dict(reach) if reach else None
+
+
+def names(role: str) -> dict[str, Any]:
+    """The fields ``reach`` and ``listening``, where a name server was late."""
+    return dict(lookups.await_all(_HOST, role, cmha_bounded.stretched(_LOOK_SECONDS)))
 
 
 def _of_host(
