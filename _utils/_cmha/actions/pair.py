@@ -5,13 +5,14 @@ What every action with a pair starts from: who asks its hosts, and how the pair 
 import logging
 
 from _cmha.actions import recording, role_notes, second_look
-from _cmha.checks import gate, site_server, standby
+from _cmha.checks import gate, next_start, site_server, standby
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
 from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
+from _cmha.master import progress
 from _cmha.master.client import HostError, Master
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import known_pause, server_version
@@ -205,6 +206,8 @@ class Pair:
         self.lacks_server = []
         # Lines on what ``force`` has overridden, and warnings
         self.overridden = []
+        # Warnings that the next step prints before it begins
+        self._unprinted = []
         self.hosts = [node["id"] for node in pair["nodes"]]
         self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
         self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
@@ -248,7 +251,22 @@ class Pair:
         (address,) = (each["address"] for each in self.pair["nodes"] if each["id"] == host)
         return tcp.why_unreachable(address, self.pair["port"] or AGENT_PORT, 2) is None
 
+    def warn(self, lines: list[str]) -> list[str]:
+        """Adds warnings to ``overridden``, and returns those that are new. A report comes too late for a
+        person who would press Ctrl-C, so the next step prints them first."""
+        new = [line for line in lines if line not in self.overridden]
+        self.overridden += new
+        self._unprinted += new
+        return new
+
+    def warn_of_next_start(self, report: dict, *nodes: str) -> list[str]:
+        """Before each stop of the service. ``nodes``: where it is to start afterwards. See ``warn``."""
+        return self.warn(next_start.list_doubts(report, *(self.host_of[node] for node in nodes)))
+
     def step(self, what, hosts):
+        while self._unprinted:
+            line = self._unprinted.pop(0)
+            progress.warn(self.master.opts, f"{self.site} {self.pair['pair']}: {line}")
         recording.note_step(what)
         return self.master.announced(self.site, self.pair["pair"], self.action, what, hosts)
 
@@ -288,9 +306,7 @@ class Pair:
         self.refuse_unless_it_works(report, self._stays_on(active), target, *back)
         self._refuse_unless_foreseen(report, active, target)
         self.refuse_unless_it_stays(active, target)
-        for line in gate.warn_of_hang(report, active, self.host_of[active]):
-            log.warning("%s", line)  # at once: a failover asks for no confirmation
-            self.overridden.append(line)
+        self.warn(gate.warn_of_hang(report, active, self.host_of[active]))
 
     def _stays_on(self, active):
         return f"refused, {self.resource} stays on {active}: "
@@ -308,6 +324,7 @@ class Pair:
             raise HostError.of(*doubts, *faults, lead=lead)
         for node in nodes:
             self.refuse_if_unfit(report, node, lead)
+        self.warn_of_next_start(report, *nodes)
 
     def refuse_if_unfit(self, report, target, lead):
         why = self._why_unfit_there(report, target)

@@ -191,6 +191,14 @@ def waiting_for(hosts):
         waiting.difference_update(hosts)
 
 
+def warn(opts: dict, line: str) -> None:
+    """Print a line at once, also among many sites. Where nobody reads the progress, the log gets it."""
+    if _somebody_reads(opts):
+        _print(line, start=_BEGUN_ANEW if _changes() else "")
+    else:
+        log.warning("%s", line)
+
+
 def _somebody_reads(opts):
     # an API's or a reactor's runner has no one at its terminal
     is_there = opts.get("__cli") == "salt-run" and not opts.get("quiet")
