@@ -17,8 +17,8 @@ _ACTS = re.compile(
     r"Dump|Log|Print|Trace|Perf|Record|Shared|Crash|Abort|PauseAt|MessageBox|Management|Attach"
     r"|Touch|Pages|HugeTLB|SHM|UseZGC"
 )
-# Some Javas know these only as switched on; or each Java knows them
-_LEFT_OUT = re.compile(r"AggressiveHeap|JVMCI|AlwaysPreTouch$")
+# Java may refuse these as switched off, or has no need to judge their names
+_LEFT_OUT = re.compile(r"AggressiveHeap|JVMCI|AlwaysPreTouch$|:-UseG1GC$")
 _TAKES_TEXT = re.compile(
     r"(File|Path|Dir|At|AtExit|Error|Flags|Options|Recording|Cache|Output|To)$"
 )

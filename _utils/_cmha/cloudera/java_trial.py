@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+import signal
 from collections.abc import Collection
 from pathlib import Path
 
@@ -28,6 +29,8 @@ _MOST_REFUSALS, _LONGEST_LINE = 8, 200
 _REFUSED = 1  # Java's exit code
 # Else Java writes /tmp/hsperfdata_USER, and a report if it fails
 _WITHOUT_FILES = ("-XX:-UsePerfData", "-XX:+SuppressFatalErrorMessage")
+# A Java without memory aborts
+_WITHOUT_CORE = ("sh", "-c", 'ulimit -c 0; exec "$0" "$@"')
 _SAYS_NO_CAUSE = re.compile(r"warning|Error occurred during|Could not create the Java|A fatal exc")
 # The running server may hold what is lacking, and gives it back at its stop
 _LACKS_RESOURCES = re.compile(
@@ -109,9 +112,10 @@ def _list_refusals(host: HostFiles, program: str, options: list[str]) -> list[st
 
 def _ask(host: HostFiles, program: str, options: list[str]) -> str | None:
     """Java's refusal, if it has one. Raises OSError where it gives no answer."""
-    done = host.run_as_user([program, *options, *_WITHOUT_FILES, "-version"], _SECONDS)
+    command = [*_WITHOUT_CORE, program, *options, *_WITHOUT_FILES, "-version"]
+    done = host.run_as_user(command, _SECONDS)
     printed = b"\n".join((done.stderr, done.stdout)).decode(errors="replace")
-    if done.returncode < 0:
+    if done.returncode == -signal.SIGKILL:
         raise TimeoutError
     if done.returncode != _REFUSED or _LACKS_RESOURCES.search(printed):
         return None
