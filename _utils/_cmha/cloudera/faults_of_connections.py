@@ -18,7 +18,7 @@ def database_refuses(host: Host) -> Iterator[Fault]:
     if host.admission and host.admission["refusal"]:
         to, refusal = host.admission["to"], host.admission["refusal"]
         text = f"the database at {to} refuses {host.name}: {refusal}"
-        advice = f"check {PROPERTIES}, pg_hba.conf and the user's rights"
+        advice = f"check {PROPERTIES}, the database's log, pg_hba.conf and the user's rights"
         yield Fault(_ADMISSION, text, advice)
 
 

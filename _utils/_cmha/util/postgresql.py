@@ -27,6 +27,15 @@ _MOST_BYTES = 65536
 _LEAST_ITERATIONS, _MOST_ITERATIONS = 4096, 100_000
 # By SQLSTATE: a wrong password, no such database, no right to connect
 _REFUSALS = ("28P01", "3D000", "42501")
+# PgBouncer has one SQLSTATE for all its errors, also for those of a full pool, and never translates them
+_OF_POOLER = "08P01"
+_POOLERS_REFUSALS = (
+    "server login has been failing",
+    "pgbouncer cannot connect to server",
+    "password authentication failed",
+    "SASL authentication failed",
+    "no such database",
+)
 _TLS_OPTIONAL, _VERIFIED = ("disable", "allow", "prefer"), ("verify-ca", "verify-full")
 SSL_MODES = (*_TLS_OPTIONAL, "require", *_VERIFIED)
 
@@ -196,6 +205,8 @@ def _as_error(body: bytes) -> Exception:
     text = fields.get("M", "")[:200]
     if fields.get("C") == "28000" and "pg_hba.conf" in text:
         return _NotAllowedError(text)
+    if fields.get("C") == _OF_POOLER and text.startswith(_POOLERS_REFUSALS):
+        return RefusedError(f'PgBouncer says "{text}"')
     # the other errors of 28000 may be root's alone: of ident, or for a client's certificate
     is_of_user = fields.get("C") == "28000" and fields.get("R") == "InitializeSessionUserId"
     return RefusedError(text) if is_of_user or fields.get("C") in _REFUSALS else _UndecidedError()

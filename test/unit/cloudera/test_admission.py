@@ -39,6 +39,10 @@ class Database(socketserver.StreamRequestHandler):
         "stranger": "C28000\0Mno pg_hba.conf entry for host\0",
         "ident": "C28000\0MIdent authentication failed\0Rauth_failed\0",
         "crowded": "C53300\0Mtoo many clients\0",
+        # PgBouncer 1.18
+        "pooled": "C08P01\0Mserver login has been failing, try again later (server_login_retry)\0",
+        "mistyped": "C08P01\0Mpassword authentication failed\0",
+        "queued": "C08P01\0Mno more connections allowed (max_client_conn)\0",
     }
     ROWS = {"copy": ("2", "off", "t"), "replica": ("1", "on", "t"), "reader": ("1", "off", "f")}  # noqa: RUF012
 
@@ -124,6 +128,8 @@ def status_with(world, database, of_standby, **settings):
     [
         ("password=hunter3", "database-refuses", "password authentication failed"),
         ("user=stranger", "database-refuses", "no pg_hba.conf entry"),
+        ("user=pooled", "database-refuses", "server login has been failing"),
+        ("user=mistyped", "database-refuses", "password authentication failed"),
         ("user=replica", "database-refuses", "read-only"),
         ("user=reader", "database-refuses", "reader may not write"),
         ("user=mute", "database-refuses", "doesn't answer its login"),
@@ -136,7 +142,7 @@ def test_the_database_says_that_the_standby_would_fail(world, database, setting,
     assert words in report["problems"][0]
 
 
-@pytest.mark.parametrize("user", ["scm", "twin", "ident", "crowded", "babbler", "ldap"])
+@pytest.mark.parametrize("user", ["scm", "twin", "ident", "crowded", "queued", "babbler", "ldap"])
 def test_what_is_no_refusal_of_the_server_is_no_problem(world, database, user):
     assert status_with(world, database, f"user={user}")["health"] == "good"
     assert database.heard
