@@ -56,7 +56,7 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
     """
     ret = {"name": name, "result": True, "changes": {}}
     if __opts__["test"] and not crm.running():
-        return {**ret, "comment": f"they would be asked whether they work: {', '.join(devices)}"}
+        return {**ret, "comment": f"these fence devices would be tested: {', '.join(devices)}"}
     try:
         devices = devices or cmha_fencing.there(nodes)
         devices = {each: device for each, device in devices.items() if each not in absent}
@@ -86,10 +86,13 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
         said = [*wrong, nothing, *(f"as the cluster is now: {line}" for line in unsafe)]
         return {**ret, "result": False, "comment": "; ".join(said)}
     if not new:
-        return {**ret, "comment": f"the cluster has them already: {', '.join(devices)}"}
+        return {
+            **ret,
+            "comment": f"the cluster already has these fence devices: {', '.join(devices)}",
+        }
     answering = [each for each, answer in answers.items() if answer["works"]]
     others = [answer["why"] for answer in answers.values() if answer["works"] is None]
-    said = [f"they answer: {', '.join(answering)}"] if answering else []
+    said = [f"these fence devices answer: {', '.join(answering)}"] if answering else []
     return {
         **ret,
         "comment": "; ".join(said + others) or "no new fence device may run on this host",
@@ -119,7 +122,7 @@ def delayed(name, delays, nodes):
         "name": name,
         "result": True,
         "changes": {},
-        "comment": "they wait as long as they should",
+        "comment": "the fence devices have the delays that they need",
     }
     try:
         sections = ["primitives", "templates", "locations", "fencing_levels"]
@@ -149,7 +152,7 @@ def passwords_kept(name):
         cmf:
           fencing.passwords_kept: []
     """
-    ret = {"name": name, "result": True, "changes": {}, "comment": "they are kept here"}
+    ret = {"name": name, "result": True, "changes": {}, "comment": "the passwords are kept here"}
     try:
         is_test = __opts__["test"]
         changed = cmha_fencing.unkept_passwords() if is_test else cmha_fencing.keep_passwords()
@@ -158,7 +161,10 @@ def passwords_kept(name):
     if changed:
         ret["changes"] = {each: {"password": "(secret)"} for each in changed}
         if __opts__["test"]:
-            ret.update(result=None, comment="they would be stored in files that only root can read")
+            ret.update(
+                result=None,
+                comment="the passwords would be stored in files that only root can read",
+            )
     return ret
 
 
@@ -203,9 +209,9 @@ def _would(devices, left, new):
     if new:
         return {
             "result": None,
-            "comment": f"they would be asked whether they work: {', '.join(new)}",
+            "comment": f"these fence devices would be tested: {', '.join(new)}",
         }
-    return {"comment": f"the cluster has them already: {', '.join(devices)}"}
+    return {"comment": f"the cluster already has these fence devices: {', '.join(devices)}"}
 
 
 def _wrong_lines(devices, answers):

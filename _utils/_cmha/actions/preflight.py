@@ -18,6 +18,7 @@ from _cmha.master import arguments as cmha_typed
 from _cmha.master import fileserver as cmha_served
 from _cmha.master import lock as cmha_lock
 from _cmha.master import lookup as cmha_known
+from _cmha.master import own_host
 from _cmha.master.batching import each, how_many  # noqa: F401 (cmha_fit has released it)
 from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
 from _cmha.pillar import site as cmha_site
@@ -402,6 +403,8 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
                 _judge(
                     site, known, answers, (digest, asked, answered, opts.get("cmha_test")), found
                 )
+                on_master = own_host.find_for_preflight(opts, pair)
+                found["warnings"] += [each.at(site, pair["pair"]) for each in on_master]
         found["silent"].update(
             {host: each.findings[0] for host, each in answers.items() if is_silent(each)}
         )

@@ -101,8 +101,7 @@ class Rejoin(Pair):
             left = self.joining.drawn_back(report, name) if out else []
             moves = self.joining.moves_back(report, name, peer, left)
             if moves:
-                lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "
-                self.refuse_if_unfit(report, name, lead)
+                self._check_move(report, name, peer, done)
             if not confirm:
                 self._refuse_small_mtu(report, name)
                 done["next"] = self._what_it_does(host, peer, out, left, moves)
@@ -117,6 +116,12 @@ class Rejoin(Pair):
             if self.joining.has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
         return done
+
+    def _check_move(self, report, name, peer, done):
+        lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "
+        self.refuse_if_unfit(report, name, lead)
+        if doubts := self.warn_of_next_start(report, name):
+            done["notes"] = doubts
 
     def _of_patch(self, name):
         place = (self.opts, self.site, self.pair["pair"])

@@ -50,7 +50,7 @@ def weak(case):
             Finding(
                 "no-watchdog",
                 WARNING,
-                f"{watchdog} is no watchdog (fencing:sbd:SBD_WATCHDOG_DEV): nothing resets a host that "
+                f"{watchdog} isn't a watchdog (fencing:sbd:SBD_WATCHDOG_DEV): nothing resets a host that "
                 "hangs, so its service may run on after the other host has taken over",
                 "load a watchdog's driver, see docs/fencing.md, SBD",
             )

@@ -206,7 +206,9 @@ def _judge(
         return []
     other = next((name for name in needs if name != host), None)
     now, client_name = time.time(), (pair.get("clients") or {}).get("host")
-    here = Host(host, needs[host], needs[other] if other else None, now, client_name)
+    server_pair = next((each["pair"] for each in pair.get("servers", ())), None)
+    peer_needs = needs[other] if other else None
+    here = Host(host, needs[host], peer_needs, now, client_name, server_pair=server_pair)
     peer = Host(other, needs[other], needs[host], now) if other else None
     return fitness.judge(pair["role"], here, peer, skipped, compare, is_active=is_active)
 

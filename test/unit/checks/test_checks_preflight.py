@@ -488,7 +488,8 @@ def test_what_is_doubtful_about_fencing_may_be_ignored(judge, facts, ignored):
         each["fence_devices"] = ["f"]
     errors, warnings = judge(facts, pillar)
     (line,) = warnings if ignored else errors
-    assert line.startswith("pillar cmha:pairs:cms:pacemaker:primitives:f: both hosts are fenced at")
+    assert line.startswith("pillar cmha:pairs:cms:pacemaker:primitives:f: ")
+    assert "pcmk_delay_base: 'cms1:4s;cms2:0s'" in line
     assert (errors if ignored else warnings) == []
 
 
@@ -558,7 +559,7 @@ RANDOM = {"pcmk_delay_max": "10s"}
         ({"sbd": {"SBD_DEVICE": "/dev/disk/by-id/a"}}, None),
         (
             {"sbd": {"SBD_DEVICE": "/dev/disk/by-id/a", "SBD_WATCHDOG_DEV": "/dev/null"}},
-            "/dev/null is no watchdog",
+            "/dev/null isn't a watchdog",
         ),
     ],
 )

@@ -65,8 +65,8 @@ def state(load_file):
 @pytest.mark.parametrize(
     ("new", "answer", "result", "says"),
     [
-        ([], None, True, "the cluster has them already: fence-cms1, fence-cms2"),
-        (DEVICES, ANSWERS["works"], True, "they answer: fence-cms2"),
+        ([], None, True, "the cluster already has these fence devices: fence-cms1, fence-cms2"),
+        (DEVICES, ANSWERS["works"], True, "these fence devices answer: fence-cms2"),
         (DEVICES, NOT_ASKED, True, "stonith:x isn't asked"),
         (["fence-cms1"], None, True, "no new fence device may run on this host"),
         (
@@ -123,9 +123,9 @@ def test_who_has_lost_a_password_is_not_told_to_take_it_away(state):
 @pytest.mark.parametrize(
     ("new", "running", "result", "says"),
     [
-        (DEVICES, True, None, "they would be asked whether they work: fence-cms1, fence-cms2"),
-        ([], True, True, "the cluster has them already"),
-        (DEVICES, False, True, "they would be asked whether they work"),
+        (DEVICES, True, None, "these fence devices would be tested: fence-cms1, fence-cms2"),
+        ([], True, True, "the cluster already has these fence devices"),
+        (DEVICES, False, True, "these fence devices would be tested"),
     ],
 )
 def test_a_test_asks_nobody(state, new, running, result, says):
