@@ -30,7 +30,7 @@ class Disks:
         if not any(map(_is_disk, self._entries)):
             return None
         for _ in range(_MOST_BINDS):
-            real = self._resolve(directory)
+            real = self.resolve(directory)
             entry = self._find_holder(directory, real)
             if entry is None or not entry.bound:
                 return entry if entry and _is_disk(entry) else None
@@ -41,7 +41,7 @@ class Disks:
         """Whether a look into one of them would make systemd mount a disk."""
         if self._waiting.isdisjoint(each.point for each in self._entries):
             return False
-        on_disks = [self._resolve(each) for each in directories if self.find(each)]
+        on_disks = [self.resolve(each) for each in directories if self.find(each)]
         return any(mounts.is_within(real, point) for real in on_disks for point in self._waiting)
 
     def _find_holder(self, path: str, real: str) -> mounts.Entry | None:
@@ -52,7 +52,7 @@ class Disks:
         others = (each for each in self._not_entered if mounts.is_within(real, each))
         return None if entry and any(len(each) > len(entry.point) for each in others) else entry
 
-    def _resolve(self, path: str) -> str:
+    def resolve(self, path: str) -> str:
         """As ``realpath``, which would enter each mount on the way."""
         real, names, links = "/", path.split("/"), 0
         while names and real not in self._not_entered and links < _MOST_LINKS:
