@@ -317,7 +317,8 @@ def names_in(path):
     nodes = list(ast.walk(ast.parse(text)))
     names = {each.name for each in nodes if isinstance(each, (ast.FunctionDef, ast.ClassDef))}
     names |= {each.id for each in nodes if isinstance(each, ast.Name)}
-    for module in re.findall(r"^from (_cmha\.\S+) import \*", text, re.MULTILINE):
+    forwards = text if path.parent.name == "_utils" else ""
+    for module in re.findall(r"^from (_cmha\.\S+) import \(", forwards, re.MULTILINE):
         names |= names_in(path.parents[1] / "_utils" / f"{module.replace('.', '/')}.py")
     return names
 
