@@ -61,7 +61,10 @@ def configured(name, settings):
     how = {"key_values": settings, "separator": "=", "uncomment": "#", "append_if_not_found": True}
     try:
         if not watchdog_timeout.gives_time(settings, test=__opts__["test"]):
-            said = "the cluster doesn't run, and has to wait longer before its watchdogs do: later"
+            said = (
+                "SBD's settings stay as they are until the cluster runs: Pacemaker's "
+                "stonith-watchdog-timeout has to be raised first"
+            )
             return {"name": name, "result": True, "changes": {}, "comment": said}
     except CommandExecutionError as error:
         return {"name": name, "result": False, "changes": {}, "comment": str(error)}

@@ -9,6 +9,7 @@ import pytest
 import salt.client
 import salt.config
 from pillars import SITE, WRONG, with_
+from wording import has_facts
 
 pytestmark = pytest.mark.usefixtures("no_programs")
 
@@ -54,7 +55,7 @@ def only_error(shown):
 @pytest.mark.parametrize(("path", "value", "message"), WRONG)
 def test_a_wrong_pillar_is_one_line_and_nothing_else(show, caplog, path, value, message):
     with caplog.at_level(logging.WARNING):
-        assert message in only_error(show(with_(path, value)))
+        assert has_facts(only_error(show(with_(path, value))), message)
     assert "Traceback" not in caplog.text
 
 

@@ -177,7 +177,7 @@ WRONG = [
                 "fencing_levels": {"a": {"target": "cmx1", "index": 1, "devices": ["fence-cms1"]}}
             },
         },
-        "fencing_levels:a:target: 'cmx1' is no node of this pair; it has cms1 and cms2",
+        "fencing_levels:a:target: 'cmx1' … cms1 … cms2",
     ),
     (
         "fencing",
@@ -195,7 +195,7 @@ WRONG = [
     (
         "roles:server:fencing",
         {"agent": "fence_ipmilan", "nodes": {"cms1": {}}},
-        "pillar cmha:roles:server:fencing:nodes:cms2: is missing: each node of a pair needs its device",
+        "pillar cmha:roles:server:fencing:nodes:cms2: is missing … fence device",
     ),
     (
         "pairs:cms:fencing",
@@ -231,17 +231,17 @@ WRONG = [
             "params": {"passwd": "a"},
             "nodes": {"cms1": {"password": "b"}, "cms2": {}},
         },
-        "pillar cmha:pairs:cms:fencing:nodes:cms1: has password and passwd; say the password once",
+        "pillar cmha:pairs:cms:fencing:nodes:cms1: has password and passwd … remove",
     ),
     (
         "pairs:cms:fencing",
         {"agent": "fence_x", "params": {"ip": "x"}, "nodes": {"cms1": {}, "cms2": {}}},
-        "pillar cmha:pairs:cms:fencing:nodes: the devices of cms1 and cms2 are the same",
+        "pillar cmha:pairs:cms:fencing:nodes: … cms1 and cms2 … same machine",
     ),
     (
         "pairs:cms:fencing",
         {"agent": "fence_x", "params": {"ip": "https://bmc1"}, "nodes": {"cms1": {}, "cms2": {}}},
-        "pillar cmha:pairs:cms:fencing:params:ip: is a URL; say the name or the address alone",
+        "pillar cmha:pairs:cms:fencing:params:ip: is a URL … host name",
     ),
     (
         "pairs:cms:fencing",
@@ -255,7 +255,7 @@ WRONG = [
             "params": {"ip": "pdu"},
             "nodes": {"cms1": {"plug": "3,4"}, "cms2": {"plug": "4,5"}},
         },
-        "the same, both at plug 4; set the parameter",
+        "same machine … plug 4",
     ),
     *(
         (
@@ -282,9 +282,9 @@ WRONG = [
             (
                 "fence_apc",
                 {"password": 5349},
-                "params:password: should be text of one line, in quotes",
+                "params:password: should be text of one line … quotes",
             ),
-            ("fence_apc", {"plug": 63}, "params:plug: is 63 to YAML, as 1:3 is 63"),
+            ("fence_apc", {"plug": 63}, "params:plug: … YAML … 63 … quotes"),
             ("fence_apc", {"username": False}, "params:username: YAML reads this as false"),
         )
     ),
@@ -295,7 +295,7 @@ WRONG = [
             "params": {"devices": "/dev/a,/dev/sdb"},
             "nodes": {"cms1": {}, "cms2": {}},
         },
-        "pillar cmha:pairs:cms:fencing:params:devices: /dev/sdb may be another disk after the next boot",
+        "pillar cmha:pairs:cms:fencing:params:devices: … /dev/sdb … another disk … /dev/disk/by-id",
     ),
     (
         "pairs:cms:fencing",
@@ -304,7 +304,8 @@ WRONG = [
             "params": {"password_script": "/etc/cmha/fencing/mine"},
             "nodes": {"cms1": {"ip": "x"}, "cms2": {"ip": "y"}},
         },
-        "pillar cmha:pairs:cms:fencing:params:password_script: is in /etc/cmha/fencing, which is cmha's own",
+        "pillar cmha:pairs:cms:fencing:params:password_script: is in /etc/cmha/fencing … another "
+        "directory",
     ),
     (
         "pairs:cms:fencing",
@@ -313,7 +314,7 @@ WRONG = [
             "params": {"pcmk_host_list": "cms1"},
             "nodes": {"cms1": {"ip": "x"}, "cms2": {"ip": "y"}},
         },
-        "pillar cmha:pairs:cms:fencing:params:pcmk_host_list: isn't for this short form",
+        "pillar cmha:pairs:cms:fencing:params:pcmk_host_list: … below fencing … remove",
     ),
     *(
         (
@@ -329,12 +330,16 @@ WRONG = [
             ("SBD_DEVICE", "sdb", "should be a disk, as /dev/disk/by-id/scsi-3600a0b80, is 'sdb'"),
             ("SBD_DEVICE", "/dev/a;b", "should be a disk"),
             ("SBD_DEVICE", "/dev/../etc/passwd", "should be a disk"),
-            ("SBD_DEVICE", [], "should be 1 to 3 disks, each another one"),
-            ("SBD_DEVICE", ["/dev/a", "/dev/a"], "should be 1 to 3 disks, each another one"),
+            ("SBD_DEVICE", [], "should be 1 to 3 … disks"),
+            ("SBD_DEVICE", ["/dev/a", "/dev/a"], "should be 1 to 3 … disks"),
             ("SBD_WATCHDOG_DEV", "softdog", "should be a device, as /dev/watchdog, is 'softdog'"),
-            ("SBD_DEVICE", "/dev/sdb", "/dev/sdb may be another disk after the next boot"),
-            ("SBD_DEVICE", ["/dev/a", "/dev/nvme0n1p3"], "/dev/nvme0n1p3 may be another disk"),
-            ("SBD_DEVICE", "/dev/watchdog", "/dev/watchdog is no disk"),
+            ("SBD_DEVICE", "/dev/sdb", "… /dev/sdb … another disk … /dev/disk/by-id"),
+            (
+                "SBD_DEVICE",
+                ["/dev/a", "/dev/nvme0n1p3"],
+                "… /dev/nvme0n1p3 … another disk … /dev/disk/by-id",
+            ),
+            ("SBD_DEVICE", "/dev/watchdog", "/dev/watchdog … shared disk"),
             ("SBD_WATCHDOG_TIMEOUT", "5ms", "should be a number from 5 to 600"),
             ("SBD_WATCHDOG_TIMEOUT", 1, "should be a number from 5 to 600"),
             ("SBD_DEVICES", "/dev/a", "is no known key; did you mean SBD_DEVICE?"),
@@ -356,11 +361,11 @@ WRONG = [
     ("pairs:cms", None, "pillar cmha:pairs:cms: should be a mapping, is empty"),
     ("site", REMOVED, "pillar cmha:site: is missing"),
     ("site", "the east", "pillar cmha:site: should be a name of letters"),
-    ("site", 7, "pillar cmha:site: isn't text to YAML, which reads 7; write the name in quotes"),
+    ("site", 7, "pillar cmha:site: … YAML … quotes"),
     (
         "site",
         False,
-        "pillar cmha:site: isn't text to YAML, which reads False; write the name in quotes",
+        "pillar cmha:site: … YAML … quotes",
     ),
     ("agent", "fence_ipmilan", "pillar cmha:agent: is no known key; it belongs under fencing"),
     (
@@ -1163,7 +1168,7 @@ WRONG = [
             (
                 "cms1:vm1",
                 "cms2:vm1",
-                "f2: the devices of cms's cms1 and cms's cms2 are the same, both",
+                "f2: … cms's cms1 and cms's cms2 … same machine",
             ),
         )
     ),
@@ -1184,7 +1189,7 @@ WRONG = [
             ),
             (
                 {"cms1": {"plug": "vm"}, "cms2": {"plug": "vm", "username": "x"}},
-                "the devices of cms1 and cms2 are the same",
+                "… cms1 and cms2 … same machine",
             ),
         )
     ),
@@ -1198,13 +1203,13 @@ WRONG = [
             (
                 {"pcmk_delay_base": "cms1:5000;cms2:0s"},
                 {},
-                "pcmk_delay_base: is 5000 s, and nothing fails",
+                "pcmk_delay_base: is 5000 s … failover … 5s",
             ),
-            ({"pcmk_delay_max": "1h"}, {}, "pcmk_delay_max: is 3600 s, and nothing fails"),
+            ({"pcmk_delay_max": "1h"}, {}, "pcmk_delay_max: is 3600 s … failover … 5s"),
             (
                 {},
                 {"priority-fencing-delay": 5000},
-                "priority-fencing-delay: is 5000 s, and nothing",
+                "priority-fencing-delay: is 5000 s … failover … 5s",
             ),
         )
     ),
@@ -1212,7 +1217,7 @@ WRONG = [
         (
             "pairs:cms:fencing",
             {"agent": "fence_ipmilan", "nodes": {"cms1": one, "cms2": two}},
-            "pillar cmha:pairs:cms:fencing:nodes: the devices of cms1 and cms2 are the same",
+            "pillar cmha:pairs:cms:fencing:nodes: … cms1 and cms2 … same machine",
         )
         for one, two in (
             ({"ip": "x", "lanplus": 1}, {"ip": "x"}),
@@ -1230,23 +1235,23 @@ WRONG = [
         for pacemaker, said in (
             (
                 {"primitives": {"fence-cms1": {"meta": {"target-role": "Stopped"}}}},
-                "primitives:fence-cms1:meta:target-role: Stopped keeps fence-cms1 from fencing",
+                "primitives:fence-cms1:meta:target-role: … Stopped … fence-cms1",
             ),
             (
                 {"primitives": {"fence-cms1": {"params": {"pcmk_host_list": "cms2"}}}},
-                "primitives:fence-cms1:params: fence-cms1 is cms1's device, and isn't for cms1 here",
+                "primitives:fence-cms1:params: fence-cms1 … of cms1 … pcmk_host_list",
             ),
             (
                 {"primitives": {"f": {**OWN, "params": {"ip": "x", "pcmk_host_list": "a b"}}}},
-                "primitives:f:params: is for 'a b', and the pair's nodes are cms1 and cms2",
+                "primitives:f:params: … 'a b' … cms1 and cms2",
             ),
             (
                 {"primitives": {"f": {**OWN, "params": {"ip": "x", "pcmk_host_map": "a:1;b:2"}}}},
-                "primitives:f:params: is for 'a:1;b:2', and the pair's nodes are cms1 and cms2",
+                "primitives:f:params: … 'a:1;b:2' … cms1 and cms2",
             ),
             (
                 {"locations": {"ban": {"rsc": "fence-cms1", "node": "cms2", "score": "-INFINITY"}}},
-                "locations:ban: fence-cms1 may not run on cms2: nobody can fence cms1 with it",
+                "locations:ban: … fence-cms1 … cms2 … fence cms1",
             ),
             (
                 {
@@ -1254,12 +1259,12 @@ WRONG = [
                         "ban": {"rsc-pattern": "^fence-", "node": "cms2", "score": "-INFINITY"}
                     }
                 },
-                "locations:ban: fence-cms1 may not run on cms2: nobody can fence cms1 with it",
+                "locations:ban: … fence-cms1 … cms2 … fence cms1",
             ),
             *(
                 (
                     {"primitives": {"fence-cms1": {"params": {f"pcmk_{asks}_action": does}}}},
-                    f"primitives:fence-cms1:params:pcmk_{asks}_action: {does} would switch a host each time",
+                    f"primitives:fence-cms1:params:pcmk_{asks}_action: … {does}, … power",
                 )
                 for asks, does in (("monitor", "reboot"), ("status", "off"), ("list", "on"))
             ),
@@ -1269,7 +1274,7 @@ WRONG = [
                         "l": {"target": "cms1", "index": 1, "devices": ["fence-cms1", "fence-cms2"]}
                     }
                 },
-                "fencing_levels:l: fence-cms2 is for cms2, and not for cms1",
+                "fencing_levels:l: … cms1 … fence-cms2 … cms2",
             ),
             (
                 {
@@ -1284,25 +1289,23 @@ WRONG = [
                         "outlet": {"target": "cms1", "index": 1, "devices": ["pdu"]},
                     },
                 },
-                "fencing_levels:outlet:index: is that of bmc, and Pacemaker forgets one of both, or needs "
-                "both; for another way to fence say another index, and for both at once devices: "
-                "fence-cms1,pdu",
+                "fencing_levels:outlet:index: … bmc … another index … devices: fence-cms1,pdu",
             ),
             (
                 {"properties": {"startup-fencing": False}},
-                "properties:startup-fencing: false starts cloudera-scm-server while a host that",
+                "properties:startup-fencing: … false … cloudera-scm-server … both hosts",
             ),
             (
                 {"properties": {"stonith-timeout": "1ms"}},
-                "properties:stonith-timeout: is 0.001 s, in which no device fences",
+                "properties:stonith-timeout: is 0.001 s … at least 5s",
             ),
             (
                 {"primitives": {"fence-cms1": {"params": {"pcmk_reboot_timeout": 1}}}},
-                "primitives:fence-cms1:params:pcmk_reboot_timeout: is 1 s, in which no device fences",
+                "primitives:fence-cms1:params:pcmk_reboot_timeout: is 1 s … at least 5s",
             ),
             (
                 {"primitives": {"fence-cms1": {"params": {"pcmk_delay_base": "five"}}}},
-                "primitives:fence-cms1:params:pcmk_delay_base: should be a duration as 5s, is 'five'",
+                "primitives:fence-cms1:params:pcmk_delay_base: … duration … 'five'",
             ),
         )
     ),
@@ -1311,29 +1314,29 @@ WRONG = [
         for fencing, said in (
             (
                 {**FENCING, "params": {"pcmk_reboot_timeout": "2s"}},
-                "params:pcmk_reboot_timeout: is 2 s, in which no device fences",
+                "params:pcmk_reboot_timeout: is 2 s … at least 5s",
             ),
             (
                 {
                     "agent": "fence_x",
                     "nodes": {"cms1": {"pcmk_delay_base": "five"}, "cms2": {"ip": "y"}},
                 },
-                "nodes:cms1:pcmk_delay_base: should be a duration as 5s, is 'five'",
+                "nodes:cms1:pcmk_delay_base: … duration … 'five'",
             ),
             (
                 {**FENCING, "params": {"pcmk_delay_base": "cms1:five;cms2:0s"}},
-                "params:pcmk_delay_base: should be a duration as 5s, is 'five'",
+                "params:pcmk_delay_base: … duration … 'five'",
             ),
             (
                 {
                     "agent": "fence_x",
                     "nodes": {"cms1": {"pcmk_delay_base": "cms1=5s"}, "cms2": {"ip": "y"}},
                 },
-                "nodes:cms1:pcmk_delay_base: should be a duration as 5s, is 'cms1=5s'",
+                "nodes:cms1:pcmk_delay_base: … duration … 'cms1=5s'",
             ),
             (
                 {**FENCING, "params": {"pcmk_delay_base": "cms1:5s,cms2:0s"}},
-                "params:pcmk_delay_base: should be a duration as 5s, is '5s,cms2:0s'",
+                "params:pcmk_delay_base: … duration … '5s,cms2:0s'",
             ),
             ({**FENCING, "params": {True: 1}}, "params: has the key True; write names in quotes"),
             (
@@ -1342,7 +1345,7 @@ WRONG = [
                     "params": {"port": 443},
                     "nodes": {"cms1": {"plug": "vm1"}, "cms2": {"plug": "vm2"}},
                 },
-                "params:port: is an older name of plug, which is there, too: nobody knows which",
+                "params:port: … older name … plug … remove port",
             ),
             (
                 {
@@ -1377,7 +1380,7 @@ WRONG = [
                 },
             },
         },
-        "false lets a resource run only where a location has it, and fence-cms1 has none for cms2",
+        "symmetric-cluster: … false … fence-cms1 on cms2",
     ),
     (
         "pairs:cms:pacemaker",
@@ -1394,7 +1397,7 @@ WRONG = [
                 },
             },
         },
-        "pillar cmha:pairs:cms:pacemaker:primitives:g: the devices of cms's cms1 and cms's cms2 are the same",
+        "pillar cmha:pairs:cms:pacemaker:primitives:g: … cms's cms1 and cms's cms2 … same machine",
     ),
     (
         "pairs:cms",
@@ -1406,7 +1409,7 @@ WRONG = [
                 "locations": {"l": {"rsc": "cloudera-scm-server", "node": "cms1", "score": 1}},
             },
         },
-        "pacemaker:properties:symmetric-cluster: false lets a resource run only where a location has it",
+        "pacemaker:properties:symmetric-cluster: … false … location",
     ),
     (
         "pairs:cms:pacemaker",
@@ -1424,32 +1427,32 @@ WRONG = [
                 "mgmt2": {"ip": "2"},
             },
         },
-        "pillar cmha:fencing:nodes: the devices of cms's cms2 and mgmt's mgmt2 are the same",
+        "pillar cmha:fencing:nodes: … cms's cms2 and mgmt's mgmt2 … same machine",
     ),
     # addresses that inet_aton(3) takes for another machine's, and one that has two spellings
     *(
         (
             OF_CMS,
             {**IPMI, "nodes": {**IPMI["nodes"], "cms2": {"ip": address}}},
-            f"pillar cmha:{OF_CMS}:nodes:cms2:ip: should be an IP address, as 198.51.100.11, is {address!r}",
+            f"pillar cmha:{OF_CMS}:nodes:cms2:ip: … IP address … {address!r}",
         )
         for address in ("10.2.0.012", "10.2.12", "10.2.0.256", "10.2.0.12/24", 10.2)
     ),
     (
         OF_CMS,
         {**IPMI, "nodes": {"cms1": {"ip": "fd00::b"}, "cms2": {"ip": "fd00:0::b"}}},
-        "the devices of cms1 and cms2 are the same, both at fd00::b",
+        "cms1 and cms2 … same machine … fd00::b",
     ),
     *(
         (OF_CMS, {**IPMI, **said}, message)
         for said, message in (
             (
                 {"agent": "external/ipmi"},
-                "pillar cmha:pairs:cms:fencing:params:password: is called passwd by external/ipmi",
+                "pillar cmha:pairs:cms:fencing:params:password: … external/ipmi … passwd",
             ),
             (  # as YAML reads 1:3
                 {"agent": "fence_apc", "nodes": {"cms1": {"plug": 63}, "cms2": {"plug": 64}}},
-                "fencing:nodes:cms1:plug: is 63 to YAML, as 1:3 is 63; put the outlet in quotes",
+                "fencing:nodes:cms1:plug: … YAML … 63 … quotes",
             ),
             (
                 {
@@ -1457,14 +1460,14 @@ WRONG = [
                     "params": {"ip": "a", "plug": 3},
                     "nodes": {"cms1": {}, "cms2": {}},
                 },
-                "pillar cmha:pairs:cms:fencing:nodes: the devices of cms1 and cms2 are the same",
+                "pillar cmha:pairs:cms:fencing:nodes: … cms1 and cms2 … same machine",
             ),
         )
     ),
     (
         "pairs:cms",
         {**CMS, "fencing": IPMI, "corosync": {"quorum": {"wait_for_all": 0}}},
-        "cms:corosync:quorum:wait_for_all: is 0: a host that starts while the network is cut would fence",
+        "cms:corosync:quorum:wait_for_all: is 0 … fence the active host",
     ),
     (
         "pairs:cms:pacemaker",
@@ -1473,7 +1476,7 @@ WRONG = [
                 "f": {"agent": "stonith:fence_x", "params": {"pcmk_host_map": "cms1: a; cms2: b"}}
             }
         },
-        "primitives:f:params:pcmk_host_map: has 'cms1:', and Pacemaker wants NAME:PLUG for each host",
+        "primitives:f:params:pcmk_host_map: … 'cms1:' … NAME:PLUG",
     ),
     # one level off, at the end of the file: it would be for the last pair alone
     (
@@ -1485,11 +1488,11 @@ WRONG = [
     (
         OF_CMS,
         {**IPMI, "params": {**IPMI["params"], "pcmk_reboot_timeout": 60000}},
-        "pcmk_reboot_timeout: is 60000 s, for which a cluster would wait for a dead device",
+        "pcmk_reboot_timeout: is 60000 s … 120s",
     ),
     # of these digits YAML makes others
     *(
-        (OF_CMS, {**IPMI, "params": {**IPMI["params"], name: 4660}}, f"{name}: isn't text to YAML")
+        (OF_CMS, {**IPMI, "params": {**IPMI["params"], name: 4660}}, f"{name}: … YAML … quotes")
         for name in ("community", "hexadecimal_kg")
     ),
     (

@@ -33,7 +33,7 @@ _ASKS_THE_NETWORK = "heuristics"  # such an agent switches nothing
 _OLDER = {"plug": "port", "ip": "ipaddr", "username": "login", "ssh": "secure"}
 # Ports of the network by which devices are spoken to
 _NETWORK = (22, 23, 80, 161, 443, 623, 6230, 6231, 8006, 8443, 9440)
-_IPPORT = "; the port of the network is ipport"
+_IPPORT = "; use ipport for the device's network port"
 # By which the levels of the topology say for whom they are
 _TARGETS = ("target", "target-pattern", "target-attribute", "target-value")
 
@@ -54,7 +54,9 @@ def params(said, path):
             raise SiteError(path(), f"has the key {name!r}; write names in quotes, as 'on'")
     for name in fence_device.ADDRESSES:
         if "://" in str(said.get(name)):
-            raise SiteError(path(name), "is a URL; say the name or the address alone")
+            raise SiteError(
+                path(name), "is a URL; give only the fence device's host name or IP address"
+            )
         if (
             name in said
             and _NUMBERS.fullmatch(str(said[name]))
@@ -62,8 +64,8 @@ def params(said, path):
         ):
             raise SiteError(
                 path(name),
-                f"should be an IP address, as 198.51.100.11, is {described(said[name])}: the device would "
-                "speak to another machine (011 is 9 to it)",
+                f"should be an IP address such as 198.51.100.11, but is {described(said[name])}, so the "
+                "fence agent may contact the wrong machine (011, for example, is read as 9)",
             )
 
 
@@ -81,12 +83,16 @@ def other_than_meant(agent, name, value, path):
     ):
         raise SiteError(
             path,
-            "should be text of one line, in quotes where it looks like a number; it isn't shown here",
+            "should be text of one line; write a password in quotes if it looks like a number (the value "
+            "isn't shown here)",
         )
     if name in _TEXTS and isinstance(value, (bool, float)):
         raise SiteError(path, f"YAML reads this as {_kind(value)}; put what you mean in quotes")
     if name in _DIGITS and not isinstance(value, str):
-        raise SiteError(path, "isn't text to YAML, which may change it; write it in quotes")
+        raise SiteError(
+            path,
+            "YAML doesn't read this value as text, and may change it (0123 becomes 83); write it in quotes",
+        )
     if (
         name in fence_agents.PLUGS
         and fence_agents.switches_an_outlet(fence_agents.in_full(agent))
@@ -94,7 +100,11 @@ def other_than_meant(agent, name, value, path):
         and value >= _SIXTY
         and value not in _NETWORK
     ):
-        raise SiteError(path, f"is {value} to YAML, as 1:3 is 63; put the outlet in quotes")
+        raise SiteError(
+            path,
+            f"YAML reads this outlet as the number {value} (1:3, for example, becomes 63); write the outlet "
+            "in quotes",
+        )
 
 
 # Names of people, and of outlets: no is false to YAML, and 1.10 is 1.1
@@ -147,8 +157,8 @@ def shared(devices):
             if owner != host:
                 raise SiteError(
                     path,
-                    f"the devices of {owner} and {host} are the same, both at {which[0]}; set the parameter "
-                    f"that tells the two hosts apart{network_port(said)}",
+                    f"the fence devices of {owner} and {host} both switch the same machine, at {which[0]}; "
+                    f"give each host its own address or plug{network_port(said)}",
                 )
 
 
@@ -226,8 +236,8 @@ def _refuse_two_names(agent, said, path):
             hint = _IPPORT if name == "plug" else ""
             raise SiteError(
                 path(older),
-                f"is an older name of {name}, which is there, too: nobody knows which of them counts; leave "
-                f"{older} out{hint}",
+                f"is an older name for {name}, which is set to another value, and the fence agent may use "
+                f"either; remove {older}{hint}",
             )
 
 
@@ -236,7 +246,8 @@ def _refuse_switching_questions(said, path):
         if str(said.get(name)).lower() in ("on", "off", "reboot"):
             raise SiteError(
                 path(name),
-                f"{said[name]} would switch a host each time that Pacemaker asks the device; leave it out",
+                f"with {said[name]}, each routine check of the fence device would switch a host's power; "
+                "remove this parameter",
             )
 
 
@@ -248,14 +259,14 @@ def _refuse_odd_limits(values, path):
         if said < _SHORTEST:
             raise SiteError(
                 path(name),
-                f"is {said / 1000:g} s, in which no device fences; say at least {_SHORTEST // 1000}s, or "
-                "leave it out",
+                f"is {said / 1000:g} s, which is too short for any device to fence a host; set at least "
+                f"{_SHORTEST // 1000}s, or remove this timeout",
             )
         if said > _LONGEST_LIMIT:
             raise SiteError(
                 path(name),
-                f"is {said // 1000} s, for which a cluster would wait for a dead device; a number without a "
-                "unit is seconds; say 120s",
+                f"is {said // 1000} s, so a fence device that doesn't answer would hold up a failover for "
+                "that long (a number without a unit is seconds); set 120s",
             )
 
 
@@ -264,8 +275,8 @@ def _refuse_misread_map(said, path):
     if wrong:
         raise SiteError(
             path,
-            f"has {described(wrong)}, and Pacemaker wants NAME:PLUG for each host, without spaces, as "
-            "cms1:3;cms2:4; a backslash goes before a colon in a plug",
+            f"Pacemaker would misread {described(wrong)}; write NAME:PLUG for each host, without spaces, as "
+            "in cms1:3;cms2:4, and put a backslash before a colon within a plug",
         )
 
 
@@ -275,7 +286,7 @@ def _refuse_no_delay(said, path):
     for value in filter(str.strip, values):
         meant = cib_values.duration(value)
         if not isinstance(meant, int):
-            raise SiteError(path, f"should be a duration as 5s, is {described(value)}")
+            raise SiteError(path, f"should be a duration such as 5s, but is {described(value)}")
         _refuse_long_delay(meant, path)
 
 
@@ -283,8 +294,8 @@ def _refuse_long_delay(delay_, path):
     if isinstance(delay_, int) and delay_ > _LONGEST:
         raise SiteError(
             path,
-            f"is {delay_ // 1000} s, and nothing fails over during that time; a number without a unit "
-            "is seconds; say 5s",
+            f"is {delay_ // 1000} s, so fencing, and with it a failover, may wait that long (a number "
+            "without a unit is seconds); set 5s",
         )
 
 
@@ -307,7 +318,8 @@ def unused(pair, devices, at):
     if not cib_values.is_true(properties.get("startup-fencing", "true")):
         raise SiteError(
             at("properties", "startup-fencing"),
-            f"false starts {pair['service']} while a host that wasn't seen yet may run it; leave it out",
+            f"with false, a cluster that starts doesn't fence a missing host, so {pair['service']} may run "
+            "on both hosts; remove this property",
         )
     if not devices:
         return
@@ -344,14 +356,20 @@ def _refuse_for_others(name, device, names, pacemaker, at):
         said = device["params"].get("pcmk_host_list") or device["params"].get("pcmk_host_map")
         if not said:
             raise SiteError(
-                where, "has pcmk_host_check: static-list, and no pcmk_host_list: it fences nobody"
+                where,
+                "has pcmk_host_check: static-list but no pcmk_host_list, so this device fences no "
+                "node; add pcmk_host_list",
             )
         raise SiteError(
-            where, f"is for {described(said)}, and the pair's nodes are {' and '.join(names)}"
+            where,
+            f"this device is set to fence {described(said)}, but the pair's nodes are "
+            f"{' and '.join(names)}; use their names in pcmk_host_list or pcmk_host_map",
         )
     if device["own"] and device["own"] not in device["nodes"]:
         raise SiteError(
-            where, f"{name} is {device['own']}'s device, and isn't for {device['own']} here"
+            where,
+            f"{name} is the fence device of {device['own']}, but these parameters leave {device['own']} "
+            "out; remove pcmk_host_list and pcmk_host_map here",
         )
 
 
@@ -367,19 +385,24 @@ def _fault(pacemaker, name, node, names, at):
     """Why nobody can fence a node with a device, or ``None``."""
     keys = cib_meta.stopped_at(pacemaker, name)
     if keys:
-        return SiteError(at(*keys), f"Stopped keeps {name} from fencing; leave it out")
+        return SiteError(
+            at(*keys),
+            f"is Stopped, so Pacemaker can't fence {node} with {name}; remove this setting",
+        )
     others = [each for each in names if each != node]
     bans = [_ban(pacemaker, name, each) for each in others]
     if all(bans):
         return SiteError(
             at("locations", bans[0]),
-            f"{name} may not run on {' or '.join(others)}: nobody can fence {node} with it",
+            f"this constraint bans {name} from {' and '.join(others)}, which needs that device to fence "
+            f"{node}; remove the constraint",
         )
     if not _is_invited(pacemaker, name, others):
         return SiteError(
             at("properties", "symmetric-cluster"),
-            f"false lets a resource run only where a location has it, and {name} has none for "
-            f"{' or '.join(others)}: nobody can fence {node} with it",
+            "with false, a resource runs only where a location constraint allows it, so "
+            f"{' or '.join(others)} can't use {name} to fence {node}; add a location for {name} on "
+            f"{' or '.join(others)}",
         )
     return None
 
@@ -420,9 +443,9 @@ def _refuse_levels(pacemaker, devices, names, at):
         if first != name:
             raise SiteError(
                 at("fencing_levels", name, "index"),
-                f"is that of {first}, and Pacemaker forgets one of both, or needs both; for another way to "
-                "fence say another index, and for both at once devices: "
-                f"{pacemaker['fencing_levels'][first]['devices']},{level['devices']}",
+                f"the level {first} has the same target and index, so Pacemaker would drop one of the two "
+                "levels or merge them; use another index for a fallback, or, if all devices are needed, "
+                f"one level with devices: {pacemaker['fencing_levels'][first]['devices']},{level['devices']}",
             )
         target = next(
             (each for each in names if each.lower() == str(level.get("target")).lower()), None
@@ -430,11 +453,13 @@ def _refuse_levels(pacemaker, devices, names, at):
         if level.get("target") and not target and not _has_remote_nodes(pacemaker):
             raise SiteError(
                 at("fencing_levels", name, "target"),
-                f"{described(level['target'])} is no node of this pair; it has {' and '.join(names)}",
+                f"{described(level['target'])} isn't a node of this pair; use {' or '.join(names)}",
             )
         for each in fence_agents.of_level(level):
             if target and each in devices and target not in devices[each]["nodes"]:
-                whom = " and ".join(devices[each]["nodes"]) or "others"
+                whom = " and ".join(devices[each]["nodes"]) or "other nodes"
                 raise SiteError(
-                    at("fencing_levels", name), f"{each} is for {whom}, and not for {target}"
+                    at("fencing_levels", name),
+                    f"this level is for {target}, but its device {each} fences only {whom}; name a "
+                    f"device that fences {target}",
                 )

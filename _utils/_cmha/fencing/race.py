@@ -50,8 +50,8 @@ def at_once(pair, devices, times=None):
             Finding(
                 "fence-race",
                 ERROR,
-                "both hosts are fenced at nearly the same time when the network between them is cut, and "
-                "nobody is left",
+                "if the network between the hosts is cut, each fences the other at nearly the same time, "
+                "and both go down",
                 f"set {_advice(devices, runners)}",
             ),
         )
@@ -61,9 +61,9 @@ def at_once(pair, devices, times=None):
             Finding(
                 "fence-race",
                 ERROR,
-                f"{loser.device} took {takes / 1000:.1f} s to say whether {loser.node} is on. When the "
-                f"network is cut, {survivor.node} is fenced {apart / 1000:g} s after {loser.node}, maybe "
-                "before that is off. Nobody would be left",
+                f"{loser.device} took {takes / 1000:.1f} s to report the power state of {loser.node}, but "
+                f"the fencing of {survivor.node} is delayed by only {apart / 1000:g} s. If the network "
+                "between the hosts is cut, each may fence the other, and both go down",
                 f"set {fence_device.DELAY}: {_enough(takes)}s on {survivor.device}. To measure again: "
                 f"crm_resource --refresh --resource {loser.device}",
             ),
@@ -90,16 +90,17 @@ def narrow(pair, devices):
         yield Finding(
             "fence-race",
             WARNING,
-            f"when the network is cut, chance decides when each host is fenced. In {math.ceil(100 * share)} "
-            "of 100 cuts that is at nearly the same time, and nobody may be left",
+            f"the fencing delays are random. In {math.ceil(100 * share)} of 100 cuts of the network between "
+            "the hosts, each fences the other at nearly the same time, and both may go down",
             f"in place of {fence_device.LONGEST_DELAY}, set {_advice(devices, runners)}",
         )
     elif 2 * apart < cib_values.milliseconds(fence_agents.delay(agent)):
         yield Finding(
             "fence-race",
             WARNING,
-            f"when the network is cut, {survivor.node} may be fenced {apart / 1000:g} s after {loser.node}. "
-            f"{agent} may need longer to end a host, and nobody would be left",
+            f"the fencing of {survivor.node} may be delayed by only {apart / 1000:g} s, and {agent} may "
+            f"need longer to switch {loser.node} off. If the network between the hosts is cut, each may "
+            "fence the other, and both go down",
             f"set {fence_device.DELAY}: {fence_agents.delay(agent)} for {survivor.node}",
         )
 
@@ -225,8 +226,9 @@ def priority(pair, devices):
             Finding(
                 "fence-race",
                 ERROR,
-                f"is {wait / 1000:g} s, and a device waits {longest / 1000:g} s: when the network is cut, "
-                "both hosts may be fenced",
+                f"is {wait / 1000:g} s, which is too short beside the fence devices' own delay of up to "
+                f"{longest / 1000:g} s. If the network between the hosts is cut, each may fence the other, "
+                "and both go down",
                 f"set at least {enough / 1000:g}s",
             ),
         )

@@ -52,8 +52,8 @@ _SHORT = 2
 
 _WATCHDOG = "stonith-watchdog-timeout"
 _ENDS_BOTH = (
-    "is too short for a pair with a quorum device: while Corosync waits for its vote, the watchdog of the "
-    "host that is left may end that, too"
+    "is too short for a pair with a quorum device: after one host is lost, the watchdog may reset the "
+    "surviving host while Corosync still waits for the device's vote"
 )
 
 
@@ -107,8 +107,8 @@ def misread_times(pair, devices, at):
         too_short = Finding(
             "fence-timeout-too-short",
             ERROR,
-            "needs a longer stonith-timeout: this Pacemaker gives the fencing up before the watchdog has had "
-            "its time, and the service starts nowhere",
+            "needs a longer stonith-timeout: this version of Pacemaker gives up on a fencing before the "
+            "watchdog has reset the lost host, so the service wouldn't fail over",
             f"set stonith-timeout: {needs}s",
         )
         found.append(in_pillar(at("properties", _WATCHDOG), too_short))
@@ -130,8 +130,9 @@ def _devices(pair, devices):
                 Finding(
                     "fence-agent-no-power",
                     ERROR,
-                    f"{agent} switches no host off, so a cut network gives two active servers",
-                    "docs/fencing.md has agents that do",
+                    f"{agent} doesn't cut a host's power, so both hosts would run the service if the "
+                    "network between them is cut",
+                    "use an agent that cuts the power, see docs/fencing.md",
                 ),
             )
         right = next((each for each in ("privlvl", "priv") if each in params), None)
@@ -141,8 +142,9 @@ def _devices(pair, devices):
                 Finding(
                     "fence-method-cycle",
                     ERROR,
-                    f"cycle doesn't see whether the host was off: {agent} may call it fenced while it runs",
-                    "leave it out",
+                    f"with cycle, {agent} doesn't check that the power went off, and may report a running "
+                    "host as fenced",
+                    "remove this parameter",
                 ),
             )
         level = str(params.get(right)).lower()
@@ -152,8 +154,9 @@ def _devices(pair, devices):
                 Finding(
                     "fence-privilege-too-low",
                     ERROR,
-                    f"{level} may see whether a host is on, and not switch it off",
-                    "set operator, and give the BMC's account that right",
+                    f"the privilege level {level} can read a host's power state but can't switch the host "
+                    "off, so fencing would fail",
+                    "set operator, and give the BMC's account that privilege",
                 ),
             )
         wait = cib_values.milliseconds(params.get(fence_device.OWN_DELAY))
@@ -164,9 +167,9 @@ def _devices(pair, devices):
                 Finding(
                     "fence-timeout-too-short",
                     ERROR,
-                    f"is {wait / 1000:g} s, which counts: Pacemaker ends the fence agent after "
-                    f"{limit / 1000:g} s",
-                    f"use {fence_device.DELAY}",
+                    f"this delay of {wait / 1000:g} s takes more than half of the fence agent's timeout of "
+                    f"{limit / 1000:g} s, so fencing may time out",
+                    f"use {fence_device.DELAY} instead",
                 ),
             )
         pause = cib_values.milliseconds(params.get("power_wait"))
@@ -176,8 +179,9 @@ def _devices(pair, devices):
                 Finding(
                     "fence-timeout-too-short",
                     ERROR,
-                    f"is {pause / 1000:g} s, for which the agent waits after it has switched a host off, and "
-                    f"again after it has switched it on; Pacemaker ends it after {limit / 1000:g} s",
+                    f"the fence agent waits {pause / 1000:g} s after switching a host off, and again after "
+                    f"switching the host on, so fencing would exceed its timeout of {limit / 1000:g} s",
+                    f"set a shorter power_wait, or a longer {counts}",
                 ),
             )
         for_off = 0  # as of a BMC's host
@@ -189,15 +193,20 @@ def _devices(pair, devices):
                 Finding(
                     "fence-timeout-too-short",
                     ERROR,
-                    f"a machine that needs {for_off / 1000:g} s to be off is never fenced: Pacemaker ends "
-                    f"{agent} after {limit / 1000:g} s",
+                    f"{agent} waits up to {for_off / 1000:g} s for a machine to power off, but Pacemaker "
+                    f"gives up after {limit / 1000:g} s, so a slow machine would never be fenced",
                     f"set {counts}: {2 * for_off // 1000 + 60}s",
                 ),
             )
         if _CLUSTERS_TIME in params:
             yield (
                 (*keys, "params", _CLUSTERS_TIME),
-                Finding("fence-timeout-misread", ERROR, "has no effect", f"say {counts}"),
+                Finding(
+                    "fence-timeout-misread",
+                    ERROR,
+                    "has no effect as a parameter of a fence device",
+                    f"set {counts} instead",
+                ),
             )
 
 
@@ -211,7 +220,7 @@ def _times_without_unit(keys, params):
             Finding(
                 "fence-timeout-misread",
                 ERROR,
-                f"is {said}, of which Pacemaker before 2.1.8 reads the number alone, as seconds",
+                f"is {said}, but Pacemaker before 2.1.8 ignores the unit, and reads the number as seconds",
                 f"set {seconds}s",
             ),
         )
@@ -227,9 +236,9 @@ def _for_whom(keys, device):
             Finding(
                 "fence-wrong-target",
                 ERROR,
-                f"{agent} speaks to the management processor of one host, and is for {' and '.join(nodes)}: "
-                "who fences the one may switch the other one off",
-                "set pcmk_host_list to the name of its host",
+                f"this device is set to fence both {' and '.join(nodes)}, but {agent} controls the BMC of a "
+                "single host, so fencing may switch off the wrong host",
+                "set pcmk_host_list to the node that has this BMC",
             ),
         )
     plugs = [params[name] for name in fence_agents.plugs_said(params) if params[name]]
@@ -241,9 +250,9 @@ def _for_whom(keys, device):
             Finding(
                 "fence-wrong-target",
                 ERROR,
-                f"has the plug {plugs[-1]}, and is for {' and '.join(nodes)}: who fences the one may switch "
-                "the other one off",
-                f"set pcmk_host_map in place of the plug{hint}",
+                f"this device is set to fence both {' and '.join(nodes)}, but always switches the plug "
+                f"{plugs[-1]}, so fencing may switch off the wrong host",
+                f"remove the plug, and give each node its own in pcmk_host_map{hint}",
             ),
         )
     for node in nodes:
@@ -254,7 +263,8 @@ def _for_whom(keys, device):
                 Finding(
                     "fence-node-not-listed",
                     ERROR,
-                    f"is {listed}, and {agent} is told to fence {node}, which isn't there",
+                    f"lists {listed} but not {node}, so {agent} can't fence {node}",
+                    f"add {node} to the list",
                 ),
             )
     yield from _left_out(keys, device, bool(plugs) or fence_agents.goes_by_name(agent))
@@ -292,8 +302,9 @@ def _own_addresses(pair, devices):
                     Finding(
                         "fence-wrong-target",
                         ERROR,
-                        f"{found[0]} is an address of {node['name']} itself, and not of its BMC, which has "
-                        "to answer when the host is off",
+                        f"{found[0]} is the address of the host {node['name']}, so the fence device can't "
+                        "be reached when that host is down",
+                        "use the address of the host's BMC",
                     ),
                 )
 
@@ -301,7 +312,7 @@ def _own_addresses(pair, devices):
 def _meant(node, others):
     """A question after a name of no node, which may be this one's."""
     near = cib_values.nearest(node.lower(), others)
-    return f"did you mean {node} by {near}?" if near else None
+    return (f"did you mean {node} instead of {near}?") if near else None
 
 
 def _levels(pair, devices):
@@ -322,7 +333,9 @@ def _levels(pair, devices):
             )
             yield (
                 ("fencing_levels",),
-                Finding("fence-level-unusable", ERROR, f"no level fences {node}: {said}"),
+                Finding(
+                    "fence-level-unusable", ERROR, f"no fencing level can fence {node}: {said}"
+                ),
             )
 
 
@@ -340,8 +353,9 @@ def _only_asked(pair, devices):
                 Finding(
                     "fence-agent-no-power",
                     ERROR,
-                    f"only asks the network, and Pacemaker would take {node} for fenced while it runs",
-                    "write it into one level with a device that switches the host off, before that one",
+                    "this device only tests the network and switches nothing off, so Pacemaker would count "
+                    f"{node} as fenced while {node} still runs",
+                    "add a fencing level that lists this device first, and then one that cuts the power",
                 ),
             )
 
@@ -365,9 +379,10 @@ def _power_supplies(pair, devices):
                 Finding(
                     "fence-outlets-apart",
                     ERROR,
-                    f"{' and '.join(sorted(named))} switch one outlet of {node} each, and Pacemaker takes it "
-                    "for fenced when one of them is off: with two power supplies it runs on",
-                    "write them into one level",
+                    f"{' and '.join(sorted(named))} each switch one power outlet of {node}. Pacemaker would "
+                    f"use only one of these devices, and count {node} as fenced while another power supply "
+                    "keeps the host running",
+                    "name all these devices in one fencing level",
                 ),
             )
 
@@ -385,8 +400,9 @@ def _called_as_others(pair, devices):
                     Finding(
                         "fence-wrong-target",
                         ERROR,
-                        f"{name} fences {node}, and switches off {machine}, which is called as {called[0]}",
-                        "are the two swapped?",
+                        f"{name} is set to fence {node}, but switches off {machine}, whose name suggests "
+                        f"{called[0]}",
+                        "check whether the two hosts' addresses or plugs are swapped",
                     ),
                 )
 
@@ -409,9 +425,9 @@ def _why_useless(pacemaker, name, device, node):
     if device is None:
         return None
     if node not in device["nodes"]:
-        return f"{name} isn't for {node}"
+        return f"{name} isn't set to fence {node}"
     if device["agent"] == _WAITS_FOR_A_MESSAGE:
-        return f"{name} hears nothing of a host without power"
+        return f"{name} waits for a message from kdump, which a host without power can't send"
     return f"{name} is stopped (target-role)" if cib_meta.stopped_at(pacemaker, name) else None
 
 
@@ -428,8 +444,8 @@ def _nodes_without(pair, devices):
                 Finding(
                     "no-fence-device",
                     ERROR,
-                    f"by itself fences {node['name']} never, and there is no other device for it: if it "
-                    f"crashes, {pair['service']} starts nowhere else",
+                    f"neither this device nor any other can switch {node['name']} off, so {pair['service']} "
+                    f"wouldn't fail over if {node['name']} crashes",
                     _meant(node["name"], strangers),
                 ),
             )
@@ -445,9 +461,9 @@ def _watchdog(pair):
                 Finding(
                     "sbd-needs-qdevice",
                     ERROR,
-                    "is 0, and fencing:sbd runs SBD without a disk all the same: without a quorum device "
-                    "that ends the host that is left",
-                    "Add a quorum device or a disk, or take sbd out of pillar",
+                    "is 0, but fencing:sbd still runs SBD without a disk. Without a quorum device, SBD "
+                    "then resets the surviving host as soon as the other host is lost",
+                    "Add a quorum device or a disk, or remove fencing:sbd",
                     separator=". ",
                 ),
             )
@@ -472,8 +488,8 @@ def _watchdog(pair):
                 Finding(
                     "watchdog-timeout-too-short",
                     ERROR,
-                    f"counts on SBD_WATCHDOG_TIMEOUT: {own}, which {_ENDS_BOTH}",
-                    f"set {least // 2000} below fencing:sbd, or leave it out there",
+                    f"relies on SBD_WATCHDOG_TIMEOUT: {own}, which {_ENDS_BOTH}",
+                    f"set fencing:sbd:SBD_WATCHDOG_TIMEOUT to {least // 2000}, or remove that key",
                 ),
             )
     else:
@@ -482,10 +498,10 @@ def _watchdog(pair):
             Finding(
                 "sbd-needs-qdevice",
                 ERROR,
-                "makes Pacemaker count on watchdogs, which reset a host that has lost its quorum; but each "
-                "of two hosts keeps it when the network is cut",
-                "Add a quorum device (docs/fencing.md), or leave this out: SBD with a disk doesn't "
-                "need it",
+                "turns on fencing by watchdog, which isn't safe without a quorum device: a watchdog resets "
+                "a host that has lost quorum, and both hosts keep quorum if the network between them is cut",
+                "Add a quorum device (docs/fencing.md), or remove this property, which SBD with a disk "
+                "doesn't need",
                 separator=". ",
             ),
         )

@@ -36,12 +36,12 @@ _a_disk = matching(_DEVICE, "a disk, as /dev/disk/by-id/scsi-3600a0b80")
 
 def _disk(value, path):
     if _NO_DISK.fullmatch(_a_disk(value, path)):
-        raise SiteError(path, f"{value} is no disk")
+        raise SiteError(path, f"{value} isn't a disk; name a shared disk in /dev/disk/by-id")
     if _COUNTED.fullmatch(value):
         raise SiteError(
             path,
-            f"{value} may be another disk after the next boot, or on the other host, and without its disk a "
-            "host's Corosync doesn't start; take its name in /dev/disk/by-id, or by-path",
+            f"the name {value} may mean another disk after a boot or on the other host, and Corosync "
+            "doesn't start without SBD's disk; use the disk's name in /dev/disk/by-id or /dev/disk/by-path",
         )
     return value
 
@@ -50,7 +50,7 @@ def disks(value, path):
     """A rule for the disks that both hosts share: one, or a list."""
     named = value if isinstance(value, list) else [value]
     if len(set(map(str, named))) < len(named) or not 1 <= len(named) <= _MOST_DISKS:
-        raise SiteError(path, f"should be 1 to {_MOST_DISKS} disks, each another one")
+        raise SiteError(path, f"should be 1 to {_MOST_DISKS} different disks")
     return [_disk(each, path) for each in named]
 
 
@@ -80,9 +80,10 @@ def two_disks(found):
         Finding(
             "sbd-disk-not-shared",
             WARNING,
-            f"{disk} is another disk on each of {' and '.join(found)}: a node that is fenced by it may run "
-            "on",
-            "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE)",
+            f"SBD's disk {disk} isn't the same disk on {' and '.join(found)}, so a fenced host may never "
+            "get the order to reset, and keep running",
+            "Attach one disk to both hosts, and set fencing:sbd:SBD_DEVICE to a name that the disk has on "
+            "both",
             subject=disk,
             separator=". ",
         )

@@ -116,7 +116,7 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         if each not in own:
             raise SiteError(
                 path("nodes", each),
-                "is missing: each node of a pair needs its device; where only one pair has devices, write "
+                "is missing: each node of a pair needs a fence device; if only one pair has devices, write "
                 "fencing below that pair",
             )
     common = fencing.get("params", {})
@@ -129,7 +129,9 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         twice = cmha_fence_passwords.named_twice(params)
         if twice:
             raise SiteError(
-                path("nodes", node["id"]), f"has {' and '.join(twice)}; say the password once"
+                path("nodes", node["id"]),
+                f"has {' and '.join(twice)}, which each give the fence device's password; remove all "
+                "but one",
             )
         found[node["name"]] = params
     return found
@@ -151,16 +153,26 @@ def _check(agent, params, path):
             continue
         own_word = cmha_fence_passwords.called(agent, name)
         if own_word != name:
-            raise SiteError(path(name), f"is called {own_word} by {agent}")
+            raise SiteError(path(name), f"{agent} calls this parameter {own_word}; use that name")
         if params[name] == cib_values.MASK:
-            raise SiteError(path(name), "is the mask of a password, and not the password")
+            raise SiteError(
+                path(name),
+                "is the mask that cmha prints in place of a password; set the real password",
+            )
     for name in cmha_fence_passwords.reading():
         if cmha_fence_passwords.is_there(params.get(name, "")):
             place = cmha_fence_passwords.place()
-            raise SiteError(path(name), f"is in {place}, which is cmha's own; put it elsewhere")
+            raise SiteError(
+                path(name),
+                f"is in {place}, where cmha removes files that aren't its own; use another directory",
+            )
     for name in _WHOM:
         if name in params:
-            raise SiteError(path(name), "isn't for this short form: a device fences its node")
+            raise SiteError(
+                path(name),
+                "can't be set below fencing, where each device fences the node that it is listed for; "
+                "remove this parameter",
+            )
 
 
 def _is_meant_for_password(name):
@@ -181,8 +193,8 @@ def _refuse_alike(agent, devices, path):
     if own[0] == own[1] and not is_told:
         raise SiteError(
             path("nodes"),
-            f"the devices of {' and '.join(devices)} are the same; set the parameter that tells the two "
-            "hosts apart",
+            f"the fence devices of {' and '.join(devices)} have the same parameters, so both would switch "
+            "the same machine; give each host its own address or plug",
         )
     cmha_fence_refusals.shared(
         [(node, agent, params, path("nodes")) for node, params in devices.items()]

@@ -244,7 +244,8 @@ def alone_at_start(pair, at):
     if alone and cib_values.fences(pair["pacemaker"]["properties"]):
         raise SiteError(
             at("quorum", "wait_for_all"),
-            "is 0: a host that starts while the network is cut would fence the one that serves; leave it out",
+            "is 0, so a host that boots while the network between the hosts is cut would fence the active "
+            "host; remove this setting",
         )
 
 

@@ -57,7 +57,10 @@ def _of_settings(pair: Pair, at: Place) -> Iterator[Doubt]:
     for key, least in _LEAST_TIMEOUT_SECONDS.items():
         seconds = pair["timeouts"][key]
         if seconds < least:
-            text = f"is {seconds} s, so cmha may give up on a cluster that is well"
+            text = (
+                f"is {seconds} s, so cmha may stop waiting, and report a failure, while a healthy cluster "
+                "is still starting"
+            )
             yield f"{at('timeouts')}:{key}", text, f"set at least {least}"
     seconds = pair["preflight"]["clock_difference"]
     if seconds > _MOST_CLOCK_SECONDS:
@@ -131,7 +134,10 @@ def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
                 text = f"is {seconds:g} s, and a {name} of {service} that takes longer is a failure"
                 yield place("timeout"), text, f"set at least {least}s"
             if seconds > most:
-                text = f"is {seconds:.0f} s, for which nobody would see that {service} hangs"
+                text = (
+                    f"is {seconds:.0f} s, so Pacemaker would wait that long for a {name} of {service} that "
+                    "hangs"
+                )
                 yield place("timeout"), text, f"{_NO_UNIT}; set 300s"
     monitors = resource_conflicts.operations(pair, "monitor", at)
     of_monitors = [list(_of_monitor(each, place, service)) for each, place in monitors]
@@ -145,7 +151,7 @@ def _of_monitor(monitor: dict[str, Any], at: Place, service: str) -> Iterator[Do
         yield at("interval"), f"is {seconds:g} s: {service} is checked without a pause", "set 30s"
     for key, advice in (("interval", f"{_NO_UNIT}; set 30s"), ("start-delay", "remove it")):
         if (seconds := _seconds(monitor, key)) > most:
-            text = f"is {seconds:.0f} s: for as long nobody may see that {service} has died"
+            text = f"is {seconds:.0f} s, so Pacemaker may take that long to notice that {service} has died"
             yield at(key), text, advice
     if (on_fail := str(monitor.get("on-fail")).lower()) in ("block", "stop"):
         yield at("on-fail"), f"{on_fail} leaves {service} down when it has died", "remove it"

@@ -185,8 +185,8 @@ def _requires(pair, at):
     if said == "nothing" or (said == "quorum" and fences):
         raise SiteError(
             at(*keys),
-            f"{said} starts {pair['service']} before its other host is fenced: it may run on both; leave it "
-            "out",
+            f"with {said}, Pacemaker starts {pair['service']} without waiting until a lost host is fenced, "
+            "so the service may run on both hosts; remove this setting",
         )
 
 

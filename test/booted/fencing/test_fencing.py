@@ -20,6 +20,7 @@ from fenced_pair import (
     declare_fencing,
 )
 from labs import CMS, HERE, booted_pair
+from wording import has_facts
 
 SECRET = re.compile(r"passw|passphrase|secret|key|token|cookie|community|credential", re.IGNORECASE)
 
@@ -155,7 +156,7 @@ def test_highstate_declares_no_level_by_which_a_host_could_not_be_fenced(lab):
     for states in lab.state(CMS).values():
         waits = states["cmha cluster waits for the orchestration"]
         assert "pillar changes fencing_levels:all, on which fencing depends" in waits["comment"]
-    assert "no level fences cms1" in lab.orchestrate().printed
+    assert has_facts(lab.orchestrate().printed, "fencing_levels: … cms1: level")
     assert configuration(lab.cib("cms1")) == before
     lab.write_pillar(site, CMS)
 

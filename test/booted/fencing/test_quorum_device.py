@@ -4,6 +4,7 @@ import pytest
 from day_two import DEVICE_REMOVED, WITH_DEVICE, WITHOUT_DEVICE, at_rest, configuration
 from guide import wait_for
 from labs import CMS
+from wording import has_facts
 
 pytestmark = pytest.mark.lab(begins="converged")
 
@@ -178,7 +179,9 @@ def test_a_watchdog_that_is_not_there_is_refused(lab, with_device):
     done, states = orchestrate(lab), lab.state(CMS)
     lab.write_pillar(site, CMS)
     assert [line.split(": ")[1] for line in done.failed] == CMS
-    assert all("SBD doesn't run here: Pacemaker would end itself" in each for each in done.failed)
+    assert all(
+        has_facts(each, "SBD doesn't run … stonith-watchdog-timeout: 0") for each in done.failed
+    )
     for host in CMS:
         assert all(each["result"] for each in states[host].values()), states[host]
         (waits,) = (

@@ -23,6 +23,7 @@ from day_two import (
 )
 from guide import wait_for
 from labs import CMS, booted_pair
+from wording import has_facts
 
 SITE = "/srv/pillar/cmha.sls"
 
@@ -42,7 +43,7 @@ def refused(lab, said, step=None):
     """The orchestration ends with a line that says this, and the pair runs on as it was."""
     done = lab.orchestrate()
     assert done.code != 0
-    assert said in done.printed
+    assert has_facts(done.printed, said)
     assert done.failed == [step] if step else not done.restarted
     assert "fence-cms1" not in lab.cib("cms1")
 
@@ -75,7 +76,7 @@ def test_a_disk_without_sbd_is_one_line(lab):
 def test_a_disk_that_holds_something_is_left_as_it_is(lab):
     lab.on("cms1", "sh", "-c", f"echo mine | dd of={DISK} bs=1k seek=70 conv=notrunc")
     declare(lab, f"sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_DEV: /dev/null}}")
-    refused(lab, f"cms1: {DISK} holds something, and isn't prepared for SBD")
+    refused(lab, f"cms1: {DISK} … data … sbd -d {DISK} create")
     assert "mine" in lab.on("cms2", "sh", "-c", f"dd if={DISK} bs=1k skip=70 count=1")
     lab.on(
         "cms1", "dd", "if=/dev/zero", f"of={DISK}", "bs=1k", "seek=70", "count=1", "conv=notrunc"
@@ -85,7 +86,7 @@ def test_a_disk_that_holds_something_is_left_as_it_is(lab):
 def test_a_missing_watchdog_is_one_line(lab):
     site = lab.on("master", "cat", SITE)
     lab.write_pillar(site.replace("/dev/null", "/dev/watchdog"), CMS)
-    refused(lab, "cms2: /dev/watchdog isn't there, or is no watchdog")
+    refused(lab, "cms2: … /dev/watchdog … modprobe softdog")
     # nor does a highstate bring it: with SBD's package alone, Corosync wouldn't start after the next boot
     for states in lab.state(CMS).values():
         assert all(each["result"] for each in states.values()), states
@@ -104,7 +105,7 @@ def test_a_device_that_pacemaker_would_give_up_is_one_line(lab):
     with lab.client() as seen:
         refused(
             lab,
-            f"fence-cms1: SBD waits 10 s (msgwait of {DISK}) until the other host",
+            f"fence-cms1: … 10 s … msgwait of {DISK} … pcmk_reboot_timeout: 20s",
             "lab cms: see that cms1 and cms2 can fence each other",
         )
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])
@@ -169,7 +170,7 @@ def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
     with lab.client() as seen:
         done = lab.orchestrate()
         assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
-        assert f"it writes to {DISK}, and SBD here watches {other}" in done.printed
+        assert has_facts(done.printed, f"writes to {DISK} … watches {other}")
         assert "The cluster stays in maintenance mode" in done.printed
         assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
         lab.write_pillar(site, CMS)
@@ -181,8 +182,8 @@ def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
 
 def test_status_says_when_a_host_has_another_name_than_its_slot(lab):
     lab.on("cms2", "hostname", "cms2.example.com")
-    said = "fence-cms2: it writes to the slot cms2, and SBD here takes the slot cms2.example.com"
-    assert any(said in line for line in faults(lab))
+    said = "fence-cms2: … slot cms2 … slot cms2.example.com … uname -n"
+    assert any(has_facts(line, said) for line in faults(lab))
     lab.on("cms2", "hostname", "cms2")
     it_is_good(lab)
 
@@ -190,8 +191,8 @@ def test_status_says_when_a_host_has_another_name_than_its_slot(lab):
 def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
     """And what it says to do helps."""
     start_sbd_of_cms2_by_another_name(lab)
-    said = "SBD here listens at the slot cms2.example.com since its start"
-    assert any(said in line for line in faults(lab))
+    said = "slot cms2.example.com … cmha.leave"
+    assert any(has_facts(line, said) for line in faults(lab))
     assert lab.runner("cmha.leave", "cms2", "confirm=True")[0] == 0
     back(lab, "cms2")
 
@@ -206,8 +207,8 @@ def test_and_when_the_running_sbd_reads_another_disk_than_its_settings_name(lab)
         at_rest(lab, "cms1")
 
     name(disk, DISK)
-    said = f"fence-cms2: it writes to {DISK}, and SBD here reads {disk} since its start"
-    assert any(said in line for line in faults(lab))
+    said = f"fence-cms2: … writes to {DISK} … reads {disk}"
+    assert any(has_facts(line, said) for line in faults(lab))
     name(DISK, disk)
     it_is_good(lab)
 
@@ -239,7 +240,7 @@ def test_two_disks_of_one_name_are_seen(lab, tmp_path):
     lab.on("cms2", "mknod", disk, "b", str(os.major(number)), str(os.minor(number)))
     lab.on("cms2", "dd", "if=/dev/the-shared-one", f"of={disk}", "bs=1M", "count=1", "conv=fsync")
     lab.on("cms2", "sh", "-c", f"printf another | dd of={disk} bs=1 seek=40 conv=notrunc,fsync")
-    assert any(f"{disk} is another disk on each of" in line for line in faults(lab))
+    assert any(has_facts(line, f"{disk} … same disk … SBD_DEVICE") for line in faults(lab))
     done = lab.orchestrate()
     assert done.code != 0
     assert f"{disk} isn't one disk that cms1 and cms2 share" in done.printed
@@ -251,8 +252,8 @@ def test_no_host_is_restarted_that_would_take_another_slot(lab):
     lab.on("cms2", "hostname", "cms2.example.com")
     done = lab.orchestrate()
     lab.on("cms2", "hostname", "cms2")
-    said = "fence-cms2: it writes to the slot cms2, and SBD here takes the slot cms2.example.com"
-    assert any(said in line for line in done.failed), done.printed
+    said = "fence-cms2: … slot cms2 … slot cms2.example.com … uname -n"
+    assert any(has_facts(line, said) for line in done.failed), done.printed
     assert not any(name.startswith("lab cms: ") for name in done.steps)
 
 
@@ -274,7 +275,7 @@ def test_a_device_that_pillar_does_not_name_counts_until_it_is_stopped(lab):
     lab.on("cms1", "crm", "configure", "primitive", *device.split())
     at_rest(lab, "cms1")
     done = lab.orchestrate()
-    assert any("by-hand: it writes to the slot " in line for line in done.failed)
+    assert any(has_facts(line, "by-hand: … writes to the slot") for line in done.failed)
     lab.on("cms1", "crm_resource", "-r", "by-hand", "--meta", "-p", "target-role", "-v", "Stopped")
     orchestrated(lab)
     lab.on("cms1", "crm", "--force", "configure", "delete", "by-hand")
@@ -288,5 +289,7 @@ def test_a_watchdog_is_not_counted_on_beside_a_disk(lab):
     lab.write_pillar(site.replace("dc-deadtime: 2s}", f"{watchdog}\n    {absent}"), CMS)
     before = configuration(lab.cib("cms1"))
     done = lab.orchestrate()
-    assert any("and SBD here has a disk" in line for line in done.failed), done.printed
+    assert any(has_facts(line, "disk … stonith-watchdog-timeout: 0") for line in done.failed), (
+        done.printed
+    )
     assert configuration(lab.cib("cms1")) == before

@@ -9,6 +9,7 @@ from day_two import DEVICE_REMOVED, PAGE, active_node, back, it_is_good, orchest
 from fenced_pair import boots
 from guide import wait_for
 from labs import CMS, booted_pair
+from wording import has_facts
 
 DEVICE = """cluster_name: cmf
       qnetd: master
@@ -88,7 +89,9 @@ def test_sbd_gets_a_disk_and_loses_it_again(lab):
         declare(f"fencing: {{{with_disk}, params: {{pcmk_reboot_timeout: 8s}}}}")
         done = lab.orchestrate()
         assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
-        assert "as the cluster is now: the cluster counts on a watchdog" in done.printed
+        assert has_facts(
+            done.printed, "as the cluster is now: … disk … stonith-watchdog-timeout: 0"
+        )
         assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
         for text in (f"fencing: {{{with_disk}}}", rf"\g<0>{absent}"):
             declare(text)
@@ -105,11 +108,11 @@ def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):
     with_device = re.sub(r"fencing: .*", off, site)
     without = re.sub(r"cluster_name: cmf.*ffsplit}+", DEVICE_REMOVED, with_device, flags=re.DOTALL)
     lab.write_pillar(without, [*CMS, "master"])
-    assert "SBD starts with Corosync here, and has no disk" in lab.orchestrate().printed
+    assert has_facts(lab.orchestrate().printed, "SBD … neither a disk nor a quorum device")
     for host in CMS:
         lab.on(host, "systemctl", "disable", "sbd")
     done = lab.orchestrate()
-    assert "Pacemaker would end itself" in done.printed
+    assert has_facts(done.printed, "SBD doesn't … stonith-watchdog-timeout: 0")
     assert "nothing was restarted" in done.printed
     for text in (with_device, without):
         lab.write_pillar(text, [*CMS, "master"])

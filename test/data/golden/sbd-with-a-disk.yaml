@@ -68,8 +68,8 @@ rhel-6:
   cmha SBD's packages: isn't there
   cmha SBD's settings: isn't there
   cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) starts with Corosync by systemd, and
-        this host has upstart; fence it by another agent'}
+    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has upstart;
+        use another fence agent'}
   packages: null
 rhel-7:
   cmha SBD's packages:
@@ -99,8 +99,8 @@ sles-11:
   cmha SBD's packages: isn't there
   cmha SBD's settings: isn't there
   cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) starts with Corosync by systemd, and
-        this host has sysvinit; fence it by another agent'}
+    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has sysvinit;
+        use another fence agent'}
   packages: null
 sles-12:
   cmha SBD's settings:
@@ -131,8 +131,8 @@ ubuntu-14.04:
   cmha SBD's packages: isn't there
   cmha SBD's settings: isn't there
   cmha pillar:
-    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) starts with Corosync by systemd, and
-        this host has upstart; fence it by another agent'}
+    test.fail_without_changes: {comment: 'cms1: SBD (fencing:sbd) needs systemd, and this host has upstart;
+        use another fence agent'}
   packages: null
 ubuntu-16.04: {}
 ubuntu-18.04: {}

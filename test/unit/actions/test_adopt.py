@@ -141,7 +141,7 @@ def test_what_preflight_will_refuse_of_the_fencing_is_named(adopt):
     )
     (note,) = adopt(xml=xml)["notes"]
     assert note.startswith("Preflight will refuse this until you fix it: ")
-    assert "primitives:b:params:method: cycle" in note
+    assert "primitives:b:params:method: with cycle" in note
 
 
 def test_an_administrators_stop_is_not_in_it(adopt):

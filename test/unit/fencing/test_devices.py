@@ -484,7 +484,7 @@ def test_machines_that_are_called_as_the_nodes_need_no_parameter(declared, agent
     of_both = {"agent": agent, "nodes": {"cms1": {}, "cms2": {}}}
     primitives = declared(of_both)["primitives"]
     assert primitives["fence-cms2"]["params"] == {"pcmk_host_list": "cms2"}
-    with pytest.raises(ValueError, match="the devices of cms1 and cms2 are the same"):
+    with pytest.raises(ValueError, match="cms1 and cms2 .* same machine"):
         declared({**of_both, "params": {"plug": "vm"}})
 
 
@@ -534,5 +534,5 @@ def test_watchdogs_alone_need_the_fencing_at_the_start_too(cms):
     pillar = with_(OF_CMS, {"sbd": {}})
     pillar["pairs"]["cms"]["corosync"] = {"quorum": {"device": DEVICE}}
     pillar["pairs"]["cms"]["pacemaker"] = {"properties": {"startup-fencing": False}}
-    with pytest.raises(Exception, match="startup-fencing: false starts"):
+    with pytest.raises(Exception, match="startup-fencing: .*false.* both hosts"):
         cms(pillar)

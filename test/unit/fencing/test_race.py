@@ -2,6 +2,7 @@
 
 import pytest
 from pillars import IPMI, OF_CMS, with_
+from wording import has_facts
 
 
 @pytest.fixture
@@ -39,7 +40,7 @@ def test_devices_that_somebody_has_made_end_both_hosts(fencing, pure, params, pr
     devices["cm"] = {"agent": "ocf:x:y", "meta": priority}
     there = cib.difference(cib.empty(), {"primitives": devices, "properties": properties})["xml"]
     said = fencing.duel(cib.model(there), ["cms1", "cms2"])
-    assert [line.partition(" at")[0] for line in said] == ["both hosts are fenced"] * told
+    assert [has_facts(line, "same time … pcmk_delay_base") for line in said] == [True] * told
 
 
 @pytest.mark.parametrize(

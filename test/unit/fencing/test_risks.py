@@ -5,6 +5,9 @@ import copy
 import pytest
 import recipes
 from pillars import IPMI, OF_CMS, SITE, with_
+from wording import has_facts
+
+from _cmha.util.findings import Finding
 
 CMS = SITE["pairs"]["cms"]
 OF_EACH = {"cms1": {"ip": "x"}, "cms2": {"ip": "y"}}
@@ -26,7 +29,10 @@ def doubts(site_model):
             pair["pacemaker"]["primitives"][stopped]["meta"] = {"target-role": "Stopped"}
         if fencing:
             pair["fencing"] = fencing
-        return site_model(with_("pairs:cms", pair))["pairs"][0]["fencing"]["doubts"]
+        judged = site_model(with_("pairs:cms", pair))["pairs"][0]["fencing"]
+        findings = [Finding(**each) for each in judged["findings"]["doubts"]]
+        assert [each.line for each in findings] == judged["doubts"]
+        return findings
 
     return found
 
@@ -217,36 +223,43 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
 
 
 @pytest.mark.parametrize(
-    ("case", "line"),
+    ("case", "code", "facts"),
     [
         (
             {"fencing": None, "pacemaker": own(f1=ONE, f2=TWO)},
-            "primitives:f1: both hosts are fenced at nearly the same time when the network between them",
+            "fence-race",
+            "primitives:f1: … network … pcmk_delay_base",
         ),
         (
             {"fencing": None, "pacemaker": own(f1={**ONE, "pcmk_delay_max": "1s"}, f2=TWO)},
-            "primitives:f1: both hosts are fenced at nearly the same time",
+            "fence-race",
+            "primitives:f1: … network … pcmk_delay_base",
         ),
         (
             {"fencing": waits(cms1={"pcmk_delay_base": "5s"}, cms2={"pcmk_delay_base": "6s"})},
-            "primitives:fence-cms1: both hosts are fenced at nearly the same time",
+            "fence-race",
+            "primitives:fence-cms1: … network … pcmk_delay_base",
         ),
         (  # that which has no delay is named, since it would be the quicker one
             {"fencing": SHORT, "pacemaker": own(f1=ONE, f2=TWO)},
-            "primitives:f1: both hosts are fenced at nearly the same time",
+            "fence-race",
+            "primitives:f1: … network … pcmk_delay_base",
         ),
         (
             {"fencing": None, "pacemaker": own(f1=ONE)},
-            "primitives:f1: by itself fences cms2 never, and there is no other device for it: if it crashes,",
+            "no-fence-device",
+            "primitives:f1: … cms2 … cloudera-scm-server",
         ),
         (
             {"fencing": {**SHORT, "params": {"delay": 45}}},
-            f"{PARAMS}delay: is 45 s, which counts: Pacemaker ends the fence agent after 60 s",
+            "fence-timeout-too-short",
+            f"{PARAMS}delay: … 45 s … 60 s … pcmk_delay_base",
         ),
         *(
             (
                 {"fencing": waits(cms1=one, cms2=other)},
-                "primitives:fence-cms1: both hosts are fenced at nearly the same time",
+                "fence-race",
+                "primitives:fence-cms1: … network … pcmk_delay_base",
             )
             for one, other in (
                 ({"pcmk_delay_base": "5s"}, {"pcmk_delay_base": 5}),
@@ -257,32 +270,37 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
         ),
         (
             {"fencing": {**SHORT, "params": {"power_wait": 30}}},
-            f"{PARAMS}power_wait: is 30 s, for which the agent waits after it has switched a host off",
+            "fence-timeout-too-short",
+            f"{PARAMS}power_wait: … 30 s … 60 s … pcmk_reboot_timeout",
         ),
         (
             {"fencing": {**SHORT, "agent": "external/ipmi", "params": {"priv": "USER"}}},
-            f"{PARAMS}priv: user may see whether a host is on, and not switch it off",
+            "fence-privilege-too-low",
+            f"{PARAMS}priv: … user … operator",
         ),
         (
             {"fencing": {**SHORT, "params": {"hostlist": "vm-17"}, "agent": "external/libvirt"}},
-            f"{PARAMS}hostlist: is vm-17, and stonith:external/libvirt is told to fence cms1, which isn't",
+            "fence-node-not-listed",
+            f"{PARAMS}hostlist: … vm-17 … stonith:external/libvirt … cms1",
         ),
         *(
             (
                 {"fencing": None, "pacemaker": bmcs({"ip": "x", **whom}, {"ip": "y", **whom})},
-                "primitives:f1:params: stonith:fence_ipmilan speaks to the management processor of one host, "
-                "and is for cms1 and cms2",
+                "fence-wrong-target",
+                "primitives:f1:params: … cms1 and cms2 … stonith:fence_ipmilan … pcmk_host_list",
             )
             for whom in ({}, {"pcmk_host_list": "cms1 cms2"})
         ),
         (
             {"fencing": {**SHORT, "params": {"method": "cycle"}}},
-            f"{PARAMS}method: cycle doesn't see whether the host was off: stonith:fence_x may call it",
+            "fence-method-cycle",
+            f"{PARAMS}method: … cycle … stonith:fence_x",
         ),
         *(
             (
                 {"fencing": None, "pacemaker": called(*names)},
-                f"primitives:f1:params: f1 fences cms1, and switches off {names[0]}, which is called as cms2",
+                "fence-wrong-target",
+                f"primitives:f1:params: f1 … cms1 … {names[0]} … cms2",
             )
             for names in (("idrac-cms2", "idrac-cms1"), ("cms2r.example.com", "198.51.100.9"))
         ),
@@ -293,12 +311,14 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                     both={"pcmk_host_map": "cms1:vm-cms2;cms2:vm-cms1", "pcmk_delay_max": "10s"}
                 ),
             },
-            "primitives:both:params: both fences cms1, and switches off vm-cms2, which is called as cms2",
+            "fence-wrong-target",
+            "primitives:both:params: both … cms1 … vm-cms2 … cms2",
         ),
         *(
             (
                 {"fencing": None, "pacemaker": own(both={**said, "pcmk_delay_max": "10s"})},
-                "primitives:both:params: has the plug vm1, and is for cms1 and cms2: who fences the one",
+                "fence-wrong-target",
+                "primitives:both:params: … cms1 and cms2 … vm1 … pcmk_host_map",
             )
             for said in (
                 {"plug": "vm1"},
@@ -309,28 +329,32 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
         *(
             (
                 {"fencing": None, "pacemaker": {**outlets(), "fencing_levels": levels}},
-                "fencing_levels: a1 and b1 switch one outlet of cms1 each, and Pacemaker takes it for fenced",
+                "fence-outlets-apart",
+                "fencing_levels: a1 and b1 … cms1",
             )
             for levels in ({}, {"x": {**BY_A, "index": 1}, "y": {**BY_B, "index": 2}})
         ),
         *(
             (
                 {"fencing": None, "pacemaker": of_both(agent, "a", "b")},
-                "fencing_levels: a and b switch one outlet of cms1 each, and Pacemaker takes it for fenced",
+                "fence-outlets-apart",
+                "fencing_levels: a and b … cms1",
             )
             for agent in ("fence_apc_snmp", "fence_ipdu")
         ),
         *(
             (
                 {"pacemaker": with_ping(*levels)},
-                "primitives:ping: only asks the network, and Pacemaker would take cms1 for fenced while it",
+                "fence-agent-no-power",
+                "primitives:ping: … network … cms1",
             )
             for levels in ((), (["ping"], ["fence-{}"]))
         ),
         *(
             (
                 {"fencing": waits(cms1=one, cms2=other)},
-                "primitives:fence-cms1: both hosts are fenced at nearly the same time",
+                "fence-race",
+                "primitives:fence-cms1: … network … pcmk_delay_base",
             )
             for one, other in (
                 ({"pcmk_delay_base": "10s", "pcmk_delay_max": "10s"},) * 2,
@@ -342,19 +366,23 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 "fencing": waits(cms1={"pcmk_delay_max": "30s"}),
                 "pacemaker": {**PRIORITY, "properties": {"priority-fencing-delay": "5s"}},
             },
-            "properties:priority-fencing-delay: is 5 s, and a device waits 30 s: when the network is",
+            "fence-race",
+            "properties:priority-fencing-delay: … 5 s … 30 s … 60s",
         ),
         (
             {"fencing": {**SHORT, "agent": "fence_kdump"}},
-            "primitives:fence-cms1: by itself fences cms1 never, and there is no other device for it",
+            "no-fence-device",
+            "primitives:fence-cms1: … cms1 … cloudera-scm-server",
         ),
         (
             {"pacemaker": {"fencing_levels": {"l": {**BOTH, "devices": ["fence-cms1"]}}}},
-            "fencing_levels: no level fences cms2: level 1: fence-cms1 isn't for cms2",
+            "fence-level-unusable",
+            "fencing_levels: … cms2: level 1: fence-cms1 … cms2",
         ),
         (
             {"pacemaker": with_kdump({"devices": ["kdump", "fence-cms1"], "target": "cms1"})},
-            "fencing_levels: no level fences cms1: level 1: kdump hears nothing of a host without power",
+            "fence-level-unusable",
+            "fencing_levels: … cms1: level 1: kdump … without power",
         ),
         (
             {
@@ -365,20 +393,23 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 },
                 "stopped": "f3",
             },
-            "fencing_levels: no level fences cms1: level 1: f3 is stopped (target-role)",
+            "fence-level-unusable",
+            "fencing_levels: … cms1: level 1: f3 … target-role",
         ),
         (
             {"fencing": {**SHORT, "agent": "fence_azure_arm"}},
-            "primitives:fence-cms1:params: a machine that needs 150 s to be off is never fenced: Pacemaker "
-            "ends stonith:fence_azure_arm after 60 s; set pcmk_reboot_timeout: 360s",
+            "fence-timeout-too-short",
+            "primitives:fence-cms1:params: … fence_azure_arm … 150 s … 60 s … pcmk_reboot_timeout: 360s",
         ),
         (
             {"fencing": {**SHORT, "params": {"stonith-timeout": "300s"}}},
-            f"{PARAMS}stonith-timeout: has no effect; say pcmk_reboot_timeout",
+            "fence-timeout-misread",
+            f"{PARAMS}stonith-timeout: … pcmk_reboot_timeout",
         ),
         (
             {"fencing": {**SHORT, "agent": "fence_aws", "params": {"power_timeout": 90}}},
-            "primitives:fence-cms1:params: a machine that needs 90 s to be off is never fenced",
+            "fence-timeout-too-short",
+            "primitives:fence-cms1:params: … 90 s … 60 s",
         ),
         (  # in a level with others a device is only told to switch off
             {
@@ -389,20 +420,23 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 },
                 "pacemaker": with_ping(["ping", "fence-{}"]),
             },
-            "primitives:fence-cms1:params: a machine that needs 150 s to be off is never fenced: Pacemaker "
-            "ends stonith:fence_azure_arm after 60 s; set pcmk_off_timeout: 360s",
+            "fence-timeout-too-short",
+            "primitives:fence-cms1:params: … fence_azure_arm … 150 s … 60 s … pcmk_off_timeout: 360s",
         ),
         (
             {"fencing": {**SHORT, "params": {"privlvl": "USER"}}},
-            f"{PARAMS}privlvl: user may see whether a host is on, and not switch it off",
+            "fence-privilege-too-low",
+            f"{PARAMS}privlvl: … user … operator",
         ),
         (
             {"pacemaker": {**PRIORITY, "properties": {"priority-fencing-delay": "5s"}}},
-            "properties:priority-fencing-delay: is 5 s, and a device waits 4 s: when the network is",
+            "fence-race",
+            "properties:priority-fencing-delay: … 5 s … 4 s … 8s",
         ),
         (
             {"pacemaker": {"properties": {"priority-fencing-delay": "10s"}}},
-            "properties:priority-fencing-delay: has no effect, because no resource has a priority",
+            "fence-priority-no-effect",
+            "properties:priority-fencing-delay: … meta:priority",
         ),
         (  # which then has no say
             {
@@ -410,12 +444,14 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 "pacemaker": {"properties": {"no-quorum-policy": "ignore"}},
                 "corosync": DEVICE,
             },
-            "primitives:fence-cms1: both hosts are fenced at nearly the same time",
+            "fence-race",
+            "primitives:fence-cms1: … network … pcmk_delay_base",
         ),
         *(
             (
                 {"pacemaker": {"properties": {name: "10s"}}},
-                "properties:stonith-watchdog-timeout: makes Pacemaker count on watchdogs, which reset a host",
+                "sbd-needs-qdevice",
+                "properties:stonith-watchdog-timeout: … quorum device",
             )
             for name in ("stonith-watchdog-timeout", "fencing-watchdog-timeout")
         ),
@@ -425,7 +461,8 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 "pacemaker": {"properties": {"stonith-watchdog-timeout": "10s"}},
                 "corosync": DEVICE,
             },
-            "properties:stonith-watchdog-timeout: is too short for a pair with a quorum device",
+            "watchdog-timeout-too-short",
+            "properties:stonith-watchdog-timeout: … 70s … SBD_WATCHDOG_TIMEOUT=35",
         ),
         (
             {
@@ -433,7 +470,8 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 "pacemaker": {"properties": {"stonith-watchdog-timeout": "70s"}},
                 "corosync": DEVICE,
             },
-            "properties:stonith-watchdog-timeout: counts on SBD_WATCHDOG_TIMEOUT: 34, which is too short",
+            "watchdog-timeout-too-short",
+            "properties:stonith-watchdog-timeout: … SBD_WATCHDOG_TIMEOUT: 34 … 35",
         ),
         (
             {
@@ -444,20 +482,23 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                     },
                 }
             },
-            "locations:elsewhere: pdu may not run on cms2: nobody can fence cms1 with it",
+            "fence-device-unusable",
+            "locations:elsewhere: … pdu … cms2 … cms1",
         ),
         *(
             (
                 {"fencing": {**SHORT, "agent": agent}},
-                f"primitives:fence-cms1:agent: stonith:{agent} switches no host off, so a cut network",
+                "fence-agent-no-power",
+                f"primitives:fence-cms1:agent: stonith:{agent} … power",
             )
             for agent in ("fence_dummy", "fence_scsi", "fence_brocade", "external/ssh")
         ),
     ],
 )
-def test_fencing_that_would_not(doubts, case, line):
-    whole = line if line.startswith(PARAMS) else AT + line
-    assert doubts(**case)[0].startswith(whole)
+def test_fencing_that_would_not(doubts, case, code, facts):
+    first = doubts(**case)[0]
+    assert first.code == code
+    assert has_facts(first.line, facts if facts.startswith(PARAMS) else AT + facts)
 
 
 @pytest.mark.parametrize(
@@ -467,17 +508,17 @@ def test_fencing_that_would_not(doubts, case, line):
 def test_a_time_whose_unit_an_old_pacemaker_does_not_read(site_model, said, seconds):
     fencing = {**SHORT, "params": {"pcmk_reboot_timeout": said}}
     (pair, _) = site_model(with_("pairs:cms", {**CMS, "fencing": fencing}))["pairs"]
-    line = (
-        f"{PARAMS}pcmk_reboot_timeout: is {said}, of which Pacemaker before 2.1.8 reads the number alone, as "
-        f"seconds; set {seconds}s"
-    )
-    assert pair["fencing"]["misread"] == ([line] if seconds else [])
+    facts = f"{PARAMS}pcmk_reboot_timeout: … {said} … 2.1.8 … set {seconds}s"
+    found = [Finding(**each) for each in pair["fencing"]["findings"]["misread"]]
+    assert [each.code for each in found] == (["fence-timeout-misread"] if seconds else [])
+    assert all(has_facts(each.line, facts) for each in found)
 
 
 def test_a_bmc_is_not_its_host(doubts):
     of_cms = {"cms1": {"ip": "198.51.100.1"}, "cms2": {"ip": "192.0.2.12"}}
     (said,) = doubts(fencing={"agent": "fence_ipmilan", "nodes": of_cms})
-    assert "192.0.2.12 is an address of cms2 itself, and not of its BMC" in said
+    assert said.code == "fence-wrong-target"
+    assert has_facts(said.line, "192.0.2.12 … cms2 … BMC")
 
 
 def test_the_devices_of_a_level_wait_one_after_the_other(doubts):
@@ -505,12 +546,15 @@ def test_the_devices_of_a_level_wait_one_after_the_other(doubts):
                 "pcmk_delay_base": "csm1:5s;cms2:0s",
                 "pcmk_delay_max": "9s",
             },
-            "params:pcmk_delay_base: has no delay for cms1; did you mean cms1 by csm1?",
+            "params:pcmk_delay_base: … delay for cms1 … cms1 … csm1?",
         ),
-        ({"pcmk_host_map": "cms1:3;csm2:4"}, "starts nowhere else; did you mean cms2 by csm2?"),
+        (
+            {"pcmk_host_map": "cms1:3;csm2:4"},
+            "primitives:pdu: … cloudera-scm-server … cms2 … csm2?",
+        ),
         (
             {"pcmk_host_map": "cms1:3;csm2:4", "pcmk_host_list": "cms1 cms2"},
-            "params:pcmk_host_map: has no plug for cms2; did you mean cms2 by csm2?",
+            "params:pcmk_host_map: … plug for cms2 … cms2 … csm2?",
         ),
         (
             {"pcmk_host_map": "cms1:3", "pcmk_host_list": "cms1 cms2"},
@@ -524,7 +568,9 @@ def test_a_node_that_a_device_calls_otherwise(doubts, params, line):
         "params": {"ip": "a", "pcmk_delay_max": "10s", **params},
     }
     (said,) = doubts(pacemaker={"primitives": {"pdu": pdu}}, fencing=None)
-    assert said.endswith(line)
+    assert said.code == ("fence-node-not-listed" if "params:" in line else "no-fence-device")
+    assert has_facts(said.line, line)
+    assert said.line.endswith("?") == line.endswith("?")
 
 
 @pytest.mark.parametrize(
@@ -554,5 +600,6 @@ def test_a_pattern_of_which_nobody_knows_what_it_finds_bans_no_device(doubts):
 def test_sbd_without_a_disk_beside_bmcs(site_model):
     pillar = with_(OF_CMS, {**IPMI, "sbd": {}})
     pillar["pairs"]["cms"]["pacemaker"] = {"properties": {"stonith-watchdog-timeout": 0}}
-    (line,) = site_model(pillar)["pairs"][0]["fencing"]["doubts"]
-    assert "without a quorum device that ends the host that is left" in line
+    (found,) = site_model(pillar)["pairs"][0]["fencing"]["findings"]["doubts"]
+    assert found["code"] == "sbd-needs-qdevice"
+    assert has_facts(found["text"], "is 0 … without a disk … quorum device")

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 from salt.exceptions import CommandExecutionError
+from wording import has_facts
 
 ID = "6f1c" * 8
 SIZE = 2 * 1024 * 1024
@@ -70,14 +71,14 @@ def test_what_a_prepared_disk_says(sbd_disk, disk):
     write(disk, head(15, 30))
     assert sbd_disk.head(disk) == {"watchdog": 15, "msgwait": 30, "id": ID}
     assert [sbd_disk.unfit(disk, each) for each in (None, 15)] == [None, None]
-    assert "was prepared with 15 s, which count, and pillar says 5 " in sbd_disk.unfit(disk, 5)
+    assert has_facts(sbd_disk.unfit(disk, 5), "15 s … SBD_WATCHDOG_TIMEOUT is 5; … create")
 
 
 @pytest.mark.parametrize("at", [0, 1080, 64 * 1024, 1024 * 1024 - 1])
 def test_a_disk_that_holds_something_is_left_alone(sbd_disk, disk, at):
     write(disk, b"x", at)
-    assert sbd_disk.unfit(disk).startswith(f"{disk} holds something, and isn't prepared for SBD")
-    with pytest.raises(CommandExecutionError, match="holds something; nothing was written"):
+    assert has_facts(sbd_disk.unfit(disk), f"{disk} … data … sbd -d {disk} create")
+    with pytest.raises(CommandExecutionError, match="has data"):
         sbd_disk.create(disk)
     assert [command for command in sbd_disk.ran if command[0] == "sbd"] == []
 

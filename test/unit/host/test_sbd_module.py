@@ -4,6 +4,7 @@ import os
 
 import pytest
 from salt.exceptions import CommandExecutionError
+from wording import has_facts
 
 from _cmha.cib import configuration as cib
 
@@ -90,7 +91,7 @@ def test_one_that_suits(sbd, name, value):
 def test_sbd_does_not_run(sbd, tmp_path, file, text, value):
     (tmp_path / file).write_text(text)
     (line,) = sbd.problems({STONITH: value})
-    assert line.startswith(f"{STONITH} is {value}, and SBD doesn't run here: Pacemaker would end")
+    assert has_facts(line, f"{STONITH} is {value} … SBD doesn't run … {STONITH}: 0")
 
 
 @pytest.mark.parametrize("enabled", [True, False])
@@ -99,7 +100,7 @@ def test_sbd_starts_with_corosync(sbd, tmp_path, enabled):
     sbd.enabled = enabled
     lines = sbd.problems({STONITH: "10s"}, starts=True)
     assert len(lines) == int(not enabled)
-    assert all("SBD doesn't start with Corosync here" in line for line in lines)
+    assert all("SBD doesn't start with Corosync" in line for line in lines)
 
 
 @pytest.mark.parametrize(
@@ -118,7 +119,7 @@ def test_sbd_starts_with_corosync(sbd, tmp_path, enabled):
 def test_sbd_needs_longer(sbd, tmp_path, said, value, needs):
     (tmp_path / "settings").write_text(said)
     (line,) = sbd.problems({STONITH: value})
-    assert f"SBD's watchdog here needs {needs} s (SBD_WATCHDOG_TIMEOUT)" in line
+    assert has_facts(line, f"needs {needs} s … SBD_WATCHDOG_TIMEOUT")
 
 
 def test_without_systemd_a_shell_reads_the_settings(sbd, tmp_path, monkeypatch):
@@ -126,7 +127,7 @@ def test_without_systemd_a_shell_reads_the_settings(sbd, tmp_path, monkeypatch):
     monkeypatch.setattr(sbd, "_BOOTED_BY_SYSTEMD", str(tmp_path / "no"))
     (tmp_path / "settings").write_text('SBD_WATCHDOG_TIMEOUT=3\nexport SBD_WATCHDOG_TIMEOUT="20"')
     (line,) = sbd.problems({STONITH: "10s"})
-    assert "SBD's watchdog here needs 20 s" in line
+    assert has_facts(line, f"needs 20 s … {STONITH}: 40s")
 
 
 def test_settings_that_cannot_be_read_are_the_default(sbd, tmp_path):
@@ -153,8 +154,8 @@ def test_a_disk_whose_time_is_longer_than_pacemakers(  # noqa: PLR0917
     if time > 60_000:
         assert line is None
     else:
-        assert line.startswith("SBD waits 60 s (msgwait of /dev/a")
-        assert line.endswith("after 60 s, so nobody would be fenced; set pcmk_reboot_timeout: 120s")
+        assert has_facts(line, "60 s … msgwait of /dev/a")
+        assert has_facts(line, "after 60 s … pcmk_reboot_timeout: 120s")
 
 
 @pytest.mark.parametrize("agent", ["stonith:fence_sbd", "stonith:fence_ipmilan"])
@@ -169,15 +170,17 @@ def test_who_does_not_say_how_long_it_waits_is_not_too_slow(devices, agent):
         ('SBD_DEVICE="/dev/a;/dev/b"', "/dev/a", None),
         ("SBD_DEVICE=/dev/a", "", None),  # as sbd's own settings say
         ('SBD_OPTS="-W -d /dev/a"', "/dev/a", None),
-        ("SBD_DEVICE=/dev/a", "/dev/a,/dev/c", "/dev/c, and SBD here watches /dev/a"),
-        ("", "/dev/a", "/dev/a, and SBD here watches no disk"),
+        ("SBD_DEVICE=/dev/a", "/dev/a,/dev/c", "/dev/c … watches /dev/a"),
+        ("", "/dev/a", "/dev/a … watches no disk"),
     ],
 )
 def test_a_disk_that_sbd_does_not_watch(devices, tmp_path, said, named, others):
     (tmp_path / "settings").write_text(said)
     for agent, param in (("fence_sbd", "devices"), ("external/sbd", "sbd_device")):
         line = devices.unwatched(f"stonith:{agent}", {param: named} if named else {})
-        assert line is None if others is None else line.startswith(f"it writes to {others}")
+        assert (
+            line is None if others is None else has_facts(line, f"writes to {others} … SBD_DEVICE")
+        )
         assert devices.useless(f"stonith:{agent}", {param: named} if named else {}, 60_000) == line
     assert devices.unwatched("stonith:fence_ipmilan", {"devices": "/dev/z"}) is None
 
@@ -229,7 +232,7 @@ def test_a_host_that_a_disk_cannot_end(  # noqa: PLR0917
     if not runs:
         (tmp_path / "sbd.pid").unlink()
     lines = devices.missing(cib.difference(cib.empty(), {"primitives": primitives})["xml"])
-    assert [line.partition(",")[0] for line in lines] == ["SBD doesn't run here"] * told
+    assert ["SBD doesn't run" in line for line in lines] == [True] * told
 
 
 WANTED = {
@@ -252,10 +255,8 @@ def test_a_host_where_sbd_could_not_run(sbd, tmp_path):
     sbd.unfit_disks["/dev/b", 15] = "/dev/b holds something"
     settings = {**WANTED["settings"], "SBD_WATCHDOG_DEV": str(tmp_path / "watchdog")}
     disk, watchdog = sbd.unfit({**WANTED, "settings": settings, "timeout": 15})
-    assert disk.startswith("/dev/b holds something; to go on with the other disks, take it out ")
-    assert watchdog.startswith(
-        f"{tmp_path}/watchdog isn't there, or is no watchdog, and SBD needs one"
-    )
+    assert has_facts(disk, "/dev/b holds something … other disks … fencing:sbd:SBD_DEVICE")
+    assert has_facts(watchdog, f"{tmp_path}/watchdog … modprobe softdog")
     # after a boot, too, it isn't there until SBD's unit has loaded its driver
     sbd.units["systemctl cat sbd.service"] = "[Service]\nExecStartPre=/sbin/modprobe softdog\n"
     assert sbd.unfit({**WANTED, "settings": settings}) == []
@@ -335,9 +336,9 @@ def test_devices_whose_disk_nobody_will_watch(devices, disks, declared, left):
 def test_a_device_whose_disk_nobody_watches(devices, tmp_path, watches, told):
     (tmp_path / "settings").write_text(f"SBD_DEVICE={watches}")
     lines = devices.missing(CIB.format("0", ON_DISK.format("/dev/a")))
-    assert [
-        line.startswith("f: it writes to /dev/a, and SBD here watches /dev/b") for line in lines
-    ] == [True] * told
+    assert [has_facts(line, "f: … writes to /dev/a … watches /dev/b") for line in lines] == [
+        True
+    ] * told
 
 
 def test_a_fencing_is_not_given_up_before_watchdogs_have_had_their_longer_time(sbd, gives_time):
@@ -352,7 +353,7 @@ def test_so_is_a_device_of_a_template(devices, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/b")
     template = ON_DISK.format("/dev/a").replace("primitive", "template")
     (line,) = devices.missing(CIB.format("0", f'{template}<primitive id="g" template="f"/>'))
-    assert line.startswith("g: it writes to /dev/a")
+    assert has_facts(line, "g: … writes to /dev/a")
 
 
 @pytest.mark.parametrize(
@@ -373,7 +374,7 @@ def test_a_slot_that_nobody_listens_to(devices, tmp_path, params, options, told)
         "</instance_attributes>", f"{more}</instance_attributes>"
     )
     lines = devices.missing(CIB.format("0", device))
-    assert [line.startswith("f: it writes to the slot") for line in lines] == [True] * told
+    assert [has_facts(line, "f: … slot … uname -n") for line in lines] == [True] * told
 
 
 @pytest.mark.parametrize(("number", "told"), [(0, False), (2, True)])
@@ -382,21 +383,21 @@ def test_sbd_listens_at_the_slot_that_it_took_at_its_start(sbd, devices, tmp_pat
     (tmp_path / "77/cmdline").write_text(f"sbd: watcher: /dev/a - slot: {number} - uuid: 7\0")
     sbd.units["sbd -d /dev/a list"] = f"0\t{NODE}\tclear\t\n1\tpeer\tclear\t\n2\tearlier\tclear\t\n"
     lines = devices.missing(CIB.format("0", ON_DISK.format("/dev/a")))
-    assert ["listens at the slot earlier since" in line for line in lines] == [True] * told
+    assert [has_facts(line, "slot earlier … cmha.leave") for line in lines] == [True] * told
 
 
 def test_a_watchdog_is_counted_on_beside_other_devices_too(sbd, devices, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
     bmc = '<resources><primitive id="b" class="stonith" type="fence_ipmilan"/>'
     (line,) = devices.missing(counts_on_watchdogs("70s").replace("<resources>", bmc))
-    assert line.startswith("the cluster counts on a watchdog")
+    assert BY_QUORUM in line
 
 
 BMC = {"bmc": {"agent": "stonith:fence_ipmilan"}}
 BY_DISK = {"disk": {"agent": "stonith:fence_sbd", "params": {"devices": "/dev/a", "plug": NODE}}}
 FENCES = {"stonith-enabled": "true"}
 WATCHDOG = {**FENCES, STONITH: "70s"}
-BY_QUORUM = "the cluster counts on a watchdog"
+BY_QUORUM = "stonith-watchdog-timeout: 0"
 
 
 @pytest.fixture
@@ -408,7 +409,7 @@ def foreseen(sbd, devices, tmp_path):
 
     def lines(there, declared, wanted=None):
         xml = cib.difference(cib.empty(), there)["xml"] or cib.empty()
-        return [line[:32] for line in devices.foreseen(xml, wanted, declared, NODE)]
+        return devices.foreseen(xml, wanted, declared, NODE)
 
     return lines
 
@@ -432,32 +433,35 @@ def foreseen(sbd, devices, tmp_path):
     ],
 )
 def test_that_is_seen_before_anything_is_done(foreseen, there, declared, told):
-    assert foreseen(there, declared) == [BY_QUORUM] * told
+    assert [BY_QUORUM in line for line in foreseen(there, declared)] == [True] * told
 
 
 @pytest.mark.parametrize("disks", [["/dev/b"], []])
 def test_so_it_is_of_the_disks_that_pillar_has(sbd, foreseen, disks):
     sbd.enabled = False
-    assert foreseen({}, {"properties": WATCHDOG}, {"disks": disks}) == [BY_QUORUM] * len(disks)
+    lines = foreseen({}, {"properties": WATCHDOG}, {"disks": disks})
+    assert [BY_QUORUM in line for line in lines] == [True] * len(disks)
 
 
 def test_no_cluster_is_to_count_on_an_sbd_that_would_not_start(sbd, foreseen):
     sbd.enabled, by_disk = False, {"properties": FENCES, "primitives": BY_DISK}
-    assert foreseen(by_disk, {}) == foreseen({}, by_disk) == ["SBD doesn't start with Corosync "]
+    (line,) = foreseen(by_disk, {})
+    assert foreseen({}, by_disk) == [line]
+    assert "systemctl enable sbd" in line
     assert foreseen(by_disk, {}, {"disks": ["/dev/a"]}) == []
 
 
 def test_nor_on_one_that_would_take_another_slot(foreseen, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a\nSBD_OPTS='-n other'")
     (line,) = foreseen({"properties": FENCES, "primitives": BY_DISK}, {})
-    assert line.startswith("disk: it writes to the slot ")
+    assert has_facts(line, "disk: … slot … uname -n")
 
 
 def test_a_device_is_not_proven_while_sbd_does_not_run(devices, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a")
     assert devices.useless(**BY_DISK["disk"], time=60000) is None
     (tmp_path / "sbd.pid").unlink()
-    assert devices.useless(**BY_DISK["disk"], time=60000).startswith("SBD doesn't run here")
+    assert devices.useless(**BY_DISK["disk"], time=60000).startswith("SBD doesn't run")
     assert devices.useless("stonith:fence_ipmilan", {}, 60000) is None
 
 
@@ -500,7 +504,9 @@ OF_THE_PEER = {"disk": {"agent": "stonith:fence_sbd", "params": {"pcmk_host_list
 def test_a_device_that_does_not_fence_this_host_leaves_it_to_the_watchdog(devices, foreseen, how):
     there = {"properties": WATCHDOG, "primitives": BY_DISK, **how}
     xml = cib.difference(counts_on_watchdogs("70s"), there)["xml"]
-    assert foreseen(there, {}) == [line[:32] for line in devices.missing(xml)] == [BY_QUORUM]
+    (line,) = devices.missing(xml)
+    assert foreseen(there, {}) == [line]
+    assert BY_QUORUM in line
 
 
 def started_with(tmp_path, *disks):
@@ -514,7 +520,7 @@ def test_sbd_keeps_a_disk_that_its_settings_have_lost(sbd, devices, tmp_path):
     started_with(tmp_path, "/dev/a")
     (line,) = devices.missing(counts_on_watchdogs("70s"))
     # who restarts hosts one by one has to know what it will be
-    assert (sbd.goes_by_quorum(), line[:32]) == (True, BY_QUORUM)
+    assert (sbd.goes_by_quorum(), BY_QUORUM in line) == (True, True)
 
 
 @pytest.mark.parametrize(
@@ -525,7 +531,9 @@ def test_and_reads_none_that_they_have_got_since_its_start(sbd, devices, tmp_pat
     started_with(tmp_path, *read)
     sbd.units.update({f"sbd -d {disk} list": f"0\t{NODE}\tclear\t\n" for disk in read})
     lines = devices.missing(CIB.format("0", ON_DISK.format("/dev/a")))
-    assert ["/dev/a, and SBD here reads /dev/b since" in line for line in lines] == [True] * told
+    assert [has_facts(line, "/dev/a … reads /dev/b … cmha.leave") for line in lines] == [
+        True
+    ] * told
 
 
 def test_a_disk_under_another_name_is_not_left_behind(devices, tmp_path):
@@ -571,7 +579,7 @@ def test_a_disk_keeps_a_watchdog_from_ending_its_host(  # noqa: PLR0917
 @pytest.mark.parametrize(
     ("enabled", "disk", "has_device", "told"),
     [
-        (True, "", False, "has no disk"),
+        (True, "", False, "neither a disk nor a quorum device"),
         (True, "", True, None),
         (False, "", False, None),
         (True, "/dev/a", False, None),

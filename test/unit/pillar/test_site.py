@@ -7,13 +7,14 @@ import pytest
 import recipes
 import yaml
 from pillars import REMOVED, SITE, WRONG, with_
+from wording import has_facts
 
 
 @pytest.mark.parametrize(("path", "value", "message"), WRONG)
 def test_a_wrong_pillar_is_named(site_model, path, value, message):
     with pytest.raises(ValueError) as error:
         site_model(with_(path, value))
-    assert message in str(error.value)
+    assert has_facts(str(error.value), message)
     assert "\n" not in str(error.value)
 
 
@@ -646,7 +647,7 @@ def test_a_stop_that_failed_is_not_ignored(site_model):
     ],
 )
 def test_a_service_waits_until_its_other_host_is_fenced(site_model, pacemaker, fencing, where):
-    with pytest.raises(ValueError, match=f"{where}:requires: .* before its other host is fenced"):
+    with pytest.raises(ValueError, match=f"{where}:requires: .* fenced.* both hosts"):
         site_model(site_with(pacemaker, **fencing))
 
 
@@ -677,7 +678,7 @@ def test_an_action_that_cuts_no_power_is_no_fencing(site_model, name, said):
 def test_a_mask_is_no_password(site_model):
     fencing = copy.deepcopy(FENCED["fencing"])
     fencing["nodes"]["cms1"]["password"] = "********"
-    with pytest.raises(ValueError, match="cms1:password: is the mask of a password"):
+    with pytest.raises(ValueError, match="cms1:password: .* mask "):
         site_model(site_with({}, fencing=fencing))
 
 

@@ -192,8 +192,8 @@ def _need_systemd_for_sbd(pair):
     init = __grains__.get("init")
     if pair["fencing"]["sbd"] and init != "systemd":
         raise CommandExecutionError(
-            f"{__grains__['id']}: SBD (fencing:sbd) starts with Corosync by systemd, and this host has "
-            f"{init}; fence it by another agent"
+            f"{__grains__['id']}: SBD (fencing:sbd) needs systemd, and this host has {init}; use another "
+            "fence agent"
         )
 
 
@@ -231,7 +231,7 @@ def _is_rendered_by_ssh():
 def _not_by_ssh():
     return (
         f"{__grains__['id']}: by salt-ssh only the state file cmha works, as a whole: salt-ssh "
-        f"{__grains__['id']} state.apply cmha. See docs/install.md, Without a master"
+        f"{__grains__['id']} state.apply cmha. See docs/salt-setups.md, Without a master"
     )
 
 

@@ -28,7 +28,7 @@ _INIT_SCRIPT, _BOOTED_BY_SYSTEMD = "/etc/init.d/sbd", "/run/systemd/system"
 _TIMEOUT = "stonith-watchdog-timeout"
 _DISK_OPTION, _NAME_OPTION = (re.compile(rf"(?:^|\s)-{each}\s*(\S+)") for each in "dn")
 _WITHOUT_IT = (
-    "to go on with the other disks, take it out of fencing:sbd:SBD_DEVICE, and orchestrate"
+    "to go on with the other disks, remove this disk from fencing:sbd:SBD_DEVICE, and orchestrate"
 )
 # For ``started_with``: of which file, and whose
 _READS = ("sbd-settings", "sbd")
@@ -60,14 +60,15 @@ def problems(properties, starts=False):
     if not there:
         doing = "start with Corosync" if starts else "run"
         return [
-            f"{name} is {value}, and SBD doesn't {doing} here: Pacemaker would end itself; set SBD up, see "
-            f"docs/fencing.md, SBD, or {name}: 0 while the cluster runs"
+            f"{name} is {value}, but SBD doesn't {doing} on this host, so Pacemaker would shut down; set up "
+            f"SBD (docs/fencing.md, SBD), or set {name}: 0 while the cluster runs"
         ]
     needs = _watchdogs_time()
     if isinstance(wanted, int) and isinstance(needs, int) and 0 < wanted <= needs:
         return [
-            f"{name} is {value}, and SBD's watchdog here needs {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT): "
-            "Pacemaker would end itself, or start elsewhere what may still run here; make it twice as long"
+            f"{name} is {value}, but SBD's watchdog needs {needs / 1000:g} s to reset this host "
+            "(SBD_WATCHDOG_TIMEOUT), so Pacemaker would shut down, or start the service on the peer while "
+            f"it still runs here; set {name}: {2 * needs / 1000:g}s"
         ]
     return []
 
@@ -90,8 +91,9 @@ def unfit(wanted):
         lines = [f"{line}; {_WITHOUT_IT}" for line in lines]
     if not _is_watchdog(watchdog) and not _loads_driver():
         lines.append(
-            f"{watchdog} isn't there, or is no watchdog, and SBD needs one: load its driver; without hardware"
-            " for it: modprobe softdog, and for the next boot see docs/fencing.md, SBD"
+            f"SBD needs a watchdog, and {watchdog} is missing or isn't one; run modprobe with the "
+            "watchdog's driver, or modprobe softdog if the host has no hardware watchdog. To load the "
+            "driver at boot, see docs/fencing.md, SBD"
         )
     return lines
 
@@ -171,9 +173,9 @@ def too_quick(properties, sync_timeout):
         return None
     least = cmha_sbd.least_timeout(sync_timeout)
     return (
-        f"SBD's watchdog waits {needs / 1000:g} s here (SBD_WATCHDOG_TIMEOUT), and Corosync up to "
-        f"{sync_timeout / 1000:g} s for the quorum device when a host is lost: the host that is left may be "
-        f"reset, too; set SBD_WATCHDOG_TIMEOUT={least // 1000} on both hosts, see "
+        f"SBD's watchdog resets this host after {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT), but Corosync "
+        f"waits up to {sync_timeout / 1000:g} s for the quorum device when a host is lost, so the surviving "
+        f"host may be reset too; set SBD_WATCHDOG_TIMEOUT={least // 1000} on both hosts, see "
         "docs/fencing.md, SBD"
     )
 
@@ -260,13 +262,13 @@ def in_the_way(properties, has_device):
     disks = watched()
     if not disks and not has_device and not timeout(properties):
         return [
-            "SBD starts with Corosync here, and has no disk: without a quorum device it ends this host as "
-            "soon as the other one is lost; docs/fencing.md, SBD, says how to end its use"
+            "SBD is enabled on this host with neither a disk nor a quorum device, so SBD would reset this "
+            "host as soon as the peer is lost; add one of the two, or see docs/fencing.md, Stop using SBD"
         ]
     if disks and not any(map(_head, disks)):
         return [
-            f"SBD starts with Corosync here, and {' and '.join(disks)} isn't there, or not prepared: "
-            "Corosync can't start either; fix that, or do without SBD: systemctl disable sbd"
+            f"SBD is enabled on this host, but {' and '.join(disks)} is missing or not prepared for SBD, so "
+            "Corosync can't start; fix the disk, or turn SBD off: systemctl disable sbd"
         ]
     return []
 

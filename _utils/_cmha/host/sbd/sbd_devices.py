@@ -17,13 +17,13 @@ from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
 
 _NOT_BY_QUORUM = (
-    "the cluster counts on a watchdog (stonith-watchdog-timeout), and SBD here has a disk, with which it "
-    "lets this host run on when it is cut off: two servers would be active; let fence devices do it, and "
-    "say pacemaker: {properties: {stonith-watchdog-timeout: 0}}"
+    "Pacemaker expects the watchdog to reset a host that is cut off (stonith-watchdog-timeout), but SBD "
+    "keeps this host running as long as its disk answers, so both hosts would run the service; use fence "
+    "devices, and set pacemaker: {properties: {stonith-watchdog-timeout: 0}}"
 )
 _DOES_NOT_RUN = (
-    "SBD doesn't run here, so this host goes on when it is fenced by the disk: two servers would be active; "
-    "SBD starts with Corosync, see docs/fencing.md, SBD"
+    "SBD doesn't run on this host, so the host would ignore an order on the disk to reset, and both hosts "
+    "would run the service; see docs/fencing.md, SBD, for how to start SBD with Corosync"
 )
 
 
@@ -74,8 +74,9 @@ def unwatched(agent, params):
     if not others:
         return None
     return (
-        f"it writes to {' and '.join(others)}, and SBD here watches {' and '.join(watched) or 'no disk'} "
-        "(SBD_DEVICE): a host that is fenced so would run on; name the same disks in both"
+        f"the device writes to {' and '.join(others)}, but SBD on this host watches "
+        f"{' and '.join(watched) or 'no disk'} (SBD_DEVICE), so the host would keep running when fenced; "
+        "name the same disks for the device and for SBD"
     )
 
 
@@ -102,9 +103,8 @@ def too_slow(agent, params, time):
     if waits * 1000 < time:
         return None
     return (
-        f"SBD waits {waits} s (msgwait of {', '.join(disks)}) until the other host has ended, and Pacemaker "
-        f"ends the agent after {time / 1000:g} s, so nobody would be fenced; set pcmk_reboot_timeout: "
-        f"{2 * waits}s"
+        f"SBD gives a host {waits} s to reset (msgwait of {', '.join(disks)}), but Pacemaker gives up after "
+        f"{time / 1000:g} s, so no host could be fenced; set pcmk_reboot_timeout: {2 * waits}s"
     )
 
 
@@ -131,8 +131,8 @@ def left_behind(xml, wanted, pacemaker):
         *pacemaker.get("absent", {}).get("primitives", ()),
     ]
     return [
-        f"{name} fences by a disk that SBD would watch no more, so a host would run on that is taken for "
-        f"dead; say pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
+        f"{name} fences by a disk that SBD would no longer watch, so a host would keep running when fenced; "
+        f"remove the device with pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
         for name, agent, params in _on_disks(xml)
         if name not in declared and _others(_disks_of(agent, params), disks)
     ]
@@ -162,8 +162,8 @@ def foreseen(xml, wanted, pacemaker, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
         return [
-            "SBD doesn't start with Corosync here, so this host would go on when it is fenced by the disk: "
-            "two servers would be active; systemctl enable sbd"
+            "SBD doesn't start with Corosync on this host, so the host would ignore an order on the disk "
+            "to reset, and both hosts would run the service; run systemctl enable sbd"
         ]
     found = {name: _for_another_name(params, node) for name, _, params in on_disks}
     return [f"{name}: {why}" for name, why in found.items() if why]
@@ -240,8 +240,8 @@ def _unread(agent, params):
     if is_heard or not read:
         return None
     return (
-        f"it writes to {' and '.join(named) or 'no disk'}, and SBD here reads {' and '.join(read)} since its "
-        f"start: this host would run on when it is fenced so; {_restart()}"
+        f"the device writes to {' and '.join(named) or 'no disk'}, but SBD on this host still reads "
+        f"{' and '.join(read)} until it restarts, so the host would keep running when fenced; {_restart()}"
     )
 
 
@@ -271,8 +271,9 @@ def _for_another_name(params, node):
     if not plug or plug.lower() == slot.lower():
         return None
     return (
-        f"it writes to the slot {plug}, and SBD here takes the slot {slot} (uname -n): this host would "
-        f"run on when it is fenced so; give the host its name back, or the device plug: {slot}"
+        f"the device writes to the slot {plug} of SBD's disk, but this host reads the slot {slot} (uname "
+        f"-n), and would keep running when fenced; set the host's name to {plug}, or set plug: {slot} on "
+        "the device"
     )
 
 
@@ -282,8 +283,8 @@ def _for_a_name_since_the_start(params, node):
     if not taken or plug.lower() == taken.lower():
         return None
     return (
-        f"it writes to the slot {plug}, and SBD here listens at the slot {taken} since its start: this "
-        f"host would run on when it is fenced so; {_restart()}"
+        f"the device writes to the slot {plug} of SBD's disk, but this host still reads the slot {taken} "
+        f"until SBD restarts, and would keep running when fenced; {_restart()}"
     )
 
 

@@ -68,16 +68,16 @@ def unfit(disk, watchdog=None):
         there = head(disk)
         if there is None and not is_empty(disk):
             return (
-                f"{disk} holds something, and isn't prepared for SBD; if that may be overwritten: "
+                f"{disk} has data on it, and isn't prepared for SBD; if the data may be overwritten, run "
                 f"sbd -d {disk} create"
             )
     except CommandExecutionError as error:
         return str(error)
     if there and watchdog not in (None, there["watchdog"]):
         return (
-            f"{disk} was prepared with {there['watchdog']} s, which count, and pillar says {watchdog} "
-            "(SBD_WATCHDOG_TIMEOUT); leave that out of pillar, or stop both clusters, and: "
-            f"{' '.join(_create(disk, watchdog))}"
+            f"SBD uses the watchdog timeout that is stored on {disk}, {there['watchdog']} s, but pillar's "
+            f"SBD_WATCHDOG_TIMEOUT is {watchdog}; remove that key, or stop the cluster on both hosts and "
+            f"run {' '.join(_create(disk, watchdog))}"
         )
     return None
 
@@ -96,7 +96,9 @@ def create(disk, watchdog=None):
     Source: ``sbd(8)``, "create".
     """
     if not is_empty(disk):
-        raise CommandExecutionError(f"{disk} holds something; nothing was written")
+        raise CommandExecutionError(
+            f"{disk} has data on it, so cmha didn't prepare the disk for SBD"
+        )
     answer = cmha_bounded.run(_create(disk, watchdog))
     if head(disk) is None:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["it says nothing"]

@@ -1,0 +1,8 @@
+"""Tests name the facts of a message, and leave its sentence free to change."""
+
+import re
+
+
+def has_facts(text, facts):
+    """Whether one line of the text has these facts in this order: ``"cms1 … 45 s … pcmk_delay_base"``."""
+    return re.search(".*".join(map(re.escape, facts.split(" … "))), text) is not None
