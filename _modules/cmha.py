@@ -240,5 +240,5 @@ def _is_rendered_by_ssh():
 def _not_by_ssh():
     return (
         f"{__grains__['id']}: by salt-ssh only the state file cmha works, as a whole: salt-ssh "
-        f"{__grains__['id']} state.apply cmha. See docs/install.md, Without a master"
+        f"{__grains__['id']} state.apply cmha. See docs/salt-setups.md, Without a master"
     )
