@@ -5,12 +5,11 @@ With ``cloudera="7"`` it gets a lab of its own with that Cloudera Manager.
 """
 
 import os
+import signal
 import subprocess
 
-import evidence
 import pytest
 import times
-from cmhalab import settings
 from labs import HERE, Lab, booted, own, own_name
 
 # what they ask of a pair is shown when it isn't so, as a test's own
@@ -60,9 +59,28 @@ def pytest_runtest_makereport(item):
     for lab in Lab.of_this_process:
         report.user_properties.append((times.OF_THE_LAB, dict(lab.spent)))
         lab.spent.clear()
-    if report.failed:
-        for lab in Lab.of_this_process:
-            kept = evidence.keep(settings.from_environment(lab.environment), item.nodeid)
-            if kept:
-                report.sections.append(("what its hosts have to say", str(kept)))
+        if report.failed:
+            lab.keep_evidence(item.nodeid)
+        if lab.evidence:
+            # --show-capture=stdout hides a section without that word
+            report.sections.append(("what its hosts have to say (stdout)", str(lab.evidence)))
+            lab.evidence = None
     return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_timeout_set_timer(item):
+    """At a timeout the logs are kept first: the test's clean-up may undo the fault, or hang as well."""
+    is_set = yield
+    fail = signal.getsignal(signal.SIGALRM)
+
+    def keep_evidence_and_fail(*arguments):
+        try:
+            for lab in Lab.of_this_process:
+                lab.keep_evidence(item.nodeid)
+        finally:
+            fail(*arguments)
+
+    if callable(fail):  # not with --timeout-method=thread
+        signal.signal(signal.SIGALRM, keep_evidence_and_fail)
+    return is_set

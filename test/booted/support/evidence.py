@@ -8,6 +8,7 @@ from cmhalab.settings import FORMULA, LabError
 
 ARTIFACTS = FORMULA / "test" / "artifacts"
 ENOUGH = 20  # tests; what fails after so many others has the same cause
+SECONDS = 60  # for each question, since what has hung the test may hang that too
 
 # What to ask a host for, by the name of the file that keeps it.
 QUESTIONS = {
@@ -37,7 +38,8 @@ def keep(lab, test):
     try:
         on = [host for host, is_ in orders.ask(lab, "hosts").items() if is_["state"] == "up"]
         for name, question in QUESTIONS.items():
-            for host, answer in hosts.on_each(lab, on, "sh", "-c", f"{question} 2>&1").items():
+            command = ("timeout", "--signal=KILL", str(SECONDS), "sh", "-c", f"{question} 2>&1")
+            for host, answer in hosts.on_each(lab, on, *command).items():
                 _write(place / host / name, answer)
     except LabError as error:  # the lab, or a host, ends just now
         _write(place / "incomplete", str(error))

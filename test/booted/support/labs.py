@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import activity
+import evidence
 import pytest
 from cmhalab import hosts as hosts_of
 from cmhalab import inside, minions, orders, settings, states
@@ -34,7 +35,13 @@ class Lab:
         self.lifeline = ()  # words for `up`: the process with which it ends
         self.begins = ()  # the state to which it was put back last
         self.spent = {}  # by command: how often, and for how many seconds in all
+        self.evidence = None  # where its logs are kept, until the test's report has said so
         self.of_this_process.append(self)
+
+    def keep_evidence(self, test):
+        """Once for each failure: the earliest logs are the nearest to its cause."""
+        if self.evidence is None:
+            self.evidence = evidence.keep(settings.from_environment(self.environment), test)
 
     def run(self, command, *arguments, check=True, stdin=""):
         """A command of test/lab. With check, a failure fails the test and shows what it printed."""
@@ -284,6 +291,11 @@ def own(name, **environment):
     lab.run("down")
     try:
         yield lab
+    except (Exception, pytest.fail.Exception):
+        # the lab will be gone when the test's report is made
+        if test_and_phase := os.environ.get("PYTEST_CURRENT_TEST"):
+            lab.keep_evidence(test_and_phase.rpartition(" ")[0])
+        raise
     finally:
         lab.run("down")
 
