@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from _cmha.checks import brief, cures, pause, recovery, situation, standby
 from _cmha.checks.recovery import Kind, Plan, State
 from _cmha.checks.situation import Known
-from _cmha.master import lock
+from _cmha.master import lock, own_host
 from _cmha.reports import history, known_pause, patch_runs, server_version
 from _cmha.util import commands
 from _cmha.util.findings import Finding, lines
@@ -30,6 +30,7 @@ def recall(opts: Opts, site: str, pair: dict[str, Any]) -> Known:
         patching=patch_runs.load(*place).node,
         pause=known_pause.load(*place),
         packages=server_version.load(*place),
+        master_host=own_host.find(opts, pair),
     )
 
 

@@ -7,6 +7,7 @@ from typing import Any
 from _cmha.actions import clients
 from _cmha.actions.pair import AGENT_PORT, Pair, refusal
 from _cmha.cloudera import client_check
+from _cmha.master import own_host
 
 Report = dict[str, Any]
 
@@ -33,8 +34,12 @@ def find(action: Pair, report: Report, node: str, is_thorough: bool) -> str | No
 
 
 def refuse_if_any(action: Pair, report: Report, node: str, is_thorough: bool) -> None:
+    host = action.host_of[node]
+    if host == own_host.find(action.master.opts, action.pair):
+        raise refusal(
+            "host-is-on", f"{host} is on: salt-master runs there", "leave it out of is_off=", host
+        )
     if sign := find(action, report, node, is_thorough):
-        host = action.host_of[node]
         advice = "get its salt-minion to answer, or power it off"
         raise refusal("host-is-on", f"{host} may be on: {sign}", advice, host)
 

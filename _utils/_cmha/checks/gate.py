@@ -44,6 +44,8 @@ class Node:
         Why a person wants the service not to be started there.
     sign_of_life
         How a host answers that is out of its cluster, and whose minion is silent.
+    carries_master
+        The command that asks runs on that host, and would end with its fencing.
     """
 
     name: str
@@ -53,6 +55,7 @@ class Node:
     fencing: Fencing = Fencing.OFF
     choice: str | None = None
     sign_of_life: str | None = None
+    carries_master: bool = False
 
 
 def why_not_started(node: Node) -> str | None:
@@ -64,9 +67,16 @@ def why_not_started(node: Node) -> str | None:
 
 
 def why_not_ended(node: Node) -> str | None:
-    if not node.may_stick or node.fencing is Fencing.WORKS:
+    if not node.may_stick:
         return None
-    why = "fencing is off" if node.fencing is Fencing.OFF else f"{node.name} can't be fenced"
+    if node.fencing is Fencing.OFF:
+        why = "fencing is off"
+    elif node.fencing is Fencing.FAILS:
+        why = f"{node.name} can't be fenced"
+    elif node.carries_master:
+        why = f"salt-master runs on {node.name}"
+    else:
+        return None
     return f"only fencing ends a process on a mount that hangs, and {why}"
 
 
@@ -76,6 +86,8 @@ def why_not_moved(origin: Node, target: Node) -> str | None:
 
 def why_not_fenced(silent: Node, survivor: Node) -> str | None:
     """A fencing is for nothing unless the survivor then serves."""
+    if silent.carries_master:
+        return f"{silent.name} is on: salt-master runs there"
     if silent.sign_of_life:
         return f"{silent.name} is on: {silent.sign_of_life}"
     return why_not_started(survivor)

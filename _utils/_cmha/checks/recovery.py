@@ -35,6 +35,7 @@ class State(Enum):
     PAUSED = auto()
     IN_DOUBT = auto()
     UNFINISHED = auto()  # the first orchestration hasn't added the service
+    DATABASE_AT_RISK = auto()  # once Pacemaker goes on, it may start a server of another version
     STOP_FAILED = auto()
     CLUSTER_STOPPED = auto()
     OUTSIDE = auto()  # the service runs on a host that isn't in the cluster
@@ -150,6 +151,16 @@ def goes_on_by_itself(pair: Situation) -> bool:
     return not pair.is_whole and bool(causes) and causes <= _AWAITED and pair.maintenance == "off"
 
 
+def list_untried(pair: Situation) -> list[str]:
+    """The nodes on which no start has failed, and none is under way."""
+    is_under_way = "service-in-transition" in pair.codes
+    return [
+        each.name
+        for each in pair.nodes
+        if not _has_failed_start(pair, each) and not (is_under_way and each.is_listed_active)
+    ]
+
+
 def may_move_back(pair: Situation, origin: str) -> bool:
     """After a move that hasn't helped. ``pair`` is how it was before that move."""
     return origin in [each.name for each in _fit(pair.nodes)] and not pair.service.is_shut_in
@@ -160,15 +171,15 @@ def may_move_back(pair: Situation, origin: str) -> bool:
 
 def _why_kept_out(pair: Situation, node: Node) -> str | None:
     """Of a node that can't get the service until a person has done something."""
-    if node.state in ("standby", "in maintenance") and pair.maintenance == "off":
-        mode = node.state.removeprefix("in ")
-        command = f"crm_attribute -N {node.name} -n {mode} -D"
-        return f"{node.name} is in {mode}; to end that, run there: {command}"
-    if node.state in ("stopped", "online") and not node.suits_database:
+    if node.state in ("stopped", "online", "standby") and not node.suits_database:
         return (
             f"{node.host} has another Cloudera Manager than the database, or a half installed one; "
             "install the database's version"
         )
+    if node.state in ("standby", "in maintenance") and pair.maintenance == "off":
+        mode = node.state.removeprefix("in ")
+        command = f"crm_attribute -N {node.name} -n {mode} -D"
+        return f"{node.name} is in {mode}; to end that, run there: {command}"
     if not node.is_stopped or node.name == pair.known.patching:
         return pair.known.held.get(node.name)
     why = pair.known.held.get(node.name)
@@ -216,7 +227,13 @@ def _wait(pair: Situation) -> Decision:
     line = f"wait until Pacemaker has {pair.service.resource} started"
     if pair.service.lacks_roles:
         line = f"wait until {pair.service.resource} has its roles"
-    return Decision((Step(Kind.WAIT, pair.members[0].name, line),))
+    wait = Step(Kind.WAIT, pair.members[0].name, line)
+    is_down = pair.active is None or "service-in-transition" in pair.codes
+    if is_down and pair.known.has_waited_in_vain:  # healing may be trying the same host again
+        return Decision(
+            (*_join(each for each in _free_nodes(pair) if _is_untried(pair, each)), wait)
+        )
+    return Decision((wait,))
 
 
 def _cures(pair: Situation) -> tuple[Step, ...]:
@@ -225,14 +242,21 @@ def _cures(pair: Situation) -> tuple[Step, ...]:
 
 
 def _cures_for_a_start(pair: Situation) -> tuple[Step, ...]:
-    """A start takes minutes, so a failed one keeps its host from the next while the peer is untried."""
-    passed_over = [each.name for each in pair.members if _gives_way(pair, each)]
+    """A start takes minutes, so a failed one keeps its host from the next while the peer is untried. And
+    nobody has mended the cause of one that this run has brought about."""
+    passed_over = [
+        each.name for each in pair.members if _gives_way(pair, each) or _has_just_failed(pair, each)
+    ]
     cleanups = (each for each in _clean_up(pair) if each.node not in passed_over)
     return (*_end_maintenance(pair), *cleanups)
 
 
 def _gives_way(pair: Situation, node: Node) -> bool:
     return _has_failed_start(pair, node) and _is_untried(pair, pair.peer_of(node))
+
+
+def _has_just_failed(pair: Situation, node: Node) -> bool:
+    return _has_failed_start(pair, node) and node.name in pair.known.untried_at_first
 
 
 def _has_failed_start(pair: Situation, node: Node) -> bool:
@@ -253,6 +277,8 @@ def _is_untried(pair: Situation, node: Node) -> bool:
 def _end_maintenance(pair: Situation) -> tuple[Step, ...]:
     if pair.maintenance != "cmha" or "sbd-unfit" in pair.codes:
         return ()
+    if any(each.is_unclean and each.carries_master for each in pair.nodes):
+        return ()  # Pacemaker would fence that host at once
     line = "end the maintenance mode that an orchestration has left"
     return tuple(Step(Kind.MANAGE, each.name, line) for each in pair.members[:1])
 
@@ -301,10 +327,13 @@ def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:
 def _fence_or_ask(pair: Situation, node: Node, lead: str, can_fence: bool) -> Decision:
     """About a silent peer. Where Pacemaker waits in vain, a person is asked, whatever else is wrong."""
     peer = pair.peer_of(node)
-    if peer.is_unclean and not can_fence and not peer.sign_of_life:
+    is_on = peer.carries_master or peer.sign_of_life
+    if peer.is_unclean and not can_fence and not is_on:
         return Decision(needs_off=peer.host)
     if objection := gate.why_not_fenced(peer, node):
         advice = "; get its salt-minion to answer, or power it off" if peer.sign_of_life else ""
+        if peer.carries_master:
+            advice = "; start salt-minion on this machine"
         line = f"{node.name} doesn't go on alone, since {objection}{advice}"
         return Decision(notes=(Note(line),))
     # Pacemaker fences nobody in maintenance mode, so such a try says nothing
@@ -369,6 +398,37 @@ def _is_unfinished(pair: Situation) -> bool:
 def _name_the_orchestration(pair: Situation) -> Decision:
     command = commands.orchestrate(pair.site, pair.pair)
     line = f"the pair has no {pair.service.resource} in its cluster yet; to finish it: {command}"
+    return Decision(notes=(Note(line),))
+
+
+def _is_database_at_risk(pair: Situation) -> bool:
+    """Whatever ends Pacemaker's wait leaves the choice of the host to Pacemaker."""
+    awaits_peer = pair.has_fencing and (
+        pair.lacks_quorum or any(each.is_unclean for each in pair.nodes)
+    )
+    waits = awaits_peer or pair.maintenance == "cmha" or bool(_blocked_nodes(pair))
+    peers = (pair.peer_of(each) for each in _unsuitable_candidates(pair))
+    has_other_host = any(each.suits_database and each.state != "silent" for each in peers)
+    return waits and pair.active is None and has_other_host
+
+
+def _unsuitable_candidates(pair: Situation) -> list[Node]:
+    """The members with the wrong server, which nothing keeps Pacemaker from choosing."""
+    unsuitable = (each for each in pair.members if not each.suits_database)
+    return [
+        each
+        for each in unsuitable
+        if each.state != "standby" and not each.choice and not _has_failed_start(pair, each)
+    ]
+
+
+def _name_the_standby_mode(pair: Situation) -> Decision:
+    node = _unsuitable_candidates(pair)[0].name
+    line = (
+        f"after any step, Pacemaker might start the server of {node} on the database; to go on without "
+        f"{node}, run there: crm_attribute -N {node} -n standby -v on; "
+        f"then: {commands.recover(pair.site)} confirm=True"
+    )
     return Decision(notes=(Note(line),))
 
 
@@ -462,10 +522,11 @@ def _is_running(pair: Situation) -> bool:
 
 
 def _move_or_restart(pair: Situation) -> Decision:
-    """A process that hangs needs no other host."""
+    """A process that hangs needs no other host, and least of all one whose start has failed."""
     active = next(each for each in pair.nodes if each.runs_service)
     move = _move_if_at_fault(pair, active)
-    if move.steps or not _hangs(pair) or active.state != "online":
+    is_move_better = move.steps and not _has_failed_start(pair, pair.peer_of(active))
+    if is_move_better or not _hangs(pair) or active.state != "online":
         return move
     if gate.why_not_started(active) or gate.why_not_ended(active):
         return move
@@ -533,7 +594,7 @@ def _awaits_peer(pair: Situation) -> bool:
 def _go_on_without_peer(pair: Situation) -> Decision:
     node = pair.members[0]
     alone = _go_on_alone(pair, node, pair.peer_of(node).fencing is gate.Fencing.WORKS)
-    return Decision(alone.steps + _cures_for_a_start(pair)) if alone.steps else alone
+    return Decision(alone.steps + _cure(pair).steps) if alone.steps else alone
 
 
 def _is_unfit(pair: Situation) -> bool:
@@ -568,6 +629,7 @@ RULES = (
     Rule(State.PAUSED, _is_paused, _name_the_pause),
     Rule(State.IN_DOUBT, _is_in_doubt, _leave_alone),
     Rule(State.UNFINISHED, _is_unfinished, _name_the_orchestration),
+    Rule(State.DATABASE_AT_RISK, _is_database_at_risk, _name_the_standby_mode),
     Rule(State.STOP_FAILED, _is_blocked, _unblock),
     Rule(State.CLUSTER_STOPPED, _is_cluster_stopped, _start_cluster),
     # from here on, a cluster runs
@@ -604,7 +666,7 @@ def _complete(pair: Situation, state: State, to_service: Decision) -> Decision:
         for each in waiting
     )
     steps = settled.steps + _join(each for each in joining if each not in waiting) + _cures(pair)
-    return Decision(steps, notes, settled.needs_off)
+    return Decision(steps, settled.notes + notes, settled.needs_off)
 
 
 def _settle_unclean_standby(pair: Situation) -> Decision:
@@ -612,6 +674,6 @@ def _settle_unclean_standby(pair: Situation) -> Decision:
     for node in _nodes_with_cluster(pair):
         peer = pair.peer_of(node)
         is_hopeless = peer.fencing is gate.Fencing.FAILS or peer.name in pair.known.off
-        if peer.is_unclean and is_hopeless:
+        if peer.is_unclean and (is_hopeless or peer.carries_master):
             return _go_on_alone(pair, node, can_fence=False)
     return Decision()

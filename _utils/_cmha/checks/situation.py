@@ -48,6 +48,12 @@ class Known:
         This run hasn't brought the site's server back.
     unmountable
         By node, why this run couldn't mount its directories.
+    untried_at_first
+        The nodes on which no start had failed, or was under way, before this run's first step.
+    has_waited_in_vain
+        This run has waited for the service, which hasn't come to serve.
+    master_host
+        The host of the pair on which salt-master, and so this command, runs.
     """
 
     left: Mapping[str, str] = field(default_factory=dict)
@@ -63,6 +69,9 @@ class Known:
     is_server_away: bool = False
     unmountable: Mapping[str, str] = field(default_factory=dict)
     has_tried_fencing: bool = False
+    untried_at_first: Collection[str] = ()
+    has_waited_in_vain: bool = False
+    master_host: str | None = None
 
 
 @dataclass(frozen=True)
@@ -237,6 +246,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         fencing=gate.read_fencing(report, name),
         choice=_read_ban(report, name),
         sign_of_life=known.signs_of_life.get(name),
+        carries_master=host == known.master_host,
         host=host,
         state=report["nodes"].get(name, "silent"),
         may_be_off=silence in _MAY_BE_OFF,

@@ -1,5 +1,7 @@
 """The three questions before a stop, a start, a move or a fencing."""
 
+from dataclasses import replace
+
 import pytest
 
 from _cmha.checks import gate
@@ -78,3 +80,10 @@ def test_a_failover_warns_of_a_hang_by_the_device_of_that_host(fencing, cause, t
     }
     (line,) = gate.warn_of_hang(report, "a", "h1")
     assert (HANG.text in line, then in line) == (True, True)
+
+
+def test_nothing_leads_to_a_fencing_of_the_host_that_carries_the_master():
+    master = Node("a", fencing=Fencing.WORKS, carries_master=True)
+    assert "salt-master runs there" in gate.why_not_fenced(master, Node("b"))
+    assert gate.why_not_ended(master) is None
+    assert "salt-master runs on a" in gate.why_not_ended(replace(master, may_stick=True))

@@ -39,6 +39,9 @@ from _cmha.checks.gate import Fencing
 from _cmha.checks.recovery import State
 from _cmha.checks.situation import Service
 
+NEWER, MASTER = {**ONLINE, "suits_database": False}, {"carries_master": True}
+WAITED = {"has_waited_in_vain": True}
+
 # By name: the pair, its state, the steps, and a part of each note
 # fmt: off
 CASES = {
@@ -150,7 +153,31 @@ CASES = {
     "it hangs, and might not end": (mute({"may_stick": True, "fencing": Fencing.OFF}, SILENT), State.NOT_SERVING, ""),
     "it hangs on a node in standby": (mute({"state": "standby"}, SILENT), State.NOT_SERVING, "", "is in standby"),
 
-    "the cluster has only another server": (down({**ONLINE, "suits_database": False}, {**STOPPED, "is_unclean": True}), State.WRONG_VERSION, "join b", "another Cloudera"),
+    "the cluster has only another server": (down({**ONLINE, "suits_database": False}, {**STOPPED, "is_unclean": True}), State.DATABASE_AT_RISK, "", "another Cloudera", "-N a -n standby -v on"),
+    "another server is alone in a cluster that waits for nothing": (down(NEWER, STOPPED), State.WRONG_VERSION, "join b", "another Cloudera"),
+    "another server waits for quorum": (down(NEWER, STOPPED, lacks_quorum=True), State.DATABASE_AT_RISK, "", "another Cloudera", "standby -v on"),
+    "another server needs no quorum": (down(NEWER, STOPPED, lacks_quorum=True, has_fencing=False), State.WRONG_VERSION, "join b", "another Cloudera"),
+    "another server waits for a dead peer": (down(NEWER, UNFENCEABLE), State.WRONG_VERSION, "", "another Cloudera"),
+    "both hosts have another server": (down(NEWER, NEWER, maintenance="cmha"), State.WRONG_VERSION, "", "another Cloudera", "another Cloudera"),
+    "maintenance mode holds another server back": (down(ONLINE, NEWER, maintenance="cmha"), State.DATABASE_AT_RISK, "", "another Cloudera", "standby -v on"),
+    "the service runs in maintenance mode beside another server": (pair(ACTIVE, NEWER, maintenance="cmha"), State.SERVED, "| manage a", "another Cloudera"),
+    "a failed stop holds another server back": (down({**ONLINE, "failures": (STOP,)}, NEWER), State.DATABASE_AT_RISK, "", "another Cloudera", "standby -v on"),
+    "a stop has failed beside another server in standby": (down(BLOCKED, {**NEWER, "state": "standby"}), State.STOP_FAILED, "cleanup a", "another Cloudera"),
+    "a stop has failed beside another server that is banned": (down(BLOCKED, {**NEWER, "choice": "banned"}), State.STOP_FAILED, "cleanup a", "another Cloudera"),
+    "a stop has failed beside another server that has failed": (down(BLOCKED, {**NEWER, **FAILED}), State.STOP_FAILED, "cleanup a", "another Cloudera"),
+    "the master's host is silent": (down(STOPPED, {**SILENT, **MASTER}), State.CLUSTER_STOPPED, "", "salt-master runs there; start salt-minion on this machine"),
+    "the master's host is lost in maintenance mode": (pair(ACTIVE, {**LOST, **MASTER}, maintenance="cmha"), State.SERVED, "", "start salt-minion on this machine"),
+    "the master's host has booted in maintenance mode": (pair(ACTIVE, {**STOPPED, **MASTER, "is_unclean": True}, maintenance="cmha"), State.SERVED, "| alone a, join b"),
+    "the master's host serves in maintenance mode": (pair({**ACTIVE, **MASTER}, STANDBY, maintenance="cmha"), State.SERVED, "| manage a"),
+    "a mount hangs on the master's host": (without_a_role({**UNFIT, **MASTER, "may_stick": True}, STANDBY), State.NOT_SERVING, "", "salt-master runs on a"),
+    "the server hangs beside a failed start": (mute({}, FAILED), State.NOT_SERVING, "restart a | cleanup b"),
+    "a start has failed in this run": (down(FAILED, FAILED, known={"untried_at_first": ["a"]}), State.HELD_BACK, "cleanup b | cleanup a"),
+    "a monitor has failed in this run": (down({**ONLINE, "failures": (MONITOR,)}, SILENT, known={"untried_at_first": ["a"]}), State.HELD_BACK, "cleanup a"),
+    "a start is under way beside a booted host": (pair(ACTIVE, STOPPED, errors=["service-in-transition"]), State.STARTING, "wait a | join b"),
+    "a start is under way again after a vain wait": (pair(ACTIVE, STOPPED, errors=["service-in-transition"], known=WAITED), State.STARTING, "join b, wait a"),
+    "nothing runs after a vain wait": (down(ONLINE, STOPPED, known=WAITED), State.ON_ITS_WAY, "join b, wait a"),
+    "the booted host is unfit after a vain wait": (down(ONLINE, {**STOPPED, **UNFIT}, known=WAITED), State.ON_ITS_WAY, "wait a | join b"),
+    "the roles are awaited in vain": (pair(ACTIVE, STOPPED, service={"lacks_roles": True}, known=WAITED), State.STARTING, "wait a | join b"),
     "the active host is being fenced": (down(LOST, ONLINE), State.AWAITING_PEER, "fence b"),
     "the active host can't be fenced": (down(UNFENCEABLE, ONLINE), State.AWAITING_PEER, "? ha"),
     "a fencing has had no end": (down(LOST, {**ONLINE, "failures": (START,)}, known={"has_tried_fencing": True}), State.AWAITING_PEER, "? ha"),
@@ -188,6 +215,18 @@ def test_the_plan_for_a_pair(name):
     assert len(plan.notes) == len(notes), plan.notes
     for note, pattern in zip(plan.notes, notes):
         assert re.search(pattern, note.line), note.line
+
+
+@pytest.mark.parametrize(
+    ("seen", "untried"),
+    [
+        (down(FAILED, STOPPED), ["b"]),
+        (pair(ACTIVE, STANDBY, errors=["service-in-transition"]), ["b"]),
+        (mute({}, STANDBY), ["a", "b"]),
+    ],
+)
+def test_a_node_is_untried_unless_its_start_has_failed_or_is_under_way(seen, untried):
+    assert recovery.list_untried(seen) == untried
 
 
 def test_each_state_has_a_case():

@@ -1,0 +1,98 @@
+"""What cmha.recover tells beside its steps: what was wrong, and what is left."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from _cmha.actions.joining import Joining
+from _cmha.actions.recover_pair import Recovering
+from _cmha.checks import brief, next_start, recovery
+from _cmha.checks.recovery import Kind, Step
+from _cmha.master.client import HostError
+from _cmha.util.findings import Finding
+
+# Of findings: the report has to fit on a screen
+_SHOWN = 3
+# By what ``log_ends`` says
+_ENDS = {
+    "shutdown": "a clean shutdown",
+    "fencing": "a fencing",
+    "abrupt": "an end without a shutdown or a fencing, as after a crash or a loss of power",
+}
+
+
+def tell_what_happened(action: Recovering) -> list[str]:
+    found = [each.text for each in brief.select(action.pair, action.report)[:_SHOWN]]
+    stopped = [node for node, state in action.report["nodes"].items() if state == "stopped"]
+    return found + _why_down(action, [each for each in stopped if not action.is_taken_out(each)])
+
+
+def tell_doubts(action: Recovering, steps: Iterable[Step]) -> list[str]:
+    """About the start that follows where one of these steps stops the service."""
+    hosts = [action.host_of[each.node] for each in steps if each.kind in (Kind.MOVE, Kind.RESTART)]
+    return next_start.list_doubts(action.report, *hosts)
+
+
+def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:
+    """The causes, and then what happens next. A note takes the place of a finding's own advice."""
+    plan = action.plan
+    is_explained = plan.needs_off or plan.notes
+    told = []
+    for each in brief.select(action.pair, action.report)[:_SHOWN]:
+        if why := _why_not_mounted(action, each):
+            told.append(f"{each.text}; {why}")
+        elif brief.is_fault_of_host(each, action.report):
+            told.append(each.line)
+        elif not has_failed:
+            told.append(each.text if is_explained else each.line)
+    told += [each.line for each in plan.notes]
+    if recovery.goes_on_by_itself(action.seen):
+        told.append("once that is fixed, the pair goes on by itself")
+    return told
+
+
+def _why_not_mounted(action: Recovering, finding: Finding) -> str | None:
+    """What this run has met, where it has tried the mount that a finding is about."""
+    reasons = {
+        node.name: action.known.unmountable[node.name]
+        for node in action.seen.nodes
+        if finding.host in (None, node.host)
+        and finding.subject in node.unmounted
+        and node.name in action.known.unmountable
+    }
+    if len(set(reasons.values())) > 1:
+        return "; ".join(f"on {node}: {why}" for node, why in reasons.items())
+    return next(iter(reasons.values()), None)
+
+
+def _why_down(action: Recovering, nodes: list[str]) -> list[str]:
+    """One line for what the logs of both hosts show."""
+    fencings = action.report["fencing"]["last"]
+    told = [
+        Joining(action).how_fenced(node, action.peer_of(node), fencings[node])
+        for node in nodes
+        if fencings.get(node)
+    ]
+    hosts = [action.host_of[node] for node in nodes if not fencings.get(node)]
+    by_end: dict[str, list[str]] = {}
+    for host, causes in (action.master.ask(hosts, "cmha_causes.causes") if hosts else {}).items():
+        if not isinstance(causes, HostError) and (end := _tell_end(causes)):
+            by_end.setdefault(end, []).append(host)
+    return told + [f"{' and '.join(each)}: {end}" for end, each in by_end.items()]
+
+
+def _tell_end(causes: dict[str, Any]) -> str | None:
+    """Of what ``cmha_causes.causes`` returns."""
+    ends = causes.get("ends")
+    if not ends:
+        return None
+    if (causes["cib_written"] or 0) <= causes["booted"]:
+        shown = _ENDS.get(ends["boot"])
+        return f"before the last boot, the log shows {shown}" if shown else None
+    shown = (
+        "a crash of Corosync or Pacemaker"
+        if ends["cluster"] == "abrupt"
+        else _ENDS.get(ends["cluster"])
+    )
+    return f"the host has stayed up, and its cluster's log shows {shown}" if shown else None

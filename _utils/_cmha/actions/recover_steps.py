@@ -1,0 +1,253 @@
+"""How cmha.recover carries out one step of ``checks/recovery.py``."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from _cmha.actions import proof, recording, restart, start
+from _cmha.actions.joining import Joining
+from _cmha.actions.pair import refusal
+from _cmha.actions.recover_pair import Recovering
+from _cmha.checks import recovery
+from _cmha.checks.recovery import Kind, Step
+from _cmha.checks.situation import Situation
+from _cmha.master.client import HostError, Interrupted
+from _cmha.reports import patch_runs
+
+# The outcome of a step: what was really done. Empty if a closer look has spoken against the step.
+Taken = list[Step]
+
+_PATCH_SECONDS = 3600
+
+
+def take(action: Recovering, step: Step) -> Taken:
+    """Raises ``HostError``."""
+    with action.step(step.line.partition(": ")[0], [action.host_of[step.node]]):
+        if patched := _find_awaited_patch(action, step):
+            _wait_for_patch(action, patched)
+            if step not in action.plan.to_service:  # the packages have changed the host
+                return []
+            _take_over_from_patch(action)
+        return _TAKERS[step.kind](action, step)
+
+
+def _mount(action: Recovering, step: Step) -> Taken:
+    """On both hosts at once where they lack the same: a filer that is away costs one wait. A mount that
+    fails has changed nothing."""
+    alike = {
+        action.host_of[each.node]: each
+        for each in action.plan.steps
+        if (each.kind, each.resources) == (step.kind, step.resources)
+    }
+    answers = action.master.ask(list(alike), "cmha_start.mount", list(step.resources))
+    failed = {alike[host].node: str(why) for host, why in answers.items() if why}
+    action.learn(unmountable={**action.known.unmountable, **failed})
+    return [each for each in alike.values() if each.node not in failed]
+
+
+def _start(action: Recovering, step: Step) -> Taken:
+    if not _have_same_files(action):  # a reconfiguration has come half-way
+        action.apply(action.hosts, "cmha.corosync")
+    _start_as_it_is(action, action.hosts)
+    return [step]
+
+
+def _go_on_alone(action: Recovering, step: Step) -> Taken:
+    _start_alone(action, step.node, is_peer_off=True)
+    return [step]
+
+
+def _fence(action: Recovering, step: Step) -> Taken:
+    action.ask_silent_hosts()  # the other pair may have taken minutes
+    if step not in action.plan.steps:
+        return []
+    recording.note_fencing(action.peer_of(step.node))
+    _start_alone(action, step.node, is_peer_off=False)
+    action.learn(has_tried_fencing=True)
+    return [step]
+
+
+def _join(action: Recovering, step: Step) -> Taken:
+    node, host, peer = step.node, action.host_of[step.node], action.peer_of(step.node)
+    report, joining = action.report, Joining(action)
+    service = "running" if node in report["service"]["seen"] else "stopped"
+    joining.refuse(report, node, peer, service)
+    left = joining.drawn_back(report, node)
+    if why := _why_it_would_move(action, step, left) or _why_its_patch_keeps_it(action, node):
+        action.hold(node, why)
+        return []
+    if node == action.known.patching:
+        _take_over_from_patch(action)
+    if left:
+        joining.clear(node, peer, left, [])
+    try:
+        joining.refuse_drift(report, node, peer)
+    except Interrupted:
+        raise
+    except HostError:
+        if not _have_same_files(action):
+            raise
+        _start_as_it_is(action, [host])
+        joining.clean_up(host, node=node)
+    else:
+        joining.bring_back(host, node, True, [])
+    return [step]
+
+
+def _end_maintenance(action: Recovering, step: Step) -> Taken:
+    host = action.host_of[step.node]
+    action.master.need([host], "cmha_pause.probe", action.resource)
+    if ends := action.master.need([host], "cmha_maintenance.ends", action.resource)[host]:
+        text = f"Pacemaker would then {ends[0]}"
+        raise refusal("resume-would-interrupt", text, "see salt-run cmha.plan")
+    action.master.need([host], "cmha_maintenance.leave")
+    if any(each.is_unclean and each.may_be_off for each in action.seen.nodes):
+        _start_alone(action, step.node, is_peer_off=False)  # Pacemaker fences nobody in that mode
+    return [step]
+
+
+def _clean_up(action: Recovering, step: Step) -> Taken:
+    if why := _why_it_would_move(action, step, []):
+        action.hold(step.node, why)
+        return []
+    for resource in step.resources:
+        Joining(action).clean_up(action.host_of[step.node], resource, node=step.node)
+    return [step]
+
+
+def _move(action: Recovering, step: Step) -> Taken:
+    before, node, origin = action.seen, step.node, action.peer_of(step.node)
+    report = action.health()
+    try:
+        action.refuse_unless_it_moves(report, origin, node)
+    except Interrupted:
+        raise
+    except HostError as error:
+        action.hold(node, str(error))
+        return []
+    action.clear_moves(report)
+    # with roles, the target would take the move back by itself, whatever speaks against the origin
+    action.roles = {each: [] for each in action.roles}
+    try:
+        proof.move(action, report, node)
+    except Interrupted:
+        raise
+    except HostError as error:
+        _after_failed_move(action, before, node, error)
+    return [step]
+
+
+def _after_failed_move(action: Recovering, before: Situation, node: str, error: HostError) -> None:
+    """On its old host the service has a new process, which may serve: the proof shows that."""
+    origin = action.peer_of(node)
+    action.look()
+    service, seen = action.report["service"], action.seen
+    if service["nodes"] == [node]:
+        has_a_role = bool(service.get("roles", {}).get(node))
+        # the move may have worked, and only its answer be lost
+        is_well = seen.is_whole or "service-in-transition" in seen.codes
+        if has_a_role or is_well or not recovery.may_move_back(before, origin):
+            raise error.retold(f"{action.resource} has moved to {node}, but {error}") from None
+        action.move(node, origin, [])
+    elif service["nodes"] != [origin]:
+        raise error
+    action.hold(node, f"the move didn't help, and {action.resource} is on {origin} again: {error}")
+
+
+def _restart(action: Recovering, step: Step) -> Taken:
+    done = restart.restart(action.opts, action.site, action.pair, confirm=True)
+    if done["error"]:
+        raise HostError(done["error"], findings=done["findings"])
+    return [step]
+
+
+_TAKERS: dict[Kind, Callable[[Recovering, Step], Taken]] = {
+    Kind.MOUNT: _mount,
+    Kind.START: _start,
+    Kind.ALONE: _go_on_alone,
+    Kind.FENCE: _fence,
+    Kind.JOIN: _join,
+    Kind.MANAGE: _end_maintenance,
+    Kind.CLEANUP: _clean_up,
+    Kind.MOVE: _move,
+    Kind.RESTART: _restart,
+}
+
+# --- what the steps share ------------------------------------------------------------------------
+
+
+def _start_alone(action: Recovering, node: str, is_peer_off: bool) -> None:
+    host, peer = action.host_of[node], action.peer_of(node)
+    if action.report["nodes"][peer] == "stopped":
+        action.master.need([action.host_of[peer]], "cmha_corosync.leave")
+    action.apply([host], "cmha.firewall")
+    seconds = action.pair["timeouts"]["online"]
+    action.master.need([host], "cmha_start.alone", peer, is_peer_off, seconds)
+
+
+def _start_as_it_is(action: Recovering, hosts: list[str]) -> None:
+    start.note_preparation(hosts)
+    action.apply(hosts, "cmha.firewall")
+    with start.guarded(action.master, action.pair, hosts):
+        action.master.need(hosts, "cmha_start.with_peer", action.pair["timeouts"]["online"])
+
+
+def _have_same_files(action: Recovering) -> bool:
+    first, second = action.master.need(action.hosts, "cmha_host.pending", planned=True).values()
+    return bool(first["unwritten"] == second["unwritten"])
+
+
+def _why_it_would_move(action: Recovering, step: Step, cleared: list[str]) -> str | None:
+    """To stop a service that runs is for a person to choose, unless its host is at fault."""
+    if step in action.plan.to_service:
+        return None
+    moves = Joining(action).moves_back(action.report, step.node, action.peer_of(step.node), cleared)
+    return moves and f"{step.node} is left as it is. {moves}"
+
+
+# --- a host that a patch has out -----------------------------------------------------------------
+
+
+def _find_awaited_patch(action: Recovering, step: Step) -> str | None:
+    """The node that a patch has out, if the service needs this step to start the cluster there."""
+    node = action.known.patching
+    is_started = step.node == node or step.kind is Kind.START
+    starts_cluster = step.kind in (Kind.START, Kind.ALONE, Kind.FENCE, Kind.JOIN)
+    return node if starts_cluster and is_started and step in action.plan.to_service else None
+
+
+def _wait_for_patch(action: Recovering, node: str) -> None:
+    host = action.host_of[node]
+    if not _ask_for_patch(action, host, action.pair["timeouts"].get("patch", _PATCH_SECONDS)):
+        raise refusal(
+            "host-busy", f"{host} still installs its packages", "wait for their end", host
+        )
+    action.look_at_hosts()
+
+
+def _why_its_patch_keeps_it(action: Recovering, node: str) -> str | None:
+    if node != action.known.patching:
+        return None
+    outcome = _ask_for_patch(action, action.host_of[node], 0)
+    if outcome and (node in action.known.used or not (outcome["patch"] or {}).get("error")):
+        return None
+    how = "has failed" if outcome else "is still running"
+    command = patch_runs.load(action.opts, action.site, action.pair["pair"]).command
+    return f"the patch of {node} {how}; to continue: {command or 'repeat it'}"
+
+
+def _ask_for_patch(action: Recovering, host: str, seconds: int) -> dict[str, Any] | None:
+    """``None`` while it is still running."""
+    run = patch_runs.load(action.opts, action.site, action.pair["pair"])
+    answers = action.master.need([host], "cmha_patch.outcome", run.id, seconds)
+    outcome: dict[str, Any] | None = answers[host]
+    return outcome
+
+
+def _take_over_from_patch(action: Recovering) -> None:
+    place = (action.opts, action.site, action.pair["pair"])
+    run = replace(patch_runs.load(*place), node=None, boot_id=None, deadline=0)
+    patch_runs.save(patch_runs.path_of(*place), run)
+    action.learn(patching=None)
