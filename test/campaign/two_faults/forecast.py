@@ -24,7 +24,9 @@ class Forecast:
     could_serve
         Whether some host could serve without breaking the rules 1 to 3.
     is_excused
-        Whether a fault is involved that status can't see.
+        Whether a move may fail there, for a fault that status can't see.
+    may_stay_down, may_try_again
+        Whether the played world has an excuse for rule 4, and for steps of a second recover.
     broken
         Lines on the rules that are broken there.
     """
@@ -33,6 +35,8 @@ class Forecast:
     could_serve: bool
     is_excused: bool
     broken: list[str]
+    may_stay_down: bool = False
+    may_try_again: bool = False
 
 
 def of(case):
@@ -50,9 +54,18 @@ def of(case):
 
 def _play(pair, choice, faults):
     from played.cases import Case, play  # noqa: PLC0415  # only this process can import it
+    from played.excuses import Demand  # noqa: PLC0415
 
     end = play(Case(pair=pair, is_fenced=True, choice=choice, faults=tuple(map(tuple, faults))))
-    return Forecast(end.serves_on, end.could_serve, end.is_excused, list(end.broken))
+    excused = {each.demand for each in end.excuses}
+    return Forecast(
+        end.serves_on,
+        end.could_serve,
+        is_excused=Demand.SERVES_AFTER_END in excused,
+        broken=list(end.broken),
+        may_stay_down=Demand.SERVES in excused,
+        may_try_again=Demand.RESTS in excused,
+    )
 
 
 if __name__ == "__main__":

@@ -92,11 +92,11 @@ def _follows(life, before):
 
 
 def _who_can_serve_does(case, seen, forecast):
-    """After healing and one recover. Else the report has to say why, if status can see that."""
+    """After healing and one recover. Else the report has to say why."""
     first = seen.recoveries[-2]
-    if case.pair in first.served or forecast.is_excused:
+    if case.pair in first.served:
         return
-    if forecast.could_serve:
+    if forecast.could_serve and not forecast.may_stay_down:
         yield "a host could serve, and none does after recover"
     elif not first.said:
         yield "nobody serves, and recover names no cause"
@@ -104,7 +104,7 @@ def _who_can_serve_does(case, seen, forecast):
 
 def _a_second_recover_only_tells(case, seen, forecast):
     second = seen.recoveries[-1]
-    is_second_try = forecast.is_excused and case.pair not in seen.recoveries[-2].served
+    is_second_try = forecast.may_try_again and case.pair not in seen.recoveries[-2].served
     if second.steps and not is_second_try:
         yield f"a second recover takes steps: {'; '.join(second.steps)}"
     unserved = [pair for pair in seen.services if pair not in second.served]

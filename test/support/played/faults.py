@@ -176,3 +176,25 @@ FAULTS = (
 # fmt: on
 
 BY_NAME = {each.name: each for each in FAULTS}
+CRASH = "the host crashes and boots"
+LOSSES = (CRASH, "the host crashes and stays off", "the host loses power with its BMC")
+
+
+def make(pair, fault, place):
+    active, standby = pair.hosts
+    for host in {"active": [active], "standby": [standby], "both": [active, standby]}[place]:
+        fault.make(pair, host)
+
+
+def choose(pair, choice):
+    """One of ``CHOICES``, about the standby."""
+    standby = pair.hosts[1]
+    if "left" in choice:
+        pair.leave(standby)
+        standby.has_left = True
+    if choice == "patch":
+        pair.leave(standby)
+        standby.patch = "runs"
+    if "pause" in choice:
+        pair.set_maintenance("pause")
+        pair.is_paused = True

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
-from played import facts_of
+from played import facts_of, mishaps
 from played.world import Flaw, Process
 
 from _cmha.cib import heal_constraint
@@ -35,7 +35,7 @@ class Healers:
 
     def __init__(self, site):
         self.site, self.lateness = site, 0
-        self.lines, self.surveys = {}, 0
+        self.lines, self.surveys, self.tools = {}, 0, mishaps.Counter()
         self._running, self._notes, self._back_at = {}, {}, {}
         self._pair = self._host = None
 
@@ -112,6 +112,8 @@ class Healers:
     def _run(self, tool, *words, check=True):
         if not self._host.is_member:
             raise subprocess.CalledProcessError(102, tool)
+        if self.tools.count():
+            raise subprocess.TimeoutExpired(tool, 20)
         if tool == "cibadmin":
             return _cib(self._pair)
         if tool == "crm_resource":
@@ -141,7 +143,7 @@ class Healers:
         if "--delete" in words:
             attributes.pop(name, None)
         else:
-            attributes[name] = words[-1]
+            attributes[name], self._host.has_had_points = words[-1], True
         return ""
 
     def _value(self, host, name):

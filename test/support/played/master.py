@@ -1,19 +1,20 @@
 """The master of a played site: what its jobs do on the hosts, and what it meets on the network."""
 
+import contextlib
 import functools
 from types import SimpleNamespace
 
 from masters import PAIR, FakeMaster
 
-from played import facts_of
+from played import facts_of, mishaps
 from played.world import Flaw, Process, place
 
 from _cmha.actions import clients
 from _cmha.actions import pair as pair_actions
 from _cmha.checks import host_state, site_server
 from _cmha.cloudera import client_check
-from _cmha.master import journals
-from _cmha.master.client import HostError
+from _cmha.master import journals, own_host
+from _cmha.master.client import HostError, Interrupted
 from _cmha.util import tcp
 
 ONLINE_SECONDS, STARTED_SECONDS = 120, 300
@@ -23,6 +24,7 @@ _CONSTANTS = {
     **dict.fromkeys(
         ("cmha.firewall", "cmha.host", "cmha_roles.expect", "crm_resource.clear", "cmha_needs.java")
     ),
+    **dict.fromkeys(("cmha", "cmha.corosync", "test run", "crm_forecast.ended_alone")),
     "cmha_causes.causes": {"logs": {}, "service": "stopped"},
     "cmha_causes.up": 100_000,
     "cmha_causes.why_fenced": None,
@@ -50,6 +52,7 @@ def _outline(pair):
         "service": pair.resource,
         "port": 7180 if pair.role == "server" else None,
         "timeouts": {"online": ONLINE_SECONDS, "started": STARTED_SECONDS, "clients": 5},
+        "pinned": [],
         "has_fence_devices": pair.is_fenced,
         "clients": {"host": pair.name, "port": _PORTS[pair.role], "role": pair.role},
         "nodes": [
@@ -65,18 +68,34 @@ def _outline(pair):
 
 
 class Master(FakeMaster):
-    """Each function of a host is the method of ``_Jobs`` with its name."""
+    """Each function of a host is the method of ``_Jobs`` with its name, unless ``answers`` has it."""
 
     def __init__(self, site, opts):
         super().__init__({})
         self.site, self.opts = site, opts
+        self.jobs, self.runs_on = mishaps.Counter(), None
+
+    @contextlib.contextmanager
+    def counting(self, jobs):
+        self.jobs = jobs
+        yield
+        self.jobs = mishaps.Counter()
 
     def _answer(self, host, function, arguments, options):
+        mishap = self.jobs.count() if self.site.find(host)[1].answers_salt else None
+        if mishap is mishaps.Kind.JOB_FAILS:
+            return HostError(f"{host}: {function} has failed")
+        answer = self._run(host, function, arguments, options)
+        if mishap is mishaps.Kind.INTERRUPTED:
+            raise Interrupted(f"interrupted; {function} goes on on {host} by itself")
+        return _silence(host) if mishap else answer
+
+    def _run(self, host, function, arguments, options):
         pair, there = self.site.find(host)
         if not there.answers_salt:
-            return HostError.of(
-                host_state.finding(host_state.SILENT, host), state=host_state.SILENT
-            )
+            return _silence(host)
+        if function in self.answers:
+            return super()._answer(host, function, arguments, options)
         if function in _CONSTANTS:
             return _CONSTANTS[function]
         try:
@@ -91,6 +110,7 @@ class Master(FakeMaster):
             (pair_actions, "Master", self),
             (clients, "Master", self),
             (clients, "time", clock),
+            (own_host, "find", lambda *_: self.runs_on),
             (journals, "from_mine", lambda *_: {}),
             (client_check, "fault", functools.partial(_fault_of_clients, self.site)),
             (client_check, "_try_ports", self._try_ports),
@@ -107,6 +127,10 @@ class Master(FakeMaster):
             return "no answer"
         listens = host.process in (Process.RUNS, Process.HANGS) and port == _PORTS[pair.role]
         return None if listens else "connection refused"
+
+
+def _silence(host):
+    return HostError.of(host_state.finding(host_state.SILENT, host), state=host_state.SILENT)
 
 
 def _fault_of_clients(site, address, *_, **__):
@@ -132,10 +156,15 @@ class _Jobs:
         has_power = self.peer.is_on and self.pair.can_be_fenced(self.peer)
         return "its fence device says that it has power" if has_power else None
 
+    def cmha_fencing_on(self):
+        return self.pair.is_fenced
+
     def crm_started(self, _resource):
         return [self.pair.where.name] if self.pair.where and not self.pair.operation else []
 
     def crm_plan(self, declared, _absent):
+        if not declared:
+            return {"effects": []}
         node = declared["locations"]["cmha-trial"]["node"]
         moves = self.pair.candidates([self.pair.host(node)]) and not self.pair.unclean
         effect = {"action": "Move", "what": self.pair.resource, "where": f"here -> {node}"}
@@ -151,12 +180,18 @@ class _Jobs:
     def cmha_restart_effects(self, resource):
         return [{"action": "Restart", "what": resource, "where": self.host.name}]
 
-    def cmha_patch_outcome(self, _run, seconds):
+    def cmha_patch_outcome(self, _run, seconds=0):
         if seconds and self.host.patch == "runs":
             self.host.patch = "done"
         if self.host.patch == "runs":
             return None
-        return {"patch": {"error": "it was cut short" if self.host.patch == "failed" else None}}
+        error = "it was cut short" if self.host.patch == "failed" else None
+        last = {"error": error, "packages": ["curl"], "sls": None, "boot_id": "1"}
+        return {"patch": last if self.host.patch else None, "reboot_due": None, "boot_id": "1"}
+
+    def cmha_patch_survey(self, _order):
+        java = {"named": None, "running": None, "renamed": {}}
+        return {"waiting": {"curl": "8"}, "left": {}, "unknown": [], "roles": [], "java": java}
 
     # --- waits -----------------------------------------------------------------------------------
 
@@ -202,6 +237,15 @@ class _Jobs:
         self.site.tick()
         if not self.pair.has_service and self.pair.unclean:
             raise HostError(f"after {seconds} s Pacemaker still waits; see the firewalls")
+
+    def cmha_start_take_out(self, *_, **__):
+        """A played start either happens or doesn't."""
+        if self.host.has_cluster:
+            return {"outcome": "kept", "daemons": None, "why": "both nodes are online"}
+        return {"outcome": "out", "daemons": None, "why": None}
+
+    def cmha_patch_start(self, _order):
+        self.host.patch = "runs"
 
     def cmha_corosync_leave(self):
         self.pair.leave(self.host)

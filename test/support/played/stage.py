@@ -10,13 +10,13 @@ import tempfile
 import time
 from typing import NamedTuple
 
-from played import healers, master, world
+from played import faults, healers, master, world
 
 from _cmha.actions import advice, clients, pause, recover
 from _cmha.cib import configuration, dependencies, heal_constraint
 from _cmha.cloudera import database, inspected_host
 from _cmha.master.client import HostError
-from _cmha.reports import patch_runs, store
+from _cmha.reports import known_pause, patch_runs, store
 from _cmha.reports.records import Action
 from _cmha.util import commands
 
@@ -24,7 +24,7 @@ SITE = "east"
 _MEMORY = "/dev/shm" if os.path.isdir("/dev/shm") else None
 # For so long nothing has to happen. Healers that are alert may be counting, or pausing before a try.
 _QUIET_SECONDS, _QUIET_WHILE_ALERT_SECONDS = 10, healers.SECONDS + 25
-_LONGEST_SECONDS = 600
+LONGEST_SECONDS = 600
 # Pure functions that get the same few texts again and again
 _CACHED = [
     (module, name, functools.cache(getattr(module, name)))
@@ -41,12 +41,13 @@ _CACHED = [
 
 
 class Recovered(NamedTuple):
-    """``told`` is all that the report says."""
+    """``told`` is all that the report says; ``pairs`` has the outcome of each."""
 
     code: int
     steps: list
     next: str | None
     told: str
+    pairs: dict
 
 
 @contextlib.contextmanager
@@ -58,6 +59,14 @@ def staged(pair, is_fenced):
         for owner, name, value in (*_CACHED, *played.master.patches(), *played.healers.patches()):
             undo.callback(setattr, owner, name, getattr(owner, name))
             setattr(owner, name, value)
+        yield played
+
+
+@contextlib.contextmanager
+def without_healers(pair):
+    """With fencing. Whatever is done there, Pacemaker or a command has done."""
+    with staged(pair, is_fenced=True) as played:
+        played.site.lookers.clear()
         yield played
 
 
@@ -79,31 +88,35 @@ class Stage:
         standby, place = self.pair.hosts[1], (self.opts, SITE, self.pair.name)
         self.reports()
         self.site.tick()
-        if "left" in choice:
-            self.pair.leave(standby)
-            standby.has_left, now = True, time.time() - 60
+        faults.choose(self.pair, choice)
+        if standby.has_left:
+            now = time.time() - 60
             left = Action("1", "leave", "alice", now, "cmha.leave", now, True, standby.name)
             store.add(store.path_of(*place), left)
-        if choice == "patch":
-            self.pair.leave(standby)
-            standby.patch = "runs"
+        if standby.patch:
             run = patch_runs.Run(saved=time.time(), node=standby.name)
             patch_runs.save(patch_runs.path_of(*place), run)
-        if "pause" in choice:
-            pause.pause(self.opts, SITE, self.outlines[-1], by="alice", reason=None, confirm=True)
+        if self.pair.is_paused:
+            known_pause.save(*place, {"by": "alice", "since": None, "reason": None})
 
     def make(self, fault, place):
-        active, standby = self.pair.hosts
-        for host in {"active": [active], "standby": [standby], "both": [active, standby]}[place]:
-            fault.make(self.pair, host)
+        faults.make(self.pair, fault, place)
+
+    def after(self, **names):
+        """Makes a fault at each of these places, and lets time pass."""
+        for place, name in names.items():
+            self.make(faults.BY_NAME[name], place)
+        self.rest()
+        self.let_starts_age()
+        return self
 
     def rest(self):
         """Until nothing more happens; or for ten minutes, while starts are tried again and again."""
-        end, last, since = self.site.now + _LONGEST_SECONDS, None, self.site.now
+        end, last, since = self.site.now + LONGEST_SECONDS, None, self.site.now
         while True:
             self.site.tick()
-            assert self.site.now < end + _LONGEST_SECONDS, "Pacemaker doesn't come to rest"
-            is_at_rest = all(each.is_at_rest for each in self.site.pairs.values())
+            assert self.site.now < end + LONGEST_SECONDS, "Pacemaker doesn't come to rest"
+            is_at_rest = self.site.is_at_rest
             if not is_at_rest or last != len(self.pair.events):
                 last, since = len(self.pair.events), self.site.now
             quiet = _QUIET_SECONDS if self.healers.are_idle else _QUIET_WHILE_ALERT_SECONDS
@@ -130,6 +143,13 @@ class Stage:
         names = asked[1].split(",") if asked else []
         return [name for name in names if not self.site.find(name)[1].is_on]
 
+    def type(self, command):
+        """One of ``commands.BEFORE``. Returns its error."""
+        try:
+            return command((self.opts, SITE, self.outlines[-1]), self.pair.hosts[0].name)["error"]
+        except HostError as error:
+            return str(error)
+
     def resume(self, force=False):
         return pause.resume(self.opts, SITE, self.outlines[-1], force=force, confirm=True)
 
@@ -138,7 +158,7 @@ class Stage:
         try:
             done = recover.recover(self.opts, SITE, self.outlines, confirm, is_off=is_off, use=use)
         except HostError as error:
-            return Recovered(1, [], None, str(error))
+            return Recovered(1, [], None, str(error), {})
         then = recover.what_next(SITE, done, confirm)
         told = [
             str(line)
@@ -148,4 +168,4 @@ class Stage:
         ]
         code = 0 if all(each["is_done"] for each in done.values()) else 1
         steps = [step for each in done.values() for step in each["steps"]]
-        return Recovered(code, steps, then, " | ".join(dict.fromkeys(told)))
+        return Recovered(code, steps, then, " | ".join(dict.fromkeys(told)), done)

@@ -67,8 +67,10 @@ class Host:
     has_mount_failed_at_boot: bool = False
     # In the CIB on its disk
     maintenance: str | None = None
+    epoch: int = 0
     # Transient and private node attributes
     attributes: dict = field(default_factory=dict)
+    has_had_points: bool = False
     # What a person has chosen
     has_left: bool = False
     is_in_standby: bool = False
@@ -177,7 +179,8 @@ class Pair:
 
     @property
     def target(self):
-        nodes = self.candidates(self.members)
+        """Between equals Pacemaker may choose either, so here it chooses the server that does harm."""
+        nodes = sorted(self.candidates(self.members), key=lambda each: each.version != NEWER)
         return self.moves_to if self.moves_to in nodes else place(nodes, self.where)
 
     @property
@@ -241,13 +244,16 @@ class Pair:
         self.fencings.insert(0, (host, "success"))
 
     def start_cluster(self, *hosts):
-        """Of two CIBs, the one that a person has changed is the newer."""
+        """Of two CIBs, the newer one counts."""
         is_cold = not self.members
         for host in hosts:
             host.has_cluster = True
             self.take_for_off(host)
             self.events.append(("join", host, self.actor, host.has_left or host.patch == "runs"))
-        self.set_maintenance(next(filter(None, (each.maintenance for each in self.members)), None))
+            host.patch = None
+        newest = max(self.members, key=lambda each: each.epoch, default=None)
+        for host in self.members:
+            host.maintenance, host.epoch = newest.maintenance, newest.epoch
         if is_cold and self.is_fenced:
             self.unclean = {each for each in self.hosts if not each.is_member}
         self.has_quorum = len(self.members) == 2 or not self.is_fenced or not is_cold
@@ -255,7 +261,7 @@ class Pair:
 
     def set_maintenance(self, whose):
         for host in self.members:
-            host.maintenance = whose
+            host.maintenance, host.epoch = whose, host.epoch + 1
 
     def probe(self):
         found = [each for each in self.members if each.process is not Process.NONE]
@@ -386,6 +392,10 @@ class Site:
     def __init__(self, names, is_fenced):
         self.now, self.lookers, self.has_filer = 0, [], True
         self.pairs = {name: Pair(self, name, is_fenced) for name in names}
+
+    @property
+    def is_at_rest(self):
+        return all(each.is_at_rest for each in self.pairs.values())
 
     def find(self, name):
         """The pair of a host, and that host; by its name or its address."""

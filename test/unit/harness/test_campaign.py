@@ -408,8 +408,12 @@ def test_a_host_that_could_serve_has_to_after_the_first_recover():
     ]
 
 
-def test_a_fault_that_status_cannot_see_excuses_that_nobody_serves():
+def test_the_excuse_for_a_failed_move_doesnt_excuse_that_nobody_serves():
     forecast = replace(CANNOT_SERVE, could_serve=True, is_excused=True)
+    assert judged(recoveries=[UNSERVED, UNSERVED], forecast=forecast) == [
+        "rule 4: a host could serve, and none does after recover"
+    ]
+    forecast = replace(forecast, may_stay_down=True)
     assert judged(recoveries=[UNSERVED, UNSERVED], forecast=forecast) == []
 
 
@@ -426,12 +430,15 @@ def test_where_no_host_can_serve_recover_has_to_say_why():
 
 
 def test_a_second_recover_may_only_try_a_start_again_whose_fault_status_cannot_see():
-    again, excused = replace(UNSERVED, steps=["clean up"]), replace(CANNOT_SERVE, is_excused=True)
+    again, excused = (
+        replace(UNSERVED, steps=["clean up"]),
+        replace(CANNOT_SERVE, may_try_again=True),
+    )
     line = "rule 5: a second recover takes steps: clean up"
     assert judged(recoveries=[UNSERVED, again], forecast=CANNOT_SERVE) == [line]
     assert judged(recoveries=[UNSERVED, again], forecast=excused) == []
     served = [recovery(), recovery(steps=["clean up"])]
-    assert judged(recoveries=served, forecast=replace(SERVES, is_excused=True)) == [line]
+    assert judged(recoveries=served, forecast=replace(SERVES, may_try_again=True)) == [line]
 
 
 def test_the_exit_code_says_whether_the_clients_of_both_pairs_are_served():

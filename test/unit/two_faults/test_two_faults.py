@@ -1,15 +1,10 @@
-"""Healing and cmha.recover on a played site: a seeded part of every two faults, and all with CMHA_CASES=all."""
+"""Healing and cmha.recover on a played site: pairs of faults whose right end is known."""
 # ruff: noqa: E501  (a case is one line)
-
-import os
-import random
 
 import pytest
 from played import cases, faults, stage
 from played.cases import Case
-
-IS_WHOLE = os.environ.get("CMHA_CASES") == "all"
-PARTS, SEEDED, SEED = 8, 600, 1
+from played.excuses import Demand
 
 BMC, HANG = "the BMC is dead", "a needed mount hangs"
 PORT, CRASH = "a needed port is out of reach", "the host crashes and boots"
@@ -54,20 +49,9 @@ KNOWN = {
 def test_a_known_pair_of_faults(name):
     known, serves_on = KNOWN[name]
     outcome = cases.play(known)
-    assert (outcome.broken, outcome.serves_on, outcome.is_excused) == ([], serves_on, False)
-
-
-@pytest.fixture(scope="module")
-def chosen():
-    everything = list(cases.list_all())
-    return everything if IS_WHOLE else random.Random(SEED).sample(everything, SEEDED)
-
-
-@pytest.mark.parametrize("part", range(PARTS))
-def test_every_two_faults_keep_the_rules(chosen, part):
-    outcomes = {each: cases.play(each) for each in chosen[part::PARTS]}
-    assert [f"{each}: {its.broken}" for each, its in outcomes.items() if its.broken] == []
-    assert {its.serves_on for its in outcomes.values()} == {"active", "standby", None}
+    excused = [Demand.EXIT] if "by hand" in name else []
+    assert (outcome.broken, outcome.serves_on) == ([], serves_on)
+    assert [each.demand for each in outcome.excuses] == excused
 
 
 @pytest.mark.parametrize("pair", ["cms", "mgmt"])

@@ -1,0 +1,78 @@
+"""What the manual promises for a played pair, by what is true there. Nothing here asks cmha."""
+
+from dataclasses import replace
+
+from played.world import OF_MOUNTS, Flaw, Process
+
+
+def could_serve(pair):
+    """Whether some host could, after ``recover``, without harm."""
+    if pair.is_paused or not pair.has_service or pair.stopped_roles or not _has_server(pair):
+        return False
+    if runs_by_hand(pair) or _might_start_another_version(pair):
+        return False
+    return any(_may_get_it(pair, each) and _lets_go(pair, pair.peer(each)) for each in pair.hosts)
+
+
+def is_move_promised(pair):
+    """By docs/self-healing.md, with nobody typing."""
+    active = pair.where
+    if not active or len(pair.members) < 2 or pair.maintenance or pair.unclean or pair.is_blocked:
+        return False
+    standby = pair.peer(active)
+    has_healers = not any(Flaw.NO_HEALER in each.flaws for each in pair.hosts)
+    has_moved_lately = any(each.has_had_points for each in pair.hosts)
+    return (
+        bool(active.flaws & (OF_MOUNTS | {Flaw.NO_PORT}))
+        and has_healers
+        and not has_moved_lately
+        and pair.is_fit(standby)
+        and bool(pair.candidates([standby]))
+        and _lets_go(pair, active)
+        and _has_server(pair)
+        and not runs_by_hand(pair)
+    )
+
+
+def runs_by_hand(pair):
+    return any(
+        each.is_reachable and each.process is not Process.NONE and each is not pair.where
+        for each in pair.hosts
+    )
+
+
+def _has_server(pair):
+    return pair.role == "server" or pair.site.pairs["cms"].is_served
+
+
+def _might_start_another_version(pair):
+    """Pacemaker chooses among its candidates as soon as it may go on."""
+    is_down = all(each.process is Process.NONE for each in pair.members)
+    return is_down and any(each.version != pair.database for each in pair.candidates(pair.members))
+
+
+def _may_get_it(pair, host):
+    """Where a person prefers the peer, Pacemaker takes the service back while that may have it."""
+    peer = pair.peer(host)
+    is_drawn_back = peer.is_preferred and peer.is_member and peer.process is not Process.NONE
+    is_chosen = host.has_left or host.is_in_standby or is_drawn_back
+    is_fit = pair.is_fit(host) or _needs_only_its_mount(pair, host)
+    return is_fit and host.answers_salt and not is_chosen
+
+
+def _needs_only_its_mount(pair, host):
+    """One that a person may have unmounted stays so while the service runs anywhere."""
+    runs = any(each.process is not Process.NONE for each in pair.hosts)
+    may_mount = host.has_mount_failed_at_boot or not runs
+    mounted = replace(host, flaws=host.flaws - {Flaw.UNMOUNTED})
+    return may_mount and pair.site.has_filer and pair.is_fit(mounted)
+
+
+def _lets_go(pair, host):
+    """Whether the service is known to be gone from that host, or can be ended there."""
+    if not host.is_on:
+        return True
+    if not host.answers_salt and not host.is_member:
+        return pair.can_be_fenced(host) and not host.has_left and not host.patch
+    is_stuck = host.process is not Process.NONE and Flaw.HANGING in host.flaws
+    return not is_stuck or pair.can_be_fenced(host)
