@@ -1,5 +1,8 @@
 """How a pause stops the service on a host."""
 
+import contextlib
+from types import SimpleNamespace
+
 import pytest
 from salt.exceptions import CommandExecutionError
 
@@ -48,3 +51,16 @@ def test_the_outcome_counts(host, afterwards):
         CommandExecutionError, match="h1: cloudera-scm-agent doesn't stop: it hangs"
     ):
         host.stop("cm", "cloudera-scm-agent", "agent")
+
+
+@pytest.mark.parametrize("pending", ["Starting", None])
+def test_a_pause_waits_minutes_only_for_an_operation_under_way(host, monkeypatch, pending):
+    def wait(seconds):
+        if seconds < 300:
+            raise CommandExecutionError("still busy")
+
+    monkeypatch.setattr(host, "crm_change", SimpleNamespace(apply=lambda *_: None))
+    seen = {"maintenance": True, "resources": {"cm": {"pending": pending}}}
+    host.__salt__.update({"crm_resource.wait": wait, "crm.status": lambda: seen})
+    with contextlib.nullcontext() if pending else pytest.raises(CommandExecutionError):
+        assert host.begin("mark") is True

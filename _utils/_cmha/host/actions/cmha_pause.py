@@ -21,7 +21,7 @@ from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 
 _SETTLE_SECONDS = 120
 # As the resource agents advise it to Pacemaker
-_STOP_SECONDS = 300
+_START_SECONDS, _STOP_SECONDS = 900, 300
 _AGENTS = "/usr/lib/ocf/resource.d/cm"
 
 
@@ -30,7 +30,7 @@ def begin(mark: str) -> bool:
     crm_change.apply(
         {"properties": {MAINTENANCE: "true", PAUSE_MARK: mark}}, {"properties": [MAINTENANCE_MARK]}
     )
-    crm_resource.wait(_SETTLE_SECONDS)
+    _wait_until_settled()
     _require_mode(True)
     return True
 
@@ -72,8 +72,18 @@ def probe(resource: str) -> bool:
         raise CommandExecutionError(
             f"{__grains__['id']}: probing {resource} failed: {cli.said(answer)}"
         )
-    crm_resource.wait(_SETTLE_SECONDS)
+    _wait_until_settled()
     return True
+
+
+def _wait_until_settled() -> None:
+    """A start or a stop that is under way goes on in maintenance mode, and may take minutes."""
+    try:
+        crm_resource.wait(_SETTLE_SECONDS)
+    except CommandExecutionError:
+        if not any(each["pending"] for each in crm.status()["resources"].values()):
+            raise
+        crm_resource.wait(_START_SECONDS)
 
 
 def _require_mode(wanted: bool) -> None:

@@ -118,7 +118,8 @@ def wait(timeout=600):
 def comes_up(resource, node, timeout=600):
     """Wait until a resource has started on a node, and nowhere else."""
     crm.without_cluster()
-    return _comes_to_be(lambda seen: _has_come_up(resource, node, seen), int(timeout))
+    limit = _StartLimit(resource, [node], int(timeout))
+    return _comes_to_be(lambda seen: _has_come_up(resource, node, seen), limit)
 
 
 def check(resource):
@@ -189,8 +190,26 @@ def _clear_each(resource, nodes):
         clear(resource, node)
 
 
+class _StartLimit:
+    """How long a start on some nodes is waited for. The stop before it has the same time for itself."""
+
+    def __init__(self, resource: str, nodes: list[str], seconds: float) -> None:
+        self._resource, self._nodes, self._seconds = resource, set(nodes), seconds
+        self._since, self._has_stopped = time.monotonic(), False
+
+    def is_over(self, seen: dict) -> bool:
+        found = seen["resources"][self._resource]
+        if not self._has_stopped and self._nodes.issuperset(found["nodes"]):
+            self._since, self._has_stopped = time.monotonic(), True
+        # Pacemaker ends a start by its own timeout. To give up before that would only throw the start away.
+        is_starting = "Starting" in (found["pending"], found["role"])
+        return time.monotonic() - self._since > (
+            2 * self._seconds if is_starting else self._seconds
+        )
+
+
 def _wait_for_start(resource, node, timeout, watch, failed_before):
-    end, rests = time.monotonic() + timeout, 0
+    limit, rests = _StartLimit(resource, [node], timeout), 0
     while not _has_come_up(resource, node, seen := crm.status()):
         failures = _failed_since(failed_before, seen)
         for each in failures:
@@ -204,7 +223,7 @@ def _wait_for_start(resource, node, timeout, watch, failed_before):
                 f"{__grains__['id']}: {resource} didn't start on {node}{why}; the cluster has nothing "
                 f"left to do, and {_is_where(resource, seen)}"
             )
-        if time.monotonic() > end:
+        if limit.is_over(seen):
             raise _MoveFailed(
                 f"{__grains__['id']}: {resource} didn't start on {node} within {timeout} s; "
                 f"{_is_where(resource, seen)}"
@@ -307,15 +326,15 @@ def _is_back(resource, before, timeout, watch, brought):
                 cleaned.append(each)
         return is_back
 
-    return _comes_to_be(is_there, timeout, watch)
+    return _comes_to_be(is_there, _StartLimit(resource, before, timeout), watch)
 
 
-def _comes_to_be(is_so, timeout, watch=lambda: None):
+def _comes_to_be(is_so, limit, watch=lambda: None):
     """Whether something is seen in time, and before the cluster has nothing left to do."""
-    end, rests = time.monotonic() + timeout, 0
-    while not is_so(crm.status()):
+    rests = 0
+    while not is_so(seen := crm.status()):
         rests = rests + 1 if crm.settled() else 0
-        if rests > _PATIENCE or time.monotonic() > end:
+        if rests > _PATIENCE or limit.is_over(seen):
             return False
         _pause(watch)
     return True
