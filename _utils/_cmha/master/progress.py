@@ -11,6 +11,7 @@ import sys
 import threading
 import time
 from collections import deque
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import salt.utils.event
@@ -23,8 +24,10 @@ _BEGAN = time.monotonic()
 _BEGUN_ANEW = "\r\x1b[K"
 _TIME = 11
 
-# Seconds between two lines of a step that goes on
+# Seconds between two looks at a step that goes on
 _PATIENCE = 5
+# Seconds until a log gets the same line again. They double each time; CI ends a job that is silent for long.
+_FIRST_REPEAT, _LONGEST_SILENCE = 60, 300
 
 # So many hosts are named in a line
 _NAMED = 6
@@ -34,9 +37,9 @@ _FOR_PEOPLE = (None, "nested", "highstate", "cmha")
 
 # Where many are worked at side by side: those, and the one that is this thread's
 _mine = contextvars.ContextVar("cmha_progress", default=None)
-# The hosts that haven't answered, of the step that is printed
-_waiting = contextvars.ContextVar("cmha_waiting", default=None)
-# Among those while a step within that step prints its own line
+# The step that is printed
+_step = contextvars.ContextVar("cmha_step", default=None)
+# Among the hosts that a step waits for, while a step within it prints its own line
 _INNER_STEP = object()
 
 
@@ -104,8 +107,7 @@ class _Events:
 def announced(opts, site, pair, action, *, what, hosts):
     """
     While the body runs, say so: events when it begins and when it is done or failed; on the terminal of
-    salt-run (its standard error), a line when it begins, and one every few seconds with the time so far and
-    the hosts that haven't returned.
+    salt-run (its standard error), a line when it begins, and then what it waits for.
 
     opts
         The master's configuration.
@@ -156,19 +158,31 @@ def printed(opts, line, at_once=True):
     if not _somebody_reads(opts):
         yield
         return
-    if at_once:
-        _print(line)
-    over, waiting = threading.Event(), set()
-    clock = threading.Thread(target=_go_on, args=(line, waiting, over), daemon=True)
-    clock.start()
+    step, over = _Step(line), threading.Event()
+    clock = threading.Thread(target=step.tell_until, args=[over], daemon=True)
     with waiting_for([_INNER_STEP]):
-        before = _waiting.set(waiting)
+        if at_once:
+            step.begin()
+        clock.start()
+        before = _step.set(step)
         try:
             yield
         finally:
-            _waiting.reset(before)
+            _step.reset(before)
             over.set()
             clock.join()
+
+
+@contextlib.contextmanager
+def explained_by(explain: Callable[[], "str | None"]) -> Iterator[None]:
+    """While the body runs, the line that is ``printed`` has these words in place of hosts. Another thread
+    asks for them, and only if the step takes long and somebody reads."""
+    step = _step.get() or _Step("")
+    before, step.explain = step.explain, explain
+    try:
+        yield
+    finally:
+        step.explain = before
 
 
 @contextlib.contextmanager
@@ -181,9 +195,7 @@ def waiting_for(hosts):
 
     Gives a function, which any thread calls with a host that has answered.
     """
-    waiting = _waiting.get()
-    if waiting is None:
-        waiting = set()
+    waiting = (_step.get() or _Step("")).waiting
     waiting.update(hosts)
     try:
         yield waiting.discard
@@ -194,7 +206,7 @@ def waiting_for(hosts):
 def warn(opts: dict, line: str) -> None:
     """Print a line at once, also among many sites. Where nobody reads the progress, the log gets it."""
     if _somebody_reads(opts):
-        _print(line, start=_BEGUN_ANEW if _changes() else "")
+        _print(line)
     else:
         log.warning("%s", line)
 
@@ -205,12 +217,56 @@ def _somebody_reads(opts):
     return is_there and opts.get("output") in _FOR_PEOPLE
 
 
-def _go_on(line, waiting, over):
-    """Until the step is over, say every few seconds that it goes on, and for whom it waits."""
-    while not over.wait(_PATIENCE):
-        hosts = waiting.copy()  # other threads change it
-        if _INNER_STEP not in hosts:
-            _print(line + (f" (waiting for {_some(hosts)})" if hosts else ""))
+class _Repeats:
+    """A log gets news at once, and what it has had already ever more rarely."""
+
+    def __init__(self) -> None:
+        self._last, self._gap, self._due = None, _FIRST_REPEAT, 0.0
+
+    def admits(self, news: object) -> bool:
+        now = time.monotonic()
+        if news != self._last:
+            self._gap = _FIRST_REPEAT
+        elif now >= self._due:
+            self._gap = min(2 * self._gap, _LONGEST_SILENCE)
+        else:
+            return False
+        self._last, self._due = news, now + self._gap
+        return True
+
+
+class _Step:
+    """A step's line, with what the step waits for. Between these lines a terminal shows the time running."""
+
+    def __init__(self, line: str) -> None:
+        self._line, self._repeats = line, _Repeats()
+        self.waiting: set = set()
+        self.explain = None
+        self._awaited = None
+
+    def begin(self) -> None:
+        self._repeats.admits(self._line)
+        _print(self._line)
+
+    def tell_until(self, over: threading.Event) -> None:
+        while not over.wait(_PATIENCE):
+            if _INNER_STEP not in self.waiting:
+                self._tell()
+        if _changes():
+            _write(_BEGUN_ANEW)
+
+    def _tell(self) -> None:
+        explain, hosts = self.explain, self.waiting - {_INNER_STEP}  # other threads change both
+        # between two questions, and without an answer, the last words still hold
+        if explain:
+            self._awaited = explain() or self._awaited
+        elif hosts:
+            self._awaited = f"waiting for {_some(hosts)}"
+        line = f"{self._line} ({self._awaited})" if self._awaited else self._line
+        if self._repeats.admits(line):
+            _print(line)
+        elif _changes():
+            _print_in_place(self._awaited or line)
 
 
 def _some(hosts):
@@ -218,10 +274,19 @@ def _some(hosts):
     return ", ".join(sorted(hosts)[:_NAMED]) + (f" and {more} more" if more > 0 else "")
 
 
-def _print(line, start="", end="\n"):
+def _print(line, end="\n"):
+    _write(f"{_BEGUN_ANEW if _changes() else ''}{_spent():7.1f} s  {line}{end}")
+
+
+def _print_in_place(line: str, end: str = "") -> None:
+    """The next line replaces this one, which works only within the terminal's width."""
+    _print(line[: shutil.get_terminal_size().columns - _TIME - 1], end=end)
+
+
+def _write(text: str) -> None:
     # nobody may be there to read it any more: no reason to stop in the middle
     with contextlib.suppress(OSError, ValueError):
-        print(f"{start}{_spent():7.1f} s  {line}", end=end, file=sys.stderr, flush=True)
+        print(text, end="", file=sys.stderr, flush=True)
 
 
 def _spent():
@@ -230,13 +295,13 @@ def _spent():
 
 def _changes():
     """Whether a line can change where it is read."""
-    return sys.stderr.isatty()
+    return not sys.stderr.closed and sys.stderr.isatty()
 
 
 class Many:
     """
     What is said while many are worked at side by side: a line for all of them, which changes on a terminal
-    and comes every few seconds elsewhere.
+    and comes again elsewhere when there is news.
 
     opts
         The master's configuration.
@@ -279,7 +344,7 @@ class Many:
             self._done += not failed
             self._failed += bool(failed)
         if failed and self._reads:
-            _print(f"{name}: {failed}", start=_BEGUN_ANEW if _changes() else "")
+            _print(f"{name}: {failed}")
 
     @contextlib.contextmanager
     def at(self, name, line):
@@ -310,8 +375,12 @@ class Many:
         return f"{', '.join(counts)}; longest at one step: {slowest} ({spent - since:.0f} s)"
 
     def _go_on(self):
+        repeats = _Repeats()
         while not self._over.wait(1 if _changes() else _PATIENCE):
-            self._say(self.line(), end="" if _changes() else "\n")
+            with self._lock:
+                news = (self._done, self._failed, dict(self._under_way))
+            if _changes() or repeats.admits(news):
+                self._say(self.line(), end="")
         if _changes():
             self._say(self.line())
 
@@ -320,5 +389,4 @@ class Many:
         if not _changes():
             _print(line)
             return
-        width = shutil.get_terminal_size().columns
-        _print(line[: width - _TIME - 1], start=_BEGUN_ANEW, end=end)
+        _print_in_place(line, end)

@@ -68,7 +68,7 @@ def test_each_question_has_a_client_of_its_own(master, monkeypatch):
 def test_a_line_names_the_hosts_that_have_not_answered(master, monkeypatch, function):
     waits = []
     monkeypatch.setattr(
-        "_cmha.master.progress._go_on", lambda line, waiting, over: waits.append(waiting)
+        "_cmha.master.progress._Step.tell_until", lambda step, over: waits.append(step.waiting)
     )
 
     def cmd_cli(*_, **__):

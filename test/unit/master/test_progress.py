@@ -102,6 +102,7 @@ def next_line(progress, monkeypatch):
     """Gives a line that is made from now on, while a step goes on."""
     lines = queue.SimpleQueue()
     monkeypatch.setattr(progress, "_PATIENCE", 0.001)
+    monkeypatch.setattr(progress, "_FIRST_REPEAT", 0)
     monkeypatch.setattr(progress, "_print", lines.put)
 
     def line():
@@ -119,7 +120,8 @@ def test_a_step_that_goes_on_says_for_whom_it_waits(progress, next_line):
             assert next_line() == "east cms: move it (waiting for h1, h2)"
             answered("h1")
             assert next_line() == "east cms: move it (waiting for h2)"
-        assert next_line() == "east cms: move it"
+            with progress.explained_by(lambda: "starting on cms2"):
+                assert next_line() == "east cms: move it (starting on cms2)"
 
 
 def test_a_step_is_silent_while_a_step_within_it_goes_on(progress, next_line):
@@ -130,16 +132,43 @@ def test_a_step_is_silent_while_a_step_within_it_goes_on(progress, next_line):
         assert next_line() == "east cms: move it"
 
 
-def test_it_says_so_every_five_seconds_and_not_when_it_is_over(progress, clock, capsys):
-    def is_over_after(seconds):
-        clock.sleep(seconds)
-        return clock.monotonic() > 11
+def move_for_minutes(progress, clock, seconds):
+    """A stop of a minute, and then a start. Each other question gets no answer."""
 
-    progress._go_on("east cms: move it", {"h1"}, SimpleNamespace(wait=is_over_after))
+    def is_over_after(pause):
+        clock.sleep(pause)
+        return clock.monotonic() > seconds
+
+    def explain():
+        if clock.monotonic() % 10 == 0:
+            return None
+        return "stopping" if clock.monotonic() < 60 else "starting"
+
+    step = progress._Step("move it")
+    step.explain = explain
+    step.begin()
+    step.tell_until(SimpleNamespace(wait=is_over_after))
+
+
+def test_a_log_gets_news_at_once_and_repeats_ever_more_rarely(progress, clock, capsys):
+    move_for_minutes(progress, clock, 1200)
     assert capsys.readouterr().err.splitlines() == [
-        "    5.0 s  east cms: move it (waiting for h1)",
-        "   10.0 s  east cms: move it (waiting for h1)",
+        "    0.0 s  move it",
+        "    5.0 s  move it (stopping)",
+        *(f"{seconds:7.1f} s  move it (starting)" for seconds in (65, 125, 245, 485, 785, 1085)),
     ]
+
+
+def test_a_terminal_shows_the_time_in_one_place_and_clears_it(progress, clock, capsys, monkeypatch):
+    monkeypatch.setattr(progress, "_changes", lambda: True)
+    move_for_minutes(progress, clock, 15)
+    last = capsys.readouterr().err.split("\n")[-1]
+    assert last.split("\r\x1b[K") == ["", "   10.0 s  stopping", "   15.0 s  stopping", ""]
+
+
+def test_a_warning_goes_to_the_log_where_nobody_reads_the_progress(progress, capsys, caplog):
+    progress.warn({**AT_A_TERMINAL, "output": "json"}, "it may not start")
+    assert (capsys.readouterr().err, caplog.messages) == ("", ["it may not start"])
 
 
 def test_it_waits_for_its_own_hosts_again_after_a_line_in_between(progress, next_line):
@@ -182,6 +211,7 @@ def test_a_site_that_failed_is_a_complete_line_at_once(progress, monkeypatch, ca
 
 def test_in_a_log_the_line_on_all_of_them_comes_again_and_again(progress, monkeypatch):
     monkeypatch.setattr(progress, "_PATIENCE", 0.001)
+    monkeypatch.setattr(progress, "_FIRST_REPEAT", 0)
     said, thrice = [], threading.Event()
 
     def heard(line, **_):
