@@ -35,7 +35,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     on the node that the move brought, and that were over when somebody answered. They are cleaned up, since
     each counts against the node. Raises CommandExecutionError, and leaves no constraint behind, see
     ``crm_resource.move``; where nobody answers in time, though somebody did before, the resource is moved
-    back.
+    back. ``refusal`` is there only if the node turns away this client, which got the page before.
 
     CLI Example: ``salt cms2 cmha_move.move cloudera-scm-server cms2 '[192.0.2.11, 192.0.2.12]' 7180``
     """

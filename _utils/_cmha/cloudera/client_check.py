@@ -11,7 +11,7 @@ import socket
 import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http import HTTPStatus
 from urllib.parse import urlsplit
 
@@ -38,12 +38,14 @@ USUAL_PORTS = {
 
 @dataclass(frozen=True)
 class Address:
-    """Where clients go. ``agent_port`` has to take connections too."""
+    """Where clients go. ``agent_port`` has to take connections too. A refusal, such as 403, counts as an
+    answer unless the address ``must_admit`` this client: some sites keep out all but their users."""
 
     host: str
     port: int
     role: str
     agent_port: int | None = None
+    must_admit: bool = False
 
     def __str__(self) -> str:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
@@ -70,6 +72,12 @@ def fault(address: Address, times: int = 1, seconds: float = _ANSWER_SECONDS) ->
         if time.monotonic() > end:
             break
     return call_within(seconds, client.fault_of_agent_port, "no answer")
+
+
+def refusal(address: Address) -> str | None:
+    """The fault of an address that answers, and doesn't admit this client."""
+    found = fault(replace(address, must_admit=True))
+    return found if found and not fault(replace(address, must_admit=False)) else None
 
 
 def open_ports(address: Address, host: str) -> list[int]:
@@ -113,7 +121,13 @@ class _Client:
         # 404: something else than Cloudera Manager answers
         is_no_page = status >= HTTPStatus.INTERNAL_SERVER_ERROR or status == HTTPStatus.NOT_FOUND
         is_wrong = is_no_page if is_server else status in _OF_A_PROXY
-        return f"HTTP status {status}" if is_wrong else None
+        if is_wrong:
+            return f"HTTP status {status}"
+        # cmha's own many questions may run into a balancer's rate limit
+        is_refusal = status >= HTTPStatus.BAD_REQUEST and status != HTTPStatus.TOO_MANY_REQUESTS
+        if is_refusal and self._address.must_admit:
+            return f"HTTP status {status} in place of the page"
+        return None
 
     def fault_of_agent_port(self) -> str | None:
         port = self._address.agent_port

@@ -5,10 +5,11 @@ from salt.exceptions import CommandExecutionError
 
 
 @pytest.fixture
-def host(load_file, clock):
+def host(load_file, clock, monkeypatch):
     """The module cmha_move on cms1."""
     module = load_file("host/actions/cmha_move.py", salt={}, grains={"id": "cms1"})
     module.time = clock
+    monkeypatch.setattr("_cmha.cloudera.client_check.fault", lambda _: None)
     return module
 
 
@@ -216,3 +217,20 @@ def test_a_move_without_a_port_is_seen_by_pacemaker(host, clock):
     found = host.move("cm", "cms2", ["a", "b"])
     assert (found["seen_by"], asked) == ("Pacemaker's status", [])
     assert found["away"] == pytest.approx(2, abs=0.1001)
+
+
+@pytest.mark.parametrize(
+    ("refuses_from", "refuses_until", "refusal"), [(1, 99, "403"), (0, 99, None), (1, 8, None)]
+)
+def test_a_move_tells_of_a_refusal_that_is_new_and_lasts(  # noqa: PLR0917
+    host, clock, monkeypatch, refuses_from, refuses_until, refusal
+):
+    def fault(page):
+        return (
+            "403" if page.must_admit and refuses_from <= clock.monotonic() < refuses_until else None
+        )
+
+    monkeypatch.setattr("_cmha.cloudera.client_check.fault", fault)
+    monkeypatch.setattr("_cmha.util.polling.time", clock)
+    moving(host, clock, answers_from=4)
+    assert host.move("cm", "cms1", ["192.0.2.11"], 7180).get("refusal") == refusal

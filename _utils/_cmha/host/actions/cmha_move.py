@@ -6,20 +6,28 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.cloudera import client_check
 from _cmha.host.cloudera import cmha_page, cmha_roles, scm_active
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.pacemaker import crm_mon
+from _cmha.util import polling
 
 # How often the client asks, and how long it waits for an answer, in seconds
 _PAUSE = 0.1
 _PATIENCE = 1
+# For so long, a server that has only just opened its port may turn clients away
+_REFUSAL_SECONDS = 10
 
 
 # Salt 3006 passes no keyword-only arguments
 def move(resource, node, addresses, port=None, timeout=600, service=None, roles=None):  # noqa: PLR0917
     """Move a resource and watch it as a client does: ten times a second it asks the service for its page, on
     all the pair's addresses."""
+    pages = [
+        client_check.Address(each, port, "server", must_admit=True) for each in addresses if port
+    ]
+    was_admitted = _is_admitted(pages)
     if roles:
         seen_by = "the processes of its roles"
         client = _Client(lambda: _has_roles(resource, node, roles))
@@ -58,12 +66,24 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     if over:
         crm_resource.cleanup(resource, node)
         crm_resource.wait(timeout)  # Pacemaker has forgotten where it runs, and probes
+    refusal = _find_lasting_refusal(pages) if was_admitted else None
     return {
+        **({"refusal": refusal} if refusal else {}),
         "away": round(client.away, 1),
         "seen_by": seen_by,
         "started": started,
         "overcome": [crm_mon.failure(each) for each in over],
     }
+
+
+def _is_admitted(pages: list[client_check.Address]) -> bool:
+    return any(client_check.fault(page) is None for page in pages)
+
+
+def _find_lasting_refusal(pages: list[client_check.Address]) -> "str | None":
+    if polling.until(lambda: _is_admitted(pages), _REFUSAL_SECONDS):
+        return None
+    return next(filter(None, map(client_check.refusal, pages)), None)
 
 
 def _failed(resource, node):

@@ -13,11 +13,16 @@ from _cmha.util.deadline import call_within
 _LOOKUP_SECONDS = 2
 
 
-def ask(
-    host: str, port: int, role: str = "server", agent_port: int | None = None, times: int = 1
+def ask(  # noqa: PLR0917
+    host: str,
+    port: int,
+    role: str = "server",
+    agent_port: int | None = None,
+    times: int = 1,
+    must_admit: bool = False,
 ) -> dict[str, Any] | None:
     """Whether a client on this host is served at a load balancer, or at a floating IP."""
     if call_within(_LOOKUP_SECONDS, lambda: any(map(tcp.can_listen, tcp.resolve(host))), False):
         return None
-    address = client_check.Address(host, int(port), role, agent_port)
+    address = client_check.Address(host, int(port), role, agent_port, must_admit)
     return {"fault": client_check.fault(address, int(times))}
