@@ -61,8 +61,9 @@ class _Clean(Pair):
             elif active != name:
                 self.refuse_unless_it_moves(report, active, name)
             steps = self._steps(report, name, active, name in seen or active is not None)
+            done["steps"] += self.overridden
             if not confirm:
-                done["steps"] = [line for lines, _ in steps for line in lines]
+                done["steps"] += [line for lines, _ in steps for line in lines]
                 done["next"] = "nothing was touched; confirm=True does it"
             else:
                 self.master.sync(self.hosts)  # state files may need newer modules

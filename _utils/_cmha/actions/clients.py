@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from _cmha.actions import agents
 from _cmha.actions import pair as pairs
 from _cmha.checks import clients as checks
 from _cmha.checks import status_service
@@ -122,18 +123,20 @@ def find_unserved(action: pairs.Pair, report: Report) -> list[Finding]:
     """Why clients don't reach the service where it runs now, as status would find."""
     if not action.pair.get("clients") or not checks.is_worth_asking(report):
         return []
-    faults = _ask(action, report["silent"], _possible_lag(action.pair, report))
+    faults = _ask(action, action.pair, report["silent"], _possible_lag(action.pair, report))
     (node,) = report["service"]["nodes"]
     if checks.is_served(faults):
         return []
     return [checks.find_unserved(action.pair, node, faults, _blocked(action.pair, node))]
 
 
-def _ask(action: pairs.Pair, silent: Collection[str], seconds: float) -> checks.Faults:
-    if client_check.fault(address_of(action.pair), _AFTER_A_FAULT) is None:
+def _ask(
+    action: pairs.Pair, pair: Pair, silent: Collection[str], seconds: float = 0
+) -> checks.Faults:
+    if client_check.fault(address_of(pair), _AFTER_A_FAULT) is None:
         return {checks.MASTER: None}
     hosts = [host for host in action.hosts if host not in silent]
-    return _wait_until_served(action.master, action.pair, hosts, seconds)
+    return _wait_until_served(action.master, pair, hosts, seconds)
 
 
 class Watch:
@@ -146,12 +149,19 @@ class Watch:
         self._ports: list[int] = []
         self._answers, self._waited = False, 0.0
         self.were_served = False
+        # The pair, whose address has to admit clients afterwards if it did before
+        self._pair = action.pair
+        self._admitted_agents: list[str] = []
         if not self._address:
             return
         if origin:
             self._ports = client_check.open_ports(self._address, _address_of(action.pair, origin))
-        self._outage = _Outage(self._address)
-        self.were_served = self._outage.has_baseline or checks.is_served(_ask(action, silent, 0))
+        self._note_how_clients_fare(silent)
+
+    def note_how_agents_fare(self) -> None:
+        """Before a move. It costs a job, which other actions are spared."""
+        if self.were_served:
+            self._admitted_agents = agents.list_admitted(self._action)
 
     @contextlib.contextmanager
     def measuring(self) -> Iterator[None]:
@@ -172,7 +182,8 @@ class Watch:
         action, pair, began = self._action, self._action.pair, time.monotonic()
         if not self._address:
             return []
-        with action.master.printed(f"{action.site} {pair['pair']}: wait for {self._address}"):
+        line = f"{action.site} {pair['pair']}: wait until the balancer at {self._address} leads to {node}"
+        with action.master.printed(line):
             while (found := self._look(node, silent)) and time.monotonic() < began + _lag(pair):
                 time.sleep(_RETRY_SECONDS)
         self._answers = not found
@@ -191,14 +202,31 @@ class Watch:
         """Seconds for which clients weren't served, as far as anybody saw it."""
         return max(self._waited, (self._outage.seconds or 0) if self._outage else 0)
 
+    def _note_how_clients_fare(self, silent: Collection[str]) -> None:
+        """The best that holds now is what the action has to restore."""
+        usual = self._action.pair
+        admitting = {**usual, "clients": {**usual["clients"], "must_admit": True}}
+        for pair in (admitting, usual):
+            self._outage = _Outage(address_of(pair))
+            if self._outage.has_baseline:
+                # a page that has missed the outage's short patience once is no refusal
+                is_admitted = pair is admitting or not client_check.fault(address_of(admitting))
+                self._pair, self.were_served = admitting if is_admitted else usual, True
+                return
+        self.were_served = checks.is_served(_ask(self._action, usual, silent))
+        if self.were_served and checks.is_served(_ask(self._action, admitting, silent)):
+            self._pair = admitting
+
     def _look(self, node: str, silent: Collection[str]) -> list[Finding]:
         """A master that was served before stands for the clients. A host's answer can't make up for it."""
-        pair, address = self._action.pair, address_of(self._action.pair)
+        pair, address = self._pair, address_of(self._pair)
         if self._outage and self._outage.has_baseline:
             faults: checks.Faults = {checks.MASTER: client_check.fault(address, _AFTER_A_FAULT)}
         else:
-            faults = _ask(self._action, silent, 0)
+            faults = _ask(self._action, pair, silent)
         if not checks.is_served(faults):
+            if address.must_admit and (refusal := client_check.refusal(address)):
+                return [checks.find_refused(pair, node, f"{refusal} at {address}")]
             blocked = _blocked(pair, node, self._ports)
             unserved = checks.find_unserved(pair, node, faults, blocked)
             if_slow = f". If the balancer needs more than {_lag(pair):g} s, raise timeouts:clients"
@@ -206,7 +234,13 @@ class Watch:
         if node == self._origin:
             return []
         closed = client_check.filtered_ports(address, _address_of(pair, node), self._ports)
-        return [checks.find_filtered(pair, node, str(self._origin), closed)] if closed else []
+        if closed:
+            return [checks.find_filtered(pair, node, str(self._origin), closed)]
+        if self._admitted_agents:
+            return agents.find_shut_out(
+                self._action, self._admitted_agents, str(self._origin), node
+            )
+        return []
 
 
 class _Outage:

@@ -7,15 +7,16 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
-from _cmha.actions import drills, fence, patch, preflight, recording, recover, reports
+from _cmha.actions import agents, drills, fence, patch, preflight, recording, recover, reports
 from _cmha.actions.reports import Report
 from _cmha.checks.site_server import with_servers
-from _cmha.master import arguments, lock, lookup
+from _cmha.master import arguments, lock, lookup, own_host
 from _cmha.master.client import HostError
 from _cmha.pillar import site_list
 from _cmha.util.findings import ERROR, Finding, from_line, join
 
 Opts = dict[str, Any]
+Pairs = dict[str, list[dict[str, Any]]]  # by site
 Action = Callable[..., dict[str, Any]]
 
 _ALL_AT_ONCE = {"batch": "100%", "fail_fast": False}
@@ -44,7 +45,7 @@ def run_on_node(
     wrong = site_list.wrong_with(known, name, pair["pair"])
     if wrong:
         return reports.failure(kind, wrong)
-    pair = with_servers(pair, known["sites"][name])
+    pair = _with_neighbours(pair, known["sites"][name])
     (about,) = (each["name"] for each in pair["nodes"] if each["id"] == host)
     entry = recording.of_action(opts, (name, pair["pair"]), *_entry(kind, action, options), about)
     work = partial(_recorded, entry, partial(action, opts, name, pair, host, confirm, **options))
@@ -63,14 +64,27 @@ def run_on_pair(
     wrong = site_list.wrong_with(known, name, pair)
     if wrong:
         return reports.failure(kind, wrong)
-    outline = with_servers(outline, known["sites"][name])
+    outline = _with_neighbours(outline, known["sites"][name])
     entry = recording.of_action(opts, (name, outline["pair"]), *_entry(kind, action, options))
     work = partial(_recorded, entry, partial(action, opts, name, outline, **options))
     return _run_locked(opts, kind, (name, outline["pair"]), options.get("confirm", True), work)
 
 
+def why_site_is_needed(opts: Opts, pair: str) -> list[Finding]:
+    """Empty if only one site has a pair of that name."""
+    known, found = lookup.sought(opts, None, "pair", pair)
+    is_clear = len(found) == 1 and not known.get("unsure")
+    return [] if is_clear else _why_not_one("pair", pair, known, found)
+
+
 def run_drills(
-    opts: Opts, sites: object, pair: str, by_fencing: bool, options: dict[str, Any]
+    opts: Opts,
+    sites: object,
+    pair: str,
+    by_fencing: bool,
+    options: dict[str, Any],
+    *,
+    confirm: bool = True,
 ) -> Report:
     """Drill the pair of that name at several sites, see ``drills.at_sites``."""
     only = arguments.names(sites)
@@ -78,7 +92,7 @@ def run_drills(
     if not found:
         why = _why_not_one("pair", pair, known, found)
         return reports.make("drills", 1, why, pair=pair, sites={}, not_begun=[], errors=[join(why)])
-    pairs = {name: with_servers(each, known["sites"][name]) for name, each in found}
+    pairs = {name: _with_neighbours(each, known["sites"][name]) for name, each in found}
     wrong = [site_list.wrong_with(known, name, pair) for name in pairs]
     nowhere = lookup.nowhere(pair, known["sites"].values(), only)
     errors = [*known["hidden"], *nowhere, *filter(None, wrong)]
@@ -86,7 +100,10 @@ def run_drills(
         return reports.make(
             "drills", 1, errors, pair=pair, sites={}, not_begun=sorted(pairs), errors=errors
         )
-    done = drills.at_sites(opts, pairs, by_fencing, **options)
+    if confirm:
+        done = drills.at_sites(opts, pairs, by_fencing, **options)
+    else:
+        done = drills.plan_at_sites(opts, pairs, by_fencing, options["force"])
     done = {name: _with_place(outcome, name, pair) for name, outcome in done.items()}
     findings = [finding for outcome in done.values() for finding in outcome["findings"]]
     left = sorted(pairs.keys() - done.keys())
@@ -101,6 +118,7 @@ def run_patches(
 ) -> Report:
     """Patch the pairs of each site one after the other. Sites take turns as for drills."""
     found, errors = _find_pairs(opts, sites, pair)
+    found = _masters_host_last(opts, found)
 
     def work(site: str) -> Iterator[tuple[str, dict[str, Any]]]:
         for each in found[site]:
@@ -159,7 +177,24 @@ def run_recovery(
         for site, pairs in done.items()
         if (line := recover.what_next(site, pairs, confirm))
     }
-    return reports.make("recover", not is_done, findings, sites=done, next=then, errors=errors)
+    return reports.make(
+        "recover", not is_done, findings, sites=done, next=then, errors=errors, confirmed=confirm
+    )
+
+
+def _with_neighbours(pair: dict[str, Any], site: dict[str, Any]) -> dict[str, Any]:
+    """A pair's outline with the other pairs of its site that an action asks too."""
+    return agents.with_agents(with_servers(pair, site), site)
+
+
+def _masters_host_last(opts: Opts, sites: Pairs) -> Pairs:
+    """A patch stops before the reboot of the master's own host, which shouldn't hold up other pairs."""
+
+    def carries_master(pair: dict[str, Any]) -> bool:
+        return own_host.find(opts, pair) is not None
+
+    names = sorted(sites, key=lambda site: any(map(carries_master, sites[site])))
+    return {site: sorted(sites[site], key=carries_master) for site in names}
 
 
 def _find_pairs(
@@ -174,7 +209,7 @@ def _find_pairs(
         wrong = site_list.wrong_with(known, site, each["pair"])
         errors += [wrong] if wrong and wrong not in errors else []
         if not (wrong and but_wrong):
-            pairs.setdefault(site, []).append(with_servers(each, known["sites"][site]))
+            pairs.setdefault(site, []).append(_with_neighbours(each, known["sites"][site]))
     return pairs, errors
 
 

@@ -9,6 +9,7 @@ from _cmha.actions import fence as cmha_fence
 from _cmha.actions import recording
 from _cmha.actions.orchestrate import at_once
 from _cmha.master import lock as cmha_lock
+from _cmha.master import own_host
 from _cmha.master.batching import each
 from _cmha.master.client import HostError
 from _cmha.util.findings import ERROR, Finding
@@ -34,17 +35,32 @@ def at_sites(opts, pairs, by_fencing=False, batch=1, fail_fast=1, force=False): 
     Returns by site, of those that were begun, what either of these returns, or only ``error`` and
     ``findings``.
     """
+    # a fencing of the master's own host would end the drills of all other sites
+    last = [site for site, pair in pairs.items() if by_fencing and own_host.find(opts, pair)]
     return in_turns(
         opts,
         pairs,
         lambda site, pair: _drill(opts, site, pair, by_fencing, force),
         batch,
         fail_fast,
+        last=last,
     )
 
 
-def in_turns(opts, sites, work, batch, fail_fast):
-    """As ``at_sites``. ``work`` gets each key and value of ``sites``; what it returns has an ``error``."""
+def plan_at_sites(opts: dict, pairs: dict, by_fencing: bool, force: bool) -> dict:
+    """What ``at_sites`` would do. It looks at all sites, and locks none."""
+
+    def plan(site, pair):
+        if by_fencing:
+            return cmha_fence.drill(opts, site, pair, confirm=False)
+        return cmha_failover.failover(opts, site, pair, drill=True, force=force, confirm=False)
+
+    return in_turns(opts, pairs, plan, "100%", False)
+
+
+def in_turns(opts, sites, work, batch, fail_fast, *, last=()):
+    """As ``at_sites``. ``work`` gets each key and value of ``sites``; what it returns has an ``error``.
+    The sites in ``last`` begin when all others have ended."""
     begun, done = [], {}
 
     def at(site, value):
@@ -61,7 +77,11 @@ def in_turns(opts, sites, work, batch, fail_fast):
 
     # who interrupts it is told by the sites, each of which has ended
     with contextlib.suppress(KeyboardInterrupt, SystemExit):
-        each(opts, "sites done", sites, at, at_once(batch, len(sites)), goes_on)
+        first = {site: value for site, value in sites.items() if site not in last}
+        each(opts, "sites done", first, at, at_once(batch, len(sites)), goes_on)
+        # a single site takes Ctrl-C by itself, and only its outcome tells
+        if not any(map(_is_interrupted, done.values())):
+            each(opts, "sites done", {site: sites[site] for site in last}, at, 1, goes_on)
     # who interrupts it twice doesn't wait for them
     still = Finding(
         "interrupted",
@@ -70,6 +90,10 @@ def in_turns(opts, sites, work, batch, fail_fast):
         "salt-run cmha.status says where it ends",
     )
     return {**dict.fromkeys(begun, HostError.of(still).to_report()), **done}
+
+
+def _is_interrupted(outcome: dict) -> bool:
+    return any(finding.code == "interrupted" for finding in outcome.get("findings", ()))
 
 
 def _as_host_error(error):

@@ -8,7 +8,7 @@ from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
 
 
-def failover(opts, site, pair, to=None, drill=False, force=False):  # noqa: PLR0917
+def failover(opts, site, pair, to=None, drill=False, force=False, confirm=True):  # noqa: PLR0917
     """
     Move a pair's service to its other node, and verify that.
 
@@ -20,6 +20,8 @@ def failover(opts, site, pair, to=None, drill=False, force=False):  # noqa: PLR0
         Move it back afterwards.
     force
         Move it whatever cmha foresees of the target.
+    confirm
+        With ``False`` nothing is touched, and the mapping has ``steps``, lines on what would be done.
 
     Returns a mapping: ``resource``; ``moves``, a list of mappings with ``from``, ``to``, ``away`` (seconds
     for which a client had no answer), ``seen_by`` and ``overcome`` (see ``cmha_move.move``), and perhaps
@@ -27,44 +29,62 @@ def failover(opts, site, pair, to=None, drill=False, force=False):  # noqa: PLR0
     ``outlook``, what happens when the active node dies now (see ``cmha_outlook.outlook``); perhaps
     ``overridden``, lines on what ``force`` has; ``error``, a line, or ``None``, and with it ``findings``.
     """
-    return _Failover(opts, site, pair, force).run(to, drill)
+    return _Failover(opts, site, pair, force).run(to, drill, confirm)
 
 
 class _Failover(Pair):
     action = "failover"
 
-    def run(self, to, drill):
+    def run(self, to, drill, confirm):
         done = {"resource": self.resource, "moves": [], "cleared": [], "outlook": [], "error": None}
-        faults = []
         try:
-            now = report = self.health()
+            report = self.health()
             active = self.active_node(report)
             target = self.node(to) if to else self.peer_of(active)
-            if active == target and drill:
-                raise refusal(
-                    "bad-argument",
-                    f"{self.resource} is on {target} already, and a drill moves it elsewhere first",
-                    "leave out to=, or name the other node",
-                )
-            if active != target:
-                # a drill comes back, and has to be able to
-                self.refuse_unless_it_moves(report, active, target, *([active] if drill else []))
-                if drill:
-                    self.refuse_drill_without_roles(active)
-                done["cleared"] = self.clear_moves(report)
-                done.update({"overridden": self.overridden} if self.overridden else {})
-                now = proof.move(self, report, target, done["moves"])
-                if drill:
-                    faults += api_verdict.wait(self, report, target, done["outlook"])
-                    now = proof.move(self, now, active, done["moves"])
-                    faults += api_verdict.wait(self, report, active, done["outlook"])
-            elif self.move_constraints(report):
-                self.refuse_unless_it_stays(active, active)
-                done["cleared"] = self.clear_moves(report)
-                now = self.health()
-            done["outlook"] += cmha_outlook.outlook(now)
-            if faults:
-                raise HostError.of(*faults)
+            self._refuse(report, active, target, drill)
+            done.update({"overridden": self.overridden} if self.overridden else {})
+            moves = [(active, target)] if active != target else []
+            moves += [(target, active)] if drill else []
+            if confirm:
+                self._make_moves(report, moves, drill, done)
+            else:
+                done["steps"] = self._list_steps(report, moves)
         except HostError as error:
             done.update(error.to_report())
         return done
+
+    def _refuse(self, report: dict, active: str, target: str, drill: bool) -> None:
+        if active == target and drill:
+            raise refusal(
+                "bad-argument",
+                f"{self.resource} is on {target} already, and a drill moves it elsewhere first",
+                "leave out to=, or name the other node",
+            )
+        if active != target:
+            # a drill comes back, and has to be able to
+            self.refuse_unless_it_moves(report, active, target, *([active] if drill else []))
+            if drill:
+                self.refuse_drill_without_roles(active)
+        elif self.move_constraints(report):
+            self.refuse_unless_it_stays(active, active)
+
+    def _list_steps(self, report: dict, moves: list[tuple[str, str]]) -> list[str]:
+        left = self.move_constraints(report)
+        steps = [f"clear {each['id']}, which an earlier move has left" for each in left]
+        for source, target in moves:
+            steps += [self.describe_move(report, source, target), proof.describe(self, report)]
+        return steps
+
+    def _make_moves(
+        self, report: dict, moves: list[tuple[str, str]], drill: bool, done: dict
+    ) -> None:
+        done["cleared"] = self.clear_moves(report)
+        now = self.health() if done["cleared"] and not moves else report
+        faults = []
+        for _, target in moves:
+            now = proof.move(self, now, target, done["moves"])
+            if drill:
+                faults += api_verdict.wait(self, report, target, done["outlook"])
+        done["outlook"] += cmha_outlook.outlook(now)
+        if faults:
+            raise HostError.of(*faults)

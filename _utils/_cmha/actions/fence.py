@@ -5,11 +5,14 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 import time
 
 from _cmha.actions import proof, recording
+from _cmha.actions.joining import Joining
 from _cmha.actions.pair import Pair, not_online, refusal
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import standby
 from _cmha.checks.host_state import SILENT
+from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
+from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding, from_line
 
 _ONLINE = "online"
@@ -31,21 +34,23 @@ def fence(opts, site, pair, host, confirm=False, is_off=False):  # noqa: PLR0917
 
     Returns a mapping: ``host``; ``by``, the node that has it fenced, or is told; ``service`` (see
     ``cmha_status.judge``); ``done``, lines on what was done; ``next``, a line on what to do now, or
-    ``None``; ``error``, a line, or ``None``, and with it ``findings``.
+    ``None``; ``error``, a line, or ``None``, and with it ``findings``; perhaps ``notes``, warnings.
     """
     return _Fence(opts, site, pair).run(host, confirm, is_off)
 
 
-def drill(opts, site, pair):
+def drill(opts, site, pair, confirm=True):
     """
     Have the node fenced where the service is, and see that it starts on the other one.
 
     opts, site, pair
         See ``cmha_reconfigure.reconfigure``.
+    confirm
+        With ``False`` nothing is touched.
 
     Returns what ``fence`` does; ``host`` is ``None`` when nobody knows where the service is.
     """
-    return _Fence(opts, site, pair).drill()
+    return _Fence(opts, site, pair).drill(confirm)
 
 
 class _Fence(Pair):
@@ -54,7 +59,7 @@ class _Fence(Pair):
     def run(self, host, confirm, is_off):
         return (self._confirmed_off if is_off else self._run)(self.health(), host, confirm)
 
-    def drill(self):
+    def drill(self, confirm):
         report = self.health()
         try:
             active = self.active_node(report)
@@ -62,7 +67,20 @@ class _Fence(Pair):
         except HostError as error:
             nothing = {"host": None, "by": None, "done": [], "next": None}
             return {**nothing, "service": report["service"], **error.to_report()}
-        return self._run(report, self.host_of[active], confirm=True)
+        done = self._run(report, self.host_of[active], confirm)
+        if confirm or done["error"]:
+            return done
+        return {**done, "next": None, "steps": self._list_steps(report, active)}
+
+    def _list_steps(self, report: dict, active: str) -> list[str]:
+        host, peer = self.host_of[active], self.peer_of(active)
+        outage = "the fencing and one start"
+        return [
+            f"fence {active}: {host} loses its power without a shutdown",
+            f"wait for {self.resource} on {peer}: an outage of {outage}",
+            proof.describe(self, report),
+            f"afterwards, {self._way_back(host, active)}",
+        ]
 
     def _begun(self, report, host):
         name = self.name_of[host]
@@ -98,6 +116,7 @@ class _Fence(Pair):
                     "see salt-run cmha.status",
                     host,
                 )
+            Joining(self).refuse_wrong_servers(report, [peer])
             if not confirm:
                 done["next"] = (
                     f"first make sure that {host} has no power, and can't get it back (its plugs are out). "
@@ -124,6 +143,8 @@ class _Fence(Pair):
     def _refuse_unless_silent(self, host):
         """What it says of its cluster may be an error: that it says anything counts. And nobody may take one
         for silent that couldn't be asked."""
+        if host == own_host.find(self.master.opts, self.pair):
+            raise refusal("host-is-on", f"this command runs on {host}, so {host} is on", host=host)
         answer = self.master.ask([host], "test.ping")[host]
         if not is_silent(answer):
             raise refusal("host-is-on", f"{host} answers this master, so it is on", host=host)
@@ -138,6 +159,7 @@ class _Fence(Pair):
         runs_here = name in where
         try:
             self._refuse(report, name, peer, runs_here)
+            done.update(self._warn_beforehand(report, name))
             if not confirm:
                 then = f", and {self.resource} starts on {peer}" if runs_here else ""
                 if not where:
@@ -159,6 +181,25 @@ class _Fence(Pair):
         except HostError as error:
             done.update(error.to_report())
         return done
+
+    def _warn_beforehand(self, report: dict, name: str) -> dict:
+        host = self.host_of[name]
+        if name in report["service"]["nodes"]:
+            self.warn_of_next_start(report, self.peer_of(name))
+        if host == own_host.find(self.master.opts, self.pair):
+            is_left_off = name in self.pair["leaves_off"]
+            when = (
+                f"Switch {host} on by hand, and then"
+                if is_left_off
+                else f"When {host} is up again,"
+            )
+            self.warn(
+                [
+                    f"warning: salt-master runs on {host}, so this command cuts its own power, and ends "
+                    f"without a report. {when} run: {commands.recover(self.site)} confirm=True"
+                ]
+            )
+        return {"notes": self.overridden} if self.overridden else {}
 
     def _way_back(self, host, name):
         first = (
@@ -245,7 +286,10 @@ class _Fence(Pair):
         peer_host, longest = self.host_of[peer], self.pair["timeouts"]["started"]
         try:
             with self.step(f"wait for {self.resource} on {peer}", [peer_host]):
-                self.master.need([peer_host], "crm_resource.comes_up", self.resource, peer, longest)
+                with self.showing_what_is_awaited(peer_host):
+                    self.master.need(
+                        [peer_host], "crm_resource.comes_up", self.resource, peer, longest
+                    )
                 where = self.master.need([peer_host], "crm.started", self.resource)[peer_host]
                 if where != [peer]:
                     text = f"{self.resource} runs on {' and '.join(where) or 'no node'}"

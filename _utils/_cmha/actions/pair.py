@@ -2,10 +2,11 @@
 What every action with a pair starts from: who asks its hosts, and how the pair is.
 """
 
+import contextlib
 import logging
 
 from _cmha.actions import recording, role_notes, second_look
-from _cmha.checks import gate, next_start, site_server, standby
+from _cmha.checks import awaited, gate, next_start, site_server, standby
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -100,6 +101,12 @@ def _facts(master, pairs):
             server_version.note(master.opts, site, pair["pair"], facts)
             known_pause.note(master.opts, site, pair["pair"], facts)
         return answers
+
+
+def gather_facts(master: Master, pair: dict) -> dict:
+    """What those hosts of a pair say that answer, by minion id and unjudged."""
+    hosts = [node["id"] for node in pair["nodes"]]
+    return _answered(master.ask(hosts, "cmha_host.health", dict(zip(_KNOWN, _known(pair)))))
 
 
 def _by_pair(pairs, answers):
@@ -208,17 +215,20 @@ class Pair:
         self.overridden = []
         # Warnings that the next step prints before it begins
         self._unprinted = []
+        self._lookups = {}  # see second_look.await_names
         self.hosts = [node["id"] for node in pair["nodes"]]
         self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
         self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
 
     def health(self):
         answers = _facts(self.master, [(self.site, self.pair)])
+        facts = _answered(_of_pair(self.pair, answers))
+        second_look.await_names(self.master, self.pair, facts, self._lookups)
         report = _judged(self.site, self.pair, answers)
         self.lacks_server = _lacks(self.site, self.pair, answers)
         if role_checks.are_expected(self.pair):
             self.roles = report["service"].get("roles", {})
-            self.known_roles = sorted(role_checks.known(_answered(_of_pair(self.pair, answers))))
+            self.known_roles = sorted(role_checks.known(facts))
         return report
 
     def refuse_drill_without_roles(self, active):
@@ -269,6 +279,18 @@ class Pair:
             progress.warn(self.master.opts, f"{self.site} {self.pair['pair']}: {line}")
         recording.note_step(what)
         return self.master.announced(self.site, self.pair["pair"], self.action, what, hosts)
+
+    def showing_what_is_awaited(
+        self, host: str, leaving: "str | None" = None
+    ) -> contextlib.AbstractContextManager[None]:
+        """Within a step that waits for Pacemaker, as ``host`` sees it. See ``awaited.Awaited``."""
+        phases = awaited.Awaited(self.pair, leaving)
+
+        def explain():
+            cluster = self.master.hurried().ask_once([host], "crm.status")[host]
+            return None if isinstance(cluster, HostError) else phases.describe(cluster)
+
+        return progress.explained_by(explain)
 
     def apply(self, hosts, *sls, **pillar):
         """Applies state files to this pair; what is wrong in pillar about another one is not its concern."""
@@ -404,11 +426,17 @@ class Pair:
             )
         return live[0]
 
+    def describe_move(self, report: dict, source: str, target: str) -> str:
+        """The step of a plan."""
+        outage = next_start.describe_outage(self.pair, report, target)
+        return f"move {self.resource} from {source} to {target}: {outage}"
+
     def move(self, active, target, roles):
         """Moves the service, and the ``roles`` that it has; returns what the target saw of that. A host of
         an older release names no roles, and can't wait for any."""
         host = self.host_of[target]
-        with self.step(f"move {self.resource} from {active} to {target}", [host]):
+        line = f"move {self.resource} from {active} to {target}"
+        with self.step(line, [host]), self.showing_what_is_awaited(host, leaving=active):
             seen = self.master.need(
                 [host], "cmha_move.move", self.resource, target,
                 [node["address"] for node in self.pair["nodes"]], self.pair["port"],
@@ -419,6 +447,7 @@ class Pair:
             "from": active,
             "to": target,
             **{key: seen[key] for key in ("away", "seen_by", "overcome")},
+            **({"refusal": seen["refusal"]} if seen.get("refusal") else {}),
         }
 
 

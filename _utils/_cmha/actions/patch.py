@@ -12,8 +12,8 @@ import salt.version
 
 from _cmha.actions import api_verdict, clients, failover, leave, recording, rejoin
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import host_state, patch_plan
-from _cmha.master import caller
+from _cmha.checks import host_state, next_start, patch_plan
+from _cmha.master import caller, own_host, progress
 from _cmha.master.client import HostError, environment, is_outdated, is_silent
 from _cmha.reports import patch_runs
 from _cmha.util import commands
@@ -73,6 +73,7 @@ class _Patch(Stepwise):
         # By host and update, why it is left if the patch doesn't change it
         self.offered: dict[str, dict[str, str]] = {}
         self._watched = 0.0
+        self._masters_host = own_host.find(opts, pair)
 
     def attempt(self) -> Outcome:
         try:
@@ -103,11 +104,12 @@ class _Patch(Stepwise):
         if not out:
             self._refuse_beforehand(report, due)
         origin = self.progress.origin = self.progress.origin or active
+        self._warn_beforehand(report, due, origin)
         for number, host in enumerate(due, 1):
             if host != out:
                 self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])])
             if self.name_of[host] == active:
-                self._list_move(active, self.peer_of(active))
+                self._list_move(report, active, self.peer_of(active))
                 if self.confirm and report["service"].get("api"):
                     self._move_if_roles_stay_well(report, active)
                 active = self.peer_of(active)
@@ -119,7 +121,7 @@ class _Patch(Stepwise):
         for host in due[-1:] or self.hosts:
             self._wait_for_roles(host)
         if self.options.back and active != origin:
-            self._list_move(active, origin)
+            self._list_move(report, active, origin)
             if self.confirm:
                 self._do(failover.failover, to=origin)
                 self.steps.append(f"move {self.resource} from {active} to {origin}")
@@ -149,6 +151,36 @@ class _Patch(Stepwise):
         if self.confirm and due:
             self.rehearse(due, "cmha", "cmha.host", "cmha.corosync", "cmha.start")
 
+    def _warn_beforehand(self, report: Report, due: list[str], origin: str) -> None:
+        active = self.active_node(report)
+        starts = [self.peer_of(active)] if self.host_of[active] in due else []
+        if self.options.back and [active, *starts][-1] != origin:
+            starts.append(origin)
+        self._say(next_start.list_doubts(report, *(self.host_of[node] for node in starts)))
+        host = self._masters_host
+        if host and host in due and self._may_reboot(host):
+            self._say(
+                [
+                    f"warning: salt-master runs on {host}, so this command stops before a reboot of {host}. "
+                    f"Reboot {host} yourself then, and when it is up again, run: {self._command()}"
+                ]
+            )
+
+    def _may_reboot(self, host: str) -> bool:
+        return self._needs_reboot(host) or (
+            self._needs_patch(host) and self.options.reboot != "never"
+        )
+
+    def _stop_before_own_reboot(self, host: str) -> None:
+        """A reboot would end this command without its report, and all else that the master does."""
+        if self.confirm and host == self._masters_host:
+            text = (
+                f"{host} needs a reboot now, which cmha leaves to you, since salt-master runs there"
+            )
+            advice = f"reboot {host}, and wait until it is up"
+            finding = Finding("master-on-pair", ERROR, text, advice, host)
+            raise HostError.of(finding, lead=self._stays_out(host))
+
     def _move_if_roles_stay_well(self, before: Report, origin: str) -> None:
         """As a drill does: only the API knows whether roles that run also work."""
         target = self.peer_of(origin)
@@ -173,17 +205,17 @@ class _Patch(Stepwise):
         self.take(f"apply cmha on {host}", [host], lambda: self._apply_cmha(host))
         roles = self.results[host]["roles"]
         hit = f": an interruption of {', '.join(roles)}" if roles else ""
+        reboot = f"reboot {host} yourself" if host == self._masters_host else f"reboot {host}"
         if self._needs_reboot(host):
+            self._stop_before_own_reboot(host)
             self.take(
-                f"reboot {host}{hit}",
+                f"{reboot}{hit}",
                 [host],
                 lambda: self._reboot(host, self.seen[host]["boot_id"]),
             )
             self.results[host]["rebooted"] = self.confirm
         elif not self.confirm and self.options.reboot != "never":
-            self.steps.append(
-                f"reboot {host}{', if needed' * (self.options.reboot == 'auto')}{hit}"
-            )
+            self.steps.append(f"{reboot}{', if needed' * (self.options.reboot == 'auto')}{hit}")
         if self.confirm:
             self._note("started")
             self._do(rejoin.rejoin, host, confirm=True)
@@ -200,9 +232,22 @@ class _Patch(Stepwise):
                 self.master.need_rest([host])
         end = time.monotonic() + self.timeouts["online"]
         while _is_changing(report := self._status()) and time.monotonic() < end:
+            if report["leftovers"]:
+                self._wait_for_move()
             time.sleep(1)
         self.progress.boot_id = None
         return report
+
+    def _wait_for_move(self) -> None:
+        """Its job goes on without the master, for minutes, and has its own time limits."""
+
+        def is_moving() -> bool:
+            jobs = self.master.ask(self.hosts, "saltutil.is_running", "cmha_move.move")
+            return any(isinstance(each, list) and each for each in jobs.values())
+
+        with self.master.printed(f"{self.site} {self.pair['pair']}: wait for the move under way"):
+            while is_moving():
+                time.sleep(_POLL_SECONDS)
 
     def _survey(self, hosts: list[str]) -> None:
         sls = self.options.state
@@ -273,8 +318,7 @@ class _Patch(Stepwise):
         for note in notes:
             self.notes.append(note)
             if self.confirm:
-                with self.master.printed(f"{self.site} {self.pair['pair']}: {note}", at_once=True):
-                    pass
+                progress.warn(self.opts, f"{self.site} {self.pair['pair']}: {note}")
 
     def _tell_of_other_run(self) -> None:
         if (earlier := self.progress.command) and earlier != self._command():
@@ -452,9 +496,9 @@ class _Patch(Stepwise):
     def _stays_out(self, host: str) -> str:
         return f"{host} stays out of its cluster, and {self.resource} on {self.peer_of(self.name_of[host])}: "
 
-    def _list_move(self, source: str, target: str) -> None:
+    def _list_move(self, report: Report, source: str, target: str) -> None:
         if not self.confirm:
-            self.steps.append(f"move {self.resource} from {source} to {target}: an interruption")
+            self.steps.append(self.describe_move(report, source, target))
 
     def _status(self) -> Report:
         return clients.seen(self.opts, [(self.site, self.pair)])[0][0]

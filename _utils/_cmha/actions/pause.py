@@ -75,7 +75,9 @@ class _Pause(Stepwise):
             line = "turn the maintenance mode that somebody has set by hand into a pause"
         if stop:
             running = [self.host_of[node] for node in report["service"]["seen"]]
-            self.steps += standby.warn_of_last_start(report, running)
+            self.steps += self.warn(standby.warn_of_last_start(report, running))
+            # at the resume, Pacemaker starts it on a host of its choice
+            self.steps += self.warn_of_next_start(report, *self.host_of) if running else []
         if not report["paused"]:
             self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
         if stop:

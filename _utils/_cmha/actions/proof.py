@@ -9,6 +9,7 @@ from typing import Any
 from _cmha.actions import clients, recording
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook
+from _cmha.checks.clients import find_refused
 from _cmha.master.client import HostError, Interrupted
 from _cmha.util.findings import ERROR, Finding
 
@@ -75,20 +76,23 @@ class Proof:
     def wait(self, hosts: list[str]) -> str:
         """Waits until the service runs on one of these hosts, and answers there. Returns that node."""
         action = self._action
-        action.apply(hosts, "cmha.verify")
+        with action.showing_what_is_awaited(hosts[0]):
+            action.apply(hosts, "cmha.verify")
         where = action.master.need(hosts[:1], "crm.started", action.resource)[hosts[0]]
         if len(where) != 1 or where[0] not in action.host_of:
             raise self._not_proven(action.health(), None)
         return str(where[0])
 
     def move(self, target: str) -> None:
-        """A move that its target doesn't serve goes back."""
+        """A move that its target doesn't serve, or serves worse, goes back."""
+        self.clients.note_how_agents_fare()
         try:
             self._move(str(self._origin), target)
         except Interrupted:
             raise
         except HostError as error:
             raise error.retold(f"{error}{self._after_a_failed_move()}") from None
+        self._go_back_if_refused(target)
         self.demand(target, way_back=self.move_back if self.clients.were_served else None)
 
     def move_back(self, node: str) -> None:
@@ -146,6 +150,19 @@ class Proof:
         self._own_moves.append(moved)
         self.moves.append(moved)
 
+    def _go_back_if_refused(self, node: str) -> None:
+        """Without a ``client_address``, the target's own client stands for all. That one asks by an IP
+        address and real clients by a name, so ``force`` has the last word."""
+        action, refusal = self._action, self._own_moves[-1].pop("refusal", None)
+        if not refusal or action.pair.get("clients") or action.force:
+            return
+        error = HostError.of(find_refused(action.pair, node, refusal))
+        outcome = self._go_back(node, self.move_back)
+        raise error.retold(
+            f"{error}. {outcome}. If cmha is wrong: set client_address in pillar, so that cmha asks "
+            "as clients do"
+        )
+
     def _go_back(self, node: str, way_back: Callable[[str], None]) -> str:
         resource, origin = self._action.resource, str(self._origin)
         try:
@@ -164,7 +181,11 @@ class Proof:
         served = self.report["service"]["answers"].get(origin) or self._roles
         try:
             service = action.health()["service"] if served else None
-            if service and service["nodes"] == [origin] and self.wait([host]) == origin:
+            if not service or service["nodes"] != [origin]:
+                return ""
+            with action.master.printed(f"{action.site} {action.pair['pair']}: go back to {origin}"):
+                node = self.wait([host])
+            if node == origin:
                 self.demand(origin, gone=action.host_of[action.peer_of(origin)])
         except Interrupted:
             raise

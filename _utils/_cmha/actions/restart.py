@@ -7,6 +7,7 @@ from typing import Any
 from _cmha.actions import proof
 from _cmha.actions.pair import in_maintenance
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
+from _cmha.checks import next_start
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.util.findings import ERROR, Finding
@@ -52,14 +53,11 @@ class _Restart(Stepwise):
         others = self._foresee(host, active)
         self.steps += self.overridden
         line = f"restart {self.resource} on {active}"
-        line += f": this also causes {', '.join(others)}" if others else ""
-        seconds = self.pair["timeouts"]["started"]
+        costs = [] if self.confirm else [next_start.describe_outage(self.pair, report, active)]
+        costs += [f"this also causes {', '.join(others)}"] if others else []
+        line += f": {'; '.join(costs)}" if costs else ""
         with self.watching(report) as proven:
-            self.take(
-                line,
-                [host],
-                lambda: self.master.need([host], "cmha_restart.restart", self.resource, seconds),
-            )
+            self.take(line, [host], lambda: self._begin(active))
             self.take(
                 proof.describe(self, report), self.hosts, lambda: self._verify(proven, active)
             )
@@ -81,9 +79,14 @@ class _Restart(Stepwise):
             raise HostError.of(finding, lead="refused: ")
         return [crm_simulate.described(each) for each in effects if each["what"] != self.resource]
 
+    def _begin(self, active: str) -> None:
+        host, seconds = self.host_of[active], self.pair["timeouts"]["started"]
+        with self.showing_what_is_awaited(host, leaving=active):
+            self.master.need([host], "cmha_restart.restart", self.resource, seconds)
+
     def _verify(self, proven: Any, active: str) -> None:
         host = self.host_of[active]
-        node = self.wait_for_service(proven, host)
+        node = self.wait_for_service(proven, host, leaving=active)
         if node == active:
             proven.demand(node, is_restarted=True)
             return

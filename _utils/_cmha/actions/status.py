@@ -11,7 +11,7 @@ from _cmha.checks import certificates, last_served
 from _cmha.master import lookup
 from _cmha.pillar import site_list
 from _cmha.reports import history, patch_runs
-from _cmha.util import commands
+from _cmha.util import commands, release
 from _cmha.util.findings import UNKNOWN, WARNING, Finding, lines
 
 EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
@@ -72,6 +72,7 @@ def report(
             healths.append(of_pair["health"])
     retcode = max(EXIT_CODES[each] for each in healths)
     more: dict[str, Any] = {
+        "version": release.VERSION,
         **({"verbose": True} if verbose else {}),
         **({"next": then} if then else {}),
     }

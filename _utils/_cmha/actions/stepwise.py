@@ -17,6 +17,9 @@ Report = dict[str, Any]
 # ``None``, and with it ``findings``
 Outcome = dict[str, Any]
 
+# A stop, a start that fails, and a start on the other host
+_MOST_OPERATIONS = 3
+
 
 class Stepwise(Pair):
     action: Any
@@ -67,9 +70,11 @@ class Stepwise(Pair):
         """Around the steps that are to be proven. Unconfirmed, there is no proof."""
         return proof.watching(self, report) if self.confirm else contextlib.nullcontext()
 
-    def wait_for_service(self, proven: proof.Proof, host: str) -> str:
+    def wait_for_service(self, proven: proof.Proof, host: str, leaving: str | None = None) -> str:
         """Waits until Pacemaker has done what it was told, and the service answers. Returns its node."""
-        self.master.need([host], "crm_resource.wait", self.pair["timeouts"]["started"])
+        seconds = _MOST_OPERATIONS * self.pair["timeouts"]["started"]
+        with self.showing_what_is_awaited(host, leaving):
+            self.master.need([host], "crm_resource.wait", seconds)
         return proven.wait(self.members(proven.report))
 
     def outlook(self, proven: proof.Proof | None) -> str | None:

@@ -50,6 +50,15 @@ def find_filtered(pair: Mapping[str, Any], node: str, origin: str, ports: Sequen
     return Finding("client-address-not-served", ERROR, text, advice, subject=node)
 
 
+def find_refused(pair: Mapping[str, Any], node: str, refusal: str) -> Finding:
+    """That the node answers, and turns away clients who got the page before."""
+    text = f"{pair['resource']} on {node} refuses clients that were served before: {refusal}"
+    advice = f"compare /etc/default/{pair['service']} on both hosts"
+    if pair["role"] == "server":
+        advice += ", above all CMF_FF_PREVENT_HOST_HEADER_INJECTION"
+    return Finding("client-address-not-served", ERROR, text, advice, subject=node)
+
+
 def _ports(ports: Sequence[int]) -> str:
     return f"port{'s' if len(ports) > 1 else ''} {', '.join(map(str, ports))}"
 

@@ -19,3 +19,10 @@ def list_doubts(report: Report, *hosts: str) -> list[str]:
         for finding in report.get("fitness", {}).get(host, {}).get("findings", ())
         if finding.severity != ERROR
     ]
+
+
+def describe_outage(pair: Mapping[str, Any], report: Report, node: str) -> str:
+    """What a stop costs after which the service starts on that node."""
+    if pair["role"] == "agent":
+        return "an outage until the roles run again"
+    return f"an outage of one stop and one start; no start on {node} has been timed yet"

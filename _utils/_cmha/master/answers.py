@@ -82,6 +82,7 @@ SHAPES = {
     },
     "cmha_needs.java": (EachOf(OPTIONAL_TEXT), None),
     "cmha_needs.database": (_shape(host_facts.Reach), None),
+    "cmha_needs.names": _shape(host_facts.Lookups),
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},
@@ -100,7 +101,13 @@ SHAPES = {
         "ends": Lately(dict.fromkeys(("boot", "cluster"), OPTIONAL_TEXT)),
         "service": str,
     },
-    "cmha_move.move": {"away": TIME, "seen_by": str, "started": _NAMES, "overcome": _LINES},
+    "cmha_move.move": {
+        "away": TIME,
+        "seen_by": str,
+        "started": _NAMES,
+        "overcome": _LINES,
+        "refusal": Lately(str),
+    },
     "crm.plan": {
         "changes": dict,
         "summary": _LINES,
@@ -110,6 +117,12 @@ SHAPES = {
     "cmha_restart.effects": [{"action": str, "what": str, "where": str}],
     "crm_resource.check": {"running": bool, "rc": int, "text": str},
     "crm.feature_set": (_shape(host_facts.FeatureSet), None),
+    "crm.status": {
+        "nodes": EachOf({"unclean": bool}),
+        "resources": EachOf(
+            {"nodes": _NAMES, "failed": bool, "role": OPTIONAL_TEXT, "pending": OPTIONAL_TEXT}
+        ),
+    },
     "crm.started": _NAMES,
     "crm_forecast.after_move": _NAMES,
     "crm_forecast.after_return": _NAMES,

@@ -53,6 +53,7 @@ _LONGEST_LOOK = {
     "cmha_roles.expect": 90,
     "cmha_host.ports": 90,
     "cmha_needs.java": 90,
+    "cmha_needs.names": 300,
     "cmha_needs.database": 90,
     "cmha_host.packets": 90,
     "cmha_qnetd.authority": 90,
@@ -188,8 +189,7 @@ class Master:
         question = [function, arguments, how]
         longest = _longest(function, how)
         longest = longest and min(longest, self.longest or longest)
-        # the host that watches a move isn't the one that holds it up
-        with cmha_progress.waiting_for(() if function == "cmha_move.move" else hosts) as answered:
+        with cmha_progress.waiting_for(hosts) as answered:
             sites = cmha_together.how_many()
             job = functools.partial(self._job, function, arguments, sites, answered, **how)
             shared = cmha_together.asked(question, hosts, job, self.patience, longest)

@@ -32,18 +32,11 @@ def find_for_preflight(opts: Opts, pair: Pair) -> list[Finding]:
         return []
     text = (
         f"salt-master runs on {host}. The pair fails over without the master, but while {host} is down, no "
-        f"cmha command works and no alert is passed on. A command that reboots or fences {host} ends there"
+        f"cmha command works and no alert is passed on. A command that fences {host} ends with it, "
+        f"and cmha.patch leaves the reboot of {host} to you"
     )
     advice = "move salt-master to a machine outside the pairs, or at least have it start at boot"
     return [Finding("master-on-pair", WARNING, text, advice, host)]
-
-
-def warn_of_end(host: str, step: str, command: str) -> str:
-    """The line before a ``step`` that takes the master's own host down."""
-    return (
-        f"warning: salt-master runs on {host}, so this command ends with the {step} of {host}. "
-        f"When {host} is up again, run: {command}"
-    )
 
 
 def _has_other_name(opts: Opts, host: str) -> bool:

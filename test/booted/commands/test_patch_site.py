@@ -36,7 +36,7 @@ def test_unconfirmed_it_lists_packages_and_interruptions(lab):
     for host in HOSTS:
         assert f"{host}: 4 waiting: {', '.join(WAITING)}\n" in shown
         assert version(lab, host, "kernel") == "1"
-    assert shown.count("an interruption") == 2
+    assert shown.count("an outage") == 2
 
 
 def test_one_command_patches_and_reboots_all_hosts(lab):

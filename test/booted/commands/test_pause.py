@@ -58,7 +58,9 @@ def here(lab):
 
 def test_a_restart_stays_on_its_host(lab, here):
     began, before = time.monotonic(), configuration(lab.cib(here))
-    assert lab.shown("cmha.restart", "cms")[0].startswith(f"  restart {SERVER} on {here}\n")
+    assert lab.shown("cmha.restart", "cms")[0].startswith(
+        f"  restart {SERVER} on {here}: an outage"
+    )
     assert lives(lab, began) == [here]
     print(*lab.shown("cmha.restart", "cms", "confirm=True"))
     assert lives(lab, began) == [here, here]

@@ -5,6 +5,7 @@ import time
 from types import SimpleNamespace
 
 import pytest
+from facts import NEEDS
 from masters import PAIR
 from pair_at_master import FAILURE, LEFTOVER, fails
 
@@ -142,7 +143,7 @@ def test_the_standby_first_one_move_one_entry_and_then_nothing(patch, opts):
     )
 
 
-def test_unconfirmed(patch, tmp_path):
+def test_unconfirmed(patch, tmp_path, monkeypatch):
     done = patch(confirm=False, back=True)
     assert (done.did, done.hosts["h2"]["waiting"], list(tmp_path.iterdir())) == (
         "",
@@ -150,14 +151,57 @@ def test_unconfirmed(patch, tmp_path):
         [],
     )
     assert done.steps[5:] == [
-        "move cm from cms1 to cms2: an interruption",
+        "move cm from cms1 to cms2: an outage of one stop and one start; no start on cms2 has been timed yet",
         "stop Pacemaker and Corosync on h1",
         "upgrade the packages on h1",
         "apply cmha on h1",
         "reboot h1, if needed",
         "rejoin h1",
-        "move cm from cms2 to cms1: an interruption",
+        "move cm from cms2 to cms1: an outage of one stop and one start; no start on cms1 has been timed yet",
     ]
+
+
+@pytest.mark.parametrize("own", ["h1", "h2"])
+def test_a_patch_leaves_the_reboot_of_the_masters_host_to_a_person(patch, hosts, monkeypatch, own):
+    monkeypatch.setattr("_cmha.master.own_host.find", lambda *_: own)
+    (note,) = patch(confirm=False).notes
+    assert f"salt-master runs on {own}" in note and note.endswith(AGAIN.partition(": ")[2])
+    for _ in range(2):
+        done = patch()
+        assert (done.codes, hosts[own].boots) == (["master-on-pair"], 0)
+        assert done.error.endswith(AGAIN)
+    hosts[own].reboot("0")
+    done = patch()
+    assert (done.error, done.notes, [each.boots for each in hosts.values()]) == (None, [], [1, 1])
+
+
+def test_the_masters_host_is_patched_as_any_other_without_a_reboot(patch, monkeypatch):
+    monkeypatch.setattr("_cmha.master.own_host.find", lambda *_: "h1")
+    done = patch(reboot="never")
+    assert (done.error, done.notes) == (None, [])
+
+
+def test_the_plan_of_a_patch_has_the_doubts_about_the_standby(patch, pair):
+    javas = {"h1": NEEDS["java"], "h2": {**NEEDS["java"], "majors": ["17"]}}
+    pair.answers["cmha_host.health"] = lambda host, known: {
+        **pair.health(host, known),
+        "needs": {**NEEDS, "java": javas[host]},
+    }
+    (note,) = patch(confirm=False).notes
+    assert note.startswith("warning: cm may not work on h2: ")
+
+
+def test_a_continued_patch_waits_for_a_move_of_minutes(patch, pair, opts):
+    patch_runs.save(patch_runs.path_of(opts, "east", "cms"), patch_runs.Run(saved=1))
+    pair.leftovers, looks = [LEFTOVER], itertools.count()
+
+    def jobs(host, function):
+        if next(looks) > 200:
+            pair.leftovers = []
+        return [{"fun": function}] if pair.leftovers else []
+
+    pair.answers["saltutil.is_running"] = jobs
+    assert patch().error is None
 
 
 def test_a_host_without_updates_is_left_alone_unless_a_reboot_is_due(patch, hosts):

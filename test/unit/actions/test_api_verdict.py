@@ -103,7 +103,7 @@ def test_an_agent_that_is_not_heard_can_be_restarted(api, pair):
     pair.answers["cmha_restart.effects"] = [{"action": "Restart", "what": "cm", "where": "cms1"}]
     done = restart({}, "east", PAIR, confirm=False)
     assert done["error"] is None
-    assert done["steps"][0] == "restart cm on cms1"
+    assert done["steps"][0].startswith("restart cm on cms1: an outage")
 
 
 def test_an_agent_that_is_not_heard_keeps_no_pair_paused(api, pair):

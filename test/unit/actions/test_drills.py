@@ -7,7 +7,7 @@ import pytest
 
 from _cmha.util.findings import ERROR, Finding
 
-PAIRS = {name: {"pair": "cms"} for name in ("a", "b", "c")}
+PAIRS = {name: {"pair": "cms", "nodes": []} for name in ("a", "b", "c")}
 
 
 @pytest.fixture
@@ -37,6 +37,18 @@ def drills(pure, monkeypatch):
 def test_one_after_another(drills):
     assert drills.at_sites({}, PAIRS) == {name: {"error": None, "moves": []} for name in "abc"}
     assert drills.done == [("failover", name, {"drill": True, "force": False}) for name in "abc"]
+
+
+def test_the_masters_own_site_is_fenced_when_all_others_have_ended(drills, monkeypatch):
+    monkeypatch.setattr(drills.own_host, "find", lambda _, pair: pair is PAIRS["a"] and "h1")
+    drills.at_sites({}, PAIRS, by_fencing=True, batch=3)
+    assert [site for _, site, _ in drills.done][2:] == ["a"]
+
+
+def test_a_dry_run_looks_at_every_site_and_needs_no_lock(drills):
+    drills.wrong["a"], drills.busy["b"] = "refused", "somebody is at work"
+    drills.plan_at_sites({}, PAIRS, by_fencing=True, force=False)
+    assert sorted(drills.done) == [("fence", name, {"confirm": False}) for name in "abc"]
 
 
 def test_by_fencing(drills):

@@ -21,13 +21,25 @@ def answers(pure):
     return pure("master.answers")
 
 
-@pytest.mark.parametrize("function", facts.functions())
+GOOD_ANSWERS = {
+    "cmha_needs.names": {"reach": facts.NEEDS["reach"], "listening": None},
+    "crm.status": {
+        "nodes": {"cms1": facts.FLAGS},
+        "resources": {
+            "cm": {"nodes": ["cms1"], "failed": False, "role": "Started", "pending": None}
+        },
+    },
+    **{function: facts.answer(function) for function in facts.functions()},
+}
+
+
+@pytest.mark.parametrize("function", GOOD_ANSWERS)
 def test_what_a_good_host_says_comes_in(answers, function):
-    assert answers.problem(function, facts.answer(function)) is None
+    assert answers.problem(function, GOOD_ANSWERS[function]) is None
 
 
 def test_every_shape_has_a_good_answer(answers):
-    assert sorted(facts.functions()) == sorted(answers.SHAPES)
+    assert sorted(GOOD_ANSWERS) == sorted(answers.SHAPES)
 
 
 @pytest.mark.parametrize("function", ["cmha_host.fitness", "cmha_host.health", "cmha_host.pending"])

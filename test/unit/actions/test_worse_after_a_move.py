@@ -1,0 +1,96 @@
+"""A move after which clients or agents fare worse than before goes back."""
+
+import pytest
+from facts import NEEDS
+from masters import PAIR
+
+from _cmha.actions import clients
+from _cmha.actions.failover import failover
+from _cmha.cloudera import client_check
+from _cmha.master.client import HostError
+
+BEHIND = {**PAIR, "clients": {"host": "cm.example.com", "port": 7180, "role": "server"}}
+MGMT = {**PAIR, "pair": "mgmt", "role": "agent", "nodes": [{"id": "m1"}, {"id": "m2"}]}
+REFUSED = {"admission": {"refusal": "unknown ca"}}
+CUT_OFF = {"reach": {"fault": "no answer"}}
+STAYS, GOES_BACK = (["cms2"], []), (["cms1"], ["client-address-not-served"])
+
+
+@pytest.fixture
+def statuses(pair, master, clock, monkeypatch):
+    """By node, the status of its login page."""
+    by_node = {"cms1": 200, "cms2": 200}
+    monkeypatch.setattr(client_check, "_get", lambda *_, **__: (by_node[pair.where[0]], ""))
+    monkeypatch.setattr(clients, "time", clock)
+    return by_node
+
+
+def outcome(pair, outline, **options):
+    done = failover({}, "east", outline, **options)
+    return pair.where, [each.code for each in done.get("findings", ())]
+
+
+@pytest.mark.parametrize("asker", ["master", "hosts"])
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        (200, 403, GOES_BACK),
+        (200, 401, GOES_BACK),
+        (302, 400, GOES_BACK),
+        (403, 403, STAYS),
+        (403, 200, STAYS),
+        (200, 302, STAYS),
+        (200, 429, STAYS),
+    ],
+)
+def test_only_a_new_refusal_of_clients_takes_a_move_back(  # noqa: PLR0917
+    statuses, pair, monkeypatch, asker, before, after, expected
+):
+    statuses.update(cms1=before, cms2=after)
+    if asker == "hosts":
+        fault = client_check.fault
+        monkeypatch.setattr(client_check, "fault", lambda *_, **__: "no connection")
+        pair.answers["cmha_clients.ask"] = lambda _, times, **address: {
+            "fault": fault(client_check.Address(**address))
+        }
+    assert outcome(pair, BEHIND) == expected
+
+
+@pytest.mark.parametrize(
+    ("outline", "force", "expected"),
+    [(PAIR, False, GOES_BACK), (PAIR, True, STAYS), (BEHIND, False, STAYS)],
+)
+def test_the_targets_own_client_decides_only_without_a_client_address(
+    statuses, pair, outline, force, expected
+):
+    pair.answers["cmha_move.move"] = lambda host, *words, **named: {
+        **pair.move(host, *words, **named),
+        **({"refusal": "HTTP status 403"} if host == "h2" else {}),
+    }
+    assert outcome(pair, outline, force=force) == expected
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        (({}, {}), (REFUSED, REFUSED), GOES_BACK),
+        (({}, None), (CUT_OFF, None), GOES_BACK),
+        (({}, {}), ({}, {}), STAYS),
+        ((REFUSED, REFUSED), (REFUSED, REFUSED), STAYS),
+        (({}, {}), (CUT_OFF, {}), STAYS),
+        (({}, {}), (None, None), STAYS),
+    ],
+)
+def test_only_a_server_that_newly_shuts_out_all_agents_takes_a_move_back(
+    statuses, pair, before, after, expected
+):
+    """What the two hosts of the Management Service meet; ``None`` for one that is down."""
+
+    def health(host, known):
+        met = dict(zip(("m1", "m2"), before if pair.where == ["cms1"] else after))
+        if host not in met:
+            return pair.health(host, known)
+        return HostError("no answer") if met[host] is None else {"needs": {**NEEDS, **met[host]}}
+
+    pair.answers["cmha_host.health"] = health
+    assert outcome(pair, {**BEHIND, "agents": [MGMT]}) == expected
