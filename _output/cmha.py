@@ -63,7 +63,14 @@ def lines(data):
     warnings = repeated_lines.merge(data.get("warnings", []))
     first += [(f"warning: {line}", "poor") for line in warnings]
     first = [(ages.shorten_since(line), health) for line, health in first]
-    return first + _REPORTS[data["report"]](data)
+    found = first + _REPORTS[data["report"]](data)
+    if data.get("test") is True and not first:
+        found.append(("this was a dry run; leave out test=True to act", None))
+    return found
+
+
+def _notes(done, indent=""):
+    return [(f"{indent}{note}", "poor") for note in done.get("notes", ())]
 
 
 def _printed(line):
@@ -141,6 +148,8 @@ def _status(data):
             found += [(f"      {_host(*each)}", None) for each in report["hosts"].items()]
             found += [(f"      {line}", None) for line in _changed(report.get("served", {}))]
             found += [(f"      {line}", None) for line in _fencing(report["fencing"])]
+    if data.get("verbose") and "version" in data:
+        found.append((f"cmha {data['version']} on this master", None))
     return found + _next(data)
 
 
@@ -149,26 +158,34 @@ def _next(data):
 
 
 def _recover(data):
+    """A plan begins with how the pair is. After steps were taken, that comes last."""
     found = []
     for site, pair, done in _pairs(data):
-        service = done["service"]
-        where = " and ".join(service["seen"] or service["nodes"])
-        works = f"works on {where}" if where else "works"
-        how = works if done["is_served"] else "doesn't work"
-        if not done["is_served"] and service["seen"] and _lacks_roles(service):
-            how = f"runs on {where}, and has no role yet"
-        idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
-        found.append(
-            (
-                f"{site} {pair} is {done['health']}: {service['resource']} {how}{idle}",
-                done["health"],
-            )
-        )
-        found += [(f"  found: {line}", None) for line in done["happened"]]
-        found += [(f"  {number}. {step}", None) for number, step in enumerate(done["steps"], 1)]
-        found += [(f"  {done['error']}", "bad")] if done["error"] else []
+        story = [(f"  found: {line}", None) for line in done["happened"]] + _notes(done, "  ")
+        story += [(f"  {number}. {step}", None) for number, step in enumerate(done["steps"], 1)]
+        story += [(f"  {done['error']}", "bad")] if done["error"] else []
+        state = f"{done['health']}: {_how_it_serves(done)}"
+        if data.get("confirmed") and story:
+            found += [
+                (f"{site} {pair}:", None),
+                *story,
+                (f"{site} {pair} is {state}", done["health"]),
+            ]
+        else:
+            found += [(f"{site} {pair} is {state}", done["health"]), *story]
         found += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
     return found + _next(data)
+
+
+def _how_it_serves(done):
+    service = done["service"]
+    where = " and ".join(service["seen"] or service["nodes"])
+    works = f"works on {where}" if where else "works"
+    how = works if done["is_served"] else "doesn't work"
+    if not done["is_served"] and service["seen"] and _lacks_roles(service):
+        how = f"runs on {where}, and has no role yet"
+    idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
+    return f"{service['resource']} {how}{idle}"
 
 
 def _lacks_roles(service):
@@ -308,6 +325,8 @@ def _failover(data):
         return []
     found = [(f"cleared {each}, which an earlier move had left", None) for each in data["cleared"]]
     found += [(line, "poor") for line in data.get("overridden", ())]
+    if data.get("steps"):
+        return found + _dry_run(data)
     found += [
         (
             f"{data['resource']} moved from {move['from']} to {move['to']}; outage "
@@ -326,6 +345,11 @@ def _failover(data):
     if not data["moves"] and not data["error"]:
         found.append((f"{data['resource']} is there already; nothing was moved", "good"))
     return found
+
+
+def _dry_run(data):
+    passed = "the checks of both hosts and Pacemaker's forecast allow it; nothing was touched. The steps:"
+    return [(passed, "good"), *((f"  {step}", None) for step in data["steps"])]
 
 
 def _for_clients(seen):
@@ -355,7 +379,7 @@ def _patch(data):
         away = f"; outage {done['away_seconds']} s" if done["away_seconds"] else ""
         line = done["error"] or done["next"] + away
         found.append((f"{site} {pair}: {line}", "bad" if done["error"] else "good"))
-        found += [(f"  {note}", "poor") for note in done.get("notes", ())]
+        found += _notes(done, "  ")
         for host, each in done["hosts"].items():
             found += _patch_of_host(host, each, data.get("verbose"))
         found += [(f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)]
@@ -379,7 +403,7 @@ def _patch_of_host(host, seen, is_verbose):
 def _rejoin(data):
     if "host" not in data:
         return []
-    found = [(data["next"], None)] if data["next"] else []
+    found = _notes(data) + ([(data["next"], None)] if data["next"] else [])
     if data["done"] and not data["error"]:
         found.append((f"{data['host']} is in its cluster", "good"))
     found += [(line, "good") for line in data["done"]] or [_where(data["service"])]
@@ -417,8 +441,10 @@ def _where(service):
 def _fence(data):
     if not data.get("host"):
         return []
+    if data.get("steps"):
+        return _notes(data) + _dry_run(data)
     found = [(line, "good") for line in data["done"]] or [_where(data["service"])]
-    return found + ([(data["next"], None)] if data["next"] else [])
+    return _notes(data) + found + ([(data["next"], None)] if data["next"] else [])
 
 
 def _stepwise(data):
@@ -450,10 +476,13 @@ def _sites(data):
 
 
 def _help(data):
+    if "text" in data:
+        more = f"cmha {data['version']}; docs/commands.md has more"
+        return [(line, None) for line in [*data["text"].splitlines(), "", more]]
     if "commands" not in data:
         return []
     rows = _columns([(f"salt-run {usage}", does) for usage, does in data["commands"].items()])
-    more = "salt-run -d cmha.NAME shows a command's arguments"
+    more = f"cmha {data['version']}; salt-run cmha.help NAME explains a command"
     return [(line, None) for line in [*rows, "", more]]
 
 

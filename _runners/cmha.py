@@ -5,8 +5,11 @@ change; and what one has done there: a failover, a host's return, the end of a p
 All of it goes by Salt jobs. What is printed for people is data in every other format (``--out=json``); its
 ``retcode`` is the exit code of ``salt-run``. Its ``findings`` are all that is wrong, each with a code: see
 docs/commands.md.
+
+A command's docstring is its help for administrators. ``master/command_help.py`` adds the common arguments.
 """
 
+import difflib
 import inspect
 import logging
 
@@ -31,12 +34,12 @@ from _cmha.actions import restart as cmha_restart
 from _cmha.actions import status as cmha_status
 from _cmha.corosync import authkey as cmha_key
 from _cmha.master import arguments as cmha_typed
-from _cmha.master import caller, fileserver, terminal
+from _cmha.master import caller, command_help, fileserver, terminal
 from _cmha.master import lookup as cmha_known
 from _cmha.master import site_cache as cmha_memory
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.util import printable, salt_internals
+from _cmha.util import printable, release, salt_internals
 from _cmha.util.findings import ERROR, Finding, from_line, lines, summarize
 
 log = logging.getLogger(__name__)
@@ -77,8 +80,7 @@ def _typed(function):
     """
     _COMMANDS.append(function)
     own = inspect.signature(function)
-    known = list(own.parameters)
-    needed = [name for name, each in own.parameters.items() if each.default is each.empty]
+    known, needed = command_help.list_arguments(function), command_help.list_needed(function)
 
     def called(*positional, **named):
         terminal.prepare_exit(__opts__)
@@ -86,7 +88,7 @@ def _typed(function):
         words = cmha_typed.typed_words(__opts__, function.__name__)
         if __opts__.get("__cli") != "salt-run" or "__pub_user" in passed:
             words = positional
-            positional, named = cmha_typed.as_typed(own.parameters, positional, named)
+            positional, named = cmha_typed.as_typed(known, positional, named)
         if named.get("test") is False:
             passed["test"] = named.pop("test")
         token = caller.passed.set(passed)
@@ -101,6 +103,9 @@ def _typed(function):
             __opts__, function.__name__, known, positional, named
         )
         named, twice = cmha_typed.with_repeated(function.__name__, words, named)
+        pair = _pair_in_place_of_site(function.__name__, known, positional, named)
+        if pair:
+            positional, named = (), {**named, "pair": pair}
         line = cmha_typed.misunderstood(function.__name__, known, needed, positional, named)
         typed = cmha_typed.verbatim(
             __opts__, function.__name__, known, {**dict(zip(known, positional)), **named}
@@ -113,6 +118,13 @@ def _typed(function):
             line = cmha_typed.misplaced(unnamed, known, lambda: cmha_memory.recall(__opts__))
         if line:
             return _bad_argument(function.__name__, line)
+        if pair and "confirm" in known and typed.get("site") is None:
+            opts = _opts(typed.get("saltenv"), typed.get("pillarenv"))
+            unclear = dispatch.why_site_is_needed(opts, pair)
+            if unclear:
+                return reports.failure(function.__name__, *unclear)
+        if typed.pop("test", False):
+            return {**_run(function, {**typed, "confirm": False}), "test": True}
         return _run(function, typed)
 
     # As Salt sees it, all of them can be left out, and there may be others
@@ -123,8 +135,19 @@ def _typed(function):
     called.__signature__ = own.replace(
         parameters=[*every, inspect.Parameter("others", inspect.Parameter.VAR_KEYWORD)]
     )
-    called.__name__, called.__doc__ = function.__name__, function.__doc__
+    called.__name__, called.__doc__ = function.__name__, command_help.to_docstring(function)
     return called
+
+
+def _pair_in_place_of_site(name, known, positional, named):
+    """The first word, if it names a pair and no site: ``status cms`` reads as ``restart cms`` does."""
+    takes_both = known[0] == "site" and "pair" in known
+    if not takes_both or len(positional) != 1 or "pair" in named:
+        return None
+    word = cmha_typed.first_word(__opts__, name, positional[0])
+    opts = _opts(named.get("saltenv"), named.get("pillarenv"))
+    with terminal.keep_stdout_clear(__opts__, name):
+        return word if word and cmha_known.is_only_a_pair(opts, word, "confirm" in known) else None
 
 
 def _with_exit_code(report):
@@ -156,25 +179,12 @@ def _run(function, arguments):
 @_typed
 def sites(only=None, saltenv=None, pillarenv=None, site=None):
     """
-    Find the sites, check their pillars, and see whether their hosts answer.
+    List the sites, check their pillars, and see whether their hosts answer.
 
-    Pillars are compiled here on the master, so that nothing of them enters a job's return.
-
-    site, only
-        A list of names of sites, or of globs; or one of them. The default is all.
-    saltenv
-        The environment of this master that has the formula. The default is the master's own setting of this
-        name, then ``base``, then the only one that has it.
-    pillarenv
-        The environment of pillar; the default is the master's own setting, then all of them, as Salt has it.
-
-    Returns a mapping: ``sites``, a list as ``cmha_site.site`` makes it, without the settings, and
-    ``errors``, a list of lines that each say what is wrong, where, and what to do; with these also
-    ``retcode``, which is 1. A site with an error isn't in ``sites``.
+    only
+        An older name for site.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.sites
         salt-run cmha.sites site=east
@@ -250,13 +260,18 @@ def orchestration(  # noqa: PLR0917
 
 def orchestrate(*_, **__):
     """
-    Says what to type: the orchestration is no function of this runner.
+    Set sites up, and apply changes. The orchestration checks the hosts, builds or changes each
+    pair as pillar describes it, and verifies the service. It is typed with state.orch.
+
+    This command acts at once. With test=True it only shows what it would do, as cmha.plan does.
+
+    pillar
+        cmha_only limits the run to some sites, or to one pair.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run state.orch cmha.orchestrate
+        salt-run state.orch cmha.orchestrate pillar='{cmha_only: {sites: [east], pair: cms}}'
     """
     terminal.prepare_exit(__opts__)
     line = "nothing was done; did you mean salt-run state.orch cmha.orchestrate?"
@@ -266,27 +281,13 @@ def orchestrate(*_, **__):
 @_typed
 def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
     """
-    Check that the hosts are ready, before anything is touched. The orchestration does it first.
-
-    Every host has to answer. The other checks, and which of them pillar may ignore, are in
-    docs/codes.md. Gives the hosts cmha's modules where theirs are others, and touches nothing else.
-
-    site
-        Name of a site, or a glob; the default is all.
-    pair
-        Name of a pair; the default is all.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``sites`` (by name, the pairs that were looked at), ``errors`` and ``warnings``, lists
-    of lines; ``retcode`` 1 when there is an error.
+    Check that the hosts are ready for the orchestration. The orchestration begins with the same
+    checks. Hosts that have other versions of cmha's modules get the master's.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.preflight
-        salt-run cmha.preflight site=east pair=cms --out=json
+        salt-run cmha.preflight site=east pair=cms
     """
     opts = _opts(saltenv, pillarenv)
     seen = cmha_fit.preflighted(opts, cmha_typed.names(site), pair)
@@ -297,27 +298,14 @@ def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
 @_typed
 def export(site=None, secrets=False, saltenv=None, pillarenv=None, pair=None):
     """
-    Print the live clusters' configuration as pillar data: what stands, or could stand, under
-    ``cmha:pairs:…:pacemaker``.
+    Print the configuration of the running clusters as pillar data.
 
-    site
-        Name of a site, or a glob; the default is all.
-    pair
-        Name of a pair; the default is all.
     secrets
-        Show secrets, and don't mask them. They then go to the master's job cache.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping by site, in it by pair; and, where something is wrong, ``errors``, a list of lines, and
-    ``retcode`` 1.
+        True prints passwords unmasked. They then stay in the master's job cache.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.export site=east
-        salt-run --out=json cmha.export
     """
     opts = _opts(saltenv, pillarenv)
     found = _now(opts, cmha_typed.names(site))
@@ -350,26 +338,21 @@ def adopt(  # noqa: PLR0917
     node, site="main", pair=None, peer=None, resource=None, saltenv=None, pillarenv=None
 ):
     """
-    Print the pillar of a pair that somebody else has set up: YAML that is ready to save. Secrets are left
-    out. Gives the hosts cmha's modules where they have none, and touches nothing else.
+    Print the pillar of a pair that was set up without cmha. Secrets are left out. The hosts need no
+    pillar, and only get cmha's modules.
 
     node
-        Minion id of one of the pair's hosts. It needs no pillar.
-    site, pair
-        Their names in the pillar; the pair's default is ``cms`` or ``mgmt``.
+        The minion id of one of the pair's hosts.
+    site
+        The site's name in the printed pillar. The default is main.
+    pair
+        The pair's name in the printed pillar. The default is cms or mgmt.
     peer
-        Minion id of the other host; needed where it isn't like the name of its node.
+        The other host's minion id, if that differs from its node name.
     resource
-        The primitive that runs the service; needed where neither its name nor its agent says so.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``pillar``; ``notes``, a list of lines on what is left out; ``yaml``, both as a file;
-    ``errors``, a list of lines; ``retcode`` 1 when there is an error.
+        The primitive that runs the service, if neither its name nor its agent is Cloudera's.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.adopt cms1 site=east > /srv/pillar/sites/east.sls
     """
@@ -384,28 +367,17 @@ def adopt(  # noqa: PLR0917
 @_typed
 def status(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
     """
-    Show whether each pair would survive a crash: one screen for all sites. Changes no cluster.
+    Show whether each pair would survive a crash. The exit code is 0 if all pairs are good, 1 if a
+    service runs but something is wrong, and 2 if a service is down, runs twice, or can't be asked.
 
-    site
-        Name of a site, or a glob; the default is all.
-    pair
-        Name of a pair; the default is all.
-    saltenv, pillarenv
-        See ``sites``.
     verbose
-        ``True`` also prints since when each host is up, its versions of Corosync and Pacemaker, the fence
-        devices and the last fencing of each node.
-
-    Returns a mapping: ``sites``, by site and pair what ``cmha_status.judge`` describes; ``errors``, a list of
-    lines; ``retcode``: 0 all is well; 1 the services run, but something isn't as it should be; 2 a service
-    doesn't run on exactly one host, or nobody can tell.
+        True shows every finding, the fence devices, each host's boot time and versions, and cmha's
+        version.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.status
-        salt-run cmha.status site=east --out=json
+        salt-run cmha.status cms
         salt-run cmha.status site='eu-*' verbose=True
     """
     opts = _opts(saltenv, pillarenv)
@@ -417,22 +389,13 @@ def history(site=None, pair=None, since="7d"):
     """
     List what has happened: failovers, drills, fencings, and changes.
 
-    site
-        Name of a site, or a glob; the default is all.
-    pair
-        Name of a pair; the default is all.
     since
-        A duration (``12h``, ``7d``, ``1y``), a date in UTC (``2026-03-01``), or ``all``.
-
-    Returns a mapping: ``entries``, the oldest first, see docs/history.md; ``since``; ``errors`` and
-    ``warnings``, lists of lines; ``retcode`` 1 when there is an error.
+        A duration (12h, 7d, 1y), a date in UTC (2026-03-01), or all. The default is 7d.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.history
-        salt-run cmha.history site=east pair=cms since=1y --out=json
+        salt-run cmha.history site=east pair=cms since=1y
     """
     return cmha_history.report(
         _opts(None, None), cmha_typed.names(site), cmha_typed.name(pair), since
@@ -442,21 +405,13 @@ def history(site=None, pair=None, since="7d"):
 @_typed
 def metrics(site=None, path=None, saltenv=None, pillarenv=None):
     """
-    Print status as metrics for Prometheus, or write them to a file.
+    Print status as metrics for Prometheus, or write them to a file. The exit code is 0 even if a
+    pair is bad.
 
-    site
-        Name of a site, or a glob; the default is all.
     path
         A file on the master, for node_exporter's textfile collector. It is replaced in one step.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``text``, the metrics, or ``path`` and ``warnings``; and ``errors``. ``retcode`` is 1
-    only when there are no metrics: what is wrong with pairs and pillar is in them.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.metrics
         salt-run cmha.metrics path=/var/lib/prometheus/node-exporter/cmha.prom
@@ -470,17 +425,9 @@ def report(path=None, site=None, saltenv=None, pillarenv=None):
     Write status and history as one page of HTML.
 
     path
-        A file on the master, which is replaced in one step. The default is in the master's ``cachedir``.
-    site
-        Name of a site, or a glob; the default is all.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``path``, ``warnings`` and ``errors``; ``retcode`` 1 when the file wasn't written.
+        A file on the master. The default is cmha-report.html in the master's cachedir.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.report
         salt-run cmha.report path=/var/www/html/cmha.html site='eu-*'
@@ -491,25 +438,13 @@ def report(path=None, site=None, saltenv=None, pillarenv=None):
 @_typed
 def plan(site=None, pair=None, saltenv=None, pillarenv=None):
     """
-    Show what the orchestration would change: on every host and in every cluster, and what the clusters would
-    do then. Touches nothing.
-
-    site
-        Name of a site, or a glob; the default is all.
-    pair
-        Name of a pair; the default is all.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``sites``, by site and pair what ``cmha_plan.plans`` describes; ``errors`` and
-    ``warnings`` (preflight's), lists of lines; ``retcode`` 1 when there is an error.
+    Show what the orchestration would change. The plan covers each host and each cluster, and says
+    whether a service would stop or move.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.plan
-        salt-run cmha.plan site=east pair=cms --out=json
+        salt-run cmha.plan site=east pair=cms
     """
     return cmha_plan.report(_opts(saltenv, pillarenv), cmha_typed.names(site), pair)
 
@@ -522,27 +457,20 @@ def recover(  # noqa: PLR0917
     site=None, pair=None, is_off=None, use=None, confirm=False, saltenv=None, pillarenv=None
 ):
     """
-    Bring the service back, and then the standby, by the shortest safe way. Does nothing at a good site.
+    Bring the service back, and then the standby, by the shortest safe way. Run it after any outage:
+    it says what has happened, and does nothing at a good site.
 
-    site, pair
-        See ``status``.
     is_off
-        A node of which you have seen that it has no power, or several with commas between them.
+        A host that you have seen to be without power, or several with commas between them. If such
+        a host is on after all, the service may run twice.
     use
-        A node that somebody has taken out with ``leave``, and that may serve all the same.
-    confirm
-        Do it. Without it only what has happened and the steps are listed.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``sites``, by site and pair what docs/commands.md describes; ``next``, by site;
-    ``errors``; ``retcode`` 0 if clients are served, and nothing more can be done from here.
+        A host that should come back, though somebody took it out with cmha.leave or its patch has
+        failed.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.recover
+        salt-run cmha.recover cms confirm=True
         salt-run cmha.recover site=east is_off=cms2 confirm=True
     """
     wrong = confirm and cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))
@@ -567,41 +495,29 @@ def failover(  # noqa: PLR0917
     batch=1,
     fail_fast=1,
     force=False,
+    confirm=True,
 ):
     """
-    Move a pair's service to its other node, or run a drill. Verifies that it is active there and stopped
-    where it was. No constraint is left behind; one that an interrupted move has left is cleared first.
+    Move a pair's service to its other node, or run a drill. The service is down for one stop and
+    one start. cmha refuses if the other node couldn't take over, and moves the service back if it
+    doesn't work there.
 
-    It is refused when the target can't take over, or Pacemaker says beforehand that it wouldn't go there.
-
-    pair
-        Name of the pair.
     to
-        Name or minion id of the node; the default is the one where the service isn't.
+        The node to move to. The default is the standby.
     site
-        Name of the site; needed when several have such a pair. A drill takes several: a glob, or a list.
+        The site's name, if several sites have that pair. A drill also takes a glob or a list.
     drill
-        ``True`` moves it back afterwards. ``fence`` moves nothing: the node where the service is gets fenced,
-        see ``fence``, and the other takes over, as after a crash.
-    saltenv, pillarenv
-        See ``sites``.
-    batch
-        Of a drill at several sites, how many are begun at once: a number, or a percentage.
-    fail_fast
-        After so many of these have gone wrong, no other is begun. With ``False`` all are.
+        True moves the service there and back. fence cuts the power of the active host, so that the
+        standby takes over as after a crash.
     force
-        Move it whatever cmha foresees of the target. If it doesn't work there, it still moves back.
-
-    Returns a mapping: ``site``, ``pair``, what ``cmha_failover.failover`` (with ``drill=fence``
-    ``cmha_fence.drill``) describes, and ``retcode`` 1 when something went wrong. With a glob: ``pair``,
-    ``sites`` (the same by site), ``not_begun`` (a list of sites), ``errors`` and ``retcode``.
+        True moves the service even if cmha's checks say that it won't work on the other node.
+    confirm
+        Not needed. False is the same as test=True.
 
     CLI Example:
 
-    .. code-block:: bash
-
+        salt-run cmha.failover cms test=True
         salt-run cmha.failover cms
-        salt-run cmha.failover cms to=cms2 site=east
         salt-run cmha.failover mgmt drill=True
         salt-run cmha.failover cms drill=fence
         salt-run cmha.failover cms site='eu-*' drill=True batch=2
@@ -619,14 +535,19 @@ def failover(  # noqa: PLR0917
     if drill == "fence" and force:
         return _bad_argument("failover", "drill=fence takes no force: a fencing has no way back")
     if drill in (True, "fence") and not to and at_several:
-        return dispatch.run_drills(opts, site, pair, drill == "fence", {**pace, "force": force})
+        return dispatch.run_drills(
+            opts, site, pair, drill == "fence", {**pace, "force": force}, confirm=confirm
+        )
+    dry_run = {} if confirm else {"confirm": False}
     if drill == "fence":
         if to:
             error = "drill=fence takes no to: the node is fenced where the service runs"
             return _bad_argument("failover", error)
-        return dispatch.run_on_pair(opts, "fence", cmha_fence.drill, site, pair)
+        return dispatch.run_on_pair(opts, "fence", cmha_fence.drill, site, pair, **dry_run)
     work = cmha_failover.failover
-    return dispatch.run_on_pair(opts, "failover", work, site, pair, to=to, drill=drill, force=force)
+    return dispatch.run_on_pair(
+        opts, "failover", work, site, pair, to=to, drill=drill, force=force, **dry_run
+    )
 
 
 @_typed
@@ -634,28 +555,15 @@ def pause(  # noqa: PLR0917
     pair, reason=None, site=None, confirm=False, saltenv=None, pillarenv=None, stop=False
 ):
     """
-    Have Pacemaker leave a pair's service alone, for planned work. Nothing fails over until ``resume``.
-    Neither highstate nor the orchestration ends a pause.
+    Have Pacemaker leave a pair's service alone, for planned work. Nothing fails over until
+    cmha.resume. Neither highstate nor the orchestration ends a pause.
 
-    pair
-        Name of the pair.
     reason
         Any text. Status shows it, with who has paused and when.
-    site
-        Name of the site; needed when several have such a pair.
-    confirm
-        Do it. Without it only the steps are listed.
-    saltenv, pillarenv
-        See ``sites``.
     stop
-        Also stop the service, with its roles. ``resume`` starts it again.
-
-    Returns a mapping: ``site``, ``pair``; ``steps``, lines on what is, or would be, done; ``next``, a line on
-    what to do now; ``error``, a line, or ``None``; ``retcode`` 1 when there is one.
+        True also stops the service, with its roles. cmha.resume starts it again.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.pause cms reason='upgrade to 7.13' confirm=True
     """
@@ -669,22 +577,14 @@ def resume(  # noqa: PLR0917
     pair, site=None, confirm=False, force=False, saltenv=None, pillarenv=None
 ):
     """
-    End a pause, or a maintenance mode that was set by hand. A service that is stopped is then started.
+    End a pause, or a maintenance mode that was set by hand. Pacemaker then starts the service if it
+    is stopped. cmha refuses if Pacemaker would stop or move a running service, or if the service
+    wouldn't work on one of the hosts.
 
-    It is refused when Pacemaker would stop or move the service, or the hosts don't fit each other.
-
-    pair, site, confirm
-        See ``pause``.
     force
-        Resume in spite of a refusal.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns what ``pause`` does.
+        True ends the pause in spite of a refusal.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.resume cms
         salt-run cmha.resume cms confirm=True
@@ -696,21 +596,15 @@ def resume(  # noqa: PLR0917
 @_typed
 def restart(pair, site=None, confirm=False, saltenv=None, pillarenv=None, force=False):  # noqa: PLR0917
     """
-    Restart a pair's service on the host where it runs. Verifies that it answers again.
+    Restart a pair's service on the host where it runs. cmha waits until the service answers again.
+    If the start fails, the service fails over.
 
-    pair, site, confirm
-        See ``pause``.
-    saltenv, pillarenv
-        See ``sites``.
     force
-        Restart it whatever cmha foresees of its start.
-
-    Returns what ``pause`` does.
+        True restarts the service even if cmha's checks say that it won't start again.
 
     CLI Example:
 
-    .. code-block:: bash
-
+        salt-run cmha.restart cms
         salt-run cmha.restart cms confirm=True
     """
     opts, work = _opts(saltenv, pillarenv), cmha_restart.restart
@@ -733,37 +627,26 @@ def patch(  # noqa: PLR0917
     verbose=False,
 ):
     """
-    Patch and reboot the hosts of each pair, the standby first. The service moves once. After a failure or an
-    interruption, the same command continues.
+    Patch and reboot the hosts of each pair, the standby first. The service moves once. After a
+    failure or an interruption, the same command continues.
 
-    site, pair
-        See ``status``.
     state
-        A state file to apply. The default is ``pkg.upgrade``, without Cloudera's packages and pinned ones.
+        A state file to apply. By default all packages are upgraded, except Cloudera's and pinned
+        ones.
     reboot
-        Whether a patched host reboots: ``always``, ``never``, or ``auto``, which asks the distribution.
+        Whether a patched host reboots: always, never, or auto. The default, auto, asks the
+        distribution.
     keep
-        More packages that stay as they are: names or globs.
+        More packages to hold back: names or globs.
     verbose
-        Name all packages.
+        True names all packages, not only the first few.
     back
-        Move the service back at the end.
-    batch, fail_fast
-        See ``failover``.
-    confirm
-        Do it. Without it only the waiting packages and the steps are listed.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``sites``, by site and pair what docs/commands.md describes; ``not_begun`` and
-    ``errors``, lists of lines; ``retcode`` 1 when something went wrong.
+        True moves the service back at the end, which is a second outage.
 
     CLI Example:
 
-    .. code-block:: bash
-
-        salt-run cmha.patch
-        salt-run cmha.patch site=east back=True confirm=True
+        salt-run cmha.patch site=east
+        salt-run cmha.patch site=east confirm=True
     """
     pace = {"batch": batch, "fail_fast": fail_fast}
     wrong = cmha_only.wrong_pace(pace)
@@ -789,28 +672,15 @@ def patch(  # noqa: PLR0917
 @_typed
 def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None, force=False):  # noqa: PLR0917
     """
-    Take a host out of its cluster, to patch, repair or reboot it. Its peer serves meanwhile: if the
-    service runs on the host, it moves there first. ``rejoin`` takes the host back.
+    Take a host out of its cluster, to patch, repair or reboot it. If the service runs on that host,
+    it first moves to the other one. cmha refuses if the other host couldn't serve alone.
+    cmha.rejoin brings the host back.
 
-    It is refused when the peer couldn't take the service over.
-
-    node
-        Minion id of the host, or the name of its node.
-    site
-        Name of the site; needed when several have such a node.
-    confirm
-        Do it. Without it only the steps are listed.
-    saltenv, pillarenv
-        See ``sites``.
     force
-        Leave whatever cmha foresees of the peer. If the service doesn't work there, it still moves back.
-
-    Returns a mapping: ``site``, ``pair``, what ``cmha_leave.leave`` describes, and ``retcode`` 1 when
-    something is wrong.
+        True goes ahead even if cmha's checks say that the service won't work on the other host. If
+        the service then fails there, it moves back and the host stays in.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.leave cms1
         salt-run cmha.leave cms1 confirm=True
@@ -824,27 +694,13 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None, force=Fa
 @_typed
 def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None, verbose=False):  # noqa: PLR0917
     """
-    Bring a host back into its cluster. Shows whether the failover succeeded and what is known about the
-    cause. Confirmed, it starts Corosync and Pacemaker on the host, waits until both nodes are online, and
-    cleans up the failures.
+    Bring a host back into its cluster. cmha shows what is known of why the host was lost, starts
+    Corosync and Pacemaker there, waits until both nodes are online, and cleans up old failures.
 
-    node
-        Minion id of the host, or the name of its node.
-    site
-        Name of the site; needed when several have such a node.
-    confirm
-        Start it. Without it nothing is touched: the guide wants a person to look first.
-    saltenv, pillarenv
-        See ``sites``.
     verbose
-        Print ten lines of each of the host's logs, not ten in all.
-
-    Returns a mapping: ``site``, ``pair``, what ``cmha_rejoin.rejoin`` describes, and ``retcode`` 1 when
-    something is wrong.
+        True prints ten lines of each of the host's logs, not ten in all.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.rejoin cms2
         salt-run cmha.rejoin cms2 confirm=True
@@ -859,31 +715,16 @@ def fence(  # noqa: PLR0917
     node, site=None, confirm=False, is_off=False, saltenv=None, pillarenv=None
 ):
     """
-    Have Pacemaker fence a node, or confirm that it is off. It is the proof that fencing works, and the end
-    of a host that hangs. The host is power-cycled without a shutdown.
+    Have Pacemaker fence a node, or confirm that it is off. Fencing cuts the host's power without a
+    shutdown: use it to test a fence device, or to reset a host that hangs. cmha refuses if no
+    working device can fence the node, or if the other node wouldn't take over.
 
-    It is refused when no device that answers could fence the node, or its peer wouldn't take the service
-    over.
-
-    node
-        Minion id of the host, or the name of its node.
-    site
-        Name of the site; needed when several have such a node.
-    confirm
-        Fence it. Without it nothing is touched.
     is_off
-        You have checked that the host has no power, and can't get it back. Its BMC died with it, so nobody
-        can fence it, and Pacemaker waits. With ``confirm=True`` Pacemaker is told so, and starts the service
-        on the other host. If the host is on after all, the service then runs on both.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``site``, ``pair``, what ``cmha_fence.fence`` describes, and ``retcode`` 1 when
-    something is wrong.
+        True fences nothing. It tells Pacemaker that a host which can't be fenced has no power, so
+        that the service starts on the other one. Check that first: if the host is on after all, the
+        service runs on both.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.fence cms2
         salt-run cmha.fence cms2 confirm=True
@@ -899,26 +740,13 @@ def clean(  # noqa: PLR0917
     pair, keep, site=None, confirm=False, saltenv=None, pillarenv=None
 ):
     """
-    Take a pair apart: Cloudera Manager goes on, without a cluster, on the host of your choice, and starts at
-    boot there again; the other host has neither.
+    Remove a pair's cluster. The service goes on running on one host, and starts at boot there.
+    Nothing fails over afterwards.
 
-    pair
-        Name of the pair.
     keep
-        Name or minion id of the node where the service goes on.
-    site
-        Name of the site; needed when several have such a pair.
-    confirm
-        Do it. Without it only the steps are listed.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``site``, ``pair``, what ``cmha_clean.clean`` describes, and ``retcode`` 1 when
-    something went wrong.
+        The node where the service goes on.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.clean cms keep=cms1
         salt-run cmha.clean cms keep=cms1 confirm=True
@@ -933,18 +761,12 @@ def clean(  # noqa: PLR0917
 @_typed
 def forget(site, saltenv=None, pillarenv=None):
     """
-    Remove a site that pillar doesn't name any more from ``status``. The site's hosts are not changed.
+    Drop a site from status after it was removed from pillar.
 
     site
-        Name of the site.
-    saltenv, pillarenv
-        See ``sites``.
-
-    Returns a mapping: ``error``, a line or ``None``, and ``retcode`` 1 when there is one.
+        The site's name.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.forget east
     """
@@ -973,28 +795,20 @@ def forget(site, saltenv=None, pillarenv=None):
 @_typed
 def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
     """
-    Make a key for Corosync and print it as pillar data. With it in the pillar of a site, or of one pair, its
-    traffic is encrypted.
-
-    It is printed, and not returned: what a runner returns stays in the master's job cache and goes over the
-    event bus. So it needs ``salt-run``, at whose standard output it comes.
+    Make a key for Corosync and print it as pillar data. With that key in its pillar, a site's
+    cluster traffic is encrypted. Only salt-run can print the key, which stays out of the job cache.
 
     major
-        The major version of the Corosync that shall read it: 1, 2 or 3. Each can read a key of 1 or 2.
+        The major version of Corosync: 1, 2 or 3, the default. Every version can read a key for 1 or
+        2.
     gpg
-        Encrypt it to this recipient, for Salt's ``gpg`` renderer.
+        Encrypt the key to this recipient, for Salt's gpg renderer.
     gnupghome
-        The directory of GPG's keys; the default is where Salt's ``gpg`` renderer looks.
+        The directory of GPG's keys. The default is /etc/salt/gpgkeys.
     generation
-        What ``major`` was called before.
-
-    Returns a mapping: ``retcode``, 1 when there is an ``error``, a line.
-
-    Source: ``corosync-keygen(8)``.
+        An older name for major.
 
     CLI Example:
-
-    .. code-block:: bash
 
         salt-run cmha.keygen > /srv/pillar/sites/east-key.sls
         salt-run cmha.keygen gpg=salt-master@example.com
@@ -1014,23 +828,35 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
 
 
 @_typed
-def help():
+def help(command=None):
     """
-    List the commands.
+    List the commands, or explain one. Also prints cmha's version.
 
-    Returns a mapping: ``commands``, what each does, by how it is typed.
+    command
+        A command's name, such as failover.
 
     CLI Example:
 
-    .. code-block:: bash
-
         salt-run cmha.help
+        salt-run cmha.help failover
     """
+    if command is not None:
+        return _explain(str(command).removeprefix("cmha."))
     commands = {
         "state.orch cmha.orchestrate": "Set sites up, and apply changes",
-        **terminal.summarize_commands(_COMMANDS),
+        **command_help.summarize(_COMMANDS),
     }
-    return reports.make("help", 0, commands=commands)
+    return reports.make("help", 0, version=release.VERSION, commands=commands)
+
+
+def _explain(name):
+    texts = {each.__name__: command_help.describe(each) for each in _COMMANDS}
+    texts["orchestrate"] = inspect.getdoc(orchestrate)
+    if name not in texts:
+        near = difflib.get_close_matches(name, texts, 1)
+        advice = f"did you mean {near[0]}?" if near else "salt-run cmha.help lists the commands"
+        return _bad_argument("help", f"cmha has no command {name}; {advice}")
+    return reports.make("help", 0, version=release.VERSION, command=name, text=texts[name])
 
 
 # --- helpers -------------------------------------------------------------------------------------

@@ -5,7 +5,7 @@ type.
 
 import difflib
 import re
-from collections.abc import Callable, Container, Iterable, Mapping
+from collections.abc import Callable, Container, Iterable
 
 import salt.utils.args
 
@@ -28,7 +28,7 @@ _OF_OTHER_CLIENTS = ("arg", "full_return", "print_event", "timeout")
 
 _LONGEST_REASON = 10_000
 
-_FLAGS = ("back", "confirm", "force", "is_off", "stop", "secrets", "verbose")
+_FLAGS = ("back", "confirm", "force", "is_off", "stop", "secrets", "test", "verbose")
 _WORDS = {**dict.fromkeys(_FLAGS, "True or False"), "drill": "True, False or fence"}
 
 
@@ -94,6 +94,13 @@ def verbatim(opts, function, known, options):
     return {**options, **{option: typed[option] for option in numbers}}
 
 
+def first_word(opts: dict, function: str, value: object) -> "str | None":
+    """The first argument without a name as it was typed, if its ``value`` can be one name."""
+    if type(value) in (int, float):
+        return dict(_typed_texts(opts, function, ["first"])).get("first", str(value))
+    return value if isinstance(value, str) else None
+
+
 def typed_words(opts: dict, function: str) -> list[str]:
     """The arguments as they were typed at ``salt-run``."""
     if opts.get("__cli") != "salt-run" or opts.get("fun") != f"cmha.{function}":
@@ -142,7 +149,7 @@ def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None
     return None
 
 
-def as_typed(parameters: Mapping, positional: Iterable, named: dict) -> tuple[list, dict]:
+def as_typed(parameters: Container[str], positional: Iterable, named: dict) -> tuple[list, dict]:
     """
     The arguments of another client, as ``salt-run`` would pass them. A schedule leaves ``drill=True`` as one
     word, a form of salt-api has only texts, and a reactor may add every default.
@@ -159,7 +166,7 @@ def as_typed(parameters: Mapping, positional: Iterable, named: dict) -> tuple[li
             named[name] = value
         else:
             unnamed.append(each)
-    for name in named.keys() & {*_WORDS, "batch", "fail_fast", "test"}:
+    for name in named.keys() & {*_WORDS, "batch", "fail_fast"}:
         if re.fullmatch(r"[Tt]rue|[Ff]alse|\d+", str(named[name])):
             named[name] = salt.utils.args.yamlify_arg(named[name])
     return unnamed, named
@@ -223,7 +230,8 @@ def mistyped(options, texts=()):
         The names of options that are no flags here.
     """
     site = options.get("site")
-    if isinstance(site, bool) or str(site) in _WORDS:
+    # test is a likely name for a site
+    if isinstance(site, bool) or str(site) in _WORDS.keys() - {"test"}:
         meant = f"did you mean {site if site in _WORDS else 'confirm'}=True?"
         return f"site is the name of a site, not {site} ({meant}); nothing was done"
     empty = [option for option, said in options.items() if said in ("", [])]

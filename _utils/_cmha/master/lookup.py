@@ -276,6 +276,22 @@ def sought(opts, only, kind, name, several=False):
     return known, there
 
 
+def is_only_a_pair(opts: dict, word: str, is_for_action: bool) -> bool:
+    """Whether a word names a pair, and no site. For a look, what this master has kept is good enough."""
+    recalled = cmha_memory.recall(opts)
+    if cmha_sites.is_glob(word) or any(cmha_sites.is_meant(site, [word]) for site in recalled):
+        return False
+    also = _hosts_of(recalled)
+    of_search = now(opts, None, also) if is_for_action else found(opts, None, also, doubted=())
+    sites = map(cmha_sites.name_in, of_search.minions.values())
+    if any(cmha_sites.is_meant(site, [word]) for site in sites):
+        return False
+    pairs = [
+        str(name) for each in of_search.minions.values() for name in mapping(each.get("pairs"))
+    ]
+    return word in pairs or word in names(_known_of(of_search, recalled), "pair")
+
+
 def _pairs_called(known, name):
     return [
         (site, pair)

@@ -5,12 +5,8 @@ from __future__ import annotations
 import atexit
 import contextlib
 import gc
-import inspect
 import logging
-import re
 import sys
-import textwrap
-from collections.abc import Callable, Iterable
 from typing import Any
 
 import yaml
@@ -26,7 +22,6 @@ DATA_COMMANDS = ("adopt", "export", "keygen", "metrics")
 _LOGGERS_OF_FINALIZERS = (
     "salt.runner", "salt.minion", "salt.utils.asynchronous", "salt.utils.event", "salt.transport.tcp",
 )  # fmt: skip
-_SUMMARY_WIDTH = 80
 _YAML_WIDTH = 120
 
 
@@ -84,22 +79,3 @@ def to_yaml(data: dict[str, Any]) -> str:
     return printable.JINJA.sub(
         r"\\x7b", yaml.dump(data, Dumper=dumper, sort_keys=False, width=_YAML_WIDTH)
     )
-
-
-def summarize_commands(functions: Iterable[Callable[..., Any]]) -> dict[str, str]:
-    """By how each function of the runner is typed, the first sentence of its documentation."""
-    return {_usage(function): _first_sentence(function.__doc__ or "") for function in functions}
-
-
-def _usage(function: Callable[..., Any]) -> str:
-    parameters = inspect.signature(function).parameters.values()
-    needed = [each.name for each in parameters if each.default is each.empty]
-    words = [name.upper() for name in needed[:1]] + [
-        f"{name}={name.upper()}" for name in needed[1:]
-    ]
-    return " ".join([f"cmha.{function.__name__}", *words])
-
-
-def _first_sentence(text: str) -> str:
-    sentence = re.split(r"[.:;]\s", text + " ", maxsplit=1)[0].replace("``", "")
-    return textwrap.shorten(sentence, _SUMMARY_WIDTH, placeholder=" …")

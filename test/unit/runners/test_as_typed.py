@@ -84,7 +84,3 @@ def test_rejoin_takes_verbose(runner, monkeypatch):
     monkeypatch.setattr(runner.dispatch, "run_on_node", lambda *_, **__: {"retcode": 0})
     assert runner.rejoin("cms1", verbose=True)["verbose"] is True
     assert "verbose" not in runner.rejoin("cms1")
-
-
-def test_a_pair_in_the_place_of_the_site(runner):
-    assert runner.status("cms")["errors"][0].endswith("did you mean pair=cms?")

@@ -1,0 +1,91 @@
+"""A command's help, for ``cmha.help NAME`` and ``salt-run -d``: its docstring, completed by its signature."""
+
+from __future__ import annotations
+
+import inspect
+import re
+import textwrap
+from collections.abc import Callable, Iterable
+from typing import Any
+
+Command = Callable[..., Any]
+
+_SUMMARY_WIDTH = 80
+_INDENT = "    "
+_EXAMPLES = "CLI Example:"
+# An argument in a docstring: its name, and indented lines below it
+_ARGUMENT = re.compile(r"^(\w+)\n((?: {4}.*\n)+)", re.MULTILINE)
+
+# For the arguments that a docstring leaves out
+_COMMON = {
+    "site": "A site's name, a glob or a list. The default is all sites.",
+    "pair": "A pair's name, such as cms. The default is all pairs.",
+    "node": "The host's minion id or node name. cms1 is enough for cms1.example.com.",
+    "confirm": "True acts. Without it, the command only shows what it would do.",
+    "test": "True only shows what the command would do, even beside confirm=True.",
+    "batch": "How many sites are worked on at once: a number or a percentage. The default is 1.",
+    "fail_fast": "After so many sites have failed, no other is begun. The default is 1; False tries all.",
+    "saltenv": "The Salt environment that has the formula, if cmha doesn't find it.",
+    "pillarenv": "The pillar environment, if it isn't the master's default.",
+}
+# The same, for a command that needs the name of one pair or node
+_OF_ONE_PAIR = {
+    "pair": "The pair's name, such as cms.",
+    "site": "The site's name. Needed only if several sites have that pair or node.",
+}
+
+
+def list_arguments(command: Command) -> list[str]:
+    """Each command that changes a pair has ``confirm``, and so takes ``test`` too."""
+    names = list(inspect.signature(command).parameters)
+    return [*names, "test"] if "confirm" in names else names
+
+
+def list_needed(command: Command) -> list[str]:
+    parameters = inspect.signature(command).parameters.values()
+    return [each.name for each in parameters if each.default is each.empty]
+
+
+def describe(command: Command) -> str:
+    """What the command does, whether it acts at once, its arguments, and examples."""
+    head, _, examples = inspect.cleandoc(command.__doc__ or "").partition(_EXAMPLES)
+    meanings = {**_COMMON, **(_OF_ONE_PAIR if list_needed(command) else {})}
+    meanings.update({name: textwrap.dedent(text) for name, text in _ARGUMENT.findall(head)})
+    # the environments are rarely needed
+    names = sorted(list_arguments(command), key=lambda name: name in ("saltenv", "pillarenv"))
+    arguments = [f"{name}\n{textwrap.indent(meanings[name].strip(), _INDENT)}" for name in names]
+    purpose = _ARGUMENT.sub("", head).strip()
+    return "\n\n".join(
+        [purpose, _when_it_acts(command), "\n".join(arguments), _EXAMPLES + examples]
+    )
+
+
+def to_docstring(command: Command) -> str:
+    """``describe``, indented as ``salt-run -d`` prints a function's documentation."""
+    return f"\n{textwrap.indent(describe(command), _INDENT)}\n"
+
+
+def summarize(commands: Iterable[Command]) -> dict[str, str]:
+    """By how each command is typed, the first sentence of its documentation."""
+    return {_usage(command): _first_sentence(command.__doc__ or "") for command in commands}
+
+
+def _usage(command: Command) -> str:
+    needed = list_needed(command)
+    words = [name.upper() for name in needed[:1]]
+    words += [f"{name}={name.upper()}" for name in needed[1:]]
+    return " ".join([f"cmha.{command.__name__}", *words])
+
+
+def _when_it_acts(command: Command) -> str:
+    confirm = inspect.signature(command).parameters.get("confirm")
+    if confirm is None:
+        return "This command changes no pair."
+    if confirm.default:
+        return "This command acts at once. With test=True it only shows what it would do."
+    return "This command acts only with confirm=True."
+
+
+def _first_sentence(text: str) -> str:
+    sentence = re.split(r"[.:;]\s", text + " ", maxsplit=1)[0]
+    return textwrap.shorten(sentence, _SUMMARY_WIDTH, placeholder=" …")
