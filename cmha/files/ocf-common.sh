@@ -2,6 +2,19 @@
 
 : "${__OCF_ACTION=$1}"
 
+# As ClusterLabs' agents do. Only bash can keep its trace apart from what commands print.
+case ${OCF_RESKEY_trace_ra:-} in 1 | [Yy]es | [Tt]rue | [Oo]n | YES | TRUE | ON)
+    [ -n "${BASH_VERSION:-}" ] || ! command -v bash >/dev/null || exec bash "$0" "$@"
+    trace=${OCF_RESKEY_trace_dir:-/var/lib/heartbeat/trace_ra}/$TYPE/${OCF_RESOURCE_INSTANCE:-$SERVICE}
+    trace=${OCF_RESKEY_trace_file:-$trace.$__OCF_ACTION.$(date +%F.%T)}
+    if [ -n "${BASH_VERSION:-}" ] && (umask 077 && mkdir -p "$(dirname "$trace")" && : >>"$trace"); then
+        exec 8>>"$trace"
+        BASH_XTRACEFD=8 PS4='+ \t $LINENO: '
+        set -x
+    fi
+    ;;
+esac
+
 OCF_SUCCESS=0
 OCF_ERR_GENERIC=1
 OCF_ERR_UNIMPLEMENTED=3
@@ -25,6 +38,16 @@ MOUNT_SECONDS=15 MOUNT_LOCK=/var/run/cmha-mount
 now() { # seconds by a clock that nobody sets
     read -r uptime _ </proc/uptime
     echo "${uptime%%.*}"
+}
+
+LIMIT=$((${OCF_RESKEY_CRM_meta_timeout:-$USUAL_TIMEOUT} / 1000)) # Pacemaker's own for this action
+INTERVAL=$((${OCF_RESKEY_CRM_meta_interval:-0} / 1000)) # Seconds; 0 is a probe
+# Seconds that are left of Pacemaker's timeout for the answer to it
+RESERVE=5
+END=$(($(now) + LIMIT - RESERVE))
+
+is_over() {
+    [ "$(now)" -ge "$END" ]
 }
 
 because() { # what crm_mon shows with a failure

@@ -112,7 +112,7 @@ case $1-$2 in
     show---property=ActiveState)
         [ -e "state-$3" ] && state=state-$3 || state=agent
         sed 's/running/active/; s/stopped/inactive/; s/^/ActiveState=/' "$state" ;;
-    show---property=ExecMainPID*) cat "main-$3" 2>/dev/null || echo NRestarts=0 ;;
+    show---property=ExecMainPID*) cat "main-$4" 2>/dev/null || printf '%s\\n' ExecMainPID=7 NRestarts=0 ;;
     show---property=User) echo "User=$(cat user)" ;;
     reset-failed-*-agent) sed -i s/failed/stopped/ agent ;;
     show---property=LoadState*)

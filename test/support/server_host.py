@@ -158,6 +158,7 @@ class ServerHost(PlayedHost):
             text = text.replace(f"={path}/", f"={directory}{path}/")
             text = text.replace(f'"{path}/', f'"{directory}{path}/')
             text = text.replace(f"-d {path}/", f"-d {directory}{path}/")
+        text = text.replace("=/var/lib/cmha-", f"={directory}/cmha-")
         # this machine may have other tests' servers
         self._main = main = f"com.cloudera.server.cmf.Main-{port}"
         text = text.replace("MAIN=com.cloudera.server.cmf.Main", f"MAIN={main}")
@@ -205,9 +206,9 @@ class ServerHost(PlayedHost):
         self._write_program("bin/curl", instead)
 
     def notes(self, text):
-        path = self._directory / "var/run/cmha-server/cloudera-scm-server.unready"
+        path = self._directory / "var/run/cmha-server/life"
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text)
+        path.write_text(f"{text}\n")
 
     def no_notes(self):
         (self._directory / "var/run").mkdir(parents=True, exist_ok=True)

@@ -21,34 +21,30 @@ def monitor(host):
     return host.run("monitor", 60_000, OCF_RESKEY_CRM_meta_interval="30000")
 
 
-def recover_from_death(host, dies_again=True):
-    """Pacemaker's calls. The agent dies again as soon as its start waits."""
+def recover_from_death(host):
+    """Pacemaker's calls."""
     host.set("agent", "failed")
     assert [monitor(host).returncode for _ in range(2)] == [GENERIC] * 2
     assert host.run("stop", 60_000).returncode == SUCCESS
-    if dies_again:
-        host._write_program("bin/sleep", f"#!/bin/sh\necho failed >{host.script.parent}/agent")
-    done = host.run("start", 300_000)
-    (host.script.parent / "bin/sleep").unlink(missing_ok=True)
-    return done
+    return host.run("start", 300_000)
 
 
 @pytest.mark.parametrize("host", VARIANTS, indirect=True)
-def test_the_third_death_fails_the_start(host):
+def test_the_second_death_fails_the_start(host):
     assert recover_from_death(host).returncode == SUCCESS
     done = recover_from_death(host)
     assert done.returncode == GENERIC
-    assert f"3 {CRASH_LOOP}" in done.stderr
+    assert f"2 {CRASH_LOOP}" in done.stderr
 
 
-def test_an_agent_that_lives_again_stays_and_begins_anew(host):
-    host.assigns(PROOF_SECONDS=2)
-    codes = [recover_from_death(host, again).returncode for again in (False, False, True)]
-    assert codes == [SUCCESS] * 3
+def test_an_agent_that_comes_back_to_a_host_begins_anew(host):
+    assert [recover_from_death(host).returncode for _ in range(2)] == [SUCCESS, GENERIC]
+    assert host.run("start", 300_000).returncode == SUCCESS
+    assert recover_from_death(host).returncode == SUCCESS
 
 
 def test_deaths_far_apart_are_single_ones(host):
-    host.assigns(FORGET_SECONDS=-1)
+    host.assigns(STEADY_SECONDS=-9)
     assert [recover_from_death(host).returncode for _ in range(2)] == [SUCCESS] * 2
 
 

@@ -115,26 +115,23 @@ def test_what_is_starting_is_left_alone_for_a_while(host, page):
     assert late.returncode == GENERIC
 
 
-def test_the_while_begins_anew_when_it_was_ready(host):
+def test_a_process_that_has_served_is_not_starting(host):
     host.set("page", "unready")
     host.run("start", seconds=8)
     host.set("page", "ready")
     assert host.run("monitor", interval=30).returncode == SUCCESS
     host.set("page", "unready")
-    done = host.run("monitor", seconds=8, interval=30, OCF_RESKEY_starting="5")
-    assert done.returncode == SUCCESS
+    assert host.run("monitor", seconds=8, interval=30).returncode == GENERIC
 
 
 def test_the_while_begins_anew_when_nobody_has_asked_for_long(host):
-    """As in maintenance mode, in which somebody may have restarted it."""
-    host.run("start")
+    """As in maintenance mode, in which a first start may upgrade the database."""
     host.set("page", "unready")
-    uptime = int(float(Path("/proc/uptime").read_text().split()[0]))
-    patience = {"seconds": 8, "interval": 1, "OCF_RESKEY_starting": "60"}
-    host.notes(f"{uptime - 100} {uptime - 5}")
-    assert host.run("monitor", **patience).returncode == GENERIC
-    host.notes(f"{uptime - 100} {uptime - 50}")
-    assert host.run("monitor", **patience).returncode == SUCCESS
+    host.starts_by_hand()
+    for unwatched_seconds, code in ((0, GENERIC), (50, SUCCESS)):
+        looked = int(float(Path("/proc/uptime").read_text().split()[0])) - unwatched_seconds
+        host.notes(f"1 unknown none 1 0 0 2 {looked} 0 0 0 0 0 none")
+        assert host.run("monitor", seconds=8, interval=5).returncode == code
 
 
 @pytest.mark.parametrize("kind", [pages.encrypted, pages.wants_certificate, pages.is_old])
@@ -153,6 +150,8 @@ def test_it_speaks_https_where_the_page_does(host):
         port = str(other.getsockname()[1])
         done = host.run("monitor", seconds=8, interval=30, OCF_RESKEY_port=port)
         assert done.returncode == GENERIC
+    host.run("stop")
+    host.starts_by_hand()
     closed = host.run("monitor", seconds=8, interval=30, OCF_RESKEY_port=port)
     assert closed.returncode == SUCCESS  # nobody takes connections there yet
 

@@ -15,7 +15,7 @@ CRASH_LOOP = "times in a row, soon after each start"
 def host(formula, tmp_path):
     host = ServerHost(formula, tmp_path)
     host.is_unit_only()
-    host.assigns(PAUSE=0, CRASH_LOOP_SECONDS=3, PROOF_SECONDS=5)
+    host.assigns(PAUSE=0, TRIAL_SECONDS=3)
     yield host
     host.clean()
 
@@ -80,7 +80,7 @@ def test_a_start_fails_when_the_server_dies_each_time(any_host):
 
 
 def test_a_crash_loop_is_no_slow_start_when_the_timeout_is_short(host):
-    host.assigns(CRASH_LOOP_SECONDS=600)
+    host.assigns(TRIAL_SECONDS=600)
     host.set("restarts-at-once")
     host.set("page", "refused")
     host.set("lives", 0.5)
@@ -121,7 +121,7 @@ def test_restarts_that_are_no_crash_loop(host, why):
     elif why == "it waits for a claim":
         host.set("claims", 9)
     else:
-        host.assigns(FORGET_SECONDS=-1)
+        host.assigns(STEADY_SECONDS=-9)
     for _ in range(3):
         host.kills_server()
         assert monitor(host).returncode == SUCCESS
@@ -144,11 +144,9 @@ def test_a_server_that_dies_after_it_has_given_its_page_fails_a_start_in_the_end
         host.kills_server()
         assert monitor(host).returncode == NOT_RUNNING
         host.run("stop")
-    host.set("lives", 2)
     done = host.run("start")
-    assert (done.returncode, CRASH_LOOP in done.stderr) == (GENERIC, True)
+    assert (done.returncode, CRASH_LOOP in done.stderr, host.said("tries")) == (GENERIC, True, "2")
     host.run("stop")
-    host.set("lives", 600)
     assert host.run("start").returncode == SUCCESS
     assert monitor(host).returncode == SUCCESS
 
@@ -163,6 +161,7 @@ def test_pacemakers_own_restarts_are_no_deaths(host):
 @pytest.mark.parametrize("note", ["", "nonsense", "1 x y z", "1 5", "2 9 9 9 9"])
 def test_a_note_of_deaths_that_is_none(host, tmp_path, note):
     host.run("start")
+    host.notes(note)
     (tmp_path / "var/run/cmha-server/cloudera-scm-server.deaths").write_text(note)
     done = monitor(host)
     assert (done.returncode, done.stderr) == (SUCCESS, "")

@@ -140,7 +140,8 @@ def test_no_log_holds_the_servers_agent_up(server, tmp_path, kind):
             file.seek(2**40)
             file.write(b"\nThe database is owned by cms1\n")
     assert server.run("stop").returncode == SUCCESS
-    (note,) = tmp_path.rglob("*.deaths")  # its last word stands for the claim that was read
+    assert server.run("monitor", interval=30).returncode == NOT_RUNNING
+    (note,) = tmp_path.rglob("life")  # its last word stands for the claim that was read
     assert (note.read_text().split()[-1] != "none") == (kind == "huge")
     assert "owned by cms1" not in server.run("start", seconds=5).stderr
     assert server.run("start").returncode == SUCCESS

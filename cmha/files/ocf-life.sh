@@ -1,0 +1,325 @@
+# --- the life of the service's process. Each agent brings LIFE, OLD_DEATHS, main_processes and is_excused. ---
+#
+# One restart in place. A second failure, before the service has served for STEADY_SECONDS, moves it: the next start
+# here is refused, since only a failed start makes Pacemaker take the other host.
+
+# As in _cmha/cloudera/life.py
+STEADY_SECONDS=900
+MOVES_APART_SECONDS=1800
+# A start so soon after a failure and its stop is Pacemaker's recovery
+RECOVERY_SECONDS=120
+# For how long cmha-heal may check the standby
+CHECK_SECONDS=90
+STANDBY=/var/run/cmha-heal/standby
+MOST_EVENTS=40
+
+# The record is one line, which _cmha/cloudera/life.py reads too. Times are seconds since the boot, and 0 is never.
+#
+#   life_process      UNIT=PID, with commas between several; unknown; or none
+#   life_ended        the last process whose end is noted
+#   life_began        when the process began
+#   life_served       when it first served, and life_last_served, when it last did
+#   life_deadline     until when it may be starting
+#   life_looked       when this agent last looked
+#   life_deaths       deaths and hangs in a row, and life_died, when the last one was
+#   life_failed       when a monitor has failed, or the stop after that has ended
+#   life_has_served   1 if any process has served since the service came to this host
+#   life_gave_way     when this host last refused the service
+#   life_claim        see last_claim of the server's agent
+#   life_events       the last ones of exit-TIME, hang-TIME and over-TIME, for the history
+forget_life() {
+    life_process=none life_ended=none life_began=0 life_served=0 life_last_served=0 life_deadline=0 life_looked=0
+    life_deaths=0 life_died=0 life_failed=0 life_has_served=0 life_gave_way=0 life_claim=unread life_events=''
+}
+
+read_life() {
+    local form=''
+    if { read -r form life_process life_ended life_began life_served life_last_served life_deadline life_looked \
+        life_deaths life_died life_failed life_has_served life_gave_way life_claim life_events <"$LIFE"; } 2>/dev/null &&
+        [ "$form" = 1 ] && are_numbers "$life_began" "$life_served" "$life_last_served" "$life_deadline" \
+        "$life_looked" "$life_deaths" "$life_died" "$life_failed" "$life_has_served" "$life_gave_way"; then
+        return 0
+    fi
+    forget_life
+    read_old_deaths
+}
+
+read_old_deaths() { # of an earlier release's agent
+    local form='' deaths='' died=''
+    { read -r form deaths died _ <"$OLD_DEATHS"; } 2>/dev/null
+    if [ "$form" = 1 ] && are_numbers "$deaths" "$died" && is_within "$STEADY_SECONDS" "$died"; then
+        life_deaths=$deaths life_died=$died
+    fi
+}
+
+write_life() {
+    life_looked=$(now)
+    write_note "$LIFE" 1 "$life_process" "$life_ended" "$life_began" "$life_served" "$life_last_served" \
+        "$life_deadline" "$life_looked" "$life_deaths" "$life_died" "$life_failed" "$life_has_served" \
+        "$life_gave_way" "$life_claim" "$life_events"
+}
+
+# What can't be noted is no failure. An outdated note would mislead, so it goes.
+write_note() {
+    local path="$1"
+    shift
+    [ -d "${path%/*}" ] || mkdir -p "${path%/*}"
+    { echo "$*" >"$path.$$" && mv -f "$path.$$" "$path"; } || rm -f "$path.$$" "$path" || :
+} 2>/dev/null
+
+are_numbers() {
+    local word
+    for word; do
+        case $word in '' | *[!0-9]*) return 1 ;; esac
+    done
+}
+
+is_within() { # whether the time $2 was in the last $1 seconds
+    [ "$2" -gt 0 ] && [ $(($(now) - $2)) -le "$1" ]
+}
+
+# --- what an agent notes ---
+
+# At the beginning of a monitor. Nobody looks during a pause, and what has ended then is no death.
+open_monitor() {
+    read_life
+    was_watched=true
+    is_within $((LIMIT + 3 * INTERVAL)) "$life_looked" || was_watched=false life_deadline=0
+}
+
+close_monitor() { # with the exit code $1
+    if [ "$1" -eq "$OCF_SUCCESS" ]; then life_failed=0; else life_failed=$(now); fi
+    write_life
+    return "$1"
+}
+
+# A start that is no recovery gives the host a new chance: a person has asked for it, or the peer has failed.
+open_start() {
+    read_life
+    is_within "$RECOVERY_SECONDS" "$life_failed" || life_deaths=0 life_has_served=0
+    was_watched=true life_failed=0 life_process=none
+    write_life
+}
+
+# Stops by the function $1. This end is no death.
+stop_life() {
+    read_life
+    life_process=none
+    is_within "$RECOVERY_SECONDS" "$life_failed" || life_failed=0
+    write_life
+    "$1" || return
+    [ "$life_failed" -eq 0 ] || life_failed=$(now)
+    write_life
+}
+
+# Notes a look at the service, which is running or ended ($1). systemd may have started it again before anybody
+# saw it dead: then it has another process. Sets has_ended, and has_died where that end counts.
+watch_process() {
+    local process=none since
+    has_ended=false has_died=false
+    if [ "$1" = running ]; then
+        process=$(main_processes)
+        # until the next process is there, systemd names the last one
+        case $process in '' | "$life_ended") process=unknown ;; esac
+    fi
+    case $life_process-$process in
+        none-none) return 0 ;;
+        none-* | *-none) ;;
+        *-unknown | "$process-$process") return 0 ;;
+        unknown-*) life_process=$process && return 0 ;;
+    esac
+    since=$(beginning_of "$process")
+    if [ "$life_process" != none ]; then
+        has_ended=true
+        if ! is_excused "$since" && $was_watched && ! was_ended_by_person "$process"; then
+            note_death exit "$since"
+        fi
+        life_ended=$life_process life_process=none
+    fi
+    [ "$process" = none ] || note_beginning "$process" "$since"
+}
+
+note_beginning() {
+    life_process=$1 life_began=$2 life_served=0 life_last_served=0 life_deadline=0
+    [ "$life_ended" != unknown ] || life_ended=none
+}
+
+# Of the youngest of the processes $1, by the kernel; or else now. A clock tick is a hundredth of a second.
+beginning_of() {
+    local IFS=, each ticks latest=0
+    for each in $1; do
+        ticks=$(began "${each#*=}")
+        [ "${ticks:-0}" -le "$latest" ] || latest=$ticks
+    done
+    latest=$((latest / 100))
+    if [ "$latest" -gt 0 ] && [ "$latest" -ge "$life_began" ]; then echo "$latest"; else now; fi
+}
+
+note_service() { # $1 is when it began to serve, should this be the first time
+    life_last_served=$(now) life_has_served=1 life_ended=none life_deadline=0
+    if [ "$life_served" -eq 0 ]; then
+        life_served=$1
+        case ${life_events##* } in exit-* | hang-*) [ "$life_deaths" -eq 0 ] || note_event over "$1" ;; esac
+    fi
+    forgive_if_steady "$life_last_served"
+}
+
+forgive_if_steady() { # it has served until $1
+    [ "$life_served" -eq 0 ] || [ $(($1 - life_served)) -lt "$STEADY_SECONDS" ] || life_deaths=0
+}
+
+# An exit or a hang ($1), at the time $2. It doesn't count where the host has lacked its database or a mount.
+note_death() {
+    [ "$life_ended" != "$life_process" ] || return 0
+    life_ended=$life_process
+    if read_healing && [ "$lacked" -ge $((life_last_served > life_began ? life_last_served : life_began)) ]; then
+        return 0
+    fi
+    forgive_if_steady "$2"
+    has_died=true life_deaths=$((life_deaths + 1)) life_died=$2
+    note_event "$1" "$2"
+}
+
+note_event() {
+    # shellcheck disable=SC2086 # one word each
+    set -- $life_events "$1-$2"
+    [ $# -le "$MOST_EVENTS" ] || shift
+    life_events=$*
+}
+
+# --- what systemd says ---
+
+# Sets main_pid and restarts of the unit $1; each is empty where systemd doesn't say it. Before 235 it has no
+# NRestarts, and RHEL 7's then exits with 1.
+read_unit() {
+    local line
+    main_pid='' restarts=''
+    for line in $(! has_systemd || systemctl show --property=ExecMainPID --property=NRestarts "$1"); do
+        case $line in
+            ExecMainPID=[1-9]*) main_pid=${line#*=} ;;
+            NRestarts=*) restarts=${line#*=} ;;
+        esac
+    done
+}
+
+# Whether somebody has stopped or restarted the service, whose processes are now $1. Only systemd restarts one by
+# itself, and a person's restart sets NRestarts to 0.
+was_ended_by_person() {
+    local each
+    if [ "$1" = none ]; then
+        [ "$__OCF_ACTION" = monitor ] && has_systemd && has_stop_in_journal "$SERVICE"
+        return
+    fi
+    has_systemd || return 0
+    for each in $(echo "$1" | tr , ' '); do
+        case ,$life_process, in *",$each,"*) continue ;; esac
+        read_unit "${each%=*}"
+        case $restarts in
+            0) ;;
+            '') has_stop_in_journal "${each%=*}" || return ;;
+            *) return 1 ;;
+        esac
+    done
+}
+
+# Since the process began. systemd 219 may log a stop for its own restart too.
+has_stop_in_journal() {
+    local seconds=$(($(now) - life_began - 1))
+    case $(timeout 5 journalctl --quiet --output=cat --since="-${seconds}s" _PID=1 "UNIT=$1.service" 2>/dev/null) in
+        *'cheduling restart'* | *'cheduled restart'*) return 1 ;;
+        *'Stopping '*) ;;
+        *) return 1 ;;
+    esac
+}
+
+# --- whether the other host gets the service ---
+
+# Sets standby, whether the peer passes the gate (fit, unfit, unknown); and lacked, when this host last lacked its
+# database or a mount. Fails without self-healing.
+read_healing() {
+    local form=''
+    standby=unknown lacked=0
+    read_verdict || return
+    [ "$verdict" != lacking ] || lacked=$(now)
+    [ -e "$STANDBY" ] || { standby=fit && return 0; } # the healer of an earlier release checks nothing
+    read -r form standby lacked <"$STANDBY" && [ "$form" = 1 ] && are_numbers "$lacked"
+}
+
+should_give_way() {
+    [ "$life_deaths" -ge 2 ] && may_give_way
+}
+
+may_give_way() {
+    ! is_last_host && ! has_moved_lately && passes_gate
+}
+
+passes_gate() {
+    local limit=$(($(now) + CHECK_SECONDS))
+    write_life # cmha-heal asks the peer when it reads of a death
+    while read_healing; do
+        if [ "$lacked" -gt 0 ] && [ "$lacked" -ge "$life_died" ]; then # it has noticed the cause only now
+            life_deaths=0
+            return 1
+        fi
+        case $standby in
+            fit) return 0 ;;
+            unfit) return 1 ;;
+        esac
+        if [ "$(now)" -ge "$limit" ] || is_over; then
+            [ "$life_has_served" -eq 0 ] # without an answer, only a service leaves that has nothing to lose
+            return
+        fi
+        sleep 1
+    done
+}
+
+# After a failed start on the last host, the service would run nowhere.
+is_last_host() { # a line break in the query wouldn't survive its way to the CIB manager
+    local resource="${OCF_RESOURCE_INSTANCE:-}"
+    is_missing_in_cib "//node_state[@uname!='${OCF_RESKEY_CRM_meta_on_node:-}' and @join='member' \
+        and not(.//nvpair[starts-with(@name,'fail-count-$resource') and @value='INFINITY']) \
+        and not(@uname=//rsc_location[@score='-INFINITY'] \
+            [@rsc='$resource' or @rsc=//group[primitive/@id='$resource']/@id]/@node) \
+        and not(@id=//*[@uname][.//nvpair[(@name='standby' or @name='maintenance') \
+            and (@value='on' or @value='true')]]/@id)]"
+}
+
+is_missing_in_cib() {
+    timeout 10 cibadmin --query --xpath "$1" >/dev/null 2>&1
+    case $? in
+        6 | 105) ;; # before Pacemaker 2 and since
+        *) return 1 ;;
+    esac
+}
+
+# A service that has never served here only goes back, and may do so at any time after a person's move.
+has_moved_lately() {
+    local when
+    if [ "$life_has_served" -eq 1 ]; then
+        ! is_within "$MOVES_APART_SECONDS" "$life_gave_way" || return 0
+    else
+        is_missing_in_cib "//rsc_location[starts-with(@id,'cli-prefer-')]" || return 1
+    fi
+    when=$(timeout 5 attrd_updater --query --all --name cmha-gave-way 2>/dev/null |
+        grep -vF "host=\"${OCF_RESKEY_CRM_meta_on_node:-}\"" | sed -n 's/.* value="\([0-9][0-9]*\)"$/\1/p')
+    are_numbers "$when" || return 1
+    when=$(($(date +%s) - when))
+    [ "${when#-}" -lt "$MOVES_APART_SECONDS" ]
+}
+
+note_giving_way() {
+    life_gave_way=$(now)
+    write_life
+    timeout 5 attrd_updater --private --name cmha-gave-way --update "$(date +%s)" >/dev/null 2>&1 || :
+}
+
+give_way() { # the start then has to fail
+    note_giving_way
+    because_of_deaths "$life_deaths"
+}
+
+because_of_deaths() {
+    local verb=died
+    case $life_events in *"hang-$life_died") verb='hung or died' ;; esac
+    because "$SERVICE has $verb $1 times in a row, soon after each start; see /var/log/$SERVICE"
+}
