@@ -77,6 +77,12 @@ class Message:
     misses, reaches
         Of a database with several servers: those that this host doesn't reach while its page fails; and of
         the peer's ``misses``, those that it does reach.
+    deaths, standby
+        How often the service has died here in a row; and the peer's answer, see ``heal_standby``.
+    runs_unknown
+        The service runs here, and Pacemaker doesn't know.
+    time
+        Changes with each look while ``deaths`` or ``standby`` is told, which shows the peer that it is fresh.
     """
 
     states: Mapping[str, str] = field(default_factory=dict)
@@ -86,6 +92,10 @@ class Message:
     asks: int = 0
     misses: Sequence[str] = field(default_factory=list)
     reaches: Sequence[str] = field(default_factory=list)
+    deaths: int = 0
+    standby: str = ""
+    runs_unknown: bool = False
+    time: int = 0
 
     @property
     def server(self) -> str | None:
@@ -126,7 +136,7 @@ class Looks:
         before = self.states if began - self.now <= FRESH_SECONDS else {}
         self.has_regained = any(states.get(need) == lacks.THERE for need in self.lacking)
         self.since = {
-            need: self.since[need] if _is_alike(state, before.get(need, lacks.UNKNOWN)) else began
+            need: self.since[need] if lacks.continues(state, before.get(need)) else began
             for need, state in states.items()
         }
         self.states, self.now = states, now
@@ -222,7 +232,7 @@ class Memory:
 @dataclass(frozen=True)
 class View:
     """All that a rule reads. ``check`` is ``None`` until a rule has asked for it, and it has been made.
-    ``misses`` and ``reaches``: see ``lacks.Prober``."""
+    ``misses`` and ``reaches``: see ``lacks.Prober``. ``deaths`` and ``runs_unknown``: see ``Message``."""
 
     cluster: Cluster
     memory: Memory
@@ -230,10 +240,16 @@ class View:
     check: Check | None = None
     misses: Sequence[str] = ()
     reaches: Sequence[str] = ()
+    deaths: int = 0
+    runs_unknown: bool = False
 
     @property
     def now(self) -> float:
         return self.memory.looks.now
+
+    @property
+    def is_peer_heard(self) -> bool:
+        return self.now - self.memory.hearing.heard_at < FRESH_SECONDS
 
     @property
     def own_node(self) -> gate.Node:
@@ -249,8 +265,3 @@ class View:
 def load(part: type[_Part], values: Mapping[str, Any]) -> _Part:
     """Another release may have noted, or sent, other fields."""
     return part(**{each.name: values[each.name] for each in fields(part) if each.name in values})
-
-
-def _is_alike(state: str, before: str) -> bool:
-    """A mount that hangs and then gives errors has been lacking all the time."""
-    return state == before == lacks.THERE or (lacks.is_lack(state) and lacks.is_lack(before))

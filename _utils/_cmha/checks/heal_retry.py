@@ -20,6 +20,7 @@ _FIRST_PAUSE_SECONDS, _LONGEST_PAUSE_SECONDS = 30, 600
 class State(Enum):
     NO_FAILURE = auto()
     HELD = auto()
+    RUNS_HERE = auto()  # somebody has started it past Pacemaker
     CHECKING = auto()  # the service runs on the peer, and this host may become its standby again
     UNFIT = auto()
     FORGIVEN = auto()
@@ -35,7 +36,7 @@ class Decision(NamedTuple):
 
     @property
     def cleans_up(self) -> bool:
-        return self.state in (State.FORGIVEN, State.DUE)
+        return self.state in (State.RUNS_HERE, State.FORGIVEN, State.DUE)
 
     @property
     def needs_check(self) -> bool:
@@ -110,6 +111,18 @@ def _runs_on_peer(view: View) -> Decision | None:
     return Decision(State.UNFIT if gate.why_not_started(view.own_node) else State.FORGIVEN)
 
 
+def _runs_unknown_to_pacemaker(view: View) -> Decision | None:
+    """A try would start a second service. After a cleanup on the host where it runs, Pacemaker probes that
+    host, and takes the service as it is."""
+    cluster = view.cluster
+    if view.runs_unknown:
+        return Decision(State.RUNS_HERE)
+    if view.memory.hearing.message.runs_unknown:
+        line = f"self-healing tries no start on {cluster.here}, since the service runs on {cluster.peer}"
+        return Decision(State.HELD, line)
+    return None
+
+
 def _is_pausing(view: View) -> Decision | None:
     tries = view.memory.tries
     pause = min(_FIRST_PAUSE_SECONDS * 2**tries.tries, _LONGEST_PAUSE_SECONDS)
@@ -129,6 +142,7 @@ RULES: tuple[Callable[[View], Decision | None], ...] = (
     _has_no_failure,
     _is_held,
     _runs_on_peer,
+    _runs_unknown_to_pacemaker,
     _is_pausing,
     _is_due,
 )

@@ -13,7 +13,7 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from _cmha.checks import gate
-from _cmha.checks.heal_memory import FRESH_SECONDS, Cluster, Memory, Message, View
+from _cmha.checks.heal_memory import Cluster, Memory, Message, View
 from _cmha.cloudera import lacks
 
 _MOVES_APART_SECONDS = 1800
@@ -68,7 +68,7 @@ def tell(view: View) -> Message:
     looks, moves, cluster = view.memory.looks, view.memory.moves, view.cluster
     heard = view.memory.hearing.message
     has_trouble = looks.lacking or view.misses or needs_versions(view.memory, cluster)
-    if not has_trouble and not moves.asked_at and not heard.misses:
+    if not has_trouble and not view.deaths and not moves.asked_at and not heard.misses:
         return Message()
     message = Message(
         looks.states,
@@ -76,6 +76,7 @@ def tell(view: View) -> Message:
         asks=moves.asked_at,
         misses=list(view.misses),
         reaches=[each for each in heard.misses if each in view.reaches],
+        runs_unknown=view.runs_unknown,
     )
     if not looks.lacking or cluster.active != [cluster.here]:
         return message
@@ -100,6 +101,11 @@ def is_alert(memory: Memory, cluster: Cluster | None) -> bool:
         has_failed = cluster is not None and needs_versions(memory, cluster)
         return is_lacking or memory.moves.takes_over or has_failed
     return is_lacking if cluster.here in cluster.active else memory.moves.takes_over
+
+
+def why_not_taken_over(view: View) -> str | None:
+    """What speaks against this host, whatever the peer's fault is."""
+    return _own_lack(view) or _of_gate(view)
 
 
 # --- the rules, in their order -------------------------------------------------------------------
@@ -188,9 +194,8 @@ def _is_still_better(view: View) -> bool:
 
 
 def _has_active_peer_a_lack(view: View) -> bool:
-    hearing = view.memory.hearing
-    is_fresh = view.now - hearing.heard_at < FRESH_SECONDS
-    return bool(hearing.message.seconds) and is_fresh and view.cluster.active == [view.cluster.peer]
+    has_lack = bool(view.memory.hearing.message.seconds)
+    return has_lack and view.is_peer_heard and view.cluster.active == [view.cluster.peer]
 
 
 def _own_lack(view: View) -> str | None:
@@ -200,7 +205,9 @@ def _own_lack(view: View) -> str | None:
         if state == lacks.UNKNOWN:
             return f"{here} isn't known to have {need}"
         if lacks.is_lack(state):
-            return f"{here} {state} {need}{' too' if need in message.seconds else ''}"
+            return (
+                f"{here} {lacks.describe(state, need)}{' too' if need in message.seconds else ''}"
+            )
     return None
 
 
@@ -242,7 +249,7 @@ def _left_to_wait(view: View) -> float:
 
 def _lack(view: View) -> str:
     need, _ = _longest_lack(view)
-    return f"{view.cluster.peer} {view.memory.hearing.message.states[need]} {need}"
+    return f"{view.cluster.peer} {lacks.describe(view.memory.hearing.message.states[need], need)}"
 
 
 def _lead(view: View) -> str:

@@ -47,7 +47,7 @@ def is_at_work(facts: Mapping[str, Health], report: Mapping[str, Any]) -> bool:
         for host, each in facts.items()
         if report["nodes"].get(report["hosts"][host]["node"]) == "online"
     )
-    heals = any(each and each["runs"] for each in online)
+    heals = any(each and each["runs"] and "trouble" not in each for each in online)
     has_failed_stop = any(each["task"] == "stop" for each in report["failures"])
     is_down = not _list_started(report) and not report["service"].get("is_missing")
     is_held_up = report["fencing"]["unclean"] or report["quorum"] is False or has_failed_stop
@@ -84,6 +84,12 @@ def find_stopped(facts: Mapping[str, Health]) -> Iterator[Finding]:
         if (its := each.get("self_heal")) and not its["runs"]:
             text = "the service cmha-heal doesn't work, so there is no self-healing"
             advice = f"salt {host} state.apply cmha; if this line stays, see journalctl -u cmha-heal there"
+            yield Finding("self-heal-stopped", WARNING, text, advice).on(host)
+        elif its and "trouble" in its:
+            text = (
+                f"the service cmha-heal can't work, so there is no self-healing: {its['trouble']}"
+            )
+            advice = "see journalctl -u cmha-heal there"
             yield Finding("self-heal-stopped", WARNING, text, advice).on(host)
 
 

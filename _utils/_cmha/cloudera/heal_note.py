@@ -27,6 +27,9 @@ def load() -> dict[str, Any]:
 def save(word: str, agent_answered: float, note: dict[str, Any]) -> None:
     """``word``: this host is ``whole`` or ``lacking``, its agent is ``silent``, or healing is ``off``."""
     versioned_json.save(_NOTE, _VERSION, {**note, "time": now()})
+    # a file of its own, since the agents of earlier releases take no further word in the verdict
+    line = f"{_VERSION} {note.get('standby', 'unknown')} {note.get('lacked', 0):.0f}\n"
+    private_file.put(str(_NOTE.with_name("standby")), line.encode(), 0o600)
     line = f"{_VERSION} {now():.0f} {word} {agent_answered:.0f}\n"
     private_file.put(str(_NOTE.with_name("verdict")), line.encode(), 0o600)
 
@@ -34,4 +37,7 @@ def save(word: str, agent_answered: float, note: dict[str, Any]) -> None:
 def for_status() -> SelfHeal:
     note = load()
     is_fresh = 0 <= now() - note.get("time", -_FRESH_SECONDS) < _FRESH_SECONDS
-    return {"runs": is_fresh, "line": note["line"] if is_fresh else None}
+    seen: SelfHeal = {"runs": is_fresh, "line": note["line"] if is_fresh else None}
+    if is_fresh and note.get("trouble"):
+        seen["trouble"] = note["trouble"]
+    return seen

@@ -1,5 +1,6 @@
 """
-Mounts what fstab names for a directory in use, unless that is a disk's own file system. Nothing here unmounts.
+Mounts what fstab names for a directory in use, unless that is a disk's own file system.
+Nothing here unmounts.
 
 The resource agents do the same before a start, see ``mount_missing`` in cmha/files/ocf-common.sh. Each mount
 point has a lock, which its ``mount`` inherits: one that no signal ends gets no second one beside it.

@@ -277,6 +277,23 @@ class LastServed(TypedDict):
     unchecked: list[str]
 
 
+class Life(TypedDict):
+    time: Time  # the host's clock
+    began: Optional[Time]  # of the process that runs; None where that isn't known
+    has_served: bool  # that process
+    deadline: Optional[Time]  # until when the resource agent lets it start
+    deaths: int  # exits and hangs in a row
+    died: Optional[Time]  # the last one
+    has_hung: bool  # the last one was a hang
+    start_seconds: Optional[Time]  # what the last start here took
+
+
+class SelfHeal(TypedDict):
+    runs: bool
+    line: Optional[str]
+    trouble: Lately[str]  # why its looks keep failing
+
+
 class ApiRole(TypedDict):
     type: str
     state: str
@@ -308,7 +325,6 @@ QuorumDevice = TypedDict("QuorumDevice", {"state": str, "tls": bool, "votes": bo
 Pacemaker = TypedDict("Pacemaker", {"version": str, "feature_set": FeatureSet})
 System = TypedDict("System", {"booted": Time, "corosync": Optional[str]})
 Ring = TypedDict("Ring", {"hears": Optional[bool], "missing_rules": list[str]})
-SelfHeal = TypedDict("SelfHeal", {"runs": bool, "line": Optional[str]})
 Saved = TypedDict("Saved", {"has_service": bool, "fences": bool, "is_paused": Lately[bool]})
 Change = TypedDict("Change", {"old": Setting, "new": Setting})
 
@@ -328,6 +344,8 @@ class Health(ClouderaFacts):
     blind_spot: Lately[Optional[BlindSpot]]  # what a server's agent misses, see cmha.blind_spot
     roles: Lately[Optional[Roles]]  # see cmha_roles.seen; None of a server
     served: Lately[Optional[LastServed]]  # see cmha_served.seen
+    life: Lately[Optional[Life]]  # see cmha_life.seen
+    role_deaths: Lately[dict[str, int]]  # by role, how many in a row
     api: Lately[Optional[ApiAnswer]]  # only of the active MGMT host, with a login in pillar
     frozen: Optional[str]  # how the service's own process hangs
     frozen_pid: Lately[Optional[int]]  # the id of that process

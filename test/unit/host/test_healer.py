@@ -9,7 +9,8 @@ from played import healers, stage
 from played.world import Flaw, Process
 
 from _cmha.checks.heal_memory import Cluster
-from _cmha.cloudera import heal_note, lacks, packages
+from _cmha.cloudera import heal_note, lacks, life, packages, running
+from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.actions import heal_tools, healer
 
 NAVIGATOR, STORE = "/var/lib/cloudera-scm-navigator", "/var/lib/cloudera-host-monitor"
@@ -28,7 +29,7 @@ def played(name, monkeypatch):
     with stage.staged(name, is_fenced=True) as played, monkeypatch.context() as patch:
         played.active, played.standby = played.pair.hosts
         played.tools, played.reports, played.words = {played.active: [], played.standby: []}, [], {}
-        played.edit_cib = lambda xml: xml
+        played.edit_cib, played.notes = lambda xml: xml, {}
 
         def run(*command, usual=heal_tools.run, **options):
             played.tools[played.healers._host].append(" ".join(command))
@@ -37,6 +38,7 @@ def played(name, monkeypatch):
 
         def save(word, *rest, usual=heal_note.save):
             played.words[played.healers._host] = word
+            played.notes[played.healers._host] = rest[-1]
             usual(word, *rest)
 
         patch.setattr(heal_tools, "run", run)
@@ -561,3 +563,163 @@ def test_a_new_lack_is_told_at_once_with_the_packages_and_the_peer_reads_its_clu
 def test_a_members_failure_is_told_with_its_name(of_agent):
     failure = {"resource": "fs", "task": "start", "node": "a", "reason": "error"}
     assert of_agent._describe(failure) == "fs: start failed on a: error"
+
+
+@pytest.mark.parametrize(
+    ("target", "is_probed"), [("../../disk/store", False), ("../../own", True)]
+)
+def test_a_link_to_what_pacemaker_mounts_isnt_probed(
+    of_agent, tmp_path, monkeypatch, target, is_probed
+):
+    (tmp_path / "var/lib").mkdir(parents=True)
+    (tmp_path / STORE.lstrip("/")).symlink_to(target)
+    monkeypatch.setattr(healer, "HostFiles", lambda: HostFiles(str(tmp_path)))
+    of_agent._cluster_mounts = ["/disk"]
+    assert (STORE in of_agent._directories()) == is_probed
+
+
+def test_no_start_is_tried_while_the_service_runs_on_the_other_host(played):
+    played.pair.where, played.active.process = None, Process.NONE
+    played.patch.setattr(played.pair, "tick", lambda: None)
+    for host in played.pair.hosts:
+        played.pair.failures[host, played.pair.resource] = "start"
+    played.patch.setattr(played.pair, "clean_up", lambda *_: None)
+    by_host = {played.active: [], played.standby: [("/proc/7", "java")]}
+    played.patch.setattr(running, "find_processes", lambda *_: by_host[played.healers._host])
+    live(played, 120)
+    assert [count(played, each, "--cleanup") > 0 for each in by_host] == [False, True]
+    by_host[played.standby].clear()
+    live(played, 20)
+    assert count(played, played.active, "--cleanup") == 1
+
+
+# --- a tool that fails ---------------------------------------------------------------------------
+
+
+def fail(played, host, words, error, times=1):
+    left = [error] * times
+
+    def run(*command, usual=heal_tools.run, **options):
+        if left and played.healers._host is host and words in " ".join(command):
+            failure = left.pop()
+            if options.get("check") is False and isinstance(failure, subprocess.CalledProcessError):
+                return ""
+            raise failure
+        return usual(*command, **options)
+
+    played.patch.setattr(heal_tools, "run", run)
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        subprocess.CalledProcessError(102, "tool"),
+        subprocess.TimeoutExpired(["tool"], 20),
+        KeyError("x"),
+    ],
+    ids=["no-cluster", "late", "unreadable"],
+)
+@pytest.mark.parametrize(
+    "call", ["cibadmin", "--query --all --name cmha-lacks", "seconds --update"]
+)
+def test_one_failed_call_is_logged_and_delays_a_move_by_one_look(played, capsys, call, error):
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, healers.SECONDS - 5)
+    fail(played, played.standby, call, error)
+    live(played, 25)
+    assert (played.standby.has_points, len(played.reports)) == (True, 1)
+    assert capsys.readouterr().out.count("a look has failed") == 1
+
+
+@pytest.mark.parametrize("name", ["mgmt"])
+def test_a_hung_agent_is_restarted_in_spite_of_a_failed_call(played):
+    played.active.process = Process.HANGS
+    fail(played, played.active, "attrd_updater", OSError("Cannot allocate memory"))
+    live(played, LONG_ENOUGH)
+    assert [each[0] for each in played.reports] == ["restart"]
+
+
+def test_a_tool_that_keeps_failing_is_logged_once_and_named_for_status(played, capsys):
+    fail(played, played.active, "crm_mon", subprocess.CalledProcessError(127, "crm_mon"), 30)
+    live(played, 35)
+    assert (played.notes[played.active]["trouble"], played.words[played.active]) == (None, "whole")
+    live(played, 40)
+    assert played.notes[played.active]["trouble"] == "crm_mon exited with 127"
+    assert played.words[played.active] == "off"
+    live(played, 60)
+    assert (played.notes[played.active]["trouble"], played.words[played.active]) == (None, "whole")
+    assert len(capsys.readouterr().out.splitlines()) == 2
+
+
+def test_a_stopped_cluster_is_no_trouble(played):
+    played.pair.leave(played.standby)
+    live(played, 90)
+    assert played.notes[played.standby]["trouble"] is None
+
+
+def test_a_failed_query_for_packages_lets_no_newer_standby_pass(played):
+    played.standby.version = "7.11.3"
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, LONG_ENOUGH)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(packages, "read_dpkg", lambda *_: packages.Installed({}, []))
+        live(played, 5)
+    assert "another version" in played.healers.lines["cms2"]
+
+
+# --- the standby's check after a death -----------------------------------------------------------
+
+
+def has_died(played, host, seconds_unwatched=0):
+    def load(*_):
+        deaths = 1 if played.healers._host is host else 0
+        return life.Record(deaths=deaths, looked=heal_note.now() - seconds_unwatched)
+
+    played.patch.setattr(life, "load", load)
+
+
+@pytest.mark.parametrize(
+    ("flaw", "word", "is_surveyed"),
+    [
+        (None, "fit", True),
+        (Flaw.NO_FILE, "unfit", True),
+        (Flaw.NO_PORT, "unfit", False),
+        ("newer", "unfit", False),
+        (Flaw.NO_HEALER, "unknown", False),
+    ],
+)
+def test_after_a_death_the_agent_learns_whether_the_standby_passes_the_gate(
+    played, flaw, word, is_surveyed
+):
+    if flaw == "newer":
+        played.standby.version = "7.11.3"
+    elif flaw:
+        played.standby.flaws.add(flaw)
+    has_died(played, played.active)
+    words = set()
+    for _ in range(12):
+        live(played, 5)
+        words.add(played.notes[played.active]["standby"])
+    assert (words, played.healers.surveys > 0) == ({"unknown", word}, is_surveyed)
+    assert ("it stays, since" in str(played.healers.lines["cms2"])) == (word == "unfit")
+    assert (played.pair.where, played.reports) == (played.active, [])
+
+
+@pytest.mark.parametrize("dead", ["active", "standby"])
+def test_the_question_and_the_answer_of_a_dead_healer_run_out(played, dead):
+    has_died(played, played.active)
+    live(played, 40)
+    assert played.notes[played.active]["standby"] == "fit"
+    getattr(played, dead).flaws.add(Flaw.NO_HEALER)
+    live(played, 50)
+    if dead == "standby":
+        assert played.notes[played.active]["standby"] == "unknown"
+    else:
+        assert not process_on(played, played.standby).is_alert
+
+
+@pytest.mark.parametrize(("host", "seconds_unwatched"), [("standby", 0), ("active", 500)])
+def test_old_deaths_leave_the_healers_idle(played, host, seconds_unwatched):
+    has_died(played, getattr(played, host), seconds_unwatched)
+    live(played, 40)
+    assert (played.healers.are_idle, played.healers.surveys) == (True, 0)

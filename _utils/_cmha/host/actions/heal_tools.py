@@ -34,12 +34,13 @@ def read_status() -> dict[str, Any]:
     return status
 
 
-def read_messages() -> dict[str, dict[str, Any]]:
-    """By node that has something to say."""
+def read_messages(is_expected: bool = False) -> dict[str, dict[str, Any]]:
+    """By node that has something to say. ``is_expected``: a node had, so a failure is the tool's own."""
+    printed = _query(_MESSAGE, check=is_expected)
     return {
         # newer Pacemakers print a backslash before each quote
         node: json.loads(text.replace(r"\"", '"') if text.startswith("{\\") else text)
-        for node, text in re.findall(r'host="(.*?)" value="(\{.+\})"', _query(_MESSAGE))
+        for node, text in re.findall(r'host="(.*?)" value="(\{.+\})"', printed)
     }
 
 
@@ -73,9 +74,9 @@ def clean_up(resource: str, node: str) -> None:
     run("crm_resource", "--cleanup", "--resource", resource, "--node", node)
 
 
-def _query(name: str) -> str:
+def _query(name: str, check: bool = False) -> str:
     """The tool also fails while no node has set the attribute."""
-    return run("attrd_updater", "--query", "--all", "--name", name, check=False)
+    return run("attrd_updater", "--query", "--all", "--name", name, check=check)
 
 
 def _update(name: str, value: str) -> None:

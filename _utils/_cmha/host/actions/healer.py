@@ -4,20 +4,30 @@ from __future__ import annotations
 
 import os
 import shutil
-import subprocess
 import time
 from typing import Any
 
-from _cmha.checks import heal_check, heal_retry, self_heal
+from _cmha.checks import heal_check, heal_retry, heal_standby, self_heal
 from _cmha.checks.heal_check import Survey
 from _cmha.checks.heal_memory import Check, Cluster, Failure, Memory, Moves, View
 from _cmha.cib import configuration, dependencies, heal_constraint
-from _cmha.cloudera import heal_note, lacks, needs_agent, needs_server, packages, roles
+from _cmha.cloudera import (
+    heal_note,
+    lacks,
+    life,
+    needs_agent,
+    needs_server,
+    packages,
+    roles,
+    running,
+)
+from _cmha.cloudera.disks import Disks
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.fencing import in_cib
-from _cmha.host.actions import heal_mounter, heal_surveyor, heal_tools
+from _cmha.host.actions import heal_mounter, heal_surveyor, heal_tools, heal_trouble
 from _cmha.pacemaker import alert_spool, crm_mon
 from _cmha.util import mounts
+from _cmha.util.deadline import call_within
 
 _PAUSE_SECONDS, _IDLE_PAUSE_SECONDS = 5, 8
 # How often Pacemaker's status is read while all is well
@@ -26,6 +36,8 @@ _CLUSTER_SECONDS = 30
 _LIFE_SECONDS = 600
 # For how long the standby's survey of itself counts, and the one that the active host sends
 _OWN_SURVEY_SECONDS, _SENT_SURVEY_SECONDS = 60, 600
+# The command line of a process whose storage hangs may hang too
+_PROCESSES_SECONDS = 3
 _NO_PACKAGES = packages.Installed({}, [])
 _WEIGHTS = {"start": 1, "stop": 2}
 
@@ -45,7 +57,16 @@ class Healer:
     def __init__(self, settings: dict[str, Any]) -> None:
         self._settings, self._resource = settings, settings["resource"]
         self._surveyor = heal_surveyor.Surveyor(settings, heal_note.SURVEY)
-        self._memory = Memory.from_json(heal_note.load().get("healing", {}))
+        noted = heal_note.load()
+        self._memory = Memory.from_json(noted.get("healing", {}))
+        self._trouble = heal_trouble.Trouble()
+        # For the resource agents and status, see heal_note
+        self._word, self._standby, self._lacked = (
+            "off",
+            heal_standby.UNKNOWN,
+            noted.get("lacked", 0),
+        )
+        self._line: str | None = None
         role, skipped = settings["role"], settings["skipped"]
         self._prober = lacks.Prober(HostFiles(), role, skipped, self._memory.shared)
         self._mounter = heal_mounter.Mounter(HostFiles())
@@ -56,19 +77,35 @@ class Healer:
         self._read_at, self._is_silent, self.is_alert = 0.0, False, False
 
     def step(self) -> None:
-        word, line = "off", None
         try:
-            if self._cluster or self._read_cluster():
-                word, line = self._look_and_act()
-        except (OSError, subprocess.SubprocessError):  # no cluster runs here, or it doesn't answer
-            self._cluster = None
-        if not self._cluster:
-            moves = Moves(next_move=self._memory.moves.next_move)
-            self._memory = Memory(moves=moves, shared=self._memory.shared)
-            self._surveyor.forget()
-            self.is_alert = False
-        note = {"healing": self._memory.to_json(), "line": line}
-        heal_note.save(word, self._memory.agent.agent_answered, note)
+            has_constraint = self._cluster or self._read_cluster()
+            self._word, self._line = self._look_and_act() if has_constraint else ("off", None)
+        except Exception as error:  # whatever it is, the next look goes on with what is known
+            self._trouble.note(error)
+            self._cluster, self._standby = None, heal_standby.UNKNOWN
+            if self._trouble.is_cluster_stopped:
+                self._rest()
+            elif self._trouble.lasting:
+                self._word, self._line, self.is_alert = "off", None, False
+        else:
+            self._trouble.end()
+            if not self._cluster:
+                self._rest()
+        note = {
+            "healing": self._memory.to_json(),
+            "line": self._line,
+            "standby": self._standby,
+            "lacked": self._lacked,
+            "trouble": self._trouble.lasting,
+        }
+        heal_note.save(self._word, self._memory.agent.agent_answered, note)
+
+    def _rest(self) -> None:
+        """No cluster runs here, or its CIB asks for no healing."""
+        moves = Moves(next_move=self._memory.moves.next_move)
+        self._memory = Memory(moves=moves, shared=self._memory.shared)
+        self._surveyor.forget()
+        self._word, self._line, self.is_alert = "off", None, False
 
     def _look_and_act(self) -> tuple[str, str | None]:
         """Returns the word for the resource agents, and a line for status."""
@@ -76,12 +113,20 @@ class Healer:
         states = self._prober.look(self._directories(), self._hints())
         has_changed = states != memory.looks.states
         memory.looks.see(states, began, heal_note.now())
-        messages = heal_tools.read_messages()
+        if memory.looks.lacking:
+            self._lacked = memory.looks.now
+        is_expected = bool(memory.hearing.heard) and not self._trouble.has_last_look_failed
+        messages = heal_tools.read_messages(is_expected)
         heard = messages.get(self._settings["nodes"][1], {})
         may_act = self._prober.misses or (self._prober.unmounted and self._mounter.is_due)
         has_news = has_changed or heard != memory.hearing.heard or bool(may_act)
         is_old = began - self._read_at >= _CLUSTER_SECONDS
-        if is_read := has_news or is_old or self_heal.is_alert(memory, self._cluster):
+        if (
+            is_read := has_news
+            or is_old
+            or self.is_alert
+            or self_heal.is_alert(memory, self._cluster)
+        ):
             self._read_cluster()
         if not (cluster := self._cluster):
             return "off", None
@@ -89,13 +134,15 @@ class Healer:
         move, retry = self_heal.decide(view), heal_retry.decide(view)
         self._move(cluster, move)
         self._retry(cluster, retry)
-        self._ask_for_survey(move.needs_check or retry.needs_check)
+        answer, self._standby = heal_standby.answer(view), heal_standby.hear(view)
+        self._ask_for_survey(move.needs_check or retry.needs_check or answer.needs_check)
         points = self._prober.unmounted if heal_retry.may_mount(cluster) else []
         self._mounter.keep_trying(points, only_failed_at_boot=not heal_retry.is_start_due(cluster))
-        self.is_alert = self_heal.is_alert(memory, cluster) or bool(self._prober.misses)
-        if (message := self_heal.tell(view).to_json()) != messages.get(cluster.here, {}):
+        self.is_alert = self_heal.is_alert(memory, cluster) or bool(view.misses or view.deaths)
+        message = heal_standby.tell(self_heal.tell(view), view, answer).to_json()
+        if message != messages.get(cluster.here, {}):
             heal_tools.send_message(message)
-        return self._watch_agent(cluster), retry.line or move.line
+        return self._watch_agent(cluster), retry.line or move.line or answer.line
 
     def _hints(self) -> lacks.Hints:
         heard, cluster = self._memory.hearing.message, self._cluster
@@ -119,29 +166,41 @@ class Healer:
         memory.moves.see(cluster, now)
         heal_retry.observe(memory, cluster)
         has_lack = memory.looks.lacking or memory.hearing.message.has_lack or self._prober.misses
-        is_told = has_lack or self_heal.needs_versions(memory, cluster)
+        deaths = heal_standby.count_deaths(
+            life.load(HostFiles(), self._settings["role"]), cluster, now
+        )
+        has_deaths = deaths or memory.hearing.message.deaths
+        is_told = has_lack or has_deaths or self_heal.needs_versions(memory, cluster)
         if not is_told and not self_heal.is_alert(memory, cluster):
             self._installed = _NO_PACKAGES
         elif is_read or self._installed is _NO_PACKAGES:
-            self._installed = self._read_packages()
-        check, prober = self._survey(cluster), self._prober
-        return View(cluster, memory, self._installed, check, prober.misses, prober.reaches)
+            self._renew_packages()
+        return View(
+            cluster,
+            memory,
+            self._installed,
+            self._survey(cluster),
+            self._prober.misses,
+            self._prober.reaches,
+            deaths,
+            self._runs_unknown(cluster),
+        )
 
     def _move(self, cluster: Cluster, decision: self_heal.Decision) -> None:
-        had_points = cluster.has_points or self._memory.moves.takes_over
+        """The tool comes first, as in ``_retry``: what has failed is neither remembered nor reported."""
+        if decision.draws_service:
+            heal_tools.give_points(cluster.seconds)
+        elif cluster.has_points or self._memory.moves.takes_over:
+            heal_tools.take_points()
         self_heal.remember(self._memory, decision)
         if decision.cause:
             self._report("move", cluster.peer, decision.cause)
-        if decision.draws_service:
-            heal_tools.give_points(cluster.seconds)
-        elif had_points:
-            heal_tools.take_points()
 
     def _retry(self, cluster: Cluster, decision: heal_retry.Decision) -> None:
-        heal_retry.remember(self._memory, decision)
         if decision.cleans_up:
-            self._report("retry", cluster.here, self._memory.tries.last_failure)
             heal_tools.clean_up(cluster.failures[cluster.here].resource, cluster.here)
+            self._report("retry", cluster.here, self._memory.tries.last_failure)
+        heal_retry.remember(self._memory, decision)
 
     def _watch_agent(self, cluster: Cluster) -> str:
         was_silent = self._is_silent
@@ -210,7 +269,20 @@ class Healer:
         return {path for path in paths if not self._is_the_clusters(path)}
 
     def _is_the_clusters(self, path: str) -> bool:
-        return any(mounts.is_within(path, each) for each in self._cluster_mounts)
+        """As in status, a link counts for its target."""
+        if not self._cluster_mounts:
+            return False
+        host = HostFiles()
+        resolve = Disks(host.root, "", host.text("/proc/self/mountinfo")).resolve
+        points = {*self._cluster_mounts, *map(resolve, self._cluster_mounts)}
+        return any(mounts.is_within(it, each) for it in (path, resolve(path)) for each in points)
+
+    def _runs_unknown(self, cluster: Cluster) -> bool:
+        """Asked only while a start may be tried again."""
+        if cluster.is_started or not cluster.failures or cluster.here in cluster.active:
+            return False
+        found = running.find_processes(HostFiles(), self._settings["role"])
+        return call_within(_PROCESSES_SECONDS, lambda: any(found), False)
 
     def _read_cluster(self) -> Cluster | None:
         """``None`` where the CIB has no constraint for healing."""
@@ -265,6 +337,13 @@ class Healer:
     def _describe(self, failure: dict[str, Any]) -> str:
         whose = "" if failure["resource"] == self._resource else f"{failure['resource']}: "
         return f"{whose}{crm_mon.failure(failure)}"
+
+    def _renew_packages(self) -> None:
+        """rpm fails alike for a package that is gone and for a busy database. A host without a version
+        would pass the gate."""
+        before, self._installed = self._installed, self._read_packages()
+        if before.versions and not self._installed.versions:
+            raise OSError("the package manager names no version of the server")
 
     def _read_packages(self) -> packages.Installed:
         if self._settings["role"] != "server":

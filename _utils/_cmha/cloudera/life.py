@@ -1,0 +1,98 @@
+"""
+The life of the service's process: when it began, when it first served, and how those before it ended.
+
+cmha's resource agents keep the record, and cmha/files/ocf-life.sh has its form.
+Times are seconds since the boot.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from dataclasses import dataclass
+from pathlib import Path
+from typing import NamedTuple
+
+from _cmha.cloudera.host_files import HostFiles
+from _cmha.util import private_file, processes
+
+# Deaths are in a row until the service has served for so long. As in cmha/files/ocf-life.sh.
+STEADY_SECONDS = 900
+# So many deaths in a row are a crash loop
+LOOP_DEATHS = 2
+EXIT, HANG, OVER = "exit", "hang", "over"
+
+_VERSION = "1"
+
+
+class Event(NamedTuple):
+    """``EXIT`` and ``HANG`` are deaths. With ``OVER`` the service serves again."""
+
+    kind: str
+    time: int
+
+
+@dataclass(frozen=True)
+class Record:
+    """A time of 0 is never. ``deadline``: until when the agent lets the process start."""
+
+    pids: tuple[str, ...] = ()
+    began: int = 0
+    served: int = 0
+    deadline: int = 0
+    looked: int = 0
+    deaths: int = 0
+    died: int = 0
+    events: tuple[Event, ...] = ()
+
+
+def load(host: HostFiles, role: str) -> Record:
+    """A record that is missing, damaged or of a later form is an empty one."""
+    with contextlib.suppress(OSError, ValueError):
+        version, process, _, *words = _path_of_record(host, role).read_text().split()
+        began, served, _, deadline, looked, deaths, died = map(int, words[:7])
+        pids = tuple(each.partition("=")[2] for each in process.split(",") if "=" in each)
+        events = tuple(map(_read_event, words[11:]))
+        if version == _VERSION:
+            return Record(pids, began, served, deadline, looked, deaths, died, events)
+    return Record()
+
+
+def is_current(host: HostFiles, record: Record) -> bool:
+    """Whether the record's process still runs. An agent looks every 30 s, and not at all during a pause."""
+    beginnings = [find_beginning(f"{host.root}/proc/{pid}") for pid in record.pids]
+    return bool(beginnings) and all(0 < each <= record.looked for each in beginnings)
+
+
+def find_beginning(process: str) -> int:
+    """Of a directory of ``/proc``; 0 if that process has ended. proc(5): field 22 of ``stat``."""
+    fields = processes.read_stat(process)[1]
+    return int(fields[19]) // os.sysconf("SC_CLK_TCK") if fields else 0
+
+
+def read_last_start(host: HostFiles, role: str) -> int | None:
+    """The seconds that it took."""
+    with contextlib.suppress(OSError, ValueError):
+        version, seconds = path_of_last_start(host, role).read_text().split()
+        if version == _VERSION and 0 < int(seconds) < 10**6:
+            return int(seconds)
+    return None
+
+
+def write_last_start(host: HostFiles, role: str, seconds: int) -> None:
+    path = path_of_last_start(host, role)
+    with contextlib.suppress(OSError):
+        private_file.put(str(path), f"{_VERSION} {seconds}\n".encode(), 0o644)
+
+
+def path_of_last_start(host: HostFiles, role: str) -> Path:
+    return Path(f"{host.root}/var/lib/cmha-{role}-start")
+
+
+def _path_of_record(host: HostFiles, role: str) -> Path:
+    return Path(f"{host.root}/var/run/cmha-{role}/life")
+
+
+def _read_event(word: str) -> Event:
+    kind, time = word.split("-")
+    return Event(kind, int(time))
