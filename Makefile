@@ -40,8 +40,9 @@ bench-clients:
 bench-patch:
 	@test/run bench-patch
 
+# START=190: with a server that takes so many seconds to start
 bench-healing:
-	@test/run bench-healing
+	@START="$(START)" test/run bench-healing
 
 coverage:
 	@test/run coverage

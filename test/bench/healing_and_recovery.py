@@ -1,6 +1,7 @@
 """How soon clients are served again, on the whole site with fencing and the default of self_heal. One run.
 
     make bench-healing             alone; make bench runs it too
+    make bench-healing START=190   in place of these, the rows of outages.py
 
 idle           processor seconds of cmha-heal on the busiest host, against a core's. The aim is 0.02
 lost_database  the active host alone loses the database, against 120 s and a start. The aim is 1.0
@@ -14,11 +15,13 @@ from __future__ import annotations
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from typing import Any
 
 import booted
 import figures
 import live_faults as faults
+import outages
 import whole_site
 from day_two import active_node, peer
 from healing import is_started_on, says
@@ -103,7 +106,11 @@ def measure(lab: Any) -> dict[str, Any]:
 
 def main() -> None:
     name = os.environ.get("LAB", "bench")
-    if rows := booted.measured(measure, "healing isn't", name, LAB_CM="7", LAB_BMC="yes"):
+    start = os.environ.get("START", "")
+    if start and not (start.isdecimal() and int(start) >= 20):
+        raise SystemExit(f"START={start} should be a number of seconds from 20 on, such as 190")
+    chosen = partial(outages.measure, start=int(start)) if start else measure
+    if rows := booted.measured(chosen, "healing isn't", name, LAB_CM="7", LAB_BMC="yes"):
         figures.keep(**rows)
         print("\nhealing and recovery: seconds, those of the aim or the baseline, ratio")
         figures.show(**rows)
