@@ -203,6 +203,8 @@ def _data(alert):
 
 
 def _time(alert):
+    if alert["kind"] == "death":
+        alert = {"timestamp_epoch": float(alert["since"])}
     moment = datetime.datetime.fromtimestamp(int(alert["timestamp_epoch"]), datetime.timezone.utc)
     return moment.replace(microsecond=int(alert.get("timestamp_usec", 0))).isoformat()
 

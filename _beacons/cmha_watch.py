@@ -3,7 +3,8 @@ Looks whether the pair's service runs where Pacemaker says, and answers there. W
 spool of the alerts, from which the beacon ``cmha_alerts`` sends it: kind ``second``, when this host runs the
 service though Pacemaker has it elsewhere; kind ``silent``, when it should answer here and hasn't for
 a minute, or for ``started`` seconds while it starts. A service that serves here renews the host's note, see
-``cmha_served``. Kind ``back``, when it serves again, is only for the history.
+``cmha_served``. Kind ``back``, when it serves again, is only for the history. Kind ``death`` passes on what
+the resource agent has recorded, see ``cloudera/life.py``.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -25,8 +26,10 @@ import _cmha
 _cmha.refresh()
 
 # The minion's own process loads a beacon. So each job inherits these imports, which status needs.
+from _cmha.checks import start_times
+from _cmha.cloudera import life
 from _cmha.host.answers import cmha_host, cmha_journal  # noqa: F401
-from _cmha.host.cloudera import cmha_page, cmha_roles, cmha_served
+from _cmha.host.cloudera import cmha_life, cmha_page, cmha_roles, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import alert_spool
@@ -45,6 +48,11 @@ _START_SECONDS = 600
 _TEXTS = {
     "second": "{resource} runs on {node} too, which Pacemaker doesn't know",
     "silent": "{resource} doesn't answer on port {port} of {node}",
+}
+_OF_LIFE = {
+    life.EXIT: "{resource} died on {node}",
+    life.HANG: "{resource} hung on {node}",
+    life.OVER: "over: {resource} serves again on {node}",
 }
 
 # What was seen the last time; in a directory of root's, and gone with a boot
@@ -130,11 +138,20 @@ def _look(settings):
     except CommandExecutionError as error:
         log.info("nobody can tell where %s runs: %s", settings["resource"], error)
         return
-    reports, notes = news(seen, before, time.monotonic(), settings.get("started", _START_SECONDS))
+    reports, notes = news(
+        seen, before, time.monotonic(), seen.get("start_seconds", _started(settings))
+    )
     outage, looks = _ended_outage(seen, {key: each["since"] for key, each in before.items()}, now)
+    events = cmha_life.list_events(_role(settings))
+    untold = _after(events, before)
+    if events:
+        looks[events[-1].kind] = events[-1].time
     notes.update({key: {"since": when, "told": False} for key, when in looks.items()})
     if not _note(notes):
         return  # else it would be told at each look
+    for kind, when in untold:
+        text = _OF_LIFE[kind].format(node=seen["node"], **settings)
+        _leave("death", seen["node"], text, settings, task=kind, since=cmha_life.to_epoch(when))
     if outage:
         _leave("back", seen["node"], "the service is back", settings, **outage)
     for kind, is_over in reports:
@@ -142,6 +159,26 @@ def _look(settings):
         if kind == "silent" and seen.get("detail"):
             text = f"{text}: {seen['detail']}"
         _leave(kind, seen["node"], f"over: {text}" if is_over else text, settings)
+
+
+def _started(settings):
+    return settings.get("started", _START_SECONDS)
+
+
+def _role(settings):
+    return (
+        "server"
+        if settings.get("port") and settings["service"] != "cloudera-scm-agent"
+        else "agent"
+    )
+
+
+def _after(events, notes):
+    """The events after the last one that was told. Two may have the same second."""
+    for number, (kind, when) in reversed(list(enumerate(events))):
+        if kind in notes and notes[kind]["since"] == when:
+            return events[number + 1 :]
+    return events
 
 
 def _seen(settings):
@@ -162,15 +199,22 @@ def _seen(settings):
     if roles:
         starts = seen["starts"] = cmha_roles.started()
         seen["serves"] = bool(starts) and set(starts) >= set(roles["last_seen"])
-    return {**seen, **_why_silent(agent, settings["port"])} if answers is False else seen
+        if seen["serves"]:
+            cmha_life.note_start_of_roles(starts)
+    return {**seen, **_why_silent(agent, settings)} if answers is False else seen
 
 
-def _why_silent(agent, port):
-    """A server that starts runs, and takes no connections yet. That shows at once."""
-    fault = cmha_page.fault(port, "127.0.0.1", 1) or {}
+def _why_silent(agent, settings):
+    """A server that starts runs, has never served, and takes no connections yet."""
+    fault = cmha_page.fault(settings["port"], "127.0.0.1", 1) or {}
     may_be = fault.get("may_be_starting", False)
-    starting = may_be and cmha_resource_agent.runs(agent)["running"] is not False
-    return {"starting": starting, "detail": fault.get("detail")}
+    runs = may_be and cmha_resource_agent.runs(agent)["running"] is not False
+    its_life = cmha_life.seen(_role(settings), runs, False)
+    return {
+        "starting": runs and not its_life["has_served"],
+        "start_seconds": start_times.allowed_seconds(its_life, _started(settings)),
+        "detail": fault.get("detail"),
+    }
 
 
 def _runs_unknown(agent):

@@ -80,6 +80,15 @@ groups:
           summary: "{{ $labels.site }} {{ $labels.pair }}: the service failed over in the last hour"
           command: salt-run cmha.history site={{ $labels.site }} pair={{ $labels.pair }}
 
+      - alert: CmhaServiceDied
+        expr: time() - max by (site, pair, node) (cmha_node_last_death_timestamp_seconds) < 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.site }} {{ $labels.pair }}: the service died or hung on {{ $labels.node }} in the last hour
+          command: salt-run cmha.history site={{ $labels.site }} pair={{ $labels.pair }}
+
       # All pairs but those with a recent drill, so also a pair that never had one.
       - alert: CmhaNoRecentDrill
         expr: >-

@@ -131,6 +131,15 @@ def test_two_servers_fire_at_once_also_in_a_pause(check):
     check(scraped(east("started twice", **PAUSED)), promql_expr_test=[firing(0, "CmhaTwoServers")])
 
 
+def died_at(moment):
+    return {"hosts": {"cms1": {"node": "cms1", "died": moment, "start_seconds": 190}}}
+
+
+def test_a_death_fires_for_an_hour(check):
+    series = scraped(east("good", **died_at("1970-01-01T00:00:00Z"), **DRILLED))
+    check(series, promql_expr_test=[firing(59, "CmhaServiceDied"), firing(61)])
+
+
 def test_a_failover_fires_for_an_hour(check):
     series = scraped(east("good", last_failover="1970-01-01T00:00:00Z", **DRILLED))
     check(series, promql_expr_test=[firing(59, "CmhaFailedOver"), firing(61)])
@@ -171,6 +180,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         "down": {"cms": pair("no answer", **DRILLED)},
         "twice": {"cms": pair("started twice", **PAUSED)},
         "mute": {"cms": pair("active minion silent", **DRILLED)},
+        "heap": {"cms": pair("good", **died_at("1970-01-01T08:00:00Z"), **DRILLED)},
         "old": {"cms": pair("good", **EXPIRING, **DRILLED)},
         "gone": {"cms": pair("both silent", **DRILLED)},
         "east": {"cms": pair("crashed", last_failover="1970-01-01T08:00:00Z", **UNPROVEN)},
@@ -204,6 +214,10 @@ def test_each_alert_names_its_place_and_the_command(check):
             *("warning", "east", "history site=east pair=cms"),
             "the service failed over in the last hour",
         ),
+        "CmhaServiceDied": (
+            *("warning", "heap", "history site=heap pair=cms"),
+            "the service died or hung on cms1 in the last hour",
+        ),
         "CmhaNoRecentDrill": (
             *("info", "east", "failover cms site=east drill=True"),
             "no drill went well in the last 90 days",
@@ -226,6 +240,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         for name, (severity, site, command, text) in expected.items()
     }
     alerts["CmhaHostOut"][0]["node"] = alerts["CmhaStandbyUnproven"][0]["node"] = "cms1"
+    alerts["CmhaServiceDied"][0]["node"] = "cms1"
     alerts["CmhaCertificateExpires"][0]["certificate"] = "cm.example.com:7182"
     alerts["CmhaSiteProblem"] = (
         {"severity": "warning", "site": "west", "code": "pillar-invalid"},

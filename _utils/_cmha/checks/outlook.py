@@ -6,7 +6,7 @@ Pure functions. The facts are ``cmha_host.health``'s, a report is ``cmha_status.
 
 from dataclasses import replace
 
-from _cmha.checks import host_findings, pause
+from _cmha.checks import host_findings, pause, start_times
 from _cmha.util import commands
 from _cmha.util.findings import WARNING, Finding, from_line, join, summarize
 
@@ -128,7 +128,11 @@ def _lead(report, node):
         return f"if {node} dies, {resource} would not work on {each['unfit']}: "
     if each["takes_over"] is None:
         return f"if {node} dies, nobody takes {resource} over: "
-    return f"if {node} dies, {resource} starts on {each['takes_over']}{', but ' if each['why'] else ''}"
+    starts = f"if {node} dies, {resource} starts on {each['takes_over']}"
+    if each["why"]:
+        return f"{starts}, but "
+    takes = start_times.expected(report, each["takes_over"])
+    return f"{starts}, in {takes}" if takes else starts
 
 
 def lost(report):

@@ -15,7 +15,9 @@ from _cmha.checks import (
     last_served,
     ring,
     standby,
+    start_times,
     status_heal,
+    status_life,
     takeover,
 )
 from _cmha.checks import host_state as cmha_presence
@@ -76,7 +78,7 @@ def judge(pair, facts, silent, lacks=()):
         until they are fenced; of the Management Service, ``roles``, by node those that run, and
         ``api``, see ``cloudera.api.ask``; perhaps ``left``, the nodes where roles run without their agent;
         ``broken``, those whose server answers with an error; ``is_tried_again``, see
-        ``status_heal``; and ``is_missing``, if a cluster runs and
+        ``status_heal``; ``is_starting``, see ``start_times``; and ``is_missing``, if a cluster runs and
         has no such resource.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
@@ -122,7 +124,8 @@ def judge(pair, facts, silent, lacks=()):
         Perhaps ``cloudera``, its packages, and ``unfinished``, those that are half installed;
         ``certificates``, when each expires; ``unmounted``, by each point that fstab names
         whether its mount has failed at boot; ``saved``,
-        see ``host_facts.Health``; and ``cannot_start``, if the service's own agent says so.
+        see ``host_facts.Health``; ``start_seconds``, ``deaths`` and ``died``, see ``host_facts.Life``;
+        and ``cannot_start``, if the service's own agent says so.
     """
     copies = cmha_presence.copies(pair, facts)
     # of a copy, only a second service counts, or a part of one
@@ -150,7 +153,8 @@ def judge(pair, facts, silent, lacks=()):
         "service": {
             "resource": resource,
             "nodes": where,
-            "since": _iso(view["since"].get(where[0])) if len(where) == 1 else None,
+            "since": _since(view, where, of_node),
+            **status_life.of_service(pair, of_node),
             "seen": [name for name, each in of_node.items() if each["service"]["running"]],
             "answers": {
                 name: each["answers"]
@@ -217,10 +221,16 @@ def judge(pair, facts, silent, lacks=()):
         bad += [each for each in faults if each.severity == ERROR]
         unfit, doubts = unfit + [each for each in faults if each not in bad], doubts + notes
     unknown = [] if views else _nobody_knows(report, silent)
-    poor = _apart(views) + _poor(pair, report, silent if views else {}, view, of_node, bad)
+    poor = _apart(views) + status_life.find(pair, of_node)
+    poor += _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += ring.find_missing_rules(facts)
     poor += status_heal.find_stopped(facts)
-    doubts += status_heal.outlook(facts) + status_heal.name_blind_spot(pair, facts)
+    doubts += [
+        *status_life.outlook(pair, of_node),
+        *start_times.warn_of_timeout(pair, report),
+        *status_heal.outlook(facts),
+        *status_heal.name_blind_spot(pair, facts),
+    ]
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster)
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
@@ -234,6 +244,12 @@ def judge(pair, facts, silent, lacks=()):
         "problems": lines(findings),
         **report,
     }
+
+
+def _since(view, where, of_node):
+    if len(where) != 1:
+        return None
+    return _iso(status_life.find_since(view["since"].get(where[0]), of_node.get(where[0])))
 
 
 def _with_last_start(pair, facts, report, poor, lacks):
@@ -267,8 +283,11 @@ def _others(cluster, resource):
 
 def _host(node, fact):
     seen, pacemaker = fact.get("host") or {}, fact.get("pacemaker") or {}
-    needs = fact.get("needs") or {}
+    needs, life = fact.get("needs") or {}, fact.get("life") or {}
     more = {
+        "start_seconds": int(life.get("start_seconds") or 0),
+        "deaths": life.get("deaths"),
+        "died": _iso(life.get("died")),
         "cloudera": needs.get("packages"),
         "unfinished": needs.get("unfinished"),
         "certificates": certificates.list_ends(fact),

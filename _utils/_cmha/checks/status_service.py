@@ -8,7 +8,7 @@ import datetime
 import time
 from functools import partial
 
-from _cmha.checks import lines_without_code
+from _cmha.checks import lines_without_code, start_times, status_life
 from _cmha.pacemaker import crm_mon
 from _cmha.util import commands as cmha_advice
 from _cmha.util.findings import ERROR, WARNING, Finding
@@ -35,6 +35,7 @@ def bad(pair, service, found, facts, survival):
     Returns a list of findings.
     """
     moving = on_its_way(found)
+    lives = {node: facts[node].get("life") for node in facts if moving.get(node) == "Starting"}
     if moving:  # what the agents say meanwhile means nothing
         facts = {node: fact for node, fact in facts.items() if node not in moving}
     where = [node for node in service["nodes"] if node not in moving]
@@ -50,7 +51,8 @@ def bad(pair, service, found, facts, survival):
         Finding(
             "service-in-transition",
             ERROR,
-            f"Pacemaker is {role.lower()} {pair['resource']} on {node}",
+            f"Pacemaker is {role.lower()} {pair['resource']} on {node}"
+            + status_life.tell_last_start(lives.get(node)),
             f"if that takes long, see {crm_mon.logs(pair['service'])} there",
             host=host_of(pair, node),
         )
@@ -108,13 +110,18 @@ def with_own_starts(found, facts):
 
 def is_young(pair, service, more=0):
     """
-    Whether Pacemaker has started the service so lately that it may not answer yet, or nobody knows when.
+    Whether the service may not answer yet. The life of a server's process says that. Where a host doesn't
+    tell of it, the time since the start counts, and a service is young if nobody knows that time.
 
     pair, service
         See ``bad``.
     more
-        Seconds beside ``timeouts:started``.
+        Seconds beside ``timeouts:started``, for a balancer that lags behind a server which has served.
     """
+    if service.get("is_starting"):
+        return True
+    if "is_starting" in service and not more:
+        return False
     if not service["since"]:
         return True
     since = datetime.datetime.strptime(service["since"], "%Y-%m-%dT%H:%M:%S%z")
@@ -271,9 +278,10 @@ def _to_tell(pair, lost, facts):
         return partial(Finding, "started-by-hand", ERROR, advice=advice)
     managed = f"crm_resource --resource {resource} --meta"
     advice = (
-        f"So that it runs on while that changes, in this order: {managed} --set-parameter is-managed "
-        f"--parameter-value false; {refresh}; fix what keeps it from starting"
-        f"{' (' + '; '.join(hindered) + ')' if hindered else ''}; {managed} --delete-parameter is-managed"
+        f"Pacemaker would stop {resource} once it learns of it. To keep the service running: (1) {managed} "
+        f"--set-parameter is-managed --parameter-value false; (2) {refresh}; (3) fix what keeps Pacemaker "
+        f"from starting the service{' (' + '; '.join(hindered) + ')' if hindered else ''}; "
+        f"(4) {managed} --delete-parameter is-managed"
     )
     return partial(Finding, "started-by-hand-blocked", ERROR, advice=advice, separator=". ")
 
@@ -342,19 +350,30 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
         )
         return [Finding("service-dead", ERROR, text, look_there, host)]
     if fact["answers"] is False:
-        began = f" since {since}" if since else ""
-        silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
-        # in a pause, Pacemaker's time may be of an earlier process
-        if (fact.get("maintenance") or {}).get("on") and not fact.get("broken"):
-            text = f"{silent}, and may still be starting"
-            advice = f"wait: a first start upgrades the database, see {crm_mon.logs(pair['service'])} there"
-        elif fact.get("broken"):
-            text, advice = f"{silent}: {fact['broken']}", mend
-        else:
-            text = f"{silent}, where it has run{began} and may still be starting"
-            advice = f"see {crm_mon.logs(pair['service'])} there; if it hangs: {mend}"
+        text, advice = _why_silent(pair, node, fact, since, mend)
         return [Finding("service-not-answering", ERROR, text, advice, host)]
     return []
+
+
+def _why_silent(pair, node, fact, since, mend):
+    """The text and the advice for a server that runs, and gives no page."""
+    resource, life, logs = pair["resource"], fact.get("life"), crm_mon.logs(pair["service"])
+    silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
+    if fact.get("broken"):
+        return f"{silent}: {fact['broken']}", mend
+    if life and life["has_served"]:
+        return (
+            f"{silent}, though this process has served before",
+            f"see {logs} there; if it hangs: {mend}",
+        )
+    if (fact.get("maintenance") or {}).get("on"):
+        advice = f"wait: a first start upgrades the database, see {logs} there"
+        return f"{silent}, and may still be starting", advice
+    if life and start_times.is_starting(life, pair["timeouts"]["started"]):
+        return status_life.tell_start(resource, node, life), f"wait, and see {logs} there"
+    began = f" since {since}" if since else ""
+    text = f"{silent}, where it has run{began} and may still be starting"
+    return text, f"see {logs} there; if it hangs: {mend}"
 
 
 def _wake(pair, node, fact, mend, starts_again):

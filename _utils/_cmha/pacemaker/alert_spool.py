@@ -18,7 +18,7 @@ MOST = 1000  # files that may wait
 LARGEST = 65536  # bytes of an alert
 
 # Pacemaker's, and those of the beacon cmha_watch and of the service cmha-heal
-_KINDS = ("node", "fencing", "resource", "second", "silent", "heal")
+_KINDS = ("node", "fencing", "resource", "second", "silent", "death", "heal")
 _CANCELLED = "1"  # the status of a monitor that Pacemaker has ended; it repeats its last result
 
 # What a field of an alert may be. None of it means anything to YAML, to a shell or to a terminal.

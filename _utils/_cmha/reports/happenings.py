@@ -6,13 +6,15 @@ import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from _cmha.reports import absences
+from _cmha.reports import absences, deaths
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
 from _cmha.reports.records import Alert
 from _cmha.util import ages
 
-# A stop and a start that lie further apart, without a fault, are two things
-_MOVE_SECONDS = 900
+# A stop and a start that lie further apart, without a fault, are two things. These are their two timeouts.
+_MOVE_SECONDS = 1200
+# So soon after a death a monitor has failed, if it fails for that death; and by so much their clocks differ
+_NOTICED_SECONDS, _ROUNDED_SECONDS = 300, 2
 _MOST_FAILURES = 3  # that a cause names
 # A node that is lost later than this after a move hasn't caused the move
 _LEAVE_SECONDS = 15
@@ -74,6 +76,8 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
         found += [*both, *_of_gap(gap, everyone, is_recovery, _served(gap, backs, has_roles))]
     restarts = (each for each in alerts if (each.kind, each.task) == ("heal", "restart"))
     found += [Happening(each.time, "restart", each.text, node=each.node) for each in restarts]
+    for death in deaths.find(alerts):
+        _add_death(found, death)
     told = {each.absence for each in found}
     twins = [pair for pair in zip(everyone, everyone[1:]) if absences.are_twins(*pair)]
     echoes = {first if second in told else second for first, second in twins}
@@ -88,6 +92,23 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
             cause = f"{absence.node} joined its cluster"
             found.append(Happening(absence.back, "rejoin", cause, absence=absence))
     return found
+
+
+def _add_death(found: list[Happening], death: deaths.Death) -> None:
+    """A death that Pacemaker has acted on is the beginning of that restart or failover."""
+    alert = death.alert
+    latest = min(death.until or math.inf, alert.time + _NOTICED_SECONDS)
+    for each in found:
+        is_recovery = each.has_failures and each.source == alert.node and not each.absence
+        if is_recovery and alert.time - _ROUNDED_SECONDS <= each.time <= latest:
+            if each.away_seconds is not None:
+                each.away_seconds += max(each.time - alert.time, 0)
+            each.time, each.cause = min(each.time, alert.time), f"{alert.text}; {each.cause}"
+            return
+    away = None if death.until is None else death.until - alert.time
+    found.append(
+        Happening(alert.time, "death", alert.text, False, away_seconds=away, node=alert.node)
+    )
 
 
 def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:

@@ -29,6 +29,8 @@ HELP = {
     "cmha_node_active": "1 if the service runs on the node.",
     "cmha_node_online": "1 if the node is a working member of its cluster.",
     "cmha_node_last_served_timestamp_seconds": "When the service last served on the node.",
+    "cmha_node_last_start_seconds": "How long the service's last start took on the node.",
+    "cmha_node_last_death_timestamp_seconds": "When the service last died or hung on the node.",
     "cmha_node_unproven_timestamp_seconds": "Since when no start has proven the standby.",
     "cmha_node_changes": "What has changed on the node since its last start that served, by kind.",
     "cmha_node_patch_deadline_timestamp_seconds": "When the step of cmha.patch on the node times out.",
@@ -102,11 +104,18 @@ def _samples_of_pair(pair: Report) -> Iterator[Sample]:
         deadline = _to_seconds(patching["deadline"]) or 0
         yield "cmha_node_patch_deadline_timestamp_seconds", {"node": patching["node"]}, deadline
     for host in pair.get("hosts", {}).values():
-        for name, end in host.get("certificates", {}).items():
-            labels = {"node": host["node"], "certificate": name}
-            yield "cmha_node_certificate_expiry_timestamp_seconds", labels, end
+        yield from _samples_of_host({"node": host["node"]}, host)
     for node, served in pair["served"].items():
         yield from _samples_of_note({"node": node}, served, node not in running)
+
+
+def _samples_of_host(labels: dict[str, str], host: Report) -> Iterator[Sample]:
+    for name, end in host.get("certificates", {}).items():
+        yield "cmha_node_certificate_expiry_timestamp_seconds", {**labels, "certificate": name}, end
+    if "start_seconds" in host:
+        yield "cmha_node_last_start_seconds", labels, host["start_seconds"]
+    if (died := _to_seconds(host.get("died"))) is not None:
+        yield "cmha_node_last_death_timestamp_seconds", labels, died
 
 
 def _samples_of_note(labels: dict[str, str], served: Report, is_standby: bool) -> Iterator[Sample]:

@@ -13,7 +13,7 @@ from _cmha.reports.pair_state import Report
 MOST_ENTRIES = 100
 
 # Kinds that are failures by their name
-_FAULTS = ("loss", "outage", "duplicate")
+_FAULTS = ("loss", "outage", "duplicate", "death")
 # Kinds that stand out
 _INCIDENTS = ("failover", "fencing", *_FAULTS)
 

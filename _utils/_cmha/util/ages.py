@@ -23,6 +23,11 @@ def age(moment: str, now: float | None = None) -> str | None:
     seconds = (time.time() if now is None else now) - began
     if seconds < -_AHEAD_SECONDS:
         return None
+    return span(seconds)
+
+
+def span(seconds: float) -> str:
+    """``3 h``, of an age in seconds."""
     seconds = max(seconds, 0)
     return next(
         f"{int(seconds // size)} {unit}" for least, size, unit in _UNITS if seconds >= least

@@ -7,6 +7,7 @@ import os
 import pytest
 from salt.exceptions import CommandExecutionError
 
+from _cmha.cloudera.life import Event
 from _cmha.pacemaker import alert_journal, alert_spool
 
 CONFIG = [
@@ -35,6 +36,10 @@ def there():
         "cmha_roles.seen": None,
         "cmha_roles.started": {},
         "cmha_served.renew": None,
+        "cmha_life.seen": {"has_served": False, "start_seconds": None},
+        "cmha_life.list_events": (),
+        "cmha_life.note_start_of_roles": None,
+        "cmha_life.to_epoch": 1_795_521_000,
     }
 
 
@@ -211,6 +216,26 @@ def test_only_a_server_that_starts_has_the_time_of_a_start(alerted_after, faults
 def test_the_alert_says_what_is_broken(alerted_after, settings):
     assert alerted_after({**HUNG, "detail": "port 7182, for the agents, is closed"}) == 60
     assert left(settings)[0][3].endswith("of cms1: port 7182, for the agents, is closed")
+
+
+@pytest.mark.parametrize(("has_served", "seconds"), [(True, 60), (False, 800)])
+def test_the_life_of_the_process_says_whether_and_how_long_it_starts(
+    alerted_after, there, has_served, seconds
+):
+    there["cmha_life.seen"] = {"has_served": has_served, "start_seconds": 400}
+    assert alerted_after(CLOSED) == seconds
+
+
+def test_each_death_and_its_end_is_told_once_with_its_own_time(watch, there, settings):
+    events = (Event("exit", 100), Event("over", 100), Event("hang", 400), Event("exit", 700))
+    for known in (1, 1, 2, 4, 4):
+        there["cmha_life.list_events"] = events[:known]
+        watch._look(settings)
+    told = [json.loads(each) for each in alert_journal.read(settings["spool"], {})]
+    assert {(each["kind"], each["time"]) for each in told} == {("death", 1_795_521_000)}
+    waiting = list(map(alert_spool.read, alert_spool.waiting(settings["spool"])))
+    assert [each["task"] for each in waiting] == ["exit", "over", "hang", "exit"]
+    assert all(map(alert_spool.is_news, waiting))
 
 
 def test_the_restart_of_a_hung_server_is_no_second_alert(watch):

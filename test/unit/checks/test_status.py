@@ -187,8 +187,8 @@ def test_two_servers_with_two_databases(judge, facts):
 def test_two_disks_of_one_name(judge, facts, other, lines):
     """Of a disk that it can't read, a host tells itself."""
     facts[CMS1]["disks"], facts[CMS2]["disks"] = {"/dev/sbd": "6f1c"}, other
-    said = [line.partition(":")[0] for line in judge(facts)["problems"]]
-    assert said == ["/dev/sbd is another disk on each of cms1 and cms2"] * lines
+    found = [(each["code"], each["subject"]) for each in judge(facts)["findings"]]
+    assert found == [("sbd-disk-not-shared", "/dev/sbd")] * lines
 
 
 def test_a_good_pair(judge, facts):
@@ -1361,7 +1361,7 @@ def test_nobody_can_tell_whether_pacemaker_would_stop_it(judge, facts):
     see(facts, resources={"cm": run_by()})
     facts[CMS2]["unsure"] = "crm_simulate fails"
     (line,) = (line for line in judge(facts)["problems"] if "which Pacemaker doesn't know" in line)
-    assert "is-managed --parameter-value false; crm_resource --refresh" in line
+    assert "is-managed --parameter-value false; (2) crm_resource --refresh" in line
 
 
 def test_what_was_started_by_hand_in_maintenance_mode_is_told_before_that_ends(judge, facts):

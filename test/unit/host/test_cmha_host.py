@@ -68,7 +68,7 @@ def test_a_look_goes_by_the_pillar_of_the_states_that_it_has_tested(
 def test_every_link_is_tried(host, there):
     for number, node in enumerate(there.pillar["pairs"]["cms"]["nodes"].values(), 1):
         node["addresses"] = [node.pop("address"), f"198.51.100.1{number}"]
-    there.says["corosync_ports.reaches"] = lambda own, peer, ports: {
+    there.says["corosync_ports.reaches"] = lambda own, peer, ports, **_: {
         str(port): peer for port in ports
     }
     found = host.fitness()
@@ -174,6 +174,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "authenticated": False,
         "own_key": None,
         "corosync_lacks": [],
+        "pacemaker_runs": False,
     }
     assert ("corosync_ports.reaches", "192.0.2.11", "192.0.2.12", [5404, 5405]) in there.asked
     other = {**copy.deepcopy(found), "nodename": "cms2", "addresses": ["192.0.2.12"]}
@@ -302,6 +303,8 @@ def test_health(host, there, pure):
         "database_in_full": None,
         "roles": None,
         "served": None,
+        "life": None,
+        "role_deaths": {},
         "ring": {"hears": None, "missing_rules": []},
         "api": None,
         "frozen": None,

@@ -401,3 +401,27 @@ def test_a_host_that_is_taken_in_during_a_slow_start_has_not_caused_the_move(kin
 def test_an_outage_of_both_hosts_has_its_end_and_the_host():
     found = told([line(100, "down", "cms1")], [operation(700, "cms2", "start")])
     assert short(found) == [("outage", "cms1", "cms2", 600, "both hosts were down")]
+
+
+def death(time, node, task="exit"):
+    return line(time, "death", node, resource="cm", task=task, text=f"cm died on {node}")
+
+
+def test_a_death_that_systemd_has_mended_is_an_entry_with_its_outage():
+    found = told([death(900, "cms1"), death(1090, "cms1", "over")])
+    assert short(found, "kind node away_seconds ok") == [("death", "cms1", 190, False)]
+
+
+def test_the_death_that_moves_the_service_begins_the_outage_of_that_failover():
+    first = [death(900, "cms1"), death(1090, "cms1", "over")]
+    second_one = [death(1120, "cms1"), operation(1140, "cms1", "monitor", **FAILED)]
+    found = told([*first, *second_one], [operation(1335, "cms2", "start")])
+    assert short(found, "kind away_seconds") == [("death", 190), ("failover", 215)]
+    assert found[1]["cause"].startswith("cm died on cms1; monitor of cm failed")
+
+
+def test_deaths_during_a_command_keep_their_entries():
+    old = [operation(101, "cms1", "stop"), operation(712, "cms1", "start")]
+    new = [death(311, "cms2"), death(521, "cms2"), operation(522, "cms2", "start", rc=1)]
+    found = told(old, new, [action("failover", ended=715, ok=False)])
+    assert short(found, "kind away_seconds") == [("failover", 611), ("death", 210), ("death", 191)]

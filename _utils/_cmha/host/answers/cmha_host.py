@@ -25,7 +25,7 @@ from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.host.answers import cmha_highstate, cmha_seen, cmha_takeover, site_salt
-from _cmha.host.cloudera import cmha_needs, cmha_roles, cmha_served, scm_settings
+from _cmha.host.cloudera import cmha_life, cmha_needs, cmha_roles, cmha_served, scm_settings
 from _cmha.host.configuration import crm_change, formula_map
 from _cmha.host.corosync import (
     cmha_conf,
@@ -72,7 +72,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
     running = cmha_corosync.running()
     members = cmha_corosync.members().values()
     # before a package manager is asked, which may take its time: the peer tries at the same time
-    heard = {} if running else _ports(cmha)
+    heard = {} if running else _ports(cmha, may_run=True)
     probed = corosync_mtu.probe(cmha, 2) if "heard" in heard.values() else []
     cib = crm.query()
     maintenance = cib_configuration.maintenance(cib)
@@ -200,7 +200,18 @@ def health(known=None, saltenv=None, pillarenv=None):
             }
             served = _served(given.get("service"), wanted, facts)
             needs = with_replaced(facts["needs"], served)
+            facts.update(_life(_role(given, wanted), facts))
             return {**facts, "needs": needs, "served": served, "ring": _ring(seen, wanted)}
+
+
+def _life(role, facts):
+    is_running, deaths = bool(facts["service"]["running"]), {}
+    if is_running and facts["roles"]:
+        cmha_life.note_start_of_roles(facts["roles"]["last_seen"])
+        started = max(filter(None, facts["since"].values()), default=0)
+        deaths = cmha_life.count_deaths_of_roles(started)
+    life = cmha_life.seen(role, is_running, facts["answers"]) if role else None
+    return {"life": life, "role_deaths": deaths}
 
 
 def _saved(resource):
@@ -598,7 +609,7 @@ def _said_by_agent(cmha):
         return str(error)
 
 
-def _ports(cmha):
+def _ports(cmha, may_run=False):
     here = cmha["node"]
     (peer,) = (node for node in cmha["nodes"] if node["id"] != here["id"])
     seen = {}
@@ -606,7 +617,7 @@ def _ports(cmha):
         number = link["number"]
         own, other = here["addresses"][number], peer["addresses"][number]
         if link["proto"] == "udp":  # the other, sctp, can't be tried with packets
-            found = corosync_ports.reaches(own, other, link["ports"])
+            found = corosync_ports.reaches(own, other, link["ports"], may_run=may_run)
             at = f" (link {number})" if number else ""
             seen.update({f"{port}{at}": outcome for port, outcome in found.items()})
     return seen
