@@ -172,9 +172,7 @@ forgive_if_steady() { # it has served until $1
 note_death() {
     [ "$life_ended" != "$life_process" ] || return 0
     life_ended=$life_process
-    if read_healing && [ "$lacked" -ge $((life_last_served > life_began ? life_last_served : life_began)) ]; then
-        return 0
-    fi
+    ! has_lacked_since $((life_last_served > life_began ? life_last_served : life_began)) || return 0
     forgive_if_steady "$2"
     has_died=true life_deaths=$((life_deaths + 1)) life_died=$2
     note_event "$1" "$2"
@@ -245,6 +243,10 @@ read_healing() {
     read -r form standby lacked <"$STANDBY" && [ "$form" = 1 ] && are_numbers "$lacked"
 }
 
+has_lacked_since() {
+    read_healing && [ "$lacked" -gt 0 ] && [ "$lacked" -ge "$1" ]
+}
+
 should_give_way() {
     [ "$life_deaths" -ge 2 ] && may_give_way
 }
@@ -257,7 +259,7 @@ passes_gate() {
     local limit=$(($(now) + CHECK_SECONDS))
     write_life # cmha-heal asks the peer when it reads of a death
     while read_healing; do
-        if [ "$lacked" -gt 0 ] && [ "$lacked" -ge "$life_died" ]; then # it has noticed the cause only now
+        if has_lacked_since "$life_died"; then # cmha-heal has noticed the cause only now
             life_deaths=0
             return 1
         fi

@@ -34,7 +34,7 @@ sleep() {
         played_left=$((played_at - played_age))
         [ "$played_left" -le 0 ] || [ "$played_left" -ge "$played_step" ] || played_step=$played_left
     done
-    [ "$played_state" = active ] && [ "$played_age" -gt 0 ] || played_step=$1
+    [ "$played_state" != failed ] && [ "$played_age" -gt 0 ] || played_step=$1
     advance "$played_step"
 }
 

@@ -162,6 +162,25 @@ def test_a_persons_restarts_and_stops_are_no_deaths(pair_of, role, state, system
     assert (pair.moves, len(pair.failures)) == ([], 0 if state == "active" else 3)
 
 
+def test_the_slow_stop_of_a_persons_restart_is_no_hang(pair_of):
+    pair = pair_of(Habits(41))
+    pair.live(60)
+    unit = pair.first.folder / "unit"
+    unit.write_text(unit.read_text().replace("active", "deactivating"))
+    assert pair.first.call("monitor") == 0
+
+
+def test_a_start_that_has_waited_for_the_database_isnt_timed(pair_of):
+    pair = pair_of(Habits(190))
+    pair.first.heals("unknown", is_lacking=True)
+    pair.live(260)
+    pair.fail_over()
+    assert [(each.folder / "var/lib/cmha-server-start").exists() for each in pair.online] == [
+        False,
+        True,
+    ]
+
+
 def test_ends_during_pauses_are_no_deaths(pair_of):
     pair = pair_of(Habits(41, dies_after=400))
     for _ in range(3):

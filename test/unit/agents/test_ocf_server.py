@@ -1,6 +1,8 @@
 """The OCF agent of the server, run by a real sh, on a host that plays cloudera-scm-server."""
 
 import socket
+import subprocess
+import sys
 import xml.etree.ElementTree as ET
 from pathlib import Path
 
@@ -352,6 +354,12 @@ def test_what_the_shell_says_of_the_init_script(host, said, code, answer):
     host.set("shell-says", said)
     host.set("fails-status", code)
     assert host.run("monitor", seconds=8).returncode == answer
+
+
+def test_no_shell_has_reason_to_complain(host):
+    shellcheck = Path(sys.executable).with_name("shellcheck")
+    done = subprocess.run([shellcheck, host.script], capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stdout) == (0, "")
 
 
 def test_an_action_that_it_does_not_know(host):
