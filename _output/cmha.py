@@ -257,7 +257,7 @@ def _history_row(entry):
         where = f"{source} -> {target}"
     if entry["ok"] is None:
         kind += " (not ended)"
-    elif not entry["ok"] and kind not in ("loss", "outage", "duplicate"):
+    elif not entry["ok"] and kind not in ("death", "loss", "outage", "duplicate"):
         kind += " (failed)"
     place = f"{entry['site']} {entry['pair']}"
     return entry["time"], place, kind, where, time_away.in_words(entry) or "", f"by {entry['by']}"

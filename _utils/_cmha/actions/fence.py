@@ -8,7 +8,7 @@ from _cmha.actions import proof, recording
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import Pair, not_online, refusal
 from _cmha.checks import outlook as cmha_outlook
-from _cmha.checks import standby
+from _cmha.checks import standby, start_times
 from _cmha.checks.host_state import SILENT
 from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
@@ -74,7 +74,10 @@ class _Fence(Pair):
 
     def _list_steps(self, report: dict, active: str) -> list[str]:
         host, peer = self.host_of[active], self.peer_of(active)
-        outage = "the fencing and one start"
+        start = start_times.expected(report, peer)
+        outage = (
+            f"{start} for the start, plus the fencing" if start else "the fencing and one start"
+        )
         return [
             f"fence {active}: {host} loses its power without a shutdown",
             f"wait for {self.resource} on {peer}: an outage of {outage}",

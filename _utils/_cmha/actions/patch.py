@@ -73,6 +73,8 @@ class _Patch(Stepwise):
         # By host and update, why it is left if the patch doesn't change it
         self.offered: dict[str, dict[str, str]] = {}
         self._watched = 0.0
+        # Host and subject of each crash loop that was there before this run, which may cure it
+        self._old_loops: set[tuple[str | None, str | None]] = set()
         self._masters_host = own_host.find(opts, pair)
 
     def attempt(self) -> Outcome:
@@ -95,6 +97,9 @@ class _Patch(Stepwise):
         self._tell_of_other_run()
         report = self._catch_up() if self.confirm and self.progress.saved else self._status()
         active, out = self.active_node(report), self._out(report)
+        self._old_loops = {
+            (each.host, each.subject) for each in next_start.find_crash_loops(report)
+        }
         if not out:
             self._need_good(
                 report, "refused, the pair isn't good: ", self.hosts if self.progress.saved else []
@@ -141,7 +146,8 @@ class _Patch(Stepwise):
             return f"nothing that this command can do{rest}" if rest else "nothing to do"
         if not self.confirm:
             return "nothing was touched; confirm=True does it"
-        return f"the pair is good, and {self.resource} runs on {active}{rest}"
+        health = "the pair still has its crash loop" if self._old_loops else "the pair is good"
+        return f"{health}, and {self.resource} runs on {active}{rest}"
 
     def _refuse_beforehand(self, report: Report, due: list[str]) -> None:
         """What a later step would refuse, before the standby is touched."""
@@ -374,10 +380,14 @@ class _Patch(Stepwise):
 
     def _need_good(self, report: Report, lead: str, upgraded: list[str]) -> None:
         """An older Pacemaker is no fault of a host that will rejoin with the newer one."""
+        loops = next_start.find_crash_loops(report)
+        old = [each for each in loops if (each.host, each.subject) in self._old_loops]
+        self._old_loops = {(each.host, each.subject) for each in old}
         faults = [
             each
             for each in report["findings"]
-            if not (each.code == "pacemaker-too-old-to-join" and each.host in upgraded)
+            if each not in old
+            and not (each.code == "pacemaker-too-old-to-join" and each.host in upgraded)
         ]
         if faults:
             raise HostError.of(*faults, lead=lead)

@@ -7,7 +7,7 @@ from typing import Any
 
 from _cmha.actions import advice, clients, reports
 from _cmha.actions import pair as pair_actions
-from _cmha.checks import certificates, last_served
+from _cmha.checks import certificates, last_served, next_start
 from _cmha.master import lookup
 from _cmha.pillar import site_list
 from _cmha.reports import history, patch_runs
@@ -81,7 +81,8 @@ def report(
 
 def _may_fail_to_start(report: dict[str, Any], of_site: Iterable[dict[str, Any]]) -> bool:
     """Nobody should try a drill while the other pair is down."""
-    return bool(report.get("fitness")) or any(each["health"] == "bad" for each in of_site)
+    has_doubts = bool(report.get("fitness") or next_start.find_crash_loops(report))
+    return has_doubts or any(each["health"] == "bad" for each in of_site)
 
 
 def _of_agents(

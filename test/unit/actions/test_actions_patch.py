@@ -144,6 +144,8 @@ def test_the_standby_first_one_move_one_entry_and_then_nothing(patch, opts):
 
 
 def test_unconfirmed(patch, tmp_path, monkeypatch):
+    starts = {"cms1": "about 1 min", "cms2": "about 3 min"}
+    monkeypatch.setattr(module.next_start.start_times, "expected", lambda _, node: starts[node])
     done = patch(confirm=False, back=True)
     assert (done.did, done.hosts["h2"]["waiting"], list(tmp_path.iterdir())) == (
         "",
@@ -151,13 +153,13 @@ def test_unconfirmed(patch, tmp_path, monkeypatch):
         [],
     )
     assert done.steps[5:] == [
-        "move cm from cms1 to cms2: an outage of one stop and one start; no start on cms2 has been timed yet",
+        "move cm from cms1 to cms2: an outage of about 3 min for the start, plus the stop",
         "stop Pacemaker and Corosync on h1",
         "upgrade the packages on h1",
         "apply cmha on h1",
         "reboot h1, if needed",
         "rejoin h1",
-        "move cm from cms2 to cms1: an outage of one stop and one start; no start on cms1 has been timed yet",
+        "move cm from cms2 to cms1: an outage of about 1 min for the start, plus the stop",
     ]
 
 
@@ -189,6 +191,23 @@ def test_the_plan_of_a_patch_has_the_doubts_about_the_standby(patch, pair):
     }
     (note,) = patch(confirm=False).notes
     assert note.startswith("warning: cm may not work on h2: ")
+
+
+def looping(monkeypatch, is_now):
+    loop = Finding("crash-loop", "warning", "cm has failed twice", host="h2", subject="cm")
+    monkeypatch.setattr("_cmha.checks.status_life.find", lambda *_: [loop] if is_now() else [])
+
+
+def test_a_crash_loop_from_before_is_a_doubt_and_refuses_no_patch(patch, monkeypatch):
+    looping(monkeypatch, lambda: True)
+    done = patch()
+    assert (done.did, done.notes) == (ALL, ["warning: cm may not work on h2: cm has failed twice"])
+    assert "good" not in done.next
+
+
+def test_a_crash_loop_that_a_patch_brings_fails_the_patch(patch, pair, monkeypatch):
+    looping(monkeypatch, lambda: pair.where == ["cms2"])
+    assert patch().codes == ["crash-loop"]
 
 
 def test_a_continued_patch_waits_for_a_move_of_minutes(patch, pair, opts):

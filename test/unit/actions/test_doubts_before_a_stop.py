@@ -62,6 +62,16 @@ def test_a_healthy_pair_gets_no_warning(run, actions, name):
     assert (done["error"], "warning" in f"{done} {actions}") == (None, False)
 
 
+@pytest.mark.parametrize(
+    ("name", "node"), [("failover", "cms2"), ("drill by fencing", "cms2"), ("restart", "cms1")]
+)
+def test_a_plan_has_the_start_time_of_the_host_that_starts(run, monkeypatch, name, node):
+    monkeypatch.setattr(
+        "_cmha.checks.start_times.expected", lambda _, each: "about 3 min" if each == node else None
+    )
+    assert "an outage of about 3 min" in str(run(name, confirm=False)["steps"])
+
+
 @pytest.mark.parametrize("name", ["failover", "drill by fencing"])
 def test_a_dry_run_is_refused_as_the_real_one_is(run, pair, name):
     pair.unable["h2"] = ["cm-service is masked"]
