@@ -33,8 +33,11 @@ _RETRY_SECONDS = 0.5
 _PAUSE_SECONDS, _PATIENCE_SECONDS = 0.1, 1
 
 
-def seen(opts: dict[str, Any], asked: Sequence[tuple[str, Pair]]) -> tuple[list[Report], Any]:
-    """As ``pair.seen``, with what clients meet. The master asks there while it waits for the hosts."""
+def seen(
+    opts: dict[str, Any], asked: Sequence[tuple[str, Pair]], *, only_looks: bool = False
+) -> tuple[list[Report], Any]:
+    """As ``pair.seen``, with what clients meet. The master asks there while it waits for the hosts.
+    If the caller ``only_looks``, Ctrl-C ends just the wait for a balancer."""
     named = {(site, pair["pair"]): pair for site, pair in asked if pair.get("clients")}
     with ThreadPoolExecutor(max_workers=len(named) or 1) as pool:
         first = {
@@ -58,6 +61,8 @@ def seen(opts: dict[str, Any], asked: Sequence[tuple[str, Pair]]) -> tuple[list[
             with master.printed(f"{site} {pair['pair']}: wait for {address_of(pair)}"):
                 met = _wait_until_served(master, pair, hosts, _possible_lag(pair, report))
         except Interrupted:
+            if not only_looks:
+                raise
             return faults[site, pair["pair"]]
         if not checks.is_served(met):
             blocked[site, pair["pair"]] = _blocked(pair, report["service"]["nodes"][0])

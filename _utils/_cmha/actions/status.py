@@ -22,7 +22,7 @@ def health(opts: dict[str, Any], only: list[str] | None, pair: str | None = None
     search = lookup.PairSearch(opts, only, pair)
     # once; and again for a site whose hosts see a newer pillar than the master had kept
     while pairs := search.due_pairs():
-        verdicts, digests = clients.seen(opts, pairs)
+        verdicts, digests = clients.seen(opts, pairs, only_looks=True)
         search.note(pairs, verdicts, digests)
     return search.end()
 
