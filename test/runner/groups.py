@@ -124,6 +124,7 @@ NOT_QUICK = [
     "test/unit/checks/test_both_hosts.py",
     "test/unit/checks/test_shared_disk.py",
     "test/unit/checks/test_standby.py",
+    "test/unit/checks/test_status_life.py",
     "test/unit/cloudera/test_admission.py",
     "test/unit/cloudera/test_client_check.py",
     "test/unit/cloudera/test_handshake.py",

@@ -501,11 +501,11 @@ def test_the_times_of_fencing_and_of_the_servers_own_agent(
     device = load_file("host/answers/crm_forecast.py")._FOR_A_DEVICE
     assert f"Up to {device} s more" in page
     started = defaults["agents"]["ocf:cm:server"]["timeouts"]["started"]
-    assert f"`timeouts:started` defaults to {started}" in docs[formula / "docs/cloudera-manager.md"]
+    assert f"`timeouts:started` defaults to {started}" in docs[formula / "docs/resource-agents.md"]
 
 
 def test_the_times_of_the_agents(docs, formula, defaults):
-    server = docs[formula / "docs/cloudera-manager.md"]
+    server = docs[formula / "docs/resource-agents.md"]
     own = defaults["agents"]["ocf:cm:server"]["primitive"]["operations"]
     usual = defaults["roles"]["server"]["pacemaker"]["primitives"]["cloudera-scm-server"][
         "operations"
@@ -577,7 +577,7 @@ QUOTED = [
         '_FIRST_WITH_ALERTS = "(.+)"',
     ),
     (
-        "cloudera-manager.md",
+        "resource-agents.md",
         "`starting` seconds (default {})",
         "cmha/files/server.jinja",
         r"^STARTING=.*:-(\d+)",
