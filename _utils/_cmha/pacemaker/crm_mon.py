@@ -54,8 +54,9 @@ def status(xml):
         root = ElementTree.fromstring(xml)
     except ElementTree.ParseError as error:
         raise UnreadableError("", f"crm_mon's output is not well-formed XML: {error}") from None
-    if root.find("status") is not None and len(root) == 1:
-        raise UnreadableError("", "crm_mon's output has only the outcome of the call")
+    # as Pacemaker 2.1 answers while it starts its daemons
+    if len(root) and all(each.tag in ("pacemakerd", "status") for each in root):
+        raise UnreadableError("", "crm_mon's output has no status of the cluster")
     dc = _attributes(root.find("summary/current_dc"))
     options = _attributes(root.find("summary/cluster_options"))
     return {

@@ -37,6 +37,12 @@ def test_the_wait_for_a_cluster_outlasts_all_that_crm_mon_prints_at_a_start(
     assert host.first == []
 
 
+def test_no_early_answer_of_crm_mon_is_taken_for_a_cluster_without_nodes(replay, platform):
+    host = replay("healthy")
+    host.first = [each for each in read(platform, "pacemaker-starts") if each["retcode"] == 0]
+    assert set(host.call(crm.status)["nodes"]) == {"cms1", "cms2"}
+
+
 @pytest.mark.parametrize("tool", ["crm_mon", "cibadmin"])
 def test_status_and_waits_ask_again(replay, spoil, tool):
     host = replay("healthy")
