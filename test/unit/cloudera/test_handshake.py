@@ -76,7 +76,7 @@ def test_a_balancer_without_a_server_points_to_the_servers_pair(world):
     report = status_with(world, lambda *_: None, servers=[{"pair": "cms"}])
     assert (report["health"], of_standby(report)) == ("good", [("server-unreachable", "warning")])
     (line,) = (each for each in report["outlook"] if "may not work" in each)
-    assert ("cmha.status" in line, "certificate" in line) == (True, False)
+    assert ("the pair cms" in line, "certificate" in line) == (True, False)
 
 
 def test_a_balancer_that_hangs_up_on_the_standby_alone_is_a_certain_fault(world, tmp_path):
