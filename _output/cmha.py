@@ -348,7 +348,7 @@ def _failover(data):
 
 
 def _dry_run(data):
-    passed = "the checks of both hosts and Pacemaker's forecast allow it; nothing was touched. The steps:"
+    passed = "checked both hosts and Pacemaker's forecast; nothing was touched. The steps would be:"
     return [(passed, "good"), *((f"  {step}", None) for step in data["steps"])]
 
 

@@ -27,7 +27,7 @@ _TIME = 11
 # Seconds between two looks at a step that goes on
 _PATIENCE = 5
 # Seconds until a log gets the same line again. They double each time; CI ends a job that is silent for long.
-_FIRST_REPEAT, _LONGEST_SILENCE = 60, 300
+_FIRST_REPEAT, _LONGEST_SILENCE = 120, 300
 
 # So many hosts are named in a line
 _NAMED = 6

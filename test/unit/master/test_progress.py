@@ -155,7 +155,7 @@ def test_a_log_gets_news_at_once_and_repeats_ever_more_rarely(progress, clock, c
     assert capsys.readouterr().err.splitlines() == [
         "    0.0 s  move it",
         "    5.0 s  move it (stopping)",
-        *(f"{seconds:7.1f} s  move it (starting)" for seconds in (65, 125, 245, 485, 785, 1085)),
+        *(f"{seconds:7.1f} s  move it (starting)" for seconds in (65, 185, 425, 725, 1025)),
     ]
 
 
