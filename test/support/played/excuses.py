@@ -46,8 +46,10 @@ def _is_active_host_hidden(pair, _detail):
 
 
 def _is_fault_hidden(pair, _done):
-    """Clients would fare the same with a balancer that is broken."""
-    return any(not each.answers_salt and each.process is not Process.NONE for each in pair.members)
+    """Clients would fare the same with a balancer that is broken; and a failed stop may have left a process."""
+    host = pair.where
+    is_hidden = host in pair.members and not host.answers_salt
+    return is_hidden and (host.process is not Process.NONE or pair.is_blocked)
 
 
 def _are_roles_hidden(pair, done):
@@ -136,7 +138,7 @@ EXCUSES = (
     ),
     Excuse(
         Demand.SERVES,
-        "only the silent minion could tell what ails the process that runs",
+        "only the silent minion could tell how the service is on the active host",
         _is_fault_hidden,
     ),
     Excuse(
