@@ -19,6 +19,10 @@ from _cmha.pacemaker import crm_mon
 Aim = Callable[[Plan], tuple[Step, ...]]
 
 
+# With pillar's default, that is an hour
+_MOST_WAITS = 6
+
+
 def recover(
     opts: Opts, site: str, pairs: list[dict[str, Any]], confirm: bool, **words: list[str]
 ) -> dict[str, Outcome]:
@@ -191,8 +195,21 @@ class _Recover(Recovering):
             self.step(proof.describe(self, self.report), members),
             proof.watching(self, self.report) as proven,
         ):
-            proven.demand(proven.wait(members))
+            proven.demand(self._wait(proven, members))
         self.report = proven.report
+
+    def _wait(self, proven: proof.Proof, hosts: list[str]) -> str:
+        """One wait lasts ``timeouts:started``, and the host may give a start that lives more time."""
+        for _ in range(_MOST_WAITS - 1):
+            try:
+                return proven.wait(hosts)
+            except Interrupted:
+                raise
+            except HostError:
+                self.look_at_hosts()
+                if not recovery.is_worth_waiting(self.seen):
+                    raise
+        return proven.wait(hosts)
 
     def _record_return(self, node: str) -> None:
         """An entry names one node, and that of this run names the fenced one."""

@@ -40,6 +40,7 @@ class State(Enum):
     CLUSTER_STOPPED = auto()
     OUTSIDE = auto()  # the service runs on a host that isn't in the cluster
     SERVED = auto()
+    CRASH_LOOP = auto()  # on the active host alone
     STARTING = auto()
     NOT_SERVING = auto()
     WRONG_VERSION = auto()  # on each host of the cluster
@@ -161,6 +162,12 @@ def list_untried(pair: Situation) -> list[str]:
     ]
 
 
+def is_worth_waiting(pair: Situation) -> bool:
+    """Whether a process is starting, and its host still gives it time."""
+    is_looping = any(each.runs_service and each.has_crash_loop for each in pair.nodes)
+    return pair.service.is_starting and not is_looping and plan(pair).state is State.STARTING
+
+
 def may_move_back(pair: Situation, origin: str) -> bool:
     """After a move that hasn't helped. ``pair`` is how it was before that move."""
     return origin in [each.name for each in _fit(pair.nodes)] and not pair.service.is_shut_in
@@ -229,7 +236,9 @@ def _wait(pair: Situation) -> Decision:
         line = f"wait until {pair.service.resource} has its roles"
     wait = Step(Kind.WAIT, pair.members[0].name, line)
     is_down = pair.active is None or "service-in-transition" in pair.codes
-    if is_down and pair.known.has_waited_in_vain:  # healing may be trying the same host again
+    # healing or systemd may be trying the same host again
+    is_in_vain = pair.known.has_waited_in_vain or any(each.has_crash_loop for each in pair.members)
+    if is_down and is_in_vain:
         return Decision(
             (*_join(each for each in _free_nodes(pair) if _is_untried(pair, each)), wait)
         )
@@ -509,6 +518,18 @@ def _is_served(pair: Situation) -> bool:
     return pair.is_whole
 
 
+def _can_leave_crash_loop(pair: Situation) -> bool:
+    """One more start in place would end as the last ones did."""
+    active = pair.active
+    if active is None or not active.has_crash_loop or _has_failed(pair, pair.peer_of(active)):
+        return False
+    return bool(_move_if_at_fault(pair, active).steps)
+
+
+def _has_failed(pair: Situation, node: Node) -> bool:
+    return node.has_crash_loop or _has_failed_start(pair, node)
+
+
 def _is_starting(pair: Situation) -> bool:
     if pair.active is None or pair.active.faults:
         return False
@@ -522,10 +543,10 @@ def _is_running(pair: Situation) -> bool:
 
 
 def _move_or_restart(pair: Situation) -> Decision:
-    """A process that hangs needs no other host, and least of all one whose start has failed."""
+    """A process that hangs needs no other host, and least of all one that has failed itself."""
     active = next(each for each in pair.nodes if each.runs_service)
     move = _move_if_at_fault(pair, active)
-    is_move_better = move.steps and not _has_failed_start(pair, pair.peer_of(active))
+    is_move_better = move.steps and not _has_failed(pair, pair.peer_of(active))
     if is_move_better or not _hangs(pair) or active.state != "online":
         return move
     if gate.why_not_started(active) or gate.why_not_ended(active):
@@ -635,6 +656,7 @@ RULES = (
     # from here on, a cluster runs
     Rule(State.OUTSIDE, _is_outside, _take_free_nodes_in),
     Rule(State.SERVED, _is_served, _leave_alone),
+    Rule(State.CRASH_LOOP, _can_leave_crash_loop, _move_or_restart),
     Rule(State.STARTING, _is_starting, _wait),
     Rule(State.NOT_SERVING, _is_running, _move_or_restart),
     # from here on, the service runs nowhere

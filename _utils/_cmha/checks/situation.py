@@ -121,6 +121,7 @@ class Node(gate.Node):
     must_be_ended: bool = False
     is_being_fenced: bool = False
     is_too_old: bool = False
+    has_crash_loop: bool = False
     would_take_over: bool = False
     is_hindered: bool = False
     saved: SavedCib = SavedCib()
@@ -142,8 +143,10 @@ class Service:
     """
     is_missing
         A cluster runs, and has no such resource.
+    is_starting
+        Its host says that the process has never served, and still has time.
     is_young
-        It may not answer yet.
+        It may not answer yet: by that word, or else by the time of Pacemaker's start.
     has_error_page
         The server answers, with an error.
     is_shut_in
@@ -160,6 +163,7 @@ class Service:
 
     resource: str
     is_missing: bool = False
+    is_starting: bool = False
     is_young: bool = False
     has_error_page: bool = False
     is_shut_in: bool = False
@@ -250,16 +254,15 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         host=host,
         state=report["nodes"].get(name, "silent"),
         may_be_off=silence in _MAY_BE_OFF,
-        is_listed_active=name in service["nodes"] or _is_in_transition_on(report, host),
+        is_listed_active=name in service["nodes"]
+        or _has_finding(report, "service-in-transition", host),
         runs_service=name in service["seen"] or runs_unseen,
         has_remains=name in (*service["seen"], *service.get("left", ())),
         is_unclean=name in fencing["unclean"],
         must_be_ended=name in fencing["to_be_ended"],
         is_being_fenced=fencing["last"].get(name, {}).get("status") == "pending",
-        is_too_old=any(
-            (each.code, each.host) == ("pacemaker-too-old-to-join", host)
-            for each in report["findings"]
-        ),
+        is_too_old=_has_finding(report, "pacemaker-too-old-to-join", host),
+        has_crash_loop=_has_finding(report, "crash-loop", host),
         would_take_over=_would_take_over_from(report, peer["name"]),
         is_hindered=host in report["unable"],
         saved=SavedCib(*(saved.get(key, False) for key in ("has_service", "fences", "is_paused"))),
@@ -272,10 +275,8 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
     )
 
 
-def _is_in_transition_on(report: Report, host: str) -> bool:
-    return any(
-        (each.code, each.host) == ("service-in-transition", host) for each in report["findings"]
-    )
+def _has_finding(report: Report, code: str, host: str) -> bool:
+    return any((each.code, each.host) == (code, host) for each in report["findings"])
 
 
 def _read_unmounted(report: Report, host: str) -> dict[str, bool]:
@@ -343,6 +344,7 @@ def _read_service(pair: Outline, report: Report) -> Service:
     return Service(
         resource=pair["resource"],
         is_missing=service.get("is_missing", False),
+        is_starting=service.get("is_starting", False),
         is_young=status_service.is_young(pair, service),
         has_error_page=bool(service.get("broken")),
         is_shut_in=bool(report.get("clients", {}).get("blocked")),

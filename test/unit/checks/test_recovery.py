@@ -40,6 +40,7 @@ from _cmha.checks.recovery import State
 from _cmha.checks.situation import Service
 
 NEWER, MASTER = {**ONLINE, "suits_database": False}, {"carries_master": True}
+LOOP, STARTING = {"has_crash_loop": True}, {"is_starting": True, "is_young": True}
 WAITED = {"has_waited_in_vain": True}
 
 # By name: the pair, its state, the steps, and a part of each note
@@ -171,6 +172,15 @@ CASES = {
     "the master's host serves in maintenance mode": (pair({**ACTIVE, **MASTER}, STANDBY, maintenance="cmha"), State.SERVED, "| manage a"),
     "a mount hangs on the master's host": (without_a_role({**UNFIT, **MASTER, "may_stick": True}, STANDBY), State.NOT_SERVING, "", "salt-master runs on a"),
     "the server hangs beside a failed start": (mute({}, FAILED), State.NOT_SERVING, "restart a | cleanup b"),
+    "the server is starting in a crash loop": (mute(LOOP, STANDBY, service=STARTING), State.CRASH_LOOP, "move b"),
+    "a crash loop beside a booted host": (mute(LOOP, STOPPED, service=STARTING), State.CRASH_LOOP, "join b, move b"),
+    "a crash loop on both hosts": (mute(LOOP, {**STANDBY, **LOOP}, service=STARTING), State.STARTING, "wait a"),
+    "a crash loop beside a failed start": (mute(LOOP, FAILED, service=STARTING), State.STARTING, "wait a | cleanup b"),
+    "a crash loop beside an unfit host": (mute(LOOP, {**STANDBY, **UNFIT}, service=STARTING), State.STARTING, "wait a"),
+    "a crash loop within Pacemaker's start": (pair({**ACTIVE, **LOOP}, STOPPED, errors=["service-in-transition"]), State.STARTING, "join b, wait a"),
+    "the server serves between two deaths": (pair({**ACTIVE, **LOOP}, STOPPED), State.SERVED, "| join b"),
+    "the balancer is down after two deaths": (pair({**ACTIVE, **LOOP}, STANDBY, errors=["client-address-not-served"]), State.NOT_SERVING, "", "would try b"),
+    "the server hangs beside a host with a crash loop": (mute({}, {**STANDBY, **LOOP}), State.NOT_SERVING, "restart a"),
     "a start has failed in this run": (down(FAILED, FAILED, known={"untried_at_first": ["a"]}), State.HELD_BACK, "cleanup b | cleanup a"),
     "a monitor has failed in this run": (down({**ONLINE, "failures": (MONITOR,)}, SILENT, known={"untried_at_first": ["a"]}), State.HELD_BACK, "cleanup a"),
     "a start is under way beside a booted host": (pair(ACTIVE, STOPPED, errors=["service-in-transition"]), State.STARTING, "wait a | join b"),
@@ -227,6 +237,19 @@ def test_the_plan_for_a_pair(name):
 )
 def test_a_node_is_untried_unless_its_start_has_failed_or_is_under_way(seen, untried):
     assert recovery.list_untried(seen) == untried
+
+
+@pytest.mark.parametrize(
+    ("seen", "waits"),
+    [
+        (mute({}, {**STANDBY, **LOOP}, service=STARTING), True),
+        (mute({}, STANDBY, service={"is_young": True}), False),
+        (mute(LOOP, SILENT, service=STARTING), False),
+        (mute(UNFIT, STANDBY, service=STARTING), False),
+    ],
+)
+def test_only_a_start_that_may_succeed_is_worth_another_wait(seen, waits):
+    assert recovery.is_worth_waiting(seen) is waits
 
 
 def test_each_state_has_a_case():
