@@ -7,6 +7,7 @@ from played.cases import Case
 from played.mishaps import Kind, Mishap
 
 _SITES = list(itertools.product(("cms", "mgmt"), (True, False)))
+_OF_TOOLS = (Kind.TOOL_FAILS, Kind.TOOL_HANGS)
 _OF_JOBS = (Kind.JOB_FAILS, Kind.ANSWER_IS_LOST, Kind.INTERRUPTED)
 
 
@@ -48,6 +49,8 @@ def who_has_to_act(case):
     """ "healing", "recover" or "nobody"; by how the case ends on a site without cmha."""
     site = world.Site(dict.fromkeys(("cms", case.pair)), case.is_fenced)
     pair = site.pairs[case.pair]
+    for host in pair.hosts:
+        host.verdict = "unknown"
     faults.choose(pair, case.choice)
     for number, (name, place) in enumerate(case.faults, 1):
         faults.make(pair, faults.BY_NAME[name], place)
@@ -66,7 +69,7 @@ def every_mishap():
             case = Case(pair, is_fenced, "none", (fault,))
             who = who_has_to_act(case)
             if who == "healing":
-                yield case._replace(mishap=Mishap(Kind.TOOL_FAILS))
+                yield from (case._replace(mishap=Mishap(kind)) for kind in _OF_TOOLS)
             if who == "recover" or fault[0] == faults.CRASH:
                 yield from (case._replace(mishap=Mishap(kind, "recover")) for kind in _OF_JOBS)
             if fault[0] in faults.LOSSES:

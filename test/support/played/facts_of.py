@@ -7,10 +7,11 @@ from typing import NamedTuple
 
 import facts
 
-from played.world import ROLES, Flaw, Process, place
+from played.world import LONG_AGO, ROLES, Flaw, Process, place
 
 from _cmha.cloudera import needs_agent, needs_server, packages
 
+ALIVE = (Process.STARTING, Process.RUNS, Process.HANGS)
 SHARED = {"server": needs_server.DIRECTORY, "agent": "/var/lib/cloudera-host-monitor"}
 _NEEDED_PORT = {"server": "db.example.com:5432", "agent": "cms.example.com:7182"}
 _DIRECTORY = facts.NEEDS["directories"][needs_server.DIRECTORY]
@@ -61,7 +62,7 @@ def reach(pair, host):
 def needs(pair, host):
     installed = read_dpkg(files(pair, host), pair.role)
     missing = "is missing" if Flaw.NO_FILE in host.flaws else None
-    runs = host.process in (Process.RUNS, Process.HANGS)
+    runs = host.process in ALIVE
     found = {
         **facts.NEEDS,
         "packages": installed.versions,
@@ -214,7 +215,8 @@ def _of_cluster(pair, host):
 
 
 def _epoch(pair, moment):
-    return int(time.time()) - (pair.site.now - moment)
+    age = -LONG_AGO if moment == LONG_AGO else pair.site.now - moment
+    return int(time.time()) - age
 
 
 def _roles(pair, host):
@@ -223,12 +225,26 @@ def _roles(pair, host):
     return {"running": sorted(host.roles), "last_seen": last_seen, "time": now}
 
 
+def _life(pair, host, runs):
+    began = _epoch(pair, host.began)
+    return {
+        "time": _epoch(pair, pair.site.now),
+        "began": began if runs else None,
+        "has_served": host.process in (Process.RUNS, Process.HANGS),
+        "deadline": None,
+        "deaths": host.deaths,
+        "died": began if host.deaths else None,
+        "has_hung": False,
+        "start_seconds": host.start_seconds,
+    }
+
+
 def health(pair, host):
     """As ``cmha_host.health``."""
     is_server, is_left = pair.role == "server", host.process is Process.STUCK
     # the process is there long before a slow start has ended
     is_starting = pair.where is host and pair.operation and pair.operation[0] == "start"
-    runs = host.process in (Process.RUNS, Process.HANGS) or bool(is_starting)
+    runs = host.process in ALIVE or bool(is_starting)
     saved = {
         "has_service": pair.has_service,
         "fences": pair.is_fenced and pair.has_service,
@@ -253,6 +269,7 @@ def health(pair, host):
         else None,
         "needs": needs(pair, host),
         "roles": None if is_server else _roles(pair, host),
+        "life": _life(pair, host, runs) if is_server else None,
         "host": {"booted": _epoch(pair, host.booted), "corosync": "3.1.7"},
         "maintenance": None,
         "since": {},

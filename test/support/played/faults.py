@@ -61,7 +61,11 @@ def _stop_role(pair, _host):
     pair.stopped_roles = frozenset(["HOSTMONITOR"])
 
 
-def _kill(_pair, host):
+def _kill(pair, host):
+    pair.kill(host)
+
+
+def _stop_by_hand(_pair, host):
     host.process, host.roles = Process.NONE, frozenset()
 
 
@@ -161,6 +165,8 @@ FAULTS = (
     Fault("the firewall shuts clients out", _flaw(Flaw.FIREWALL), ("clients of",), strikes=True),
     Fault("a role is stopped in Cloudera Manager", _stop_role, ("HOSTMONITOR",), True, _ACTIVE, _MGMT),
     Fault("the service is killed", _kill, strikes=True, places=_ACTIVE),
+    Fault("the server is stopped by hand", _stop_by_hand, (), True, _ACTIVE, _CMS),
+    Fault("the server dies soon after each start", _flaw(Flaw.DIES), ("times in a row", "starting"), True, pairs=_CMS),
     Fault("the service hangs", _hang, ("hangs", "doesn't answer on"), True, _ACTIVE),
     Fault("a stop fails on a mount, which then is back", _hang_in_a_stop, ("stop failed",), True, _ACTIVE),
     Fault("the service is started by hand", _start_by_hand, (" too", "outside"), True, _STANDBY),

@@ -11,7 +11,7 @@ from played import facts_of, mishaps
 from played.world import Flaw, Process
 
 from _cmha.cib import heal_constraint
-from _cmha.cloudera import heal_note, lacks, mounting, packages
+from _cmha.cloudera import heal_note, lacks, life, mounting, packages, running
 from _cmha.cloudera.inspected_host import REACH
 from _cmha.host.actions import heal_surveyor, heal_tools, healer
 from _cmha.pacemaker import crm_mon
@@ -51,6 +51,13 @@ class Healers:
             (lacks.Prober, "_run_apart", lambda _, looks: self._probe(looks)),
             (packages, "read_dpkg", facts_of.read_dpkg),
             (healer, "HostFiles", lambda: facts_of.files(self._pair, self._host)),
+            (
+                life,
+                "load",
+                lambda *_: life.Record(deaths=self._host.deaths, looked=heal_note.now()),
+            ),
+            (running, "find_processes", lambda *_: [self._host.process in facts_of.ALIVE]),
+            (healer, "call_within", lambda _seconds, function, _otherwise: function()),
             (healer, "shutil", SimpleNamespace(which=lambda _: None)),
             (healer.Healer, "_report", lambda *_: None),
             (heal_note, "now", lambda: self.site.now - self._host.booted + 60),
@@ -94,6 +101,7 @@ class Healers:
     def _save(self, _word, _answered, note):
         self._notes[self._life] = note
         self.lines[self._host.name] = note["line"]
+        self._host.verdict = note["standby"]
 
     def _survey(self, question, _seconds):
         self.surveys += 1
@@ -112,8 +120,13 @@ class Healers:
     def _run(self, tool, *words, check=True):
         if not self._host.is_member:
             raise subprocess.CalledProcessError(102, tool)
-        if self.tools.count():
+        mishap = self.tools.count()
+        if mishap is mishaps.Kind.TOOL_HANGS:
             raise subprocess.TimeoutExpired(tool, 20)
+        if mishap and check:
+            raise subprocess.CalledProcessError(1, tool)
+        if mishap:
+            return ""
         if tool == "cibadmin":
             return _cib(self._pair)
         if tool == "crm_resource":

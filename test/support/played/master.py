@@ -32,6 +32,7 @@ _CONSTANTS = {
     "cmha_host.packets": {"packets": []},
     "cmha_host.pending": {"unwritten": []},
     "cmha_maintenance.ends": [],
+    "saltutil.is_running": [],
     "cib_disk.is_new": False,
     "crm.feature_set": "3.16.1",
 }
@@ -205,7 +206,9 @@ class _Jobs:
         if not self.crm_started(None) or pair.is_blocked:
             return f"{pair.resource} is started on no host"
         needs_page = pair.role == "server" and pair.where is self.host
-        if needs_page and not self.site.wait(lambda: pair.gives_page(self.host), STARTED_SECONDS):
+        if needs_page and not self.site.wait(
+            lambda: any(map(pair.gives_page, pair.members)), STARTED_SECONDS
+        ):
             return "no page"
         return None
 

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 class Kind(Enum):
     TOOL_FAILS = "a tool of a healer fails"
+    TOOL_HANGS = "a tool of a healer hangs"
     JOB_FAILS = "a job fails"
     ANSWER_IS_LOST = "a job is done, and its answer is lost"
     INTERRUPTED = "Ctrl-C comes during a job"

@@ -10,34 +10,18 @@ import tempfile
 import time
 from typing import NamedTuple
 
-from played import faults, healers, master, world
+from played import faults, healers, master, shortcuts, world
 
 from _cmha.actions import advice, clients, pause, recover
-from _cmha.cib import configuration, dependencies, heal_constraint
-from _cmha.cloudera import database, inspected_host
 from _cmha.master.client import HostError
 from _cmha.reports import known_pause, patch_runs, store
 from _cmha.reports.records import Action
-from _cmha.util import commands
 
 SITE = "east"
 _MEMORY = "/dev/shm" if os.path.isdir("/dev/shm") else None
 # For so long nothing has to happen. Healers that are alert may be counting, or pausing before a try.
 _QUIET_SECONDS, _QUIET_WHILE_ALERT_SECONDS = 10, healers.SECONDS + 25
 LONGEST_SECONDS = 600
-# Pure functions that get the same few texts again and again
-_CACHED = [
-    (module, name, functools.cache(getattr(module, name)))
-    for module, names in (
-        (heal_constraint, ("read_seconds", "has_points")),
-        (configuration, ("move_constraints", "agent")),
-        (dependencies, ("read_primitives",)),
-        (inspected_host, ("is_within",)),
-        (database, ("_normal",)),
-        (commands, ("_in_yaml",)),
-    )
-    for name in names
-]
 
 
 class Recovered(NamedTuple):
@@ -56,7 +40,11 @@ def staged(pair, is_fenced):
     site = world.Site(dict.fromkeys(("cms", pair)), is_fenced)
     with tempfile.TemporaryDirectory(dir=_MEMORY) as cachedir, contextlib.ExitStack() as undo:
         played = Stage(site, site.pairs[pair], {"cachedir": cachedir, "cmha_caller": "alice"})
-        for owner, name, value in (*_CACHED, *played.master.patches(), *played.healers.patches()):
+        for owner, name, value in (
+            *shortcuts.PATCHES,
+            *played.master.patches(),
+            *played.healers.patches(),
+        ):
             undo.callback(setattr, owner, name, getattr(owner, name))
             setattr(owner, name, value)
         yield played
@@ -126,7 +114,7 @@ class Stage:
     def let_starts_age(self):
         """Status gives a service time after its start."""
         for pair in self.site.pairs.values():
-            pair.since -= 2 * master.STARTED_SECONDS
+            pair.since = world.LONG_AGO
 
     # --- what a person types ---------------------------------------------------------------------
 

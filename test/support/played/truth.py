@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from played.world import OF_MOUNTS, Flaw, Process
+from played.world import LONG_AGO, LOOP_DEATHS, OF_MOUNTS, Flaw, Process
 
 
 def could_serve(pair):
@@ -21,11 +21,12 @@ def is_move_promised(pair):
         return False
     standby = pair.peer(active)
     has_healers = not any(Flaw.NO_HEALER in each.flaws for each in pair.hosts)
-    has_moved_lately = any(each.has_had_points for each in pair.hosts)
+    has_lack = active.flaws & (OF_MOUNTS | {Flaw.NO_PORT})
+    is_lack_due = has_lack and not any(each.has_had_points for each in pair.hosts)
+    is_loop_due = active.deaths > LOOP_DEATHS and not has_lack and pair.gave_way == LONG_AGO
     return (
-        bool(active.flaws & (OF_MOUNTS | {Flaw.NO_PORT}))
+        bool(is_lack_due or is_loop_due)
         and has_healers
-        and not has_moved_lately
         and pair.is_fit(standby)
         and bool(pair.candidates([standby]))
         and _lets_go(pair, active)

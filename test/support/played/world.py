@@ -8,7 +8,12 @@ from enum import Enum, auto
 TICK = 5  # seconds
 VERSION, NEWER = "7.4.4", "7.13.1"
 ROLES = frozenset(("EVENTSERVER", "HOSTMONITOR"))
+LONG_AGO = -100_000
 SLOW_START_SECONDS = 180
+# For how long a server in a crash loop serves
+LIFE_SECONDS = 30
+# As in cmha/files/ocf-life.sh, which test/unit/agents runs for real
+LOOP_DEATHS, CHECK_SECONDS, MOVES_APART_SECONDS = 2, 90, 1800
 # The points of a location. test/integration/test_played_placement.py asks crm_simulate whether they fit.
 STICKINESS, PREFERENCE, HEALING = 100, 1000, 100_000
 
@@ -24,6 +29,7 @@ class Flaw(Enum):
     HALF_INSTALLED = auto()
     START_FAILS = auto()
     SLOW_START = auto()
+    DIES = auto()
     NO_MINION = auto()
     NO_HEALER = auto()
     HEALER_RESTARTS = auto()
@@ -43,11 +49,18 @@ _AGAINST_A_START = OF_MOUNTS | {
     Flaw.HALF_INSTALLED,
     Flaw.START_FAILS,
 }
-_AGAINST_SERVING = _AGAINST_A_START | {Flaw.NO_PORT, Flaw.REFUSED, Flaw.FIREWALL, Flaw.ISOLATED}
+_AGAINST_SERVING = _AGAINST_A_START | {
+    Flaw.NO_PORT,
+    Flaw.REFUSED,
+    Flaw.FIREWALL,
+    Flaw.ISOLATED,
+    Flaw.DIES,
+}
 
 
 class Process(Enum):
     NONE = auto()
+    STARTING = auto()  # again, by systemd and unseen by Pacemaker
     RUNS = auto()
     HANGS = auto()  # and its resource agent doesn't notice
     STUCK = auto()  # in its end, on a mount that hangs
@@ -59,12 +72,19 @@ class Host:
     address: str
     flaws: set = field(default_factory=set)
     is_on: bool = True
-    booted: int = -100_000
+    booted: int = LONG_AGO
     has_cluster: bool = True
     process: Process = Process.NONE
     roles: frozenset = frozenset()
     version: str = VERSION
     has_mount_failed_at_boot: bool = False
+    # The life of the server's process. The resource agent counts the deaths, and weighs a move until then.
+    began: int = LONG_AGO
+    serves_from: int = LONG_AGO
+    deaths: int = 0
+    weighs_until: int = LONG_AGO
+    # What its healer says of the peer. Without a healer there is no gate.
+    verdict: str = "fit"
     # In the CIB on its disk
     maintenance: str | None = None
     epoch: int = 0
@@ -88,6 +108,10 @@ class Host:
     @property
     def is_member(self):
         return self.is_reachable and self.has_cluster
+
+    @property
+    def start_seconds(self):
+        return SLOW_START_SECONDS if Flaw.SLOW_START in self.flaws else TICK
 
     @property
     def has_points(self):
@@ -114,13 +138,14 @@ class Pair:
         self.resource = f"cloudera-scm-{self.role}"
         first = 11 if name == "cms" else 21
         self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
-        self.where, self.since = self.hosts[0], -100_000
+        self.where, self.since = self.hosts[0], LONG_AGO
         self.where.process = Process.RUNS
         self.where.roles = ROLES if self.role == "agent" else frozenset()
         self.has_service, self.has_quorum, self.is_paused = True, True, False
         self.database, self.stopped_roles = VERSION, frozenset()
         self.operation = None  # its name, and when it ends
         self.moves_to = self.stopped_on = None
+        self.gave_way = LONG_AGO
         self.failures, self.unclean, self.fencings = {}, set(), []
         self.actor, self.events = "Pacemaker", []
 
@@ -195,7 +220,30 @@ class Pair:
         is_done = not self.operation and self.target is self.where and not is_dead
         return self.is_blocked or is_done
 
+    def counts_deaths(self, host):
+        is_watched = host is self.where and host.is_member and not self.maintenance
+        return is_watched and not host.flaws & (OF_MOUNTS | {Flaw.NO_PORT})
+
+    @property
+    def awaits_process(self):
+        """A crash loop that goes on after its second death counts as being at rest."""
+        for host in self.hosts:
+            if Flaw.DIES in host.flaws and host.process in (Process.STARTING, Process.RUNS):
+                return self.counts_deaths(host) and host.deaths <= LOOP_DEATHS
+        return any(each.process is Process.STARTING for each in self.hosts)
+
     # --- what happens to a host ------------------------------------------------------------------
+
+    def kill(self, host):
+        """systemd starts a server again, and no agent."""
+        if self.role == "agent" or host.process in (Process.NONE, Process.STUCK):
+            host.process, host.roles = Process.NONE, frozenset()
+            return
+        host.process, host.began = Process.STARTING, self.site.now
+        host.serves_from = host.began + host.start_seconds
+        if self.counts_deaths(host):
+            host.deaths += 1
+            host.weighs_until = self.site.now + CHECK_SECONDS
 
     def lose(self, host):
         """Its peer no longer hears it."""
@@ -212,7 +260,7 @@ class Pair:
         self._forget_if_stopped()
 
     def boot(self, host):
-        host.is_on, host.booted = True, self.site.now
+        host.is_on, host.booted, host.deaths = True, self.site.now, 0
         host.flaws -= OF_MOUNTS
         host.has_mount_failed_at_boot = not self.site.has_filer
         host.flaws |= set() if self.site.has_filer else {Flaw.UNMOUNTED}
@@ -288,6 +336,7 @@ class Pair:
     # --- what Pacemaker does ---------------------------------------------------------------------
 
     def tick(self):
+        self._run_servers()
         self._run_roles()
         if not self.members or self.maintenance or not self.has_quorum or not self.has_service:
             return
@@ -298,6 +347,30 @@ class Pair:
             self._go_on()
         if not self.unclean and not self.operation and not self.is_blocked:
             self._schedule()
+
+    def _run_servers(self):
+        for host in self.hosts:
+            age = self.site.now - host.serves_from
+            if host.process is Process.STARTING and age >= 0:
+                host.process = Process.RUNS if self._can_run(host) else Process.NONE
+            elif host.process is Process.RUNS and Flaw.DIES in host.flaws and age >= LIFE_SECONDS:
+                self.kill(host)
+
+    def _weigh_move(self, host):
+        """As the resource agent does after a death. It gives way by a start that fails."""
+        if host.deaths < LOOP_DEATHS or self.site.now > host.weighs_until:
+            return
+        has_peer = self.peer(host) in self.candidates(self.members)
+        may_move = has_peer and self.site.now - self.gave_way >= MOVES_APART_SECONDS
+        verdict = "fit" if Flaw.NO_HEALER in host.flaws else host.verdict
+        if may_move and verdict == "unknown":
+            return
+        host.weighs_until = LONG_AGO
+        if may_move and verdict == "fit":
+            host.process, self.where, self.gave_way = Process.NONE, None, self.site.now
+            self.failures[host, self.resource] = "start"
+            if Flaw.NO_HEALER not in host.flaws:
+                self.actor = "healing"
 
     def _run_roles(self):
         for host in self.hosts if self.role == "agent" else ():
@@ -332,6 +405,8 @@ class Pair:
             self.boot(host)
 
     def _schedule(self):
+        if self.where:
+            self._weigh_move(self.where)
         if self.where and self.where.process is Process.NONE:
             self.failures[self.where, self.resource] = "monitor"
             self.where = None
@@ -359,8 +434,9 @@ class Pair:
         if self.role == "server" and host.version == NEWER != self.database:
             self.database = NEWER
             self.events.append(("upgrade", host, self.actor, True))
-        seconds = SLOW_START_SECONDS if Flaw.SLOW_START in host.flaws else TICK
-        self.where, self.operation = host, ("start", self.site.now + seconds)
+        host.began, host.deaths = self.site.now, 0
+        host.serves_from = host.began + host.start_seconds
+        self.where, self.operation = host, ("start", host.serves_from)
 
     def _go_on(self):
         (task, end), host = self.operation, self.where
@@ -382,6 +458,9 @@ class Pair:
         if self.site.has_filer:  # the resource agent mounts
             host.flaws.discard(Flaw.UNMOUNTED)
             host.has_mount_failed_at_boot = False
+        return self._can_run(host)
+
+    def _can_run(self, host):
         lacks_database = Flaw.NO_PORT in host.flaws or host.version != self.database
         return not host.flaws & _AGAINST_A_START and not (self.role == "server" and lacks_database)
 
@@ -395,7 +474,7 @@ class Site:
 
     @property
     def is_at_rest(self):
-        return all(each.is_at_rest for each in self.pairs.values())
+        return all(each.is_at_rest and not each.awaits_process for each in self.pairs.values())
 
     def find(self, name):
         """The pair of a host, and that host; by its name or its address."""

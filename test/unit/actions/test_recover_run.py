@@ -5,6 +5,7 @@ from played import faults, stage
 
 from _cmha.actions import recover
 from _cmha.checks import next_start
+from _cmha.master.client import Interrupted
 from _cmha.reports import store
 
 CRASH, OFF, DARK = faults.LOSSES
@@ -271,3 +272,12 @@ def test_a_standby_that_boots_during_the_other_pairs_steps_is_taken_in(agents):
 
 def test_a_pairs_own_steps_cause_no_further_look(played, looks):
     assert (played.after(active=CRASH, standby=OFF).recover().code, looks) == (0, [])
+
+
+def test_ctrl_c_during_the_wait_for_the_balancer_ends_the_run(played):
+    def interrupt(*_, **__):
+        raise Interrupted("interrupted")
+
+    played.master.answers["cmha_clients.ask"] = interrupt
+    done = played.after(active="the firewall shuts clients out", standby=CRASH).recover()
+    assert (done.told, len(played.pair.members)) == ("interrupted", 1)
