@@ -287,7 +287,7 @@ class Pair:
         phases = awaited.Awaited(self.pair, leaving)
 
         def explain():
-            cluster = self.master.hurried().ask_once([host], "crm.status")[host]
+            cluster = self.master.ask_once([host], "crm.status")[host]
             return None if isinstance(cluster, HostError) else phases.describe(cluster)
 
         return progress.explained_by(explain)
