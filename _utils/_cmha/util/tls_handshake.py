@@ -11,7 +11,7 @@ import time
 from _cmha.util import tcp
 
 # A server that sends no ticket accepts a client in silence
-_VERDICT_SECONDS = 1
+_VERDICT_SECONDS = 2
 _OF_VERSIONS = (
     "TLSV1_ALERT_PROTOCOL_VERSION",
     "SSLV3_ALERT_HANDSHAKE_FAILURE",  # it has only the ciphers of another version
