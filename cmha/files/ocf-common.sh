@@ -34,6 +34,7 @@ VERDICT=/var/run/cmha-heal/verdict
 HANG_SECONDS=20 HOPELESS_SECONDS=30
 # As in _cmha/cloudera/mounting.py
 MOUNT_SECONDS=15 MOUNT_LOCK=/var/run/cmha-mount
+NO_DISK='cmha mounts no disk, which the other host may have mounted'
 
 now() { # seconds by a clock that nobody sets
     read -r uptime _ </proc/uptime
@@ -88,6 +89,10 @@ is_in_unit() {
 # on the standby, the cluster may have yet to mount it.
 need_mounts() { # of the directories that the function $1 prints
     for directory in $("$1"); do
+        if would_automount_disk "$directory"; then
+            because "$directory isn't mounted: $NO_DISK"
+            return "$OCF_ERR_INSTALLED"
+        fi
         # Nothing could stop what is started there. cmha-heal has the start tried again.
         if hangs "$directory" && read_verdict; then
             because "$directory doesn't answer"
@@ -132,7 +137,7 @@ mount_alone() {
     flock -w "$MOUNT_SECONDS" 9 || { echo "an earlier mount of $1 hasn't ended" && return 1; }
     [ -n "$(missing_mount "$1" "$1")$(missing_mount "$2" "$1")" ] || return 0
     if [ -n "$(missing_mount "$2" "$1" disk)$(missing_mount "$1" "$1" disk)" ]; then
-        echo "cmha mounts no disk, which the other host may have mounted"
+        echo "$NO_DISK"
         return 1
     fi
     ! is_in_use "$1" || { echo "files below $1 are in use, and a mount would hide them" && return 1; }
@@ -151,6 +156,16 @@ mount_alone() {
     rm -f "$said"
     return "$code"
 } 2>/dev/null
+
+# Whether a look into the directory $1 may have systemd mount a disk. To resolve a whole path is such a look.
+would_automount_disk() {
+    local target
+    grep -qs 'x-systemd\.automount' "$FSTAB" || return
+    [ -z "$(missing_mount "$1" "$1" disk)" ] || return 0
+    target=$(timeout -s KILL 5 readlink "$1") || return
+    target=$(cd "${1%/*}/" && realpath --canonicalize-missing --no-symlinks "$target") || return
+    [ -n "$(missing_mount "$1" "$target" disk)" ]
+}
 
 is_in_use() { # by an open file or another mount
     { find /proc/[0-9]*/fd -maxdepth 1 -type l -printf '%l\n'; cut -d ' ' -f 2 "$MOUNTS"; } |
@@ -224,6 +239,7 @@ hangs() { # also sets off an automount
 
 hanging_directory() {
     for directory in $(shared_directories); do
+        ! would_automount_disk "$directory" || continue
         ! hangs "$directory" || { echo "$directory" && return; }
     done 2>/dev/null
     return 1

@@ -22,7 +22,7 @@ MOST_EVENTS=40
 #   life_deadline     until when it may be starting
 #   life_looked       when this agent last looked
 #   life_deaths       deaths and hangs in a row, and life_died, when the last one was
-#   life_failed       when a monitor has failed, or the stop after that has ended
+#   life_failed       when a monitor has failed for a death, or the stop after that has ended
 #   life_has_served   1 if any process has served since the service came to this host
 #   life_gave_way     when this host last refused the service
 #   life_claim        see last_claim of the server's agent
@@ -83,12 +83,16 @@ is_within() { # whether the time $2 was in the last $1 seconds
 # At the beginning of a monitor. Nobody looks during a pause, and what has ended then is no death.
 open_monitor() {
     read_life
-    was_watched=true
+    was_watched=true has_died=false
     is_within $((LIMIT + 3 * INTERVAL)) "$life_looked" || was_watched=false life_deadline=0
 }
 
 close_monitor() { # with the exit code $1
-    if [ "$1" -eq "$OCF_SUCCESS" ]; then life_failed=0; else life_failed=$(now); fi
+    if [ "$1" -eq "$OCF_SUCCESS" ]; then
+        life_failed=0
+    elif $has_died; then
+        life_failed=$(now)
+    fi
     write_life
     return "$1"
 }
@@ -159,7 +163,7 @@ note_service() { # $1 is when it began to serve, should this be the first time
     life_last_served=$(now) life_has_served=1 life_ended=none life_deadline=0
     if [ "$life_served" -eq 0 ]; then
         life_served=$1
-        case ${life_events##* } in exit-* | hang-*) [ "$life_deaths" -eq 0 ] || note_event over "$1" ;; esac
+        case ${life_events##* } in exit-* | hang-*) note_event over "$1" ;; esac
     fi
     forgive_if_steady "$life_last_served"
 }
@@ -243,6 +247,10 @@ read_healing() {
     read -r form standby lacked <"$STANDBY" && [ "$form" = 1 ] && are_numbers "$lacked"
 }
 
+should_heal() { # a healer that has stopped opens no gate
+    timeout 10 cibadmin --query --xpath "//rsc_location[@id='cmha-self-heal']" 2>/dev/null | grep -q cmha-self-heal
+}
+
 has_lacked_since() {
     read_healing && [ "$lacked" -gt 0 ] && [ "$lacked" -ge "$1" ]
 }
@@ -256,9 +264,9 @@ may_give_way() {
 }
 
 passes_gate() {
-    local limit=$(($(now) + CHECK_SECONDS))
+    local limit=$((life_died + CHECK_SECONDS))
     write_life # cmha-heal asks the peer when it reads of a death
-    while read_healing; do
+    while read_healing || should_heal; do
         if has_lacked_since "$life_died"; then # cmha-heal has noticed the cause only now
             life_deaths=0
             return 1
@@ -302,12 +310,19 @@ has_moved_lately() {
     else
         is_missing_in_cib "//rsc_location[starts-with(@id,'cli-prefer-')]" || return 1
     fi
-    when=$(timeout 5 attrd_updater --query --all --name cmha-gave-way 2>/dev/null |
-        grep -vF "host=\"${OCF_RESKEY_CRM_meta_on_node:-}\"" | sed -n 's/.* value="\([0-9][0-9]*\)"$/\1/p')
+    when=$(when_peer_gave_way)
     are_numbers "$when" || return 1
     when=$(($(date +%s) - when))
     [ "${when#-}" -lt "$MOVES_APART_SECONDS" ]
 }
+
+# In seconds of the epoch. In spite of --all, Pacemaker 2.1.5 answers only for a node that the environment names.
+when_peer_gave_way() (
+    here=${OCF_RESKEY_CRM_meta_on_node:-}
+    unset OCF_RESKEY_CRM_meta_on_node
+    timeout 5 attrd_updater --query --all --name cmha-gave-way 2>/dev/null |
+        grep -vF "host=\"$here\"" | sed -n 's/.* value="\([0-9][0-9]*\)"$/\1/p'
+)
 
 note_giving_way() {
     life_gave_way=$(now)

@@ -178,7 +178,7 @@ class AgentHost(PlayedHost):
             "$PYTHON(": f"$PYTHON/{self._mark}$WORD(",
             "=cmflistener": f"={self._mark}",
             "/system\\.slice/": f"/{self._mark}/",
-            "#!/bin/sh\n": "#!/bin/sh\n" + KILL.format(play=self._directory),
+            "\nTYPE=agent\n": "\nTYPE=agent\n" + KILL.format(play=self._directory),
         }.items():
             assert path in text
             text = text.replace(path, str(own))

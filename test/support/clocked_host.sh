@@ -97,6 +97,7 @@ curl() {
 cibadmin() {
     case $* in
         *node_state*) [ "$HAS_STANDBY" = yes ] || return 105 ;;
+        *cmha-self-heal*) [ -e "$HOST/var/run/cmha-heal/verdict" ] && echo '<rsc_location id="cmha-self-heal"/>' ;;
         *) [ "$IS_MOVED" = yes ] || return 105 ;;
     esac
 }
@@ -107,7 +108,8 @@ attrd_updater() {
             shift $(($# - 1))
             echo "name=\"cmha-gave-way\" host=\"$OCF_RESKEY_CRM_meta_on_node\" value=\"$1\"" >"$HOST/attribute"
             ;;
-        *) cat "$PAIR"/*/attribute ;;
+        # Pacemaker 2.1.5 answers only for the node that the environment names, in spite of --all
+        *) cat "$PAIR"/*/attribute | grep "host=\"${OCF_RESKEY_CRM_meta_on_node:-}" ;;
     esac
 }
 

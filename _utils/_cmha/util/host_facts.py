@@ -180,7 +180,7 @@ class Fitness(ClouderaFacts):
     takeover: Lately[dict[str, list[str]]]  # see cmha_takeover.changes
     conf: str  # whose corosync.conf: none, cmha, this pair, packaged or another
     running: bool  # Corosync runs
-    pacemaker_runs: Lately[bool]
+    pacemaker_runs: Lately[bool]  # Pacemaker answers
     members: list[str]  # the addresses that have joined
     ports: dict[str, str]  # see corosync_ports.reaches; a further link's have its number
     packets: Lately[list[Probe]]  # see corosync_mtu.probe; tried where a port is heard

@@ -116,6 +116,21 @@ def test_a_disks_own_file_system_is_never_mounted(host, fstab):
     assert "the other host may have" in why
 
 
+@pytest.mark.parametrize("host", ["agent"], indirect=True)
+@pytest.mark.parametrize("is_link", [False, True])
+@pytest.mark.parametrize(("source", "is_entered"), [("/dev/sdb", False), ("nas:/a", True)])
+def test_no_start_or_stop_sets_off_the_automount_of_a_disk(host, source, is_entered, is_link):
+    point = "{1}/nas" if is_link else "{0}"
+    if is_link:
+        Path(host.directory).rmdir()
+        Path(host.directory).symlink_to("../nas/a")
+    notes = f'[ "$1" != -f ] || touch {host.folder}/entered'
+    host.agent._write_program("bin/stat", f'#!/bin/sh\n{notes}\nexec /usr/bin/stat "$@"')
+    why = host.mount(f"{source} {point} auto noauto,x-systemd.automount")
+    assert host.agent.run("stop").returncode == 0
+    assert ((host.folder / "entered").exists(), why is None) == (is_entered, is_entered)
+
+
 @pytest.mark.parametrize("host", ["library"], indirect=True)
 def test_healing_logs_each_mount_and_a_lasting_refusal_once(host, capsys, monkeypatch):
     disk = f"{host.folder}/local"

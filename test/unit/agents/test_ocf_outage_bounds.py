@@ -127,10 +127,43 @@ def test_without_a_fit_standby_the_server_is_restarted_until_there_is_one(pair_o
 
 
 def test_a_server_that_ends_at_once_doesnt_go_to_an_unfit_standby(pair_of):
-    pair = pair_of(Habits(dies_after=5))
+    pair = pair_of(Habits(dies_after=5, restart="no"))
     pair.first.heals("unfit")
     pair.live(300)
     assert (pair.moves, pair.active) == ([], pair.first)
+
+
+def test_a_healer_that_has_stopped_opens_no_gate(pair_of):
+    pair = pair_of(Habits(41, dies_after=100))
+    (pair.first.folder / "var/run/cmha-heal/verdict").write_text("1 0 whole 0\n")
+    pair.live(260)
+    assert pair.failures == []
+
+
+def test_a_silent_standby_doesnt_delay_the_restart_of_a_hung_server(pair_of):
+    pair = pair_of(Habits(41, hangs_after=100))
+    pair.first.heals("unknown")
+    pair.live(900, until=lambda: len(pair.failures) == 2)
+    assert pair.first.runs[2][0] == pair.failures[1].ended
+
+
+def test_a_monitor_on_the_standby_keeps_no_old_deaths_alive(pair_of):
+    pair = pair_of(Habits(41, dies_after=100))
+    moved(pair)
+    pair.now += 86400
+    assert pair.first.call("monitor") == 7
+    pair.fail_over()
+    assert pair.active is pair.first
+
+
+def test_a_persons_stop_moves_no_server_for_its_old_deaths(pair_of):
+    pair = pair_of(Habits(41, dies_after=100))
+    pair.first.heals("unfit")
+    pair.live(260)
+    pair.first.heals("fit")
+    pair.first.by_hand("inactive")
+    pair.live(60)
+    assert (pair.active, pair.moves) == (pair.first, [])
 
 
 def test_a_standby_that_dies_during_the_stop_gets_no_service(pair_of):

@@ -425,3 +425,8 @@ def test_deaths_during_a_command_keep_their_entries():
     new = [death(311, "cms2"), death(521, "cms2"), operation(522, "cms2", "start", rc=1)]
     found = told(old, new, [action("failover", ended=715, ok=False)])
     assert short(found, "kind away_seconds") == [("failover", 611), ("death", 210), ("death", 191)]
+
+
+def test_a_start_that_succeeds_without_a_page_ends_no_outage():
+    alerts = [death(900, "cms1"), operation(903, "cms1", "start"), death(1090, "cms1", "over")]
+    assert short(told(alerts), "kind away_seconds")[0] == ("death", 190)
