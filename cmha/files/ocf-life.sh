@@ -134,6 +134,7 @@ watch_process() {
     esac
     since=$(beginning_of "$process")
     if [ "$life_process" != none ]; then
+        # shellcheck disable=SC2034 # only the server's agent needs it
         has_ended=true
         if ! is_excused "$since" && $was_watched && ! was_ended_by_person "$process"; then
             note_death exit "$since"
