@@ -190,16 +190,18 @@ missing_mount() {
         { sub(/\r$/, ""); point = plain($2); if (point == ENVIRON["directory"]) point = ENVIRON["real"] }
         NF < 3 || $1 ~ /^#/ || point !~ /^\// || index(ENVIRON["real"] "/", point "/") != 1 { next }
         FILENAME != fstab { if ($3 != "autofs" && length(point) > length(mounted)) mounted = point; next }
+        !(point in disks) { # mount takes the first line for its point, also one with noauto
+            is_shareable = $3 ~ /^(fuse\.)?(nfs4?|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)$/
+            disks[point] = is_shareable || $4 ~ /(^|,)r?bind(,|$)/ || $1 ~ "^[^/=]+:/" ? "" : $1
+        }
         mode != "noauto" && $4 ~ /(^|,)noauto(,|$)/ && $4 !~ /(^|,)x-systemd\.automount(,|$)/ { next }
         length(point) > length(mounted) && (wanted == "" || length(point) < length(wanted)) {
             wanted = point
             source = $4 ~ /(^|,)r?bind(,|$)/ ? plain($1) : ""
-            is_shareable = $3 ~ /^(fuse\.)?(nfs4?|cifs|smb3|ceph|gfs2|ocfs2|gpfs|lustre|glusterfs|beegfs|sshfs|virtiofs)$/
-            disk = is_shareable || source != "" || $1 ~ "^[^/=]+:/" ? "" : $1
         }
         END {
             if (mode == "source") print source
-            else if (mode == "disk") print disk
+            else if (mode == "disk") print disks[wanted]
             else print wanted
         }
     ' "$MOUNTS" "$FSTAB" 2>/dev/null

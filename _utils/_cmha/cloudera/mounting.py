@@ -100,9 +100,11 @@ def _find_next(host: HostFiles, point: str) -> mounts.Entry | None:
         entry = (source and _first_missing(source, entries, mounted)) or entry
     if entry and not entry.is_automatic:
         raise NotMountedError(f"{point} needs {entry.point}, which has noauto in /etc/fstab")
-    if entry and not entry.is_shareable:
+    # mount takes the first line for its point, also one with noauto
+    taken = next((each for each in entries if entry and each.point == entry.point), None)
+    if taken and not taken.is_shareable:
         raise NotMountedError(
-            f"cmha doesn't mount the disk at {entry.point} ({entry.kind}), "
+            f"cmha doesn't mount the disk at {taken.point} ({taken.kind}), "
             "which the other host may have mounted"
         )
     return entry

@@ -18,6 +18,8 @@ from day_two import (
 from guide import wait_for
 from labs import CMS
 
+from _cmha.checks import start_times
+
 pytestmark = pytest.mark.lab(begins="converged", cloudera="7")
 
 NOTE = "/var/cache/salt/minion/cmha-served"
@@ -35,6 +37,8 @@ def standby_of(lab, pair="cms"):
     assert (code, report["problems"]) == (0, [])
     (here,) = report["service"]["nodes"]
     lead = f"if {here} dies, {report['service']['resource']} starts on {peer(here)}"
+    if takes := start_times.expected(report, peer(here)):
+        lead += f", in {takes}"
     return report["outlook"][0].removeprefix(lead), report["served"][peer(here)]["changed"]
 
 

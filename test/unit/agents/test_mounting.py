@@ -81,6 +81,7 @@ def host(request, formula, tmp_path, monkeypatch):
             ["/nas", "/srv", "/shared/server"],
         ),
         ("{1}/local {0} none rw,bind", ["/shared/server"]),
+        ("nas:/a {0} nfs rw\n/dev/sdb {0} ext4 noauto", ["/shared/server"]),
         ("nas:/a {0} auto rw", ["/shared/server"]),
         ("//nas/a {0} cifs rw", ["/shared/server"]),
         ("nas:volume {0} glusterfs rw", ["/shared/server"]),
@@ -103,6 +104,7 @@ def test_what_fstab_names_is_mounted_in_its_order(host, fstab, asked):
         "UUID=0a1b {0} xfs _netdev 0 0",
         "LABEL=a:/b {0} auto rw",
         "/dev/disk/by-path/ip-192.0.2.1:3260-lun-0 {0} auto rw",
+        "/dev/sdb {0} ext4 noauto\nnas:/a {0} nfs rw",  # mount takes the first line for a point
         "pool/server {0} zfs rw",
         "/dev/sdb {0} fuse.ext4 rw",
         "{1}/nas/disk.img {0} ext4 loop",
