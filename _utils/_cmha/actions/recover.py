@@ -191,10 +191,8 @@ class _Recover(Recovering):
         if not self.roles and self.pair["role"] == "agent":
             self.health()
         self.roles = dict.fromkeys(self.roles, self.known_roles)
-        with (
-            self.step(proof.describe(self, self.report), members),
-            proof.watching(self, self.report) as proven,
-        ):
+        line = proof.describe(self, self.report)
+        with self.step(line, members), proof.watching(self, self.report) as proven:
             proven.demand(self._wait(proven, members))
         self.report = proven.report
 

@@ -11,6 +11,8 @@ from played.world import LONG_AGO, ROLES, Flaw, Process, place
 
 from _cmha.cloudera import needs_agent, needs_server, packages
 
+# The time of day at each look. Played time only makes the past older.
+EPOCH = int(time.time())
 ALIVE = (Process.STARTING, Process.RUNS, Process.HANGS)
 SHARED = {"server": needs_server.DIRECTORY, "agent": "/var/lib/cloudera-host-monitor"}
 _NEEDED_PORT = {"server": "db.example.com:5432", "agent": "cms.example.com:7182"}
@@ -216,7 +218,7 @@ def _of_cluster(pair, host):
 
 def _epoch(pair, moment):
     age = -LONG_AGO if moment == LONG_AGO else pair.site.now - moment
-    return int(time.time()) - age
+    return EPOCH - age
 
 
 def _roles(pair, host):

@@ -11,7 +11,7 @@ from played.world import Flaw, Process, place
 
 from _cmha.actions import clients
 from _cmha.actions import pair as pair_actions
-from _cmha.checks import host_state, site_server
+from _cmha.checks import host_state, site_server, status_service
 from _cmha.cloudera import client_check
 from _cmha.master import journals, own_host
 from _cmha.master.client import HostError, Interrupted
@@ -111,6 +111,7 @@ class Master(FakeMaster):
             (pair_actions, "Master", self),
             (clients, "Master", self),
             (clients, "time", clock),
+            (status_service, "time", SimpleNamespace(time=lambda: facts_of.EPOCH)),
             (own_host, "find", lambda *_: self.runs_on),
             (journals, "from_mine", lambda *_: {}),
             (client_check, "fault", functools.partial(_fault_of_clients, self.site)),

@@ -10,9 +10,9 @@ from _cmha.util import commands
 
 
 def _by_value(function):
-    """Each caller gets its own copy of the result. The hosts' facts have the time, so none gets old."""
+    """Each caller gets its own copy of the result."""
 
-    @functools.lru_cache(maxsize=64)
+    @functools.lru_cache(maxsize=4000)
     def call(pickled):
         return pickle.dumps(function(*pickle.loads(pickled)))
 
