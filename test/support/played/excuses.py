@@ -5,7 +5,7 @@ from enum import Enum
 from typing import NamedTuple
 
 from played import truth
-from played.world import Flaw, Process
+from played.world import NEWER, VERSION, Flaw, Process
 
 
 class Demand(Enum):
@@ -70,11 +70,16 @@ def _is_stopped_by_corosync(pair, done):
 
 
 def _failing_without_sign(pair):
-    """Only a service that runs shows which Java and which files it needs."""
+    """Only a service that runs shows which Java and which files it needs. And nothing shows that a newer
+    server, which Pacemaker's own failover has started, has upgraded the database."""
     flaws = {Flaw.START_FAILS}
     if all(each.process is Process.NONE or not each.answers_salt for each in pair.hosts):
         flaws |= {Flaw.NO_FILE, Flaw.NO_JAVA}
-    return [each for each in pair.hosts if each.flaws & flaws]
+    return [
+        each
+        for each in pair.hosts
+        if each.flaws & flaws or (each.version, pair.database) == (VERSION, NEWER)
+    ]
 
 
 def _names_failed_start(pair, done):
