@@ -70,8 +70,8 @@ def _is_stopped_by_corosync(pair, done):
 
 
 def _failing_without_sign(pair):
-    """Only a service that runs shows which Java and which files it needs. And nothing shows that a newer
-    server, which Pacemaker's own failover has started, has upgraded the database."""
+    """Only a service that runs shows which Java and which files it needs. And nothing shows that a
+    newer server, which Pacemaker's own failover has started, has upgraded the database."""
     flaws = {Flaw.START_FAILS}
     if all(each.process is Process.NONE or not each.answers_salt for each in pair.hosts):
         flaws |= {Flaw.NO_FILE, Flaw.NO_JAVA}

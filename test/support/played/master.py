@@ -272,7 +272,9 @@ class _Jobs:
         self.pair.set_maintenance(None)
 
     def cmha_restart_restart(self, _resource, _seconds):
+        """Stop and start are one transition, so the service stays on its host."""
         self.pair.begin_stop()
+        self._move_to(self.host)
 
     def cmha_move_move(self, _resource, node, *_, roles=(), **__):
         """A move whose roles don't come is taken back."""
