@@ -46,7 +46,7 @@ def _is_active_host_hidden(pair, _detail):
 
 
 def _is_fault_hidden(pair, _done):
-    """Clients would fare the same with a balancer that is broken; and a failed stop may have left a process."""
+    """Clients would fare the same with a broken balancer; and a failed stop may have left a process."""
     host = pair.where
     is_hidden = host in pair.members and not host.answers_salt
     return is_hidden and (host.process is not Process.NONE or pair.is_blocked)
