@@ -145,10 +145,10 @@ def _after_failed_move(action: Recovering, before: Situation, node: str, error: 
     action.look()
     service, seen = action.report["service"], action.seen
     if service["nodes"] == [node]:
-        has_a_role = bool(service.get("roles", {}).get(node))
+        serves_a_role = bool(service.get("roles", {}).get(node)) and not seen.service.is_shut_in
         # the move may have worked, and only its answer be lost
         is_well = seen.is_whole or "service-in-transition" in seen.codes
-        if has_a_role or is_well or not recovery.may_move_back(before, origin):
+        if serves_a_role or is_well or not recovery.may_move_back(before, origin):
             raise error.retold(f"{action.resource} has moved to {node}, but {error}") from None
         action.move(node, origin, [])
     elif service["nodes"] != [origin]:

@@ -293,6 +293,11 @@ def test_a_move_that_brings_some_roles_back_stays(agents):
     assert (agents.pair.where.name, "has moved to mgmt2, but" in done.told) == ("mgmt2", True)
 
 
+def test_a_move_to_roles_that_no_client_reaches_goes_back(agents):
+    done = agents.after(active=HANG, standby=FIREWALL).recover()
+    assert (agents.pair.where.name, done.code) == ("mgmt1", 0)
+
+
 def test_ctrl_c_before_a_return_starts_no_cluster(played, monkeypatch):
     monkeypatch.setattr(joining.Joining, "refuse_drift", fail(Interrupted("interrupted")))
     done = played.after(standby=CRASH).recover()
