@@ -49,8 +49,6 @@ def who_has_to_act(case):
     """ "healing", "recover" or "nobody"; by how the case ends on a site without cmha."""
     site = world.Site(dict.fromkeys(("cms", case.pair)), case.is_fenced)
     pair = site.pairs[case.pair]
-    for host in pair.hosts:
-        host.verdict = "unknown"
     faults.choose(pair, case.choice)
     for number, (name, place) in enumerate(case.faults, 1):
         faults.make(pair, faults.BY_NAME[name], place)

@@ -83,8 +83,8 @@ class Host:
     serves_from: int = LONG_AGO
     deaths: int = 0
     weighs_until: int = LONG_AGO
-    # What its healer says of the peer. Without a healer there is no gate.
-    verdict: str = "fit"
+    # What its healer says of the peer.
+    verdict: str = "unknown"
     # In the CIB on its disk
     maintenance: str | None = None
     epoch: int = 0
@@ -362,15 +362,14 @@ class Pair:
             return
         has_peer = self.peer(host) in self.candidates(self.members)
         may_move = has_peer and self.site.now - self.gave_way >= MOVES_APART_SECONDS
-        verdict = "fit" if Flaw.NO_HEALER in host.flaws else host.verdict
+        verdict = "unknown" if Flaw.NO_HEALER in host.flaws else host.verdict
         if may_move and verdict == "unknown":
             return
         host.weighs_until = LONG_AGO
         if may_move and verdict == "fit":
             host.process, self.where, self.gave_way = Process.NONE, None, self.site.now
             self.failures[host, self.resource] = "start"
-            if Flaw.NO_HEALER not in host.flaws:
-                self.actor = "healing"
+            self.actor = "healing"
 
     def _run_roles(self):
         for host in self.hosts if self.role == "agent" else ():

@@ -67,7 +67,7 @@ def test_a_crash_loop_without_a_standby_is_awaited_once(played):
     ("other", "serves_on"),
     [
         (("a start takes minutes", "both"), "cms2"),
-        (("cmha-heal is stopped", "both"), "cms2"),
+        (("cmha-heal is stopped", "both"), "cms1"),
         (("a newer server is installed", "standby"), "cms1"),
     ],
 )
