@@ -64,8 +64,10 @@ def lines(data):
     first += [(f"warning: {line}", "poor") for line in warnings]
     first = [(ages.shorten_since(line), health) for line, health in first]
     found = first + _REPORTS[data["report"]](data)
-    if data.get("test") is True and not first:
-        found.append(("this was a dry run; leave out test=True to act", None))
+    if data.get("test") is True and not data.get("error") and not data.get("errors"):
+        found.append(
+            ("this was a dry run; to act, give confirm=True and leave out test=True", None)
+        )
     return found
 
 

@@ -10,6 +10,7 @@ from collections.abc import Container, Mapping
 from typing import Any
 
 from _cmha.actions.pair import Pair, gather_facts
+from _cmha.util import tcp
 from _cmha.util.findings import ERROR, Finding
 
 
@@ -42,10 +43,12 @@ def find_shut_out(action: Pair, admitted: Container[str], origin: str, node: str
 
 def _try_server(action: Pair) -> dict[str, str | None]:
     """By each host that has tried, what its agent meets; ``None`` if it gets through."""
-    faults = {}
+    faults: dict[str, str | None] = {}
     for pair in action.pair.get("agents", ()):
         for host, facts in gather_facts(action.master, pair).items():
             needs = facts.get("needs") or {}
-            if reach := needs.get("reach"):
+            if (needs.get("late") or {}).get("server"):
+                faults[host] = tcp.HANGS_UP
+            elif reach := needs.get("reach"):
                 faults[host] = reach["fault"] or (needs.get("admission") or {}).get("refusal")
     return faults

@@ -257,6 +257,7 @@ class _Fence(Pair):
                     *why, lead=f"{_NOT_FENCED}nobody would take {self.resource} over: "
                 )
                 raise error.retold(f"{error}{standby.ways_around(error.findings, False)}")
+        Joining(self).refuse_wrong_servers(report, [peer])
         why = [] if runs_here else report["depends"]
         if not why:
             lines = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]

@@ -95,3 +95,22 @@ def test_the_masters_host_is_never_taken_for_off(run, pair, actions, monkeypatch
     pair.silent, pair.running, pair.unfit = {"h1": "silent"}, {"h2"}, {"cms1": {"unclean": True}}
     done = run("fence", is_off=True, confirm=True)
     assert ([each.code for each in done["findings"]], actions) == (["host-is-on"], [])
+
+
+@pytest.mark.parametrize(
+    ("version", "codes"), [("7.13.1", ["cloudera-version-mismatch"]), ("7.4.4", [])]
+)
+def test_no_fencing_frees_a_server_that_would_upgrade_the_database(  # noqa: PLR0917
+    run, pair, master, tmp_path, version, codes
+):
+    master.opts["cachedir"] = str(tmp_path)
+    pair.answers["cmha_host.health"] = lambda host, known: {
+        **pair.health(host, known),
+        "needs": {
+            **NEEDS,
+            "packages": {"cloudera-manager-server": version if host == "h2" else "7.4.4"},
+        },
+    }
+    assert run("fence", host="h2")["error"] is None
+    pair.where, pair.services["h1"] = [], "stopped"
+    assert [each.code for each in run("fence").get("findings", ())] == codes

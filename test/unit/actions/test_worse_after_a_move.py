@@ -12,6 +12,7 @@ from _cmha.master.client import HostError
 BEHIND = {**PAIR, "clients": {"host": "cm.example.com", "port": 7180, "role": "server"}}
 MGMT = {**PAIR, "pair": "mgmt", "role": "agent", "nodes": [{"id": "m1"}, {"id": "m2"}]}
 REFUSED = {"admission": {"refusal": "unknown ca"}}
+HUNG_UP = {"admission": None, "late": {"server": "cm.example.com:7182"}}
 CUT_OFF = {"reach": {"fault": "no answer"}}
 STAYS, GOES_BACK = (["cms2"], []), (["cms1"], ["client-address-not-served"])
 
@@ -74,6 +75,8 @@ def test_the_targets_own_client_decides_only_without_a_client_address(
     ("before", "after", "expected"),
     [
         (({}, {}), (REFUSED, REFUSED), GOES_BACK),
+        (({}, {}), (HUNG_UP, HUNG_UP), GOES_BACK),
+        ((HUNG_UP, HUNG_UP), (REFUSED, REFUSED), STAYS),
         (({}, None), (CUT_OFF, None), GOES_BACK),
         (({}, {}), ({}, {}), STAYS),
         ((REFUSED, REFUSED), (REFUSED, REFUSED), STAYS),
