@@ -12,6 +12,7 @@ class Awaited:
 
     def __init__(self, pair: Mapping[str, Any], leaving: str | None = None) -> None:
         self._pair, self._leaving = pair, leaving
+        self._is_started_anew = leaving is not None
 
     def describe(self, cluster: Mapping[str, Any]) -> str | None:
         """A few words, by what ``crm.status`` says."""
@@ -31,4 +32,5 @@ class Awaited:
         if "Stopping" in states or self._leaving:
             return f"stopping on {where}"
         what = "its page" if self._pair["role"] == "server" else "its roles"
-        return f"starting on {where}: waiting for {what}"
+        state = "starting" if self._is_started_anew else "started"
+        return f"{state} on {where}: waiting for {what}"

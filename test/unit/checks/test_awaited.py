@@ -39,3 +39,7 @@ def test_a_move_is_followed_without_pending_operations():
 
 def test_a_host_that_dies_meanwhile_is_named():
     assert follow(cluster("cms1", unclean=True)) == ["waiting for the fencing of cms1"]
+
+
+def test_a_service_that_is_only_verified_is_not_called_starting():
+    assert Awaited(PAIR).describe(cluster("cms1")) == "started on cms1: waiting for its page"
