@@ -49,15 +49,13 @@ def what_next(site: str, pairs: dict[str, Outcome], confirm: bool) -> str | None
 
 def _restore_service(actions: list[_Recover]) -> None:
     """The servers come first, since the roles need them."""
-    for number, action in enumerate(actions):
-        earlier = [each for each in actions[:number] if each.taken]
-        if earlier and action.report["findings"]:
-            action.look()
-            is_back = any(each.pair["role"] == "server" and each.seen.is_served for each in earlier)
-            action.learn(is_server_new=is_back and action.pair["role"] == "agent")
-        servers = [each for each in actions[:number] if each.pair["role"] == "server"]
-        if action.pair["role"] == "agent" and servers:
-            action.learn(is_server_away=not any(each.seen.is_served for each in servers))
+    servers = [each for each in actions if each.pair["role"] == "server"]
+    for action in actions:
+        if servers and action not in servers:
+            served = [each for each in servers if each.seen.is_served]
+            is_new = bool(action.report["findings"]) and any(each.taken for each in served)
+            action.learn(is_server_new=is_new, is_server_away=not served)
+        _look_after_other_pairs(action, actions)
         action.learn(untried_at_first=recovery.list_untried(action.seen))
         action.go(lambda plan: plan.to_service)
         action.learn(is_server_new=False)
@@ -65,9 +63,14 @@ def _restore_service(actions: list[_Recover]) -> None:
 
 def _restore_standbys(actions: list[_Recover]) -> None:
     for action in actions:
-        if action.report["findings"] and any(each.taken for each in actions if each is not action):
-            action.look()
+        _look_after_other_pairs(action, actions)
         action.go(lambda plan: plan.to_good)
+
+
+def _look_after_other_pairs(action: _Recover, actions: list[_Recover]) -> None:
+    """Their steps may have taken minutes."""
+    if action.report["findings"] and any(each.taken for each in actions if each is not action):
+        action.look()
 
 
 class _Recover(Recovering):
@@ -84,7 +87,7 @@ class _Recover(Recovering):
 
     def go(self, aim: Aim) -> None:
         # a service that lacks a role still needs its standby
-        if (self.error and not self._stays_incomplete()) or not self._next(aim):
+        if self.error and not self._stays_incomplete():
             return
         cause = "".join(["cmha.recover", *(f" is_off={node}" for node in self.known.off)])
         place, used = (self.site, self.pair["pair"]), next(iter(self.known.used), None)
@@ -188,8 +191,8 @@ class _Recover(Recovering):
             self.look()
             return
         members = [each.host for each in seen.members]
-        if not self.roles and self.pair["role"] == "agent":
-            self.health()
+        if self.pair["role"] == "agent":
+            self.health()  # for the roles that either host has seen
         self.roles = dict.fromkeys(self.roles, self.known_roles)
         line = proof.describe(self, self.report)
         with self.step(line, members), proof.watching(self, self.report) as proven:

@@ -260,7 +260,8 @@ def test_the_roles_are_awaited_where_no_pair_of_servers_is_recovered(agents):
 
 def test_a_good_pair_is_not_looked_at_again(agents, looks):
     strike_servers(agents, "the firewall shuts clients out", place="active")
-    assert (agents.recover().code, "mgmt" in looks) == (0, False)
+    done = agents.recover()
+    assert (done.code, done.pairs["mgmt"]["steps"], "mgmt" in looks) == (0, [], False)
 
 
 def test_a_standby_that_boots_during_the_other_pairs_steps_is_taken_in(agents):
