@@ -20,6 +20,7 @@ Report = Mapping[str, Any]
 Versions = Mapping[str, str]  # by package
 
 CODE = "cloudera-version-mismatch"
+_LAST_SEEN = "when this master last saw the server serve"
 
 
 def find_in_report(
@@ -94,7 +95,7 @@ def _expect(
         is_shared = other.versions == installed[host].versions
         if peer != host and other.versions and (peer in active or is_shared or not last_served):
             return other.versions, f"on {peer}"
-    return last_served, "where the server last served"
+    return last_served, _LAST_SEEN
 
 
 def _describe(host: str, own: Installed, expected: Versions, where: str) -> Finding:
@@ -109,5 +110,10 @@ def _describe(host: str, own: Installed, expected: Versions, where: str) -> Find
         advice = (
             "give both hosts the database's version, or upgrade both as docs/operations.md says"
         )
+        if where == _LAST_SEEN:
+            advice = (
+                f"install {expected[name]} on {host}; or, if the database has {own.versions[name]} by now, "
+                "set preflight:skip: [packages] in pillar until the server serves"
+            )
     text = f"{fault}, so Pacemaker must not use {host}: {risk}"
     return Finding(CODE, ERROR, text, advice, host, subject="packages")

@@ -13,7 +13,11 @@ OLD, NEW = "7.4.4", "7.13.1"
 BARE = {}
 OUTSIDE = {"outside": True}
 STOPPED = {"cluster": {"is": "this pair", "runs": "none", "seen": ""}}
-MEMBER = {"cluster": {"is": "this pair", "runs": "this pair", "seen": ""}, "running": True}
+MEMBER = {
+    "cluster": {"is": "this pair", "runs": "this pair", "seen": ""},
+    "running": True,
+    "pacemaker_runs": True,
+}
 ACTIVE = {**MEMBER, "started": ["cms1"]}
 PAUSED = {"paused": {"by": "alice", "since": "2026-11-24T10:00:00Z", "reason": "upgrade"}}
 
@@ -111,6 +115,16 @@ def test_rejoin_takes_in_the_version_that_has_last_served(pair, versions, rejoin
     stop_service(pair)
     server_version.note(master.opts, "east", "cms", [{"answers": True, "needs": needs(NEW)}])
     assert rejoin()["error"] is None
+
+
+def test_a_refusal_by_the_masters_note_has_advice_for_a_database_upgraded_since(
+    pair, versions, rejoin, master, tmp_path
+):
+    pair.running, master.opts["cachedir"] = {"h1"}, str(tmp_path)
+    stop_service(pair)
+    server_version.note(master.opts, "east", "cms", [{"answers": True, "needs": needs(OLD)}])
+    (finding,) = rejoin()["findings"]
+    assert all(each in finding.advice for each in (OLD, NEW, "preflight:skip"))
 
 
 @pytest.mark.parametrize(
