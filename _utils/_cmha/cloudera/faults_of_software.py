@@ -133,7 +133,8 @@ def java_refuses(host: Host) -> Iterator[Fault]:
         quoted = ", ".join(f'"{each}"' for each in refusals[home])
         text = f"the Java in {home} on {host.name} refuses the server's options: {quoted}"
         advice = f"correct {needs_server.DEFAULTS}"
-        yield Fault(needs_server.DEFAULTS, text, advice, is_guess=tolerated is None)
+        may_take_other = host.reads_more and home != host.running_java
+        yield Fault(needs_server.DEFAULTS, text, advice, tolerated is None or may_take_other)
 
 
 def may_take_newer_java(host: Host) -> Iterator[Fault]:

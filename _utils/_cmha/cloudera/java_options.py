@@ -34,8 +34,13 @@ def select_harmless(options: Iterable[str], settings: str = "") -> list[str]:
     something is turned off, so that Java still judges its name."""
     # what a command or another file gives is empty here
     may_be_cut = re.search(r"""^[^#\n]*-X[^\s$`]{0,80}[$`]""", settings, re.M) is not None
+    # of a switch, the last setting counts
+    last = {
+        re.sub(r"^-XX:[+-]", "", option) if _SWITCH.fullmatch(option) else place: option
+        for place, option in enumerate(options)
+    }
     selected = []
-    for option in options:
+    for option in last.values():
         size, number = _SIZE.fullmatch(option), _NUMBER.fullmatch(option)
         if _LEFT_OUT.search(option) or (size and may_be_cut and not size["value"][:1].isdigit()):
             continue
@@ -44,6 +49,17 @@ def select_harmless(options: Iterable[str], settings: str = "") -> list[str]:
         elif _SWITCH.fullmatch(option):
             selected.append(option.replace("+", "-") if _ACTS.search(option) else option)
     return selected
+
+
+def is_conditional(settings: str, names: Iterable[str] = _VARIABLES) -> bool:
+    """Whether one of these variables is set under a condition, of which ``split`` takes each branch."""
+    assignment, depth = re.compile(rf"\b({'|'.join(names)})\+?="), 0
+    for line in re.sub(r"(^|\s)#.*", "", settings).splitlines():
+        depth += len(re.findall(r"(?:^|[\s;])(?:if|case)\s", line))
+        if assignment.search(line) and (depth > 0 or "&&" in line or "||" in line):
+            return True
+        depth -= len(re.findall(r"(?:^|[\s;])(?:fi|esac)\b", line))
+    return False
 
 
 def is_named_in(option: str, refusal: str) -> bool:

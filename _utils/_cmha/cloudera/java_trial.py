@@ -45,11 +45,15 @@ def take(host: HostFiles, named: str | None, javas: Collection[str]) -> JavaTria
     before = {"answers": {}, "tolerated": [], **versioned_json.load(path, _VERSION)}
     server = running.find_server(host)
     settings = host.settings(DEFAULTS)
-    options = java_options.select_harmless(java_options.split(settings), settings)
+    given = [] if java_options.is_conditional(settings) else java_options.split(settings)
+    options = java_options.select_harmless(given, settings)
+    homes = _list_candidates(host, named, javas, server)
+    if java_options.is_conditional(settings, ["JAVA_HOME"]):
+        homes = [each for each in homes if server and each == server.java]
     answers: dict[str, list[str]] = {}
     refusals: dict[str, list[str]] = {}
     tolerated = before["tolerated"]
-    for home in _list_candidates(host, named, javas, server):
+    for home in homes:
         is_proven = server is not None and _has_started_with(host, server, home)
         if server and is_proven and java_options.select_harmless(server.words) == options:
             refusals[home], tolerated = [], []

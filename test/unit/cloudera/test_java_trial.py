@@ -133,6 +133,29 @@ def test_a_java_that_fails_for_another_cause_refuses_no_option(world, script):
     assert all(questions(world))
 
 
+@pytest.mark.parametrize(
+    ("line", "health"),
+    [
+        (f"if is_8; then\n  CMF_JAVA_OPTS={PERM_SIZE}\nfi", "good"),
+        (f"case $V in 8) CMF_JAVA_OPTS={PERM_SIZE} ;; esac", "good"),
+        (f"is_8 && export CMF_JAVA_OPTS={PERM_SIZE}", "good"),
+        (f"if true; then . /etc/more; fi\n# if in doubt\nCMF_JAVA_OPTS={PERM_SIZE}", "poor"),
+    ],
+)
+def test_options_under_a_condition_cause_no_refusal(world, line, health):
+    assert world.status("server", [*ON_17, add_line(line)])["health"] == health
+
+
+@pytest.mark.parametrize("line", [f"false && JAVA_HOME={NEW}", f"JAVA_HOME={NEW}\n. /etc/java.sh"])
+def test_a_java_home_that_may_not_hold_causes_no_refusal(world, line):
+    assert world.status("server", [install(NEW, 17), *ON_8, add_line(line)])["health"] == "good"
+
+
+def test_a_switch_that_is_taken_back_is_not_tried():
+    given = ["-XX:+UseG1GC", "-XX:-UseG1GC", "-XX:+UseParallelGC"]
+    assert java_options.select_harmless(given) == ["-XX:+UseParallelGC"]
+
+
 def test_pillar_switches_the_question_to_java_off(world):
     report = world.status("server", [*ON_17, options(PERM_SIZE)], skipped=["java"])
     assert (found(report), questions(world)) == ({}, [[], []])
