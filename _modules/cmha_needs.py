@@ -26,16 +26,19 @@ def java(home: str) -> dict[str, str | None] | None:
     return cmha_needs.java(home)
 
 
-def database() -> dict[str, Any] | None:
+def database(login: bool = False) -> dict[str, Any] | None:
     """
     Whether this host reaches the server's database, also behind a proxy that takes connections without one.
     Where the database answers, further calls connect less and less often.
+
+    login
+        Log in to PostgreSQL instead, and wait up to 30 s for its answer.
 
     Returns a mapping: ``to``, the address, and ``fault``, a line or ``None``. Without an address, ``None``.
 
     CLI Example: ``salt cms2 cmha_needs.database``
     """
-    return cmha_needs.database()
+    return cmha_needs.database(login)
 
 
 def names(role: str) -> dict[str, Any]:

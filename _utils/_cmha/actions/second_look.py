@@ -51,25 +51,30 @@ def await_names(
     master: Any, pair: Mapping[str, Any], facts: Mapping[str, Health], known: dict[str, Any]
 ) -> None:
     """
-    For an action: the resolver's own verdict, where a name server was too late for status.
+    For an action: the verdict of a name server, or of the database on a login, that was too late for status.
 
-    ``known`` keeps the answers by host, so that an action waits once while the name server stays late. A host
-    of an earlier release can't be asked, and keeps its warning.
+    ``known`` keeps the answers, so that an action waits once while that lateness lasts. A host of an earlier
+    release can't be asked, and keeps its warning.
     """
-    late = {
-        host: needs
-        for host, each in facts.items()
-        if (needs := each.get("needs"))
-        and (needs.get("late") or {}).keys() & {"lookup", "own name"}
-    }
-    for host in known.keys() - late.keys():
-        del known[host]
-    if due := [host for host in late if host not in known]:
-        with master.printed(f"{pair['pair']}: wait for the name servers of {' and '.join(due)}"):
-            known.update(master.ask(due, "cmha_needs.names", pair["role"]))
-    for host, needs in late.items():
-        if not isinstance(known[host], Exception):
-            _add_lookups(needs, known[host])
+
+    def ask(whom: str, kinds: set[str], *question: Any) -> list[tuple[Needs, Any]]:
+        late = {
+            host: needs
+            for host, each in facts.items()
+            if (needs := each.get("needs")) and kinds.intersection(needs.get("late") or ())
+        }
+        said = known[whom] = {host: it for host, it in known.get(whom, {}).items() if host in late}
+        if due := [host for host in late if host not in said]:
+            with master.printed(f"{pair['pair']}: wait for the {whom} of {' and '.join(due)}"):
+                said.update(master.ask(due, *question))
+        return [(late[host], each) for host, each in said.items() if isinstance(each, dict)]
+
+    for needs, found in ask(
+        "name servers", {"lookup", "own name"}, "cmha_needs.names", pair["role"]
+    ):
+        _add_lookups(needs, found)
+    for needs, reach in ask("database", {"login"}, "cmha_needs.database", True):
+        needs["reach"], needs["late"] = reach, {}
 
 
 def _add_lookups(needs: Needs, found: Lookups) -> None:

@@ -1,7 +1,7 @@
 """
-The resolver's own verdict on the names that the service needs, where a look had no time for it.
+What a look had no time to wait for: the resolver's own verdict on a name, and the database's on a login.
 
-With two silent name servers and a search domain, that verdict takes 40 s. A third server may yet answer.
+With two silent name servers and a search domain, the resolver takes 40 s. A third server may yet answer.
 """
 
 from __future__ import annotations
@@ -9,12 +9,23 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import needs_agent, needs_server
+from _cmha.cloudera import admission, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.util.deadline import call_all_within
-from _cmha.util.host_facts import Lookups
+from _cmha.util.host_facts import Lookups, Reach
 
 SECONDS = 120
+_LOGIN_SECONDS = 30
+
+
+def await_login(host: HostFiles) -> Reach | None:
+    """A PgBouncer without its database lets logins wait for minutes. ``None`` where cmha can't tell."""
+    seen = admission.try_login(host, _LOGIN_SECONDS)
+    if seen is None or seen.get("hangs_up"):
+        return None
+    silence = f"a login gets no answer within {_LOGIN_SECONDS} s"
+    fault = silence if seen.get("is_silent") else seen["refusal"]
+    return {"to": str(seen["to"]), "fault": str(fault) if fault else None}
 
 
 def await_all(host: HostFiles, role: str, connection_seconds: float) -> Lookups:

@@ -32,6 +32,7 @@ _OF_POOLER = "08P01"
 _POOLERS_REFUSALS = (
     "server login has been failing",
     "pgbouncer cannot connect to server",
+    "client_login_timeout (server down)",
     "password authentication failed",
     "SASL authentication failed",
     "no such database",

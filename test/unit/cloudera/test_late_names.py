@@ -6,11 +6,12 @@ import socket
 import time
 
 import pytest
-from cloudera_host import ClouderaHost, world  # noqa: F401 (a fixture)
+from cloudera_host import PROPERTIES, ClouderaHost, world  # noqa: F401 (a fixture)
+from test_admission import database, status_with  # noqa: F401 (a fixture)
 
 from _cmha.actions import second_look
 from _cmha.checks import standby
-from _cmha.cloudera import lacks
+from _cmha.cloudera import lacks, lookups
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.master.client import HostError
 
@@ -55,6 +56,21 @@ def test_a_host_of_an_earlier_release_keeps_its_warning_of_a_late_name(world):
     late_standby(world, "server")
     world.ask = lambda *_: {"b": HostError("'cmha_needs.names' is not available")}
     assert before_a_stop(world, {}) == [("database-unreachable", "warning")]
+
+
+@pytest.mark.parametrize(
+    ("user", "found"), [("mute", [("database-unreachable", "error")]), ("scm", [])]
+)
+def test_a_login_that_is_late_on_both_hosts_is_awaited_before_a_stop(
+    world, database, monkeypatch, user, found
+):
+    status_with(world, database, "user=scm")
+    world.printed = contextlib.nullcontext
+    monkeypatch.setattr(lookups, "_LOGIN_SECONDS", 1 if found else 30)
+    for name, host in world.hosts.items():
+        host.add(PROPERTIES, f"com.cloudera.cmf.db.user={user}\n")
+        world.facts[name]["needs"].update(admission=None, late={"login": "db:5432"})
+    assert before_a_stop(world, {}) == found
 
 
 def test_a_name_server_in_time_costs_an_action_no_job(world):

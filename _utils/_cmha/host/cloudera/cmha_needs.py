@@ -77,9 +77,12 @@ def java(home: str) -> dict[str, str | None] | None:
     return call_within(_LOOK_SECONDS, lambda: needs.find_javas_near(_HOST, home), None)
 
 
-def database() -> dict[str, Any] | None:
-    """The field ``reach``, where the peer's proxy hangs up."""
-    reach = needs_server.try_database(_HOST, _LOOK_SECONDS, is_suspected=True)
+def database(login: bool = False) -> dict[str, Any] | None:
+    """The field ``reach``, where the peer's proxy hangs up; or where a ``login`` was late."""
+    if login:
+        reach = lookups.await_login(_HOST)
+    else:
+        reach = needs_server.try_database(_HOST, _LOOK_SECONDS, is_suspected=True)
     return dict(reach) if reach else None
 
 
