@@ -50,3 +50,12 @@ def wait_until_fenced(lab, before):
         120,
         lambda: "nobody was fenced",
     )
+
+
+@contextlib.contextmanager
+def bare_pair_with_bmcs(name, **environment):
+    """A lab of its own with Cloudera Manager 7. Its pillar has fencing, and nothing is orchestrated yet."""
+    with booted_pair(name, LAB_BMC="yes", LAB_CM="7", **environment) as lab:
+        site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+        lab.write_pillar(fencing.for_a_busy_machine(lab.touched(), site), CMS)
+        yield lab

@@ -204,3 +204,12 @@ def test_the_reason_of_a_failure(crm_mon, reason, status, told):
 def test_a_failure_of_clouderas_service_names_its_logs(crm_mon):
     advice = crm_mon.how_to_mend({"resource": "cloudera-scm-agent", "task": "start"})
     assert "/var/log/cloudera-scm-agent/ and journalctl -u cloudera-scm-agent" in advice
+
+
+def test_the_first_answer_of_pacemaker_2_1_is_no_status(pure):
+    printed = """<pacemaker-result api-version="2.25">
+      <pacemakerd sys_from="pacemakerd" state="running"/>
+      <status code="0" message="OK"><errors><error>Could not connect to the CIB</error></errors></status>
+    </pacemaker-result>"""
+    with pytest.raises(ValueError, match="no status"):
+        pure("pacemaker.crm_mon").status(printed)
