@@ -107,7 +107,7 @@ OF_CMS = {
     "half a driver": Change(f"truncate -s 100 {DRIVER}", "jdbc-driver-missing"),
     "the directory of db.properties is root's": Change("chmod 700 /etc/cloudera-scm-server", "file-unusable"),
     "the shared directory is root's": Change(f"chown root: {STATE}", "directory-unusable"),
-    "a heap that Java refuses": Change(f"sed -i s/Xmx2G/Xmx2GB/ {DEFAULTS}", "file-unusable", severity="warning"),
+    "a heap that Java refuses": Change(f"sed -i s/Xmx2G/Xmx2GB/ {DEFAULTS}", "java-refuses"),
     "another password": Change(database(password="hunter3"), "database-refuses"),
     "harmless: the driver elsewhere, a password script": Change(f"mv {DRIVER} /usr/share/java/pg.jar; echo export CMF_JDBC_DRIVER_JAR=/usr/share/java/pg.jar >>{DEFAULTS}; echo 'com.cloudera.cmf.db.password_script=/bin/echo hunter2' >>{PROPERTIES}; {database(password='')}"),
     "a database host that doesn't resolve": Change(database(host="old-db.invalid"), "database-unreachable"),
