@@ -19,6 +19,8 @@ HERE = Path(__file__).parent
 INSTALLED = Path("/var/lib/cloudera-stand-in.json")
 USER, USER_ID = "cloudera-scm", "497"
 JAVA = Path("/usr/java/default/bin/java")
+# The kernel names a process after this path
+PYTHON_AS_JAVA = Path("/usr/lib/cloudera-stand-in-python/java")
 SUPERVISOR_UNITS = {"6": "supervisord", "7": "cloudera-scm-supervisord"}
 
 
@@ -54,7 +56,8 @@ def _prepare(service):
     logs = Path(f"/var/log/cloudera-scm-{service}")
     logs.mkdir()
     shutil.chown(logs, USER, USER)
-    _link(JAVA, Path("/usr/bin/python3"))
+    _link(JAVA, HERE / "java")
+    _link(PYTHON_AS_JAVA, Path("/usr/bin/python3"))
     shutil.copy(HERE / "defaults" / f"cloudera-scm-{service}", "/etc/default")
 
 

@@ -1,9 +1,9 @@
 """With DATABASE=yes, what the server needs of its host, and what it answers to an agent's heartbeat."""
 
 import json
-import re
 import socketserver
 import ssl
+import subprocess
 import sys
 from pathlib import Path
 
@@ -35,9 +35,11 @@ class Heartbeats(socketserver.BaseRequestHandler):
 
 def _check_options() -> None:
     """As Java does."""
+    java = [Path(__file__).with_name("java"), *sys.argv[1:], "-version"]
+    asked = subprocess.run(java, capture_output=True, text=True, check=False)
+    if asked.returncode:
+        raise RuntimeError(asked.stderr)
     for option in sys.argv[1:]:
-        if option.startswith(("-Xmx", "-Xms")) and not re.fullmatch(r"\d+[kKmMgGtT]?", option[4:]):
-            raise RuntimeError(f"Invalid heap size: {option}")
         if option.startswith("-javaagent:"):
             Path(option.removeprefix("-javaagent:").partition("=")[0]).read_bytes()
 

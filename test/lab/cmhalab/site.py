@@ -27,6 +27,13 @@ def declare(lab):
 
 
 def build(lab):
+    provide(lab)
+    for pair in lab.pairs:
+        restart(lab, lab.only(pair).hosts)
+
+
+def provide(lab):
+    """All that the services need, with or without their clusters."""
     install(lab, MASTER, "postgresql")
     inside.run(lab, MASTER, "sh", "-c", (SCRIPTS / "master.sh").read_text())
     install(lab, MASTER, "haproxy")
@@ -38,8 +45,6 @@ def build(lab):
         make_fit(lab, host)
         # the image has it masked, and a boot would mount nothing
         inside.run(lab, host, "rm", "/etc/systemd/system-generators/systemd-fstab-generator")
-    for pair in lab.pairs:
-        restart(lab, lab.only(pair).hosts)
 
 
 def haproxy_recipe():
