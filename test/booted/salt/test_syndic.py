@@ -58,7 +58,7 @@ def from_above(lab, hosts, *words):
 
 
 def run_below(lab, command):
-    """As docs/install.md has it: the exit code, and what the command has printed."""
+    """As docs/salt-setups.md has it: the exit code, and what the command has printed."""
     code, answers = from_above(lab, ["master"], "cmd.run", f"salt-run {command}")
     return code, answers["master"]
 

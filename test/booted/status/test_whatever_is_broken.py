@@ -334,7 +334,7 @@ def test_a_host_that_could_not_start_it_gets_nothing(lab, pair, path, says):
 
 @pytest.mark.parametrize(("pair", "service"), [("cms", SERVER), ("mgmt", AGENT)])
 def test_a_second_one_that_a_second_monitor_finds(lab, pair, service):
-    """docs/cloudera-manager.md's recipe, with a shorter time."""
+    """docs/resource-agents.md's recipe, with a shorter time."""
     active = active_node(lab, pair)
     monitors = [
         {"interval": "30s", "timeout": "60s"},
