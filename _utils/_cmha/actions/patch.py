@@ -97,8 +97,11 @@ class _Patch(Stepwise):
         self._tell_of_other_run()
         report = self._catch_up() if self.confirm and self.progress.saved else self._status()
         active, out = self.active_node(report), self._out(report)
+        # a standby with a crash loop would get the service, and the only sound host would then be out
         self._old_loops = {
-            (each.host, each.subject) for each in next_start.find_crash_loops(report)
+            (each.host, each.subject)
+            for each in next_start.find_crash_loops(report)
+            if out or each.host == self.host_of[active]
         }
         if not out:
             self._need_good(

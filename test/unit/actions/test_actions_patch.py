@@ -193,16 +193,21 @@ def test_the_plan_of_a_patch_has_the_doubts_about_the_standby(patch, pair):
     assert note.startswith("warning: cm may not work on h2: ")
 
 
-def looping(monkeypatch, is_now):
-    loop = Finding("crash-loop", "warning", "cm has failed twice", host="h2", subject="cm")
+def looping(monkeypatch, is_now, host="h2"):
+    loop = Finding("crash-loop", "warning", "cm has failed twice", host=host, subject="cm")
     monkeypatch.setattr("_cmha.checks.status_life.find", lambda *_: [loop] if is_now() else [])
 
 
-def test_a_crash_loop_from_before_is_a_doubt_and_refuses_no_patch(patch, monkeypatch):
+def test_a_crash_loop_on_the_active_host_refuses_no_patch(patch, monkeypatch):
+    looping(monkeypatch, lambda: True, "h1")
+    done = patch()
+    assert (done.did, "good" in done.next) == (ALL, False)
+
+
+def test_no_patch_moves_a_working_service_to_a_host_with_a_crash_loop(patch, monkeypatch):
     looping(monkeypatch, lambda: True)
     done = patch()
-    assert (done.did, done.notes) == (ALL, ["warning: cm may not work on h2: cm has failed twice"])
-    assert "good" not in done.next
+    assert (done.codes, done.did) == (["crash-loop"], [])
 
 
 def test_a_crash_loop_that_a_patch_brings_fails_the_patch(patch, pair, monkeypatch):
