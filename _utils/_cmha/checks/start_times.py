@@ -44,8 +44,8 @@ def warn_of_timeout(pair: Pair, report: Report) -> list[str]:
     if seconds < _NEAR_A_TIMEOUT * limit:
         return []
     return [
-        f"warning: the last start on {node} took {seconds} s, and cmha's commands give a start up after "
-        f"{limit} s; raise timeouts:started in pillar to {2 * seconds}"
+        f"warning: the last start on {node} took {seconds} s, and cmha's commands may give a start up "
+        f"after {limit} s; raise timeouts:started in pillar to {2 * seconds}"
     ]
 
 
