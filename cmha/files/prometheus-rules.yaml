@@ -86,7 +86,8 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.site }} {{ $labels.pair }}: the service died or hung on {{ $labels.node }} in the last hour
+            {{ $labels.site }} {{ $labels.pair }}: the service died or hung on {{ $labels.node }}
+            in the last hour
           command: salt-run cmha.history site={{ $labels.site }} pair={{ $labels.pair }}
 
       # All pairs but those with a recent drill, so also a pair that never had one.

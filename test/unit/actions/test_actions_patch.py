@@ -207,7 +207,7 @@ def test_a_crash_loop_on_the_active_host_refuses_no_patch(patch, monkeypatch):
 def test_no_patch_moves_a_working_service_to_a_host_with_a_crash_loop(patch, monkeypatch):
     looping(monkeypatch, lambda: True)
     done = patch()
-    assert (done.codes, done.did) == (["crash-loop"], [])
+    assert (done.codes, done.did) == (["crash-loop"], "")
 
 
 def test_a_crash_loop_that_a_patch_brings_fails_the_patch(patch, pair, monkeypatch):

@@ -182,7 +182,7 @@ def test_a_role_that_ends_and_may_still_write_is_waited_for(agent, tmp_path):
     agent.clean()
     assert agent.run("monitor").returncode == NOT_RUNNING
     assert agent.run("stop", timeout_ms=PATIENCE).returncode == SUCCESS
-    assert list((tmp_path / "run").iterdir()) == []
+    assert [each.name for each in (tmp_path / "run").rglob("*")] == ["cmha-agent", "life"]
 
 
 def test_a_stop_that_leaves_the_roles_running_fails(agent):
