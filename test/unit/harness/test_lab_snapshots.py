@@ -176,5 +176,5 @@ def test_every_file_that_makes_a_lab_is_in_the_key():
     }
     made_of = {name for name in others if not name.endswith((".py", ".md"))}
     # tools of the machine, of its BMCs, and of tests
-    of_tests = {"debs", "elsewhere", "newer-package", "nfs-image"}
+    of_tests = {"debs", "elsewhere", "jvm", "newer-package", "nfs-image", "old-tools"}
     assert made_of == {"bmc-requirements.txt", "install", *of_tests}
