@@ -17,8 +17,8 @@ from _cmha.checks.heal_memory import Cluster, Memory, Message, View
 from _cmha.cloudera import lacks
 
 _MOVES_APART_SECONDS = 1800
-# The costly checks begin so long before a move is due
-_CHECK_AHEAD_SECONDS = 20
+# The costly checks begin so long before a move is due. On a mount that hangs, each runs into its timeout.
+_CHECK_AHEAD_SECONDS, _CHECK_AHEAD_OF_HANG_SECONDS = 20, 60
 _LATE_CHECK_SECONDS = 200
 _SILENT_AGENT_SECONDS = 60
 
@@ -132,7 +132,8 @@ def _is_held(view: View) -> Decision | None:
 
 
 def _is_counting(view: View) -> Decision | None:
-    if max(_left_to_count(view), _left_to_wait(view)) <= _CHECK_AHEAD_SECONDS:
+    ahead = _CHECK_AHEAD_OF_HANG_SECONDS if _does_peer_hang(view) else _CHECK_AHEAD_SECONDS
+    if max(_left_to_count(view), _left_to_wait(view)) <= ahead:
         return None
     return Decision(State.COUNTING, _countdown(view))
 
@@ -225,9 +226,12 @@ def _of_gate(view: View) -> str | None:
         fencing = gate.Fencing.OFF
     elif view.check and not view.check.can_fence:
         fencing = gate.Fencing.FAILS
-    hangs = lacks.HANGS in view.memory.hearing.message.states.values()
-    origin = gate.Node(view.cluster.peer, may_stick=hangs, fencing=fencing)
+    origin = gate.Node(view.cluster.peer, may_stick=_does_peer_hang(view), fencing=fencing)
     return gate.why_not_moved(origin, view.own_node)
+
+
+def _does_peer_hang(view: View) -> bool:
+    return lacks.HANGS in view.memory.hearing.message.states.values()
 
 
 def _longest_lack(view: View) -> tuple[str, float]:

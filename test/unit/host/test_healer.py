@@ -723,3 +723,11 @@ def test_old_deaths_leave_the_healers_idle(played, host, seconds_unwatched):
     has_died(played, getattr(played, host), seconds_unwatched)
     live(played, 40)
     assert (played.healers.are_idle, played.healers.surveys) == (True, 0)
+
+
+@pytest.mark.parametrize(("flaw", "is_checked"), [(Flaw.HANGING, True), (Flaw.NO_PORT, False)])
+def test_the_slow_checks_of_a_host_whose_mount_hangs_begin_earlier(played, flaw, is_checked):
+    played.patch.setattr(healer.heal_constraint, "read_seconds", lambda _: 90)
+    played.active.flaws.add(flaw)
+    live(played, 50)
+    assert (played.healers.surveys > 0) == is_checked
