@@ -10,21 +10,9 @@ import pytest
 import salt.config
 import salt.loader
 import salt.utils.path
+from cib_files import CibFile
 
 FORMULA = Path(__file__).resolve().parents[2]
-
-EMPTY_CIB = """
-<cib admin_epoch="0" epoch="1" num_updates="0" crm_feature_set="3.16.1"
-     validate-with="pacemaker-3.9" have-quorum="1" dc-uuid="1">
-  <configuration>
-    <crm_config/>
-    <nodes><node id="1" uname="cms1"/><node id="2" uname="cms2"/></nodes>
-    <resources/>
-    <constraints/>
-  </configuration>
-  <status/>
-</cib>
-"""
 
 
 @pytest.fixture(scope="session")
@@ -60,35 +48,6 @@ def _tools(*options):
         why = found.stderr.strip().splitlines() or ["no reason given"]
         pytest.skip(f"needs Pacemaker's tools from Debian's packages: {why[-1]}")
     return found.stdout.strip()
-
-
-class CibFile:
-    """A CIB in a file, on which the tools work as on a live cluster."""
-
-    def __init__(self, path, text=EMPTY_CIB):
-        self.path = path
-        path.write_text(text)
-
-    def text(self):
-        return self.path.read_text()
-
-    def run(self, *command, stdin="", check=True):
-        done = subprocess.run(
-            command,
-            input=stdin,
-            timeout=60,
-            capture_output=True,
-            text=True,
-            check=False,
-            env={**os.environ, "CIB_file": str(self.path)},
-        )
-        if check:
-            assert done.returncode == 0, done.stderr
-        return done.stdout
-
-    def crm(self, *lines):
-        """Literal crm commands, up to a wrong one; forced, for their agents aren't installed here."""
-        return self.run("crm", "-F", stdin="\n".join(lines))
 
 
 @pytest.fixture

@@ -5,7 +5,7 @@ import re
 import subprocess
 
 import pytest
-from conftest import CibFile
+from cib_files import CibFile
 from everything import EVERYTHING
 
 GUIDE = {

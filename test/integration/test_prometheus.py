@@ -72,7 +72,8 @@ def firing(minute, *alerts):
 
 
 def test_promtool_is_content_with_the_metrics(promtool):
-    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING, **EXPIRING}
+    more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING}
+    more["hosts"] = {**EXPIRING["hosts"], **died_at("2026-12-26T19:00:00Z")["hosts"]}
     every = report({each: {"cms": pair(each, **more)} for each in SITUATIONS}, [BROKEN_PILLAR])
     text = metrics.render(every, None, 1)
     assert text.count("# TYPE") == len(metrics.HELP)
