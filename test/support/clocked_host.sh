@@ -44,6 +44,10 @@ timeout() {
     [ "$1" != stat ] && "$@"
 }
 
+mv() { # of a note, without the cost of a process
+    read -r played_line <"$2" && echo "$played_line" >"$3"
+}
+
 systemctl() {
     played_unit
     case $* in

@@ -20,6 +20,8 @@ TIMEOUTS = {
     "agent": {"start": 300, "stop": 300, "monitor": 60},
 }
 _BOOTED, _FAR_AHEAD = 5000, 10**6
+# Monitors that would find nothing new are left out for so long. A longer gap would look like a pause.
+_LONGEST_LEAP = 120
 
 
 @dataclass
@@ -106,6 +108,16 @@ class Host:
         (self.folder / "stopped-by-hand").touch()
 
     @property
+    def quiet_seconds(self):
+        """For how long its process stays as it is. One that hangs gets each monitor."""
+        habits, age = self.habits, self.pair.now - self.runs[-1][0]
+        if 0 < habits.hangs_after <= age:
+            return 0
+        age = age % habits.dies_after if habits.dies_after else age
+        changes = (habits.start, habits.dies_after, habits.hangs_after)
+        return min((each - age - 1 for each in changes if each > age), default=_LONGEST_LEAP)
+
+    @property
     def runs(self):
         """From when to when its unit was started."""
         lines = (self.folder / "runs").read_text().splitlines()
@@ -154,7 +166,8 @@ class ClockedPair:
                 assert self.active.call("stop") == 0
                 self.start(self.active)
             else:
-                self.now += INTERVAL
+                quiet = min(self.active.quiet_seconds, end - self.now, _LONGEST_LEAP)
+                self.now += max(quiet // INTERVAL, 1) * INTERVAL
 
     def start(self, host):
         self.active = host
