@@ -205,7 +205,8 @@ def refused(call, *arguments):
     try:
         return call(*arguments)
     except ValueError as error:
-        assert type(error).__name__ in ("InvalidCib", "SiteError", "ValueError"), repr(error)
+        refusals = ("InvalidCib", "UnreadableError", "SiteError", "ValueError")
+        assert type(error).__name__ in refusals, repr(error)
         said = str(error)
         assert said
         assert "invalid literal" not in said
