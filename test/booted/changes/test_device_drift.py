@@ -28,6 +28,7 @@ FENCED = {
     "fencing.delayed": sh("crm_resource --resource fence-cms1 --delete-parameter pcmk_delay_base"),
     "fencing.passwords_kept": sh(f'for file in {PLACE_OF_PASSWORDS}/*; do echo >>"$file"; done'),
 }
+FENCED_LOOKS = {"fencing.passwords_present": "before a start only: see test_replaced_host.py"}
 
 # On the host of a quorum device
 AT_DEVICE = {
@@ -50,7 +51,8 @@ def test_fence_devices(lab):
     lab.write_pillar(fencing.declared(settings.from_environment(lab.environment), site), CMS)
     orchestrated(lab)
     new = {name: each for name, each in states_of(lab, "cms").items() if name not in without}
-    assert functions_of(new) - FENCED.keys() - LOOKS.keys() - MORE_LOOKS.keys() == set()
+    looks = {*LOOKS, *MORE_LOOKS, *FENCED_LOOKS}
+    assert functions_of(new) - FENCED.keys() - looks == set()
     assert not_mended(lab, "cms", new, FENCED) == []
 
 
