@@ -29,6 +29,7 @@ _ADVICE = re.compile(
     r"crm_resource --(?:cleanup|refresh|clear) --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
 )
+_RECORDS_OF_DEATHS = ("/var/run/cmha-server/life", "/var/run/cmha-agent/life")
 _NAME = re.compile(r"cluster_name: \w+")
 _PROPERTIES = ("dc-deadtime: 2s", "dc-deadtime: 3s")
 
@@ -112,6 +113,8 @@ class Field:
 
     def begin(self):
         """A round begins: what was active before it is over."""
+        for host in self.hosts:  # else the deaths of two rounds would add up to a crash loop
+            self.try_on(host, "rm", "-f", *_RECORDS_OF_DEATHS)
         self._at = self.log.stat().st_size if self.log.exists() else 0
         self.began, self.cuts = time.monotonic(), {}
 
