@@ -40,6 +40,8 @@ def test_only_the_directory_of_a_role_in_use_stops_a_start(pair):
 @pytest.mark.parametrize("restart", ["no", "always"])
 def test_an_agent_that_dies_after_each_start_fails_over(pair, restart):
     here = active_node(pair, "mgmt")
+    # as if the last such move were more than 30 minutes ago
+    pair.on(peer(here), "attrd_updater", "--private", "--name", "cmha-gave-way", "--update", "0")
     write = f'mkdir -p {DROP_INS} && echo "$1" >{DROP_INS}/dies.conf && systemctl daemon-reload'
     pair.on(here, "sh", "-c", write, "sh", f"[Service]\nRuntimeMaxSec=8\nRestart={restart}")
     pair.on(here, "systemctl", "restart", AGENT)

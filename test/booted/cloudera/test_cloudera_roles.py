@@ -26,6 +26,15 @@ START_SECONDS = 25
 PASSWORD = "may only look"
 PROGRAM = "/usr/lib/cloudera-stand-in/role.py"
 HOST_MONITOR = f"{ROLE} cloudera-mgmt-hostmonitor"
+# As Cloudera Manager does it. The supervisor would skip a role that is between two lives.
+RESTART_ROLES = """
+import time, xmlrpc.client
+supervisor = xmlrpc.client.ServerProxy("http://127.0.0.1:19001/RPC2").supervisor
+while not all(it["pid"] and it["now"] - it["start"] > 3 for it in supervisor.getAllProcessInfo()):
+    time.sleep(0.5)
+supervisor.stopProcessGroup("cm")
+supervisor.startProcessGroup("cm")
+"""
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -35,13 +44,25 @@ def impatient(lab):
         yield
 
 
-def status_when(lab, health):
-    """Of the MGMT pair, when it has this health: the time that a start may take has to pass."""
+def status_when(lab, health, dying=()):
+    """Of the MGMT pair, when it has this health and these dying roles: the time that a start may take has
+    to pass."""
     end = time.monotonic() + 4 * START_SECONDS
-    while (report := status(lab, "mgmt")[1])["health"] != health:
+    while True:
+        report = status(lab, "mgmt")[1]
+        loops = [it["subject"] for it in report["findings"] if it["code"] == "role-crash-loop"]
+        if (report["health"], loops) == (health, list(dying)):
+            return report
         assert time.monotonic() < end, report["problems"] + report["outlook"]
         time.sleep(2)
-    return report
+
+
+def is_poor_until_restarted(lab, host, roles):
+    """Of roles that live again after their deaths."""
+    assert codes(status_when(lab, "poor", roles)) == ["role-crash-loop"] * len(roles)
+    lab.on(host, "timeout", "120", "python3", "-c", RESTART_ROLES)
+    wait_for_roles(lab, host)
+    status_when(lab, "good")
 
 
 def codes(report):
@@ -87,11 +108,11 @@ def test_after_a_crash_the_roles_are_expected_on_a_host_that_never_ran_them(lab)
     with dying_at_start(lab, [there], "cloudera-mgmt-hostmonitor"):
         lab.run("crash", here)
         wait_for(lab, there, f"pgrep -f '{ROLE} cloudera-mgmt-eventserver'")
-        report = status_when(lab, "bad")
+        report = status_when(lab, "bad", ["HOSTMONITOR"])
     assert report["problems"][0].startswith(f"roles that ran are gone on {there}: HOSTMONITOR; ")
     lab.run("boot", here)
     assert lab.runner("cmha.rejoin", here, "confirm=True")[1]["error"] is None
-    status_when(lab, "good")
+    is_poor_until_restarted(lab, there, ["HOSTMONITOR"])
 
 
 def test_a_role_on_the_standby_is_bad_at_once(lab):
@@ -132,25 +153,26 @@ def test_roles_that_start_on_neither_host(lab):
     here = active_node(lab, "mgmt")
     with dying_at_start(lab, MGMT):
         signal(lab, here, ROLE, "KILL")
-        report = status_when(lab, "bad")
+        report = status_when(lab, "bad", BOTH)
         code, data = lab.runner("cmha.failover", "mgmt", "drill=True")
-    assert codes(report) == ["roles-missing"]
+    assert codes(report) == ["roles-missing", "role-crash-loop", "role-crash-loop"]
     assert report["problems"][0].startswith(f"no role of the Management Service runs on {here}; ")
     assert (code, data["moves"]) == (1, [])
     at_rest(lab, here)
     assert active_node(lab, "mgmt") == here
-    status_when(lab, "good")
+    is_poor_until_restarted(lab, here, BOTH)
 
 
 def test_a_role_that_is_gone_is_bad_until_it_is_forgotten(lab):
     here = active_node(lab, "mgmt")
     with dying_at_start(lab, [here], "cloudera-mgmt-hostmonitor"):
         signal(lab, here, HOST_MONITOR, "KILL")
-        (line,) = status_when(lab, "bad")["problems"]
-        assert line.startswith(f"roles that ran are gone on {here}: HOSTMONITOR; ")
+        report = status_when(lab, "bad", ["HOSTMONITOR"])
+        assert codes(report) == ["roles-missing", "role-crash-loop"]
+        assert report["problems"][0].startswith(f"roles that ran are gone on {here}: HOSTMONITOR; ")
         assert lab.salt(MGMT, "cmha_roles.forget") == dict.fromkeys(MGMT, BOTH)
-        assert status(lab, "mgmt")[1]["problems"] == []
-    wait_for_roles(lab, here)
+        assert codes(status(lab, "mgmt")[1]) == ["role-crash-loop"]
+    is_poor_until_restarted(lab, here, ["HOSTMONITOR"])
 
 
 def test_the_api_knows_of_a_role_that_hangs_and_is_asked_by_a_drill(lab):

@@ -17,6 +17,7 @@ from day_two import (
     status,
     unwatched,
 )
+from guide import wait_for
 from labs import CMS, booted_pair
 
 pytestmark = pytest.mark.lab  # which begins from no state of the tests' own lab
@@ -33,6 +34,18 @@ def lab(ready):
     with booted_pair("server7", LAB_CM="7 restart=always killmode=process") as lab:
         orchestrated(lab)
         yield lab
+
+
+def forget_hang(lab, host):
+    """A MONITOR that fails records one, and two are a crash loop."""
+    lab.on(host, "rm", "/run/cmha-server/life")
+
+
+def wait_until_start_is_overdue(lab, host):
+    """A new process that takes connections has twice the time of the last start."""
+    seconds = int(lab.on(host, "cat", "/var/lib/cmha-server-start").split()[1])
+    pid = f"$(systemctl show --value --property=MainPID {SERVER})"
+    wait_for(lab, host, f"[ $(ps -o etimes= -p {pid}) -gt {2 * seconds + 1} ]")
 
 
 def test_a_new_pair_gets_the_ocf_agent_and_a_second_run_changes_nothing(lab):
@@ -53,6 +66,7 @@ def test_a_server_that_is_broken_behind_its_first_page(lab, setting, fault):
     with unwatched(lab, here), settings(lab, [here], setting):
         done = lab.run("on", here, *MONITOR, check=False)
         code, report = status(lab)
+        forget_hang(lab, here)
     assert (done.returncode, fault in done.stderr) == (1, True)
     assert (code, fault in report["problems"][0]) == (2, True)
 
@@ -71,8 +85,10 @@ def test_a_server_whose_port_for_the_agents_is_closed(lab):
         with settings(lab, [here], "AGENTS_PORT=closed"):
             lab.on(here, "systemctl", "restart", SERVER)
             served(lab, here)
+        wait_until_start_is_overdue(lab, here)
         assert lab.code(here, *MONITOR) == 1
         assert "port 7182, for the agents, is closed" in status(lab)[1]["problems"][0]
+        forget_hang(lab, here)
         lab.on(here, "systemctl", "restart", SERVER)
         served(lab, here)
 

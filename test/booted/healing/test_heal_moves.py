@@ -9,7 +9,7 @@ import whole_site
 from cmhalab import hosts as hosts_of
 from day_two import AGENT, SERVER, rejoined, status
 from guide import wait_for
-from healing import begin, holding_still, is_started_on, last_entry, says
+from healing import begin, finds, holding_still, is_started_on, last_entry, says
 from labs import MGMT
 from live_faults import Fault, during
 
@@ -59,6 +59,8 @@ def test_an_agent_that_ends_while_a_mount_is_away_on_both_hosts(lab):
     here, _ = begin(lab, "mgmt")
     with during(lab, faults.unmounted(faults.STORE), *MGMT):
         with during(lab, faults.FILER_AWAY, "master"):
+            # or this end might count as a death, the second after the hang above
+            finds(lab, here, "lacking")
             lab.on(here, "systemctl", "kill", "--signal=KILL", AGENT)
             both_starts_have_failed(lab, here)
         whole_site.wait_until_served(lab, "mgmt", 90)
