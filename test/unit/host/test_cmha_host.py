@@ -270,6 +270,14 @@ CIB = (
 )
 
 
+def test_a_start_that_ends_during_the_slow_checks_isnt_taken_for_a_hang(host, there):
+    record, needs = {"has_served": False}, there.says["cmha_needs.gather"]
+    there.says.update({"crm.query": CIB, "cmha_corosync.running": True, "cmha_page.answers": False})
+    there.says["cmha_life.seen"] = lambda *_: dict(record)
+    there.says["cmha_needs.gather"] = lambda *_, **__: record.update(has_served=True) or needs
+    assert (host.health()["life"], record) == ({"has_served": False}, {"has_served": True})
+
+
 def test_health(host, there, pure):
     there.says["cmha_sbd.disks_found"] = {"/dev/sbd": "6f1c"}
     there.says.update({"crm.query": CIB, "cmha_corosync.running": True})

@@ -179,6 +179,9 @@ def health(known=None, saltenv=None, pillarenv=None):
         of_service = map(given.get, ("resource", "service", "port"))
         with _in_memory(pillar):
             here = cmha_seen.service(seen, *of_service, _FOR_EACH)
+            roles = _roles(given, wanted)
+            # before the slow checks: a server that had no page, and has served since, would seem to hang
+            life = _life(_role(given, wanted), here, roles)
             has_page_failed = bool(here["service"]["running"]) and here["answers"] is False
             compared = _compared(seen, wanted)
             drift = compared["drift"]
@@ -186,7 +189,8 @@ def health(known=None, saltenv=None, pillarenv=None):
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **here,
                 "needs": _needs(given, wanted, seen["cib"], seen["cluster"], has_page_failed),
-                "roles": _roles(given, wanted),
+                **life,
+                "roles": roles,
                 "api": _api(pillar, wanted) if here["service"]["running"] else None,
                 "wrong": wrong,
                 "saved": None
@@ -200,14 +204,13 @@ def health(known=None, saltenv=None, pillarenv=None):
             }
             served = _served(given.get("service"), wanted, facts)
             needs = with_replaced(facts["needs"], served)
-            facts.update(_life(_role(given, wanted), facts))
             return {**facts, "needs": needs, "served": served, "ring": _ring(seen, wanted)}
 
 
-def _life(role, facts):
+def _life(role, facts, roles):
     is_running, deaths = bool(facts["service"]["running"]), {}
-    if is_running and facts["roles"]:
-        cmha_life.note_start_of_roles(facts["roles"]["last_seen"])
+    if is_running and roles:
+        cmha_life.note_start_of_roles(roles["last_seen"])
         started = max(filter(None, facts["since"].values()), default=0)
         deaths = cmha_life.count_deaths_of_roles(started)
     life = cmha_life.seen(role, is_running, facts["answers"]) if role else None
