@@ -9,6 +9,7 @@ from cmhalab import settings
 from cmhalab.settings import FORMULA, FORMULA_ON_MASTER, FORMULAS_CODE
 from day_two import active_node, it_is_good, orchestrated, peer, status
 from labs import CMS, booted_pair
+from recovering import server_pid
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
 RELEASES = ("ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40")
@@ -27,7 +28,9 @@ def untouched(lab):
 
 
 def server(lab):
-    return lab.on(active_node(lab), "cat", "/run/cloudera-scm-server.pid")
+    pid = server_pid(lab, active_node(lab))
+    assert pid
+    return pid
 
 
 def highstates(lab):
@@ -126,8 +129,10 @@ def older(release):
 
 
 @pytest.fixture(scope="module")
-def releases(ready, older):
-    with booted_pair("releases") as lab:
+def releases(ready, release, older):
+    """With Cloudera Manager 7, cmha's own resource agent and its healer are replaced too."""
+    version = {"LAB_CM": "7"} if release == RELEASES[-1] else {}
+    with booted_pair("releases", **version) as lab:
         serve(lab, ON_MASTER, older)
         orchestrated(lab)
         yield lab
