@@ -112,7 +112,8 @@ def main():
     parser.add_argument("folder", type=Path)
     arguments = parser.parse_args()
     arguments.folder.mkdir(parents=True, exist_ok=True)
-    with bare_pair_with_bmcs("record", LAB_SUITE=arguments.suite) as lab:
+    salt = "3006" if arguments.suite == "bullseye" else "3008"  # 3008 doesn't run on Python 3.9
+    with bare_pair_with_bmcs("record", LAB_SUITE=arguments.suite, LAB_SALT=salt) as lab:
         recorder = Recorder(lab, arguments.folder)
         recorder.set_up()
         for step in (
