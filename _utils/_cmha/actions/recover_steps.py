@@ -157,10 +157,16 @@ def _after_failed_move(action: Recovering, before: Situation, node: str, error: 
 
 
 def _restart(action: Recovering, step: Step) -> Taken:
+    """If the new process doesn't start, the standby may still serve."""
     done = restart.restart(action.opts, action.site, action.pair, confirm=True)
-    if done["error"]:
-        raise HostError(done["error"], findings=done["findings"])
-    return [step]
+    if not done["error"]:
+        return [step]
+    if any(each.code == Interrupted.code for each in done["findings"]):
+        raise Interrupted(done["error"], findings=done["findings"])
+    action.look()
+    if action.seen.active is None and action.plan.to_service:
+        return [step]
+    raise HostError(done["error"], findings=done["findings"])
 
 
 _TAKERS: dict[Kind, Callable[[Recovering, Step], Taken]] = {

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from _cmha.checks import gate, standby
+from _cmha.checks import database_version, gate, standby
 from _cmha.cloudera.packages import Installed
 from _cmha.util.findings import ERROR, Finding
 from _cmha.util.host_facts import Fitness
@@ -20,7 +20,7 @@ Report = Mapping[str, Any]
 Versions = Mapping[str, str]  # by package
 
 CODE = "cloudera-version-mismatch"
-_LAST_SEEN = "when this master last saw the server serve"
+_LAST_SEEN = "when the server was last seen serving"
 
 
 def find_in_report(
@@ -37,7 +37,8 @@ def find_in_report(
     # Pacemaker still lists what ran on a node that has left in order
     listed = [node for node in service["nodes"] if report["nodes"].get(node) != "stopped"]
     active = [node["id"] for node in pair["nodes"] if node["name"] in (*listed, *service["seen"])]
-    return _find_wrong_servers(installed, hosts, active, last_served)
+    of_database = database_version.read(pair, report, last_served)
+    return _find_wrong_servers(installed, hosts, active, of_database)
 
 
 def find_for_preflight(

@@ -158,7 +158,7 @@ def list_untried(pair: Situation) -> list[str]:
     return [
         each.name
         for each in pair.nodes
-        if not _has_failed_start(pair, each) and not (is_under_way and each.is_listed_active)
+        if not pair.has_failed_start(each) and not (is_under_way and each.is_listed_active)
     ]
 
 
@@ -261,16 +261,11 @@ def _cures_for_a_start(pair: Situation) -> tuple[Step, ...]:
 
 
 def _gives_way(pair: Situation, node: Node) -> bool:
-    return _has_failed_start(pair, node) and _is_untried(pair, pair.peer_of(node))
+    return pair.has_failed_start(node) and _is_untried(pair, pair.peer_of(node))
 
 
 def _has_just_failed(pair: Situation, node: Node) -> bool:
-    return _has_failed_start(pair, node) and node.name in pair.known.untried_at_first
-
-
-def _has_failed_start(pair: Situation, node: Node) -> bool:
-    failed = [(each.resource, each.task) for each in node.failures]
-    return (pair.service.resource, "start") in failed
+    return pair.has_failed_start(node) and node.name in pair.known.untried_at_first
 
 
 def _is_untried(pair: Situation, node: Node) -> bool:
@@ -278,7 +273,7 @@ def _is_untried(pair: Situation, node: Node) -> bool:
     if gate.why_not_started(node) or node.choice:
         return False
     if node.state == "online":
-        return not node.is_hindered and not _has_failed_start(pair, node)
+        return not node.is_hindered and not pair.has_failed_start(node)
     is_due = node.name != pair.known.patching and not node.is_being_fenced
     return is_due and node in _free_nodes(pair)
 
@@ -427,7 +422,7 @@ def _unsuitable_candidates(pair: Situation) -> list[Node]:
     return [
         each
         for each in unsuitable
-        if each.state != "standby" and not each.choice and not _has_failed_start(pair, each)
+        if each.state != "standby" and not each.choice and not pair.has_failed_start(each)
     ]
 
 
@@ -527,7 +522,7 @@ def _can_leave_crash_loop(pair: Situation) -> bool:
 
 
 def _has_failed(pair: Situation, node: Node) -> bool:
-    return node.has_crash_loop or _has_failed_start(pair, node)
+    return node.has_crash_loop or pair.has_failed_start(node)
 
 
 def _is_starting(pair: Situation) -> bool:
@@ -551,8 +546,10 @@ def _move_or_restart(pair: Situation) -> Decision:
         return move
     if gate.why_not_started(active) or gate.why_not_ended(active):
         return move
-    settled = _settle_unclean_standby(pair)
-    if pair.peer_of(active).is_unclean and not settled.steps:
+    settled, standby = _settle_unclean_standby(pair), pair.peer_of(active)
+    # the end of maintenance mode lets Pacemaker fence, and waits for that
+    gets_fenced = _end_maintenance(pair) and standby.fencing is gate.Fencing.WORKS
+    if standby.is_unclean and not settled.steps and not gets_fenced:
         return move
     restart = Step(Kind.RESTART, active.name, f"restart {pair.service.resource} on {active.name}")
     return Decision((*settled.steps, *_end_maintenance(pair), restart))

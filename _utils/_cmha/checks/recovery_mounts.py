@@ -22,7 +22,8 @@ def choose(pair: Situation, usable: Sequence[Node]) -> dict[str, list[str]]:
         each for each in usable if not each.has_remains and each.name not in pair.known.unmountable
     ]
     points = {each.name: _failed_at_boot(each) for each in nodes}
-    can_start = any(_is_fit_with(each, points.get(each.name, ())) for each in usable)
+    untried = (each for each in usable if not pair.has_failed_start(each))
+    can_start = any(_is_fit_with(each, points.get(each.name, ())) for each in untried)
     may_run = pair.active is not None or any(each.sign_of_life for each in pair.nodes)
     if not may_run and not can_start:
         points.update(

@@ -6,8 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from _cmha.checks import gate, roles, standby, status_service
-from _cmha.cloudera import packages
+from _cmha.checks import database_version, gate, roles, standby, status_service
 from _cmha.pacemaker import crm_mon, feature_sets
 from _cmha.util.findings import ERROR, Finding
 from _cmha.util.host_facts import Pause
@@ -209,6 +208,10 @@ class Situation:
     def is_served(self) -> bool:
         return self.is_whole or self.known.is_reached
 
+    def has_failed_start(self, node: Node) -> bool:
+        failed = [(each.resource, each.task) for each in node.failures]
+        return (self.service.resource, "start") in failed
+
     def peer_of(self, node: Node) -> Node:
         return next(each for each in self.nodes if each.name != node.name)
 
@@ -306,16 +309,10 @@ def _suits_database(
     seen, seen_by_peer = (report["hosts"].get(each["id"], {}) for each in (node, peer))
     own, other = seen.get("cloudera", {}), seen_by_peer.get("cloudera", {})
     # what both hosts have is the site's own choice
-    last = own if own == other else known.packages or other
-    if own and not last and _has_server_changed(report, node["name"]):
+    last = own if own == other else database_version.read(pair, report, known.packages) or other
+    if own and not last and database_version.has_server_changed(report, node["name"]):
         return False
     return gate.suits_database(own, bool(seen.get("unfinished")), last)
-
-
-def _has_server_changed(report: Report, node: str) -> bool:
-    """Since it last served there. A changed package is listed by its name, and then its versions."""
-    changed = (report["served"][node]["changed"] or {}).get("packages", ())
-    return any(each.split()[0].partition(":")[0] in packages.names_of("server") for each in changed)
 
 
 def _read_ban(report: Report, node: str) -> str | None:

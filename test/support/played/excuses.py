@@ -70,8 +70,8 @@ def _is_stopped_by_corosync(pair, done):
 
 
 def _failing_without_sign(pair):
-    """Only a service that runs shows which Java and which files it needs. And nothing shows that a
-    newer server, which Pacemaker's own failover has started, has upgraded the database."""
+    """Only a service that runs shows which Java and which files it needs. And only its own host
+    shows that a newer server, which Pacemaker's failover has started, has upgraded the database."""
     flaws = {Flaw.START_FAILS}
     if all(each.process is Process.NONE or not each.answers_salt for each in pair.hosts):
         flaws |= {Flaw.NO_FILE, Flaw.NO_JAVA}
@@ -123,7 +123,7 @@ EXCUSES = (
     ),
     Excuse(
         Demand.RESTS,
-        "the first run has left the failure of its own move to be seen",
+        "the first run has left a start that it tried in vain to be seen",
         _only_forgives_standby,
     ),
     Excuse(

@@ -241,6 +241,18 @@ def _life(pair, host, runs):
     }
 
 
+def _served(pair, host):
+    """As ``cmha_served.seen``. Of its times only the order counts."""
+    change = f"cloudera-manager-server {host.served_version} -> {host.version}"
+    return {
+        "last": EPOCH - (60 if host is pair.served_last else 86400),
+        "never": False,
+        "since": 1,
+        "changed": {} if host.version == host.served_version else {"packages": [change]},
+        "unchecked": [],
+    }
+
+
 def health(pair, host):
     """As ``cmha_host.health``."""
     is_server, is_left = pair.role == "server", host.process is Process.STUCK
@@ -272,6 +284,7 @@ def health(pair, host):
         "needs": needs(pair, host),
         "roles": None if is_server else _roles(pair, host),
         "life": _life(pair, host, runs) if is_server else None,
+        "served": _served(pair, host) if is_server else None,
         "host": {"booted": _epoch(pair, host.booted), "corosync": "3.1.7"},
         "maintenance": None,
         "since": {},

@@ -77,6 +77,7 @@ class Host:
     process: Process = Process.NONE
     roles: frozenset = frozenset()
     version: str = VERSION
+    served_version: str = VERSION
     has_mount_failed_at_boot: bool = False
     # The life of the server's process. The resource agent counts the deaths, and weighs a move until then.
     began: int = LONG_AGO
@@ -139,7 +140,7 @@ class Pair:
         first = 11 if name == "cms" else 21
         self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
         self.where, self.since = self.hosts[0], LONG_AGO
-        self.where.process = Process.RUNS
+        self.where.process, self.served_last = Process.RUNS, self.where
         self.where.roles = ROLES if self.role == "agent" else frozenset()
         self.has_service, self.has_quorum, self.is_paused = True, True, False
         self.database, self.stopped_roles = VERSION, frozenset()
@@ -449,6 +450,7 @@ class Pair:
             self.where, self.stopped_on = None, host
         elif self._starts(host):
             host.process, self.since = Process.RUNS, self.site.now
+            host.served_version, self.served_last = host.version, host
             self._run_roles()
         else:
             self.failures[host, self.resource], self.where = "start", None

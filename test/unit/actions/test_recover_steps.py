@@ -256,6 +256,18 @@ def test_a_restart_that_fails_is_the_error_of_the_run(played):
     assert "no restart" in done.pairs["cms"]["error"]
 
 
+@pytest.mark.parametrize(("standby", "code"), [("a constraint prefers the host", 0), (OFF, 1)])
+def test_after_a_restart_that_starts_nothing_the_standby_is_tried(played, standby, code):
+    done = played.after(active=FAILING, standby=standby).after(active=HANG).recover()
+    assert (done.steps[0], done.code) == ("restart cloudera-scm-server on cms1", code)
+
+
+def test_ctrl_c_in_a_restart_ends_the_run(played):
+    played.master.answers["cmha_restart.restart"] = fail(Interrupted("interrupted"))
+    done = played.after(active=HANG, standby="a constraint prefers the host").recover()
+    assert (done.told, done.pairs) == ("interrupted", {})
+
+
 def test_a_hung_service_serves_on_its_old_host_after_a_failed_move(played):
     done = played.after(active=HANG, standby=FAILING).recover()
     assert (done.steps, done.code, "the move didn't help" in done.told) == ([MOVE], 0, True)

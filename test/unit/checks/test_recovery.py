@@ -149,6 +149,8 @@ CASES = {
     "the process is frozen": (pair(ACTIVE, STANDBY, errors=["service-frozen"]), State.NOT_SERVING, "move b"),
     "the server hangs, and the standby is down": (mute({}, SILENT), State.NOT_SERVING, "restart a"),
     "it hangs while the standby is being fenced": (mute({}, LOST), State.NOT_SERVING, ""),
+    "it hangs, and maintenance mode holds a fencing up": (pair(ACTIVE, LOST, errors=["service-frozen"], maintenance="cmha"), State.NOT_SERVING, "manage a, restart a"),
+    "it hangs in maintenance mode beside a host that can't be fenced": (pair(ACTIVE, UNFENCEABLE, errors=["service-frozen"], maintenance="cmha"), State.NOT_SERVING, "| manage a ? hb"),
     "it hangs, and the standby is declared off": (mute({}, LOST, known={"off": ["b"]}), State.NOT_SERVING, "alone a, restart a"),
     "it hangs on a host where it wouldn't start": (mute(UNFIT, SILENT), State.NOT_SERVING, ""),
     "it hangs, and might not end": (mute({"may_stick": True, "fencing": Fencing.OFF}, SILENT), State.NOT_SERVING, ""),

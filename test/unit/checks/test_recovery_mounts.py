@@ -4,6 +4,7 @@
 import pytest
 from situations import (
     ACTIVE,
+    FAILED,
     FAULT,
     LEFT_B,
     LOST,
@@ -43,6 +44,7 @@ PLANS = {
     "and the other host can serve": (down(STOPPED, STOPPED | BY_PERSON), "alone a | join b"),
     "and the other can with its mount": (down(STOPPED | AT_BOOT, STOPPED | BY_PERSON), "mount a, alone a | join b"),
     "and no other host can serve": (down(STOPPED | UNFIT, STOPPED | BY_PERSON), "mount b, alone b | join a"),
+    "and the other's start has failed": (down(FAILED, STOPPED | BY_PERSON), "mount b, join b | cleanup a"),
     "and no mount would help": (down(STOPPED | UNFIT, STOPPED | BY_PERSON | ALSO_UNFIT), "start a"),
     "and the silent peer may serve": (down(SILENT | {"sign_of_life": "a ping"}, STOPPED | BY_PERSON), ""),
     "the service runs without its mount": (pair(ACTIVE | AT_BOOT, STANDBY), ""),

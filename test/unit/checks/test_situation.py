@@ -4,7 +4,7 @@ import pytest
 import situations
 from masters import PAIR
 
-from _cmha.checks import situation
+from _cmha.checks import last_served, situation
 from _cmha.checks.situation import Known
 from _cmha.util.findings import ERROR, WARNING, Finding
 
@@ -22,7 +22,7 @@ REPORT = {
     "paused": None,
     "quorum": True,
     "nodes": {"cms1": "online", "cms2": "online"},
-    "served": {"cms1": {"changed": None}, "cms2": {"changed": None}},
+    "served": dict.fromkeys(("cms1", "cms2"), last_served.of_host(None)),
     "fencing": {"on": False, "unclean": [], "to_be_ended": [], "last": {}, "devices": []},
 }
 
@@ -95,7 +95,10 @@ def test_only_a_directory_in_use_counts_as_unmounted():
 
 
 CHANGED = {
-    "served": {**REPORT["served"], "cms1": {"changed": {"packages": [f"{SERVER} 7.4.4 -> 7.13.1"]}}}
+    "served": {
+        **REPORT["served"],
+        "cms1": {"state": "served", "changed": {"packages": [f"{SERVER} 7.4.4 -> 7.13.1"]}},
+    }
 }
 
 
