@@ -128,8 +128,9 @@ def test_a_simulation_is_read_as_text_and_where_there_is_xml_as_data(replay):
         ("Move", f"{host.peer} -> {host.here}")
     ]
     answer = host.answer([*simulate, "--output-as=xml"])
-    assert cli.is_unknown(answer) == (answer["retcode"] != 0)
-    if answer["retcode"] == 0:
+    has_xml = answer["stdout"].startswith("<pacemaker-result")
+    assert cli.is_unknown(answer) != has_xml
+    if has_xml:
         assert crm_mon.after_simulation(answer["stdout"])[SERVER]["started"] == [host.peer]
 
 
