@@ -127,6 +127,11 @@ def test_a_stop_comes_with_the_doubts_about_the_next_start(
     assert played.after(**made).recover(confirm=confirm).pairs["cms"]["notes"] == hosts
 
 
+def test_the_doubts_are_those_from_before_the_stop(played, monkeypatch):
+    monkeypatch.setattr(next_start, "list_doubts", lambda report, *_: [report["health"]])
+    assert played.after(active=HANG).recover().pairs["cms"]["notes"] == ["bad"]
+
+
 def test_only_a_plan_is_refused_while_the_site_is_locked(played, monkeypatch):
     """A confirmed run holds that lock itself."""
     monkeypatch.setattr(recover.lock, "find_holder", lambda *_: "ann is at work")

@@ -195,6 +195,18 @@ def test_one_job_mounts_on_both_hosts_and_a_failed_mount_is_no_step(played):
     assert (len(asked(played, "cmha_start.mount")), done.code) == (1, 0)
 
 
+def test_nothing_is_mounted_on_a_host_that_has_its_directory(played):
+    asked_hosts = []
+
+    def mount(host, _points):
+        asked_hosts.append(host)
+        return played.pair.mount(played.pair.host(host))
+
+    played.master.answers["cmha_start.mount"] = mount
+    done = played.after(active=CRASH, standby=NO_FILER).recover()
+    assert (asked_hosts, done.code) == (["cms2"], 0)
+
+
 @pytest.mark.parametrize("differ", [True, False])
 def test_corosyncs_files_are_written_before_a_start_only_if_they_differ(played, differ):
     played.master.answers["cmha_host.pending"] = lambda host, **_: {"unwritten": differ and host}

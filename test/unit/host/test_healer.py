@@ -8,7 +8,7 @@ import pytest
 from played import healers, stage
 from played.world import Flaw, Process
 
-from _cmha.checks.heal_memory import Cluster
+from _cmha.checks.heal_memory import Cluster, Failure
 from _cmha.cloudera import heal_note, lacks, life, packages, running
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.actions import heal_tools, healer
@@ -593,6 +593,30 @@ def test_no_start_is_tried_while_the_service_runs_on_the_other_host(played):
     assert count(played, played.active, "--cleanup") == 1
 
 
+@pytest.mark.parametrize(
+    ("active", "is_started", "has_failed", "is_unknown"),
+    [
+        ([], False, True, True),
+        ([], False, False, False),
+        (["a"], False, True, False),
+        (["b"], True, True, False),
+    ],
+)
+def test_a_process_is_unknown_only_where_a_start_may_be_tried_again(
+    of_agent, active, is_started, has_failed, is_unknown
+):
+    failures = {"a": Failure("start", "failed")} if has_failed else {}
+    cluster = Cluster("a", "b", 90, active, is_started, failures=failures)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(running, "find_processes", lambda *_: [("/proc/7", "cm")])
+        assert of_agent._runs_unknown(cluster) == is_unknown
+
+
+def test_a_host_of_the_management_service_reads_no_packages(of_agent, monkeypatch):
+    monkeypatch.setattr(packages, "read_dpkg", None)
+    assert of_agent._read_packages().versions == {}
+
+
 # --- a tool that fails ---------------------------------------------------------------------------
 
 
@@ -651,9 +675,17 @@ def test_a_tool_that_keeps_failing_is_logged_once_and_named_for_status(played, c
     assert len(capsys.readouterr().out.splitlines()) == 2
 
 
-def test_a_stopped_cluster_is_no_trouble(played):
+def test_a_failed_call_is_logged_without_its_arguments(played, capsys):
+    error = subprocess.CalledProcessError(1, ["cibadmin", "--query"])
+    fail(played, played.active, "cibadmin", error)
+    live(played, 35)
+    assert ": cibadmin exited with 1\n" in capsys.readouterr().out
+
+
+def test_a_stopped_cluster_is_no_trouble(played, capsys):
     played.pair.leave(played.standby)
     live(played, 90)
+    assert capsys.readouterr().out.count("no cluster answers") == 1
     assert played.notes[played.standby]["trouble"] is None
 
 
@@ -731,3 +763,17 @@ def test_the_slow_checks_of_a_host_whose_mount_hangs_begin_earlier(played, flaw,
     played.active.flaws.add(flaw)
     live(played, 50)
     assert (played.healers.surveys > 0) == is_checked
+
+
+def test_the_resource_agent_learns_when_its_host_has_last_lacked_something(played):
+    played.active.flaws.add(Flaw.NO_PORT)
+    live(played, 10)
+    played.active.flaws.clear()
+    live(played, 10)
+    assert [played.notes[each]["lacked"] > 0 for each in played.pair.hosts] == [True, False]
+
+
+def test_a_death_makes_the_active_hosts_healer_look_more_often(played):
+    has_died(played, played.active)
+    live(played, 5)
+    assert process_on(played, played.active).is_alert
