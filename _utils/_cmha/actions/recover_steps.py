@@ -165,7 +165,7 @@ def _restart(action: Recovering, step: Step) -> Taken:
         raise Interrupted(done["error"], findings=done["findings"])
     action.look()
     if action.seen.active is None and action.plan.to_service:
-        return [step]
+        return [step._replace(line=f"{step.line}: in vain ({done['error']})")]
     raise HostError(done["error"], findings=done["findings"])
 
 

@@ -14,7 +14,7 @@ def choose(pair: Situation, usable: Sequence[Node]) -> dict[str, list[str]]:
     By node, the points to mount. ``usable`` are the nodes that no person keeps from the service.
 
     A mount that hasn't failed at boot may have been unmounted by a person. It is made only where the service
-    runs nowhere, and can start nowhere else.
+    runs nowhere, and the other host is unfit or has failed to start it.
     """
     if _is_paused(pair):
         return {}

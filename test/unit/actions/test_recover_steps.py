@@ -271,7 +271,9 @@ def test_a_restart_that_fails_is_the_error_of_the_run(played):
 @pytest.mark.parametrize(("standby", "code"), [("a constraint prefers the host", 0), (OFF, 1)])
 def test_after_a_restart_that_starts_nothing_the_standby_is_tried(played, standby, code):
     done = played.after(active=FAILING, standby=standby).after(active=HANG).recover()
-    assert (done.steps[0], done.code) == ("restart cloudera-scm-server on cms1", code)
+    step, _, fault = done.steps[0].partition(": ")
+    assert (step, done.code) == ("restart cloudera-scm-server on cms1", code)
+    assert "started on no host" in (done.pairs["cms"]["error"] if code else fault)
 
 
 def test_ctrl_c_in_a_restart_ends_the_run(played):
