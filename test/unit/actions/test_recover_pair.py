@@ -1,11 +1,14 @@
-"""Which silent hosts cmha.recover asks for a sign of life, and what it learns from that."""
+"""Whom a run of cmha.recover asks, and what it learns from that."""
+
+from types import SimpleNamespace
 
 import pytest
 from masters import PAIR
 from situations import ACTIVE, LEFT_B, ONLINE, SILENT, STOPPED, down, pair
 
-from _cmha.actions import life_signs
+from _cmha.actions import advice, life_signs
 from _cmha.actions.recover_pair import Recovering
+from _cmha.checks.situation import Known
 
 
 @pytest.fixture
@@ -58,3 +61,29 @@ def test_a_silent_host_is_asked_where_a_step_might_take_it_for_dead(ask, name):
 def test_served_clients_show_that_the_silent_host_has_the_service(ask, peer, is_served, is_reached):
     _, known = ask(pair(peer, SILENT, known=LEFT_B), "a ping", is_served)
     assert (known.signs_of_life, known.is_reached) == ({"b": "a ping"}, is_reached)
+
+
+@pytest.mark.parametrize(("code", "hosts"), [("modules-outdated", ["h2"]), ("minion-silent", [])])
+def test_a_host_with_old_modules_is_synced_first(monkeypatch, code, hosts):
+    monkeypatch.setattr(advice, "recall", lambda *_: Known())
+    monkeypatch.setattr(Recovering, "seen", down(ONLINE, SILENT))
+    monkeypatch.setattr(Recovering, "look", lambda _: None)
+    report = {
+        "silent": {"h2": SimpleNamespace(code=code)},
+        "nodes": {"cms1": "online", "cms2": "silent"},
+    }
+    action, synced = Recovering({}, "east", PAIR, report), []
+    action.master = SimpleNamespace(sync=synced.extend)
+    action.prepare([], [])
+    assert synced == hosts
+
+
+@pytest.mark.parametrize(("is_shut_in", "asked"), [(True, "clients too"), (False, "hosts")])
+def test_clients_are_asked_again_only_while_they_are_shut_out(monkeypatch, is_shut_in, asked):
+    monkeypatch.setattr(
+        Recovering, "seen", pair(ACTIVE, ONLINE, service={"is_shut_in": is_shut_in})
+    )
+    action, looks = Recovering({}, "east", PAIR, {}), []
+    action.look, action.health = lambda: looks.append("clients too"), lambda: looks.append("hosts")
+    action.look_at_hosts()
+    assert looks == [asked]

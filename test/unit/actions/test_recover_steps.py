@@ -274,6 +274,7 @@ def test_after_a_restart_that_starts_nothing_the_standby_is_tried(played, standb
     step, _, fault = done.steps[0].partition(": ")
     assert (step, done.code) == ("restart cloudera-scm-server on cms1", code)
     assert "started on no host" in (done.pairs["cms"]["error"] if code else fault)
+    assert bool(fault) != bool(code)
 
 
 def test_ctrl_c_in_a_restart_ends_the_run(played):
