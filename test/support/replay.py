@@ -111,7 +111,7 @@ class Replay:
             self.asked.append(list(command))
             return ""
         answer = self.answer(command)
-        if check and answer["retcode"]:
+        if answer["retcode"] in heal_tools.NOT_CONNECTED or (check and answer["retcode"]):
             raise subprocess.CalledProcessError(answer["retcode"], command[0])
         return answer["stdout"]
 

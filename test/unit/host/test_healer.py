@@ -494,6 +494,26 @@ def test_a_tool_that_is_late_is_killed_with_what_it_has_started(monkeypatch):
     assert killed == [None]
 
 
+def end_attrd_updater_with(code, tmp_path, monkeypatch):
+    tool = tmp_path / "attrd_updater"
+    tool.write_text(f"#!/bin/sh\nexit {code}\n")
+    tool.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+
+
+@pytest.mark.parametrize("code", [102, 107])
+def test_a_healer_that_only_listens_notices_a_stopped_cluster(code, tmp_path, monkeypatch):
+    end_attrd_updater_with(code, tmp_path, monkeypatch)
+    with pytest.raises(subprocess.CalledProcessError):
+        heal_tools.read_messages()
+
+
+@pytest.mark.parametrize("code", [6, 105, 78], ids=["1.1", "2.0", "2.1.5"])
+def test_an_attribute_that_no_node_has_set_is_no_failure(code, tmp_path, monkeypatch):
+    end_attrd_updater_with(code, tmp_path, monkeypatch)
+    assert heal_tools.read_messages() == {}
+
+
 @pytest.mark.parametrize("reason", [None, "the peer's proxy hangs up", "a start has failed"])
 def test_when_the_healer_suspects_a_proxy_without_a_failed_page(played, reason):
     own, suspected = process_on(played, played.standby), []

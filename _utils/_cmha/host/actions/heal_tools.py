@@ -19,6 +19,8 @@ from _cmha.pacemaker import crm_mon
 # Private node attributes: they reach the peer, and neither the CIB nor the scheduler
 _MESSAGE, _SURVEY = "cmha-lacks-1", "cmha-survey-1"
 _TOOL_SECONDS = 20
+# How a tool ends that finds no cluster: since Pacemaker 2, and before
+NOT_CONNECTED = (102, 107)
 
 
 def read_cib() -> str:
@@ -85,7 +87,7 @@ def _update(name: str, value: str) -> None:
 
 def run(*command: str, check: bool = True) -> str:
     """What a tool prints. One that is late is killed with all that it has started, as ``timeout(1)`` would
-    do at the cost of one more process."""
+    do at the cost of one more process. A tool that finds no cluster fails without ``check`` too."""
     with subprocess.Popen(
         command,
         stdout=subprocess.PIPE,
@@ -98,6 +100,6 @@ def run(*command: str, check: bool = True) -> str:
         except subprocess.TimeoutExpired:
             os.killpg(tool.pid, signal.SIGKILL)
             raise
-    if check and tool.returncode:
+    if tool.returncode in NOT_CONNECTED or (check and tool.returncode):
         raise subprocess.CalledProcessError(tool.returncode, command[0])
     return printed

@@ -5,10 +5,9 @@ from __future__ import annotations
 import subprocess
 
 from _cmha.cloudera import heal_note
+from _cmha.host.actions.heal_tools import NOT_CONNECTED
 from _cmha.util import printable
 
-# How a tool ends that finds no cluster: since Pacemaker 2, and before
-_NOT_CONNECTED = (102, 107)
 _LASTING_SECONDS = 30
 _LONGEST_TEXT = 200
 
@@ -22,7 +21,7 @@ class Trouble:
     def note(self, error: Exception) -> None:
         """A cause is logged once, however long it lasts."""
         code = error.returncode if isinstance(error, subprocess.CalledProcessError) else None
-        self._unconnected_looks = self._unconnected_looks + 1 if code in _NOT_CONNECTED else 0
+        self._unconnected_looks = self._unconnected_looks + 1 if code in NOT_CONNECTED else 0
         text = "no cluster answers on this host" if self._unconnected_looks else _describe(error)
         if self._text is None or self.is_cluster_stopped:
             self._since = heal_note.now()
