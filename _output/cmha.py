@@ -65,9 +65,7 @@ def lines(data):
     first = [(ages.shorten_since(line), health) for line, health in first]
     found = first + _REPORTS[data["report"]](data)
     if data.get("test") is True and not data.get("error") and not data.get("errors"):
-        found.append(
-            ("this was a dry run; to act, give confirm=True and leave out test=True", None)
-        )
+        found.append(("this was a dry run; to act, leave out test=True", None))
     return found
 
 

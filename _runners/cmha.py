@@ -628,7 +628,8 @@ def patch(  # noqa: PLR0917
 ):
     """
     Patch and reboot the hosts of each pair, the standby first. The service moves once. After a
-    failure or an interruption, the same command continues.
+    failure or an interruption, the same command continues. A dry run refreshes the hosts' package
+    index.
 
     state
         A state file to apply. By default all packages are upgraded, except Cloudera's and pinned

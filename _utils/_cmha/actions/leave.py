@@ -4,6 +4,7 @@ A host leaves its cluster in order, for patches, a repair or a boot; ``cmha_rejo
 
 from _cmha.actions import clients, proof
 from _cmha.actions.pair import Pair, in_maintenance, not_online, refusal
+from _cmha.checks import next_start
 from _cmha.master.client import HostError
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.util.findings import ERROR, Finding, join
@@ -58,6 +59,9 @@ class _Leave(Pair):
             then = "nothing was touched; confirm=True does it"
             if confirm:
                 then = self._what_now(host, peer, way_back)
+            elif active != peer:
+                outage = next_start.describe_outage(self.pair, report, peer)
+                then = f"the move would cost {outage}; {then}"
             done["next"] = join([*pacemaker_versions.mixed(report["pacemaker"], staying), then])
         except HostError as error:
             done.update(error.to_report())

@@ -77,6 +77,12 @@ def test_test_true_outweighs_confirm(runner, calls, command, names):
         assert calls.pop() == ("east", "cms", acts), flags
 
 
+def test_a_failovers_dry_run_doesnt_say_that_a_move_needs_confirm(runner, printed):
+    report = {**runner.failover("cms", test=True), "steps": ["move"], "moves": [], "cleared": []}
+    text = printed(report)
+    assert ("leave out test=True" in text, "confirm" in text) == (True, False)
+
+
 def test_a_schedules_test_true_is_a_dry_run(runner, calls):
     runner.failover("cms", "test=True", __pub_schedule="weekly")
     assert calls == [("east", "cms", False)]
