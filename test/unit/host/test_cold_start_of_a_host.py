@@ -18,6 +18,7 @@ class Host:
         self.peer, self.fencings, self.maintenance = {"online": False, "unclean": True}, [], False
         self.looks, self.dc_after, self.confirms_after = 0, 1, 0
         self.signs, self.devices = set(), {}
+        self.quorum_after = 0
 
     def start(self, name):
         self.done.append(f"start {name}")
@@ -29,6 +30,7 @@ class Host:
         own = {**facts.FLAGS, "online": True}
         return {
             "dc": "a" if self.looks > self.dc_after else None,
+            "with_quorum": "quorum" in self.done and self.looks > self.quorum_after,
             "nodes": {"a": own, "b": {**own, **self.peer}},
             "fencings": self.fencings,
             "maintenance": self.maintenance,
@@ -103,6 +105,19 @@ def test_a_confirmation_that_pacemaker_doesnt_take_gives_no_quorum(host):
     with pytest.raises(CommandExecutionError, match="still waits for b"):
         alone(is_down=True)
     assert "quorum" not in host.done
+
+
+@pytest.mark.parametrize("fences", [True, False])
+def test_with_fencing_the_start_ends_when_pacemaker_knows_of_its_quorum(host, fences):
+    host.fences, host.peer, host.quorum_after = fences, {"online": False}, 6
+    alone(is_down=True)
+    assert host.status()["with_quorum"] == fences
+
+
+def test_a_quorum_that_never_comes_is_left_to_the_next_look(host):
+    host.quorum_after = 100
+    alone(is_down=True)
+    assert host.done == [*COLD, "confirm", "quorum"]
 
 
 def test_without_a_dc_there_is_no_quorum(host):

@@ -22,6 +22,8 @@ from _cmha.util import polling, tcp
 
 # How long a peer whose Corosync runs needs to be heard
 _HEARING_SECONDS = 5
+# How long Pacemaker may need to learn of the quorum. Without its quorum device, a host never gets one.
+_QUORUM_SECONDS = 20
 _SSH_PORT = 22
 
 
@@ -62,6 +64,9 @@ def alone(peer: str, is_down: bool, init: str, seconds: int) -> None:
     _need(is_elected, seconds, f"Pacemaker has no DC, or still waits for {peer}")
     _start("corosync-qdevice", init)
     cmha_fencing.stop_waiting_for_all()
+    if cmha_fencing.on():
+        # until then, a look would find a host that still needs its peer
+        polling.until(lambda: crm.status()["with_quorum"], _QUORUM_SECONDS)
     polling.until(lambda: _has_fencing_ended(peer), seconds)
 
 
