@@ -188,6 +188,15 @@ class AgentHost(PlayedHost):
             self.boot_with_systemd()
         self.install_cloudera(7 if variant == "stop_supervisord" else 5)
 
+    def play_clock(self, seconds_per_sleep):
+        """From now on, time passes only while the agent sleeps. Returns the file that has the seconds."""
+        clock = self._directory / "uptime"
+        clock.write_text("0\n")
+        sleep = f"sleep() {{ echo $(($(now) + {seconds_per_sleep})) >{clock}; }}\n"
+        text = self.script.read_text().replace("/proc/uptime", str(clock))
+        self.script.write_text(text.replace("\nTYPE=agent\n", f"\nTYPE=agent\n{sleep}"))
+        return clock
+
     def boot_with_systemd(self):
         (self._directory / "systemd").mkdir(exist_ok=True)
 

@@ -194,6 +194,16 @@ def test_a_stop_that_leaves_the_roles_running_fails(agent):
     assert agent.run("stop").returncode == GENERIC  # nor does it by trying again
 
 
+def test_on_a_busy_host_a_stop_fails_before_pacemakers_timeout(agent):
+    """Once a stop that has timed out expires, Pacemaker shows the service as started, and never looks."""
+    agent.run("start")
+    agent.set("end", "never")
+    clock = agent.play_clock(seconds_per_sleep=4)
+    done = agent.run("stop", timeout_ms=20_000)
+    assert (done.returncode, "its processes" in done.stderr) == (GENERIC, True)
+    assert 10 < int(clock.read_text()) < 20
+
+
 def test_a_stop_waits_for_the_last_role(agent):
     agent.run("start")
     agent.set("end", "later")
