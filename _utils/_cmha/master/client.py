@@ -22,6 +22,8 @@ from _cmha.util.findings import ERROR, Finding, from_line, join, only_host
 
 # How Salt says that a function has been called with arguments that it doesn't have
 _OTHER_ARGUMENTS = ("Passed invalid arguments", "keyword arguments are not valid")
+# Salt says that of every TypeError. In these modules, no version of cmha is the cause.
+_SALTS_OWN = ("state.", "saltutil.", "service.", "test.")
 
 # What a host does with this master's files, or with pillar: in the environment that has them
 _IN_AN_ENVIRONMENT = (
@@ -508,6 +510,10 @@ def _complaint(host, function, said):
         return _error(cmha_presence.WITHOUT_MODULES, host, function=function)
     if any(words in said for words in _OTHER_ARGUMENTS):
         first = said.splitlines()[0]
+        if function.startswith(_SALTS_OWN):
+            text = f'Salt itself has failed, with "{first}"'
+            advice = "if that recurs, salt-minion logs the traceback with log_level_logfile: debug"
+            return HostError.of(Finding("host-error", ERROR, text, advice).on(host))
         return _error(cmha_presence.ANOTHER_VERSION, host, function=function, said=first)
     if _TRACEBACK in said:
         last = said.strip().splitlines()[-1]

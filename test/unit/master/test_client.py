@@ -186,6 +186,15 @@ def test_what_is_no_answer_is_error_in_one_line(master, full, said):
     assert answers["h2"] == 2
 
 
+@pytest.mark.parametrize("function", ["state.apply", "saltutil.refresh_pillar", "service.status"])
+def test_a_type_error_in_salts_own_function_is_no_other_version_of_cmha(master, function):
+    said = f"Passed invalid arguments to {function}: expected str, not list\n\n    Its text.\n"
+    master.hear({"h1": returned(said, 1)})
+    error = master.ask({}, ["h1"], function)["h1"]
+    assert [(each.code, each.host) for each in error.findings] == [("host-error", "h1")]
+    assert "expected str, not list" in str(error) and "Its text" not in str(error)
+
+
 def test_a_host_whose_key_is_not_accepted(master, accepted):
     accepted["minions"] = ["h1"]
     master.hear({})
