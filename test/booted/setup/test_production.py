@@ -1,6 +1,7 @@
 """The end of docs/install.md, as typed there: a fenced site that runs gets the production pillar.
 
-Only names, addresses and the API's user are the lab's. The tests tell one story, in their order.
+Only names, addresses, the fencing delay and the API's user are the lab's. The tests tell one story, in
+their order.
 """
 
 import re
@@ -51,6 +52,8 @@ def in_the_lab(lab, pillar):
     for host in HOSTS:
         address = lab.touched().bmc_addresses(host)[0]
         pillar = re.sub(rf"{host}: {{ip: [\d.]+", f"{host}: {{ip: {address}", pillar)
+    # beside other labs the fence agent is too slow for cmha's own delay, which status rightly says
+    pillar = pillar.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
     return pillar.replace("username: cmha", f"username: {API_USER}")
 
 
