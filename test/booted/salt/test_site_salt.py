@@ -190,6 +190,8 @@ def test_corosyncs_log_is_rotated_once(lab):
     programs.install(lab, "cms1", "logrotate")
     rotate = "echo line >>corosync.log; logrotate --force /etc/logrotate.conf; rm corosync.log.1*"
     lab.on("cms1", "sh", "-ec", f"cd /var/log/cluster; {rotate}")
+    # Pacemaker's copy is named by the date, and logrotate refuses to make a second one on that day
+    lab.on("cms1", "sh", "-c", "rm /var/log/pacemaker/pacemaker.log-*")
     lab.write("cms1", "/etc/logrotate.d/site", "/var/log/cluster/*.log {\n copytruncate\n}\n")
     lab.salt(["cms1"], "state.apply", "cmha")
     lab.on("cms1", "sh", "-ec", f"cd /var/log/cluster; {rotate}")
