@@ -11,6 +11,7 @@ import pytest
 import recipes
 import whole_site
 import yaml
+from cmhalab import fencing
 from cmhalab.settings import BMC_PASSWORD
 from cmhalab.site import BALANCER
 from day_two import KEY_FILE, SERVER, active_node, orchestrated, peer, status
@@ -52,8 +53,7 @@ def in_the_lab(lab, pillar):
     for host in HOSTS:
         address = lab.touched().bmc_addresses(host)[0]
         pillar = re.sub(rf"{host}: {{ip: [\d.]+", f"{host}: {{ip: {address}", pillar)
-    # beside other labs the fence agent is too slow for cmha's own delay, which status rightly says
-    pillar = pillar.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
+    pillar = fencing.with_longer_delay(pillar)
     return pillar.replace("username: cmha", f"username: {API_USER}")
 
 

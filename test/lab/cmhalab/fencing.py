@@ -18,5 +18,9 @@ def declared(lab, site, password=BMC_PASSWORD, packages=None):
 
 
 def for_a_busy_machine(lab, site):
-    """There the fence agent is too slow for cmha's own delay, which status rightly says."""
-    return declared(lab, site).replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
+    return with_longer_delay(declared(lab, site))
+
+
+def with_longer_delay(site):
+    """On a busy machine the fence agent is too slow for cmha's own delay, which status rightly says."""
+    return site.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
