@@ -27,12 +27,18 @@ PASSWORD = "may only look"
 PROGRAM = "/usr/lib/cloudera-stand-in/role.py"
 HOST_MONITOR = f"{ROLE} cloudera-mgmt-hostmonitor"
 # As Cloudera Manager does it. The supervisor would skip a role that is between two lives.
+# A stop that waits would never return if the agent starts a role before the supervisor looks again.
 RESTART_ROLES = """
 import time, xmlrpc.client
 supervisor = xmlrpc.client.ServerProxy("http://127.0.0.1:19001/RPC2").supervisor
 while not all(it["pid"] and it["now"] - it["start"] > 3 for it in supervisor.getAllProcessInfo()):
     time.sleep(0.5)
-supervisor.stopProcessGroup("cm")
+def pids():
+    return {it["pid"] for it in supervisor.getAllProcessInfo() if it["group"] == "cm"}
+old_pids = pids()
+supervisor.stopProcessGroup("cm", False)
+while old_pids & pids():
+    time.sleep(0.1)
 supervisor.startProcessGroup("cm")
 """
 
