@@ -1,8 +1,9 @@
 """Hosts that are down, come back, or fail half-way. The tests tell one story, in their order."""
 
 import pytest
-from day_two import lost_in_its_installation
+from day_two import at_rest, lost_in_its_installation
 from guide import wait_for
+from labs import CMS
 
 pytestmark = pytest.mark.lab(begins="converged")
 
@@ -70,6 +71,10 @@ def test_a_missing_peer_is_named_by_the_barrier(lab):
 def test_a_cut_host_is_missed_and_found_again(lab):
     lab.run("cut", "cms2")
     wait_for(lab, "cms1", "crm_mon -1 | grep -q 'OFFLINE: . cms2 .'")
+    # Pacemaker can lose the result of a start that ends just as the nodes meet again
+    for host in CMS:
+        wait_for(lab, host, f"crm_mon -1 | grep -q 'Started {host}'")
+        at_rest(lab, host)
     lab.run("heal", "cms2")
     wait_for(lab, "cms1", "crm_mon -1 | grep -q 'Online: . cms1 cms2 .'")
     assert lab.orchestrate().code == 0
