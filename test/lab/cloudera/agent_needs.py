@@ -1,4 +1,4 @@
-"""With ASKS_SERVER=yes, what the agent and its roles need of their host, and of the server."""
+"""With ASKS_SERVER=yes, what the agent needs of its host, and of the server."""
 
 import configparser
 import functools
@@ -6,20 +6,15 @@ import json
 import os
 import socket
 import ssl
-import threading
 import uuid
 from pathlib import Path
 from typing import Any
 
+import role_needs
 import troubles
 
 ASKS_SERVER = os.environ.get("ASKS_SERVER") == "yes"
 CONFIG = Path("/etc/cloudera-scm-agent/config.ini")
-# By role, its port and its store
-ROLES = {
-    "cloudera-mgmt-eventserver": (7184, Path("/var/lib/cloudera-scm-eventserver/store")),
-    "cloudera-mgmt-hostmonitor": (9995, Path("/var/lib/cloudera-host-monitor/store")),
-}
 
 
 def read_address() -> tuple[str, int]:
@@ -30,35 +25,21 @@ def read_address() -> tuple[str, int]:
 
 def start_roles(supervisor: Any) -> None:
     """If the server's answer to a heartbeat says so."""
-    for each in supervisor.getAllProcessInfo():
+    processes = supervisor.getAllProcessInfo()
+    for each in processes:
         if each["spawnerr"]:
             troubles.note(f"{each['name']}: {each['spawnerr']}")
     try:
         _send_heartbeat()
-    except (OSError, ValueError) as error:
+        for each in processes:
+            if "cloudera-mgmt" in each["name"] and not each["pid"]:
+                role_needs.write_process_directory(each["name"])
+    except (OSError, LookupError, ValueError) as error:
         troubles.note(f"heartbeat: {error!r}")
         return
     for each in supervisor.startProcessGroup("cm", False):
         if each["description"] != "OK":
             troubles.note(f"{each['name']}: {each['description']}")
-
-
-def serve_role(name: str) -> None:
-    """Gives each client what its store has. A real role without one would begin anew, its data lost."""
-    port, store = ROLES[name]
-
-    def open_store() -> bytes:
-        with store.open("r+b") as file:
-            return file.read()
-
-    def answer(listener: socket.socket, data: bytes) -> None:
-        while True:
-            with listener.accept()[0] as client:
-                client.send(data)
-
-    data = troubles.require(open_store)
-    listener = socket.create_server(("", port))
-    threading.Thread(target=answer, args=(listener, data), daemon=True).start()
 
 
 @functools.cache
