@@ -63,7 +63,7 @@ class Pages(BaseHTTPRequestHandler):
         if path.startswith("/cmf"):
             return 302, "", {"Location": f"{origin}/cmf/login"}
         if path.startswith("/api/"):
-            return api.answer(path, self.headers.get("Authorization"))
+            return api.answer(self.path, self.headers.get("Authorization"))
         return 404, "Not Found\n", {}
 
 

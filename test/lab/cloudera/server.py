@@ -1,5 +1,6 @@
 """Stands for Cloudera Manager Server: a process that, if it may, opens its ports a while after its start."""
 
+import json
 import os
 import signal
 import socketserver
@@ -14,6 +15,7 @@ from http.server import ThreadingHTTPServer
 import claim
 import database
 import heart
+import inventory
 import pages
 import server_needs
 
@@ -34,7 +36,7 @@ class Listener(socketserver.BaseRequestHandler):
     """On the agents' port, the client speaks first."""
 
     def handle(self):
-        self.request.recv(1)
+        inventory.note_heartbeat(json.loads(self.request.recv(1024)))
 
 
 def listen():

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import database
+import inventory
 import troubles
 
 STATE = Path("/var/lib/cloudera-scm-server/state")
@@ -27,7 +28,9 @@ class Heartbeats(socketserver.BaseRequestHandler):
 
     def handle(self) -> None:
         with _TLS.wrap_socket(self.request, server_side=True) as agent:
-            uuid = json.loads(agent.recv(1024))["uuid"]
+            said = json.loads(agent.recv(1024))
+            inventory.note_heartbeat(said)
+            uuid = said["uuid"]
             (guid,) = database.query("SELECT guid FROM cm_version")
             is_known = bool(database.query("SELECT 1 FROM hosts WHERE uuid = %s", uuid))
             agent.sendall(json.dumps({"guid": guid, "has_roles": is_known}).encode())

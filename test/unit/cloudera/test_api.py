@@ -39,12 +39,13 @@ NEW_CERTIFICATE = """
 def stand_in(formula, tmp_path, monkeypatch):
     """Its modules; ``beats`` writes how many seconds ago each process has had its last one."""
     monkeypatch.syspath_prepend(formula / "test/lab/cloudera")
-    names = ("pages", "api", "heart")
+    names = ("pages", "api", "heart", "inventory", "managed_host")
     for name in names:  # other tests have a module pages of their own
         monkeypatch.delitem(sys.modules, name, raising=False)
-    pages, its_api, heart = map(importlib.import_module, names)
+    pages, its_api, heart, inventory, managed_host = map(importlib.import_module, names)
     monkeypatch.setattr(pages, "SETTINGS", tmp_path / "settings")
     monkeypatch.setattr(heart, "LOG", tmp_path / "activity.log")
+    monkeypatch.setattr(inventory, "TABLES", tmp_path)
     monkeypatch.setattr(its_api, "SILENT_SECONDS", SECONDS)
     monkeypatch.setattr(api, "_HOST", api.HostFiles(str(tmp_path)))
     pages.SETTINGS.write_text(
@@ -56,7 +57,9 @@ def stand_in(formula, tmp_path, monkeypatch):
         heart.LOG.write_text("".join(lines))
 
     beats({AGENT: 0, EVENTS: 0, MONITOR: 0})
-    yield SimpleNamespace(pages=pages, api=its_api, beats=beats)
+    yield SimpleNamespace(
+        pages=pages, api=its_api, beats=beats, inventory=inventory, managed_host=managed_host
+    )
     for name in names:
         del sys.modules[name]
 
@@ -131,14 +134,68 @@ def test_a_command_logs_in_at_once_and_ends_the_wait_of_status(serve, in_status)
     assert ask(url)["fault"] is None
 
 
-def test_clouderas_client_and_cmha_read_the_same(stand_in, serve, monkeypatch):
-    stand_in.beats({AGENT: 100, EVENTS: 0, MONITOR: 100})
-    url, _ = serve()
+@pytest.fixture
+def clouderas_client(serve, monkeypatch):
     monkeypatch.setattr(cm_client.configuration, "username", "reader")
     monkeypatch.setattr(cm_client.configuration, "password", PASSWORD)
-    client = cm_client.ApiClient(f"{url}/api/v19")
-    roles = cm_client.MgmtRolesResourceApi(client).read_roles().items
-    host = cm_client.HostsResourceApi(client).read_host(roles[0].host_ref.host_id)
+    return cm_client.ApiClient(f"{serve()[0]}/api/v19")
+
+
+def test_clouderas_client_sees_the_heartbeat_of_a_managed_host(
+    stand_in, clouderas_client, tmp_path
+):
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        config = tmp_path / "config.ini"
+        config.write_text(
+            f"[General]\nserver_host=127.0.0.1\nserver_port={listener.getsockname()[1]}\n"
+            "listening_ip=127.0.0.7\n"
+        )
+        threading.Thread(
+            target=stand_in.managed_host.Agent("worker7", config).send_heartbeat
+        ).start()
+        line, (source, _) = listener.accept()
+        with line:
+            stand_in.inventory.note_heartbeat(json.loads(line.recv(1024)))
+    hosts = cm_client.HostsResourceApi(clouderas_client)
+    _, worker = hosts.read_hosts(view="full").items
+    assert (source, worker.hostname, worker.commission_state) == (
+        "127.0.0.7",
+        "worker7",
+        "COMMISSIONED",
+    )
+    assert (
+        abs(time.time() - datetime.datetime.fromisoformat(worker.last_heartbeat).timestamp())
+        < SECONDS
+    )
+    assert [each.last_heartbeat for each in hosts.read_hosts().items] == [None, None]
+
+
+def test_clouderas_client_reads_commands_and_settings(stand_in, clouderas_client, tmp_path):
+    levels = dict(zip(stand_in.api.WITH_COMMANDS, (["A"], ["B"], ["C"], ["D"])))
+    (tmp_path / "commands.json").write_text(json.dumps(levels))
+    manager = cm_client.ClouderaManagerResourceApi(clouderas_client)
+    clusters = cm_client.ClustersResourceApi(clouderas_client)
+    services = cm_client.ServicesResourceApi(clouderas_client)
+    (cluster,) = clusters.read_clusters(cluster_type="any").items
+    lists = [
+        manager.list_active_commands(),
+        cm_client.MgmtServiceResourceApi(clouderas_client).list_active_commands(),
+        clusters.list_active_commands(cluster.name),
+        services.list_active_commands(
+            cluster.name, services.read_services(cluster.name).items[0].name
+        ),
+    ]
+    assert [[each.name for each in found.items] for found in lists] == list(levels.values())
+    assert manager.get_config().items == []
+    (interval,) = manager.get_config(view="full").items
+    assert (interval.name, interval.value, interval.default) == ("HEARTBEAT_INTERVAL", None, "15")
+
+
+def test_clouderas_client_and_cmha_read_the_same(stand_in, serve, clouderas_client):
+    stand_in.beats({AGENT: 100, EVENTS: 0, MONITOR: 100})
+    url, _ = serve()
+    roles = cm_client.MgmtRolesResourceApi(clouderas_client).read_roles().items
+    host = cm_client.HostsResourceApi(clouderas_client).read_host(roles[0].host_ref.host_id)
     expected = [("EVENTSERVER", "STARTED", "GOOD"), ("HOSTMONITOR", "STARTED", "BAD")]
     assert [(each.type, each.role_state, each.health_summary) for each in roles] == expected
     heard = datetime.datetime.fromisoformat(host.last_heartbeat).timestamp()
