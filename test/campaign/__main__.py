@@ -184,7 +184,7 @@ def _round(field, fault, which, holds):
         short = [f"{type(error).__name__}: {error}"]
     short += field.highstates.broken()
     waited = record.longest_wait(began for began, *_ in client.get("missed", ()))
-    if field.protection == "fencing" and seen.twice:
+    if seen.twice and (field.protection == "fencing" or fault.guarded):
         short.insert(0, f"two were active for {seen.twice:.2f} s")
     if by_hand or short:
         lasts = f" for {holds} s" if fault.holds else ""

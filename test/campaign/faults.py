@@ -23,6 +23,9 @@ _SETTINGS = "/etc/default/cloudera-scm-*"
 _STEPS = 14
 # and when it makes one
 _FIRST_STEPS = 7
+# The unit that plays a person who starts the service
+_STARTS = "starts-by-hand"
+_TAKEOVER_SECONDS = 120
 
 DAEMONS = (
     "corosync",
@@ -44,7 +47,8 @@ def _nothing(field, host):
 class Fault:
     """``holds``: whether it lasts for a while, and ``mend`` ends it; else ``mend`` comes when the pair has
     done what it does by itself. ``alone``: whether a host is left that could do anything. ``standby``:
-    whether it may strike there, too. ``unfinished``: whether it interrupts what a person begins again."""
+    whether it may strike there, too. ``unfinished``: whether it interrupts what a person begins again.
+    ``guarded``: whether no second process may begin, also without fencing."""
 
     name: str
     strike: Callable
@@ -54,6 +58,7 @@ class Fault:
     standby: bool = True
     unfinished: bool = False
     needs: str = ""  # the protection without which it means nothing, or links
+    guarded: bool = False
 
 
 def _on(*command):
@@ -307,6 +312,51 @@ def _jumps(way, seconds):
     )
 
 
+# --- starts by hand, which the start guard answers -----------------------------------------------
+
+
+def _restart_by_hand(field, host):
+    field.try_on(host, "systemctl", "restart", field.service)
+
+
+def _begin_starts(field, host):
+    """One start after the other, so that one comes in each phase of what else goes on."""
+    script = f"while :; do systemctl start {field.service}; sleep 0.3; done"
+    field.lab.on(host, "systemd-run", f"--unit={_STARTS}", "sh", "-c", script)
+
+
+def _end_starts(field, host):
+    field.wait_for_actions()
+    field.try_on(host, "systemctl", "stop", _STARTS)
+
+
+def _starts_in_failover(field, host):
+    _begin_starts(field, host)
+    _failover(field, host)
+
+
+def _starts_in_change(field, host):
+    _begin_starts(field, host)
+    _change(field, host)
+
+
+def _starts_in_crash_of_peer(field, host):
+    _begin_starts(field, host)
+    field.crash(field.peer(host))
+
+
+def _starts_after_crash(field, host):
+    field.crash(host)
+    field.wait_until_served(_TAKEOVER_SECONDS)
+    field.switch_on()
+    _begin_starts(field, host)
+
+
+def _by_hand(when, strike):
+    name = f"the service is started by hand {when}"
+    return Fault(name, strike, _end_starts, holds=True, guarded=True)
+
+
 FAULTS = (
     Fault("the service is killed", _signal("KILL", _SERVICE), standby=False),
     Fault(
@@ -406,6 +456,12 @@ FAULTS = (
     *_jumps("ahead", clock.DAY),
     *_jumps("back", -clock.DAY),
     *map(_at_first_step, range(1, _FIRST_STEPS + 1)),
+    Fault("the service is restarted by hand", _restart_by_hand, guarded=True),
+    _by_hand("again and again", _begin_starts),
+    _by_hand("during a failover", _starts_in_failover),
+    _by_hand("during a change", _starts_in_change),
+    _by_hand("as the other host crashes", _starts_in_crash_of_peer),
+    _by_hand("after the host's crash", _starts_after_crash),
 )
 
 

@@ -7,6 +7,7 @@ import json
 import random
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import faults
 import highstates
@@ -105,6 +106,22 @@ def test_no_fault_is_left_out_by_chance():
     all_ = sum(2 if each.standby else 1 for each in faults.FAULTS)
     for _ in range(2):
         assert len({next(drawn) for _ in range(all_)}) == all_
+
+
+@pytest.mark.parametrize(
+    ("name", "is_short"),
+    [("the service is started by hand during a failover", True), ("the network is cut", False)],
+)
+def test_without_fencing_two_services_fall_short_after_a_start_by_hand(monkeypatch, name, is_short):
+    campaign = load_main()
+    monkeypatch.setattr(campaign, "_struck", lambda *_: (record.Seen(0, 0, twice=0.1), [], []))
+    field = SimpleNamespace(
+        protection="guide",
+        client=lambda: contextlib.nullcontext({}),
+        highstates=highstates.Highstates(None),
+    )
+    (fault,) = (each for each in faults.FAULTS if each.name == name)
+    assert bool(campaign._round(field, fault, "standby", 1).short) is is_short
 
 
 def test_each_fault_has_a_name_of_its_own():
