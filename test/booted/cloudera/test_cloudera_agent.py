@@ -15,6 +15,7 @@ from mgmt_hosts import (
     processes,
     wait_for_roles,
 )
+from unguarded import past_the_guard
 
 SUCCESS, GENERIC, NOT_RUNNING = 0, 1, 7
 SUPERVISOR_OF_7 = "cloudera-scm-supervisord"
@@ -54,7 +55,8 @@ def test_an_idle_supervisor_on_the_standby_disturbs_nothing(pair):
     """As on a pair that was set up while cmha left that unit enabled."""
     here = active_node(pair, "mgmt")
     standby, before = peer(here), processes(pair, here)
-    pair.on(standby, "systemctl", "enable", "--now", "supervisord")
+    with past_the_guard(pair, standby):
+        pair.on(standby, "systemctl", "enable", "--now", "supervisord")
     wait_for(pair, standby, f"pgrep -f '{SUPERVISOR_PROCESS}'")
     (fault,) = faults(pair, "mgmt")
     assert f"{standby}: supervisord starts at boot" in fault
@@ -67,7 +69,8 @@ def test_an_idle_supervisor_on_the_standby_disturbs_nothing(pair):
 
 def test_the_stop_that_status_advises_ends_a_second_agents_roles(pair):
     standby = peer(active_node(pair, "mgmt"))
-    pair.on(standby, "systemctl", "start", AGENT)
+    with past_the_guard(pair, standby):
+        pair.on(standby, "systemctl", "start", AGENT)
     wait_for_roles(pair, standby)
     (fault,) = faults(pair, "mgmt")
     assert f"stop it on {standby}: {AGENT_FILE} stop" in fault
@@ -86,7 +89,8 @@ def alone(pair):
     host = peer(active_node(pair, "mgmt"))
     pair.on(host, "systemctl", "stop", "pacemaker", "corosync")
     pair.run("crash", peer(host))
-    return host
+    with past_the_guard(pair, host):
+        yield host
 
 
 def start(lab, host):

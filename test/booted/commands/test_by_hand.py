@@ -4,12 +4,14 @@ one story, in their order."""
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 
 import pytest
 import whole_site
 from day_two import AGENT, ALERT, SERVER, acted, active_node, peer
 from guide import wait_for
 from mgmt_hosts import ROLE, processes
+from unguarded import past_the_guard
 from whole_site import is_served
 
 pytestmark = pytest.mark.lab
@@ -41,7 +43,8 @@ def test_a_forced_resume_starts_no_second_server(lab, has_left):
     assert acted(lab, "pause", "cms", "stop=True")[:2] == DONE
     # it ends itself until the stopped server's claim on the database has run out
     start = f"systemctl reset-failed; systemctl start {SERVER}"
-    wait_for(lab, peer(here), f"{start}; ss -ltn | grep -q ':7180 '")
+    with past_the_guard(lab, peer(here)) if has_left else nullcontext():
+        wait_for(lab, peer(here), f"{start}; ss -ltn | grep -q ':7180 '")
     began = time.monotonic()
     assert acted(lab, "resume", "cms")[0] == 1
     assert acted(lab, "resume", "cms", "force=True")[:2] == DONE

@@ -18,6 +18,7 @@ from day_two import (
     status,
 )
 from labs import CMS
+from unguarded import past_the_guard
 
 pytestmark = pytest.mark.lab(begins="converged cms")
 
@@ -109,7 +110,8 @@ def test_other_actions_name_the_pause(lab, command):
 
 
 def test_resume_sees_what_was_started_by_hand(lab, here):
-    lab.on(peer(here), "service", SERVER, "start")
+    with past_the_guard(lab, peer(here)):
+        lab.on(peer(here), "service", SERVER, "start")
     assert "service-runs-twice" in refused(lab, "resume", "cms", "confirm=True")
     lab.on(here, "service", SERVER, "stop")
     assert "started-by-hand" in refused(lab, "resume", "cms", "confirm=True")

@@ -2,6 +2,7 @@
 
 import pytest
 from day_two import SERVER, active_node, faults, peer, pillar, served, status
+from unguarded import past_the_guard
 
 pytestmark = pytest.mark.lab(begins="converged")
 
@@ -38,7 +39,8 @@ def test_rejoin_shows_and_touches_nothing(lab, crashed):
 
 def test_what_runs_outside_the_cluster_is_refused(lab, crashed):
     here, _ = crashed
-    lab.on(here, "systemctl", "start", SERVER)
+    with past_the_guard(lab, here):
+        lab.on(here, "systemctl", "start", SERVER)
     code, data = lab.runner("cmha.rejoin", here, "confirm=True")
     done = lab.orchestrate()
     lab.on(here, "systemctl", "stop", SERVER)

@@ -9,6 +9,7 @@ import pytest
 from cmhalab.settings import CHECKOUT_ON_MASTER
 from guide import wait_for
 from labs import CMS, HERE, HOSTS
+from unguarded import past_the_guard
 
 pytestmark = pytest.mark.lab(begins="converged")
 
@@ -114,7 +115,8 @@ def test_a_move_is_a_stop_and_a_start_and_nothing_else(lab, bus):
 def test_a_second_server_is_told_and_that_it_is_over(lab, bus):
     (active,) = lab.started("cms1", SERVICE)
     (standby,) = set(CMS) - {active}
-    lab.on(standby, f"/etc/init.d/{SERVICE}", "start")
+    with past_the_guard(lab, standby):
+        lab.on(standby, f"/etc/init.d/{SERVICE}", "start")
     second = {"kind": "second", "host": standby, "node": standby, "resource": SERVICE}
     text = f"{SERVICE} runs on {standby} too, which Pacemaker doesn't know"
     bus.wait_for({**second, "text": text})

@@ -8,6 +8,7 @@ from day_two import AGENT, acted, active_node, at_rest, orchestrated, peer, pill
 from guide import AGENT_FILE, wait_for
 from labs import MGMT, booted, own_name
 from mgmt_hosts import wait_for_roles
+from unguarded import past_the_guard
 
 SPOOL = "/var/spool/cmha/alerts"
 JOURNAL = f"{SPOOL}.journal"
@@ -96,7 +97,8 @@ def test_a_crash_after_a_restart_is_a_failover_that_lasts_until_the_roles_are_ba
 
 def test_an_agent_that_somebody_starts_on_the_standby(lab):
     with new_entries(lab) as (_, there, new):
-        lab.on(there, "systemctl", "start", AGENT)
+        with past_the_guard(lab, there):
+            lab.on(there, "systemctl", "start", AGENT)
         wait_for_last_alert(lab, there, '"second"')
         lab.on(there, AGENT_FILE, "stop")
         wait_for_last_alert(lab, there, "over: ")
