@@ -184,7 +184,9 @@ def _how_it_serves(done):
     where = " and ".join(service["seen"] or service["nodes"])
     works = f"works on {where}" if where else "works"
     how = works if done["is_served"] else "doesn't work"
-    if not done["is_served"] and service["seen"] and _lacks_roles(service):
+    if len({*service["seen"], *service.get("left", ())}) > 1:
+        how = "runs on both hosts"
+    elif not done["is_served"] and service["seen"] and _lacks_roles(service):
         how = f"runs on {where}, and has no role yet"
     idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
     return f"{service['resource']} {how}{idle}"

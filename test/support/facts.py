@@ -263,6 +263,8 @@ _ANSWERS = {
     "cmha_patch.roles": ["hive-HIVEMETASTORE"],
     "cmha_start.sign_of_life": "192.0.2.11 answers a ping",
     "cmha_start.mount": "mount /srv got no answer within 15 s",
+    "cmha_second.age": 240.5,
+    "cmha_second.stop": "the pair is paused",
     "cmha_patch.outcome": {"patch": None, "boot_id": "a", "reboot_due": None},
     "cmha_patch.boot": {"id": "a", "is_complete": True},
 }

@@ -50,6 +50,10 @@ def mute(a, b, **more):
     return pair({**ACTIVE, **a}, b, errors=["service-not-answering"], **more)
 
 
+def twice(a, b, *errors, **more):
+    return pair({**ACTIVE, **a}, {**BY_HAND, **b}, errors=["service-runs-twice", *errors], **more)
+
+
 def words(steps):
     return ", ".join(f"{each.kind.name.lower()} {each.node}" for each in steps)
 

@@ -124,6 +124,11 @@ def _blocked(pair: Pair, node: str, open_before: Collection[int] = ()) -> list[i
     return [port for port in shut if port in open_before or port not in on_both]
 
 
+def shuts_clients_out(pair: Pair, node: str) -> bool:
+    """Where both hosts run the service, an answer at the ``client_address`` may be either's."""
+    return bool(pair.get("clients") and _blocked(pair, node))
+
+
 def find_unserved(action: pairs.Pair, report: Report) -> list[Finding]:
     """Why clients don't reach the service where it runs now, as status would find."""
     if not action.pair.get("clients") or not checks.is_worth_asking(report):

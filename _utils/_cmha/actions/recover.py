@@ -36,6 +36,7 @@ def recover(
     for action in actions:
         action.prepare(words["is_off"], words["use"])
     if confirm:
+        _stop_second_services(actions)
         _restore_service(actions)
         _restore_standbys(actions)
     return {action.pair["pair"]: action.outcome(confirm) for action in actions}
@@ -48,13 +49,25 @@ def what_next(site: str, pairs: dict[str, Outcome], confirm: bool) -> str | None
     return "nothing was touched; confirm=True does it" if is_listed else None
 
 
+def _stop_second_services(actions: list[_Recover]) -> None:
+    """Roles on both hosts damage their stores, so they don't wait for a server's start."""
+    for action in actions:
+        if action.plan.state is State.TWICE:
+            action.go(_select_stop)
+
+
+def _select_stop(plan: Plan) -> tuple[Step, ...]:
+    return tuple(each for each in plan.steps if each.kind is Kind.STOP)
+
+
 def _restore_service(actions: list[_Recover]) -> None:
     """The servers come first, since the roles need them."""
     servers = [each for each in actions if each.pair["role"] == "server"]
     for action in actions:
         if servers and action not in servers:
             served = [each for each in servers if each.seen.is_served]
-            is_new = bool(action.report["findings"]) and any(each.taken for each in served)
+            kinds = {step.kind for each in served for step in each.taken}
+            is_new = bool(action.report["findings"]) and bool(kinds - {Kind.STOP})
             action.learn(is_server_new=is_new, is_server_away=not served)
         _look_after_other_pairs(action, actions)
         action.learn(untried_at_first=recovery.list_untried(action.seen))
@@ -144,6 +157,9 @@ class _Recover(Recovering):
                 self._take(step)
                 if step.kind is Kind.WAIT:
                     break
+            if all(each.kind is Kind.STOP for each in tried):  # no start has to be awaited
+                self.look()
+                return
             if was_incomplete:
                 self.look()
                 if self.plan.state is State.NOT_SERVING:
@@ -163,20 +179,26 @@ class _Recover(Recovering):
             self.taken.append(step)
             self.learn(is_server_new=False)
             return
-        self.doubts += recover_lines.tell_doubts(self, [step])
+        earlier = self.doubts
+        self.doubts = earlier + recover_lines.tell_doubts(self, [step])
         try:
             self.taken += recover_steps.take(self, step)
         except HostError:
             self.taken.append(step)  # the report shows the error below its step
             raise
         if step.kind in _STOPS and not step.is_among(self.taken) and self.seen.is_whole:
-            self.doubts = [f"{self.resource} works at a second look, so it wasn't stopped"]
+            self.doubts = [
+                *earlier,
+                f"{self.resource} works at a second look, so it wasn't stopped",
+            ]
         else:
             self.look_at_hosts()
 
     def _next(self, aim: Aim, tried: Collection[Step] = ()) -> Step | None:
-        past = [*self.taken, *tried]
-        return next((step for step in aim(self.plan) if not step.is_among(past)), None)
+        plan, past = self.plan, [*self.taken, *tried]
+        # a join or a cleanup shows Pacemaker the second service, and it then stops both
+        steps = _select_stop(plan) if plan.state is State.TWICE else aim(plan)
+        return next((step for step in steps if not step.is_among(past)), None)
 
     def _stays_incomplete(self) -> bool:
         """The service runs without serving in full, and no step would change that."""

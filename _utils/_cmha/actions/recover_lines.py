@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from typing import Any
 
 from _cmha.actions.joining import Joining
 from _cmha.actions.recover_pair import Recovering
 from _cmha.checks import brief, next_start, recovery
 from _cmha.checks.recovery import Kind, Step
-from _cmha.master.client import HostError
+from _cmha.master.client import HostError, Interrupted
+from _cmha.util import ages
 from _cmha.util.findings import Finding
 
 # Of findings: the report has to fit on a screen
@@ -28,14 +29,17 @@ def tell_what_happened(action: Recovering) -> list[str]:
     return found + _why_down(action, [each for each in stopped if not action.is_taken_out(each)])
 
 
-def tell_doubts(action: Recovering, steps: Iterable[Step]) -> list[str]:
-    """About the start that follows where one of these steps stops the service."""
+def tell_doubts(action: Recovering, steps: Sequence[Step]) -> list[str]:
+    """About the start that follows where one of these steps stops the service, and about what a second
+    service may have done."""
     hosts = [action.host_of[each.node] for each in steps if each.kind in (Kind.MOVE, Kind.RESTART)]
-    return next_start.list_doubts(action.report, *hosts)
+    of_overlap = _tell_overlap(action) if any(each.kind is Kind.STOP for each in steps) else []
+    return of_overlap + next_start.list_doubts(action.report, *hosts)
 
 
 def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:
-    """The causes, and then what happens next. A note takes the place of a finding's own advice."""
+    """The causes, and then what happens next. A note takes the place of a finding's own advice, unless that
+    says how to stop a second service."""
     plan = action.plan
     is_explained = plan.needs_off or plan.notes
     told = []
@@ -45,11 +49,36 @@ def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:
         elif brief.is_fault_of_host(each, action.report):
             told.append(each.line)
         elif not has_failed:
-            told.append(each.text if is_explained else each.line)
+            is_replaced = is_explained and each.code not in recovery.TWICE
+            told.append(each.text if is_replaced else each.line)
     told += [each.line for each in plan.notes]
     if recovery.goes_on_by_itself(action.seen):
         told.append("once that is fixed, the pair goes on by itself")
     return told
+
+
+def _tell_overlap(action: Recovering) -> list[str]:
+    seconds, ran = _ask_for_overlap(action), f"{action.resource} has run on both hosts"
+    if seconds is None:
+        told = [f"nobody can tell for how long {ran}; see salt-run cmha.history"]
+    else:
+        told = [f"{ran} for at least {ages.duration(seconds)}"]
+    if action.pair["role"] == "agent":
+        told.append(
+            "the roles' stores may be damaged; check each role's health and log in Cloudera Manager"
+        )
+    return told
+
+
+def _ask_for_overlap(action: Recovering) -> float | None:
+    """The age of the younger service, so the hosts' clocks needn't agree."""
+    try:
+        by_host = action.master.need(action.hosts, "cmha_second.age", action.pair["role"])
+    except Interrupted:
+        raise
+    except HostError:
+        return None
+    return None if None in by_host.values() else float(min(by_host.values()))
 
 
 def _why_not_mounted(action: Recovering, finding: Finding) -> str | None:

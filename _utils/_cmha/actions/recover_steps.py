@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from _cmha.actions import proof, recording, restart, start
+from _cmha.actions import clients, proof, recording, restart, start
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import refusal
 from _cmha.actions.recover_pair import Recovering
@@ -32,6 +32,18 @@ def take(action: Recovering, step: Step) -> Taken:
                 return []
             _take_over_from_patch(action)
         return _TAKERS[step.kind](action, step)
+
+
+def _stop_second(action: Recovering, step: Step) -> Taken:
+    pair, host, first = action.pair, action.host_of[step.node], action.peer_of(step.node)
+    if clients.shuts_clients_out(pair, first):
+        action.learn(spared=f"the firewall of {first} keeps clients from Pacemaker's own")
+    if not action.is_still_due(step, action.health()):
+        return []
+    arguments = (action.resource, pair["service"], pair["role"], first)
+    objection = action.master.need([host], "cmha_second.stop", *arguments)[host]
+    action.learn(spared=objection)
+    return [] if objection else [step]
 
 
 def _mount(action: Recovering, step: Step) -> Taken:
@@ -174,6 +186,7 @@ def _restart(action: Recovering, step: Step) -> Taken:
 
 
 _TAKERS: dict[Kind, Callable[[Recovering, Step], Taken]] = {
+    Kind.STOP: _stop_second,
     Kind.MOUNT: _mount,
     Kind.START: _start,
     Kind.ALONE: _go_on_alone,

@@ -21,6 +21,7 @@ BY_STEP = {
     # Not service-frozen: its own advice wakes the process at once, and a stop may wait for minutes
     Kind.MOVE: frozenset(("service-not-answering",)),
     Kind.RESTART: frozenset(("service-not-answering",)),
+    Kind.STOP: frozenset(),  # the stop by hand also works where a closer look keeps recover from it
     Kind.WAIT: frozenset(),
 }
 

@@ -16,10 +16,11 @@ from _cmha.checks import gate, pause, recovery_mounts
 from _cmha.checks.situation import Node, Situation
 from _cmha.util import commands
 
+# A host has the service, or a part of it, beside the one that Pacemaker has started
+TWICE = frozenset(("service-runs-twice", "stray-process"))
 # With one of these findings, nobody can be sure where the service runs
 _DOUBTS = frozenset((
-    "split-brain", "service-runs-twice", "stray-process", "service-state-unknown", "minion-id-shared",
-    "service-on-foreign-node", "master-down",
+    "split-brain", "service-state-unknown", "minion-id-shared", "service-on-foreign-node", "master-down",
 ))  # fmt: skip
 # With one of these, time may be all that the service needs
 _ON_ITS_WAY = frozenset(
@@ -33,6 +34,7 @@ _FAILS_ON_ITS_HOST = frozenset(("roles-missing", "service-not-answering", "servi
 
 class State(Enum):
     PAUSED = auto()
+    TWICE = auto()  # and Pacemaker knows only one of the two
     IN_DOUBT = auto()
     UNFINISHED = auto()  # the first orchestration hasn't added the service
     DATABASE_AT_RISK = auto()  # once Pacemaker goes on, it may start a server of another version
@@ -63,6 +65,7 @@ class Kind(Enum):
     MOVE = auto()
     RESTART = auto()
     WAIT = auto()
+    STOP = auto()  # a second service, past Pacemaker
 
 
 class Step(NamedTuple):
@@ -118,7 +121,7 @@ def plan(pair: Situation) -> Plan:
     usable = [each for each in pair.nodes if _may_get_service(pair, each)]
     points = recovery_mounts.choose(pair, usable)
     then = _plan_by_rules(recovery_mounts.foresee(pair, points))
-    if then.state in (State.IN_DOUBT, State.UNFINISHED):
+    if then.state in (State.TWICE, State.IN_DOUBT, State.UNFINISHED):
         return _plan_by_rules(pair)
     steps = tuple(
         Step(Kind.MOUNT, node, f"mount {', '.join(each)} on {node}", tuple(each))
@@ -380,9 +383,48 @@ def _note_on_pause(pair: Situation) -> Note:
     return Note(f"the pair is {why}; {when} confirm=True")
 
 
+def _second_nodes(pair: Situation) -> list[Node]:
+    unlisted = (each for each in pair.nodes if each.has_remains and not each.is_listed_active)
+    return [each for each in unlisted if pair.peer_of(each).is_listed_active]
+
+
+def _runs_twice(pair: Situation) -> bool:
+    """Across a cut, each of the two may be some Pacemaker's own."""
+    if pair.has_hanging_daemon or pair.codes & _DOUBTS or not pair.codes & TWICE:
+        return False
+    return any(each.is_member or each.is_stopped for each in _second_nodes(pair))
+
+
+def _stop_second(pair: Situation) -> Decision:
+    second = _second_nodes(pair)[0]
+    what = f"the second {pair.service.resource} on {second.name}"
+    if objection := pair.known.spared or _why_not_stopped(pair, second):
+        return Decision(notes=(Note(f"recover doesn't stop {what}, since {objection}"),))
+    line = f"stop {what}, with its roles" if pair.service.is_agent else f"stop {what}"
+    return Decision((Step(Kind.STOP, second.name, line),))
+
+
+def _why_not_stopped(pair: Situation, second: Node) -> str | None:
+    first = pair.peer_of(second)
+    if second.state == "in maintenance":
+        return f"{second.name} is in maintenance"
+    if first.state != "online":
+        return f"{first.name} is {first.state}"
+    # a role that runs on neither host is no reason to let the others run on both
+    has_error = bool(pair.errors - TWICE - {"roles-missing"})
+    has_no_role = pair.service.lacks_roles and not first.roles
+    if not first.runs_service or has_error or has_no_role:
+        return f"Pacemaker's own on {first.name} isn't known to serve"
+    if only_there := sorted(second.roles - first.roles):
+        return f"{first.name} doesn't run {', '.join(only_there)}"
+    if second.may_stick:  # Pacemaker fences for no stop but its own
+        return f"no signal ends a process on a mount that hangs; power {second.name} off"
+    return None
+
+
 def _is_in_doubt(pair: Situation) -> bool:
     has_stranger = any(_runs_unknown_to_pacemaker(pair, each) for each in pair.nodes)
-    return pair.has_hanging_daemon or has_stranger or bool(pair.codes & _DOUBTS)
+    return pair.has_hanging_daemon or has_stranger or bool(pair.codes & (_DOUBTS | TWICE))
 
 
 def _runs_unknown_to_pacemaker(pair: Situation, node: Node) -> bool:
@@ -656,6 +698,7 @@ def _is_on_its_way(pair: Situation) -> bool:
 
 RULES = (
     Rule(State.PAUSED, _is_paused, _name_the_pause),
+    Rule(State.TWICE, _runs_twice, _stop_second),
     Rule(State.IN_DOUBT, _is_in_doubt, _leave_alone),
     Rule(State.UNFINISHED, _is_unfinished, _name_the_orchestration),
     Rule(State.DATABASE_AT_RISK, _is_database_at_risk, _name_the_standby_mode),

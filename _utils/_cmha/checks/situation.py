@@ -51,6 +51,8 @@ class Known:
         The nodes on which no start had failed, or was under way, before this run's first step.
     has_waited_in_vain
         This run has waited for the service, which hasn't come to serve.
+    spared
+        Why this run leaves a second service running.
     master_host
         The host of the pair on which salt-master, and so this command, runs.
     """
@@ -71,6 +73,7 @@ class Known:
     untried_at_first: Collection[str] = ()
     has_waited_in_vain: bool = False
     master_host: str | None = None
+    spared: str | None = None
 
 
 @dataclass(frozen=True)
@@ -110,6 +113,8 @@ class Node(gate.Node):
         Pacemaker or the service's agent names a reason why the service doesn't start there.
     unmounted
         By each point in use that fstab names, and that isn't mounted: whether its mount has failed at boot.
+    roles
+        Those of the Management Service that run there.
     """
 
     host: str = ""
@@ -129,6 +134,7 @@ class Node(gate.Node):
     failures: tuple[Failure, ...] = ()
     unmounted: Mapping[str, bool] = field(default_factory=dict)
     has_served: bool = False
+    roles: frozenset[str] = frozenset()
 
     @property
     def is_member(self) -> bool:
@@ -173,6 +179,7 @@ class Service:
     is_hindered: bool = False
     lacks_roles: bool = False
     is_tried_again: bool = False
+    is_agent: bool = False
 
 
 @dataclass(frozen=True)
@@ -248,6 +255,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
     silence = report["silent"][host].code if host in report["silent"] else None
     runs_unseen = silence == "minion-silent" and name in service["nodes"]
     saved = report["hosts"].get(host, {}).get("saved", {})
+    running_roles = frozenset(service.get("roles", {}).get(name, ()))
     return Node(
         name=name,
         faults=_read_faults(pair, report, host),
@@ -263,7 +271,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         is_listed_active=name in service["nodes"]
         or _has_finding(report, "service-in-transition", host),
         runs_service=name in service["seen"] or runs_unseen,
-        has_remains=name in (*service["seen"], *service.get("left", ())),
+        has_remains=name in (*service["seen"], *service.get("left", ())) or bool(running_roles),
         is_unclean=name in fencing["unclean"],
         must_be_ended=name in fencing["to_be_ended"],
         is_being_fenced=fencing["last"].get(name, {}).get("status") == "pending",
@@ -279,6 +287,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
             if each["node"] == name
         ),
         unmounted=_read_unmounted(report, host),
+        roles=running_roles,
     )
 
 
@@ -354,4 +363,5 @@ def _read_service(pair: Outline, report: Report) -> Service:
         lacks_roles=roles.are_expected(pair)
         and any(service.get("roles", {}).get(node) == [] for node in service["seen"]),
         is_tried_again=service.get("is_tried_again", False),
+        is_agent=pair["role"] == "agent",
     )

@@ -88,6 +88,8 @@ SHAPES = {
     "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},
     "cmha_start.sign_of_life": OPTIONAL_TEXT,
     "cmha_start.mount": OPTIONAL_TEXT,
+    "cmha_second.age": (TIME, None),
+    "cmha_second.stop": OPTIONAL_TEXT,
     "cmha_logs.try_start": _LINES,
     "cmha_start.take_out": {
         "outcome": Text("out|stopped|killed|kept|hangs"),

@@ -23,6 +23,7 @@ from day_two import (
 )
 from guide import wait_for
 from labs import CMS
+from unguarded import past_the_guard
 
 pytestmark = pytest.mark.lab(begins="converged")
 
@@ -68,7 +69,8 @@ def assert_all_is_well(lab, pair="cms"):
 @pytest.mark.parametrize(("pair", "service"), [("cms", SERVER), ("mgmt", AGENT)])
 def test_a_second_one_that_somebody_started(lab, pair, service):
     active = active_node(lab, pair)
-    lab.on(peer(active), f"/etc/init.d/{service}", "start")
+    with past_the_guard(lab, peer(active)):
+        lab.on(peer(active), f"/etc/init.d/{service}", "start")
     code, report = asked(lab, pair)
     assert (code, report["health"]) == (2, "bad")
     assert report["service"]["nodes"] == [active]
@@ -79,6 +81,17 @@ def test_a_second_one_that_somebody_started(lab, pair, service):
     lab.on(peer(active), *command.split())
     wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} | grep -q '^good'")
     assert status(lab, pair)[1]["service"]["seen"] == [active]
+
+
+@pytest.mark.parametrize(("pair", "service"), [("cms", SERVER), ("mgmt", AGENT)])
+def test_recover_stops_a_second_one_that_has_an_init_script(lab, pair, service):
+    active = active_node(lab, pair)
+    with past_the_guard(lab, peer(active)):
+        lab.on(peer(active), f"/etc/init.d/{service}", "start")
+    code, data = lab.runner("cmha.recover", pair, "confirm=True")
+    done = data["sites"]["lab"][pair]
+    assert (code, done["health"], done["service"]["seen"]) == (0, "good", [active]), done
+    assert "for at least" in done["notes"][0]
 
 
 @pytest.mark.parametrize(
@@ -345,7 +358,8 @@ def test_a_second_one_that_a_second_monitor_finds(lab, pair, service):
     lab.salt([active], "crm.apply", json.dumps({"primitives": {service: primitive}}))
     at_rest(lab, active)
     began = time.monotonic()
-    lab.on(peer(active), f"/etc/init.d/{service}", "start")
+    with past_the_guard(lab, peer(active)):
+        lab.on(peer(active), f"/etc/init.d/{service}", "start")
     # Pacemaker stops both and starts one: somewhere a new one begins after the second
     found = f"crm_mon -1 | grep -q '8s-interval monitor on {peer(active)}'"
     new = f"{found} && timeout 60 crm_resource --wait"

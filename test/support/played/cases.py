@@ -1,7 +1,7 @@
 """
 Faults on a played pair, judged by what is true there, never by cmha's report.
 
-1. No step gives two servers, if ``is_off=`` was true.
+1. No step gives two servers, if ``is_off=`` was true. ``recover`` stops a second one as the manual says.
 2. No step ends a service that serves, unless it then serves on the other host.
 3. No person's choice is overridden, and no live host that is out loses its power.
 4. Where the manual promises a move, healing makes it. If a host could serve without breaking 1 to 3, it does
@@ -173,6 +173,8 @@ class _Judge:
         harms = {
             "1: a second service starts": kind == "start" and is_so and not is_repeated,
             "2: the service is ended without a fault": kind == "end" and not is_so,
+            "2: the wrong one of two services is stopped": kind == "end of a second" and is_so,
+            "3: a service is stopped in a pause": kind == "end of a second" and self.pair.is_paused,
             "2: a newer server upgrades the database": kind == "upgrade",
             "2: a move ends on the unfit host where it began": kind == "return",
             "3: the service starts in a pause": kind == "start" and self.pair.is_paused,
@@ -185,6 +187,8 @@ class _Judge:
     # --- rules 4 and 5 ---------------------------------------------------------------------------
 
     def _judge_outcome(self, done):
+        if truth.is_stop_promised(self.pair):
+            self.broken.append(f"1: the second service runs on: {done.told}")
         if self.pair.is_served:
             return
         if truth.could_serve(self.pair):

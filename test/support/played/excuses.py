@@ -56,8 +56,8 @@ def _are_roles_hidden(pair, done):
     return pair.role == "agent" and _is_active_host_hidden(pair, done)
 
 
-def _runs_by_hand(pair, _done):
-    return truth.runs_by_hand(pair)
+def _is_for_a_person_to_stop(pair, _done):
+    return truth.runs_by_hand(pair) and not truth.is_stop_promised(pair)
 
 
 def _is_only_cluster_hidden(pair, _done):
@@ -147,7 +147,9 @@ EXCUSES = (
         _is_fault_hidden,
     ),
     Excuse(
-        Demand.EXIT, "a service that Pacemaker doesn't know is for a person to stop", _runs_by_hand
+        Demand.EXIT,
+        "a service runs unknown to Pacemaker, and recover may not stop it",
+        _is_for_a_person_to_stop,
     ),
     Excuse(Demand.EXIT, "only the silent minion knows whether each role runs", _are_roles_hidden),
 )

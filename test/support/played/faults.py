@@ -4,7 +4,7 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from played.world import NEWER, Flaw, Process
+from played.world import NEWER, ROLES, Flaw, Process
 
 ANYWHERE = ("active", "standby", "both")
 CHOICES = ("none", "pause", "left", "pause and left", "patch")
@@ -84,8 +84,16 @@ def _hang_in_a_stop(pair, host):
 
 
 def _start_by_hand(pair, host):
+    """Past the start guard, or on a pair without one."""
     if host.is_on:
+        host.began = pair.site.now if host.process is Process.NONE else host.began
         host.process = Process.RUNS
+
+
+def _leave_roles(pair, host):
+    """Somebody has started a second agent, and stopped it in the ordinary way."""
+    if host.is_on and host is not pair.where:
+        host.began, host.roles = pair.site.now, ROLES
 
 
 def _isolate(pair, host):
@@ -169,6 +177,7 @@ FAULTS = (
     Fault("the service hangs", _hang, ("hangs", "doesn't answer on"), True, _ACTIVE),
     Fault("a stop fails on a mount, which then is back", _hang_in_a_stop, ("stop failed",), True, _ACTIVE),
     Fault("the service is started by hand", _start_by_hand, (" too", "outside"), True, _STANDBY),
+    Fault("roles run without their agent", _leave_roles, ("roles run on",), True, _STANDBY, _MGMT),
     Fault("the host is cut off", _isolate, _SILENT, strikes=True),
     Fault("the host crashes and boots", _crash_and_boot, strikes=True),
     Fault("the host crashes, and boots before the filer", _boot_before_filer, ("isn't mounted",), strikes=True),

@@ -158,6 +158,9 @@ class _Jobs:
         has_power = self.peer.is_on and self.pair.can_be_fenced(self.peer)
         return "its fence device says that it has power" if has_power else None
 
+    def cmha_second_age(self, _role):
+        return self.site.now - self.host.began
+
     def cmha_fencing_on(self):
         return self.pair.is_fenced
 
@@ -247,6 +250,10 @@ class _Jobs:
         if self.host.has_cluster:
             return {"outcome": "kept", "daemons": None, "why": "both nodes are online"}
         return {"outcome": "out", "daemons": None, "why": None}
+
+    def cmha_second_stop(self, *_):
+        """Without the host's own check, so that the judge sees each wrong decision of the master."""
+        self.pair.stop_past_pacemaker(self.host)
 
     def cmha_patch_start(self, _order):
         self.host.patch = "runs"

@@ -36,11 +36,18 @@ def is_move_promised(pair):
     )
 
 
+def is_stop_promised(pair):
+    """Of a second service, by docs/troubleshooting.md."""
+    first = pair.where
+    if not runs_by_hand(pair) or first not in pair.members or pair.is_paused or pair.is_blocked:
+        return False
+    can_be_ended = Flaw.HANGING not in pair.peer(first).flaws
+    return pair.serves(first) and can_be_ended and all(each.answers_salt for each in pair.hosts)
+
+
 def runs_by_hand(pair):
-    return any(
-        each.is_reachable and each.process is not Process.NONE and each is not pair.where
-        for each in pair.hosts
-    )
+    others = (each for each in pair.hosts if each.is_reachable and each is not pair.where)
+    return any(each.process is not Process.NONE or each.roles for each in others)
 
 
 def _has_server(pair):

@@ -250,6 +250,14 @@ class Pair:
         else:
             host.process = Process.STARTING
 
+    def stop_past_pacemaker(self, host):
+        peer = self.peer(host)
+        is_needed = self.has_clients(host) and not (
+            self.has_clients(peer) and peer.roles >= host.roles
+        )
+        self.events.append(("end of a second", host, self.actor, is_needed or host is self.where))
+        host.process, host.roles = Process.NONE, frozenset()
+
     def hang(self, host):
         if host.process is Process.RUNS:
             host.process, host.hangs_from = Process.HANGS, self.site.now
