@@ -1,20 +1,18 @@
 """A running pair gets a newer Salt, and a newer cmha: docs/operations.md. What is on the hosts stays valid,
 and nothing of the service is touched. The tests of each lab tell one story, in their order."""
 
-import subprocess
 from contextlib import contextmanager
 
 import pytest
-from cmhalab import settings
-from cmhalab.settings import FORMULA, FORMULA_ON_MASTER, FORMULAS_CODE
+from cmhalab.settings import FORMULA_ON_MASTER
 from day_two import active_node, it_is_good, orchestrated, peer, status
 from labs import CMS, booted_pair
+from older_formula import ON_MASTER, archive, serve
 from recovering import server_pid
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
 RELEASES = ("ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40", "32ead11b")
 FIRST_RELEASE = RELEASES[0]
-ON_MASTER = "/srv/older"
 
 
 @contextmanager
@@ -117,15 +115,7 @@ def release(request):
 @pytest.fixture(scope="module")
 def older(release):
     """An older cmha, as an archive."""
-    archive = subprocess.run(
-        ["git", "archive", release, *FORMULAS_CODE],
-        cwd=FORMULA,
-        capture_output=True,
-        check=False,
-    )
-    if archive.returncode:
-        pytest.skip(f"this clone doesn't reach back to {release}")
-    return archive.stdout
+    return archive(release)
 
 
 @pytest.fixture(scope="module")
@@ -136,24 +126,6 @@ def releases(ready, release, older):
         serve(lab, ON_MASTER, older)
         orchestrated(lab)
         yield lab
-
-
-def serve(lab, place, archive=None):
-    """From now on the master's formula is the one in this place; nothing of it is synchronised yet."""
-    if archive:
-        shared = settings.from_environment(lab.environment).shared
-        shared.joinpath("older.tar").write_bytes(archive)
-        lab.on(
-            "master", "sh", "-c", f"mkdir {place} && tar -xf /mnt/cm-shared/older.tar -C {place}"
-        )
-    roots = f"file_roots: {{base: [/srv/salt, {place}]}}"
-    lab.on(
-        "master",
-        "sh",
-        "-c",
-        f"echo '{roots}' > /etc/salt/master.d/formula.conf && systemctl restart salt-master",
-    )
-    lab.wait_for_minions()
 
 
 def test_status_is_right_before_anything_is_synchronised(releases, release):
