@@ -14,6 +14,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple, TypeVar
 
 FEWEST_TRIES = 3  # that make a series
+# Of the start guard's. A playbook that runs twice an hour would else push all failovers out of the history.
+MOST_REFUSALS = 50
 # Longer than healing's longest pause and a start on each host
 _LONGEST_BREAK_SECONDS = 3600
 
@@ -61,7 +63,11 @@ def fold(told: Mapping[Key, Told], before: float = math.inf) -> dict[Key, Told]:
     """What remains of one host's alerts. From the time ``before`` on, no further alerts are summed up."""
     left = _counted_once(told)
     keys = {each: key for key, each in left.items()}
-    for spell in find_spells(each for each in keys if each.time < before):
+    refusals = sorted((each for each in keys if each.kind == "refusal"), key=lambda each: each.time)
+    for each in refusals[:-MOST_REFUSALS]:
+        del left[keys[each]]
+    others = (each for each in keys if each.kind != "refusal")
+    for spell in find_spells(each for each in others if each.time < before):
         for _, *repeats in _series_in(spell):
             for each in repeats[:-1]:
                 del left[keys[each]]

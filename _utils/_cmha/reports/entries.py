@@ -74,7 +74,7 @@ def _has_caused(action: Action, happening: Happening, end: float) -> bool:
         return True
     if absence is None:
         tells_failures = action.kind in _MOVING or (action.kind == "patch" and action.ok is False)
-        has_own_entry = happening.kind in ("duplicate", "death")
+        has_own_entry = happening.kind in ("duplicate", "death", "refusal")
         return not has_own_entry and (tells_failures or not happening.has_failures)
     if absence.fenced is not None or absence.has_failed_fencing:
         return action.fences and action.node == absence.node

@@ -35,7 +35,7 @@ class Happening:
     absence: Absence | None = None
     has_failures: bool = False
     node: str | None = None
-    by = "pacemaker"
+    by: str = "pacemaker"
 
     def __post_init__(self) -> None:
         self.node = self.absence.node if self.absence else self.node
@@ -76,6 +76,11 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
         found += [*both, *_of_gap(gap, everyone, is_recovery, _served(gap, backs, has_roles))]
     restarts = (each for each in alerts if (each.kind, each.task) == ("heal", "restart"))
     found += [Happening(each.time, "restart", each.text, node=each.node) for each in restarts]
+    refusals = (each for each in alerts if each.kind == "refusal")
+    found += [
+        Happening(each.time, "refusal", each.text, node=each.node, by="start guard")
+        for each in refusals
+    ]
     for death in deaths.find(alerts):
         _add_death(found, death)
     told = {each.absence for each in found}

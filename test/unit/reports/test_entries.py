@@ -430,3 +430,12 @@ def test_deaths_during_a_command_keep_their_entries():
 def test_a_start_that_succeeds_without_a_page_ends_no_outage():
     alerts = [death(900, "cms1"), operation(903, "cms1", "start"), death(1090, "cms1", "over")]
     assert short(told(alerts), "kind away_seconds")[0] == ("death", 190)
+
+
+def test_a_refused_start_keeps_its_entry_during_an_action():
+    refusal = line(105, "refusal", "cms2", resource="cm", text="why")
+    found = told(cms2=[refusal], actions=[action("pause")])
+    assert short(found, "kind node by ok") == [
+        ("pause", None, "ann", True),
+        ("refusal", "cms2", "start guard", True),
+    ]
