@@ -8,6 +8,7 @@
 include:
   - cmha.no_alerts
   - cmha.no_boot
+  - cmha.no_guard
   - cmha.no_heal
 
 cmha cluster is stopped before:
@@ -16,6 +17,9 @@ cmha cluster is stopped before:
       - sls: cmha.no_alerts
 {% if salt['file.file_exists']('/usr/lib/cmha/heal') %}
       - service: cmha no healer
+{% endif %}
+{% if cmha.get('guard_files') %}
+      - service: cmha no start guard
 {% endif %}
 
 cmha cluster is forgotten:

@@ -25,4 +25,9 @@ include:
 {% elif cmha.get('self_heal') is sameas false %}
   - cmha.no_heal
 {% endif %}
+{% if cmha.get('guard') %}
+  - cmha.guard
+{% elif cmha.get('start_guard') is sameas false %}
+  - cmha.no_guard
+{% endif %}
 {% endif %}

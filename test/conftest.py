@@ -91,6 +91,11 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("cmha_logs.errors", list)
         dunders["salt"].setdefault("cmha_served.last", lambda: None)
         dunders["salt"].setdefault("cmha_journal.note_boot", lambda last: None)
+        dunders["salt"].setdefault("guard_map.with_setting", lambda pair, xml: pair)
+        dunders["salt"].setdefault("guard_map.with_files", lambda cmha: cmha)
+        dunders["salt"].setdefault("start_guard.is_possible", lambda: True)
+        dunders["salt"].setdefault("start_guard.inspect", lambda service, is_expected: None)
+        dunders["salt"].setdefault("start_guard.forget_service", lambda: None)
         for once in ("once", "once_a_run"):
             dunders["salt"].setdefault(f"cmha_bounded.{once}", lambda what, find: find())
         for name, function in _as_salt_says(dunders["salt"]).items():

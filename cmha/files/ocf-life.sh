@@ -11,6 +11,9 @@ RECOVERY_SECONDS=120
 LAST_START=/var/lib/cmha-$TYPE-start
 STANDBY=/var/run/cmha-heal/standby
 MOST_EVENTS=40
+GUARD_DROP_IN=/etc/systemd/system/$SERVICE.service.d/cmha-guard.conf
+# More than the guard may take
+RESTART_SECONDS=20
 
 # The record is one line, which _cmha/cloudera/life.py reads too. Times are seconds since the boot, and 0 is never.
 #
@@ -241,6 +244,25 @@ note_event() {
 }
 
 # --- what systemd says ---
+
+# The state of a service that Pacemaker has on this host. Within a restart, its unit is inactive until the start
+# guard has answered.
+state_after_restart() {
+    local state since
+    state=$(service_state)
+    if [ "$state" != running ] && [ "$state" != failing ] && [ -e "$GUARD_DROP_IN" ]; then
+        since=$(now)
+        while has_job && is_within "$RESTART_SECONDS" "$since" && ! is_over; do
+            sleep 1
+        done
+        state=$(service_state)
+    fi
+    echo "$state"
+}
+
+has_job() {
+    case $(systemctl show --property=Job "$SERVICE") in Job=[1-9]*) ;; *) return 1 ;; esac
+}
 
 # Sets main_pid and restarts of the unit $1; each is empty where systemd doesn't say it. Before 235 it has no
 # NRestarts, and RHEL 7's then exits with 1.

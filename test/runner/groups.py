@@ -68,6 +68,7 @@ GROUPS = {
     "nfs": _booted("healing", "nfs"),
     "slow-starts": _booted("healing", "slow_*"),
     "healing": _booted("healing"),
+    "guard": _booted("guard"),
     "clients": _booted("cloudera", "clients"),
     "server-checks": _booted("cloudera", "claim", "page"),
     "jvm": _booted("cloudera", "real_jvm"),

@@ -155,6 +155,8 @@ class _Tools:
             return 0, "LoadState=not-found" if name == "supervisord" else "LoadState=loaded"
         if "ActiveState" in properties:
             return 0, f"ActiveState={self.unit.state}"
+        if "Job" in properties:
+            return 0, "Job=7" if self.unit.starts_at > self.unit.now else "Job="
         if "ExecMainPID" not in properties:
             return (0,)
         return (0, "ExecMainPID=7") if name.endswith("supervisord") else self._show_process()

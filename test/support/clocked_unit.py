@@ -28,6 +28,7 @@ class Unit:
         self.habits, self.now = habits, 0
         self.state, self.pid, self.restarts = "inactive", 9_999, 0
         self.started = self.began = self.hangs_until = 0
+        self.starts_at = 0  # a start that waits for the start guard
         self.journal, self._ended_runs = [], []
 
     @property
@@ -57,6 +58,8 @@ class Unit:
 
     def tick(self):
         self.now += 1
+        if self.now == self.starts_at:
+            self.start()
         misses_database = not self.habits.has_database and self.age == self.habits.needs_database_at
         if misses_database or 0 < self.habits.dies_after <= self.age:
             self.kill()

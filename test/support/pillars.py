@@ -580,6 +580,7 @@ WRONG = [
         "pillar cmha:firewall:backend: should be auto, iptables, nftables,",
     ),
     ("alerts", "of", "pillar cmha:alerts: should be true or false, is 'of'"),
+    ("start_guard", "of", "pillar cmha:start_guard: should be true or false, is 'of'"),
     ("crmsh:install", 2, "pillar cmha:crmsh:install: should be true or false, is 2"),
     ("crmsh:instal", True, "pillar cmha:crmsh:instal: is no known key; did you mean install?"),
     ("crmsh:repository", "https://x", "crmsh:repository: should be a mapping, is 'https://x'"),

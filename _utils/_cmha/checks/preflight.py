@@ -16,6 +16,7 @@ from _cmha.checks import (
     preflight_pillar,
     preflight_salt,
     standby,
+    status_guard,
     status_heal,
     takeover,
 )
@@ -652,6 +653,7 @@ _CHECKS = (
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
+    _Check("start guard", _NEVER, lambda case: status_guard.advise(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
     _Check("upgrades", _NEVER, lambda case: preflight_salt.find_upgrades(case.facts)),
     _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),

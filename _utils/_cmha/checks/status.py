@@ -17,6 +17,7 @@ from _cmha.checks import (
     ring,
     standby,
     start_times,
+    status_guard,
     status_heal,
     status_life,
     takeover,
@@ -235,6 +236,7 @@ def judge(pair, facts, silent, lacks=()):
         *start_times.warn_of_timeout(pair, report),
         *status_heal.outlook(facts),
         *status_heal.name_blind_spot(pair, facts),
+        *status_guard.outlook(facts),
     ]
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster)

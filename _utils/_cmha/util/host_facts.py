@@ -176,6 +176,11 @@ class Probe(TypedDict):
     mtu: Optional[int]
 
 
+class GuardSetting(TypedDict):
+    is_on: Optional[bool]  # None where it is off, and pillar doesn't say so
+    is_possible: bool  # with this host's init
+
+
 class Fitness(ClouderaFacts):
     pillar: str  # a digest of the pillar that this host sees
     time: Time  # the host's clock
@@ -224,6 +229,7 @@ class Fitness(ClouderaFacts):
     paused: Lately[Optional[Pause]]  # see cib.pause_mark.in_force
     test_mode: Lately[Optional[str]]  # see site_salt.find_test_mode
     could_heal: Lately[bool]  # only its age keeps the pair from mending itself
+    start_guard: Lately[GuardSetting]  # by pillar and the CIB
     rivals: Lately[list[str]]  # see site_salt.find_rival_states
     upgraders: Lately[list[str]]  # see site_salt.find_upgrading_states and automatic_reboots
 
@@ -317,6 +323,11 @@ class SelfHeal(TypedDict):
     trouble: Lately[str]  # why its looks keep failing
 
 
+class StartGuard(TypedDict):
+    is_off: bool  # by root's command, until the next boot
+    trouble: Optional[str]  # what is missing of it
+
+
 class ApiRole(TypedDict):
     type: str
     state: str
@@ -391,6 +402,7 @@ class Health(ClouderaFacts):
     findings: Lately[list[SentFinding]]  # of each line in hangs, recovers, survival and drift
     host: Lately[System]  # the last boot, and Corosync's version
     self_heal: Lately[Optional[SelfHeal]]  # None unless the CIB has its constraint
+    start_guard: Lately[Optional[StartGuard]]  # None unless it is off or broken
     saved: Lately[Optional[Saved]]  # of the CIB on the disk, where no cluster runs
     ring: Lately[Optional[Ring]]  # see crm.hears; None there without a peer in the cluster
 

@@ -59,6 +59,7 @@ CHANGES = {
 
 # What only looks, at what another one cares for or Pacemaker does by itself
 LOOKS = {
+    "cmd.run": "has systemd read the units of the start guard, which are states of their own",
     "corosync.no_other_cluster": "of a stranger's cluster preflight tells",
     "corosync.packaged_cluster_absent": "the packages' own cluster runs where the pair's doesn't",
     "corosync.authkey": "there is no key in the lab's pillar",

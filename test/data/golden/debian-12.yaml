@@ -258,6 +258,9 @@ cms1:
         properties: {cluster-name: cmf, no-quorum-policy: ignore, stonith-enabled: 'false'}
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-server
+        tags:
+          cmha-start-guard:
+            references: [cloudera-scm-server]
   cmha.corosync:
     cmha corosync state directory:
       file.directory:
@@ -411,6 +414,72 @@ cms1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+  cmha.guard:
+    cmha /etc/systemd/system/cloudera-scm-server.service.d/cmha-guard.conf:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cloudera-scm-server.service.d/cmha-guard.conf
+        onchanges_in:
+        - {cmd: cmha systemd knows the start guard}
+        require:
+        - {file: cmha start guard}
+        source: salt://cmha/files/guard/cmha-guard.conf
+        user: root
+    cmha /etc/systemd/system/cmha-guard-watch.service:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-guard-watch.service
+        onchanges_in:
+        - {cmd: cmha systemd knows the start guard}
+        require:
+        - {file: cmha start guard}
+        source: salt://cmha/files/guard/cmha-guard-watch.service
+        user: root
+    cmha /etc/systemd/system/cmha-guard.service:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-guard.service
+        onchanges_in:
+        - {cmd: cmha systemd knows the start guard}
+        require:
+        - {file: cmha start guard}
+        source: salt://cmha/files/guard/cmha-guard.service
+        user: root
+    cmha start guard:
+      file.managed:
+        context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover cms site=east''',
+          first_node: cms1, node: cms1, peer: cms2, recover: '''salt-run cmha.recover site=east''', resource: cloudera-scm-server,
+          resource_agent: /usr/lib/ocf/resource.d/cm/server, service: cloudera-scm-server, spool: /var/spool/cmha/alerts,
+          units: cloudera-scm-server}
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0755'
+        name: /usr/lib/cmha/guard
+        require:
+        - {sls: cmha.packages}
+        source: salt://cmha/files/guard/guard.jinja
+        template: jinja
+        user: root
+    cmha start guard watches:
+      service.running:
+        enable: true
+        name: cmha-guard-watch
+        require:
+        - {cmd: cmha systemd knows the start guard}
+        watch:
+        - {file: cmha start guard}
+    cmha systemd knows the start guard:
+      cmd.run: {name: systemctl daemon-reload}
   cmha.identity:
     cmha whose cluster is here:
       corosync.no_other_cluster:
@@ -942,6 +1011,9 @@ mgmt1:
         properties: {cluster-name: mgmt, no-quorum-policy: ignore, stonith-enabled: 'false'}
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-agent
+        tags:
+          cmha-start-guard:
+            references: [cloudera-scm-agent]
   cmha.corosync:
     cmha corosync state directory:
       file.directory:
@@ -1095,6 +1167,72 @@ mgmt1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+  cmha.guard:
+    cmha /etc/systemd/system/cloudera-scm-agent.service.d/cmha-guard.conf:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cloudera-scm-agent.service.d/cmha-guard.conf
+        onchanges_in:
+        - {cmd: cmha systemd knows the start guard}
+        require:
+        - {file: cmha start guard}
+        source: salt://cmha/files/guard/cmha-guard.conf
+        user: root
+    cmha /etc/systemd/system/cmha-guard-watch.service:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-guard-watch.service
+        onchanges_in:
+        - {cmd: cmha systemd knows the start guard}
+        require:
+        - {file: cmha start guard}
+        source: salt://cmha/files/guard/cmha-guard-watch.service
+        user: root
+    cmha /etc/systemd/system/cmha-guard.service:
+      file.managed:
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-guard.service
+        onchanges_in:
+        - {cmd: cmha systemd knows the start guard}
+        require:
+        - {file: cmha start guard}
+        source: salt://cmha/files/guard/cmha-guard.service
+        user: root
+    cmha start guard:
+      file.managed:
+        context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover mgmt site=east''',
+          first_node: mgmt1, node: mgmt1, peer: mgmt2, recover: '''salt-run cmha.recover site=east''',
+          resource: cloudera-scm-agent, resource_agent: /usr/lib/ocf/resource.d/cm/agent, service: cloudera-scm-agent,
+          spool: /var/spool/cmha/alerts, units: cloudera-scm-agent}
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0755'
+        name: /usr/lib/cmha/guard
+        require:
+        - {sls: cmha.packages}
+        source: salt://cmha/files/guard/guard.jinja
+        template: jinja
+        user: root
+    cmha start guard watches:
+      service.running:
+        enable: true
+        name: cmha-guard-watch
+        require:
+        - {cmd: cmha systemd knows the start guard}
+        watch:
+        - {file: cmha start guard}
+    cmha systemd knows the start guard:
+      cmd.run: {name: systemctl daemon-reload}
   cmha.heal:
     cmha healer:
       file.managed:

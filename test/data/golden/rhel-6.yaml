@@ -22,6 +22,9 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+  cmha.cluster:
+    cmha cluster:
+      crm.configured: {tags: isn't there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -78,6 +81,7 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+  cmha.guard: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -130,6 +134,9 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+  cmha.cluster:
+    cmha cluster:
+      crm.configured: {tags: isn't there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -186,6 +193,7 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+  cmha.guard: isn't there
   cmha.heal:
     cmha healer's service:
       file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}

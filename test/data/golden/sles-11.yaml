@@ -19,6 +19,9 @@ cms1:
     cmha no firewall at boot:
       packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+  cmha.cluster:
+    cmha cluster:
+      crm.configured: {tags: isn't there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -72,6 +75,7 @@ cms1:
     cmha firewall at boot:
       packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+  cmha.guard: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -109,6 +113,9 @@ mgmt1:
     cmha no firewall at boot:
       packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+  cmha.cluster:
+    cmha cluster:
+      crm.configured: {tags: isn't there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -162,6 +169,7 @@ mgmt1:
     cmha firewall at boot:
       packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+  cmha.guard: isn't there
   cmha.heal:
     cmha healer's service:
       file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}

@@ -11,11 +11,15 @@ cms1:
         require:
         - {sls: cmha.packages}
     cmha corosync-qdevice.service not at boot: isn't there
+  cmha.cluster:
+    cmha cluster:
+      crm.configured: {tags: isn't there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}
+  cmha.guard: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -40,11 +44,15 @@ mgmt1:
         require:
         - {sls: cmha.packages}
     cmha corosync-qdevice.service not at boot: isn't there
+  cmha.cluster:
+    cmha cluster:
+      crm.configured: {tags: isn't there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
       file.managed: {check_cmd: sh -c 'corosync -h 2>&1 | grep -q -e " -t " || exit 0; COROSYNC_MAIN_CONFIG_FILE="$0"
           exec corosync -t'}
+  cmha.guard: isn't there
   cmha.heal:
     cmha healer's service:
       file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}

@@ -1,5 +1,6 @@
 """The formula at work, on Salt as it was released: two verified pairs from bare hosts, a drill of each, a
-crash and its recovery. With FENCING=1 a network is cut in place of the crash."""
+second start that is refused, a crash and its recovery.
+With FENCING=1 a network is cut in place of the crash."""
 
 import json
 import os
@@ -52,6 +53,9 @@ def demo(words):
         _verify(lab, pair, active)
         _salt_run(lab, "cmha.failover", pair.name, "drill=True")
         _verify(lab, pair, active)
+    for pair in pairs:
+        if service_of(pair.hosts[0]) == "agent" and lab.init == "systemd":
+            _restart_everywhere(lab, pair)
     (_cut if fenced else _crash)(lab, pairs[0])
     _salt_run(lab, "cmha.status")
     _never_twice(lab, began)
@@ -139,6 +143,21 @@ def _salt_run(lab, *words):
     command = [LAB / "on", MASTER, "salt-run", *words]
     if subprocess.run(command, check=False, stderr=sys.stdout).returncode:
         raise Unverified(f"salt-run {' '.join(words)} failed")
+
+
+def _restart_everywhere(lab, pair):
+    """As a playbook does after a change of config.ini: the standby refuses."""
+    active = _whereabouts(lab, pair)
+    standby = _other(pair, active)
+    _title(f"salt 'mgmt*' service.restart {pair.resource}: the standby {standby} has to refuse")
+    restart = ("salt", "--timeout=60", "mgmt*", "service.restart", pair.resource)
+    subprocess.run([LAB / "on", MASTER, *restart], check=False, stderr=sys.stdout)
+    _title(f"{standby}: systemctl status {pair.resource}")
+    said = inside.run(lab, standby, "systemctl", "status", "--full", pair.resource, check=False)
+    print(said.rstrip())
+    if "cmha-guard[" not in said:
+        raise Unverified(f"{standby} hasn't refused the start")
+    _verify(lab, pair, active)
 
 
 def _crash(lab, pair):

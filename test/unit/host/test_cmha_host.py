@@ -125,6 +125,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
     found = host.fitness()
     assert found == {
         "could_heal": False,
+        "start_guard": {"is_on": None, "is_possible": True},
         "pillar": pure("pillar.site").digest(PILLAR),
         "time": 1000.0,
         "code": "code of /ext",
@@ -288,6 +289,7 @@ def test_health(host, there, pure):
     assert (maintenance["on"], maintenance["ours"]) == (False, False)
     assert found == {
         "saved": None,
+        "start_guard": None,
         "self_heal": None,
         "hangs": [],
         "recovers": [],

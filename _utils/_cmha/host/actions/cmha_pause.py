@@ -15,7 +15,7 @@ from _cmha.cib.objects import MAINTENANCE
 from _cmha.host.configuration import crm_change
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_resource
-from _cmha.host.system import cmha_bounded
+from _cmha.host.system import cmha_bounded, start_guard
 from _cmha.pacemaker import cli
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 
@@ -62,6 +62,7 @@ def stop(resource: str, service: str, role: str) -> bool:
         raise CommandExecutionError(
             f"{__grains__['id']}: {service} doesn't stop: {cli.said(answer)}"
         )
+    start_guard.forget_service()
     return True
 
 

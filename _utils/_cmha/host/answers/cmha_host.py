@@ -15,7 +15,7 @@ from salt.exceptions import CommandExecutionError, SaltException
 
 from _cmha.checks import host_findings, takeover
 from _cmha.cib import configuration as cib_configuration
-from _cmha.cib import heal_constraint, pause_mark
+from _cmha.cib import guard_tag, heal_constraint, pause_mark
 from _cmha.cloudera import api as scm_api
 from _cmha.cloudera import database as scm_database
 from _cmha.cloudera import heal_note, http_check
@@ -46,7 +46,13 @@ from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import cib_disk, cmha_resource_agent, crm, crm_agents
 from _cmha.host.sbd import cmha_sbd, sbd_devices
-from _cmha.host.system import automatic_reboots, cmha_bounded, cmha_daemons, cmha_services
+from _cmha.host.system import (
+    automatic_reboots,
+    cmha_bounded,
+    cmha_daemons,
+    cmha_services,
+    start_guard,
+)
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import api_login, spelling
 from _cmha.pillar import platform as cmha_platform
@@ -151,6 +157,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "paused": pause_mark.in_force(cib),
         "test_mode": site_salt.find_test_mode(__opts__, __grains__, __pillar__),
         "could_heal": cmha["could_heal"],
+        "start_guard": {"is_on": cmha.get("start_guard"), "is_possible": start_guard.is_possible()},
         "rivals": site_salt.find_rival_states(other_states, _controlled(cmha)),
         "upgraders": site_salt.find_upgrading_states(other_states)
         + automatic_reboots.find_settings(__grains__.get("os_family")),
@@ -208,6 +215,9 @@ def health(known=None, saltenv=None, pillarenv=None):
                 if seen["cluster"] or seen["waits"]
                 else _saved(given.get("resource")),
                 "self_heal": _self_heal(seen["cib"]),
+                "start_guard": start_guard.inspect(
+                    given.get("service"), guard_tag.is_in(seen["cib"] or "")
+                ),
                 "pillar": pillar and cmha_site.digest(pillar),
                 **compared,
                 "drift": [finding.line for finding in drift],

@@ -25,6 +25,7 @@ from _cmha.corosync import log_rotation, quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.host.configuration import guard_map
 from _cmha.host.corosync import cmha_corosync, cmha_packet_filter
 from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.pacemaker import crm
@@ -117,7 +118,7 @@ def _mapping(defaults, platforms, pillar):
         _need_systemd_for_sbd(pair)
     except (ValueError, CommandExecutionError) as error:
         return {"error": str(error)}
-    return {
+    cmha = {
         **platform,
         **pair,
         "platform": platform["platform"],
@@ -146,6 +147,7 @@ def _mapping(defaults, platforms, pillar):
         "healer": healer(pair, node, _alert(defaults)["spool"]),
         "log_rule": log_rotation.RULE,
     }
+    return guard_map.with_files(cmha)
 
 
 def _crmsh(platform, wanted):
@@ -277,7 +279,9 @@ def _here(defaults, pillar):
             site = cmha_site.site(pillar, longer, cib_declared.check_whole)
             pair, _ = cmha_site.pair_of(site, __grains__["id"])
         pair = cmha_site.with_agent(pair, agent)
-    pair = _with_self_heal({**pair, "agent_is_new": is_new})
+    xml = crm.query()
+    pair = _with_self_heal({**pair, "agent_is_new": is_new}, xml)
+    pair = guard_map.with_setting(pair, xml)
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
     if stops and is_before(cmha_corosync.version(), _FIRST_COROSYNC_WITH_VOTES):
@@ -288,10 +292,10 @@ def _here(defaults, pillar):
     return site, pair, node
 
 
-def _with_self_heal(pair: dict) -> dict:
+def _with_self_heal(pair: dict, xml: str) -> dict:
     """Unless pillar says, a new pair with cmha's agent heals, and one that exists stays as it is: its
     ``self_heal`` is ``None`` where that is off. salt-ssh leaves no library on the host."""
-    said, resource, xml = pair.get("self_heal"), pair["resource"], crm.query()
+    said, resource = pair.get("self_heal"), pair["resource"]
     is_able = (
         pair["pacemaker"]["primitives"][resource]["agent"].startswith("ocf:cm:") and not by_ssh()
     )

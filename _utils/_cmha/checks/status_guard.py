@@ -1,0 +1,36 @@
+"""What status and preflight say of the start guard."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from _cmha.util.findings import WARNING, Finding
+from _cmha.util.host_facts import Fitness, Health
+
+
+def outlook(facts: Mapping[str, Health]) -> Iterator[str]:
+    """A guard that is off or broken is no obstacle to a failover, so these lines are no findings."""
+    for host, each in facts.items():
+        guard = each.get("start_guard")
+        if guard and guard["is_off"]:
+            yield (
+                f"the start guard is off on {host} until the next boot, so anybody can start a second "
+                f"service there; on {host}: /usr/lib/cmha/guard on"
+            )
+        if guard and guard["trouble"]:
+            yield f"the start guard is broken on {host}: {guard['trouble']}; salt {host} state.apply cmha"
+
+
+def advise(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
+    settings = {host: its for host, each in facts.items() if (its := each.get("start_guard"))}
+    if any(its["is_possible"] and its["is_on"] is None for its in settings.values()):
+        text = (
+            "a playbook, a package or a person can start the service a second time, on the standby"
+        )
+        advice = "add start_guard: true below cmha in pillar, which restarts nothing; or start_guard: false"
+        yield Finding("start-guard-off", WARNING, text, advice, path="cmha:start_guard")
+    for host, its in settings.items():
+        if its["is_on"] and not its["is_possible"]:
+            text = "start_guard needs systemd 219 or later, so nothing refuses a second start"
+            advice = "set start_guard: false for this pair"
+            yield Finding("start-guard-impossible", WARNING, text, advice).on(host)

@@ -1,0 +1,187 @@
+"""The real script of the start guard, in a folder. Pacemaker's own tools read a CIB in a file; systemd, the
+list of processes and the attribute daemon are played."""
+
+import os
+import shlex
+import subprocess
+from pathlib import Path
+
+import jinja2
+
+SERVICE = "cloudera-scm-server"
+TAG = f'<tags>\n<tag id="cmha-start-guard">\n<obj_ref id="{SERVICE}"/>\n</tag>\n</tags>\n'
+_FILES = Path(__file__).parents[2] / "cmha/files"
+# Each runs in the host's folder, beside which the peer's lies
+_PLAYED = {
+    "pgrep": """
+        case $* in
+            -P*) cat children ;;
+            *) [ ! -e cluster-is-stopped ] && echo 1 ;;
+        esac""",
+    "ps": "echo '   5'",
+    "systemctl": """
+        case $* in
+            is-active*) [ ! -e "$2-is-stopped" ] ;;
+            *) cat unit ;;
+        esac""",
+    "attrd_updater": """
+        case $* in
+            *--query) value=$(cat "../$4/attribute") && echo "name=\\"$2\\" value=\\"$value\\"" ;;
+            *) echo "$5" >attribute.new && mv attribute.new attribute ;;
+        esac""",
+    "logger": 'echo "$4" | sed -n s/^MESSAGE=//p >>journal',
+    "chroot": 'shift 2 && exec "$@"',
+    "sleep": ":",
+    "resource-agent": "exit 7",
+}
+
+
+class Host:
+    def __init__(self, folder, name, peer, tools):
+        self.folder, self.script = folder / name, folder / name / "guard"
+        self.notes, self.processes = self.folder / "run/cmha-guard", []
+        for each in ("bin", "spool", "run", "var/lib/pacemaker/cib"):
+            (self.folder / each).mkdir(parents=True)
+        for tool, text in _PLAYED.items():
+            self.play(tool, text)
+        self.play("alert", (_FILES / "alert.sh").read_text())
+        self.write("children", "")
+        self.set_unit("inactive")
+        settings = {
+            **dict.fromkeys(("service", "units", "resource"), SERVICE),
+            **{"node": name, "peer": peer, "first_node": min(name, peer)},
+            **{"failover": "salt-run cmha.failover cms", "recover": "salt-run cmha.recover"},
+            **{"resource_agent": "bin/resource-agent", "alert_agent": "bin/alert"},
+            "spool": "spool",
+        }
+        text = (_FILES / "guard/guard.jinja").read_text()
+        for path in ("/run/", "/var/"):
+            text = text.replace(path, f"{self.folder}{path}")
+        text = text.replace("\nPATH=", f"\nPATH={self.folder}/bin:{tools}:")
+        text = text.replace("while :; do", "for _ in $(seq 1); do")
+        # a busy machine mustn't look like a tool that hangs
+        text = text.replace("TOOL_SECONDS=5", "TOOL_SECONDS=${TOOL_SECONDS:-60}")
+        text = text.replace("timeout 2 ", "timeout 60 ")
+        template = jinja2.Template(text, undefined=jinja2.StrictUndefined)
+        self.script.write_text(
+            template.render({key: shlex.quote(value) for key, value in settings.items()})
+        )
+
+    def play(self, tool, text):
+        self.write(f"bin/{tool}", f"#!/bin/sh\n{text}\n").chmod(0o755)
+
+    def write(self, name, text=""):
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        return path
+
+    def set_cib(self, xml):
+        self.write("var/lib/pacemaker/cib/cib.xml", xml)
+        self.play("cibadmin", "cat var/lib/pacemaker/cib/cib.xml")
+
+    def set_unit(self, state, job=""):
+        self.write("unit", f"ActiveState={state}\nJob={job}\n")
+
+    def executes(self, *words, **environment):
+        """Pacemaker's executor has a child with these words and this environment."""
+        child = subprocess.Popen(
+            ["/bin/sh", "-c", "echo; read -r _", *words],
+            env=environment,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+        )
+        child.stdout.readline()
+        self.processes.append(child)
+        self.write("children", f"{child.pid}\n")
+
+    def run(self, command, **environment):
+        return subprocess.run(
+            ["/bin/sh", self.script, command],
+            cwd=self.folder,
+            env={**os.environ, **environment},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def watch(self):
+        """One look of cmha-guard-watch. Returns what the peer reads."""
+        assert self.run("watch").stderr == ""
+        attribute = self.folder / "attribute"
+        return attribute.read_text().strip() if attribute.exists() else None
+
+    def ask(self, **environment):
+        """``allows`` or ``refuses``; or ``allows, and logs`` where the guard hasn't judged."""
+        for each in self.refusals:
+            each.unlink()
+        self.write("journal")
+        done = self.run("ask", **environment)
+        assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+        if self.refusals:
+            return "refuses"
+        return "allows, and logs" if self.journal else "allows"
+
+    @property
+    def refusals(self):
+        return list(self.notes.glob("refusal.*"))
+
+    @property
+    def journal(self):
+        return (self.folder / "journal").read_text()
+
+
+# By what a node has last done with the service: the operation, its status, and its exit code
+_OPERATIONS = {
+    "started": ("start", 0, 0),
+    "starting": ("start", -1, 193),
+    "stopping": ("stop", -1, 193),
+    "stopped": ("stop", 0, 0),
+    "banned": ("stop", 0, 0),
+    "failed stop": ("stop", 0, 1),
+    "lost": ("start", 0, 0),
+}
+
+
+def _node_state(number, state):
+    name = f"cms{number}"
+    if state == "unknown":
+        return ""
+    member = 'in_ccm="true" crmd="online" join="member" expected="member"'
+    if state in ("left", "lost"):
+        expected = "down" if state == "left" else "member"
+        member = f'in_ccm="false" crmd="offline" join="down" expected="{expected}"'
+    task, status, code = _OPERATIONS["stopped" if state == "left" else state]
+    key = "1:1:0:00000000-0000-0000-0000-000000000000"
+    operation = (
+        f'<lrm_rsc_op id="{SERVICE}_last_0" operation_key="{SERVICE}_{task}_0" operation="{task}" '
+        f'transition-key="{key}" transition-magic="{status}:{code};{key}" on_node="{name}" '
+        f'call-id="{status or 5}" rc-code="{code}" op-status="{status}" interval="0"/>'
+    )
+    failures = "INFINITY" if state in ("banned", "failed stop") else 0
+    return f"""<node_state id="{number}" uname="{name}" {member}>
+        <transient_attributes id="{number}"><instance_attributes id="a{number}">
+        <nvpair id="f{number}" name="fail-count-{SERVICE}#start_0" value="{failures}"/>
+        </instance_attributes></transient_attributes>
+        <lrm id="{number}"><lrm_resources><lrm_resource id="{SERVICE}" AGENT>
+        {operation}
+        </lrm_resource></lrm_resources></lrm></node_state>"""
+
+
+def cib(cms1, cms2, *, agent='class="ocf" provider="cm"', quorum=1, **properties):
+    """Of a pair that prefers cms2. ``cms1``, ``cms2``: the service's state there."""
+    pairs = "\n".join(
+        f'<nvpair id="{name}" name="{name.replace("_", "-")}" value="{value}"/>'
+        for name, value in {"stonith_enabled": "false", **properties}.items()
+    )
+    return f"""<cib validate-with="pacemaker-3.0" have-quorum="{quorum}" epoch="1" admin_epoch="0"
+        num_updates="0" dc-uuid="1" crm_feature_set="3.16.1"><configuration>
+        <crm_config><cluster_property_set id="options">
+        {pairs}
+        </cluster_property_set></crm_config>
+        <nodes><node id="1" uname="cms1"/><node id="2" uname="cms2"/></nodes>
+        <resources><primitive id="{SERVICE}" AGENT/></resources>
+        <constraints><rsc_location id="prefers" rsc="{SERVICE}" node="cms2" score="1"/></constraints>
+        {TAG}</configuration>
+        <status>{_node_state(1, cms1)}
+        {_node_state(2, cms2)}</status></cib>""".replace("AGENT", f'{agent} type="server"')
