@@ -16,6 +16,7 @@ ALLOWS, REFUSES, UNCHECKED = "allows", "refuses", "allows, and logs"
 PAUSE = {"maintenance_mode": "true"}
 ORCHESTRATION = {**PAUSE, "cmha_maintenance": "unset"}
 RECORDINGS = Path(__file__).parents[1] / "data/recordings"
+UNIT, WRAPPER = f'class="systemd" type="{SERVICE}"', 'class="lsb" type="wrapper"'
 OWN = {"OCF_RESOURCE_INSTANCE": SERVICE}
 RECURRING = {**OWN, "OCF_RESKEY_CRM_meta_interval": "30000"}
 
@@ -46,7 +47,16 @@ CASES = {
     "the service runs": (cib("started", "stopped"), ALLOWS, REFUSES),
     "a move stops the service": (cib("stopping", "stopped"), REFUSES, REFUSES),
     "a move between stop and start": (cib("stopped", "stopped"), REFUSES, REFUSES),
-    "a move of a unit": (cib("stopped", "stopped", agent='class="systemd"'), REFUSES, ALLOWS),
+    "a move of a script that wraps the service": (
+        cib("stopped", "stopped", agent=WRAPPER),
+        REFUSES,
+        ALLOWS,
+    ),
+    "a unit waits for the fencing of an unseen peer": (
+        cib("unknown", "stopped", agent=UNIT, stonith_enabled="true"),
+        None,
+        REFUSES,
+    ),
     "a move starts the service": (cib("stopped", "starting"), REFUSES, ALLOWS),
     "a stop has failed": (cib("failed stop", "stopped"), ALLOWS, REFUSES),
     "the peer awaits its fencing": (cib("lost", "stopped", stonith_enabled="true"), None, REFUSES),
@@ -247,6 +257,48 @@ def test_without_its_watch_the_guard_refuses_no_restart_in_an_orchestration(pair
     active.write("cluster-is-stopped")
     active.write("cmha-guard-watch-is-stopped")
     assert active.ask() == UNCHECKED
+
+
+def test_a_restart_just_after_a_cleanup_waits_for_the_probe(pair):
+    active, _ = pair(cib("unprobed", "unprobed"))
+    active.write("probed.xml", cib("started", "stopped"))
+    active.play("sleep", "cp probed.xml var/lib/pacemaker/cib/cib.xml")
+    assert active.ask() == ALLOWS
+
+
+def test_a_host_of_an_interrupted_orchestration_keeps_a_stopped_service_only_for_a_while(pair):
+    host, _ = pair(cib("started", "stopped", **ORCHESTRATION))
+    host.write("cluster-is-stopped")
+    for state in ("active", "inactive"):
+        host.set_unit(state)
+        host.watch()
+    for note in host.notes.iterdir():
+        os.utime(note, (0, 0))
+    host.watch()
+    assert host.ask() == REFUSES
+
+
+def test_the_word_of_a_stopped_watch_does_not_outweigh_the_peers(pair):
+    first, second = pair(cib("started", "stopped", **PAUSE))
+    for host in (first, second):
+        host.set_unit("active")
+        host.watch()
+    first.write("cmha-guard-watch-is-stopped")
+    assert first.ask() == REFUSES
+
+
+def test_in_a_pause_a_start_past_systemd_is_seen(pair):
+    first, second = pair(cib("stopped", "stopped", **PAUSE))
+    assert first.watch() == "stopped"
+    first.play("resource-agent", "exit 0")
+    assert (first.watch(), second.ask()) == ("running", REFUSES)
+
+
+def test_a_cib_that_a_power_cut_has_emptied_is_read_from_its_backup(standby):
+    standby.write("cluster-is-stopped")
+    standby.write("var/lib/pacemaker/cib/cib.xml")
+    standby.write("var/lib/pacemaker/cib/cib-7.raw", cib("started", "stopped"))
+    assert standby.ask() == REFUSES
 
 
 def test_shellcheck_finds_nothing(standby):

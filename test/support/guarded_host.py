@@ -151,6 +151,8 @@ def _node_state(number, state):
     if state in ("left", "lost"):
         expected = "down" if state == "left" else "member"
         member = f'in_ccm="false" crmd="offline" join="down" expected="{expected}"'
+    if state == "unprobed":
+        return f'<node_state id="{number}" uname="{name}" {member}/>'
     task, status, code = _OPERATIONS["stopped" if state == "left" else state]
     key = "1:1:0:00000000-0000-0000-0000-000000000000"
     operation = (
@@ -168,7 +170,7 @@ def _node_state(number, state):
         </lrm_resource></lrm_resources></lrm></node_state>"""
 
 
-def cib(cms1, cms2, *, agent='class="ocf" provider="cm"', quorum=1, **properties):
+def cib(cms1, cms2, *, agent='class="ocf" provider="cm" type="server"', quorum=1, **properties):
     """Of a pair that prefers cms2. ``cms1``, ``cms2``: the service's state there."""
     pairs = "\n".join(
         f'<nvpair id="{name}" name="{name.replace("_", "-")}" value="{value}"/>'
@@ -184,4 +186,4 @@ def cib(cms1, cms2, *, agent='class="ocf" provider="cm"', quorum=1, **properties
         <constraints><rsc_location id="prefers" rsc="{SERVICE}" node="cms2" score="1"/></constraints>
         {TAG}</configuration>
         <status>{_node_state(1, cms1)}
-        {_node_state(2, cms2)}</status></cib>""".replace("AGENT", f'{agent} type="server"')
+        {_node_state(2, cms2)}</status></cib>""".replace("AGENT", agent)

@@ -105,6 +105,7 @@ NO_CHANGES = [
     f"cp {JAR} a; rm {JAR}; cp a {JAR}; touch {DPKG} {PROPERTIES}",
     f"put srv/out; mv {LOGS}/a.log {LOGS}/a.log.1; put etc/resolv.conf '# made today'",
     f"put run/systemd/system/{SERVER}.service.d/50-pacemaker.conf",
+    f"put etc/systemd/system/{SERVER}.service.d/cmha-guard.conf",
     f"sed -i 's/^2/3/; s/sda1/sdb1/; s/shared:1/shared:9/; s/=192.0.2.1/=::1/; s/340k/212k/' {MOUNTS}",
     f"put {MOUNTS} '9 1 0:9 / /run/user/0 rw - tmpfs tmpfs rw'",
     f"put {MOUNTS} '9 1 0:9 / /var/snap/lxd/common/ns rw - tmpfs tmpfs rw'",

@@ -102,7 +102,8 @@ class Files:
         found = (
             path.removeprefix(self.root) for each in patterns for path in patient_glob.glob(each)
         )
-        return sorted(path for path in found if not path.endswith("/50-pacemaker.conf"))
+        of_the_cluster = ("/50-pacemaker.conf", "/cmha-guard.conf")
+        return sorted(path for path in found if not path.endswith(of_the_cluster))
 
     def _named_in(self, paths: list[str]) -> Iterator[str]:
         for path in paths:
