@@ -63,7 +63,7 @@ def lines(data):
     warnings = repeated_lines.merge(data.get("warnings", []))
     first += [(f"warning: {line}", "poor") for line in warnings]
     first = [(ages.shorten_since(line), health) for line, health in first]
-    found = first + _REPORTS[data["report"]](data)
+    found = first + _REPORTS[data["report"]](data) + _managed_hosts(data)
     if data.get("test") is True and not data.get("error") and not data.get("errors"):
         found.append(("this was a dry run; to act, leave out test=True", None))
     return found
@@ -71,6 +71,18 @@ def lines(data):
 
 def _notes(done, indent=""):
     return [(f"{indent}{note}", "poor") for note in done.get("notes", ())]
+
+
+def _managed_hosts(done, indent=""):
+    """An error has told its hosts already."""
+    return [
+        (
+            f"{indent}{each['line']}",
+            "poor" if each["missing"] else "good" if each["expected"] else None,
+        )
+        for each in done.get("managed_hosts", ())
+        if each["line"] not in (done.get("error") or "")
+    ]
 
 
 def _printed(line):
@@ -174,6 +186,7 @@ def _recover(data):
         else:
             found += [(f"{site} {pair} is {state}", done["health"]), *story]
         found += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
+        found += _managed_hosts(done, "  ")
     return found + _next(data)
 
 
@@ -372,6 +385,7 @@ def _drills(data):
     for site, done in sorted(sites.items(), key=lambda each: (not each[1]["error"], each[0])):
         lines_ = [(done["error"], "bad")] if done["error"] else []
         lines_ += _failover(done) if "moves" in done else _fence(done)
+        lines_ += _managed_hosts(done)
         found += [(f"{site} {data['pair']}: {line}", health) for line, health in lines_]
     left = data.get("not_begun", [])
     return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
@@ -387,6 +401,7 @@ def _patch(data):
         for host, each in done["hosts"].items():
             found += _patch_of_host(host, each, data.get("verbose"))
         found += [(f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)]
+        found += _managed_hosts(done, "  ")
     left = data.get("not_begun")
     return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
 

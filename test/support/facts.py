@@ -219,6 +219,21 @@ _ANSWERS = {
         "resolves": {"cms1": ["192.0.2.11"]},
         "corosync": "3.1.7",
     },
+    "cmha_api.inventory": {
+        **dict.fromkeys(("fault", "commands_fault")),
+        **dict.fromkeys(("may_pass", "is_unreached"), False),
+        "hosts": {
+            "0b6f": {
+                "name": "worker1",
+                "address": "192.0.2.201",
+                "heartbeat": "2027-01-01T12:00:00.000Z",
+                "silent_seconds": 3,
+                "in_maintenance": False,
+            }
+        },
+        "interval": 15,
+        "commands": ["RollingRestart of Cluster 1"],
+    },
     "cmha_clients.ask": {"fault": None},
     "cmha_needs.database": {"to": "db1.example.com:5432", "fault": None},
     "cmha_needs.java": {"/srv/jdk": "11"},

@@ -77,7 +77,7 @@ class _Clean(Pair):
                 )
         except HostError as error:
             done.update(error.retold(f"{error}{self._way_back() if confirm else ''}").to_report())
-        return done
+        return {**done, **self.managed.summary()}
 
     def _refuse_second(self, keep, seen):
         """Without a cluster nobody sees two of them."""

@@ -52,7 +52,7 @@ class _Failover(Pair):
                 done["steps"] = self._list_steps(report, moves)
         except HostError as error:
             done.update(error.to_report())
-        return done
+        return {**done, **self.managed.summary()}
 
     def _refuse(self, report: dict, active: str, target: str, drill: bool) -> None:
         if active == target and drill:
@@ -88,5 +88,6 @@ class _Failover(Pair):
             if drill:
                 faults += api_verdict.wait(self, report, target, done["outlook"])
         done["outlook"] += cmha_outlook.outlook(now)
+        faults += self.managed.end_drill(moves[0][1]) if drill else []
         if faults:
             raise HostError.of(*faults)

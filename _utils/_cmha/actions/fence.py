@@ -57,7 +57,8 @@ class _Fence(Pair):
     action = "fence"
 
     def run(self, host, confirm, is_off):
-        return (self._confirmed_off if is_off else self._run)(self.health(), host, confirm)
+        done = (self._confirmed_off if is_off else self._run)(self.health(), host, confirm)
+        return {**done, **self.managed.summary()}
 
     def drill(self, confirm):
         report = self.health()
@@ -69,9 +70,13 @@ class _Fence(Pair):
             nothing = {"host": None, "by": None, "done": [], "next": None}
             return {**nothing, "service": report["service"], **error.to_report()}
         done = self._run(report, self.host_of[active], confirm)
-        if confirm or done["error"]:
+        if done["error"]:
             return done
-        return {**done, "next": None, "steps": self._list_steps(report, active)}
+        if not confirm:
+            return {**done, "next": None, "steps": self._list_steps(report, active)}
+        if losses := self.managed.end_drill(done["by"]):
+            done.update(HostError.of(*losses).to_report())
+        return {**done, **self.managed.summary()}
 
     def _list_steps(self, report: dict, active: str) -> list[str]:
         host, peer = self.host_of[active], self.peer_of(active)

@@ -65,7 +65,7 @@ class _Leave(Pair):
             done["next"] = join([*pacemaker_versions.mixed(report["pacemaker"], staying), then])
         except HostError as error:
             done.update(error.to_report())
-        return done
+        return {**done, **self.managed.summary()}
 
     def _what_now(self, host, peer, way_back):
         by_itself = (

@@ -10,10 +10,10 @@ import time
 import salt.utils.state
 
 from _cmha.actions import certify as cmha_qdevice
+from _cmha.actions import orchestrated_stop, recording, start
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import postponed as cmha_postponed
 from _cmha.actions import reconfigure as cmha_reconfigure
-from _cmha.actions import recording, start
 from _cmha.actions import steps as cmha_steps
 from _cmha.actions import unchanged as cmha_idle
 from _cmha.checks import outlook as cmha_outlook
@@ -212,11 +212,13 @@ def do(opts, step):
     """
     arguments = step["arguments"]
     run = functools.partial(_FUNCTIONS[step["function"]], opts, step["name"], **arguments)
-    if step["function"] == "idle" or opts["test"]:
+    if step["function"] == "idle":
         return run()
+    if opts["test"]:
+        return orchestrated_stop.around(opts, step, run)
     place = arguments["site"], arguments["pair"]["pair"]
     entry = recording.of_orchestration(opts, place)
-    ret = run()
+    ret = orchestrated_stop.around(opts, step, run)
     if _has_changed(ret):
         entry.note_step(arguments.get("what") or _default_what(step["name"], *place))
     entry.end(None if ret["result"] else ret["comment"])

@@ -5,7 +5,7 @@ What every action with a pair starts from: who asks its hosts, and how the pair 
 import contextlib
 import logging
 
-from _cmha.actions import recording, role_notes, second_look
+from _cmha.actions import managed_hosts, recording, role_notes, second_look
 from _cmha.checks import awaited, gate, next_start, site_server, standby
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
@@ -210,6 +210,7 @@ class Pair:
     def __init__(self, opts, site, pair, force=None):
         self.master, self.site, self.pair, self.force = Master(opts), site, pair, force
         self.resource = pair["resource"]
+        self.managed = managed_hosts.Watch(self.master, site, pair)
         # By the last look: by node that can tell, the roles that run; all that either host has seen
         self.roles, self.known_roles = {}, []
         self.lacks_server = []
@@ -273,7 +274,8 @@ class Pair:
 
     def warn_of_next_start(self, report: dict, *nodes: str) -> list[str]:
         """Before each stop of the service. ``nodes``: where it is to start afterwards. See ``warn``."""
-        return self.warn(next_start.list_doubts(report, *(self.host_of[node] for node in nodes)))
+        doubts = next_start.list_doubts(report, *(self.host_of[node] for node in nodes))
+        return self.warn([*self.managed.look_before_stop(report), *doubts])
 
     def step(self, what, hosts):
         while self._unprinted:

@@ -10,7 +10,7 @@ from typing import Any
 
 import salt.version
 
-from _cmha.actions import api_verdict, clients, failover, leave, recording, rejoin
+from _cmha.actions import api_verdict, clients, failover, leave, managed_hosts, recording, rejoin
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
 from _cmha.checks import host_state, next_start, patch_plan
 from _cmha.master import caller, own_host, progress
@@ -55,6 +55,7 @@ def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Option
         "hosts": action.results,
         "notes": action.notes,
         "away_seconds": entry.away_seconds,
+        **action.managed.summary(),
     }
 
 
@@ -118,8 +119,8 @@ class _Patch(Stepwise):
                 self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])])
             if self.name_of[host] == active:
                 self._list_move(report, active, self.peer_of(active))
-                if self.confirm and report["service"].get("api"):
-                    self._move_if_roles_stay_well(report, active)
+                if self.confirm and (report["service"].get("api") or self.managed.is_on):
+                    self._move_and_ask_api(report, active)
                 active = self.peer_of(active)
             self._patch_host(host, is_half_done=bool(out))
             if self.confirm:
@@ -131,8 +132,7 @@ class _Patch(Stepwise):
         if self.options.back and active != origin:
             self._list_move(report, active, origin)
             if self.confirm:
-                self._do(failover.failover, to=origin)
-                self.steps.append(f"move {self.resource} from {active} to {origin}")
+                self._move(report, active, origin)
                 active = origin
         if self.confirm:
             self.path.unlink(missing_ok=True)
@@ -165,6 +165,8 @@ class _Patch(Stepwise):
         starts = [self.peer_of(active)] if self.host_of[active] in due else []
         if self.options.back and [active, *starts][-1] != origin:
             starts.append(origin)
+        if starts:
+            self._look_before_stop(report)
         self._say(next_start.list_doubts(report, *(self.host_of[node] for node in starts)))
         host = self._masters_host
         if host and host in due and self._may_reboot(host):
@@ -190,11 +192,22 @@ class _Patch(Stepwise):
             finding = Finding("master-on-pair", ERROR, text, advice, host)
             raise HostError.of(finding, lead=self._stays_out(host))
 
-    def _move_if_roles_stay_well(self, before: Report, origin: str) -> None:
-        """As a drill does: only the API knows whether roles that run also work."""
-        target = self.peer_of(origin)
+    def _look_before_stop(self, report: Report) -> None:
+        self._say(line for line in self.managed.look_before_stop(report) if line not in self.notes)
+
+    def _move(self, before: Report, source: str, target: str) -> None:
+        self._look_before_stop(before)  # the last look may be an hour old
         self._do(failover.failover, to=target)
-        self.steps.append(f"move {self.resource} from {origin} to {target}")
+        self.steps.append(f"move {self.resource} from {source} to {target}")
+        self.managed.follow(target, gone=())
+
+    def _move_and_ask_api(self, before: Report, origin: str) -> None:
+        """As a drill does: only the API knows whether hosts report, and roles that run also work."""
+        target = self.peer_of(origin)
+        self._move(before, origin, target)
+        if self.managed.losses:
+            lead = f"{self.host_of[origin]} isn't patched, and {self.resource} stays on {target}: "
+            raise HostError.of(*self.managed.losses, lead=lead)
         if worse := api_verdict.wait(self, before, target, self.steps):
             self._do(failover.failover, to=origin)
             raise HostError.of(*worse, lead=f"{self.resource} runs on {origin} again: ")
@@ -517,7 +530,9 @@ class _Patch(Stepwise):
         return clients.seen(self.opts, [(self.site, self.pair)])[0][0]
 
     def _do(self, action: Callable[..., Outcome], *arguments: Any, **options: Any) -> Outcome:
-        done = action(self.opts, self.site, self.pair, *arguments, **options)
+        done = action(
+            self.opts, self.site, managed_hosts.without_api(self.pair), *arguments, **options
+        )
         if done["error"]:
             raise HostError(done["error"], findings=done["findings"])
         return done

@@ -81,6 +81,8 @@ class _Pause(Stepwise):
         if not report["paused"]:
             self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
         if stop:
+            if self.confirm and self.managed.before is not None:
+                known_pause.save_hosts(*self.memory, self.managed.before)
             roles = ", with its roles" if self.pair["role"] == "agent" else ""
             try:
                 self.take(f"stop {self.resource}{roles}", hosts, lambda: _stop(self, hosts))
@@ -114,6 +116,9 @@ class _Resume(Stepwise):
         obstacles = self._obstacles(report, host, effects)
         self.refuse_unless_forced(obstacles, "refused, the pair stays in maintenance mode: ")
         self.steps += self.overridden
+        self.managed.before = known_pause.load_hosts(*self.memory)
+        if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service["seen"]):
+            self.steps += self.warn(self.managed.look_before_stop(report))
         with self.watching(report) as proven:
             self._prepare(report, host)
             follows = self._what_follows(service["seen"], effects, obstacles)

@@ -2,8 +2,8 @@
 What the orchestration would change at a pair. Touches nothing.
 """
 
+from _cmha.actions import orchestrated_stop, preflight, reports
 from _cmha.actions import pair as cmha_pair
-from _cmha.actions import preflight, reports
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
 from _cmha.master.client import HostError
@@ -105,4 +105,6 @@ class _Plan(cmha_pair.Pair):
         running = self.master.need(hosts, "crm.running")
         host = next((each for each in hosts if running[each]), hosts[0])
         plan = self.master.need([host], "cmha_host.plan")[host]
+        if self.managed.is_on and orchestrated_stop.is_foreseen(self, plan):
+            plan = {**plan, "warnings": [*orchestrated_stop.list_warnings(self), *plan["warnings"]]}
         return {**plan, "disruptive": bool(crm_simulate.disruptive(plan["effects"]))}

@@ -1,4 +1,5 @@
-"""How each action on the service ends: it runs once, answers, has its roles, and clients reach it."""
+"""How each action on the service ends: it runs once, answers, has its roles, and clients reach it. To a new
+server, the Hadoop hosts report again."""
 
 from __future__ import annotations
 
@@ -29,6 +30,7 @@ def watching(action: Pair, before: Report) -> Iterator[Proof]:
             yield proof
     finally:
         proof.record()
+    proof.wait_for_hosts()
 
 
 def move(action: Pair, before: Report, target: str, moves: list[Move] | None = None) -> Report:
@@ -68,6 +70,7 @@ class Proof:
         self._action, self._silent = action, set(before["silent"])
         self._origin, self._roles = _origin(action, before), _roles_before(action, before)
         self._own_moves: list[Move] = []
+        self._started_on: str | None = None
         self.report = before
         self.lines: list[str] = []
         self.moves: list[Move] = []
@@ -130,8 +133,17 @@ class Proof:
             raise error
         self.report = action.health()
         self._need_once(node)
+        self._started_on = node if is_new else None
         self.lines = [f"{action.resource} runs on {node}"]
         self.lines += [f"roles on {node}: {', '.join(roles)}"] if has_roles else []
+
+    def wait_for_hosts(self) -> None:
+        """That is no outage. It may take minutes, so the next step gets a new look at the pair."""
+        action, node = self._action, self._started_on
+        if node and action.managed.is_on:
+            action.managed.follow(node, self._silent)
+            self.report = action.health()
+            self._need_once(node)
 
     def outlook(self) -> list[str]:
         """What happens when the active node dies now."""

@@ -2,14 +2,23 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable, Collection
 from typing import Any
 
-from _cmha.actions import advice, clients, proof, recording, recover_lines, recover_steps
+from _cmha.actions import (
+    advice,
+    clients,
+    managed_hosts,
+    proof,
+    recording,
+    recover_lines,
+    recover_steps,
+)
 from _cmha.actions.pair import refusal
 from _cmha.actions.recover_pair import Opts, Recovering
 from _cmha.actions.stepwise import Outcome, Report
-from _cmha.checks import recovery
+from _cmha.checks import recovery, status_service
 from _cmha.checks.recovery import Kind, Plan, State, Step
 from _cmha.master import lock
 from _cmha.master.client import HostError, Interrupted
@@ -39,6 +48,9 @@ def recover(
         _stop_second_services(actions)
         _restore_service(actions)
         _restore_standbys(actions)
+    with contextlib.suppress(Interrupted):  # the report of the repairs counts more
+        for action in actions:
+            action.ask_api(confirm)
     return {action.pair["pair"]: action.outcome(confirm) for action in actions}
 
 
@@ -89,7 +101,11 @@ def _look_after_other_pairs(action: _Recover, actions: list[_Recover]) -> None:
 
 class _Recover(Recovering):
     def __init__(self, opts: Opts, site: str, pair: dict[str, Any], report: Report):
-        super().__init__(opts, site, pair, report)
+        # no step waits for the Hadoop hosts, since the next repair would have to
+        super().__init__(opts, site, managed_hosts.without_api(pair), report)
+        self._hadoop = managed_hosts.Watch(self.master, site, pair)
+        self._was_served = self.seen.is_served
+        self._api_warnings: list[str] = []
         self.happened: list[str] = []
         self.doubts: list[str] = []
         self.taken: list[Step] = []
@@ -119,6 +135,24 @@ class _Recover(Recovering):
         if used and has_fenced and crm_mon.is_in(self.report["nodes"][used]):
             self._record_return(used)
 
+    def ask_api(self, confirm: bool) -> None:
+        """After all repairs. A pair that has nothing to repair, and no new server, isn't asked."""
+        if not self._hadoop.is_on:
+            return
+        service, gone = self.report["service"], self.report["silent"]
+        is_young = status_service.is_young(self.pair, service, managed_hosts.USUAL_WAIT_SECONDS)
+        is_new = is_young or not self._was_served
+        if not confirm and any(each.kind in _STOPS for each in self.plan.steps):
+            self._warn_of_commands()
+        elif self.seen.is_served and len(service["nodes"]) == 1:
+            if confirm and is_new:
+                self._hadoop.follow(service["nodes"][0], gone)
+            elif is_new or self.taken or self.report["findings"]:
+                self._hadoop.count(service["nodes"][0], gone)
+
+    def _warn_of_commands(self) -> None:
+        self._api_warnings += self.warn(self._hadoop.look_before_stop(self.report))
+
     def outcome(self, confirm: bool) -> Outcome:
         seen, plan = self.seen, self.plan
         steps = self.taken if confirm else plan.steps
@@ -131,18 +165,20 @@ class _Recover(Recovering):
         happened = [
             line for line in self.happened if not any(each.startswith(line) for each in left)
         ]
+        doubts = self.doubts if confirm else recover_lines.tell_doubts(self, steps)
         return {
             "health": self.report["health"],
             "service": self.report["service"],
             "is_served": seen.is_served,
             "is_done": seen.is_served and not is_open and not self.error,
             "happened": happened if steps else [],
-            "notes": self.doubts if confirm else recover_lines.tell_doubts(self, steps),
+            "notes": [*self._api_warnings, *doubts],
             "steps": [each.line for each in steps],
             "left": left,
             "needs_off": plan.needs_off,
             "error": self.error and str(self.error),
             "findings": found,
+            **self._hadoop.summary(),
         }
 
     def _walk(self, aim: Aim) -> None:
@@ -179,6 +215,8 @@ class _Recover(Recovering):
             self.taken.append(step)
             self.learn(is_server_new=False)
             return
+        if step.kind in _STOPS:
+            self._warn_of_commands()
         earlier = self.doubts
         self.doubts = earlier + recover_lines.tell_doubts(self, [step])
         try:

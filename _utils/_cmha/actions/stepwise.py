@@ -44,7 +44,7 @@ class Stepwise(Pair):
             then = work(self.health()) or "nothing was touched; confirm=True does it"
         except HostError as error:
             return {"steps": self.steps, "next": None, **error.to_report()}
-        return {"steps": self.steps, "next": then, "error": None}
+        return {"steps": self.steps, "next": then, "error": None, **self.managed.summary()}
 
     def take(self, line: str, hosts: list[str], step: Callable[[], object]) -> None:
         if self.confirm:

@@ -1,7 +1,7 @@
 """
 What Cloudera Manager's API says of the Management Service. It only reads.
 
-The login goes to the one URL: http.client follows no redirect and knows no proxy. Of the server's answers
+The login goes to the one URL: http.client follows no redirect and knows no proxy. Of the roles
 only single words are passed on, since what a host returns stays in the job cache.
 """
 
@@ -11,13 +11,15 @@ import base64
 import contextlib
 import datetime
 import email.utils
+import functools
 import http.client
 import json
 import re
 import ssl
 import urllib.parse
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, TypeVar
 
 from _cmha.cloudera import needs_agent
 from _cmha.cloudera.host_files import HostFiles
@@ -30,6 +32,8 @@ _MOST_BYTES = 2**20
 _WORD = re.compile(r"[A-Z][A-Z0-9_]{0,79}")
 _ORIGIN = re.compile(r"https?://[\w.\[\]:-]{1,260}(?=/|$)", re.ASCII)
 _NOT_THE_API = "doesn't answer as Cloudera Manager does; check api:url in pillar"
+
+_Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True)
@@ -44,49 +48,66 @@ class Login:
         return self.url.lower().startswith("https:")
 
 
-class _Fault(Exception):
+class Fault(Exception):
     """What is wrong with the API, as the rest of a sentence about it."""
 
+    def describe(self, login: Login) -> str:
+        return f"Cloudera Manager's API at {login.url} {self}"
 
-class _PassingFault(_Fault):
+
+class PassingFault(Fault):
     """To ask again may help, and locks no account."""
 
 
-class _RefusedLogin(_Fault):
+class _RefusedLogin(Fault):
     """To ask again may lock the account."""
+
+
+class NotFound(PassingFault):
+    """The status 404."""
+
+
+def account_of(login: Login) -> refused_logins.Account:
+    sent = (login.url, login.username, login.password)
+    return refused_logins.Account("api", sent, refused_logins.is_backing_off())
+
+
+def attempt(read: Callable[[], _Value]) -> _Value | Fault:
+    """What ``read`` makes of the API's answers, or why nothing."""
+    try:
+        return read()
+    except Fault as fault:
+        return fault
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError, OverflowError):
+        return Fault(_NOT_THE_API)
 
 
 def ask(login: Login, seconds: float) -> ApiAnswer:
     """Takes no more than these seconds."""
 
-    def unknown(why: object) -> ApiAnswer:
-        fault = f"Cloudera Manager's API at {login.url} {why}"
-        may_pass = isinstance(why, _PassingFault)
+    def unknown(why: Fault) -> ApiAnswer:
+        fault = why.describe(login)
+        may_pass = isinstance(why, PassingFault)
         return {"fault": fault, "may_pass": may_pass, "roles": [], "silent_seconds": None}
 
-    sent = (login.url, login.username, login.password)
-    account = refused_logins.Account("api", sent, refused_logins.is_backing_off())
+    account = account_of(login)
     if refusal := account.recall_refusal():
-        return unknown(refusal.text)
-    late = unknown(_PassingFault(f"doesn't answer within {seconds:g} s"))
+        return unknown(Fault(refusal.text))
+    late = unknown(PassingFault(f"doesn't answer within {seconds:g} s"))
 
     def answer() -> ApiAnswer:
-        try:
-            found = _ask(_Client(login, seconds + 1))
-        except _RefusedLogin as fault:
-            account.note_refusal(str(fault))
-            return unknown(fault)
-        except _Fault as fault:
-            return unknown(fault)
-        except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
-            return unknown(_NOT_THE_API)
+        found = attempt(lambda: _ask(Client(login, seconds + 1)))
+        if isinstance(found, _RefusedLogin):
+            account.note_refusal(str(found))
+        if isinstance(found, Fault):
+            return unknown(found)
         account.note_success()
         return found
 
     return call_within(seconds, answer, late)
 
 
-def _ask(client: _Client) -> ApiAnswer:
+def _ask(client: Client) -> ApiAnswer:
     version = client.find_version()
     roles = json.loads(client.get(f"/api/{version}/cm/service/roles")[0]).get("items", [])
     # some roles may be on a host outside the pair
@@ -96,7 +117,7 @@ def _ask(client: _Client) -> ApiAnswer:
     for host_id in {each["hostRef"]["hostId"] for each in roles}:
         path = f"/api/{version}/hosts/{urllib.parse.quote(host_id, safe='')}?view=full"
         body, now = client.get(path)
-        ages.append(_age(json.loads(body).get("lastHeartbeat"), now))
+        ages.append(age(json.loads(body).get("lastHeartbeat"), now))
     return {
         "fault": None,
         "roles": sorted(map(_role, roles), key=lambda each: each["type"]),
@@ -121,7 +142,7 @@ def _word(said: object) -> str:
     return said if isinstance(said, str) and _WORD.fullmatch(said) else "UNKNOWN"
 
 
-def _age(heartbeat: str | None, date: str | None) -> int | None:
+def age(heartbeat: str | None, date: str | None) -> int | None:
     if not heartbeat:
         return None
     # Python 3.9 reads neither a Z nor each length of a fraction
@@ -130,12 +151,16 @@ def _age(heartbeat: str | None, date: str | None) -> int | None:
     return max(int((now - then).total_seconds()), 0)
 
 
-class _Client:
-    def __init__(self, login: Login, seconds: float) -> None:
-        self._login, self._seconds = login, seconds
+class Client:
+    def __init__(self, login: Login, seconds: float, most_bytes: int = _MOST_BYTES) -> None:
+        self._login, self._seconds, self._most_bytes = login, seconds, most_bytes
+        self.has_connected = False
         # with its session's cookie, the audit log gets one login for all requests
         self._session: dict[str, str] = {}
-        self._context = _tls_context(login.ca_file) if login.has_tls else None
+
+    @functools.cached_property
+    def _context(self) -> ssl.SSLContext | None:
+        return _tls_context(self._login.ca_file) if self._login.has_tls else None
 
     def find_version(self) -> str:
         if not self._context:
@@ -145,7 +170,7 @@ class _Client:
                 self._need_success(response)
         version = self.get("/api/version")[0].decode().strip()
         if not re.fullmatch(r"v[0-9]{1,4}", version):
-            raise _Fault(_NOT_THE_API)
+            raise Fault(_NOT_THE_API)
         return version
 
     def get(self, path: str) -> tuple[bytes, str | None]:
@@ -171,21 +196,22 @@ class _Client:
         try:
             with contextlib.closing(connection):
                 connection.request("GET", path, headers=headers)
+                self.has_connected = True
                 response = connection.getresponse()
-                return response, response.read(_MOST_BYTES)
+                return response, response.read(self._most_bytes)
         except ssl.SSLCertVerificationError as error:
             why = error.verify_message.rstrip(".")
-            raise _Fault(
+            raise Fault(
                 f"has a certificate that isn't trusted ({why}); check api:url and api:ca_file in pillar"
             ) from None
         except ssl.SSLError as error:
-            raise _Fault(f"fails at TLS ({error.reason}); check api:url in pillar") from None
+            raise Fault(f"fails at TLS ({error.reason}); check api:url in pillar") from None
         except OSError as error:
-            raise _PassingFault(
+            raise PassingFault(
                 f"doesn't answer ({(error.strerror or 'no reply').lower()})"
             ) from None
         except http.client.HTTPException:
-            raise _Fault(_NOT_THE_API) from None
+            raise Fault(_NOT_THE_API) from None
 
     def _need_success(self, response: http.client.HTTPResponse) -> None:
         status, user = response.status, self._login.username
@@ -196,14 +222,15 @@ class _Client:
                 f"refuses the login of {user}; check api:username and api:password in pillar"
             )
         if status == http.HTTPStatus.FORBIDDEN:
-            raise _Fault(
+            raise Fault(
                 f"answers 403; give {user} the role Read-Only, and use a name that it knows"
             )
         if status // 100 == 3:
             origin = _ORIGIN.match(response.getheader("Location", ""))
             where = f" to {origin[0]}" if origin else ""
-            raise _Fault(f"redirects{where}, and cmha doesn't follow; correct api:url in pillar")
-        raise _PassingFault(f"answers with the status {status}")
+            raise Fault(f"redirects{where}, and cmha doesn't follow; correct api:url in pillar")
+        kind = NotFound if status == http.HTTPStatus.NOT_FOUND else PassingFault
+        raise kind(f"answers with the status {status}")
 
 
 def _tls_context(ca_file: str | None) -> ssl.SSLContext:
@@ -215,5 +242,5 @@ def _tls_context(ca_file: str | None) -> ssl.SSLContext:
         context.load_verify_locations(ca_file)
     except OSError as error:
         why = "no certificate in PEM" if isinstance(error, ssl.SSLError) else error.strerror
-        raise _Fault(f"isn't asked: {ca_file}: {why}; check api:ca_file in pillar") from None
+        raise Fault(f"isn't asked: {ca_file}: {why}; check api:ca_file in pillar") from None
     return context

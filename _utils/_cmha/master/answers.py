@@ -9,6 +9,7 @@ import functools
 import re
 from typing import Annotated, Any, Union, get_args, get_origin
 
+from _cmha.cloudera import api_inventory
 from _cmha.util import host_facts, printable
 
 
@@ -83,6 +84,7 @@ SHAPES = {
     "cmha_needs.java": (EachOf(OPTIONAL_TEXT), None),
     "cmha_needs.database": (_shape(host_facts.Reach), None),
     "cmha_needs.names": _shape(host_facts.Lookups),
+    "cmha_api.inventory": _shape(api_inventory.Inventory),
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),
     "cmha_host.ports": {"ports": EachOf(str)},
     "cmha_host.packets": {"packets": [_shape(host_facts.Probe)]},

@@ -29,7 +29,7 @@ _SALTS_OWN = ("state.", "saltutil.", "service.", "test.")
 _IN_AN_ENVIRONMENT = (
     "state.apply", "cmha_causes.causes", "cmha_host.fitness", "cmha_host.health", "cmha_host.pending",
     "cmha_host.plan", "cmha_host.digest", "cmha_host.ports", "cmha_look.everything",
-    "cmha_host.packets", "cmha_start.take_out",
+    "cmha_host.packets", "cmha_start.take_out", "cmha_api.inventory",
 )  # fmt: skip
 
 # Salt makes Ctrl-C a SystemExit
@@ -51,6 +51,7 @@ _LONGEST_LOOK = {
     "cmha_host.health": 120,  # the HTTP check alone may take half of that
     "cmha_host.digest": 300,
     "cmha_clients.ask": 300,
+    "cmha_api.inventory": 90,
     "cmha_journal.read": 90,
     "cmha_roles.expect": 90,
     "cmha_host.ports": 90,

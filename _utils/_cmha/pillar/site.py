@@ -101,7 +101,15 @@ def site(pillar, defaults, check_cib):
         {**pair, "heard_by": heard.get(pair["pair"], []), "serves": _served(pair)} for pair in pairs
     ]
     pairs = [pair if pair["alerts"] else without_alerts(pair) for pair in pairs]
+    if checked.get("api"):
+        pairs = [{**pair, "api_hosts": _list_api_hosts(pair, pairs)} for pair in pairs]
     return {"site": checked["site"], "pairs": pairs}
+
+
+def _list_api_hosts(pair: dict, pairs: list[dict]) -> list[str]:
+    """Who may ask the API around a stop of a server. MGMT's hosts come first: they have ``api:ca_file``."""
+    asking = [*(each for each in pairs if each["role"] == "agent"), pair]
+    return [node["id"] for each in asking for node in each["nodes"] if pair["role"] == "server"]
 
 
 def _judge_cib(pair, checked, defaults, at):

@@ -34,6 +34,7 @@ _DERIVED = {
     "has_fence_devices": cmha_fencing.proves_devices,
     "leaves_off": cmha_fencing.leaves_off,
     "clients": lambda pair: pair.get("clients"),
+    "api_hosts": lambda pair: pair.get("api_hosts", []),
     "pinned": lambda pair: sorted(pair.get("versions", ())),
     "keep": lambda pair: pair.get("patch", {}).get("keep", []),
     "ignored": lambda pair: pair["preflight"]["ignore"],

@@ -48,11 +48,27 @@ def save(opts: Opts, site: str, pair: str, pause: Pause) -> None:
             versioned_json.save(_path(opts, site, pair), _VERSION, dict(pause))
 
 
-def forget(opts: Opts, site: str, pair: str) -> None:
+def save_hosts(opts: Opts, site: str, pair: str, host_ids: Iterable[str]) -> None:
+    """The Hadoop hosts that reported when the pause stopped the server."""
     if "cachedir" in opts:
+        with contextlib.suppress(OSError), store.locked(store.path_of(opts, site, pair)):
+            versioned_json.save(
+                _path(opts, site, pair, ".hosts"), _VERSION, {"ids": sorted(host_ids)}
+            )
+
+
+def load_hosts(opts: Opts, site: str, pair: str) -> set[str] | None:
+    if "cachedir" not in opts:
+        return None
+    ids = versioned_json.load(_path(opts, site, pair, ".hosts"), _VERSION).get("ids")
+    return set(map(str, ids)) if isinstance(ids, list) else None
+
+
+def forget(opts: Opts, site: str, pair: str) -> None:
+    for suffix in (".pause", ".hosts") if "cachedir" in opts else ():
         with contextlib.suppress(OSError):
-            _path(opts, site, pair).unlink()
+            _path(opts, site, pair, suffix).unlink()
 
 
-def _path(opts: Opts, site: str, pair: str) -> Path:
-    return Path(store.path_of(opts, site, pair)).with_suffix(".pause")
+def _path(opts: Opts, site: str, pair: str, suffix: str = ".pause") -> Path:
+    return Path(store.path_of(opts, site, pair)).with_suffix(suffix)

@@ -2,7 +2,7 @@
 Stand-ins of the Hadoop hosts that Cloudera Manager manages: test/lab/cloudera/managed_host.py.
 
 A name such as worker1 is a process on the master, with an address and a config.ini of its own. A host of the
-lab, the master too, gets the real agent's unit and path, so that a state finds them. `restore` takes all away.
+lab, the master too, gets the real agent's unit and path, so that a state finds them.
 """
 
 import json

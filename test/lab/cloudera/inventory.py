@@ -3,6 +3,8 @@
 Files that all hosts share stand for the database's tables, so a server without a database has them too.
 """
 
+from __future__ import annotations
+
 import json
 import time
 from pathlib import Path

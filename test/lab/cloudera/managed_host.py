@@ -1,8 +1,8 @@
-"""Stands for the agent of a Hadoop host: it reads its config.ini once, and sends heartbeats to its server_host.
+"""Stands for the agent of a Hadoop host: it reads its config.ini once, and sends heartbeats to server_host.
 
     python3 managed_host.py NAME CONFIG.INI
 
-Several can share one of the lab's hosts: each sends from its own listening_ip, so a firewall tells them apart.
+Several can share a host of the lab: each sends from its own listening_ip, so a firewall tells them apart.
 """
 
 import configparser

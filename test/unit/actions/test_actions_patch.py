@@ -8,10 +8,12 @@ import pytest
 from facts import NEEDS
 from masters import PAIR
 from pair_at_master import FAILURE, LEFTOVER, fails
+from played_api import FUNCTION, PlayedApi, counts
 
 from _cmha.actions import api_verdict
 from _cmha.actions import patch as module
 from _cmha.checks import host_state
+from _cmha.cloudera.api import Fault
 from _cmha.master.client import HostError
 from _cmha.reports import patch_runs, store
 from _cmha.reports.records import Action
@@ -576,3 +578,44 @@ def test_only_a_long_silence_after_a_reboot_gets_salts_own_timeout(
     monkeypatch.setattr(master, "hurried", lambda: SimpleNamespace(ask=ask))
     monkeypatch.setattr("time.sleep", lambda _: None)
     assert (patch(reboot="always").error, len(patient)) == (None, patient_questions)
+
+
+@pytest.fixture
+def cm(pair, monkeypatch):
+    played = PlayedApi(monkeypatch, lambda: pair.where[0])
+    pair.answers[FUNCTION] = played.answer
+    monkeypatch.setitem(PAIR, "api_hosts", ["m1"])
+    return played
+
+
+def test_missing_hosts_stop_a_patch_before_the_second_host(patch, cm, pair):
+    cm.reaches["worker2"] = ["cms1"]
+    done = patch()
+    assert (done.did, done.codes) == (f"{STANDBY}, move-to h2", ["hosts-not-reporting"])
+    assert done.error.endswith(AGAIN)
+    assert patch().did == ACTIVE
+
+
+def test_a_patch_names_running_commands_once_and_counts_after_each_move(patch, cm):
+    cm.commands = ["RollingRestart"]
+    for done in (patch(confirm=False, back=True), patch(back=True)):
+        assert (done.error, str(done).count("RollingRestart")) == (None, 1)
+    assert done.did == f"{ALL}, move-to h1"
+    assert counts(vars(done)) == [("cms2", 3, []), ("cms1", 3, [])]
+
+
+def test_a_host_that_falls_silent_while_the_standby_is_patched_does_not_count(patch, cm, hosts):
+    def reboot(boot_id):
+        cm.reaches["worker2"] = []
+        cm.sleep(300)
+        return Host.reboot(hosts["h2"], boot_id)
+
+    hosts["h2"].reboot = reboot
+    done = patch()
+    assert (done.did, counts(vars(done))) == (ALL, [("cms2", 2, [])])
+
+
+def test_a_refused_login_costs_a_patch_one_line(patch, cm):
+    cm.faults["cms1"] = Fault("refuses the login")
+    done = patch()
+    assert (done.did, str(done).count("refuses the login"), len(cm.askers)) == (ALL, 1, 1)

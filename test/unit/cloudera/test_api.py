@@ -17,7 +17,8 @@ import cm_client
 import pytest
 from facts import health
 
-from _cmha.cloudera import api
+from _cmha.checks.managed_hosts import list_reporting, warn_before_stop
+from _cmha.cloudera import api, api_inventory
 from _cmha.master import answers
 from _cmha.util import refused_logins
 
@@ -225,7 +226,7 @@ def test_a_host_that_was_never_heard(stand_in, serve):
 
 
 def test_a_heartbeat_is_as_old_as_the_servers_clock_says():
-    assert api._age("2020-01-01T10:00:00.5+01:00", "Wed, 01 Jan 2020 09:00:20 GMT") == 20
+    assert api.age("2020-01-01T10:00:00.5+01:00", "Wed, 01 Jan 2020 09:00:20 GMT") == 20
 
 
 def test_a_role_on_another_host_is_not_the_pairs(stand_in, serve, tmp_path):
@@ -314,3 +315,138 @@ def test_a_role_inherits_maintenance_mode():
 @pytest.mark.parametrize(("status", "may_pass"), [(503, True), (401, False), (403, False)])
 def test_only_what_locks_no_account_may_be_asked_again(serve, status, may_pass):
     assert ask(serve(lambda _: (status, "", {}))[0])["may_pass"] is may_pass
+
+
+# --- managed hosts and running commands ----------------------------------------------------------
+
+
+@pytest.fixture
+def inventory(stand_in, tmp_path):
+    """Of a site with one Hadoop host beside MGMT's, and these tables."""
+    stand_in.inventory.note_heartbeat({"hostname": "worker1"})
+
+    def read(url, password=PASSWORD, seconds=SECONDS, **tables):
+        for name, rows in tables.items():
+            (tmp_path / f"{name}.json").write_text(json.dumps(rows))
+        found = api_inventory.ask(api.Login(url, "reader", password), seconds, with_commands=True)
+        assert password not in repr(found)
+        assert answers.problem("cmha_api.inventory", found) is None
+        return found
+
+    return read
+
+
+def items(*listed):
+    return 200, json.dumps({"items": listed}), {}
+
+
+def test_hosts_their_interval_and_the_commands_of_each_level(stand_in, serve, inventory):
+    levels = dict(zip(stand_in.api.WITH_COMMANDS, (["A"], ["B"], ["C"], ["D"])))
+    found = inventory(serve()[0], commands=levels, config={"HEARTBEAT_INTERVAL": "40"})
+    assert [each["name"] for each in found["hosts"].values()] == ["mgmt.example.com", "worker1"]
+    assert (found["interval"], list_reporting(found)) == (40, set(found["hosts"]))
+    assert found["commands"] == [
+        "A",
+        "C of Cluster 1",
+        "D of hdfs in Cluster 1",
+        "B of the Management Service",
+    ]
+
+
+def test_a_command_is_named_once_and_without_its_parts(serve, inventory):
+    listed = items({"id": 1, "name": "Rolling"}, {"id": 2, "name": "Stop", "parent": {"id": 1}})
+    url, _ = serve(lambda path: path.endswith("/commands") and listed)
+    assert inventory(url)["commands"] == ["Rolling"]
+
+
+@pytest.mark.parametrize("value", ["0", "-1", "soon", None])
+def test_an_interval_that_is_none_is_the_usual_one(serve, inventory, value):
+    found = inventory(serve()[0], config={"HEARTBEAT_INTERVAL": value})
+    assert (found["interval"], warn_before_stop(found)) == (15, [])
+
+
+@pytest.mark.parametrize(
+    ("part", "status", "lines"),
+    [
+        ("/config", 403, 0),
+        ("/config", 500, 0),
+        ("/service/commands", 404, 0),
+        ("/commands", 500, 1),
+        ("/commands", 403, 1),
+    ],
+)
+def test_another_part_that_fails_does_not_cost_the_hosts(serve, inventory, part, status, lines):
+    found = inventory(serve(lambda path: path.endswith(part) and (status, "", {}))[0])
+    assert (len(found["hosts"]), len(warn_before_stop(found))) == (2, lines)
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [
+        *((status, "", {}) for status in (401, 403, 404, 500)),
+        *(
+            (200, text, {})
+            for text in ("<html>", "[]", '{"items": {}}', '{"message": "no"}', "[" * 10**4)
+        ),
+        *(items({"hostId": "a", "lastHeartbeat": time}) for time in (1, "today")),
+        items(1),
+        items({"hostId": "a" * 10**5}),
+    ],
+)
+def test_a_list_that_is_refused_junk_or_too_long_is_one_line(serve, inventory, monkeypatch, answer):
+    monkeypatch.setattr(api_inventory, "_MOST_BYTES", 10**5)
+    found = inventory(serve(lambda path: "/hosts" in path and answer)[0])
+    assert (bool(found["fault"]), found["is_unreached"], len(warn_before_stop(found))) == (
+        True,
+        False,
+        1,
+    )
+
+
+def test_a_wrong_password_is_not_tried_for_each_part_or_from_another_host(serve, inventory):
+    url, logins = serve()
+    found = inventory(url, "hunter2")
+    assert (len(logins), found["may_pass"], found["is_unreached"]) == (1, False, False)
+
+
+def test_an_answer_that_trickles_is_late_and_a_closed_port_unreached(inventory):
+    def trickle():
+        with listener.accept()[0] as line, contextlib.suppress(OSError):
+            while not ended.wait(0.01):
+                line.send(b"H")
+
+    ended = threading.Event()
+    with socket.socket() as listener:
+        listener.bind(("127.0.0.1", 0))
+        url = f"http://127.0.0.1:{listener.getsockname()[1]}"
+        assert inventory(url)["is_unreached"]
+        listener.listen()
+        threading.Thread(target=trickle, daemon=True).start()
+        found = inventory(url, seconds=0.2)
+        ended.set()
+    assert (found["fault"].endswith("within 0.2 s"), found["is_unreached"]) == (True, False)
+
+
+def test_names_stay_short_text(serve, inventory):
+    name = "a\n\x1b[2J{{ 1 }}\ud800" + "x" * 1000
+    url, _ = serve(lambda path: "/hosts" in path and items({"hostId": "a", "hostname": name}))
+    found = inventory(url, commands={"/cm": [name]})
+    for shown in (found["hosts"]["a"]["name"], found["commands"][0]):
+        assert (shown.isprintable(), "{{" in shown, len(shown) < 200) == (True, False, True)
+
+
+def test_status_fetches_no_list_of_hosts_or_commands(stand_in, serve):
+    paths = []
+    ask(serve(paths.append)[0])
+    assert paths[2:] == [
+        "/api/v19/cm/service/roles",
+        f"/api/v19/hosts/{stand_in.api.HOST_ID}?view=full",
+    ]
+
+
+def test_a_look_at_the_hosts_ends_the_wait_of_status(serve, inventory, in_status):
+    locked = [(401, "", {})]
+    url, _ = serve(lambda _: locked and locked[0])
+    assert ask(url)["fault"] and ask(url)["fault"]
+    locked.clear()
+    assert (inventory(url)["fault"], ask(url)["fault"]) == (None, None)

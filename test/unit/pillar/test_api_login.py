@@ -3,7 +3,7 @@
 import pytest
 from pillars import with_
 
-from _cmha.pillar import api_login, site, spelling
+from _cmha.pillar import api_login, site, site_list, spelling
 from _cmha.util.errors import SiteError
 
 PASSWORD = " hunter2 &;$"
@@ -59,3 +59,10 @@ def test_the_digest_of_pillar_confirms_no_guess(key):
 
     assert digest(**{key: "one"}) == digest(**{key: "another"})
     assert len({digest(), digest(username="other"), digest(password=1)}) == 3
+
+
+def test_only_around_the_server_hosts_ask_the_api_and_mgmts_first(site_model):
+    cms, mgmt = site_list.outline(site_model(with_("api", API)))["pairs"]
+    assert cms["api_hosts"] == [node["id"] for node in mgmt["nodes"] + cms["nodes"]]
+    without = site_list.outline(site_model(with_("site", "east")))["pairs"]
+    assert [each["api_hosts"] for each in (mgmt, *without)] == [[], [], []]

@@ -1,0 +1,167 @@
+"""With ``api``: what runs in Cloudera Manager before the server stops, and which hosts report after it."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection
+from typing import Any
+
+from _cmha.checks import managed_hosts as checks
+from _cmha.cloudera import api_inventory
+from _cmha.cloudera.api_inventory import Inventory
+from _cmha.master.client import HostError, Interrupted, Master
+from _cmha.util.findings import Finding
+
+Report = dict[str, Any]
+
+# After so many, Cloudera Manager itself calls a host bad
+_HEARTBEATS = 10
+USUAL_WAIT_SECONDS = _HEARTBEATS * api_inventory.USUAL_INTERVAL
+_LOOKS_PER_HEARTBEAT = 3
+# For one look; and for one that holds up the repair of an outage
+_SECONDS, _HURRIED_SECONDS = 30, 4
+# A new server's API, and its balancer, may fail for so long
+_PATIENCE_SECONDS = 30
+
+
+def without_api(pair: dict[str, Any]) -> dict[str, Any]:
+    """The outline for the parts of a command that has one ``Watch`` for them all."""
+    return {**pair, "api_hosts": []} if pair.get("api_hosts") else pair
+
+
+class Watch:
+    """
+    Of one command on one pair. It asks nobody unless the pair has the server, and its site ``api``.
+
+    The API's first fault is told, and ends all questions: a refused login may lock the account.
+    """
+
+    def __init__(self, master: Master, site: str, pair: dict[str, Any]) -> None:
+        self._master, self._site, self._pair = master, site, pair
+        self._askers: list[str] = list(pair.get("api_hosts") or ())
+        self._has_sorted_askers = False
+        self._origin: str | None = None
+        self._results: list[dict[str, Any]] = []
+        # The ids of the hosts that reported before the stop, if anybody saw that
+        self.before: set[str] | None = None
+        # Of hosts that reported before, and haven't come back
+        self.losses: list[Finding] = []
+
+    @property
+    def is_on(self) -> bool:
+        return bool(self._askers)
+
+    def look_before_stop(self, report: Report) -> list[str]:
+        """Notes who reports, and returns warnings. Nobody waits for the API of a server without a page."""
+        service = report["service"]
+        serving = [node for node in service["seen"] if service["answers"].get(node) is not False]
+        if not self.is_on or not serving:
+            return []
+        is_hurried = report["health"] == "bad"
+        with self._master.printed(self._at("ask Cloudera Manager for its hosts and commands")):
+            seen = self._ask(report["silent"], with_commands=True, is_hurried=is_hurried)
+        if seen["fault"]:
+            self._askers = self._askers if is_hurried and seen["may_pass"] else []
+        else:
+            self._origin, self.before = serving[0], checks.list_reporting(seen)
+        return checks.warn_before_stop(seen)
+
+    def follow(self, node: str, gone: Collection[str]) -> None:
+        """Waits for the hosts, once the new server runs alone. ``gone``: the pair's hosts that are down."""
+        if not self.is_on:
+            return
+        try:
+            with self._master.printed(self._at(f"wait until the hosts report to {node}")):
+                self._wait(node, gone)
+        except (KeyboardInterrupt, SystemExit):
+            raise Interrupted(
+                f"interrupted while waiting for the Hadoop hosts; {self._pair['resource']} runs on {node}"
+            ) from None
+        self._origin = node
+
+    def count(self, node: str, gone: Collection[str]) -> None:
+        """As ``follow``, by one look."""
+        if self.is_on:
+            with self._master.printed(self._at("ask Cloudera Manager for its hosts")):
+                seen = self._ask(gone)
+            self._note(seen, self._count(seen, checks.list_reporting(seen), node, gone))
+
+    def end_drill(self, node: str) -> list[Finding]:
+        """What the drill fails for."""
+        if self._pair["role"] == "server" and not self._pair.get("api_hosts"):
+            self._results.append(checks.unchecked(node, "pillar has no api"))
+        return self.losses
+
+    def summary(self) -> dict[str, Any]:
+        """The key ``managed_hosts`` of a command's outcome."""
+        return {"managed_hosts": self._results} if self._results else {}
+
+    def _wait(self, node: str, gone: Collection[str]) -> None:
+        first = seen = self._ask_patiently(gone)
+        interval = min(max(first["interval"], 1), api_inventory.LONGEST_INTERVAL)
+        asked = time.monotonic()
+        end = asked + _HEARTBEATS * interval
+        while True:
+            count = self._count(seen, checks.list_heard_since(first, seen), node, gone)
+            if seen["fault"] or not count.missing or asked >= end:
+                self._note(seen, count)
+                return
+            time.sleep(interval / _LOOKS_PER_HEARTBEAT)
+            asked, seen = time.monotonic(), self._ask_patiently(gone)
+
+    def _count(
+        self, seen: Inventory, heard: set[str], node: str, gone: Collection[str]
+    ) -> checks.Count:
+        down = [each for each in self._pair["nodes"] if each["id"] in gone]
+        expected = checks.select_expected(seen, self.before, down)
+        missing = sorted(name for key, name in expected.items() if key not in heard)
+        return checks.Count(node, self._origin, len(expected), missing, self.before is not None)
+
+    def _note(self, seen: Inventory, count: checks.Count) -> None:
+        if seen["fault"]:
+            self._askers = []
+            self._results.append(checks.unchecked(count.node, seen["fault"]))
+            return
+        self._results.append(count.to_json())
+        if count.finding and count.is_sure:
+            self.losses.append(count.finding)
+
+    def _ask_patiently(self, gone: Collection[str]) -> Inventory:
+        end = time.monotonic() + max(_PATIENCE_SECONDS, self._pair["timeouts"].get("clients", 0))
+        while (seen := self._ask(gone))["may_pass"] and time.monotonic() < end:
+            time.sleep(_HURRIED_SECONDS)
+        return seen
+
+    def _ask(
+        self, gone: Collection[str], *, with_commands: bool = False, is_hurried: bool = False
+    ) -> Inventory:
+        """By the first host that reaches the API. That host is asked first from then on."""
+        seconds, failed = _HURRIED_SECONDS if is_hurried else _SECONDS, []
+        for host in self._list_askers(gone)[: 1 if is_hurried else None]:
+            try:
+                seen: Inventory = self._master.need(
+                    [host], "cmha_api.inventory", seconds, with_commands
+                )[host]
+            except Interrupted:
+                raise
+            except HostError as error:
+                failed.append(api_inventory.unknown(str(error)))
+                continue
+            if not seen["is_unreached"]:
+                self._askers = [host, *(each for each in self._askers if each != host)]
+                return seen
+            failed.append({**seen, "fault": f"{host}: {seen['fault']}"})
+        nobody = api_inventory.unknown("no host is left that could ask the API")
+        return max(failed, key=lambda each: each["may_pass"], default=nobody)
+
+    def _list_askers(self, gone: Collection[str]) -> list[str]:
+        """Those that answer come first: Salt waits 15 s for a host that is down."""
+        if not self._has_sorted_askers:
+            there = [host for host in self._askers if host not in gone]
+            pings = self._master.hurried().ask(there, "test.ping")
+            self._askers.sort(key=lambda host: pings.get(host) is not True)
+            self._has_sorted_askers = True
+        return [host for host in self._askers if host not in gone]
+
+    def _at(self, words: str) -> str:
+        return f"{self._site} {self._pair['pair']}: {words}"
