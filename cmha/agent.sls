@@ -13,6 +13,9 @@ cmha ocf agent:
     - template: jinja
     - context:
         service: {{ data(cmha.service) }}
+{% if cmha.get('shared_directories') %}
+        further_directories: {{ data(cmha.shared_directories) }}
+{% endif %}
         agent_stop: {{ data(cmha.agent_stop) }}
         agent_processes: {{ data(cmha.agent_processes) }}
     - user: root

@@ -25,6 +25,9 @@ cmha ocf server agent:
     - template: jinja
     - context:
         service: {{ data(cmha.service) }}
+{% if cmha.get('shared_directories') %}
+        further_directories: {{ data(cmha.shared_directories) }}
+{% endif %}
         port: {{ data(cmha.port) }}
         agent_port: {{ data(salt['cmha_page.agent_port'](cmha.port)) }}
     - user: root

@@ -26,6 +26,9 @@ OCF_NOT_RUNNING=7
 # What the shell itself ends with, as when it can't start a process, would mean something else to Pacemaker.
 trap 'case $? in [013567]) ;; *) exit "$OCF_ERR_GENERIC" ;; esac' EXIT
 
+# Pillar's shared_directories, one to a line. As a parameter of the resource, a change would restart the service.
+# shellcheck disable=SC2016 # a path is text
+FURTHER_DIRECTORIES='{{ further_directories | default([]) | join('\n') | replace("'", "'\\''") }}'
 FSTAB=/etc/fstab MOUNTS=/proc/mounts
 # The processes that were there when a stop began, as long as it hasn't succeeded
 ENDING=$(cat "$NOTE" 2>/dev/null)
@@ -51,8 +54,12 @@ is_over() {
     [ "$(now)" -ge "$END" ]
 }
 
+say() { # dash's echo would act on a backslash in a path
+    printf '%s\n' "$*"
+}
+
 because() { # what crm_mon shows with a failure
-    echo "ocf-exit-reason:$*" >&2
+    say "ocf-exit-reason:$*" >&2
 }
 
 has_systemd() {
@@ -85,27 +92,46 @@ is_in_unit() {
     grep -sE "/system\.slice/($2)\.service(/|\$)" "/proc/$1/cgroup" | grep -qv /user@
 }
 
+all_directories() {
+    shared_directories | tr ' ' '\n'
+    say "$FURTHER_DIRECTORIES"
+}
+
+# Calls the function $2 with each line of $1 that isn't empty, until it fails.
+for_each_line() {
+    local newline='
+'
+    local rest="$1$newline" line
+    while [ -n "$rest" ]; do
+        line=${rest%%"$newline"*} rest=${rest#*"$newline"}
+        [ -z "$line" ] || "$2" "$line" || return
+    done
+}
+
 # Without its mount a directory is empty and local, and the service would start on it. No check of validate-all:
 # on the standby, the cluster may have yet to mount it.
 need_mounts() { # of the directories that the function $1 prints
-    for directory in $("$1"); do
-        if would_automount_disk "$directory"; then
-            because "$directory isn't mounted: $NO_DISK"
-            return "$OCF_ERR_INSTALLED"
-        fi
-        # Nothing could stop what is started there. cmha-heal has the start tried again.
-        if hangs "$directory" && read_verdict; then
-            because "$directory doesn't answer"
-            return "$OCF_ERR_GENERIC"
-        fi
-        real=$(timeout 5 readlink -m "$directory") || real=$directory
-        why=$(mount_missing "$directory" "$real")
-        point=$(missing_mount "$directory" "$real")
-        [ -n "$point" ] || continue
-        # Pacemaker keeps 128 characters of a reason
-        because "$point isn't mounted: ${why:-/etc/fstab names it}"
+    for_each_line "$("$1")" need_mount
+}
+
+need_mount() {
+    local directory="$1"
+    if would_automount_disk "$directory"; then
+        because "$directory isn't mounted: $NO_DISK"
         return "$OCF_ERR_INSTALLED"
-    done
+    fi
+    # Nothing could stop what is started there. cmha-heal has the start tried again.
+    if hangs "$directory" && read_verdict; then
+        because "$directory doesn't answer"
+        return "$OCF_ERR_GENERIC"
+    fi
+    real=$(timeout 5 readlink -m "$directory") || real=$directory
+    why=$(mount_missing "$directory" "$real")
+    point=$(missing_mount "$directory" "$real")
+    [ -n "$point" ] || return 0
+    # Pacemaker keeps 128 characters of a reason
+    because "$point isn't mounted: ${why:-/etc/fstab names it}"
+    return "$OCF_ERR_INSTALLED"
 }
 
 # Mounts what fstab names for the directory $1, whose real path is $2. Prints why it can't.
@@ -121,29 +147,29 @@ mount_missing() {
             needed=$(missing_mount "$source" "$source" noauto)
             [ -n "$needed" ] || break
             if [ "$needed" != "$(missing_mount "$source" "$source")" ]; then
-                echo "$point needs $needed, which has noauto in /etc/fstab"
+                say "$point needs $needed, which has noauto in /etc/fstab"
                 return
             fi
             point=$needed name=$needed
         done
         [ "$point" != "$last" ] || return
         last=$point
-        (mount_alone "$point" "$name") 9>>"$MOUNT_LOCK$(echo "$point" | tr / -).lock" || return
+        (mount_alone "$point" "$name") 9>>"$MOUNT_LOCK$(say "$point" | tr / -).lock" || return
     done
 }
 
 # The point $1, which fstab may call $2. The mount inherits the lock 9: one that no signal ends gets no second one.
 mount_alone() {
-    flock -w "$MOUNT_SECONDS" 9 || { echo "an earlier mount of $1 hasn't ended" && return 1; }
+    flock -w "$MOUNT_SECONDS" 9 || { say "an earlier mount of $1 hasn't ended" && return 1; }
     [ -n "$(missing_mount "$1" "$1")$(missing_mount "$2" "$1")" ] || return 0
     if [ -n "$(missing_mount "$2" "$1" disk)$(missing_mount "$1" "$1" disk)" ]; then
         echo "$NO_DISK"
         return 1
     fi
-    ! is_in_use "$1" || { echo "files below $1 are in use, and a mount would hide them" && return 1; }
+    ! is_in_use "$1" || { say "files below $1 are in use, and a mount would hide them" && return 1; }
     source=$(missing_mount "$2" "$1" source)
     if [ -n "$source" ] && [ -z "$(timeout -s KILL 5 ls -A "$source/.")" ]; then
-        echo "the source $source is empty or away"
+        say "the source $source is empty or away"
         return 1
     fi
     # a daemon of FUSE would else end with Pacemaker
@@ -152,7 +178,7 @@ mount_alone() {
     # shellcheck disable=SC2086 # words
     timeout -s KILL "$MOUNT_SECONDS" $scope mount "$1" </dev/null >/dev/null 2>"$said"
     code=$?
-    case $code in 0) ;; 124 | 137) echo "mount $1 got no answer within $MOUNT_SECONDS s" ;; *) head -n 1 "$said" ;; esac
+    case $code in 0) ;; 124 | 137) say "mount $1 got no answer within $MOUNT_SECONDS s" ;; *) head -n 1 "$said" ;; esac
     rm -f "$said"
     return "$code"
 } 2>/dev/null
@@ -169,8 +195,12 @@ would_automount_disk() {
     [ -n "$(missing_mount "$1" "$target" device)" ]
 }
 
+list_mount_points() {
+    cut -d ' ' -f 2 "$MOUNTS" | sed 's/\\040/ /g; s/\\134/\\/g'
+}
+
 is_in_use() { # by an open file or another mount
-    { find /proc/[0-9]*/fd -maxdepth 1 -type l -printf '%l\n'; cut -d ' ' -f 2 "$MOUNTS"; } |
+    { find /proc/[0-9]*/fd -maxdepth 1 -type l -printf '%l\n'; list_mount_points; } |
         below=$1/ awk 'index($0, ENVIRON["below"]) == 1 { found = 1 } END { exit !found }'
 }
 
@@ -245,11 +275,14 @@ hangs() { # also sets off an automount
 }
 
 hanging_directory() {
-    for directory in $(shared_directories); do
-        ! would_automount_disk "$directory" || continue
-        ! hangs "$directory" || { echo "$directory" && return; }
-    done 2>/dev/null
-    return 1
+    ! for_each_line "$(all_directories)" say_if_hanging 2>/dev/null
+}
+
+say_if_hanging() { # and fail then
+    if ! would_automount_disk "$1" && hangs "$1"; then
+        say "$1"
+        return 1
+    fi
 }
 
 has_fencing() {

@@ -10,7 +10,7 @@ import pytest
 import recipes
 import salt.loader
 import salt.utils.files
-from pillars import SITE
+from pillars import SITE, with_
 
 COMMON = "rsize=1048576,wsize=1048576,namlen=255,hard"
 SHOWN = {
@@ -50,7 +50,7 @@ class Host:
         for name in ("calls", "fstab", "hosts"):
             (root / name).touch()
 
-    def apply(self, *changes, test=False):
+    def apply(self, *changes, test=False, site=SITE):
         """The states that changed something, or would."""
         text = recipes.block("Shared directories and config.ini", "sls")
         for old, new in (
@@ -67,7 +67,7 @@ class Host:
         (self.root / "hosts.sls").write_text(text)
         opts = {**copy.deepcopy(self.opts), "test": test}
         modules = salt.loader.minion_mods(opts, utils=salt.loader.utils(opts))
-        states = modules["state.sls"]("hosts", pillar={"cmha": SITE}, test=test)
+        states = modules["state.sls"]("hosts", pillar={"cmha": site}, test=test)
         assert [each for each in states.values() if each["result"] is False] == []
         return [name for name, each in states.items() if each["changes"] or not each["result"]]
 
@@ -99,6 +99,13 @@ def host(request, minion_opts, tmp_path, monkeypatch):
     assert len(made.calls()) == 7
     assert "cms.example.com" in (root / "etc/cloudera-scm-agent/config.ini").read_text()
     return made
+
+
+@pytest.mark.parametrize("host", ["4"], indirect=True)
+def test_a_further_directory_of_pillar_is_mounted_too(host):
+    store = f"{host.root}/data/1/hmon"
+    host.apply(site=with_("pairs:mgmt:shared_directories", [store]))
+    assert host.calls()[7:] == [f"mount {store}"]
 
 
 def test_a_second_run_changes_nothing(host):

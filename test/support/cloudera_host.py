@@ -25,7 +25,7 @@ from facts import FLAGS, health
 
 from _cmha.actions import second_look
 from _cmha.checks import status
-from _cmha.cloudera import host_files
+from _cmha.cloudera import host_files, needs_layout
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.needs import with_replaced
 from _cmha.master import answers
@@ -80,7 +80,7 @@ class ClouderaHost:
         self.volumes, self.declared, self.is_old, self.hangs = {}, {}, False, False
         self.role, self.unit, self.is_lookup_late = role, "", False
         self.entries = {".": {"inode": "2", "changed": 1}}
-        self.replaced = {}
+        self.replaced, self.site = {}, needs_layout.Site()
         self.released = threading.Event()
         self.write("/etc/passwd", f"{os.getuid()}:{os.getgid()}")
         self.write("/etc/hosts", "127.0.0.1 db\n127.0.0.1 cms\n127.0.0.1 mgmt\n")
@@ -261,7 +261,13 @@ class World:
             change(*self.hosts.values())
         self.needs = {
             name: self._call(
-                host, "gather", role, declared=host.declared, skipped=self.skipped, units=["cm"]
+                host,
+                "gather",
+                role,
+                declared=host.declared,
+                skipped=self.skipped,
+                units=["cm"],
+                site=host.site,
             )
             for name, host in self.hosts.items()
         }

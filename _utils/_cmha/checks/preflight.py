@@ -9,6 +9,7 @@ from collections import namedtuple
 
 from _cmha.checks import (
     joiners,
+    layout,
     mtu,
     pause,
     preflight_corosync,
@@ -656,6 +657,7 @@ _CHECKS = (
     _Check("start guard", _NEVER, lambda case: status_guard.advise(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
     _Check("upgrades", _NEVER, lambda case: preflight_salt.find_upgrades(case.facts)),
+    _Check("layout", _NEVER, lambda case: layout.find_for_preflight(case.pair, case.facts)),
     _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("takeover", _UNLESS_IGNORED, _accidents),

@@ -13,6 +13,7 @@ from _cmha.checks import (
     certificates,
     host_findings,
     last_served,
+    layout,
     next_start,
     ring,
     standby,
@@ -90,6 +91,8 @@ def judge(pair, facts, silent, lacks=()):
         ``why``, a list of lines; perhaps ``unfit``, the node where it would be started, and wouldn't work.
     ``fitness``
         By minion id, of a host with ``findings`` by ``fitness.ITEMS``: these, and whether it is ``fit``.
+    ``layout``
+        Perhaps ``findings``: the warnings of ``layout.judge``, whose lines are in ``outlook``.
     ``unproven``
         Perhaps, by minion id: lines on the server's options that neither a start nor Java has proven.
     ``served``
@@ -230,7 +233,9 @@ def judge(pair, facts, silent, lacks=()):
     poor += _poor(pair, report, silent if views else {}, view, of_node, bad)
     poor += ring.find_missing_rules(facts)
     poor += status_heal.find_stopped(facts)
+    laid_out = layout.judge(pair, facts)
     doubts += [
+        *lines(laid_out.warnings),
         *cmha_service.tell_of_pages(pair, of_node),
         *status_life.outlook(pair, of_node),
         *start_times.warn_of_timeout(pair, report),
@@ -239,7 +244,7 @@ def judge(pair, facts, silent, lacks=()):
         *status_guard.outlook(facts),
     ]
     poor += server_checks.find_unseen_death(pair, facts)
-    poor += takeover.find_extra_nodes(pair, cluster)
+    poor += takeover.find_extra_nodes(pair, cluster) + laid_out.problems
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
     poor = _with_last_start(pair, facts, report, poor, lacks)
     poor = [status_heal.without_cleanup(each, report) for each in poor]
@@ -249,6 +254,7 @@ def judge(pair, facts, silent, lacks=()):
         "health": _HEALTH[findings[0].severity] if findings else "good",
         "findings": findings,
         "problems": lines(findings),
+        **({"layout": {"findings": laid_out.warnings}} if laid_out.warnings else {}),
         **next_start.report_unproven(facts),
         **report,
     }

@@ -9,7 +9,7 @@ from dataclasses import replace
 from _cmha.util import mounts
 
 # Each host has its own, though clones of one image give them the same name and UUID
-_OF_THE_SYSTEM = ("/", "/etc", "/home", "/opt", "/usr", "/usr/local", "/var", "/var/lib")
+OF_THE_SYSTEM = ("/", "/etc", "/home", "/opt", "/usr", "/usr/local", "/var", "/var/lib")
 _DEVICE = re.compile(r"/|(PART)?(UUID|LABEL)=|ID=")
 _MOST_BINDS, _MOST_LINKS = 3, 40
 
@@ -22,7 +22,8 @@ class Disks:
         self._entries = [each for each in mounts.read_entries(fstab) if each.is_automatic]
         self._mounted = mounts.read_mountinfo(mountinfo)
         automounts = re.findall(r"^(?:\S+ ){4}(\S+) .*- autofs ", mountinfo, re.M)
-        self._waiting = set(automounts) - {each.point for each in self._mounted}
+        self._points = {each.point for each in self._mounted}
+        self._waiting = set(map(mounts.unescape, automounts)) - self._points
         self._not_entered = self._waiting | {it.point for it in self._mounted if it.is_network}
 
     def find(self, directory: str) -> mounts.Entry | None:
@@ -43,6 +44,23 @@ class Disks:
             return False
         on_disks = [self.resolve(each) for each in directories if self.find(each)]
         return any(mounts.is_within(real, point) for real in on_disks for point in self._waiting)
+
+    def awaits_automount(self, directory: str) -> bool:
+        """Whether a look into it would mount anything."""
+        return self.find_point(self.resolve(directory)) in self._waiting
+
+    def is_local(self, real: str) -> bool:
+        """Whether a path without links is behind no network mount and no automount."""
+        return not any(mounts.is_within(real, point) for point in self._not_entered)
+
+    def is_point(self, real: str) -> bool:
+        return real in self._points or real in self._waiting
+
+    def find_point(self, real: str) -> str:
+        """Of the mount or automount that holds a path without links."""
+        while real.strip("/") and not self.is_point(real):
+            real = os.path.dirname(real)
+        return real
 
     def _find_holder(self, path: str, real: str) -> mounts.Entry | None:
         named = (replace(it, point=real) if it.point == path else it for it in self._entries)
@@ -68,4 +86,4 @@ class Disks:
 def _is_disk(entry: mounts.Entry) -> bool:
     """As ``missing_mount`` of ocf-common.sh. ZFS names a pool of disks, and no device."""
     is_on_device = entry.kind == "zfs" or _DEVICE.match(entry.device) is not None
-    return is_on_device and not entry.is_shareable and entry.point not in _OF_THE_SYSTEM
+    return is_on_device and not entry.is_shareable and entry.point not in OF_THE_SYSTEM

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator
 
 from _cmha.cloudera import needs_agent, needs_server
@@ -65,7 +66,9 @@ def unmounted(host: Host) -> Iterator[Fault]:
     for each in host.directories.values():
         if point := each["unmounted"]:
             text = f"{point} isn't mounted on {host.name}, though /etc/fstab names it"
-            yield Fault(point, text, _unless_disk(f"on {host.name}: mount {point}", each))
+            yield Fault(
+                point, text, _unless_disk(f"on {host.name}: mount {shlex.quote(point)}", each)
+            )
 
 
 def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
@@ -77,7 +80,7 @@ def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
             advice = _unless_disk(
                 f"add that mount to /etc/fstab on {host.name}, and mount it", other
             )
-            yield Fault(path, text, advice, bool(_show_the_same(own, other, host.now)))
+            yield Fault(path, text, advice, bool(show_the_same(own, other, host.now)))
 
 
 def local_on_peer(host: Host, peer: Host) -> Iterator[Fault]:
@@ -92,7 +95,7 @@ def other_source(host: Host, peer: Host) -> Iterator[Fault]:
         if not one or not two:
             continue
         has_one_name = one["path"] == two["path"] and _is_same_device(one, two)
-        is_same = _show_the_same(own, other, host.now)
+        is_same = show_the_same(own, other, host.now)
         if is_same or (is_same is None and has_one_name):
             continue
         here, there = _source(one), _source(two)
@@ -102,7 +105,7 @@ def other_source(host: Host, peer: Host) -> Iterator[Fault]:
         yield Fault(path, text, advice, not _are_two(own, other))
 
 
-def _show_the_same(own: Directory, other: Directory, now: float) -> bool | None:
+def show_the_same(own: Directory, other: Directory, now: float) -> bool | None:
     """``None`` where all that both show has just changed."""
     one, two = own.get("entries", {}), other.get("entries", {})
     times = [(one[name]["changed"], two[name]["changed"]) for name in one.keys() & two.keys()]
@@ -129,6 +132,15 @@ def missing(host: Host, peer: Host) -> Iterator[Fault]:
             yield Fault(path, text, advice)
 
 
+def missing_on_both(host: Host, peer: Host) -> Iterator[Fault]:
+    """A mistyped path in pillar would else be watched in silence."""
+    for path, own, other in _on_both(host, peer):
+        is_nowhere = own["exists"] is False and other["exists"] is False
+        if own.get("is_declared") and is_nowhere and path in host.usable_directories():
+            text = f"{path} of shared_directories is missing on {host.name} and on {peer.name}"
+            yield Fault(path, text, "correct pillar, or create the directory on shared storage")
+
+
 def read_only(host: Host) -> Iterator[Fault]:
     for path, each in _written(host).items():
         if each["read_only"]:
@@ -136,11 +148,18 @@ def read_only(host: Host) -> Iterator[Fault]:
             yield Fault(path, f"{path} is read-only on {host.name}", advice)
 
 
+def is_users(path: str, is_declared: bool | None) -> bool:
+    """Whether Cloudera Manager's user has to write there."""
+    if is_declared:
+        return path not in needs_agent.OWN_DIRECTORIES
+    return path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES)
+
+
 def forbidden(host: Host) -> Iterator[Fault]:
     """The agent is root, and sets the owner of a role's directory where that is local."""
     for path, each in _written(host).items():
-        is_shared_by_role = path in needs_agent.ROLE_DIRECTORIES and each["source"]
-        if each["writable"] is False and (path == needs_server.DIRECTORY or is_shared_by_role):
+        is_owner_kept = path == needs_server.DIRECTORY or each["source"]
+        if each["writable"] is False and is_users(path, each.get("is_declared")) and is_owner_kept:
             text = (
                 f"{USER} can't write to {path} on {host.name}, whose owner is uid {each['owner']}"
             )

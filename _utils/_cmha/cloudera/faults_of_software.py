@@ -6,7 +6,7 @@ import operator
 import re
 from collections.abc import Callable, Iterator, Mapping
 
-from _cmha.cloudera import java_options, java_trial, needs_agent, needs_server
+from _cmha.cloudera import faults_of_directories, java_options, java_trial, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
 from _cmha.util.host_facts import JavaTrial, Needs, User
@@ -219,9 +219,11 @@ def other_owner(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["user"], peer.needs["user"]
     if not own or not other or own["uid"] == other["uid"]:
         return
-    for path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES):
-        each = host.directories.get(path)
-        if each and each["source"] and each["owner"] == other["uid"] and each["writable"] is False:
+    for path, each in host.directories.items():
+        is_written = each["source"] and faults_of_directories.is_users(
+            path, each.get("is_declared")
+        )
+        if is_written and each["owner"] == other["uid"] and each["writable"] is False:
             yield from other_ids(host, peer)
 
 

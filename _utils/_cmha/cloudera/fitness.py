@@ -79,6 +79,7 @@ ITEMS = (
     Item("mounts", _BOTH, _MAY, code="disk-in-fstab", each=directories.disk_of_its_own),
     Item("mounts", _BOTH, _MAY, code="disk-in-fstab", equal=directories.same_disk),
     Item("directories", _SERVER, _FAILS, code="directory-unusable", equal=directories.missing),
+    Item("directories", _BOTH, _MAY, code="directory-unusable", equal=directories.missing_on_both),
     Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.read_only),
     Item("directories", _BOTH, _FAILS, code="directory-unusable", each=directories.forbidden_on_mount),
     Item("directories", _BOTH, _ALONE, code="directory-unusable", each=directories.forbidden),

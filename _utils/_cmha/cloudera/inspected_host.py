@@ -6,11 +6,12 @@ from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple
 
 from _cmha.cloudera import needs_agent
-from _cmha.util.host_facts import Directory, File, Needs
+from _cmha.util.host_facts import Directory, File, Layout, Needs
 from _cmha.util.mounts import is_within
 
 # The subject of a fault in the connection that the service makes: to its database, or to its server
 REACH = "connection"
+_NO_LAYOUT: Layout = {"roles": {}, "local_data": {}, "agent_tie": None, "parcels": None}
 
 
 class Fault(NamedTuple):
@@ -66,6 +67,7 @@ class Host:
         self.unit: dict[str, str] = self._visible(needs.get("unit") or {})
         self.likely: dict[str, str | None] = self._visible(needs.get("likely") or {})
         self.descriptors: dict[str, int] = self._visible(needs.get("descriptors") or {})
+        self.layout = needs.get("layout", _NO_LAYOUT)
         self.running = needs.get("running") or {"java": None, "own": [], "others": []}
         # Of the host that runs the service, whichever that is
         self.running_java = next(filter(None, map(_running_java, both)), None)
@@ -76,7 +78,7 @@ class Host:
         self.replaced = {name: it for each in both for name, it in each.get("replaced", {}).items()}
         self.reads_more = _reads_more(needs)
         self.runner_reads_more = any(_reads_more(each) for each in both if _running_java(each))
-        sees_config = self._sees(needs_agent.CONFIG)
+        sees_config = self.sees(needs_agent.CONFIG)
         self.late: dict[str, str] = (needs.get("late") or {}) if sees_config else {}
         self.agent = needs["agent"] if sees_config else None
         self.listening = needs["listening"] if sees_config else None
@@ -96,10 +98,14 @@ class Host:
         """Those that the service would get as they are now."""
         return {path: each for path, each in self.directories.items() if path not in self._blind}
 
-    def _visible(self, by_path: Mapping[str, Any]) -> dict[str, Any]:
-        return {path: each for path, each in by_path.items() if self._sees(path)}
+    def is_mounted_by_cluster(self, *paths: str) -> bool:
+        return _is_below(paths, self._managed)
 
-    def _sees(self, path: str) -> bool:
+    def _visible(self, by_path: Mapping[str, Any]) -> dict[str, Any]:
+        return {path: each for path, each in by_path.items() if self.sees(path)}
+
+    def sees(self, path: str) -> bool:
+        """Whether the host shows now what the service would find at a path."""
         if _is_below({path}, self._blind):
             return False
         return _is_below({path}, self.directories) or not _is_below({path}, self._managed)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from _cmha.cloudera import hang_ups, lookups, needs_agent, needs_server
+from _cmha.cloudera import faults_of_directories, hang_ups, lookups, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.inspected_host import REACH
 from _cmha.cloudera.needs import Looks, list_mountable
@@ -97,7 +97,9 @@ class Shared:
 
 class Prober:
     """
-    ``skipped``: pillar's ``preflight:skip``. These are of the last look: ``agent_answers``, ``lib_dir``;
+    ``skipped``: pillar's ``preflight:skip``; ``declared``: its ``shared_directories``.
+
+    These are of the last look: ``agent_answers``, ``lib_dir``;
     ``unmounted``, the points that fstab names; of a database with several servers, those that this host
     ``reaches``, and those that it ``misses`` while that matters.
     """
@@ -108,8 +110,10 @@ class Prober:
         role: str,
         skipped: Collection[str] = (),
         shared: Shared | None = None,
+        declared: Collection[str] = (),
     ) -> None:
         self._host, self._role, self._skipped = host, role, skipped
+        self._declared = declared
         # By each process that hasn't ended yet, its late probes. These get no second one.
         self._stuck: dict[int, set[str]] = {}
         # While the name server is late: the probe that waits for it, and the last result of one
@@ -209,7 +213,7 @@ class Prober:
             return UNMOUNTED if path in self._shared.by_others else None
         self._remember(path, seen.get("real", path))
         is_written = path != needs_agent.SETTINGS_DIRECTORY and "directories" not in self._skipped
-        is_users = path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES)
+        is_users = faults_of_directories.is_users(path, path in self._declared)
         is_denied = seen["read_only"] or (is_users and seen["writable"] is False)
         return READ_ONLY if is_written and is_denied else THERE
 

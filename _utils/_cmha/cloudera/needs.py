@@ -20,6 +20,7 @@ from _cmha.cloudera import (
     java_trial,
     mounting,
     needs_agent,
+    needs_layout,
     needs_server,
     needs_unit,
     packages,
@@ -43,6 +44,8 @@ JAVA_HOMES = (
 _DESCRIPTORS = "/opt/cloudera/csd/*.jar"
 # A connection gives up a little earlier than its look, so that its silence is a fact
 _SHARE_OF_CONNECTION = 0.9
+# What only warns is not worth a long wait
+_SHARE_OF_LAYOUT = 0.4
 
 
 def gather(
@@ -53,10 +56,13 @@ def gather(
     units: str = "",
     *,
     has_page_failed: bool = False,
+    site: needs_layout.Site | None = None,
 ) -> dict[str, Any]:
     """The field ``needs`` of a host's answer, as far as its files and sockets say it. ``units`` is what
     ``needs_unit.command`` has printed."""
-    directories = (needs_server.DIRECTORY,) if role == "server" else needs_agent.DIRECTORIES
+    usual = (needs_server.DIRECTORY,) if role == "server" else needs_agent.DIRECTORIES
+    declared = site.directories if site else ()
+    directories = (*usual, *declared)
     patience = seconds * _SHARE_OF_CONNECTION
     if role == "server":
         of_role = _server_looks(host, patience, has_page_failed)
@@ -70,6 +76,9 @@ def gather(
         "unit": partial(needs_unit.find_faults, host, units),
         "likely": partial(_likely_paths, host, role),
         "program": lambda: any(_find(host, each) for each in PROGRAMS[role]),
+        "layout": lambda: needs_layout.gather(
+            host, role, directories, site=site, skipped=skipped, seconds=seconds * _SHARE_OF_LAYOUT
+        ),
         **of_role,
         **{path: partial(host.directory, path) for path in directories},
     }
@@ -110,10 +119,15 @@ def gather(
         "addresses": found.get("addresses") or [],
         "files": {**(found.get("auto tls") or {}), **(found.get("files") or {})},
         "directories": {
-            path: found.get(path) or unseen_directory(path, None if path in found else late)
-            for path in directories
+            path: _directory(path, found, late, path in declared) for path in directories
         },
+        **({"layout": found["layout"]} if found.get("layout") else {}),
     }
+
+
+def _directory(path: str, found: dict[str, Any], late: str, is_declared: bool) -> dict[str, Any]:
+    seen = found.get(path) or unseen_directory(path, None if path in found else late)
+    return {**seen, "is_declared": True} if is_declared else seen
 
 
 def list_mountable(directories: Iterable[Mapping[str, Any] | None]) -> list[str]:

@@ -23,7 +23,9 @@ ROLE_DIRECTORIES = {
     "/var/lib/cloudera-scm-navigator": {"NAVIGATOR", "NAVIGATORMETASERVER"},
 }
 _USUAL_ROLES = {"HOSTMONITOR", "SERVICEMONITOR", "EVENTSERVER"}
-DIRECTORIES = (SETTINGS_DIRECTORY, STATE_DIRECTORY, *ROLE_DIRECTORIES)
+# The agent runs as root
+OWN_DIRECTORIES = (SETTINGS_DIRECTORY, STATE_DIRECTORY)
+DIRECTORIES = (*OWN_DIRECTORIES, *ROLE_DIRECTORIES)
 CONFIG = f"{SETTINGS_DIRECTORY}/config.ini"
 
 _DEFAULTS = {
@@ -57,7 +59,11 @@ def unused_directories(roles: set[str]) -> set[str]:
 
 def without_unused_directories(needs: Needs, roles: set[str]) -> Needs:
     unused = unused_directories(roles)
-    used = {path: each for path, each in needs["directories"].items() if path not in unused}
+    used = {
+        path: each
+        for path, each in needs["directories"].items()
+        if path not in unused or (each and each.get("is_declared"))
+    }
     return {**needs, "directories": used}
 
 

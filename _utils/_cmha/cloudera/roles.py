@@ -8,7 +8,8 @@ import json
 import os
 import re
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
 from _cmha.cloudera.host_files import USER
 from _cmha.util import private_file
@@ -22,6 +23,7 @@ _ANY_ROLE = re.compile(
     rb"(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-([\w-]+-[A-Z][A-Z0-9_]+)/?"
 )
 _RUN_DIRECTORY = "/var/run/cloudera-scm-agent"
+_FOLDERS = "*-cloudera-mgmt-*"
 _UNITS = ("cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
 # ocf:cm:agent reads the note too
 NOTE = "cmha-roles.json"
@@ -30,25 +32,47 @@ _NOTE_VERSION = 1
 ITEM = "roles"
 
 
+class Process(NamedTuple):
+    """``path`` is in ``/proc``; ``directory`` has the role's settings; ``age`` is in seconds."""
+
+    role: str
+    path: str
+    directory: str
+    age: float
+
+
 def find_all(processes: str) -> list[str]:
     """Hadoop's roles too, as ``hive-HIVEMETASTORE``. Nobody starts HDFS's balancer again."""
     return sorted(each for each in find_ages(processes, _ANY_ROLE, "*") if "-BALANCER" not in each)
 
 
 def find_ages(
-    processes: str, role_mark: re.Pattern[bytes] = _ROLE, folders: str = "*-cloudera-mgmt-*"
+    processes: str, role_mark: re.Pattern[bytes] = _ROLE, folders: str = _FOLDERS
 ) -> dict[str, float]:
     """By the type of each role that has a process in this ``/proc``, the seconds of its oldest one."""
     found: dict[str, float] = {}
+    for each in find_processes(processes, role_mark, folders):
+        found[each.role] = max(each.age, found.get(each.role, 0))
+    return found
+
+
+def find_processes(
+    processes: str, role_mark: re.Pattern[bytes] = _ROLE, folders: str = _FOLDERS
+) -> Iterator[Process]:
     uids = _uids(folders)
     for path in glob.glob(f"{glob.escape(processes)}/[0-9]*/environ"):
-        if is_stranger(os.path.dirname(path), uids, _UNITS):
+        process = os.path.dirname(path)
+        if is_stranger(process, uids, _UNITS):
             continue
         with contextlib.suppress(OSError), open(path, "rb") as file:  # it may have ended
             marks = (role_mark.fullmatch(variable) for variable in file.read().split(b"\0"))
-            for role in {mark[2].decode() for mark in marks if mark}:
-                found[role] = max(_age(os.path.dirname(path)), found.get(role, 0))
-    return found
+            places: dict[str, str] = {}
+            # CONF_DIR sorts first: it has the whole path, and the supervisor only its last part
+            for mark in sorted(filter(None, marks), key=lambda each: each[0]):
+                places.setdefault(mark[2].decode(), os.fsdecode(mark[0].partition(b"=")[2]))
+            for role, place in places.items():
+                directory = os.path.join(_RUN_DIRECTORY, "process", place)
+                yield Process(role, process, directory, _age(process))
 
 
 def _uids(folders: str) -> set[int]:

@@ -9,12 +9,12 @@ import copy
 import re
 
 from _cmha.cib import sections as cib_sections
-from _cmha.cloudera import fitness, roles
+from _cmha.cloudera import fitness, needs_layout, roles
 from _cmha.corosync import keys as corosync_keys
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import unknown_words as pacemaker_words
 from _cmha.pacemaker import values as cib_values
-from _cmha.pillar import api_login, client_address
+from _cmha.pillar import api_login, client_address, shared_directories
 from _cmha.pillar import validators as pillar_values
 from _cmha.pillar.forms import takes
 from _cmha.pillar.validators import (
@@ -422,7 +422,7 @@ _SETTINGS = {
     "preflight": {
         "clock_difference": _SECONDS,
         "ignore": _list_of(pillar_values.one_of(*IGNORABLE_CHECKS, FAILOVER)),
-        "skip": _list_of(pillar_values.one_of(*fitness.NAMES, roles.ITEM)),
+        "skip": _list_of(pillar_values.one_of(*fitness.NAMES, *needs_layout.ITEMS, roles.ITEM)),
     },
 }
 
@@ -462,6 +462,7 @@ _PAIR = {
     "role": pillar_values.one_of("server", "agent"),
     "cluster_name": pillar_values.name,
     "client_address": client_address.check,
+    "shared_directories": shared_directories.check,
     "nodes": _mapping_of(pillar_values.name, _NODE),
 }
 

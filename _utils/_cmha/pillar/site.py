@@ -360,6 +360,8 @@ def _pair(name, checked, defaults, mistakes):
         "sbd": cmha_sbd.set_up(merged),
     }
     merged.update(role=role, cluster_name=own.get("cluster_name", name), nodes=nodes)
+    if "shared_directories" in own:
+        merged["shared_directories"] = own["shared_directories"]
     if "client_address" in own:
         merged["clients"] = client_address.of_pair(own["client_address"], merged, checked)
     key = merged["corosync"].pop("authkey", None)

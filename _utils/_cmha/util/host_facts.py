@@ -63,6 +63,7 @@ class Directory(TypedDict):
     source: Optional[Mount]
     entries: Lately[dict[str, Entry]]
     disk: Lately[Disk]  # fstab mounts it by itself from a disk's own file system
+    is_declared: Lately[bool]  # pillar's shared_directories has it
 
 
 class File(TypedDict):
@@ -126,6 +127,24 @@ class Running(TypedDict):
     others: list[Listener]
 
 
+class Tie(TypedDict):
+    name: str  # by which somebody asks for the server
+    host: str  # the minion id of the one host to which it leads
+    is_its_own: bool  # it is that host's own name or address, and no alias
+    instead: Optional[str]  # a name that follows a failover
+
+
+Store = TypedDict("Store", {"path": str, "real": str, "mount": str})
+RoleLayout = TypedDict("RoleLayout", {"stores": list[Store], "tie": Optional[Tie]})
+
+
+class Layout(TypedDict):
+    roles: dict[str, RoleLayout]  # those of the Management Service that run here, by type
+    local_data: dict[str, str]  # see stores.find_local_data
+    agent_tie: Optional[Tie]  # of server_host
+    parcels: Optional[list[str]]  # of a server's host, by their files' names
+
+
 class Needs(TypedDict):
     packages: dict[str, str]  # Cloudera's, with their versions
     unfinished: Lately[list[str]]  # those of them that are half installed
@@ -145,6 +164,7 @@ class Needs(TypedDict):
     failed_at_boot: Lately[list[str]]  # the points that haven't been mounted since
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
     sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
+    layout: Lately[Layout]  # what is discovered, and so only warns
     server: Optional[Server]  # the server's settings
     agent: Optional[Agent]  # the agent's settings
     identity: Optional[dict[str, Optional[str]]]  # the agent's uuid and cm_guid, by path

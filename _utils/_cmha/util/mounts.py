@@ -56,7 +56,7 @@ def read_mountinfo(text: str) -> list[Mount]:
             continue
         kind, device, options = of_device[:3]
         address = re.search(r"(?:^|,)addr=([^,]+)", options)
-        point, device, root = map(_unescape, (own[4], device, own[3]))
+        point, device, root = map(unescape, (own[4], device, own[3]))
         mounts.append(Mount(point, kind, device, root, address[1] if address else None))
     return mounts
 
@@ -72,7 +72,7 @@ def read_entries(text: str) -> list[Entry]:
         is_bind = not {"bind", "rbind"}.isdisjoint(options)
         bound = _plain(fields[0]) if is_bind else None
         entries.append(
-            Entry(_plain(fields[1]), is_automatic, bound, _unescape(fields[0]), fields[2])
+            Entry(_plain(fields[1]), is_automatic, bound, unescape(fields[0]), fields[2])
         )
     return entries
 
@@ -93,8 +93,8 @@ def mount_of(path: str, mounts: Iterable[Mount]) -> Mount | None:
 
 
 def _plain(field: str) -> str:
-    return str(PurePosixPath("/", _unescape(field).lstrip("/")))
+    return str(PurePosixPath("/", unescape(field).lstrip("/")))
 
 
-def _unescape(field: str) -> str:
+def unescape(field: str) -> str:
     return re.sub(r"\\([0-7]{3})", lambda found: chr(int(found[1], 8)), field)

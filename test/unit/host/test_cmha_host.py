@@ -273,6 +273,17 @@ CIB = (
 )
 
 
+def test_preflight_and_status_look_by_pillars_directories_and_servers(host, there):
+    asked = []
+    host.__salt__["cmha_needs.gather"] = lambda *_, site, **__: asked.append(site)
+    there.pillar = copy.deepcopy(there.pillar)
+    there.pillar["pairs"]["cms"]["shared_directories"] = ["/a b"]
+    host.fitness()
+    host.health()
+    found = [(each.directories, list(each.servers["hosts"]), each.here) for each in asked]
+    assert found == [(["/a b"], ["cms1", "cms2"], "cms1")] * 2
+
+
 def test_a_start_that_ends_during_the_slow_checks_isnt_taken_for_a_hang(host, there):
     record, needs = {"has_served": False}, there.says["cmha_needs.gather"]
     there.says.update({"crm.query": CIB, "cmha_corosync.running": True, "cmha_page.answers": False})

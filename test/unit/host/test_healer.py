@@ -10,7 +10,7 @@ from played.world import Flaw, Process
 
 from _cmha.checks.heal_memory import Cluster, Failure
 from _cmha.cloudera import heal_note, lacks, life, packages, running
-from _cmha.cloudera.host_files import HostFiles
+from _cmha.cloudera.host_files import HostFiles, unseen_directory
 from _cmha.host.actions import heal_tools, healer
 
 NAVIGATOR, STORE = "/var/lib/cloudera-scm-navigator", "/var/lib/cloudera-host-monitor"
@@ -453,6 +453,16 @@ def test_only_an_active_peer_adds_a_directory(of_agent, active, counts):
     of_agent._cluster = None if active is None else Cluster("a", "b", 90, active)
     of_agent._memory.hearing.heard = {"states": {NAVIGATOR: lacks.UNMOUNTED}}
     assert (NAVIGATOR in of_agent._directories()) == counts
+
+
+@pytest.mark.parametrize("role", ["server", "agent"])
+def test_pillars_directories_are_probed_as_the_usual_ones(tmp_path, role):
+    settings = {"resource": "cm", "role": role, "skipped": [], "roles_note": str(tmp_path / "x")}
+    process = healer.Healer({**settings, "directories": ["/a b", NAVIGATOR, "/lun/x"]})
+    process._cluster_mounts = ["/lun"]
+    assert process._directories() - healer.Healer(settings)._directories() == {"/a b", NAVIGATOR}
+    denied = {**unseen_directory("/a b", None), "source": {"kind": "nfs"}, "writable": False}
+    assert process._prober._judge("/a b", denied) == lacks.READ_ONLY
 
 
 def test_a_directory_that_pacemaker_mounts_isnt_probed(of_agent):

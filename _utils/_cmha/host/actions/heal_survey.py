@@ -13,7 +13,7 @@ from typing import Any
 
 from _cmha.checks.heal_check import Survey
 from _cmha.cib import configuration
-from _cmha.cloudera import faults_of_software, roles
+from _cmha.cloudera import faults_of_software, needs_layout, roles
 from _cmha.cloudera.needs import with_replaced
 from _cmha.host.answers import crm_forecast
 from _cmha.host.cloudera import cmha_needs, cmha_served
@@ -48,10 +48,12 @@ def take(settings: dict[str, Any], java: str | None, asks_devices: bool) -> Surv
     resource, role = settings["resource"], settings["role"]
     # the script of an earlier release names none
     units = settings.get("units", [resource])
+    skipped = [*settings["skipped"], *needs_layout.ITEMS]
+    site = needs_layout.Site(settings.get("directories", ()))
     with cmha_bounded.look():
         cib = crm.query()
         needs: Any = cmha_needs.gather(
-            role, resource, cib, None, crm.status(), skipped=settings["skipped"], units=units
+            role, resource, cib, None, crm.status(), skipped=skipped, units=units, site=site
         )
         if needs and java and needs.get("javas") is not None:
             _seek_java(needs, java)

@@ -83,7 +83,8 @@ class Healer:
         )
         self._line: str | None = None
         role, skipped = settings["role"], settings["skipped"]
-        self._prober = lacks.Prober(HostFiles(), role, skipped, self._memory.shared)
+        self._declared = settings.get("directories", ())
+        self._prober = lacks.Prober(HostFiles(), role, skipped, self._memory.shared, self._declared)
         self._mounter = heal_mounter.Mounter(HostFiles())
         self._installed = _NO_PACKAGES
         self._cluster: Cluster | None = None
@@ -281,7 +282,7 @@ class Healer:
             if self._cluster and self._cluster.active == [self._cluster.peer]:
                 unused -= self._memory.hearing.message.states.keys()
             paths = {*needs_agent.DIRECTORIES, self._prober.lib_dir} - unused
-        return {path for path in paths if not self._is_the_clusters(path)}
+        return {path for path in (*paths, *self._declared) if not self._is_the_clusters(path)}
 
     def _is_the_clusters(self, path: str) -> bool:
         """As in status, a link counts for its target."""

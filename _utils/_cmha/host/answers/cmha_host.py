@@ -18,7 +18,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import guard_tag, heal_constraint, pause_mark
 from _cmha.cloudera import api as scm_api
 from _cmha.cloudera import database as scm_database
-from _cmha.cloudera import heal_note, http_check
+from _cmha.cloudera import heal_note, http_check, needs_layout
 from _cmha.cloudera.needs import with_replaced
 from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
@@ -568,9 +568,15 @@ def _needs(pair, cmha, cib, cluster, has_page_failed=False):
             skipped=skipped,
             units=units,
             has_page_failed=has_page_failed,
+            site=_site(cmha) if cmha else None,
         )
     except CommandExecutionError:  # that a tool fails is told by who asks it first
         return None
+
+
+def _site(cmha):
+    directories = cmha.get("shared_directories", ())
+    return needs_layout.Site(directories, cmha["server_names"], cmha["node"]["id"])
 
 
 def _cluster():

@@ -9,8 +9,9 @@ from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
-from _cmha.cloudera import fitness, lookups, needs, needs_server, needs_unit, packages
+from _cmha.cloudera import fitness, lookups, needs, needs_layout, needs_server, needs_unit, packages
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.cloudera.server_names import FLOATING_IPS
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
@@ -19,7 +20,6 @@ from _cmha.util.deadline import try_within
 # The resolver waits 5 s for a silent name server before it asks the next
 _LOOK_SECONDS = 7
 _HOST = HostFiles()
-_FLOATING_IPS = ("ocf:heartbeat:IPaddr2", "ocf:heartbeat:IPaddr")
 _INTERFACES = "ocf:heartbeat:iface-"
 
 
@@ -33,6 +33,7 @@ def gather(
     skipped: Collection[str] = (),
     units: Sequence[str] = (),
     has_page_failed: bool = False,
+    site: needs_layout.Site | None = None,
 ) -> dict[str, Any] | None:
     """
     The facts by which the master judges whether the service would work here. Mounts, names and connections
@@ -52,20 +53,23 @@ def gather(
         What systemd starts for the service.
     has_page_failed
         The server runs here, and gives no page: see ``cloudera.hang_ups``.
+    site
+        What pillar says of further directories, and of the server's hosts. Without it, nothing is
+        discovered: pillar may list a store.
 
     Returns ``host_facts.Needs``.
     """
     if set(fitness.NAMES) <= set(skipped):
         return None
     found = cmha_bounded.once(
-        ("needs", role), lambda: _of_host(role, skipped, units, has_page_failed)
+        ("needs", role), lambda: _of_host(role, skipped, units, has_page_failed, site)
     )
     in_cib = read_primitives(cib) if cib else {}
     known = [*in_cib.values(), *(declared or {}).values()]
     return {
         **found,
         "cluster_mounts": list_mounts(known),
-        "cluster_addresses": list_values(known, _FLOATING_IPS, "ip"),
+        "cluster_addresses": list_values(known, FLOATING_IPS, "ip"),
         "dependencies": _validate(resource, cib, in_cib, cluster)
         if resource and cib and cluster and "dependencies" not in skipped
         else [],
@@ -92,12 +96,18 @@ def names(role: str) -> dict[str, Any]:
 
 
 def _of_host(
-    role: str, skipped: Collection[str], units: Sequence[str], has_page_failed: bool
+    role: str,
+    skipped: Collection[str],
+    units: Sequence[str],
+    has_page_failed: bool,
+    site: needs_layout.Site | None,
 ) -> dict[str, Any]:
     asks_systemd = units and __grains__.get("init") == "systemd" and "unit" not in skipped
     shown = cmha_bounded.run(needs_unit.command(units))["stdout"] if asks_systemd else ""
     seconds = cmha_bounded.stretched(_LOOK_SECONDS)
-    found = needs.gather(role, seconds, _HOST, skipped, shown, has_page_failed=has_page_failed)
+    found = needs.gather(
+        role, seconds, _HOST, skipped, shown, has_page_failed=has_page_failed, site=site
+    )
     if __grains__.get("os_family") in ("RedHat", "Suse"):
         printed = cmha_bounded.run(packages.rpm_query(role))["stdout"]
         found["packages"], found["unfinished"] = packages.read_rpm(printed)
@@ -134,6 +144,6 @@ def _validate(
 
 def _may_provide(before: list[str], agent: str) -> bool:
     """Whether what starts earlier may bring what an agent misses now: a file, a device, an interface."""
-    if agent in _FLOATING_IPS:
+    if agent in FLOATING_IPS:
         return any(each.startswith(_INTERFACES) for each in before)
     return agent.startswith("ocf:") and bool(before)

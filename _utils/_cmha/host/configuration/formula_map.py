@@ -17,7 +17,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import heal_constraint
-from _cmha.cloudera import roles, server_agent, supervisor
+from _cmha.cloudera import roles, server_agent, server_names, supervisor
 from _cmha.corosync import build as corosync_build
 from _cmha.corosync import firewall_rules as cmha_firewall
 from _cmha.corosync import firewall_syntax as packet_rules
@@ -124,6 +124,7 @@ def _mapping(defaults, platforms, pillar):
         "platform": platform["platform"],
         "saltenv": __opts__.get("saltenv") or "base",
         "site": site["site"],
+        "server_names": server_names.of_site(site),
         "node": node,
         "orchestrate": cmha_advice.orchestrate(site["site"], pair["pair"]),
         "firewall": firewall,
@@ -329,6 +330,8 @@ def healer(pair: dict, node: dict, spool: str) -> "dict | None":
         "pki_dir": __opts__.get("pki_dir", ""),
         "spool": spool,
     }
+    if pair.get("shared_directories"):
+        settings["directories"] = pair["shared_directories"]
     # an upgrade of Salt's package takes the name with the version away
     python = os.path.join(os.path.dirname(sys.executable), "python3")
     is_same = os.path.realpath(python) == os.path.realpath(sys.executable)

@@ -1,0 +1,232 @@
+"""
+What a failover would leave behind, though the service would start: data on one host, and whoever names one
+host as the server. Pure; ``cloudera/needs_layout.py`` has the facts.
+
+No finding here is a fault of a host. So none reaches the gate, and none causes or prevents a mount, a start
+or a move.
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import re
+import time
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Any, NamedTuple, cast
+
+from _cmha.checks import roles
+from _cmha.cloudera import disks, faults_of_directories, needs_agent, needs_layout, needs_server
+from _cmha.cloudera.inspected_host import Host
+from _cmha.util import commands
+from _cmha.util.findings import WARNING, Finding, only_host
+from _cmha.util.host_facts import ClouderaFacts, Fitness, Store, Tie
+from _cmha.util.mounts import is_within
+
+Pair = Mapping[str, Any]
+
+_LOSSES = {
+    needs_server.DIRECTORY: "the server's files, such as the results of commands and Auto-TLS's authority",
+    "/var/lib/cloudera-host-monitor": "Host Monitor's history",
+    "/var/lib/cloudera-service-monitor": "Service Monitor's history",
+    "/var/lib/cloudera-scm-eventserver": "Event Server's events",
+    "/var/lib/cloudera-scm-headlamp": "Reports Manager's index",
+    "/var/lib/cloudera-scm-navigator": "Navigator's metadata",
+}
+_MOST_NAMED = 3
+
+
+class Verdict(NamedTuple):
+    """``problems`` make a pair poor, and ``warnings`` don't."""
+
+    problems: list[Finding]
+    warnings: list[Finding]
+
+
+def judge(pair: Pair, facts: Mapping[str, ClouderaFacts]) -> Verdict:
+    hosts, skipped = _inspect(facts), pair.get("skipped") or ()
+    verdict = Verdict([], [])
+    for tie, names in _group(_list_ties_of_agents(hosts)):
+        is_certain = pair["role"] == "agent" and tie["is_its_own"]
+        (verdict.problems if is_certain else verdict.warnings).append(_tied_agent(pair, tie, names))
+    for host in hosts:
+        verdict.warnings.extend(_tied_roles(host))
+        if pair["role"] == "server":
+            verdict.warnings.extend(_stray_roles(host))
+        elif needs_layout.STORES not in skipped:
+            verdict.warnings.extend(_unwatched_stores(pair, host))
+    if len(hosts) == 2:
+        verdict.warnings.extend(_local_data(*hosts))
+    return verdict
+
+
+def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding]:
+    verdict = judge({**pair, "skipped": pair["preflight"].get("skip", ())}, facts)
+    return [*verdict.problems, *verdict.warnings, *_missing_parcels(facts)]
+
+
+def _inspect(facts: Mapping[str, ClouderaFacts]) -> list[Host]:
+    needs = {name: own for name, each in facts.items() if (own := each.get("needs"))}
+    in_use = roles.known(cast(roles.Facts, facts))
+    in_use.update(*(each["layout"]["roles"] for each in needs.values() if "layout" in each))
+    hosts = []
+    for name, own in needs.items():
+        of_peer = next((each for other, each in needs.items() if other != name), None)
+        used = needs_agent.without_unused_directories(own, in_use)
+        hosts.append(Host(name, used, of_peer, time.time()))
+    return hosts
+
+
+# --- data ----------------------------------------------------------------------------------------
+
+
+def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
+    """One finding for all, since they need one line in pillar."""
+    directories = host.needs["directories"]
+    if any(each["error"] for each in directories.values()):
+        return  # a directory that hangs may be a link to the store
+    unwatched = [
+        (role, store["path"])
+        for role, its in sorted(host.layout["roles"].items())
+        for store in its["stores"]
+        if not host.is_mounted_by_cluster(store["path"], store["real"])
+        and not any(_holds(path, each["real"], store) for path, each in directories.items())
+    ]
+    if not unwatched:
+        return
+    places = ", ".join(f"{role} in {path}" for role, path in unwatched)
+    text = (
+        f"roles on {host.name} keep data where cmha doesn't watch, and may begin empty after a "
+        f"failover: {places}"
+    )
+    declared = [path for path, each in directories.items() if each.get("is_declared")]
+    listed = ", ".join(map(_as_yaml, dict.fromkeys([*declared, *(path for _, path in unwatched)])))
+    key = f"cmha:pairs:{pair['pair']}:shared_directories"
+    advice = f"share each store between both hosts, and set {key}: [{listed}]"
+    yield Finding("store-not-watched", WARNING, text, advice, host.name, key, unwatched[0][1])
+
+
+def _holds(path: str, real: str, store: Store) -> bool:
+    """To watch a directory says nothing of another mount below it."""
+    if store["path"] == path:
+        return True
+    return is_within(store["real"], real) and is_within(real, store["mount"])
+
+
+def _as_yaml(path: str) -> str:
+    """Jinja reads a pillar file first, and has to find nothing in a path."""
+    if re.fullmatch(r"[\w/.-]+", path):
+        return path
+    return json.dumps(path, ensure_ascii=False).replace("{", r"\x7b")
+
+
+def _local_data(host: Host, peer: Host) -> Iterator[Finding]:
+    for path in sorted({*host.layout["local_data"], *peer.layout["local_data"]}):
+        if not _is_local_on_both(path, host, peer) or _is_given_up(path, [host, peer]):
+            continue
+        holders = [each.name for each in (host, peer) if path in each.layout["local_data"]]
+        text = (
+            f"{path} has data on {' and '.join(holders)}, and is local on both hosts, so a failover "
+            f"loses {_LOSSES.get(path, 'that data')}"
+        )
+        advice = "copy the data to shared storage while the service is stopped, and mount that on both hosts"
+        yield Finding("data-not-shared", WARNING, text, advice, only_host(holders), subject=path)
+
+
+def _is_local_on_both(path: str, host: Host, peer: Host) -> bool:
+    own, other = (each.usable_directories().get(path) for each in (host, peer))
+    if not own or not other or own["source"] or other["source"]:
+        return False
+    points = [each.layout["local_data"].get(path, "/") for each in (host, peer)]
+    if any(point in disks.OF_THE_SYSTEM for point in points):
+        return True
+    # a mount above the directory may be shared by means that cmha doesn't know
+    inodes = {top["inode"] for each in (own, other) if (top := each.get("entries", {}).get("."))}
+    return len(inodes) > 1 or faults_of_directories.show_the_same(own, other, host.now) is False
+
+
+def _is_given_up(path: str, hosts: Collection[Host]) -> bool:
+    """Whether the roles of a usual directory keep their data elsewhere now."""
+    is_inside = [
+        is_within(store["real"], host.directories[path]["real"])
+        for host in hosts
+        for role, its in host.layout["roles"].items()
+        if role in needs_agent.ROLE_DIRECTORIES.get(path, ())
+        for store in its["stores"]
+    ]
+    return bool(is_inside) and not any(is_inside)
+
+
+def _missing_parcels(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
+    repository = needs_layout.PARCEL_REPOSITORY
+    parcels = {
+        host.name: set(listed)
+        for host in _inspect(facts)
+        if (listed := host.layout["parcels"]) is not None and host.sees(repository)
+    }
+    for host, peer in itertools.permutations(parcels, 2):
+        if missing := sorted(parcels[peer] - parcels[host]):
+            more = f" and {len(missing) - _MOST_NAMED} more" if missing[_MOST_NAMED:] else ""
+            text = (
+                f"{host} lacks parcels that {peer} has, so a server on {host} can't give them to a "
+                f"new host: {', '.join(missing[:_MOST_NAMED])}{more}"
+            )
+            advice = f"copy {repository} from {peer}, or share it and list it in shared_directories"
+            yield Finding("parcels-not-shared", WARNING, text, advice, host, subject=repository)
+
+
+# --- what depends on one host of the server's pair -----------------------------------------------
+
+
+def _list_ties_of_agents(hosts: Iterable[Host]) -> dict[str, Tie | None]:
+    """Without its mount, a host shows another config.ini than the agent would get."""
+    return {each.name: each.layout["agent_tie"] for each in hosts if each.sees(needs_agent.CONFIG)}
+
+
+def _group(ties: Mapping[str, Tie | None]) -> Iterator[tuple[Tie, list[str]]]:
+    """Each tie once, with all who have it."""
+    distinct = {(tie["name"], tie["host"]): tie for tie in ties.values() if tie}
+    for tie in distinct.values():
+        yield tie, sorted(name for name, its in ties.items() if its == tie)
+
+
+def _tied_agent(pair: Pair, tie: Tie, hosts: list[str]) -> Finding:
+    who = "the Management Service" if pair["role"] == "agent" else "the agent there"
+    text = f"server_host on {' and '.join(hosts)} {_describe(tie, who)}"
+    restart = "restart cloudera-scm-agent"
+    if pair["role"] == "agent":
+        restart = f"run {commands.on_pair('restart', pair)} confirm=True"
+    advice = f"set server_host in {needs_agent.CONFIG} to {_name_instead(tie)}, then {restart}"
+    return Finding(
+        "agent-tied-to-host", WARNING, text, advice, only_host(hosts), subject=tie["host"]
+    )
+
+
+def _tied_roles(host: Host) -> Iterator[Finding]:
+    for tie, names in _group({role: its["tie"] for role, its in host.layout["roles"].items()}):
+        text = (
+            f"scm.server.url of {' and '.join(names)} on {host.name} {_describe(tie, 'the role')}"
+        )
+        advice = (
+            f"set Cloudera Manager's Hostname Override to {_name_instead(tie)}, then restart the "
+            "server, and the roles in Cloudera Manager"
+        )
+        yield Finding("role-tied-to-host", WARNING, text, advice, host.name, subject=tie["host"])
+
+
+def _describe(tie: Tie, who: str) -> str:
+    leads = "" if tie["name"] == tie["host"] else f", which leads to {tie['host']}"
+    return f"names {tie['name']}{leads}, so {who} loses the server when that leaves {tie['host']}"
+
+
+def _name_instead(tie: Tie) -> str:
+    return tie["instead"] or "the name of the load balancer or floating IP"
+
+
+def _stray_roles(host: Host) -> Iterator[Finding]:
+    if names := ", ".join(sorted(host.layout["roles"])):
+        text = (
+            f"roles of the Management Service run on {host.name}, and die with that host: {names}"
+        )
+        advice = "move them to the Management Service's pair in Cloudera Manager"
+        yield Finding("role-on-server-host", WARNING, text, advice, host.name)

@@ -1,0 +1,472 @@
+"""What a failover would leave behind, from the files and processes of two hosts to status and preflight."""
+
+# ruff: noqa: F811  (the fixture world)
+import json
+import os
+from functools import partial
+
+import jinja2
+import pytest
+import yaml
+from cloudera_host import AGENT_STATE, CONFIG, MONITOR, SERVER_STATE, world  # noqa: F401
+from pillars import with_
+
+from _cmha.checks import layout
+from _cmha.cloudera import needs_layout, role_settings, server_names
+from _cmha.cloudera.host_files import HostFiles
+
+STORE = "/data/1/hmon"
+PROCESSES = "/var/run/cloudera-scm-agent/process"
+SERVERS = {
+    "hosts": {
+        "cms1.example.com": ["cms1.example.com", "cms1", "198.51.100.11"],
+        "cms2.example.com": ["cms2.example.com", "cms2", "198.51.100.12"],
+    },
+    "following": ["cms", "192.0.2.10"],
+}
+NAMES = """192.0.2.11 cms1.example.com
+192.0.2.12 cms2.example.com
+192.0.2.11 alias
+192.0.2.11 both
+192.0.2.12 both
+192.0.2.10 floating
+192.0.2.2 cms1.balancer.example.com
+127.0.0.1 localhost
+"""
+
+
+def settings(store=STORE, url="http://cms:7180"):
+    values = {
+        "scm.server.password": "s3cret",
+        "firehose.storage.base.directory": store,
+        "scm.server.url": url,
+    }
+    rows = "".join(
+        f"<property>\n<name>{name}</name>\n<value>{value}</value>\n</property>\n"
+        for name, value in values.items()
+    )
+    return f'<?xml version="1.0" encoding="UTF-8"?>\n<configuration>\n{rows}</configuration>\n'
+
+
+def link(host, path, target):
+    host._path(path).parent.mkdir(parents=True, exist_ok=True)
+    host._path(path).symlink_to(host._path(target))
+
+
+def runs(name="cloudera-mgmt-HOSTMONITOR", conf=None, locks=(), variable=f"CONF_DIR={PROCESSES}/"):
+    def change(host, _):
+        host.write("/proc/70/environ", f"{variable}9-{name}\0")
+        host.write("/proc/70/stat", "70 (java) S" + " 1" * 30)
+        if conf:
+            host.write(f"{PROCESSES}/9-{name}/cmon.conf", conf)
+        for number, path in enumerate(locks):
+            host.write(path, "")
+            link(host, f"/proc/70/fd/{number}", path)
+
+    return change
+
+
+def on(names, step, *arguments):
+    """``step`` is a function of a host, or the name of its method."""
+
+    def change(*hosts):
+        for host in (each for name, each in zip("ab", hosts) if name in names):
+            (partial(step, host) if callable(step) else getattr(host, step))(*arguments)
+
+    return change
+
+
+def mount(host, point, kind="nfs4"):
+    host._path(point).mkdir(parents=True, exist_ok=True)
+    written = point.replace(" ", r"\040")
+    host.add("/etc/fstab", f"nas:/x {written} {kind} rw 0 0\n")
+    host.add("/proc/self/mountinfo", f"3 1 0:9 / {written} rw - {kind} nas:/x rw\n")
+
+
+def make_local(host, path):
+    host.unmount(path)
+    host.edit("/etc/fstab", f"nas:{path} ", "#")
+
+
+def pillar(*directories):
+    site = needs_layout.Site(directories, SERVERS, "cms1.example.com")
+    return on("ab", lambda host: host.set(site=site))
+
+
+def warnings(report):
+    return report.get("layout", {}).get("findings", [])
+
+
+def only_warning(report, code):
+    (found,) = warnings(report)
+    assert (found["code"], report["health"], report["fitness"]) == (code, "good", {})
+    assert f"{found['text']}; {found['advice']}" in report["outlook"]
+    return found
+
+
+def assert_silent(report):
+    assert (warnings(report), report["findings"], report["fitness"]) == ([], [], {})
+
+
+def advised(finding):
+    return yaml.safe_load(jinja2.Template(finding["advice"].partition("directories:")[2]).render())
+
+
+MOVED = runs(conf=settings())
+PARTITION = "ts/stream/partitions/stream_2026-01-01T00:00:00.000Z/LOCK"
+
+# --- stores --------------------------------------------------------------------------------------
+
+UNWATCHED = {
+    "by cmon.conf": [MOVED],
+    "by the supervisor's name": [runs(conf=settings(), variable="SUPERVISOR_PROCESS_NAME=")],
+    "by LevelDB": [runs(locks=[f"{STORE}/{PARTITION}", f"{STORE}/unknown/LOCK"])],
+    "by Lucene": [runs("cloudera-mgmt-EVENTSERVER", locks=[f"{STORE}/v3/write.lock"])],
+    "by both": [runs(conf=settings(f"{STORE}/"), locks=[f"{STORE}/unknown/LOCK"])],
+    "behind a link": [on("a", link, STORE, "/srv/x"), runs(conf=settings(), locks=["/srv/x/LOCK"])],
+    "the standby lacks the mount": [MOVED, on("ab", mount, "/data/1"), on("b", "unmount", "/data")],
+    "old data in the usual place": [
+        MOVED,
+        on("ab", make_local, MONITOR),
+        on("a", "write", f"{MONITOR}/old", "x"),
+    ],
+}
+WATCHED = {
+    "the guide's": [runs(conf=settings(MONITOR), locks=[f"{MONITOR}/{PARTITION}"])],
+    "nothing to read": [runs()],
+    "in pillar": [MOVED, on("ab", mount, STORE), pillar(STORE)],
+    "below one in pillar": [MOVED, on("ab", mount, "/data/1"), pillar("/data/1")],
+    "a link to a usual one": [MOVED, on("ab", link, STORE, MONITOR)],
+    "a usual one is a link": [
+        on("ab", make_local, MONITOR),
+        on("ab", "remove", MONITOR),
+        on("ab", mount, STORE),
+        on("ab", link, MONITOR, STORE),
+        runs(locks=[f"{STORE}/{PARTITION}"]),
+    ],
+    "Pacemaker's mount": [MOVED, on("ab", "declare", "Filesystem", {"directory": "/data/1"})],
+    "an earlier process": [
+        runs(conf=settings(MONITOR)),
+        on("ab", "write", f"{PROCESSES}/99-cloudera-mgmt-HOSTMONITOR/cmon.conf", settings()),
+    ],
+    "a role of Hadoop": [runs("yarn-NODEMANAGER", locks=["/data/yarn/LOCK"])],
+    "Activity Monitor": [runs("cloudera-mgmt-ACTIVITYMONITOR", settings())],
+    "other open files": [runs(locks=["/tmp/x/LOCK", "/data/log", "/data/LOCK (deleted)"])],
+    "a lazy unmount": [runs(), on("a", link, "/proc/70/fd/3", f"/{PARTITION}")],
+}
+
+
+@pytest.mark.parametrize("case", UNWATCHED)
+def test_a_moved_store_is_named_with_its_line_for_pillar(world, case):
+    report = world.status("agent", UNWATCHED[case])
+    assert advised(only_warning(report, "store-not-watched")) == [STORE]
+    assert "unmounted" not in report["hosts"]["b"]  # which recover would mount
+
+
+@pytest.mark.parametrize("case", WATCHED)
+def test_a_store_that_is_watched_or_unknown_gets_no_line(world, case):
+    assert_silent(world.status("agent", WATCHED[case]))
+
+
+def test_a_host_without_pillar_discovers_nothing(world):
+    assert_silent(world.status("agent", [MOVED, on("a", lambda host: host.set(site=None))]))
+
+
+def test_a_mount_below_a_watched_directory_is_added_to_what_pillar_has(world):
+    changes = [MOVED, on("ab", mount, "/data"), on("a", mount, STORE), pillar("/data")]
+    found = only_warning(world.status("agent", changes), "store-not-watched")
+    assert advised(found) == ["/data", STORE]
+
+
+def test_the_line_for_pillar_keeps_an_odd_path_as_text(world):
+    path = "/data/a, b: {{ 1 }} #'\"é]"
+    report = world.status("agent", [runs(conf=settings(path))])
+    assert advised(only_warning(report, "store-not-watched")) == [path]
+
+
+@pytest.mark.parametrize(
+    "url", ["https://admin:s3cret@cms1:7183/?p=s3cret", "http://s3cret/x@cms1"]
+)
+def test_no_password_of_a_role_leaves_the_host(world, caplog, url):
+    report = world.status("agent", [pillar(), runs(conf=settings(MONITOR, url))])
+    only_warning(report, "role-tied-to-host")
+    assert "s3cret" not in json.dumps(world.needs) + caplog.text
+
+
+READABLE = {
+    "CRLF and a BOM": settings().replace("\n", "\r\n").encode("utf-8-sig"),
+    "UTF-16": settings().replace("UTF-8", "UTF-16").encode("utf-16"),
+    "blanks": b"\n" + settings(f"\n  /{STORE}/ ").encode(),
+    "CDATA and a comment": settings(f"<!-- /old --><![CDATA[{STORE}]]>").encode(),
+}
+UNREADABLE = {
+    "empty": b"",
+    "cut short": settings().encode()[:-30],
+    "binary": bytes(range(256)),
+    "huge": settings().encode() + b" " * 2**20,
+    "an unknown encoding": settings().replace("UTF-8", "x").encode(),
+    "entities": settings("&a;").replace("?>", '?><!DOCTYPE c [<!ENTITY a "/x">]>').encode(),
+    "no path, no URL": settings("data", "http://[").encode(),
+    "variables": settings("/${base}/x", "{{URL}}").encode(),
+}
+
+
+@pytest.mark.parametrize("case", [*READABLE, *UNREADABLE])
+def test_cmon_conf_is_read_as_xml_or_not_at_all(tmp_path, case):
+    (tmp_path / "cmon.conf").write_bytes({**READABLE, **UNREADABLE}[case])
+    expected = (STORE, "cms") if case in READABLE else (None, None)
+    assert role_settings.read(HostFiles(), str(tmp_path)) == expected
+
+
+def test_a_pipe_is_no_cmon_conf(tmp_path):
+    os.mkfifo(tmp_path / "cmon.conf")
+    assert role_settings.read(HostFiles(), str(tmp_path)) == (None, None)
+
+
+def test_a_look_that_hangs_says_nothing(world, monkeypatch):
+    world.status("agent", [MOVED])
+    host = world.hosts["a"]
+    monkeypatch.setattr(role_settings, "read", lambda *_: host.released.wait() and (None, None))
+    found = needs_layout.gather(
+        HostFiles(str(host.root)), "agent", [], site=host.site, skipped=(), seconds=0.05
+    )
+    assert found["roles"] == {}
+
+
+@pytest.mark.parametrize("kind", ["autofs", "nfs4"])
+def test_discovery_enters_no_automount_and_no_network_mount(world, monkeypatch, kind):
+    world.status("agent", [runs(conf=settings("/a b/hmon")), on("a", mount, "/a b", kind)])
+    host, entered = world.hosts["a"], []
+
+    def watch(usual, path, **options):
+        entered.append(str(path))
+        return usual(path, **options)
+
+    for name in ("stat", "lstat", "scandir"):
+        monkeypatch.setattr(os, name, partial(watch, getattr(os, name)))
+    found = needs_layout.gather(
+        HostFiles(str(host.root)), "agent", ["/a b/hmon"], site=host.site, skipped=(), seconds=60
+    )
+    assert found["roles"]["HOSTMONITOR"]["stores"][0]["mount"] == "/a b"
+    assert [each for each in entered if "a b" in each] == []
+
+
+# --- local data ----------------------------------------------------------------------------------
+
+LOCAL = [on("ab", make_local, MONITOR), on("a", "write", f"{MONITOR}/ts/1.sst", "x")]
+
+
+@pytest.mark.parametrize("holders", ["a", "b", "ab"])
+@pytest.mark.parametrize(
+    ("role", "path", "loss"), [("server", SERVER_STATE, "Auto-TLS"), ("agent", MONITOR, "history")]
+)
+def test_data_that_is_local_on_both_hosts_is_named_with_its_loss(world, role, path, loss, holders):
+    changes = [on("ab", make_local, path), on(holders, "write", f"{path}/x/y", "data")]
+    found = only_warning(world.status(role, changes), "data-not-shared")
+    assert (found["subject"], loss in found["text"]) == (path, True)
+
+
+def test_pillar_alone_doesnt_share_a_store(world):
+    changes = [MOVED, pillar(STORE), on("a", "write", f"{STORE}/x", "data")]
+    assert only_warning(world.status("agent", changes), "data-not-shared")["subject"] == STORE
+
+
+NO_LOSS = {
+    "shared": LOCAL[1:],
+    "empty files": [LOCAL[0], on("a", "write", f"{MONITOR}/ts/LOCK", "")],
+    "a home": [LOCAL[0], on("ab", "write", f"{MONITOR}/.bashrc", "x")],
+    "a mount below": [*LOCAL, on("ab", mount, f"{MONITOR}/ts")],
+    "Pacemaker's mount": [*LOCAL, on("ab", "declare", "Filesystem", {"directory": MONITOR})],
+    "a role that isn't in use": [on("a", "write", "/var/lib/cloudera-scm-navigator/x", "x")],
+    "copies of the agent's files": [on("ab", make_local, AGENT_STATE)],
+    "a peer of an earlier release": [*LOCAL, on("b", "be_old")],
+}
+
+
+@pytest.mark.parametrize("case", NO_LOSS)
+def test_a_directory_that_loses_nothing_gets_no_line(world, case):
+    assert_silent(world.status("agent", NO_LOSS[case]))
+
+
+def test_below_an_unknown_kind_of_mount_the_files_show_whether_it_is_shared(world):
+    changes = [pillar(STORE), on("ab", mount, "/data", "x"), on("ab", "write", f"{STORE}/x", "x")]
+    assert_silent(world.status("server", [*changes, on("ab", make_local, SERVER_STATE)]))
+    only_warning(world.status_after("server", [on("b", "show", "77")]), "data-not-shared")
+
+
+def test_a_missing_mount_is_told_once(world):
+    report = world.status("agent", [on("ab", "unmount", MONITOR), LOCAL[1]])
+    assert (report["findings"][0]["code"], warnings(report)) == ("directory-not-mounted", [])
+
+
+# --- the server's name ---------------------------------------------------------------------------
+
+OWN = ["cms1", "CMS1.example.com.", "198.51.100.11", "192.0.2.11"]
+FOLLOWING = ["cms", "192.0.2.10", "floating", "both", "cms1.balancer.example.com", "localhost", "x"]
+
+
+def naming(world, role, name, *more, skipped=()):
+    changes = [
+        pillar(),
+        on("ab", "add", "/etc/hosts", NAMES),
+        on("ab", "write", CONFIG, f"[General]\nserver_host={name}\n"),
+    ]
+    # nothing may connect to these addresses
+    return world.status(role, [*changes, *more], skipped=["server", *skipped])
+
+
+@pytest.mark.parametrize("name", OWN)
+def test_mgmt_is_poor_with_a_hosts_own_name_and_both_its_hosts_stay_fit(world, name):
+    report = naming(world, "agent", name)
+    (found,) = report["findings"]
+    assert (found["code"], found["subject"]) == ("agent-tied-to-host", "cms1.example.com")
+    assert (report["health"], report["fitness"]) == ("poor", {})
+    assert report["survival"]["a"] == {"takes_over": "b", "why": []}
+
+
+@pytest.mark.parametrize(
+    ("role", "name"), [("agent", "alias"), ("server", "alias"), ("server", "cms1")]
+)
+def test_an_alias_or_an_agent_beside_the_server_only_warns(world, role, name):
+    assert " to cms, " in only_warning(naming(world, role, name), "agent-tied-to-host")["advice"]
+
+
+@pytest.mark.parametrize("role", ["agent", "server"])
+@pytest.mark.parametrize("name", FOLLOWING)
+def test_a_name_that_follows_the_server_gets_no_line(world, role, name):
+    assert_silent(naming(world, role, name))
+
+
+def test_a_hosts_old_name_may_lead_to_the_floating_ip(world):
+    assert_silent(naming(world, "agent", "cms1", on("ab", "add", "/etc/hosts", "192.0.2.10 cms1")))
+
+
+def test_localhost_counts_where_an_agent_runs_beside_the_server(world):
+    agent = on("a", "write", "/proc/8/cmdline", "python\0/opt/cloudera/cm-agent/bin/cm\0agent\0")
+    report = naming(world, "server", "localhost", agent)
+    assert only_warning(report, "agent-tied-to-host")["host"] == "a"
+
+
+def test_a_config_below_a_missing_mount_doesnt_count(world):
+    unmounted = on("ab", "add", "/etc/fstab", "nas:/e /etc/cloudera-scm-agent nfs rw\n")
+    report = naming(world, "agent", "cms1", unmounted)
+    assert {each["code"] for each in report["findings"]} == {"directory-not-mounted"}
+
+
+@pytest.mark.parametrize("name", [*OWN, "alias", *FOLLOWING])
+def test_a_roles_url_warns_if_it_leads_to_one_host(world, name):
+    report = naming(world, "agent", "cms", runs(conf=settings(MONITOR, f"http://{name}:7180")))
+    expected = [] if name in FOLLOWING else ["role-tied-to-host"]
+    assert ([each["code"] for each in warnings(report)], report["health"]) == (expected, "good")
+
+
+def test_pillar_has_the_servers_names(site_model):
+    site = with_("pairs:cms:client_address", "cm:443")
+    address = {"agent": "ocf:heartbeat:IPaddr2", "params": {"ip": "192.0.2.10"}}
+    site["pairs"]["cms"]["pacemaker"] = {"primitives": {"ip": address}}
+    found = server_names.of_site(site_model(site))
+    assert (list(found["hosts"]), found["following"]) == (["cms1", "cms2"], ["cm", "192.0.2.10"])
+
+
+# --- the server's hosts --------------------------------------------------------------------------
+
+
+def test_a_role_beside_the_server_is_named(world):
+    found = only_warning(world.status("server", [MOVED]), "role-on-server-host")
+    assert (found["host"], "HOSTMONITOR" in found["text"]) == ("a", True)
+
+
+@pytest.mark.parametrize("name", ["hdfs-NAMENODE", "cloudera-mgmt-HOSTMONITOR-test-db"])
+def test_hadoop_and_commands_beside_the_server_are_left_alone(world, name):
+    assert_silent(world.status("server", [runs(name)]))
+
+
+def preflight(world, skipped=()):
+    facts = {name: {"needs": each} for name, each in world.needs.items()}
+    found = layout.find_for_preflight({**world.pair, "preflight": {"skip": skipped}}, facts)
+    return [(each.code, each.host) for each in found]
+
+
+REPOSITORY = needs_layout.PARCEL_REPOSITORY
+
+
+def parcel(hosts, name="CDH-7.parcel"):
+    return on(hosts, "write", f"{REPOSITORY}/{name}", "x")
+
+
+@pytest.mark.parametrize(
+    ("changes", "lacking"),
+    [
+        ([parcel("a")], "b"),
+        ([parcel("ab"), parcel("b", "SPARK.parcel")], "a"),
+        ([], ""),
+        ([parcel("ab"), parcel("a", "CDH-7.parcel.torrent"), parcel("a", "X.parcel.part")], ""),
+        ([parcel("a"), on("ab", "declare", "Filesystem", {"directory": REPOSITORY})], ""),
+        ([parcel("a"), on("b", mount, REPOSITORY, "autofs")], ""),
+    ],
+)
+def test_only_preflight_names_a_host_that_lacks_parcels(world, changes, lacking):
+    assert_silent(world.status("server", changes))
+    assert preflight(world) == [("parcels-not-shared", host) for host in lacking]
+
+
+@pytest.mark.parametrize(
+    ("item", "role", "name", "changes"),
+    [
+        ("stores", "agent", "cms", [MOVED]),
+        ("local data", "agent", "cms", LOCAL),
+        ("server name", "agent", "cms1", []),
+        ("server name", "agent", "cms", [runs(conf=settings(MONITOR, "http://cms1"))]),
+        ("stray roles", "server", "cms", [MOVED]),
+        ("parcels", "server", "cms", [parcel("a")]),
+    ],
+)
+def test_each_check_is_skipped_by_its_own_word(world, item, role, name, changes):
+    others = [each for each in needs_layout.ITEMS if each != item]
+    naming(world, role, name, *changes, skipped=others)
+    assert len(preflight(world, others)) == 1
+    assert_silent(world.status_after(role, [], skipped=["server", item]))
+    assert preflight(world, [item]) == []
+
+
+# --- shared_directories --------------------------------------------------------------------------
+
+ODD = "/data/a b;$x"
+FAULTS = {
+    "unmounted": (on("b", "unmount", "/data"), "directory-not-mounted"),
+    "stale": (on("b", lambda host: host.volume(ODD, stale=True)), "mount-hangs"),
+    "read-only": (on("b", lambda host: host.volume(ODD, f_flag=1)), "directory-unusable"),
+    "forbidden": (on("b", "chmod", ODD, 0o555), "directory-unusable"),
+    "full": (on("b", lambda host: host.volume(ODD, f_bavail=0)), "directory-full"),
+    "another export": (on("b", "show", "77"), "mount-source-mismatch"),
+}
+
+
+@pytest.mark.parametrize("role", ["agent", "server"])
+@pytest.mark.parametrize("case", FAULTS)
+def test_a_further_directory_is_checked_as_a_usual_one(world, role, case):
+    change, code = FAULTS[case]
+    assert_silent(world.status(role, [on("ab", mount, ODD), pillar(ODD)]))
+    report = world.status_after(role, [change])
+    found = [each for each in report["fitness"]["b"]["findings"] if each["subject"] == ODD]
+    assert [(each["code"], each["severity"]) for each in found] == [(code, "error")]
+
+
+def test_recover_and_people_get_the_mount_of_a_further_directory_but_of_no_disk(world):
+    fstab = "nas:/x /data/a\\040b;$x nfs rw\n/dev/sdb /lun xfs rw\n"
+    report = world.status("server", [pillar(ODD, "/lun"), on("b", "add", "/etc/fstab", fstab)])
+    found = report["fitness"]["b"]["findings"]
+    assert list(report["hosts"]["b"]["unmounted"]) == [ODD]
+    assert found[0]["advice"].endswith(f"mount '{ODD}'")
+    assert "disk-in-fstab" in [each["code"] for each in found]
+
+
+def test_a_usual_directory_in_pillar_counts_without_its_role(world):
+    path = "/var/lib/cloudera-scm-navigator"
+    report = world.status("agent", [pillar(path), on("ab", mount, path), on("b", "unmount", path)])
+    assert not report["fitness"]["b"]["fit"]
+
+
+def test_a_mistyped_directory_warns(world):
+    report = world.status("agent", [pillar("/dta")])
+    assert (report["health"], sum("/dta" in line for line in report["outlook"])) == ("good", 1)
