@@ -145,33 +145,29 @@ def test_every_key_of_pillar_is_in_the_example(leaves, formula):
 
 KEYS_PAGE = """# The keys of corosync.conf
 
-What pillar may say below `cmha:corosync` (of a node: below `cmha:pairs:PAIR:nodes:NODE`), and which versions
-of Corosync know it. A number there is the first version that does. What an installed Corosync doesn't know is
-refused. A test writes this page: `CMHA_GOLDEN=write`, see `test/unit/project/test_promises.py`.
+Pillar may have these keys below `cmha:corosync`, and those of a node below `cmha:pairs:PAIR:nodes:NODE`. The last
+column has the versions of Corosync that know a key; "2.4.5" means 2.x from that version on. A test writes this
+page: `CMHA_GOLDEN=write`, see `test/unit/project/test_promises.py`.
 """
 
 
 def keys_page(keys):
-    """The page, from the table of keys."""
+    """The page, from the table of keys. Keys with the same values and versions share a row."""
     lines = [KEYS_PAGE]
     for section, table in keys.SECTIONS.items():
-        lines += [
-            f"## {section}",
-            "",
-            "| key | value | 1.x | 2.x | 3.x |",
-            "| --- | --- | --- | --- | --- |",
-        ]
+        rows = {}
         for key, (majors, rule) in table.items():
             since = keys.SINCE.get((section, key), {})
-            known = [since.get(each, "yes") if each in majors else "" for each in (1, 2, 3)]
+            known = ", ".join(since.get(each, f"{each}.x") for each in majors)
             value = (
                 _words(keys, section, key, rule)
                 if isinstance(rule, dict)
                 else rule.replace("count", "number")
             )
-            lines.append(
-                f"| `{key}{'NAME' if key.endswith('_') else ''}` | {value} | {' | '.join(known)} |"
-            )
+            cells = f"{value} | {'all' if known == '1.x, 2.x, 3.x' else known}"
+            rows.setdefault(cells, []).append(f"`{key}{'NAME' if key.endswith('_') else ''}`")
+        lines += [f"## {section}", "", "| keys | value | Corosync |", "| --- | --- | --- |"]
+        lines += [f"| {', '.join(names)} | {cells} |" for cells, names in rows.items()]
         lines.append("")
     return "\n".join(lines)
 
