@@ -1,7 +1,7 @@
 """What the proof that the Hadoop hosts report again costs, with 300 and with 3,000 of them.
 
 The API is a process on loopback. Host and master share this one, without Salt's transport and without the
-pauses between looks. The worst case: a tenth of the hosts stays away, so all ten heartbeats are awaited.
+pauses between looks. A tenth of the hosts stays away. It takes one look before the stop, and two after it.
 """
 
 import contextlib
@@ -63,8 +63,8 @@ class Clock:
     def monotonic(self):
         return self.now
 
-    def sleep(self, seconds):
-        self.now += seconds
+    def sleep(self, _):
+        self.now += managed_hosts.USUAL_WAIT_SECONDS
 
 
 @contextlib.contextmanager

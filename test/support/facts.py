@@ -232,6 +232,8 @@ _ANSWERS = {
             }
         },
         "interval": 15,
+        "knows_interval": True,
+        "mgmt_hosts": ["0b6f"],
         "commands": ["RollingRestart of Cluster 1"],
     },
     "cmha_clients.ask": {"fault": None},

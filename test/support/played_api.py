@@ -59,6 +59,7 @@ class PlayedApi:
     def _get(self, path):
         items = {
             "/hosts?view=full": [self._describe(host) for host in self.reaches],
+            "/cm/service/roles": [{"hostRef": {"hostId": "id-mgmt"}}],
             "/cm/config": [{"name": "HEARTBEAT_INTERVAL", "value": str(self.interval)}],
             "/cm/commands": [{"id": n, "name": name} for n, name in enumerate(self.commands)],
         }.get(path.removeprefix("/api/v19"), [])

@@ -84,6 +84,8 @@ class _Failover(Pair):
         now = self.health() if done["cleared"] and not moves else report
         faults = []
         for _, target in moves:
+            if done["moves"] and self.warn(self.managed.look_before_stop(now, is_way_back=True)):
+                done["overridden"] = self.overridden
             now = proof.move(self, now, target, done["moves"])
             if drill:
                 faults += api_verdict.wait(self, report, target, done["outlook"])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Collection
+from dataclasses import replace
 from typing import Any
 
 from _cmha.checks import managed_hosts as checks
@@ -33,37 +34,45 @@ class Watch:
     """
     Of one command on one pair. It asks nobody unless the pair has the server, and its site ``api``.
 
-    The API's first fault is told, and ends all questions: a refused login may lock the account.
+    Only the API's first fault is told. One that won't pass ends all questions: a refused login may lock the
+    account.
     """
 
     def __init__(self, master: Master, site: str, pair: dict[str, Any]) -> None:
         self._master, self._site, self._pair = master, site, pair
         self._askers: list[str] = list(pair.get("api_hosts") or ())
         self._has_sorted_askers = False
+        self._has_told_fault = False
+        self._counts: list[checks.Count] = []
+        # Where the server was before the stop, and the ids of the hosts that reported, if anybody saw that
         self._origin: str | None = None
-        self._results: list[dict[str, Any]] = []
-        # The ids of the hosts that reported before the stop, if anybody saw that
         self.before: set[str] | None = None
-        # Of hosts that reported before, and haven't come back
-        self.losses: list[Finding] = []
+        self.mgmt_hosts: set[str] = set()
 
     @property
     def is_on(self) -> bool:
         return bool(self._askers)
 
-    def look_before_stop(self, report: Report) -> list[str]:
+    @property
+    def losses(self) -> list[Finding]:
+        """Of hosts that reported before, and haven't come back."""
+        return [each.to_finding() for each in self._counts if each.is_loss]
+
+    def look_before_stop(self, report: Report, *, is_way_back: bool = False) -> list[str]:
         """Notes who reports, and returns warnings. Nobody waits for the API of a server without a page."""
         service = report["service"]
         serving = [node for node in service["seen"] if service["answers"].get(node) is not False]
         if not self.is_on or not serving:
             return []
-        is_hurried = report["health"] == "bad"
         with self._master.printed(self._at("ask Cloudera Manager for its hosts and commands")):
-            seen = self._ask(report["silent"], with_commands=True, is_hurried=is_hurried)
+            seen = self._ask_before_stop(report)
+        self._origin, self.before = serving[0], self.before if is_way_back else None
         if seen["fault"]:
-            self._askers = self._askers if is_hurried and seen["may_pass"] else []
-        else:
-            self._origin, self.before = serving[0], checks.list_reporting(seen)
+            self._askers = self._askers if seen["may_pass"] else []
+            was_told, self._has_told_fault = self._has_told_fault, True
+            return [] if was_told else checks.warn_before_stop(seen)
+        self.before = checks.list_reporting(seen).union(self.before or ())
+        self.mgmt_hosts = set(seen["mgmt_hosts"])
         return checks.warn_before_stop(seen)
 
     def follow(self, node: str, gone: Collection[str]) -> None:
@@ -77,37 +86,42 @@ class Watch:
             raise Interrupted(
                 f"interrupted while waiting for the Hadoop hosts; {self._pair['resource']} runs on {node}"
             ) from None
-        self._origin = node
 
-    def count(self, node: str, gone: Collection[str]) -> None:
+    def count(self, node: str, gone: Collection[str], *, only_if_missing: bool = False) -> None:
         """As ``follow``, by one look."""
-        if self.is_on:
-            with self._master.printed(self._at("ask Cloudera Manager for its hosts")):
-                seen = self._ask(gone)
-            self._note(seen, self._count(seen, checks.list_reporting(seen), node, gone))
+        if not self.is_on:
+            return
+        with self._master.printed(self._at("ask Cloudera Manager for its hosts")):
+            seen = self._ask(gone)
+        count = self._count(seen, checks.list_reporting(seen), node, gone)
+        if count.missing or not only_if_missing:
+            self._note(count, seen["fault"])
 
     def end_drill(self, node: str) -> list[Finding]:
         """What the drill fails for."""
         if self._pair["role"] == "server" and not self._pair.get("api_hosts"):
-            self._results.append(checks.unchecked(node, "pillar has no api"))
+            self._note(checks.Count(node), "pillar has no api")
         return self.losses
 
     def summary(self) -> dict[str, Any]:
         """The key ``managed_hosts`` of a command's outcome."""
-        return {"managed_hosts": self._results} if self._results else {}
+        return {"managed_hosts": [each.to_json() for each in self._counts]} if self._counts else {}
 
     def _wait(self, node: str, gone: Collection[str]) -> None:
         first = seen = self._ask_patiently(gone)
         interval = min(max(first["interval"], 1), api_inventory.LONGEST_INTERVAL)
-        asked = time.monotonic()
-        end = asked + _HEARTBEATS * interval
-        while True:
+        began = asked = time.monotonic()
+        result = checks.Count(node)
+        while not seen["fault"]:
             count = self._count(seen, checks.list_heard_since(first, seen), node, gone)
-            if seen["fault"] or not count.missing or asked >= end:
-                self._note(seen, count)
-                return
+            # until each host has had its turn, it says nothing that one is missing
+            if not count.missing or asked > began + interval:
+                result = count
+            if not count.missing or asked >= began + _HEARTBEATS * interval:
+                break
             time.sleep(interval / _LOOKS_PER_HEARTBEAT)
             asked, seen = time.monotonic(), self._ask_patiently(gone)
+        self._note(result, seen["fault"])
 
     def _count(
         self, seen: Inventory, heard: set[str], node: str, gone: Collection[str]
@@ -115,16 +129,23 @@ class Watch:
         down = [each for each in self._pair["nodes"] if each["id"] in gone]
         expected = checks.select_expected(seen, self.before, down)
         missing = sorted(name for key, name in expected.items() if key not in heard)
-        return checks.Count(node, self._origin, len(expected), missing, self.before is not None)
+        is_sure = self.before is not None
+        is_own_fault = is_sure and node == self._origin
+        return checks.Count(node, len(expected), missing, self._origin, is_sure, is_own_fault)
 
-    def _note(self, seen: Inventory, count: checks.Count) -> None:
-        if seen["fault"]:
+    def _note(self, count: checks.Count, fault: str | None) -> None:
+        if fault:
             self._askers = []
-            self._results.append(checks.unchecked(count.node, seen["fault"]))
-            return
-        self._results.append(count.to_json())
-        if count.finding and count.is_sure:
-            self.losses.append(count.finding)
+        if not (fault and self._has_told_fault):
+            self._counts = checks.with_next(self._counts, replace(count, fault=fault))
+
+    def _ask_before_stop(self, report: Report) -> Inventory:
+        """Without this answer no drill can fail, so a fault that came at once gets a second try."""
+        is_hurried, end = report["health"] == "bad", time.monotonic() + _SECONDS
+        seen = self._ask(report["silent"], with_commands=True, is_hurried=is_hurried)
+        if seen["may_pass"] and not is_hurried and time.monotonic() < end:
+            return self._ask(report["silent"], with_commands=True)
+        return seen
 
     def _ask_patiently(self, gone: Collection[str]) -> Inventory:
         end = time.monotonic() + max(_PATIENCE_SECONDS, self._pair["timeouts"].get("clients", 0))

@@ -96,7 +96,8 @@ class _Patch(Stepwise):
 
     def _patch_pair(self) -> str:
         self._tell_of_other_run()
-        report = self._catch_up() if self.confirm and self.progress.saved else self._status()
+        is_continued = self.confirm and self.progress.saved
+        report = self._catch_up() if is_continued else self._status()
         active, out = self.active_node(report), self._out(report)
         # a standby with a crash loop would get the service, and the only sound host would then be out
         self._old_loops = {
@@ -134,6 +135,8 @@ class _Patch(Stepwise):
             if self.confirm:
                 self._move(report, active, origin)
                 active = origin
+        if is_continued and not self.managed.summary():  # an earlier run has moved the server
+            self.managed.count(active, gone=())
         if self.confirm:
             self.path.unlink(missing_ok=True)
         return self._sum_up(active)

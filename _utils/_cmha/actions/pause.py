@@ -82,7 +82,8 @@ class _Pause(Stepwise):
             self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
         if stop:
             if self.confirm and self.managed.before is not None:
-                known_pause.save_hosts(*self.memory, self.managed.before)
+                # the Management Service may be paused too, and is resumed after the server
+                known_pause.save_hosts(*self.memory, self.managed.before - self.managed.mgmt_hosts)
             roles = ", with its roles" if self.pair["role"] == "agent" else ""
             try:
                 self.take(f"stop {self.resource}{roles}", hosts, lambda: _stop(self, hosts))
@@ -221,8 +222,10 @@ class _Resume(Stepwise):
         before = proven.report["service"]["seen"]
         try:
             node = self.wait_for_service(proven, host)
+            # in an upgrade, a person starts the server that the pause has stopped
+            is_restarted = not before or self.managed.before is not None
             # Pacemaker starts a stopped service on either host
-            proven.demand(node, is_restarted=not before, way_back=proven.move_back)
+            proven.demand(node, is_restarted=is_restarted, way_back=proven.move_back)
         except HostError as error:
             raise error.retold(f"the pause has ended, but {error}") from None
         if before and [node] != before and not self.force:

@@ -136,7 +136,7 @@ class _Recover(Recovering):
             self._record_return(used)
 
     def ask_api(self, confirm: bool) -> None:
-        """After all repairs. A pair that has nothing to repair, and no new server, isn't asked."""
+        """After all repairs. A pair that has nothing to repair, and no new server, gets no good news."""
         if not self._hadoop.is_on:
             return
         service, gone = self.report["service"], self.report["silent"]
@@ -147,8 +147,9 @@ class _Recover(Recovering):
         elif self.seen.is_served and len(service["nodes"]) == 1:
             if confirm and is_new:
                 self._hadoop.follow(service["nodes"][0], gone)
-            elif is_new or self.taken or self.report["findings"]:
-                self._hadoop.count(service["nodes"][0], gone)
+            else:
+                is_idle = not (is_new or self.taken or self.report["findings"])
+                self._hadoop.count(service["nodes"][0], gone, only_if_missing=is_idle)
 
     def _warn_of_commands(self) -> None:
         self._api_warnings += self.warn(self._hadoop.look_before_stop(self.report))

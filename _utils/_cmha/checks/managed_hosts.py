@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from _cmha.cloudera.api_inventory import Host, Inventory
@@ -17,41 +17,51 @@ _SLACK_SECONDS = 2
 
 @dataclass(frozen=True)
 class Count:
-    """After one start of the server. ``is_sure``: each host that is ``expected`` has reported before."""
+    """After one start of the server, on ``node``."""
 
     node: str
-    origin: str | None
-    expected: int
-    missing: list[str]
-    is_sure: bool
+    expected: int = 0
+    missing: Sequence[str] = ()
+    # Where the server was before
+    origin: str | None = None
+    # Each host that is expected has reported before
+    is_sure: bool = False
+    # The missing hosts don't report where they did before either
+    is_own_fault: bool = False
+    # Why the check has no result
+    fault: str | None = None
 
     @property
-    def finding(self) -> Finding | None:
-        if not self.missing:
-            return None
-        text = f"{self._tell_numbers()}; not: {_list_some(self.missing)}"
-        return Finding(
-            "hosts-not-reporting",
-            ERROR,
-            text,
-            self._tell_cause(),
-            subject=self.node,
-            separator=". ",
-        )
+    def is_loss(self) -> bool:
+        return bool(self.missing) and self.is_sure and not self.fault
+
+    def to_finding(self) -> Finding:
+        text, cause = self._tell_numbers(), self._tell_cause()
+        return Finding("hosts-not-reporting", ERROR, text, cause, subject=self.node, separator=". ")
 
     def to_json(self) -> dict[str, Any]:
-        line = str(self.finding or self._tell_numbers())
-        return {"node": self.node, "expected": self.expected, "missing": self.missing, "line": line}
+        if self.fault or not self.expected:
+            line = (
+                f"cmha hasn't checked the Hadoop hosts: {self.fault or 'none has reported before'}"
+            )
+            line += f". The last look found: {self._tell_numbers()}" if self.missing else ""
+            return {"node": self.node, "expected": None, "missing": [], "line": line}
+        line = self.to_finding().line if self.missing else self._tell_numbers()
+        return {
+            "node": self.node,
+            "expected": self.expected,
+            "missing": list(self.missing),
+            "line": line,
+        }
 
     def _tell_numbers(self) -> str:
-        if not self.expected:
-            return f"Cloudera Manager knows no Hadoop host that should report to {self.node}"
-        return f"{self.expected - len(self.missing)} of {self.expected} hosts report to {self.node}"
+        text = f"{self.expected - len(self.missing)} of {self.expected} hosts report to {self.node}"
+        return f"{text}; not: {_list_some(self.missing)}" if self.missing else text
 
     def _tell_cause(self) -> str:
-        doubt = "" if self.is_sure else "They may have been silent before. "
-        if self.is_sure and self.origin == self.node:
+        if self.is_own_fault:
             return "Likely their agents have stopped or hang: see /var/log/cloudera-scm-agent there"
+        doubt = "" if self.is_sure else "They may have been silent before. "
         other = self.origin if self.origin not in (None, self.node) else "the other CMS host"
         obstacle = "a firewall"
         if len(self.missing) == self.expected:
@@ -62,15 +72,17 @@ class Count:
         )
 
 
-def unchecked(node: str, why: str) -> dict[str, Any]:
-    """In place of ``Count.to_json``."""
-    line = f"cmha hasn't checked the Hadoop hosts: {why}"
-    return {"node": node, "expected": None, "missing": [], "line": line}
+def with_next(counts: list[Count], new: Count) -> list[Count]:
+    """Who is missing at both servers isn't tied to either."""
+    if not counts or not new.is_loss or not set(new.missing) <= set(counts[-1].missing):
+        return [*counts, new]
+    last = replace(counts[-1], is_own_fault=new.missing == counts[-1].missing)
+    return [*counts[:-1], last, replace(new, is_own_fault=True)]
 
 
 def list_reporting(seen: Inventory) -> set[str]:
-    """The ids of the hosts that have missed one heartbeat at most."""
-    longest = 2 * seen["interval"] + _SLACK_SECONDS
+    """The ids of the hosts that have missed one heartbeat at most. An unknown interval may be long."""
+    longest = (2 if seen["knows_interval"] else 5) * seen["interval"] + _SLACK_SECONDS
     return {
         key
         for key, host in seen["hosts"].items()
@@ -111,7 +123,7 @@ def warn_before_stop(seen: Inventory) -> list[str]:
         )
     if seen["fault"]:
         lines.append(
-            f"warning: cmha can't check the Hadoop hosts and running commands: {seen['fault']}"
+            f"warning: cmha can't see the Hadoop hosts and running commands before the stop: {seen['fault']}"
         )
     elif seen["commands_fault"]:
         lines.append(f"warning: cmha can't list all running commands: {seen['commands_fault']}")

@@ -59,7 +59,7 @@ class PassingFault(Fault):
     """To ask again may help, and locks no account."""
 
 
-class _RefusedLogin(Fault):
+class RefusedLogin(Fault):
     """To ask again may lock the account."""
 
 
@@ -97,7 +97,7 @@ def ask(login: Login, seconds: float) -> ApiAnswer:
 
     def answer() -> ApiAnswer:
         found = attempt(lambda: _ask(Client(login, seconds + 1)))
-        if isinstance(found, _RefusedLogin):
+        if isinstance(found, RefusedLogin):
             account.note_refusal(str(found))
         if isinstance(found, Fault):
             return unknown(found)
@@ -218,7 +218,7 @@ class Client:
         if status == http.HTTPStatus.OK:
             return
         if status == http.HTTPStatus.UNAUTHORIZED:
-            raise _RefusedLogin(
+            raise RefusedLogin(
                 f"refuses the login of {user}; check api:username and api:password in pillar"
             )
         if status == http.HTTPStatus.FORBIDDEN:

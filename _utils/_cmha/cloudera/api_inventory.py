@@ -2,7 +2,6 @@
 
 # No postponed annotations: the master checks answers against these types
 
-import contextlib
 import json
 import time
 import urllib.parse
@@ -31,7 +30,9 @@ class Inventory(TypedDict):
     may_pass: bool  # to ask again may end the fault, and locks no account
     is_unreached: bool  # the API is out of this host's reach, and another host may try
     hosts: dict[str, Host]  # by id, without the decommissioned ones
+    mgmt_hosts: list[str]  # the ids of those with a role of the Management Service
     interval: int
+    knows_interval: bool  # else it is the usual one
     commands: list[str]
     commands_fault: Optional[str]  # why there may be more
 
@@ -42,7 +43,9 @@ def unknown(fault: Optional[str] = None) -> Inventory:
         "may_pass": False,
         "is_unreached": False,
         "hosts": {},
+        "mgmt_hosts": [],
         "interval": USUAL_INTERVAL,
+        "knows_interval": False,
         "commands": [],
         "commands_fault": None,
     }
@@ -57,6 +60,7 @@ def ask(login: api.Login, seconds: float, with_commands: bool) -> Inventory:
         api.account_of(login).note_success()
         parts = {
             "hosts": lambda: api.attempt(reader.read_hosts),
+            "mgmt": lambda: api.attempt(reader.read_mgmt_hosts),
             "interval": lambda: api.attempt(reader.read_interval),
             "commands": lambda: api.attempt(reader.read_commands) if with_commands else None,
         }
@@ -67,7 +71,9 @@ def ask(login: api.Login, seconds: float, with_commands: bool) -> Inventory:
         "may_pass": isinstance(fault, api.PassingFault),
         "is_unreached": fault is not late and not reader.is_reached,
         "hosts": reader.hosts,
+        "mgmt_hosts": reader.mgmt_hosts,
         "interval": reader.interval,
+        "knows_interval": reader.knows_interval,
         "commands": list(reader.commands.values()),
         "commands_fault": commands_fault.describe(login) if commands_fault else None,
     }
@@ -79,7 +85,9 @@ class _Reader:
         self._client = api.Client(login, seconds, _MOST_BYTES)
         self.hosts: dict[str, Host] = {}
         self.commands: dict[object, str] = {}
-        self.interval = USUAL_INTERVAL
+        self.mgmt_hosts: list[str] = []
+        self.interval, self.knows_interval = USUAL_INTERVAL, False
+        self._skipped: list[api.Fault] = []
 
     @property
     def is_reached(self) -> bool:
@@ -98,38 +106,52 @@ class _Reader:
             if each.get("commissionState") != "DECOMMISSIONED"
         }
 
+    def read_mgmt_hosts(self) -> None:
+        roles = self._list("/cm/service/roles")
+        self.mgmt_hosts = sorted({_name(each["hostRef"]["hostId"]) for each in roles})
+
     def read_interval(self) -> None:
         for each in self._list("/cm/config"):
             if each["name"].upper() == "HEARTBEAT_INTERVAL" and int(each["value"]) > 0:
                 self.interval = min(int(each["value"]), LONGEST_INTERVAL)
+        self.knows_interval = True
 
     def read_commands(self) -> None:
         """A command may show on several levels, and has its parts on those below."""
         seen = set()
         for path, place in self._levels():
-            for each in self._list(f"{path}/commands"):
+            for each in self._list_or_skip(f"{path}/commands"):
                 is_part = (each.get("parent") or {}).get("id") in seen
                 seen.add(each["id"])
                 if not is_part and each.get("active") is not False:
                     self.commands.setdefault(each["id"], f"{_name(each['name'])}{place}")
+        if self._skipped:
+            raise self._skipped[0]
 
     def _levels(self) -> Iterator[tuple[str, str]]:
         """Each path that has commands, and words for it. Roles are left out: there are thousands."""
         yield "/cm", ""
-        for cluster in self._list("/clusters?clusterType=any"):
+        for cluster in self._list_or_skip("/clusters?clusterType=any"):
             path = f"/clusters/{urllib.parse.quote(cluster['name'], safe='')}"
             name = _name(cluster.get("displayName") or cluster["name"])
             yield path, f" of {name}"
-            for service in self._list(f"{path}/services"):
+            for service in self._list_or_skip(f"{path}/services"):
                 below = f"{path}/services/{urllib.parse.quote(service['name'], safe='')}"
                 yield below, f" of {_name(service['name'])} in {name}"
         yield "/cm/service", " of the Management Service"
 
     def _list(self, path: str) -> list[Any]:
-        """A site needn't have a Management Service, and a service may have gone meanwhile."""
-        with contextlib.suppress(api.NotFound):
-            return _items(self._client.get(f"/api/{self._version}{path}")[0])
-        return []
+        return _items(self._client.get(f"/api/{self._version}{path}")[0])
+
+    def _list_or_skip(self, path: str) -> list[Any]:
+        """404 is no fault: a site needn't have a Management Service."""
+        found = api.attempt(lambda: self._list(path))
+        if isinstance(found, api.RefusedLogin):
+            raise found
+        if isinstance(found, api.Fault):
+            self._skipped += [] if isinstance(found, api.NotFound) else [found]
+            return []
+        return found
 
 
 def _items(body: bytes) -> list[Any]:

@@ -593,7 +593,8 @@ def test_missing_hosts_stop_a_patch_before_the_second_host(patch, cm, pair):
     done = patch()
     assert (done.did, done.codes) == (f"{STANDBY}, move-to h2", ["hosts-not-reporting"])
     assert done.error.endswith(AGAIN)
-    assert patch().did == ACTIVE
+    again = patch()
+    assert (again.did, counts(vars(again))) == (ACTIVE, [("cms2", 3, ["worker2"])])
 
 
 def test_a_patch_names_running_commands_once_and_counts_after_each_move(patch, cm):

@@ -161,10 +161,27 @@ def test_only_hosts_count_that_reported_before_and_are_still_there(run, cm, pair
     assert (done["error"], counts(done)) == (None, [("cms2", 2, []), ("cms1", 2, [])])
 
 
+def test_the_way_back_of_a_drill_has_a_look_of_its_own(run, cm, pair):
+    cm.reaches["worker4"] = ["cms2"]
+    just_before(pair, "cmha_move.move", lambda: cm.commands.append("RollingRestart"))
+    done = run("drill")
+    assert counts(done) == [("cms2", 3, []), ("cms1", 4, ["worker4"])]
+    assert "worker4" in done["error"] and lines_with("RollingRestart", done)
+
+
+def test_a_host_that_reports_to_neither_server_has_a_fault_of_its_own(run, cm):
+    cm.reaches["worker2"] = []
+    done = run("drill")
+    assert (len(lines_with("agents have stopped", done)), lines_with("server_host", done)) == (
+        1,
+        [],
+    )
+
+
 def test_a_server_that_tells_no_heartbeats_fails_no_drill(run, cm):
     cm.heard.clear()
     done = run("drill")
-    assert (done["error"], counts(done)[0], cm.now) == (None, ("cms2", 0, []), 0)
+    assert (done["error"], counts(done)[0], cm.now) == (None, ("cms2", None, []), 0)
 
 
 @pytest.mark.parametrize(
@@ -207,13 +224,15 @@ def test_ctrl_c_in_the_wait_keeps_the_move_in_the_report(run, cm):
     assert ([each.code for each in done["findings"]], len(done["moves"])) == (["interrupted"], 1)
 
 
-def test_resume_counts_the_hosts_that_reported_before_the_pause(run, cm, pair):
+@pytest.mark.parametrize("server", ["stopped", "running"])
+def test_resume_counts_the_hosts_that_reported_before_the_pause(run, cm, pair, server):
     def end(_):
         pair.maintenance, pair.services["h1"] = {"on": False, "ours": False}, "running"
 
-    cm.reaches["never"] = []
+    cm.reaches.update(never=[], mgmt=[])
+    cm.heard["mgmt"] = cm.heard["worker1"]  # its pair was paused a moment ago
     run("pause")
-    pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, "stopped"
+    pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, server
     pair.answers.update({"cmha_pause.end": end, "crm.plan": {"effects": []}})
     cm.reaches["worker2"] = []
     done = run("resume")
@@ -241,10 +260,26 @@ def test_a_rejoin_asks_only_if_it_draws_the_server(run, cm, pair, moves):
 
 @pytest.mark.parametrize("name", STOPPING)
 @pytest.mark.parametrize("fault", [REFUSED, DOWN])
-def test_a_fault_of_the_api_costs_one_line_and_one_login(run, cm, name, fault):
+def test_a_fault_of_the_api_costs_one_line_and_a_refusal_one_login(run, cm, name, fault):
     cm.faults = dict.fromkeys(BOTH, fault)
     done = run(name)
-    assert (done["error"], len(lines_with(str(fault), done)), len(cm.askers)) == (None, 1, 1)
+    assert (done["error"], len(lines_with(str(fault), done))) == (None, 1)
+    assert (len(cm.askers) == 1) == (fault is REFUSED)
+
+
+@pytest.mark.parametrize(("faults", "fails"), [(1, True), (2, False)])
+def test_a_passing_fault_before_the_stop_does_not_end_the_proof(run, cm, pair, faults, fails):
+    cm.faults["cms1"], cm.reaches["worker2"] = DOWN, ["cms1"]
+    just_before(pair, FUNCTION, lambda: len(cm.askers) >= faults and cm.faults.clear())
+    done = run("drill")
+    assert (counts(done)[0], bool(done["error"])) == (("cms2", 3, ["worker2"]), fails)
+
+
+def test_a_late_fault_tells_who_was_missing_until_then(run, cm, pair):
+    cm.reaches["worker2"] = ["cms1"]
+    just_before(pair, FUNCTION, lambda: cm.now > 100 and cm.faults.update(cms2=DOWN))
+    done = run("drill")
+    assert (done["error"], len(lines_with("worker2", done))) == (None, 1)
 
 
 @pytest.mark.parametrize(("fault", "waited"), [(REFUSED, 0), (DOWN, 32)])

@@ -53,8 +53,13 @@ def test_a_fault_of_the_api_is_no_failure(played, cm):
     assert (done.code, str(done.pairs).count("is late")) == (0, 1)
 
 
-def test_neither_status_nor_the_recovery_of_a_healthy_site_fetches_the_list(played, cm):
-    assert (played.after().recover().code, cm.askers) == (0, [])
+def test_a_good_pair_gets_a_line_only_for_silent_hosts(played, cm):
+    assert counts(played.after().recover().pairs["cms"]) == []
+    del cm.heard["worker2"]
+    assert counts(played.recover().pairs["cms"]) == [("cms1", 3, ["worker2"])]
+
+
+def test_status_does_not_fetch_the_list(played, cm):
     played.after(active=CRASH).reports()
     assert cm.askers == []
 

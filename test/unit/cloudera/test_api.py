@@ -427,6 +427,24 @@ def test_an_answer_that_trickles_is_late_and_a_closed_port_unreached(inventory):
     assert (found["fault"].endswith("within 0.2 s"), found["is_unreached"]) == (True, False)
 
 
+@pytest.mark.parametrize(("is_refused", "reporting"), [(True, 2), (False, 1)])
+def test_an_interval_that_cannot_be_read_may_be_longer(
+    stand_in, serve, inventory, is_refused, reporting
+):
+    stand_in.beats({AGENT: 40})
+    url, _ = serve(lambda path: is_refused and path.endswith("/config") and (403, "", {}))
+    assert len(list_reporting(inventory(url))) == reporting
+
+
+def test_a_service_that_refuses_hides_no_commands_of_others(serve, inventory):
+    url, _ = serve(lambda path: "/hdfs/" in path and (403, "", {}))
+    found = inventory(url, commands={"/clusters/Cluster 1/services/yarn": ["A"]})
+    assert (found["commands"], "403" in found["commands_fault"]) == (
+        ["A of yarn in Cluster 1"],
+        True,
+    )
+
+
 def test_names_stay_short_text(serve, inventory):
     name = "a\n\x1b[2J{{ 1 }}\ud800" + "x" * 1000
     url, _ = serve(lambda path: "/hosts" in path and items({"hostId": "a", "hostname": name}))
