@@ -23,7 +23,15 @@ from day_two import (
 from guide import wait_for
 from labs import CMS, booted_pair
 from recovering import server_pid
-from starts_by_hand import GUARD, is_allowed, is_refused, nothing_runs_on, show, wait_for_reason
+from starts_by_hand import (
+    GUARD,
+    is_allowed,
+    is_refused,
+    nothing_runs_on,
+    resume_on,
+    show,
+    wait_for_reason,
+)
 
 pytestmark = pytest.mark.lab
 
@@ -97,7 +105,7 @@ def test_of_two_hosts_that_ask_at_once_in_a_pause_one_starts(lab):
         answers = list(pool.map(lambda host: is_allowed(lab, host), CMS))
     assert sorted(answers) == [False, True]
     served(lab, CMS[answers.index(True)])
-    assert acted(lab, "resume", "cms")[0] == 0
+    resume_on(lab, CMS[answers.index(True)])
 
 
 def test_after_failed_starts_on_both_hosts_one_may_start(lab):

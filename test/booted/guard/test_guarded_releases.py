@@ -7,7 +7,14 @@ from day_two import acted, active_node, at_rest, peer, served
 from guide import AGENT_FILE
 from labs import CMS, HOSTS, booted, own_name
 from mgmt_hosts import processes, wait_for_roles
-from starts_by_hand import is_allowed, is_refused, nothing_runs_on, service_of, wait_for_reason
+from starts_by_hand import (
+    is_allowed,
+    is_refused,
+    nothing_runs_on,
+    resume_on,
+    service_of,
+    wait_for_reason,
+)
 
 pytestmark = pytest.mark.lab
 
@@ -70,7 +77,7 @@ def test_roles_that_outlive_their_agent_in_a_pause_keep_the_peer_from_starting(l
     lab.on(active, AGENT_FILE, "stop")
     assert is_allowed(lab, peer(active))
     wait_for_roles(lab, peer(active))
-    assert acted(lab, "resume", "mgmt")[0] == 0
+    resume_on(lab, peer(active))
 
 
 @pytest.fixture(scope="module")
