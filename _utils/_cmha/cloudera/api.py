@@ -28,7 +28,7 @@ from _cmha.util.deadline import call_within
 from _cmha.util.host_facts import ApiAnswer, ApiRole
 
 _HOST = HostFiles()
-_MOST_BYTES = 2**20
+_MOST_BYTES, _PIECE_BYTES = 2**20, 2**16
 _WORD = re.compile(r"[A-Z][A-Z0-9_]{0,79}")
 _ORIGIN = re.compile(r"https?://[\w.\[\]:-]{1,260}(?=/|$)", re.ASCII)
 _NOT_THE_API = "doesn't answer as Cloudera Manager does; check api:url in pillar"
@@ -198,7 +198,7 @@ class Client:
                 connection.request("GET", path, headers=headers)
                 self.has_connected = True
                 response = connection.getresponse()
-                return response, response.read(self._most_bytes)
+                return response, _read(response, self._most_bytes)
         except ssl.SSLCertVerificationError as error:
             why = error.verify_message.rstrip(".")
             raise Fault(
@@ -231,6 +231,14 @@ class Client:
             raise Fault(f"redirects{where}, and cmha doesn't follow; correct api:url in pillar")
         kind = NotFound if status == http.HTTPStatus.NOT_FOUND else PassingFault
         raise kind(f"answers with the status {status}")
+
+
+def _read(response: http.client.HTTPResponse, most_bytes: int) -> bytes:
+    """In pieces: where the length isn't told, one read would reserve the whole limit."""
+    body = bytearray()
+    while piece := response.read(min(_PIECE_BYTES, most_bytes - len(body))):
+        body += piece
+    return bytes(body)
 
 
 def _tls_context(ca_file: str | None) -> ssl.SSLContext:
