@@ -63,5 +63,6 @@ def test_after_a_crash_recover_names_the_silent_host(lab, workers):
     at_rest(lab, peer(here))
     code, printed = lab.typed("cmha.recover", "confirm=True")
     assert code == 0, printed
-    assert f"2 of 3 hosts report to {peer(here)}; not: worker2. " in printed
+    # the server also knows MGMT's host, which this lab lacks
+    assert f"2 of 4 hosts report to {peer(here)}; not: mgmt.example.com, worker2. " in printed
     nobody_can_read(lab, PASSWORD, CMS, "/etc")
