@@ -104,7 +104,8 @@ def host(request, minion_opts, tmp_path, monkeypatch):
 @pytest.mark.parametrize("host", ["4"], indirect=True)
 def test_a_further_directory_of_pillar_is_mounted_too(host):
     store = f"{host.root}/data/1/hmon"
-    host.apply(site=with_("pairs:mgmt:shared_directories", [store]))
+    usual = f"{host.root}/var/lib/cloudera-scm-navigator"
+    host.apply(site=with_("pairs:mgmt:shared_directories", [store, usual]))
     assert host.calls()[7:] == [f"mount {store}"]
 
 

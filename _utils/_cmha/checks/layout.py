@@ -55,7 +55,7 @@ def judge(pair: Pair, facts: Mapping[str, ClouderaFacts]) -> Verdict:
             verdict.warnings.extend(_stray_roles(host))
         elif needs_layout.STORES not in skipped:
             verdict.warnings.extend(_unwatched_stores(pair, host))
-    if len(hosts) == 2:
+    if len(hosts) == 2 and all("layout" in each.needs for each in hosts):
         verdict.warnings.extend(_local_data(*hosts))
     return verdict
 
@@ -102,7 +102,10 @@ def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
     declared = [path for path, each in directories.items() if each.get("is_declared")]
     listed = ", ".join(map(_as_yaml, dict.fromkeys([*declared, *(path for _, path in unwatched)])))
     key = f"cmha:pairs:{pair['pair']}:shared_directories"
-    advice = f"share each store between both hosts, and set {key}: [{listed}]"
+    advice = (
+        "check each path in the role's configuration, copy a local store to shared storage while the "
+        f"role is stopped, mount that on both hosts, and set {key}: [{listed}]"
+    )
     yield Finding("store-not-watched", WARNING, text, advice, host.name, key, unwatched[0][1])
 
 
@@ -127,15 +130,31 @@ def _local_data(host: Host, peer: Host) -> Iterator[Finding]:
         holders = [each.name for each in (host, peer) if path in each.layout["local_data"]]
         text = (
             f"{path} has data on {' and '.join(holders)}, and is local on both hosts, so a failover "
-            f"loses {_LOSSES.get(path, 'that data')}"
+            f"loses {_name_loss(path, [host, peer])}"
         )
         advice = "copy the data to shared storage while the service is stopped, and mount that on both hosts"
         yield Finding("data-not-shared", WARNING, text, advice, only_host(holders), subject=path)
 
 
+def _name_loss(path: str, hosts: Collection[Host]) -> str:
+    inside = " and ".join(sorted(_find_roles_inside(path, hosts)))
+    return _LOSSES.get(path, f"the data of {inside}" if inside else "that data")
+
+
+def _find_roles_inside(path: str, hosts: Collection[Host]) -> set[str]:
+    return {
+        role
+        for host in hosts
+        for role, its in host.layout["roles"].items()
+        if any(is_within(each["real"], host.directories[path]["real"]) for each in its["stores"])
+    }
+
+
 def _is_local_on_both(path: str, host: Host, peer: Host) -> bool:
     own, other = (each.usable_directories().get(path) for each in (host, peer))
-    if not own or not other or own["source"] or other["source"]:
+    if not own or not other:
+        return False
+    if any(each["source"] and not each.get("disk") for each in (own, other)):
         return False
     points = [each.layout["local_data"].get(path, "/") for each in (host, peer)]
     if any(point in disks.OF_THE_SYSTEM for point in points):
@@ -147,14 +166,9 @@ def _is_local_on_both(path: str, host: Host, peer: Host) -> bool:
 
 def _is_given_up(path: str, hosts: Collection[Host]) -> bool:
     """Whether the roles of a usual directory keep their data elsewhere now."""
-    is_inside = [
-        is_within(store["real"], host.directories[path]["real"])
-        for host in hosts
-        for role, its in host.layout["roles"].items()
-        if role in needs_agent.ROLE_DIRECTORIES.get(path, ())
-        for store in its["stores"]
-    ]
-    return bool(is_inside) and not any(is_inside)
+    known = {role for host in hosts for role, its in host.layout["roles"].items() if its["stores"]}
+    are_known = bool(known.intersection(needs_agent.ROLE_DIRECTORIES.get(path, ())))
+    return are_known and not _find_roles_inside(path, hosts)
 
 
 def _missing_parcels(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
@@ -197,6 +211,8 @@ def _tied_agent(pair: Pair, tie: Tie, hosts: list[str]) -> Finding:
     if pair["role"] == "agent":
         restart = f"run {commands.on_pair('restart', pair)} confirm=True"
     advice = f"set server_host in {needs_agent.CONFIG} to {_name_instead(tie)}, then {restart}"
+    if not tie["instead"]:
+        advice += f". If {tie['name']} is that name, make it the server's client_address in pillar"
     return Finding(
         "agent-tied-to-host", WARNING, text, advice, only_host(hosts), subject=tie["host"]
     )

@@ -11,6 +11,7 @@ from _cmha.cloudera.inspected_host import Fault, Host
 from _cmha.util.host_facts import Directory, Disk, Mount
 from _cmha.util.ip_addresses import is_address
 
+_USERS = (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES)
 _MIB = 1024 * 1024
 _FULL_BYTES, _LOW_BYTES = 64 * 1024, 100 * _MIB
 # An NFS client may show an older state for a minute, and clocks differ
@@ -20,7 +21,8 @@ _WITH_STABLE_INODES = ("nfs", "fuse.glusterfs", "ceph", "gfs2", "ocfs2", "gpfs",
 _OF_DISKS = ("ext", "xfs", "btrfs", "zfs", "jfs", "reiserfs", "f2fs", "fuseblk")
 _FOR_A_DISK = (
     "never mount one disk on both hosts, which destroys its files. Let a Filesystem resource of "
-    "Pacemaker mount the disk, with noauto in /etc/fstab, or share the directory by NFS"
+    "Pacemaker mount the disk, with noauto in /etc/fstab, or share the directory by NFS. "
+    "Two separate disks share nothing"
 )
 
 
@@ -77,9 +79,12 @@ def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
             text = (
                 f"{path} is local on {host.name}, and mounted from {_source(mount)} on {peer.name}"
             )
-            advice = _unless_disk(
-                f"add that mount to /etc/fstab on {host.name}, and mount it", other
-            )
+            advice = f"add that mount to /etc/fstab on {host.name}, and mount it"
+            if path in host.layout["local_data"]:
+                advice += (
+                    ". That hides the local data: to keep it, first stop the service, and copy it"
+                )
+            advice = _unless_disk(advice, other)
             yield Fault(path, text, advice, bool(show_the_same(own, other, host.now)))
 
 
@@ -150,9 +155,12 @@ def read_only(host: Host) -> Iterator[Fault]:
 
 def is_users(path: str, is_declared: bool | None) -> bool:
     """Whether Cloudera Manager's user has to write there."""
-    if is_declared:
-        return path not in needs_agent.OWN_DIRECTORIES
-    return path in (needs_server.DIRECTORY, *needs_agent.ROLE_DIRECTORIES)
+    return path not in needs_agent.OWN_DIRECTORIES if is_declared else path in _USERS
+
+
+def may_be_unwritable(path: str, owner: int | None) -> bool:
+    """One of pillar's that belongs to root may be a mount point above a store, or only be read."""
+    return owner == 0 and path not in _USERS
 
 
 def forbidden(host: Host) -> Iterator[Fault]:
@@ -169,7 +177,8 @@ def forbidden(host: Host) -> Iterator[Fault]:
 def forbidden_on_mount(host: Host) -> Iterator[Fault]:
     """A service that runs has its files open, and says nothing of the next start."""
     for fault in forbidden(host):
-        if host.directories[fault.subject]["source"]:
+        each = host.directories[fault.subject]
+        if each["source"] and not may_be_unwritable(fault.subject, each["owner"]):
             yield fault
 
 

@@ -214,7 +214,10 @@ class Prober:
         self._remember(path, seen.get("real", path))
         is_written = path != needs_agent.SETTINGS_DIRECTORY and "directories" not in self._skipped
         is_users = faults_of_directories.is_users(path, path in self._declared)
-        is_denied = seen["read_only"] or (is_users and seen["writable"] is False)
+        is_forbidden = seen["writable"] is False and not faults_of_directories.may_be_unwritable(
+            path, seen.get("owner")
+        )
+        is_denied = seen["read_only"] or (is_users and is_forbidden)
         return READ_ONLY if is_written and is_denied else THERE
 
     def _remember(self, path: str, real: str) -> None:

@@ -27,6 +27,8 @@ PARCEL_REPOSITORY = "/opt/cloudera/parcel-repo"
 _MOST_ENTRIES = 1000
 # Activity Monitor has a cmon.conf too, and its data in a database
 _WITH_NAMED_STORE = ("HOSTMONITOR", "SERVICEMONITOR")
+# Cloudera's guide doesn't share it, and no lock is known there
+_OF_TELEMETRY = "/var/lib/cloudera-scm-telemetrypublisher"
 
 
 @dataclass(frozen=True)
@@ -107,6 +109,8 @@ def _inspect_roles(
         if servers and server and server not in ties:
             ties[server] = server_names.find_tie(server, servers, seconds)
         named = [store] if store and role in _WITH_NAMED_STORE else []
+        if role == "TELEMETRYPUBLISHER":
+            named += stores.find_local_data(host, [_OF_TELEMETRY])
         found[role] = {
             "stores": stores.find(host, named, [each.path for each in its]),
             "tie": ties.get(server or ""),

@@ -13,7 +13,7 @@ from _cmha.cloudera.host_files import HostFiles
 _MOST_BYTES = 1024 * 1024
 _STORE, _SERVER = "firehose.storage.base.directory", "scm.server.url"
 _HOST_OF_URL = re.compile(
-    r"https?://(?:.*@)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::\d+)?(?:/[^@]*)?", re.I | re.A
+    r"(?:https?://)?(?:.*@)?(?:\[([0-9a-f:.]+)\]|([\w.-]+))(?::\d+)?(?:/[^@]*)?", re.I | re.A
 )
 _LONGEST_VALUE = 1024
 

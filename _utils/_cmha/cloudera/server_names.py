@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
+from collections import defaultdict
 from collections.abc import Mapping
 from functools import partial
 from typing import Any, TypedDict
@@ -43,6 +44,9 @@ def find_tie(name: str, servers: Servers, seconds: float, here: str | None = Non
         return None
     # Corosync may have a network of its own, so pillar's addresses aren't all that a host has
     resolved = _resolve_all({name}.union(following, *hosts.values()), seconds)
+    if following and not resolved.keys() >= {name, *following}:
+        return None  # a host's old name may have moved to the balancer
+    resolved = defaultdict(set, resolved)
     remote = {each for each in resolved[name] if not ipaddress.ip_address(each).is_loopback}
     if any(remote & resolved[each] for each in following):
         return None
@@ -65,10 +69,11 @@ def find_tie(name: str, servers: Servers, seconds: float, here: str | None = Non
 
 
 def _resolve_all(names: set[str], seconds: float) -> dict[str, set[str]]:
-    """A name whose lookup is late has no address."""
+    """A name whose lookup is late is left out."""
     lookups = {name: partial(tcp.resolve, name) for name in names if not is_address(name)}
     found = call_all_within(seconds, lookups)
-    return {name: set(found.get(name) or ()) if name in lookups else {name} for name in names}
+    resolved = {name: set(its) for name, its in found.items() if its is not None}
+    return {**resolved, **{name: {name} for name in names if is_address(name)}}
 
 
 def _is_same_name(one: str, other: str) -> bool:

@@ -18,7 +18,9 @@ from _cmha.util.mounts import is_within
 # LevelDB and Lucene keep these open
 _LOCKS = ("LOCK", "write.lock")
 # What lies between a store and a lock: a monitor's table, or the version of Event Server's index
-_INSIDE_A_STORE = re.compile(r"/(\w+/\w+/partition(s(/[^/]+)?|_metadata)|ts(_\w+)?|v\d)$")
+_INSIDE_A_STORE = re.compile(
+    r"/((ts|subject_record|impala|yarn|reports)(/\w+)?/partition(s(/[^/]+)?|_metadata)|ts(_\w+)?|v\d)$"
+)
 _PASSING = ("/dev/", "/run/", "/tmp/", "/var/run/", "/var/tmp/")
 _MOST_OPEN_FILES, _MOST_STORES, _MOST_ENTRIES = 10_000, 8, 500
 

@@ -3,6 +3,7 @@
 # ruff: noqa: F811  (the fixture world)
 import json
 import os
+import threading
 from functools import partial
 
 import jinja2
@@ -11,9 +12,10 @@ import yaml
 from cloudera_host import AGENT_STATE, CONFIG, MONITOR, SERVER_STATE, world  # noqa: F401
 from pillars import with_
 
-from _cmha.checks import layout
+from _cmha.checks import layout, status
 from _cmha.cloudera import needs_layout, role_settings, server_names
 from _cmha.cloudera.host_files import HostFiles
+from _cmha.util import tcp
 
 STORE = "/data/1/hmon"
 PROCESSES = "/var/run/cloudera-scm-agent/process"
@@ -121,6 +123,7 @@ UNWATCHED = {
     "by cmon.conf": [MOVED],
     "by the supervisor's name": [runs(conf=settings(), variable="SUPERVISOR_PROCESS_NAME=")],
     "by LevelDB": [runs(locks=[f"{STORE}/{PARTITION}", f"{STORE}/unknown/LOCK"])],
+    "by a flatter LevelDB": [runs(locks=[f"{STORE}/ts/partitions/p1/LOCK"])],
     "by Lucene": [runs("cloudera-mgmt-EVENTSERVER", locks=[f"{STORE}/v3/write.lock"])],
     "by both": [runs(conf=settings(f"{STORE}/"), locks=[f"{STORE}/unknown/LOCK"])],
     "behind a link": [on("a", link, STORE, "/srv/x"), runs(conf=settings(), locks=["/srv/x/LOCK"])],
@@ -133,6 +136,7 @@ UNWATCHED = {
 }
 WATCHED = {
     "the guide's": [runs(conf=settings(MONITOR), locks=[f"{MONITOR}/{PARTITION}"])],
+    "Telemetry Publisher without data": [runs("cloudera-mgmt-TELEMETRYPUBLISHER")],
     "nothing to read": [runs()],
     "in pillar": [MOVED, on("ab", mount, STORE), pillar(STORE)],
     "below one in pillar": [MOVED, on("ab", mount, "/data/1"), pillar("/data/1")],
@@ -168,6 +172,12 @@ def test_a_store_that_is_watched_or_unknown_gets_no_line(world, case):
     assert_silent(world.status("agent", WATCHED[case]))
 
 
+def test_telemetry_publishers_usual_directory_counts_if_it_has_data(world):
+    path = "/var/lib/cloudera-scm-telemetrypublisher"
+    changes = [runs("cloudera-mgmt-TELEMETRYPUBLISHER"), on("a", "write", f"{path}/x", "x")]
+    assert advised(only_warning(world.status("agent", changes), "store-not-watched")) == [path]
+
+
 def test_a_host_without_pillar_discovers_nothing(world):
     assert_silent(world.status("agent", [MOVED, on("a", lambda host: host.set(site=None))]))
 
@@ -196,6 +206,7 @@ def test_no_password_of_a_role_leaves_the_host(world, caplog, url):
 READABLE = {
     "CRLF and a BOM": settings().replace("\n", "\r\n").encode("utf-8-sig"),
     "UTF-16": settings().replace("UTF-8", "UTF-16").encode("utf-16"),
+    "no scheme": settings(url="cms:7180").encode(),
     "blanks": b"\n" + settings(f"\n  /{STORE}/ ").encode(),
     "CDATA and a comment": settings(f"<!-- /old --><![CDATA[{STORE}]]>").encode(),
 }
@@ -268,7 +279,19 @@ def test_data_that_is_local_on_both_hosts_is_named_with_its_loss(world, role, pa
 
 def test_pillar_alone_doesnt_share_a_store(world):
     changes = [MOVED, pillar(STORE), on("a", "write", f"{STORE}/x", "data")]
-    assert only_warning(world.status("agent", changes), "data-not-shared")["subject"] == STORE
+    found = only_warning(world.status("agent", changes), "data-not-shared")
+    assert (found["subject"], "HOSTMONITOR" in found["text"]) == (STORE, True)
+
+
+def test_a_disk_of_each_hosts_own_is_local(world):
+    disks = [on("ab", mount, STORE, "xfs"), on("ab", "edit", "/etc/fstab", "nas:/x", "/dev/sdb")]
+    report = world.status("agent", [*disks, pillar(STORE), on("a", "write", f"{STORE}/x", "x")])
+    assert [each["code"] for each in warnings(report)] == ["data-not-shared"]
+
+
+def test_nobody_is_advised_to_hide_local_data_below_a_mount(world):
+    report = world.status("agent", [on("a", make_local, MONITOR), LOCAL[1]])
+    assert "copy" in report["fitness"]["b"]["findings"][0]["advice"]
 
 
 NO_LOSS = {
@@ -279,6 +302,7 @@ NO_LOSS = {
     "Pacemaker's mount": [*LOCAL, on("ab", "declare", "Filesystem", {"directory": MONITOR})],
     "a role that isn't in use": [on("a", "write", "/var/lib/cloudera-scm-navigator/x", "x")],
     "copies of the agent's files": [on("ab", make_local, AGENT_STATE)],
+    "a peer that discovers nothing": [*LOCAL, on("b", lambda host: host.set(site=None))],
     "a peer of an earlier release": [*LOCAL, on("b", "be_old")],
 }
 
@@ -358,6 +382,15 @@ def test_a_roles_url_warns_if_it_leads_to_one_host(world, name):
     report = naming(world, "agent", "cms", runs(conf=settings(MONITOR, f"http://{name}:7180")))
     expected = [] if name in FOLLOWING else ["role-tied-to-host"]
     assert ([each["code"] for each in warnings(report)], report["health"]) == (expected, "good")
+
+
+def test_with_a_silent_name_server_a_hosts_name_counts_unless_it_may_have_moved(monkeypatch):
+    released = threading.Event()
+    monkeypatch.setattr(tcp, "resolve", lambda _: released.wait() and ["198.51.100.11"])
+    own = server_names.find_tie("cms1", {**SERVERS, "following": []}, 0.01)
+    unknown = [server_names.find_tie(name, SERVERS, 0.01) for name in ("cms1", "alias")]
+    released.set()
+    assert (own["host"], unknown) == ("cms1.example.com", [None, None])
 
 
 def test_pillar_has_the_servers_names(site_model):
@@ -465,6 +498,16 @@ def test_a_usual_directory_in_pillar_counts_without_its_role(world):
     path = "/var/lib/cloudera-scm-navigator"
     report = world.status("agent", [pillar(path), on("ab", mount, path), on("b", "unmount", path)])
     assert not report["fitness"]["b"]["fit"]
+
+
+@pytest.mark.parametrize(("owner", "health"), [(0, "good"), (497, "poor")])
+def test_an_unwritable_directory_of_roots_may_only_hold_the_store(world, owner, health):
+    world.status("agent", [pillar("/data"), on("ab", mount, "/data")])
+    for each in world.facts.values():
+        each["needs"]["directories"]["/data"].update(owner=owner, writable=False)
+    report = status.judge(world.pair, world.facts, {})
+    (found,) = report["fitness"]["b"]["findings"]
+    assert (report["health"], found.code) == (health, "directory-unusable")
 
 
 def test_a_mistyped_directory_warns(world):

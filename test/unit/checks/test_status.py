@@ -106,6 +106,7 @@ def test_each_field_is_documented(judge, facts, formula):
     added_at_the_master |= {"last_unplanned_failover", "left"}
     only_with_new_options = {"unproven"}  # see test_java_trial.py
     fields = {*judge(facts, device="h3"), *added_at_the_master, *only_with_new_options}
+    fields.add("layout")  # only with its warnings, see test_layout.py
     assert fields == documented, "say the same in docs/commands.md"
 
 

@@ -463,6 +463,7 @@ def test_pillars_directories_are_probed_as_the_usual_ones(tmp_path, role):
     assert process._directories() - healer.Healer(settings)._directories() == {"/a b", NAVIGATOR}
     denied = {**unseen_directory("/a b", None), "source": {"kind": "nfs"}, "writable": False}
     assert process._prober._judge("/a b", denied) == lacks.READ_ONLY
+    assert process._prober._judge("/a b", {**denied, "owner": 0}) == lacks.THERE
 
 
 def test_a_directory_that_pacemaker_mounts_isnt_probed(of_agent):
