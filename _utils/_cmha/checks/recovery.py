@@ -404,10 +404,8 @@ def _stop_second(pair: Situation) -> Decision:
     return Decision((Step(Kind.STOP, second.name, line),))
 
 
-def _why_not_stopped(pair: Situation, second: Node) -> str | None:
+def _why_still_needed(pair: Situation, second: Node) -> str | None:
     first = pair.peer_of(second)
-    if second.state == "in maintenance":
-        return f"{second.name} is in maintenance"
     if first.state != "online":
         return f"{first.name} is {first.state}"
     # a role that runs on neither host is no reason to let the others run on both
@@ -417,6 +415,16 @@ def _why_not_stopped(pair: Situation, second: Node) -> str | None:
         return f"Pacemaker's own on {first.name} isn't known to serve"
     if only_there := sorted(second.roles - first.roles):
         return f"{first.name} doesn't run {', '.join(only_there)}"
+    return None
+
+
+def _why_not_stopped(pair: Situation, second: Node) -> str | None:
+    if need := _why_still_needed(pair, second):
+        return need
+    if second.state == "in maintenance":
+        return f"{second.name} is in maintenance"
+    if pair.service.is_unmanaged:
+        return "somebody has told Pacemaker not to manage the resource"
     if second.may_stick:  # Pacemaker fences for no stop but its own
         return f"no signal ends a process on a mount that hangs; power {second.name} off"
     return None

@@ -180,6 +180,7 @@ class Service:
     lacks_roles: bool = False
     is_tried_again: bool = False
     is_agent: bool = False
+    is_unmanaged: bool = False
 
 
 @dataclass(frozen=True)
@@ -364,4 +365,5 @@ def _read_service(pair: Outline, report: Report) -> Service:
         and any(service.get("roles", {}).get(node) == [] for node in service["seen"]),
         is_tried_again=service.get("is_tried_again", False),
         is_agent=pair["role"] == "agent",
+        is_unmanaged=service.get("is_unmanaged", False),
     )

@@ -82,8 +82,8 @@ def judge(pair, facts, silent, lacks=()):
         ``api``, see ``cloudera.api.ask``; perhaps ``left``, the nodes where roles run without their agent;
         ``broken``, those whose server answers with an error; ``slow``, by node the seconds of a slow page;
         ``is_tried_again``, see
-        ``status_heal``; ``is_starting``, see ``start_times``; and ``is_missing``, if a cluster runs and
-        has no such resource.
+        ``status_heal``; ``is_starting``, see ``start_times``; ``is_unmanaged``, if Pacemaker leaves it alone
+        outside maintenance mode; and ``is_missing``, if a cluster runs and has no such resource.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
     ``survival``
@@ -205,8 +205,7 @@ def judge(pair, facts, silent, lacks=()):
     if left := cmha_service.half_there(of_node):
         report["service"]["left"] = left
     report["service"].update(cmha_service.of_pages(of_node))
-    if cluster and not found:
-        report["service"]["is_missing"] = True
+    report["service"].update(_flags_of_resource(cluster, found, report["maintenance"]))
     if status_heal.is_at_work(facts, report):
         report["service"]["is_tried_again"] = True
         report["survival"] = {}  # no node has the service, so no crash can move it
@@ -258,6 +257,14 @@ def judge(pair, facts, silent, lacks=()):
         **next_start.report_unproven(facts),
         **report,
     }
+
+
+def _flags_of_resource(cluster, found, maintenance):
+    if cluster and not found:
+        return {"is_missing": True}
+    if found and not found.get("managed", True) and maintenance == "off":
+        return {"is_unmanaged": True}
+    return {}
 
 
 def _since(view, where, of_node):

@@ -1,7 +1,7 @@
 """cmha.recover where the service runs twice, on a played site."""
 
 import pytest
-from played import faults, stage
+from played import facts_of, faults, stage
 from played.world import ROLES, Flaw, Process
 
 from _cmha.actions import advice
@@ -111,6 +111,22 @@ def test_nothing_is_stopped_in_a_pause(servers):
     done = servers.after(standby=BY_HAND).recover()
     assert (done.code, stops(servers)) == (1, [])
     assert "service cloudera-scm-server stop" in done.pairs["cms"]["left"][0]
+
+
+def test_nothing_is_stopped_of_a_resource_that_somebody_has_unmanaged(servers):
+    def health(host, _known):
+        said = facts_of.health(*servers.site.find(host))
+        said["cluster"]["resources"][servers.pair.resource]["managed"] = False
+        return said
+
+    servers.master.answers["cmha_host.health"] = health
+    done = servers.after(standby=BY_HAND).recover()
+    assert (done.code, stops(servers), "not to manage" in done.told) == (1, [], True)
+
+
+def test_the_maintenance_mode_of_an_interrupted_change_spares_no_second_server(servers):
+    done = servers.after(active="a change has left maintenance mode on", standby=BY_HAND).recover()
+    assert (done.code, done.steps[0]) == (0, STOP_SERVER)
 
 
 @pytest.mark.parametrize("flaw", [Flaw.NO_PORT, Flaw.FIREWALL, Flaw.NO_MINION])

@@ -102,6 +102,7 @@ CASES = {
     "a second service on a node in maintenance": (twice({}, {"state": "in maintenance"}), State.TWICE, "", "to end that", "since b is in maintenance"),
     "a second service on a mount that hangs": (twice({}, {**ONLINE, "may_stick": True}), State.TWICE, "", "power b off"),
     "a closer look has spared the second service": (twice({}, ONLINE, known={"spared": "it moves"}), State.TWICE, "", "since it moves"),
+    "two services of an unmanaged resource": (twice({}, ONLINE, service={"is_unmanaged": True}), State.TWICE, "", "not to manage"),
     "two services in a pause": (twice({}, ONLINE, maintenance="somebody"), State.PAUSED, "", "to end that"),
     "two services across a cut": (twice({}, ONLINE, "split-brain"), State.IN_DOUBT, ""),
     "a second service in a cluster that isn't heard": (twice({}, {"state": "offline"}), State.IN_DOUBT, ""),
