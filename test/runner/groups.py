@@ -42,6 +42,7 @@ GROUPS = {
     "demo": _booted("smoke", "demo"),
     "short-cases": _booted("smoke"),
     "takeover": ["test/booted/setup/test_adopt_others.py::test_a_pair_of_the_guide"],
+    "one-server": _booted("setup", "one_server"),
     "orchestration": _booted("setup"),
     "cib": _booted("changes", "cib"),
     "firewalls": _booted("changes", "firewalls"),

@@ -1,0 +1,285 @@
+"""docs/one-server.md, as typed there: one server becomes a site, crashes, and goes the way back.
+
+A step is left out by asking cmha before it is done, or by undoing it on the finished site. The page's table
+says who has to name it, and how. The tests tell one story, in their order.
+"""
+
+import json
+import time
+
+import one_server
+import one_server_page as page
+import pytest
+import whole_site
+from day_two import AGENT, SERVER, active_node, moved, pillar, served
+from labs import HOSTS, booted, own_name
+from managed_hosts import ManagedHost
+from one_server import STORE, WORKERS, follow
+
+pytestmark = pytest.mark.lab
+
+COMMANDS = {
+    "preflight": ("cmha.preflight",),
+    "status": ("cmha.status",),
+    "the drill": ("cmha.failover", "drill=True"),
+}
+EARLY_WAY_BACK, WITHOUT_CLUSTERS, LATE_WAY_BACK = page.blocks("The way back")
+SERVERS_DATA = (
+    "/var/lib/cloudera-scm-server/state",
+    "/opt/cloudera/parcel-repo/CDH-7.1.7-el8.parcel",
+    "/opt/cloudera/csd/NIFI.jar",
+)
+
+
+@pytest.fixture(scope="module")
+def lab(ready):
+    with booted(own_name("single"), LAB_CM="7", LAB_HOSTS=" ".join(HOSTS + WORKERS)) as lab:
+        one_server.build(lab)
+        yield lab
+
+
+@pytest.fixture
+def console(lab):
+    return one_server.Console(lab)
+
+
+def assert_named(lab, step, *facts, pair="cms"):
+    """By the command and the code of the page's table, in a finding with these facts. Gives the exit code."""
+    omission = page.OMISSIONS[step]
+    code, report = lab.runner(*COMMANDS[omission.named_by], f"pair={pair}")
+    assert_found(report, omission.sign, *facts)
+    return code
+
+
+def assert_found(report, code, *facts):
+    found = [json.dumps(each) for each in findings_in(report) if each["code"] == code]
+    assert any(all(fact in each for fact in facts) for each in found), findings_in(report)
+
+
+def findings_in(part):
+    if isinstance(part, dict):
+        return [part] if {"code", "severity"} <= part.keys() else findings_in(list(part.values()))
+    return [found for each in part for found in findings_in(each)] if isinstance(part, list) else []
+
+
+def processes_of(lab, *hosts):
+    """Of the server and the roles."""
+    return [lab.on(host, "pgrep", "-f", "^/usr/java/") for host in hosts]
+
+
+def wait_until_all_report(lab):
+    for name in WORKERS:
+        ManagedHost(lab, name).wait_until_heard()
+
+
+def assert_good(lab):
+    code, report = lab.runner("cmha.status")
+    assert findings_in(report) == []
+    assert (code, [pair["health"] for pair in report["sites"]["lab"].values()]) == (0, ["good"] * 2)
+
+
+def read_metrics(lab, host):
+    return lab.on(host, "bash", "-c", f"cat </dev/tcp/{host}/9995")
+
+
+def test_step_1_the_balancer_leads_to_the_server(lab):
+    lab.on("master", "systemctl", "start", "haproxy")
+    assert "200 OK" in follow(lab, 1)
+
+
+def test_step_2_the_agents_name_the_balancer_and_the_roles_run_on(lab):
+    before = processes_of(lab, "cms1")
+    one_server.save_state(lab, "cloudera_agents", page.AGENTS_STATE)
+    follow(lab, 2)
+    for host in ("cms1", *WORKERS):
+        config = lab.on(host, "cat", "/etc/cloudera-scm-agent/config.ini")
+        assert "server_host=cms.example.com" in config.splitlines()
+    wait_until_all_report(lab)
+    assert processes_of(lab, "cms1") == before
+
+
+def test_step_3_and_step_4_nothing_has_the_data_in_use(lab, console):
+    console.override_host_name("cms.example.com")
+    console.stop_roles("cms1")
+    follow(lab, 4)
+    assert lab.code("cms1", "pgrep", "-u", "cloudera-scm") == 1
+
+
+def test_without_step_5(lab):
+    assert assert_named(lab, 5, "cms1") != 0
+
+
+def test_step_5_the_other_host_has_the_database(lab):
+    follow(lab, 5)
+    psql = ("runuser", "-u", "postgres", "--", "psql", "--cluster", "15/main", "-At", "scm")
+    assert lab.on("master", *psql, "-c", "SELECT guid FROM cm_version") == "guid-main"
+
+
+def test_the_early_way_back_starts_the_server_on_its_old_database(lab):
+    with moved(lab, "cms1", "/etc/cloudera-scm-server/db.properties"):
+        one_server.type_block(lab, EARLY_WAY_BACK)
+        served(lab, "cms1")
+        assert "java" in lab.on("cms1", "ss", "-tnp", "dport = :7432")
+        lab.on("cms1", "systemctl", "stop", SERVER)
+
+
+def test_without_step_6(lab):
+    assert_named(lab, 6, "/var/lib/cloudera-scm-server")
+
+
+def test_step_6_cloudera_manager_is_back(lab):
+    follow(lab, 6)
+    whole_site.wait_until_served(lab, "cms")
+    wait_until_all_report(lab)
+
+
+def test_without_step_8(lab):
+    assert_named(lab, 8, "mgmt1", "localhost", pair="mgmt")
+
+
+def test_step_7_step_8_and_step_9_the_roles_have_their_history(lab, console):
+    follow(lab, 7)
+    follow(lab, 8)
+    console.start_roles("mgmt1")
+    whole_site.wait_until_served(lab, "mgmt")
+
+
+def test_without_step_10(lab):
+    assert assert_named(lab, 10, "cms2") != 0
+
+
+def test_step_10_leaves_no_password_on_the_filer(lab):
+    follow(lab, 10)
+    assert lab.code("cms2", "grep", "-r", "hunter2", "/etc/cloudera-scm-server") == 0
+    assert lab.code("cms2", "grep", "-r", "hunter2", one_server.EXPORTS) == 1
+
+
+def test_no_boot_of_a_standby_would_start_a_second_service(lab):
+    for host, unit in (("cms2", SERVER), ("mgmt2", AGENT)):
+        assert lab.on(host, "systemctl", "is-enabled", unit, check=False) == "disabled"
+
+
+def test_without_step_11(lab):
+    assert assert_named(lab, 11) != 0
+
+
+def test_step_11_the_pairs_are_good_and_nothing_has_restarted(lab):
+    before = processes_of(lab, "cms1", "mgmt1")
+    follow(lab, 11)
+    assert_good(lab)
+    assert processes_of(lab, "cms1", "mgmt1") == before
+
+
+def test_without_step_12(lab):
+    omission = page.OMISSIONS[12]
+    assert lab.typed(*COMMANDS[omission.named_by])[1].count(omission.sign) == 2
+
+
+def test_step_12_all_hosts_follow_the_drill(lab):
+    """The fourth is mgmt.example.com."""
+    assert "4 of 4 hosts report to cms2" in follow(lab, 12)
+    assert page.OMISSIONS[12].sign not in lab.typed("cmha.status")[1]
+
+
+def test_preflight_names_no_step_of_the_finished_site(lab):
+    code, report = lab.runner("cmha.preflight")
+    assert (code, {each["code"] for each in findings_in(report)}) == (
+        0,
+        {"no-fencing", "no-authentication"},
+    )
+
+
+def test_without_step_1(lab):
+    lab.on("master", "systemctl", "stop", "haproxy")
+    assert assert_named(lab, 1, "cms.example.com") != 0
+    lab.on("master", "systemctl", "start", "haproxy")
+    whole_site.wait_until_whole(lab)
+
+
+def test_without_step_2(lab):
+    added_by_the_wizard = ManagedHost(lab, "worker3")
+    added_by_the_wizard.point_at("cms1")
+    wait_until_all_report(lab)
+    assert assert_named(lab, 2, "worker3") != 0
+    assert active_node(lab) == "cms1"
+
+
+def test_the_agents_state_mends_that_host_and_touches_no_other(lab):
+    states = lab.state([*HOSTS, *WORKERS], "cloudera_agents")
+    changed = [host for host in states if any(each["changes"] for each in states[host].values())]
+    assert changed == ["worker3"]
+
+
+def test_without_step_3(lab, console):
+    console.override_host_name("cms1")
+    console.stop_roles("mgmt1")
+    console.start_roles("mgmt1")
+    assert_named(lab, 3, "cms1")
+    console.override_host_name("cms.example.com")
+
+
+def test_without_step_9(lab, console):
+    console.stop_roles("mgmt1")
+    assert assert_named(lab, 9, pair="mgmt") != 0
+
+
+def test_roles_that_were_left_on_the_old_server_are_named(lab, console):
+    console.start_roles("cms1")
+    assert_found(lab.runner("cmha.status")[1], "role-on-server-host", "cms1")
+    console.stop_roles("cms1")
+
+
+def test_a_role_without_the_copy_of_step_7_looks_healthy_as_the_page_warns(lab, console):
+    lab.on("mgmt1", "sh", "-ec", f"mkdir /root/history; mv {STORE}/* /root/history")
+    console.start_roles("mgmt1")
+    assert read_metrics(lab, "mgmt1") == ""
+    assert_good(lab)
+    console.stop_roles("mgmt1")
+    lab.on("mgmt1", "cp", "-a", "/root/history/store", STORE)
+    console.start_roles("mgmt1")
+
+
+def test_a_store_that_pillar_lacks_is_named(lab):
+    with pillar(lab, f"      shared_directories:\n      - {STORE}\n", ""):
+        assert_found(lab.runner("cmha.preflight")[1], "store-not-watched", STORE)
+
+
+def test_after_a_crash_of_the_old_server_all_three_hosts_report(lab):
+    assert_good(lab)
+    lab.run("crash", "cms1")
+    served(lab, "cms2")
+    wait_until_all_report(lab)
+    assert lab.on("cms2", "cat", *SERVERS_DATA).split() == ["guid-main", "parcel", "descriptor"]
+
+
+def test_after_a_crash_of_their_host_the_roles_have_their_history(lab):
+    lab.run("crash", "mgmt1")
+    whole_site.wait_until_served(lab, "mgmt")
+    assert active_node(lab, "mgmt") == "mgmt2"
+
+
+def test_recover_makes_both_pairs_good(lab):
+    for host in ("cms1", "mgmt1"):
+        lab.run("boot", host)
+    code, printed = lab.typed("cmha.recover", "confirm=True")
+    assert code == 0, printed
+    assert_good(lab)
+
+
+def test_the_way_back_ends_with_one_server_and_the_newest_data(lab, console):
+    one_server.type_block(lab, WITHOUT_CLUSTERS)
+    for pair in ("cms", "mgmt"):
+        whole_site.wait_until_served(lab, pair)
+    console.stop_roles("mgmt1")
+    lab.write("mgmt1", f"{STORE}/store", "newer metrics")
+    one_server.type_block(lab, LATE_WAY_BACK)
+    lab.on("master", "rm", "-r", one_server.EXPORTS)
+
+    began = time.monotonic()
+    console.start_roles("cms1")
+
+    wait_until_all_report(lab)
+    assert read_metrics(lab, "cms1") == "newer metrics"
+    assert {spell.host for spell in lab.active(began)} == {"cms1"}
+    assert "cloudera" not in lab.on("cms1", "cat", "/etc/fstab")
+    assert lab.on("cms1", "systemctl", "is-enabled", SERVER) == "enabled"

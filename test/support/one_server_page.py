@@ -1,0 +1,38 @@
+"""docs/one-server.md, as its tests read it."""
+
+import re
+from pathlib import Path
+from typing import NamedTuple
+
+import recipes
+
+PAGE = "docs/one-server.md"
+_TEXT = (Path(__file__).parents[2] / PAGE).read_text()
+
+
+class Omission(NamedTuple):
+    """What the page says of a step that is left out."""
+
+    named_by: str
+    sign: str
+    unchecked: str
+
+
+HEADINGS = {int(found[2]): found[1] for found in re.finditer(r"^## ((\d+)\. .*)", _TEXT, re.M)}
+OMISSIONS = {
+    int(step): Omission(*(cell.strip(' `"') for cell in cells.split("|")))
+    for step, cells in re.findall(r"^\| (\d+) \|(.*)\|$", _TEXT, re.M)
+}
+(PILLAR,) = recipes.blocks(PAGE, "Have ready", "yaml")
+(AGENTS_STATE,) = recipes.blocks(PAGE, HEADINGS[2], "sls")
+
+
+def blocks(heading: str) -> list[str]:
+    return list(recipes.blocks(PAGE, heading, "sh"))
+
+
+def scripts(block: str) -> list[tuple[str, str]]:
+    """In their order: the host, and what is typed there."""
+    before, *parts = re.split(r"^# on (?:the )?(\w+)\n", block, flags=re.M)
+    assert not before, f"on which host? {before}"
+    return list(zip(parts[::2], parts[1::2]))
