@@ -6,6 +6,7 @@ import shlex
 import healing
 import live_faults as faults
 import pytest
+from day_two import active_node
 from guide import wait_for
 from labs import CMS, HOSTS, MGMT
 from recovering import recover
@@ -65,6 +66,7 @@ def test_with_the_advised_line_it_is_mounted_and_nothing_restarts(lab):
     line = found["advice"].partition("cmha:pairs:mgmt:")[2]
     lab.on("master", "cp", "-a", f"{EXPORTS}/cloudera-scm-server", f"{EXPORTS}/parcels")
     share(lab, CMS, "parcels", PARCELS)
+    lab.on(active_node(lab), "mount", PARCELS)  # cmha mounts nothing below a running service
     pillar = lab.on("master", "cat", "/srv/pillar/cmha.sls")
     pillar = pillar.replace("role: agent", f"role: agent\n      {line}")
     pillar = pillar.replace("role: server", f"role: server\n      shared_directories: [{PARCELS}]")
