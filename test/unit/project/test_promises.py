@@ -145,9 +145,9 @@ def test_every_key_of_pillar_is_in_the_example(leaves, formula):
 
 KEYS_PAGE = """# The keys of corosync.conf
 
-Pillar may have these keys below `cmha:corosync`, and those of a node below `cmha:pairs:PAIR:nodes:NODE`. The last
-column has the versions of Corosync that know a key; "2.4.5" means 2.x from that version on. A test writes this
-page: `CMHA_GOLDEN=write`, see `test/unit/project/test_promises.py`.
+Pillar may have these keys below `cmha:corosync`, and those of a node below `cmha:pairs:PAIR:nodes:NODE`.
+The last column has the versions of Corosync that know a key; "2.4.5" means 2.x from that version on. A test
+writes this page: `CMHA_GOLDEN=write`, see `test/unit/project/test_promises.py`.
 """
 
 
