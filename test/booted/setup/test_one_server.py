@@ -214,7 +214,7 @@ def test_without_step_3(lab, console):
     console.override_host_name("cms1")
     console.stop_roles("mgmt1")
     console.start_roles("mgmt1")
-    assert_named(lab, 3, "cms1")
+    assert_named(lab, 3, "cms1", pair="mgmt")
     console.override_host_name("cms.example.com")
 
 
