@@ -271,7 +271,8 @@ def test_the_way_back_ends_with_one_server_and_the_newest_data(lab, console):
     for pair in ("cms", "mgmt"):
         whole_site.wait_until_served(lab, pair)
     console.stop_roles("mgmt1")
-    lab.write("mgmt1", f"{STORE}/store", "newer metrics")
+    newest = "newer metrics"
+    lab.write("mgmt1", f"{STORE}/store", newest)
     one_server.type_block(lab, LATE_WAY_BACK)
     lab.on("master", "rm", "-r", one_server.EXPORTS)
 
@@ -279,7 +280,7 @@ def test_the_way_back_ends_with_one_server_and_the_newest_data(lab, console):
     console.start_roles("cms1")
 
     wait_until_all_report(lab)
-    assert read_metrics(lab, "cms1") == "newer metrics"
+    assert read_metrics(lab, "cms1") == newest
     assert {spell.host for spell in lab.active(began)} == {"cms1"}
     assert "cloudera" not in lab.on("cms1", "cat", "/etc/fstab")
     assert lab.on("cms1", "systemctl", "is-enabled", SERVER) == "enabled"
