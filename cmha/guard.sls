@@ -44,16 +44,14 @@ cmha no {{ path }}:
 {% endfor %}
 cmha systemd knows the start guard:
   cmd.run:
-    - name: systemctl daemon-reload && systemctl try-restart cmha-guard-watch
-    - onchanges:
-      - file: cmha start guard
+    - name: systemctl daemon-reload
 
 cmha start guard watches:
   service.running:
     - name: cmha-guard-watch
     - enable: true
-    # Salt's own look costs an idle highstate many calls of systemctl.
-    - unless: test -L /etc/systemd/system/multi-user.target.wants/cmha-guard-watch.service && systemctl is-active cmha-guard-watch
     - require:
       - cmd: cmha systemd knows the start guard
+    - watch:
+      - file: cmha start guard
 {% endif %}

@@ -476,13 +476,10 @@ cms1:
         name: cmha-guard-watch
         require:
         - {cmd: cmha systemd knows the start guard}
-        unless: test -L /etc/systemd/system/multi-user.target.wants/cmha-guard-watch.service && systemctl
-          is-active cmha-guard-watch
-    cmha systemd knows the start guard:
-      cmd.run:
-        name: systemctl daemon-reload && systemctl try-restart cmha-guard-watch
-        onchanges:
+        watch:
         - {file: cmha start guard}
+    cmha systemd knows the start guard:
+      cmd.run: {name: systemctl daemon-reload}
   cmha.identity:
     cmha whose cluster is here:
       corosync.no_other_cluster:
@@ -1232,13 +1229,10 @@ mgmt1:
         name: cmha-guard-watch
         require:
         - {cmd: cmha systemd knows the start guard}
-        unless: test -L /etc/systemd/system/multi-user.target.wants/cmha-guard-watch.service && systemctl
-          is-active cmha-guard-watch
-    cmha systemd knows the start guard:
-      cmd.run:
-        name: systemctl daemon-reload && systemctl try-restart cmha-guard-watch
-        onchanges:
+        watch:
         - {file: cmha start guard}
+    cmha systemd knows the start guard:
+      cmd.run: {name: systemctl daemon-reload}
   cmha.heal:
     cmha healer:
       file.managed:
