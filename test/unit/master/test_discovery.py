@@ -27,7 +27,7 @@ def test_nothing_of_the_settings_leaves_the_runner(master_of):
     (site,) = master_of(of(SITE)).sites()["sites"]
     known = (
         "pair role cluster_name nodes resource service port timeouts start_on_boot qnetd device "
-        "wants_certificate has_fence_devices leaves_off clients ignored skipped pinned keep"
+        "wants_certificate has_fence_devices leaves_off clients ignored skipped pinned keep api_hosts"
     )
     assert set(site["pairs"][0]) == set(known.split())
 
