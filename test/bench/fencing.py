@@ -26,6 +26,7 @@ from cmhalab import fencing, orders, settings
 from cmhalab.settings import BMC_PASSWORD, BMC_USER
 from day_two import WITH_DEVICE, WITHOUT_DEVICE, active_node
 from guide import PAIRS
+from unguarded import REMOVE_GUARD
 
 RUNS = 2  # of each node
 PAIR = PAIRS["cms"]
@@ -108,6 +109,7 @@ def measure(lab):
         crashes.append(crash(lab))
     host = active_node(lab)
     lab.on(host, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    lab.on(host, "sh", "-c", REMOVE_GUARD)
     parts = {
         "lost": lost_after(lab, host),
         "agent": statistics.median(agent for *_, agent in crashes),
