@@ -3,6 +3,7 @@ their order."""
 
 import healing
 import pytest
+import updates
 import whole_site
 from cmhalab import hosts as hosts_of
 from cmhalab import waiting
@@ -82,4 +83,14 @@ def test_somebody_restarts_the_agent_of_a_host_that_is_out_of_its_cluster(lab):
         lab.salt([crashed], "state.apply", "cmha")
         rejoined(lab, crashed)
         assert faults(lab, "mgmt") == []
+    lab.run("activity.py")
+
+
+def test_a_package_that_starts_the_agent_does_not_fail_a_patch(lab):
+    standby = peer(active_node(lab, "mgmt"))
+    updates.offer(lab, standby, "plugin", 1, installed=True)
+    updates.offer(lab, standby, "plugin", 2, script=f"systemctl restart {AGENT}")
+    code, done = updates.patch(lab, "pair=mgmt", "reboot=never", "confirm=True")
+    assert (code, done["mgmt"]["error"]) == (0, None)
+    assert (updates.version(lab, standby, "plugin"), faults(lab, "mgmt")) == ("2", [])
     lab.run("activity.py")

@@ -10,7 +10,7 @@ import pytest
 from salt.exceptions import CommandExecutionError
 
 from _cmha.host.actions import patch_job
-from _cmha.host.system import updates
+from _cmha.host.system import start_guard, updates
 
 ORDER = {"run": "r", "sls": None, "environment": {}, "pinned": ["corosync"], "service": "cm"}
 
@@ -25,6 +25,7 @@ def salt(tmp_path, monkeypatch, installed):
     for name in ("_RECORD", "_LOCK", "_UNITS"):
         monkeypatch.setattr(patch_job, name, tmp_path / name)
     monkeypatch.setattr(updates, "_ROOT", tmp_path)
+    monkeypatch.setattr(start_guard, "_UNITS", str(tmp_path / "units"))
     monkeypatch.setattr(patch_job.crm, "running", lambda: False)
     idle = ("state.running", "pkg.refresh_db", "service.systemctl_reload")
     return {
@@ -78,6 +79,21 @@ def test_the_changes_of_a_failed_attempt_count_too(salt, installed):
     )
     done = attempt(salt)
     assert (done["error"], done["packages"]) == (None, ["kernel", "libc"])
+
+
+def test_each_guarded_unit_is_held_back_for_the_patch_alone(salt, tmp_path):
+    def find_held():
+        return {path.parent.name for path in patch_job._UNITS.glob("*/cmha-patch.conf")}
+
+    patch_job.start(salt, ORDER, ["true"])
+    patch_job._UNITS.mkdir()
+    guarded, held = {"cm.service.d", "supervisord.service.d"}, set()
+    for directory in guarded:
+        write(tmp_path / "units" / directory / "cmha-guard.conf")
+    write(tmp_path / "units/other.service.d/limits.conf")
+    patch_job.work({**salt, "pkg.upgrade": lambda **_: held.update(find_held())}, "RedHat")
+    assert held & {*guarded, "other.service.d"} == guarded
+    assert (ended(salt)["error"], find_held()) == (None, set())
 
 
 def test_a_minion_that_its_package_has_stopped_is_started(salt):

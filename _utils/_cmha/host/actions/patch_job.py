@@ -16,7 +16,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.host.actions import patch_survey
 from _cmha.host.pacemaker import crm
-from _cmha.host.system import cmha_bounded, cmha_daemons, updates
+from _cmha.host.system import cmha_bounded, cmha_daemons, start_guard, updates
 from _cmha.host.system.updates import Salt
 from _cmha.util import polling, state_returns, versioned_json
 
@@ -57,8 +57,10 @@ def work(salt: Salt, family: str) -> None:
     while salt["state.running"]():
         time.sleep(1)
     minions = list(filter(salt["service.status"], filter(salt["service.available"], _MINIONS)))
+    # the guard would refuse the supervisor, and so fail a package's script that starts the agent
+    services = sorted({record["service"], *start_guard.find_services()})
     try:
-        with _kept_from_starting(salt, family, [*_DAEMONS, record["service"]]):
+        with _kept_from_starting(salt, family, [*_DAEMONS, *services]):
             if record["sls"]:
                 states = salt["state.apply"](record["sls"], test=False, **record["environment"])
                 record["error"] = _why_state_failed(states)

@@ -41,6 +41,11 @@ def find_drop_ins() -> list[str]:
     return sorted(glob.glob(f"{_UNITS}/*.service.d/{_DROP_IN}"))
 
 
+def find_services() -> list[str]:
+    directories = (os.path.basename(os.path.dirname(path)) for path in find_drop_ins())
+    return [each.removesuffix(".service.d") for each in directories]
+
+
 def find_files() -> list[str]:
     """All that this host has of the guard."""
     return [*find_drop_ins(), *filter(os.path.lexists, [*name_unit_files([]), _SCRIPT, _NOTES])]
