@@ -22,6 +22,8 @@ from day_two import orchestrated
 
 RELEASE = "32ead11b"
 RUNS = int(os.environ.get("RUNS") or 9)
+# Two calls of one command differ by more than the 10 % that are to be seen
+COMMAND_RUNS = int(os.environ.get("RUNS") or 24)
 COMMANDS = {
     "site_status": ("salt-run", "cmha.status"),
     "highstate_cms": ("salt", "cms1", "state.apply", "cmha"),
@@ -42,9 +44,15 @@ def time_move(lab, pair):
     return data["moves"][0]["away"]
 
 
-def compare(labs, measure, subject):
+def take_turn(labs, measure, subject, number):
+    """Each lab goes first in every other turn, since a call may feel the end of the one before."""
+    step = -1 if number % 2 else 1
+    return [measure(lab, subject) for lab in labs[::step]][::step]
+
+
+def compare(labs, measure, subject, runs=RUNS):
     """The first turn doesn't count: it fills caches."""
-    turns = [[measure(lab, subject) for lab in labs] for _ in range(RUNS + 1)]
+    turns = [take_turn(labs, measure, subject, number) for number in range(runs + 1)]
     print(subject, *(f"{new:.2f}/{old:.2f}" for new, old in turns[1:]), file=sys.stderr)
     seconds, before = map(statistics.median, zip(*turns[1:]))
     return figures.row(seconds, RELEASE, before)
@@ -64,7 +72,9 @@ def measure_both(current, released):
         whole_site.wait_until_whole(lab)
         for pair in ("cms", "mgmt"):  # only a host that has served is compared
             time_move(lab, pair)
-    return rows | {name: compare(labs, time_command, each) for name, each in COMMANDS.items()}
+    return rows | {
+        name: compare(labs, time_command, each, COMMAND_RUNS) for name, each in COMMANDS.items()
+    }
 
 
 def in_lab(name, measure):
