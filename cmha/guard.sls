@@ -46,12 +46,25 @@ cmha systemd knows the start guard:
   cmd.run:
     - name: systemctl daemon-reload
 
-cmha start guard watches:
-  service.running:
-    - name: cmha-guard-watch
-    - enable: true
+cmha start guard watches with its new script:
+  cmd.run:
+    - name: systemctl try-restart cmha-guard-watch
+    - onchanges:
+      - file: cmha start guard
     - require:
       - cmd: cmha systemd knows the start guard
-    - watch:
-      - file: cmha start guard
+
+# With nothing to do, these two ask systemd once each; service.running asks it many times.
+cmha start guard watches after a boot:
+  daemons.at_boot:
+    - name: cmha-guard-watch
+    - from_package: true
+    - require:
+      - cmd: cmha systemd knows the start guard
+
+cmha start guard watches:
+  daemons.running:
+    - name: cmha-guard-watch
+    - require:
+      - cmd: cmha start guard watches with its new script
 {% endif %}

@@ -36,6 +36,7 @@ from starts_by_hand import (
 pytestmark = pytest.mark.lab
 
 FILES = "find /etc/systemd /usr/lib/cmha /run/cmha-* -name '*guard*'"
+WATCH = "cmha-guard-watch"
 
 
 @pytest.fixture(scope="module")
@@ -57,6 +58,19 @@ def test_a_highstate_leaves_a_single_server_as_it_was(lab):
     served(lab, "cms1")
     orchestrated(lab)
     assert (active_node(lab), is_refused(lab, "cms2")) == ("cms1", True)
+
+
+def test_a_highstate_starts_the_watch_and_restarts_it_for_a_new_script_only(lab):
+    def pid_after_highstate():
+        lab.salt(["cms2"], "state.apply", "cmha")
+        return lab.on("cms2", "systemctl", "show", "--value", "--property=MainPID", WATCH)
+
+    lab.on("cms2", "systemctl", "disable", "--now", WATCH)
+    pid = pid_after_highstate()
+    assert lab.on("cms2", "systemctl", "is-enabled", WATCH) == "enabled"
+    assert pid_after_highstate() == pid != "0"
+    lab.on("cms2", "sed", "-i", "1a # of another release", GUARD)
+    assert pid_after_highstate() not in (pid, "0")
 
 
 def test_the_ordinary_agent_of_a_standby_starts(lab):

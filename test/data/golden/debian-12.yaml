@@ -471,13 +471,23 @@ cms1:
         template: jinja
         user: root
     cmha start guard watches:
-      service.running:
-        enable: true
+      daemons.running:
+        name: cmha-guard-watch
+        require:
+        - {cmd: cmha start guard watches with its new script}
+    cmha start guard watches after a boot:
+      daemons.at_boot:
+        from_package: true
         name: cmha-guard-watch
         require:
         - {cmd: cmha systemd knows the start guard}
-        watch:
+    cmha start guard watches with its new script:
+      cmd.run:
+        name: systemctl try-restart cmha-guard-watch
+        onchanges:
         - {file: cmha start guard}
+        require:
+        - {cmd: cmha systemd knows the start guard}
     cmha systemd knows the start guard:
       cmd.run: {name: systemctl daemon-reload}
   cmha.identity:
@@ -1224,13 +1234,23 @@ mgmt1:
         template: jinja
         user: root
     cmha start guard watches:
-      service.running:
-        enable: true
+      daemons.running:
+        name: cmha-guard-watch
+        require:
+        - {cmd: cmha start guard watches with its new script}
+    cmha start guard watches after a boot:
+      daemons.at_boot:
+        from_package: true
         name: cmha-guard-watch
         require:
         - {cmd: cmha systemd knows the start guard}
-        watch:
+    cmha start guard watches with its new script:
+      cmd.run:
+        name: systemctl try-restart cmha-guard-watch
+        onchanges:
         - {file: cmha start guard}
+        require:
+        - {cmd: cmha systemd knows the start guard}
     cmha systemd knows the start guard:
       cmd.run: {name: systemctl daemon-reload}
   cmha.heal:
