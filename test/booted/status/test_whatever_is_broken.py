@@ -142,7 +142,7 @@ def test_a_daemon_that_hangs_on_the_active_host(lab, here, daemon):
 
 def test_corosync_is_killed_on_the_active_host(lab, here):
     """Pacemaker's daemons end with it, the service does not: without fencing it runs on both until a person
-    comes. What status and rejoin say brings the host back."""
+    comes. What status says stops the second one, and brings the host back."""
     there = peer(here)
     lab.on(here, "pkill", "-KILL", "-x", "corosync")
     wait_for(lab, there, f"crm_mon -1 | grep -q 'OFFLINE: . {here} .'")
@@ -150,11 +150,10 @@ def test_corosync_is_killed_on_the_active_host(lab, here):
     code, report = asked(lab)
     assert (code, report["health"]) == (2, "bad")
     assert f"stop it on {here}" in report["problems"][0]
-    assert f"salt-run cmha.rejoin node={here}" in report["problems"][-1]
+    assert report["problems"][-1].endswith("; salt-run cmha.recover site=lab confirm=True")
     assert not any("pacemakerd" in line for line in report["problems"])
-    lab.on(here, "service", SERVER, "stop")
-    code, data = lab.runner("cmha.rejoin", here, "confirm=True")
-    assert (code, data["error"]) == (0, None)
+    code, data = lab.runner("cmha.recover", "site=lab", "confirm=True")
+    assert (code, data["sites"]["lab"]["cms"]["service"]["seen"]) == (0, [there]), data
     assert_all_is_well(lab)
     assert active_node(lab) == there
 
