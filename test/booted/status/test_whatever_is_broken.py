@@ -18,6 +18,7 @@ from day_two import (
     moved,
     peer,
     pillar,
+    served,
     status,
     unwatched,
 )
@@ -147,6 +148,7 @@ def test_corosync_is_killed_on_the_active_host(lab, here):
     lab.on(here, "pkill", "-KILL", "-x", "corosync")
     wait_for(lab, there, f"crm_mon -1 | grep -q 'OFFLINE: . {here} .'")
     at_rest(lab, there)
+    served(lab, there)  # until then, recover spares the second server
     code, report = asked(lab)
     assert (code, report["health"]) == (2, "bad")
     assert f"stop it on {here}" in report["problems"][0]
