@@ -134,7 +134,8 @@ def test_corosync_is_named_with_its_error_of_this_start(lab, standby):
         data = failed_rejoin(lab, standby)
     assert "corosync didn't start; corosync logged: " in data["error"]
     assert "/etc/corosync/newer.conf" in data["error"]
-    assert "older.conf" in lab.on(standby, "journalctl", "--unit=corosync")
+    # journald can miss the unit of a process that ends at once
+    assert "older.conf" in lab.on(standby, "journalctl", "--identifier=corosync")
     assert "older.conf" not in str(data)
     assert "journalctl" not in data["error"]
 
