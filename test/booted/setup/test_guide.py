@@ -53,8 +53,9 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
     (state,) = (each for each in states if each["changes"])
     ours = (f"{pair.service}:operations", "alerts:cmha", "properties:dc-deadtime")
     assert all(any(each in path for each in ours) for path in state["changes"])
-    # a pair that exists heals only when pillar asks
-    assert model(lab.cib(pair.hosts[0])) == {**model(orchestrated[name]), "locations": {}}
+    # a pair that exists heals and is guarded only when pillar asks
+    expected = {**model(orchestrated[name]), "locations": {}, "tags": {}}
+    assert model(lab.cib(pair.hosts[0])) == expected
 
 
 def test_the_agents_mode_is_the_other_deliberate_difference(lab, orchestrated):
