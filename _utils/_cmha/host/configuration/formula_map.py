@@ -25,6 +25,7 @@ from _cmha.corosync import log_rotation, quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.fencing import stop_timeout
 from _cmha.host.configuration import guard_map
 from _cmha.host.corosync import cmha_corosync, cmha_packet_filter
 from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
@@ -283,6 +284,8 @@ def _here(defaults, pillar):
     xml = crm.query()
     pair = _with_self_heal({**pair, "agent_is_new": is_new}, xml)
     pair = guard_map.with_setting(pair, xml)
+    pacemaker = stop_timeout.declare(pair["pacemaker"], pair["fencing"]["devices"], xml)
+    pair = {**pair, "pacemaker": pacemaker}
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
     if stops and is_before(cmha_corosync.version(), _FIRST_COROSYNC_WITH_VOTES):

@@ -1,0 +1,43 @@
+"""Requests pile up at a fence device whose BMC is silent, as they do while Pacemaker tries to fence a host
+that has no power."""
+
+import time
+
+import pytest
+import whole_site
+from day_two import active_node, at_rest, peer
+from fenced_pair import boots
+from guide import wait_for
+from recovering import dead_bmcs, server_pid
+
+pytestmark = pytest.mark.lab
+
+# Pacemaker's default timeout of an operation, and its cluster-delay
+USUAL_PATIENCE = 20 + 60
+
+
+@pytest.fixture(scope="module")
+def lab(ready):
+    with whole_site.with_fencing("queue") as lab:
+        yield lab
+
+
+def test_a_device_that_is_slow_to_stop_gets_no_healthy_host_fenced(lab):
+    active = active_node(lab)
+    standby, device = peer(active), f"fence-{peer(active)}"
+    before = boots(lab, active), server_pid(lab, active)
+    # the device's next monitor is a minute away then, and comes last in the queue
+    lab.on(active, "crm_resource", "--restart", "--resource", device)
+    at_rest(lab, active)
+    with dead_bmcs(lab, standby):
+        for _ in range(3):
+            lab.on(active, "systemd-run", "stonith_admin", "--query", device, "--timeout=60")
+        # the agent needs half a minute for each failure
+        wait_for(lab, active, "[ $(journalctl -b -t fence_ipmilan | grep -c Failed) -ge 3 ]", 180)
+        began = time.monotonic()
+        lab.on(active, "crm_resource", "--fail", "--resource", device, "--node", active)
+        outcome = f"{device}.*(Stopped|Starting)|UNCLEAN|OFFLINE"
+        wait_for(lab, standby, f"crm_mon -1 --inactive | grep -Eq '{outcome}'", 300)
+        assert time.monotonic() - began > USUAL_PATIENCE
+    assert "Online: [ cms1 cms2 ]" in lab.on(standby, "crm_mon", "-1")
+    assert (boots(lab, active), server_pid(lab, active)) == before

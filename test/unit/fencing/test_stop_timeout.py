@@ -1,0 +1,39 @@
+"""Which fence devices get a long timeout for their stop."""
+
+import pytest
+
+from _cmha.cib import configuration, declaration
+from _cmha.fencing import stop_timeout
+
+
+def declared(timeout=None):
+    operations = {
+        "start": {"timeout": "60s"},
+        **({"stop": {"timeout": timeout}} if timeout else {}),
+    }
+    device = {"agent": "stonith:fence_ipmilan", "operations": operations}
+    return declaration.check({"primitives": {"fence-a": device}})
+
+
+def cib(timeout=None):
+    return configuration.difference(configuration.empty(), declared(timeout))["xml"]
+
+
+# Pillar's timeout, the CIB, and the timeout that is declared
+CASES = {
+    "a new device": (None, configuration.empty(), "300s"),
+    "a device that has got the timeout": (None, cib("300s"), "300s"),
+    "a device of an earlier release": (None, cib(), None),
+    "a timeout that was set by hand": (None, cib("90s"), None),
+    "pillar's own timeout": ("900s", configuration.empty(), "900s"),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_a_new_device_gets_the_timeout_and_no_other_changes(case):
+    said, xml, expected = CASES[case]
+    assert stop_timeout.declare(declared(said), ["fence-a"], xml) == declared(expected)
+
+
+def test_a_device_that_pillar_declares_in_full_or_takes_away_is_left():
+    assert stop_timeout.declare(declared(), ["fence-b"], configuration.empty()) == declared()
