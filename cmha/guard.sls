@@ -56,14 +56,14 @@ cmha start guard watches with its new script:
 
 # With nothing to do, these two ask systemd once each; service.running asks it many times.
 cmha start guard watches after a boot:
-  daemons.at_boot:
+  {{ cmha.states.daemons }}.at_boot:
     - name: cmha-guard-watch
     - from_package: true
     - require:
       - cmd: cmha systemd knows the start guard
 
 cmha start guard watches:
-  daemons.running:
+  {{ cmha.states.daemons }}.running:
     - name: cmha-guard-watch
     - require:
       - cmd: cmha start guard watches with its new script
