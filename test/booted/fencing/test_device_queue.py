@@ -2,10 +2,11 @@
 that has no power."""
 
 import time
+from xml.etree import ElementTree
 
 import pytest
 import whole_site
-from day_two import active_node, at_rest, peer
+from day_two import active_node, at_rest, orchestrate, peer, pillar
 from fenced_pair import boots
 from guide import wait_for
 from recovering import dead_bmcs, server_pid
@@ -15,11 +16,49 @@ pytestmark = pytest.mark.lab
 # Pacemaker's default timeout of an operation, and its cluster-delay
 USUAL_PATIENCE = 20 + 60
 
+STOPS = "//primitive[@class='stonith']//op[@name='stop']"
+AS_THE_MANUAL_SAYS = """cluster_name: cmf
+      pacemaker:
+        primitives:
+          fence-cms1: {operations: {stop: {timeout: 300s}}}
+          fence-cms2: {operations: {stop: {timeout: 300s}}}"""
+
 
 @pytest.fixture(scope="module")
 def lab(ready):
     with whole_site.with_fencing("queue") as lab:
         yield lab
+
+
+def devices(lab):
+    """Each element of the fence devices, with its settings."""
+    resources = ElementTree.fromstring(lab.on("cms1", "cibadmin", "--query", "--scope=resources"))
+    return sorted(
+        sorted(element.attrib.items())
+        for device in resources.findall("primitive[@class='stonith']")
+        for element in device.iter()
+    )
+
+
+def last_starts(lab):
+    """Pacemaker's number for the last start of each resource that runs."""
+    status = ElementTree.fromstring(lab.on("cms1", "cibadmin", "--query", "--scope=status"))
+    starts = status.findall(".//lrm_rsc_op[@operation='start']")
+    assert starts
+    return {(each.get("on_node"), each.get("id")): each.get("call-id") for each in starts}
+
+
+def test_an_existing_device_gets_the_timeout_from_pillar_only_and_nothing_restarts(lab):
+    new, starts = devices(lab), last_starts(lab)
+    lab.on("cms1", "cibadmin", "--delete-all", "--force", "--xpath", STOPS)
+    old = devices(lab)
+    assert len(old) == len(new) - 2
+    assert (orchestrate(lab).code, devices(lab)) == (0, old)
+    with pillar(lab, "cluster_name: cmf", AS_THE_MANUAL_SAYS):
+        done = orchestrate(lab)
+    assert done.code == 0, done.printed
+    at_rest(lab, "cms1")
+    assert (devices(lab), last_starts(lab)) == (new, starts)
 
 
 def test_a_device_that_is_slow_to_stop_gets_no_healthy_host_fenced(lab):
