@@ -3,6 +3,7 @@
 import pytest
 import whole_site
 from day_two import acted, active_node, at_rest, moved, peer
+from healing import last_entry
 from whole_site import is_served
 
 pytestmark = pytest.mark.lab
@@ -25,7 +26,7 @@ def test_force_overrides_a_forecast_and_comes_back_if_that_was_right(lab):
         assert "force=True" in data["error"] and "preflight:skip: [driver]" in data["error"]
         assert acted(lab, "leave", here, "force=True")[0] == 1
         assert (active_node(lab), is_served(lab, "cms")) == (here, True)
-    last = lab.runner("cmha.history", "pair=cms")[1]["entries"][-1]
+    last = last_entry(lab, "cms", "leave")
     assert (last["ok"], last["cause"].startswith("cmha.leave force=True: ")) == (False, True)
     assert acted(lab, "rejoin", peer(here))[:2] == DONE
     at_rest(lab, here)
