@@ -53,7 +53,10 @@ class Outcome:
 
 def play(case):
     with stage.staged(case.pair, case.is_fenced) as played:
-        return _Judge(case, played).play()
+        try:
+            return _Judge(case, played).play()
+        except AssertionError as error:
+            raise AssertionError(f"{case}: {error}") from error
 
 
 class _Judge:

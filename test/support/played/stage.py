@@ -103,7 +103,10 @@ class Stage:
         end, last, since = self.site.now + LONGEST_SECONDS, None, self.site.now
         while True:
             self.site.tick()
-            assert self.site.now < end + LONGEST_SECONDS, "Pacemaker doesn't come to rest"
+            if self.site.now >= end + LONGEST_SECONDS:
+                # systemd may still be restarting a slow server that has gone to the peer and back
+                pairs = self.site.pairs.values()
+                assert all(each.is_at_rest for each in pairs), "Pacemaker doesn't come to rest"
             is_at_rest = self.site.is_at_rest
             if not is_at_rest or last != len(self.pair.events):
                 last, since = len(self.pair.events), self.site.now

@@ -70,6 +70,13 @@ def test_a_failed_or_interrupted_call_keeps_the_rules(play, every_mishap, part):
     assert play("a fault and a mishap", chosen) - {None}
 
 
+@pytest.mark.parametrize("is_fenced", [True, False])
+def test_a_slow_server_that_dies_on_both_hosts_keeps_the_rules(is_fenced):
+    """The service goes to the peer and back. The seeded part lacks so long a case."""
+    faults = (("a start takes minutes", "both"), ("the server dies soon after each start", "both"))
+    assert cases.play(cases.Case("cms", is_fenced, "none", faults)).broken == []
+
+
 def test_the_judge_notices_healers_that_do_nothing(every_two, monkeypatch):
     monkeypatch.setattr(healers.Healers, "look", lambda *_: None)
     for case in drawing.take(every_two, healing=3):
