@@ -347,6 +347,12 @@ class Pair:
         if "stop" in tasks:
             self.unclean.discard(host)
             self.probe()
+        elif "start" in tasks and resource in (None, self.resource):
+            self._probe_after_cleanup(host)
+
+    def _probe_after_cleanup(self, host):
+        if not self.where and host.is_member and host.process is not Process.NONE:
+            self.where = host
 
     def mend_mount(self, host):
         host.flaws -= OF_MOUNTS
@@ -514,6 +520,7 @@ class Pair:
             self._run_roles()
         else:
             self.failures[host, self.resource], self.where = "start", None
+            host.process, host.roles = Process.NONE, frozenset()  # a stop follows a failed start
             if self.site.now - self.peer(host).life.gave_way < deaths.MOVES_APART_SECONDS:
                 self._lift_ban(self.peer(host))
 

@@ -2,7 +2,7 @@
 
 import pytest
 from played import faults, stage
-from played.world import Flaw
+from played.world import Flaw, Process
 
 CRASH = faults.BY_NAME["the host crashes and boots"]
 
@@ -47,3 +47,20 @@ def test_a_host_that_a_patch_has_out_serves_when_its_peer_fails_again():
         played.rest()
         done = played.recover()
     assert (done.code, played.pair.serves(played.pair.hosts[1])) == (0, True), done.told
+
+
+def test_a_start_that_fails_beside_a_start_by_hand_is_tried_again_with_pauses():
+    with stage.staged("mgmt", is_fenced=True) as played:
+        played.choose("none")
+        played.make(faults.BY_NAME["the service is started by hand"], "standby")
+        played.after(both="the unit is masked", active="the host is cut off")
+        played.site.wait(lambda: False, 360)
+    assert played.pair.hosts[1].process is Process.NONE
+    assert starts(played) == ["mgmt2"] * 4  # with pauses of 30, 60 and 120 s between them
+
+
+def test_a_start_by_hand_after_a_failed_start_is_taken_as_it_is():
+    with stage.staged("cms", is_fenced=True) as played:
+        fail_over_in_vain(played)
+        played.after(standby="the service is started by hand")
+    assert (played.pair.where.name, starts(played)) == ("cms2", [])
