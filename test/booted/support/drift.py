@@ -46,6 +46,7 @@ CHANGES = {
     "pkg.installed": sh("dpkg --remove --force-depends curl", only_if='[ "$1" = curl ]'),
     "service.running": sh('systemctl stop "$1"'),
     "daemons.installed": sh("dpkg --remove --force-depends crmsh"),
+    "daemons.at_boot": sh('systemctl disable "$1"'),
     "daemons.not_at_boot": sh('systemctl enable "$1"', only_if='systemctl cat "$1"'),
     "daemons.known": sh('touch "$(systemctl show --property=FragmentPath --value "$1")"'),
     "daemons.running": sh("systemctl stop pacemaker corosync", PEER),
@@ -59,7 +60,7 @@ CHANGES = {
 
 # What only looks, at what another one cares for or Pacemaker does by itself
 LOOKS = {
-    "cmd.run": "has systemd read the units of the start guard, which are states of their own",
+    "cmd.run": "follows a change of the start guard's files, which are states of their own",
     "corosync.no_other_cluster": "of a stranger's cluster preflight tells",
     "corosync.packaged_cluster_absent": "the packages' own cluster runs where the pair's doesn't",
     "corosync.authkey": "there is no key in the lab's pillar",

@@ -6,6 +6,7 @@ import operator
 import os
 import re
 
+import drift
 import pytest
 import yaml
 
@@ -400,9 +401,7 @@ def test_the_lab_changes_what_each_state_cares_for(pure, formula, formula_yaml):
         for state in shown.get(f"cmha.{name}", {}).values()
         for function in state
     }
-    files = ("changes/test_nothing_to_do.py", "support/drift.py")
-    text = "".join((formula / "test/booted" / each).read_text() for each in files)
-    missing = sorted(functions - set(re.findall(r'^    "(\w+\.\w+)": ', text, re.MULTILINE)))
+    missing = sorted(functions - drift.CHANGES.keys() - drift.LOOKS.keys())
     assert not missing, "write into CHANGES of test/booted/support/drift.py"
 
 
