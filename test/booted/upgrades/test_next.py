@@ -11,7 +11,9 @@ from older_formula import ON_MASTER, archive, serve
 from recovering import server_pid
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
-RELEASES = ("ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40", "32ead11b")
+RELEASES = (
+    "ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40", "32ead11b", "ed84369b",
+)  # fmt: skip
 FIRST_RELEASE = RELEASES[0]
 
 

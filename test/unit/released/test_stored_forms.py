@@ -145,6 +145,13 @@ def test_the_pause_that_a_master_of_6eddfa40_remembers(opts, history_file):
     assert known_pause.load(opts, "east", "cms") == pause
 
 
+def test_the_hadoop_hosts_that_a_pause_of_ed84369b_remembers(formula, opts, history_file):
+    stored = formula / "test/data/released/stored/cms-ed84369b.hosts"
+    history_file.with_name("cms.hosts").write_text(stored.read_text())
+    ids = {"5f0c8a52-7d1e-4b0a-9c55-2f6f1b6d0a11", "worker2.example.com"}
+    assert known_pause.load_hosts(opts, "east", "cms") == ids
+
+
 @pytest.mark.parametrize("kept_by", [["master"], ["hosts"], ["master", "hosts"]], ids="+".join)
 def test_the_history_of_6eddfa40_with_a_series_of_tries(formula, opts, history_file, kept_by):
     stored, journals = formula / "test/data/released/stored", {}

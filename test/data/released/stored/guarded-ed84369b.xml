@@ -1,0 +1,1 @@
+<cib admin_epoch="0" epoch="0" num_updates="0" crm_feature_set="3.0.9" validate-with="pacemaker-1.2"><configuration><crm_config /><nodes /><resources><primitive id="cm" class="lsb" type="cm" /></resources><constraints /><tags><tag id="cmha-start-guard"><obj_ref id="cm" /></tag></tags></configuration><status /></cib>
