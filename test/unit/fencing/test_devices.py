@@ -391,6 +391,17 @@ def test_the_recipe_of_the_active_node_that_survives_is_a_good_pillar(cms):
     assert cms(pillar)["pacemaker"]["properties"].items() >= said["properties"].items()
 
 
+def test_the_recipe_of_the_stop_timeout_adds_only_that_to_the_devices(cms):
+    pillar = {**recipes.readme()["cmha"], "fencing": recipes.first()}
+    before = cms(pillar)["pacemaker"]["primitives"]
+    pillar["pairs"]["cms"].update(recipes.in_pacemakers_words("'stop'"))
+    after = cms(pillar)["pacemaker"]["primitives"]
+    for device in ("fence-cms1.example.com", "fence-cms2.example.com"):
+        (stop,) = after[device]["operations"].pop("stop")
+        assert stop["timeout"] == "300s"
+    assert after == before
+
+
 def test_the_recipe_of_sbd_without_a_disk(site_model):
     """It was never tried on hosts: there is no watchdog here. So this is all that cmha would do."""
     said = recipes.in_pacemakers_words("stonith-watchdog-timeout")
