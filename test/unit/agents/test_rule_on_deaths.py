@@ -3,6 +3,7 @@ status blames the same hosts after either."""
 # ruff: noqa: E501  (a case is one line)
 
 import math
+import re
 from typing import NamedTuple
 
 import clocked_healers
@@ -11,6 +12,9 @@ import pytest
 from clocked_pair import ClockedPair, Habits
 from played import stage, world
 from played.world import Flaw, Process
+
+from _cmha.cloudera import life
+from _cmha.cloudera.host_files import HostFiles
 
 START = world.SLOW_START_SECONDS
 
@@ -51,6 +55,8 @@ CASES = {
 # fmt: on
 # After the last fate: to find a hang, and to start
 SETTLING_SECONDS = 500
+# In the manual's example: for how long the server has run before it, and how late a row may come true
+HEALTHY_SECONDS, A_ROW_SECONDS = 7200, 59
 
 
 @pytest.mark.parametrize("name", CASES)
@@ -76,6 +82,43 @@ def test_the_real_agents(formula, tmp_path, name):
     names = {host: each.name for each, host in clocked_status.name_hosts(pair).items()}
     blamed = find_blamed(clocked_status.judge(pair), names)
     assert ["".join([*hosts, pair.active.name]), blamed] == expected
+
+
+def read_example(formula):
+    """The manual's timeline: the second, "dies" or "serves", the host, and the deaths of both hosts."""
+    rows = re.findall(
+        r"^\| 10:(\d\d) \| [\w ]+ (dies|serves) on `(cms\d)` \| (\d) \| (\d) \|",
+        (formula / "docs/resource-agents.md").read_text(),
+        re.MULTILINE,
+    )
+    return [
+        (HEALTHY_SECONDS + 60 * int(minute), event, host, {"cms1": int(first), "cms2": int(second)})
+        for minute, event, host, first, second in rows
+    ]
+
+
+def test_the_example_of_the_manual_is_what_the_real_agents_do(formula, tmp_path):
+    rows, load_record = read_example(formula), life.load
+    assert len(rows) == 8
+    pair = ClockedPair(formula, tmp_path, Habits(START), Habits(START))
+    names, seen = dict(zip(pair.hosts, ("cms1", "cms2"))), []
+
+    def follow():
+        for second, event, _, _ in rows:
+            if event == "dies" and pair.now == second:
+                seen.append([second, event, names[pair.active]])
+                pair.active.unit.kill()
+            if pair.now != second + A_ROW_SECONDS:
+                continue
+            if event == "serves":
+                seen.append([second, event, *(names[it] for it in pair.hosts if it.unit.serves)])
+            records = {names[it]: load_record(HostFiles(str(it.folder)), "server") for it in names}
+            seen[-1].append({name: record.deaths for name, record in records.items()})
+
+    pair.lookers.append(follow)
+    with clocked_healers.healing(pair):
+        pair.live(rows[-1][0] + 2 * A_ROW_SECONDS)
+    assert list(map(tuple, seen)) == rows
 
 
 @pytest.mark.parametrize("name", CASES)
