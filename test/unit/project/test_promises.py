@@ -147,8 +147,9 @@ def test_every_key_of_pillar_is_in_the_example(leaves, formula):
 KEYS_PAGE = """# The keys of corosync.conf
 
 Pillar may have these keys below `cmha:corosync`, and those of a node below `cmha:pairs:PAIR:nodes:NODE`.
-The last column has the versions of Corosync that know a key; "2.4.5" means 2.x from that version on. A test
-writes this page: `CMHA_GOLDEN=write`, see `test/unit/project/test_promises.py`.
+The last column has the versions of Corosync that know a key; "2.4.5" means 2.x from that version on.
+
+<!-- A test writes this page: CMHA_GOLDEN=write, see test/unit/project/test_promises.py -->
 """
 
 
@@ -450,6 +451,12 @@ def test_the_lab_waits_for_what_can_be_said(formula):
         for pair in sorted(neighbours(text) - said)
     ]
     assert not lost, "the formula says it otherwise"
+
+
+def test_the_whitelist_has_each_execution_module(docs, formula):
+    section = docs[formula / "docs/platforms.md"].partition("## A whitelist of modules")[2]
+    modules = sorted(path.stem for path in formula.glob("_modules/*.py"))
+    assert section.split("```")[1].split() == modules, "write it into docs/platforms.md"
 
 
 def test_the_attempts_that_a_transaction_makes(load_file, docs, formula):
