@@ -389,7 +389,7 @@ def state_files(pure, formula, **pair):
 def test_the_page_of_commands_has_each_step(pure, docs, formula):
     files = state_files(pure, formula, qnetd="h3", wants_certificate=True, has_fence_devices=True)
     table = docs[formula / "docs/commands.md"].partition("## orchestrate")[2].partition("\n## ")[0]
-    missing = sorted(files - set(re.findall(r"cmha/(\w+)\.sls\)", table)))
+    missing = sorted(files - set(re.findall(r"`cmha\.(\w+)`", table)))
     assert not missing, "write a row into docs/commands.md, orchestrate"
 
 
