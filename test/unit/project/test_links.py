@@ -9,6 +9,15 @@ ROOT = Path(__file__).parents[3]
 PAGES = sorted(
     page for folder in (".", "docs", "test/lab", "_utils") for page in (ROOT / folder).glob("*.md")
 )
+# Only README's table of the pages leads there
+FOR_CONTRIBUTORS = [ROOT / "CONTRIBUTING.md", ROOT / "docs/design.md"]
+MANUAL = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")} - set(FOR_CONTRIBUTORS))
+# An administrator copies these, or gives them to a program
+TO_COPY = [
+    ROOT / "pillar.example",
+    ROOT / "pillar.schema.json",
+    ROOT / "cmha/files/prometheus-rules.yaml",
+]
 # Users meet these: in messages, in sys.doc, in files on their hosts
 SOURCES = sorted([*ROOT.glob("_*/**/*.py"), *ROOT.glob("cmha/**/*.*"), ROOT / "pillar.example"])
 
@@ -43,6 +52,13 @@ def test_every_link_leads_somewhere(page):
         if not file.exists() or (place and place not in map(anchor, headings(file)))
     ]
     assert not lost
+
+
+@pytest.mark.parametrize("page", MANUAL, ids=lambda page: str(page.relative_to(ROOT)))
+def test_no_page_of_the_manual_links_into_the_source(page):
+    allowed = {*MANUAL, *TO_COPY, *(FOR_CONTRIBUTORS if page == ROOT / "README.md" else ())}
+    outside = [link for link, file, _ in links(page) if file not in map(Path.resolve, allowed)]
+    assert not outside, "an administrator never needs the source: write the facts into the page"
 
 
 def test_every_page_is_at_most_two_links_from_the_readme():
