@@ -3,8 +3,9 @@ Looks whether the pair's service runs where Pacemaker says, and answers there. W
 spool of the alerts, from which the beacon ``cmha_alerts`` sends it: kind ``second``, when this host runs the
 service though Pacemaker has it elsewhere; kind ``silent``, when it should answer here and hasn't for
 a minute, or for ``started`` seconds while it starts. A service that serves here renews the host's note, see
-``cmha_served``. Kind ``back``, when it serves again, is only for the history. Kind ``death`` passes on what
-the resource agent has recorded, see ``cloudera/life.py``.
+``cmha_served``; a start that fails here is noted too, see ``cmha_failed_start``. Kind ``back``, when it
+serves again, is only for the history. Kind ``death`` passes on what the resource agent has recorded, see
+``cloudera/life.py``.
 
 As ``cmha_alerts`` does, it looks in a process of its own: what hangs there doesn't hold the minion up. What
 was seen is kept in a file, since that process ends.
@@ -28,9 +29,10 @@ _cmha.refresh()
 
 # The minion's own process loads a beacon. So each job inherits these imports, which status needs.
 from _cmha.checks import start_times
-from _cmha.cloudera import life
+from _cmha.cloudera import database_in_use, life
+from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.answers import cmha_host, cmha_journal  # noqa: F401
-from _cmha.host.cloudera import cmha_life, cmha_page, cmha_roles, cmha_served
+from _cmha.host.cloudera import cmha_failed_start, cmha_life, cmha_page, cmha_roles, cmha_served
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import alert_spool
@@ -184,13 +186,16 @@ def _after(events, notes):
 
 def _seen(settings):
     """What is so on this host. Each host asks that three times a minute: so no more than what counts here."""
-    known = crm.status()["resources"].get(settings["resource"], {})
+    cluster = crm.status()
+    known = cluster["resources"].get(settings["resource"], {})
+    cmha_failed_start.note_failures(settings["resource"], cluster.get("failures", ()))
     where, node = known.get("started", []), crm.node()
     agent = known.get("agent") or f"service:{settings['service']}"
     running, answers, fault, roles = None, None, None, None
     if node not in where:
         running = _runs_unknown(agent)
     elif settings.get("port"):
+        database_in_use.note(HostFiles())
         with contextlib.suppress(CommandExecutionError):  # a check that breaks knows nothing
             fault = cmha_page.fault(settings["port"])
             answers = fault is None
@@ -198,6 +203,7 @@ def _seen(settings):
         roles = cmha_roles.seen()
     if answers or roles:
         cmha_served.renew(settings["service"], roles)
+        cmha_failed_start.seen()  # which ends a failure's note
     seen = {"node": node, "where": where, "running": running, "answers": answers}
     if roles:
         starts = seen["starts"] = cmha_roles.started()

@@ -41,6 +41,18 @@ def database(login: bool = False) -> dict[str, Any] | None:
     return cmha_needs.database(login)
 
 
+def greeting() -> dict[str, Any] | None:
+    """
+    Whether the server's MySQL or MariaDB turns this host away before any login. Don't repeat the call
+    in a loop: by default, the database blocks a host after 100 connections in a row without a login.
+
+    Returns a mapping: ``to``, the address, and ``refusal``, the database's words. Otherwise ``None``.
+
+    CLI Example: ``salt cms2 cmha_needs.greeting``
+    """
+    return cmha_needs.greeting()
+
+
 def names(role: str) -> dict[str, Any]:
     """
     Whether the names resolve that the service needs here. Waits up to two minutes for silent name servers.

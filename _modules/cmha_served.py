@@ -9,7 +9,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.cloudera import cmha_served
+from _cmha.host.cloudera import cmha_failed_start, cmha_served
 
 
 def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] | None:
@@ -28,3 +28,29 @@ def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] |
     CLI Example: ``salt cms2 cmha_served.seen cloudera-scm-server``
     """
     return cmha_served.seen(service, cluster_mounts)
+
+
+def note_failure(reason: str) -> bool:
+    """
+    Note that the service has not worked on this host. Its pair is then poor until it has.
+
+    reason
+        What status shows.
+
+    CLI Example: ``salt cms2 cmha_served.note_failure 'clients did not reach it'``
+    """
+    cmha_failed_start.note(str(reason))
+    return True
+
+
+def settle_failure(is_excused: bool) -> bool:
+    """
+    Keep the master's verdict on the failure that this host has noted.
+
+    is_excused
+        Its cause is known, so that it doesn't count against this host.
+
+    CLI Example: ``salt cms2 cmha_served.settle_failure True``
+    """
+    cmha_failed_start.settle(is_excused is True)
+    return True

@@ -155,7 +155,8 @@ def _status(data):
         told = [*map(ages.shorten_since, problems), *shown["outlook"]]
         found += [(f"      {line}", None) for line in told]
         if report.get("last_drill") and (report["health"] != "bad" or data.get("verbose")):
-            found.append((f"      last drill: {_ago(report['last_drill'])}", None))
+            drill = "last drill that passed" if report.get("last_failed_drill") else "last drill"
+            found.append((f"      {drill}: {_ago(report['last_drill'])}", None))
         if data.get("verbose"):
             found += [(f"      {_host(*each)}", None) for each in report["hosts"].items()]
             found += [(f"      {line}", None) for line in _changed(report.get("served", {}))]

@@ -90,6 +90,8 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("cmha_logs.forget", lambda: None)
         dunders["salt"].setdefault("cmha_logs.errors", list)
         dunders["salt"].setdefault("cmha_served.last", lambda: None)
+        for name in ("seen", "note_failures", "note", "end"):
+            dunders["salt"].setdefault(f"cmha_failed_start.{name}", lambda *_: None)
         dunders["salt"].setdefault("cmha_journal.note_boot", lambda last: None)
         dunders["salt"].setdefault("guard_map.with_setting", lambda pair, xml: pair)
         dunders["salt"].setdefault("guard_map.with_files", lambda cmha: cmha)

@@ -170,6 +170,21 @@ groups:
           summary: "{{ $labels.site }} {{ $labels.pair }}: paused for more than 8 hours; nothing fails over"
           command: salt-run cmha.resume {{ $labels.pair }} site={{ $labels.site }}
 
+      # The first list has what a site chooses, and the second what has an alert of its own. A warning is over
+      # only after 10 minutes without it, so the reboot of its host doesn't begin the day anew.
+      - alert: CmhaLastingWarning
+        expr: >-
+          max by (site, pair, code) (max_over_time(cmha_pair_warnings{
+            code!~"no-fencing|resource-agent-blind|kill-on-error-off|self-heal-blind",
+            code!~"certificate-expires|api-failed|service-died"
+          }[10m])) > 0
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.site }} {{ $labels.pair }}: status has warned of {{ $labels.code }} for a day"
+          command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
+
       - alert: CmhaSiteProblem
         expr: max by (site, code) (cmha_site_findings) > 0
         for: 15m

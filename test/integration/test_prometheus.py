@@ -10,6 +10,7 @@ from status_reports import BROKEN_PILLAR, PAIR, PAUSE, SITUATIONS, east, hostile
 
 from _cmha.checks import site_server
 from _cmha.reports import metrics
+from _cmha.util.findings import WARNING, Finding
 
 FORMULA = Path(__file__).resolve().parents[2]
 RULES = FORMULA / "cmha/files/prometheus-rules.yaml"
@@ -82,6 +83,7 @@ def with_api_fault(may_pass=False, lacks=()):
 
 def test_promtool_is_content_with_the_metrics(promtool):
     more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING, **LEFT}
+    more.update(warned("no-fencing"))
     more["hosts"] = {**EXPIRING["hosts"], **died_at("2026-12-26T19:00:00Z")["hosts"]}
     sites = {each: {"cms": pair(each, **more), "mgmt": with_api_fault()} for each in SITUATIONS}
     every = report(sites, [BROKEN_PILLAR])
@@ -268,7 +270,7 @@ def test_each_alert_names_its_place_and_the_command(check):
         "metrics",
         "the metrics are old or missing; check salt-master and node_exporter",
     )
-    assert list(alerts) == ALERTS
+    assert list(alerts) == [each for each in ALERTS if each != "CmhaLastingWarning"]  # see below
     tests = [
         {
             "alertname": name,
@@ -283,6 +285,53 @@ def test_each_alert_names_its_place_and_the_command(check):
         for name, (labels, command, summary) in alerts.items()
     ]
     check(series, alert_rule_test=tests)
+
+
+# --- warnings -------------------------------------------------------------------------------------
+
+DAY = 24 * 60
+# What a site chooses, and what has an alert of its own
+QUIET = [
+    *("no-fencing", "resource-agent-blind", "kill-on-error-off", "self-heal-blind"),
+    *("certificate-expires", "api-failed", "service-died"),
+]
+
+
+def warned(*codes):
+    return {"warnings": {"findings": [Finding(code, WARNING, code) for code in codes]}}
+
+
+def for_two_days(status, instance="a"):
+    return scraped(status, f"0+60x{2 * DAY}", instance, 2 * DAY)
+
+
+def test_a_warning_fires_after_a_day_with_its_code_and_the_command(check):
+    status = east("good", **warned("start-guard-broken", *QUIET), **DRILLED)
+    alert = {
+        "exp_labels": {
+            **{"severity": "warning", "site": "east", "pair": "cms"},
+            "code": "start-guard-broken",
+        },
+        "exp_annotations": {
+            "summary": "east cms: status has warned of start-guard-broken for a day",
+            "command": "salt-run cmha.status site=east pair=cms",
+        },
+    }
+    check(
+        {**for_two_days(status), **for_two_days(status, "b")},
+        promql_expr_test=[firing(DAY - 1), firing(DAY + 1, "CmhaLastingWarning")],
+        alert_rule_test=[
+            {"alertname": "CmhaLastingWarning", "eval_time": f"{DAY + 1}m", "exp_alerts": [alert]}
+        ],
+    )
+
+
+@pytest.mark.parametrize(("gap", "alerts"), [(5, ["CmhaLastingWarning"]), (30, [])])
+def test_the_reboot_of_its_host_does_not_begin_a_warnings_day_anew(check, gap, alerts):
+    series = for_two_days(east("good", **warned("data-not-shared"), **DRILLED))
+    (name,) = (each for each in series if each.startswith("cmha_pair_warnings"))
+    series[name] = f"1+0x600 stale _x{gap - 1} 1+0x{DAY}"
+    check(series, promql_expr_test=[firing(DAY + 1, *alerts)])
 
 
 # --- twelve hours ---------------------------------------------------------------------------------

@@ -15,16 +15,18 @@ from _cmha.util.findings import ERROR, Finding
 
 
 def with_agents(pair: Mapping[str, Any], site: Mapping[str, Any]) -> dict[str, Any]:
-    """A server's outline with ``agents``, the pairs that can try. Without a ``client_address``, nobody has
-    said that agents follow a move by themselves."""
+    """A server's outline with ``agents``, the pairs that depend on it."""
     agents = [each for each in site["pairs"] if each["role"] == "agent"]
-    if pair["role"] == "server" and pair.get("clients") and agents:
+    if pair["role"] == "server" and agents:
         return {**pair, "agents": agents}
     return dict(pair)
 
 
 def list_admitted(action: Pair) -> list[str]:
-    """The hosts whose agent gets through now."""
+    """The hosts whose agent gets through now. Without a ``client_address``, nobody has said that agents
+    follow a move by themselves."""
+    if not action.pair.get("clients"):
+        return []
     return [host for host, fault in _try_server(action).items() if not fault]
 
 

@@ -60,6 +60,8 @@ class _Clean(Pair):
                 self._refuse_second(name, seen)
             elif active != name:
                 self.refuse_unless_it_moves(report, active, name)
+                if confirm:
+                    self.refuse_if_database_refuses(active, name)
             steps = self._steps(report, name, active, name in seen or active is not None)
             done["steps"] += self.overridden
             if not confirm:

@@ -80,16 +80,22 @@ class _Failover(Pair):
     def _make_moves(
         self, report: dict, moves: list[tuple[str, str]], drill: bool, done: dict
     ) -> None:
+        if moves:
+            self.refuse_if_database_refuses(*moves[0])
+            done.update({"overridden": self.overridden} if self.overridden else {})
         done["cleared"] = self.clear_moves(report)
         now = self.health() if done["cleared"] and not moves else report
-        faults = []
+        unwell: dict[str, list] = {}
         for _, target in moves:
             if done["moves"] and self.warn(self.managed.look_before_stop(now, is_way_back=True)):
                 done["overridden"] = self.overridden
             now = proof.move(self, now, target, done["moves"])
             if drill:
-                faults += api_verdict.wait(self, report, target, done["outlook"])
+                unwell[target] = api_verdict.wait(self, report, target, done["outlook"])
         done["outlook"] += cmha_outlook.outlook(now)
+        faults = [each for of_node in unwell.values() for each in of_node]
+        if faults and faults == unwell[moves[0][1]]:  # the roles were unwell only on the standby
+            self.note_failure(moves[0][1], faults)
         faults += self.managed.end_drill(moves[0][1]) if drill else []
         if faults:
             raise HostError.of(*faults)

@@ -13,7 +13,7 @@ from _cmha.checks.host_state import SILENT
 from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, Finding, from_line
+from _cmha.util.findings import ERROR, Concern, Finding, from_line
 
 _ONLINE = "online"
 _NOT_FENCED = "refused, nothing was fenced: "
@@ -177,6 +177,8 @@ class _Fence(Pair):
                 command = f"salt-run cmha.fence node={host} confirm=True"
                 done["next"] = f"{command} {does} {host} without a shutdown{then}"
                 return done
+            if runs_here:
+                self.refuse_if_database_refuses(name, peer)
             with proof.watching(self, report) as proven:
                 began = time.monotonic()
                 self._fence(name, peer, done["done"])
@@ -195,6 +197,7 @@ class _Fence(Pair):
         host = self.host_of[name]
         if name in report["service"]["nodes"]:
             self.warn_of_next_start(report, self.peer_of(name))
+        self.warn(next_start.to_lines(report, next_start.select(report, Concern.FENCING)))
         if host == own_host.find(self.master.opts, self.pair):
             is_left_off = name in self.pair["leaves_off"]
             when = (

@@ -48,6 +48,8 @@ class _Leave(Pair):
             active = self.active_node(report)
             self._refuse(report, host, active)
             staying = [each for each in self.hosts if each != host or not confirm]
+            if confirm and active != peer:
+                self.refuse_if_database_refuses(active, peer)
             done["steps"] += self.overridden
             now = report
             if active != peer:

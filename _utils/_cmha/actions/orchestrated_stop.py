@@ -27,6 +27,20 @@ def list_warnings(action: Pair) -> list[str]:
     ]
 
 
+def list_doubts(action: Pair, plan: dict[str, Any]) -> list[str]:
+    """For ``cmha.plan``: what the API and status have to say before the stop that it foresees."""
+    report = action.health()
+    moves = any(
+        (each["what"], each["action"]) == (action.resource, "Move") for each in plan["effects"]
+    )
+    where = report["service"]["nodes"]
+    nodes = [node for node in action.host_of if (node in where) != moves]
+    lines = action.managed.look_before_stop(report) if action.managed.is_on else []
+    return [
+        line.removeprefix("warning: ") for line in (*lines, *action.list_doubts(report, *nodes))
+    ]
+
+
 def around(opts: dict[str, Any], step: dict[str, Any], run: Callable[[], Return]) -> Return:
     """Runs a step of ``steps.of_site``."""
     site, pair = step["arguments"]["site"], step["arguments"]["pair"]

@@ -6,7 +6,7 @@ import contextlib
 import logging
 
 from _cmha.actions import managed_hosts, recording, role_notes, second_look
-from _cmha.checks import awaited, gate, next_start, site_server, standby
+from _cmha.checks import awaited, failed_start, gate, next_start, site_server, standby
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -14,11 +14,11 @@ from _cmha.checks import status as cmha_status
 from _cmha.master import arguments as cmha_typed
 from _cmha.master import batching as cmha_together
 from _cmha.master import progress
-from _cmha.master.client import HostError, Master
+from _cmha.master.client import HostError, Interrupted, Master
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import known_pause, server_version
 from _cmha.util import refused_logins, tcp
-from _cmha.util.findings import ERROR, Finding, summarize
+from _cmha.util.findings import ERROR, Concern, Finding, summarize
 
 log = logging.getLogger(__name__)
 
@@ -26,6 +26,9 @@ log = logging.getLogger(__name__)
 _KNOWN = ("resource", "service", "port")
 
 AGENT_PORT = 9000
+
+# The word for preflight:skip
+_LOGIN = "database login"
 
 _IN_THE_CLUSTER = ("online", "standby", "in maintenance")
 
@@ -45,8 +48,8 @@ def health(opts, pairs):
 
     Returns a list of what ``cmha_status.judge`` says of each.
     """
-    answers = _facts(Master(opts), pairs)
-    return [_judged(site, pair, answers) for site, pair in pairs]
+    master = Master(opts)
+    return _judge_all(master, pairs, _facts(master, pairs))
 
 
 def seen(opts, pairs):
@@ -59,7 +62,8 @@ def seen(opts, pairs):
     Returns what ``health`` does; and by minion id a digest of the pillar that the host sees, if it says so.
     """
     # whoever is asked the same is in one list already: no job waits for others
-    answers = _facts(Master(opts, patience=_AT_ONCE), pairs)
+    master = Master(opts, patience=_AT_ONCE)
+    answers = _facts(master, pairs)
     second_look.try_ports(_by_pair(pairs, answers))
     digests = {
         host: each["pillar"]
@@ -67,7 +71,7 @@ def seen(opts, pairs):
         for host, each in of_pair.items()
         if not isinstance(each, HostError) and each.get("pillar")
     }
-    return [_judged(site, pair, answers) for site, pair in pairs], digests
+    return _judge_all(master, pairs, answers), digests
 
 
 def _facts(master, pairs):
@@ -107,8 +111,12 @@ def _facts(master, pairs):
 
 def gather_facts(master: Master, pair: dict) -> dict:
     """What those hosts of a pair say that answer, by minion id and unjudged."""
+    return _answered(_ask_hosts(master, pair))
+
+
+def _ask_hosts(master: Master, pair: dict) -> dict:
     hosts = [node["id"] for node in pair["nodes"]]
-    return _answered(master.ask(hosts, "cmha_host.health", dict(zip(_KNOWN, _known(pair)))))
+    return master.ask(hosts, "cmha_host.health", dict(zip(_KNOWN, _known(pair))))
 
 
 def _by_pair(pairs, answers):
@@ -123,12 +131,27 @@ def _known(pair):
     return tuple(pair[key] for key in _KNOWN)
 
 
+def _judge_all(master: Master, pairs: list, answers: dict) -> list[dict]:
+    """Hosts keep the verdict on a failed start, since its evidence may be gone at the next look."""
+    reports = [_judged(site, pair, answers) for site, pair in pairs]
+    hosts_by_verdict: dict[bool, list[str]] = {}
+    for (_, facts), report in zip(_by_pair(pairs, answers), reports):
+        for host, is_excused in failed_start.list_new_verdicts(facts, report).items():
+            hosts_by_verdict.setdefault(is_excused, []).append(host)
+    for is_excused, hosts in hosts_by_verdict.items():
+        # a host that fails at it is told again at the next look
+        master.ask(hosts, "cmha_served.settle_failure", is_excused)
+    return reports
+
+
 def _judged(site, pair, answers):
     """Whatever one pair's hosts say, the other pairs get their verdict."""
     here, place = _of_pair(pair, answers), {**pair, "site": site}
     silent = {host: each for host, each in here.items() if isinstance(each, HostError)}
     try:
-        return cmha_status.judge(place, _answered(here), silent, _lacks(site, pair, answers))
+        servers = _judge_servers(site, pair, answers)
+        place.update({"server_host": site_server.find_host(servers)} if servers else {})
+        return cmha_status.judge(place, _answered(here), silent, site_server.find_down(servers))
     except Exception as error:
         log.exception("site %s, pair %s: its hosts' answers can't be judged", site, pair["pair"])
         text = f"cmha can't judge what the hosts of this pair say ({type(error).__name__})"
@@ -140,12 +163,15 @@ def _answered(answers):
     return {host: each for host, each in answers.items() if not isinstance(each, HostError)}
 
 
-def _lacks(site, pair, answers):
-    """What the service needs of its site, and doesn't have."""
+def _judge_servers(site, pair, answers):
+    """The pairs that the service depends on, each with its report."""
     servers = pair.get("servers", ())
-    return site_server.find_down(
-        [({**each, "site": site}, _judged(site, each, answers)) for each in servers]
-    )
+    return [({**each, "site": site}, _judged(site, each, answers)) for each in servers]
+
+
+def _has_mysql(fact: dict) -> bool:
+    server = (fact.get("needs") or {}).get("server")
+    return bool(server and server["database"] and server["database"].get("type") == "mysql")
 
 
 def exports(opts, pairs, secrets):
@@ -219,6 +245,7 @@ class Pair:
         # Warnings that the next step prints before it begins
         self._unprinted = []
         self._lookups = {}  # see second_look.await_names
+        self._mysql_hosts = set()
         self.hosts = [node["id"] for node in pair["nodes"]]
         self.name_of = {node["id"]: node["name"] for node in pair["nodes"]}
         self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
@@ -227,8 +254,9 @@ class Pair:
         answers = _facts(self.master, [(self.site, self.pair)])
         facts = _answered(_of_pair(self.pair, answers))
         second_look.await_names(self.master, self.pair, facts, self._lookups)
-        report = _judged(self.site, self.pair, answers)
-        self.lacks_server = _lacks(self.site, self.pair, answers)
+        (report,) = _judge_all(self.master, [(self.site, self.pair)], answers)
+        self.lacks_server = site_server.find_down(_judge_servers(self.site, self.pair, answers))
+        self._mysql_hosts = {host for host, each in facts.items() if _has_mysql(each)}
         if role_checks.are_expected(self.pair):
             self.roles = report["service"].get("roles", {})
             self.known_roles = sorted(role_checks.known(facts))
@@ -274,8 +302,48 @@ class Pair:
 
     def warn_of_next_start(self, report: dict, *nodes: str) -> list[str]:
         """Before each stop of the service. ``nodes``: where it is to start afterwards. See ``warn``."""
-        doubts = next_start.list_doubts(report, *(self.host_of[node] for node in nodes))
+        doubts = self.list_doubts(report, *nodes)
         return self.warn([*self.managed.look_before_stop(report), *doubts])
+
+    def list_doubts(self, report: dict, *nodes: str) -> list[str]:
+        """Status's warnings on a stop, and on a start on these nodes; also those of the site's other pair."""
+        doubts = next_start.list_doubts(report, *(self.host_of[node] for node in nodes))
+        if set(nodes) - set(report["service"]["nodes"]):
+            for agents in self.pair.get("agents", ()):
+                doubts += self._list_doubts_of_agents(agents, report)
+        return doubts
+
+    def _list_doubts_of_agents(self, agents: dict, report: dict) -> list[str]:
+        # their silent hosts mustn't hold the server's move up
+        answers = {_known(agents): _ask_hosts(self.master.hurried(), agents)}
+        server_host = site_server.find_host([(self.pair, report)])
+        theirs = _judged(self.site, {**agents, "server_host": server_host}, answers)
+        return next_start.to_lines(theirs, next_start.select(theirs, Concern.SERVER_MOVE))
+
+    def refuse_if_database_refuses(self, active: str, target: str) -> None:
+        """Just before a confirmed move, and at no other time: MySQL counts it against the host."""
+        host = self.host_of[target]
+        if host not in self._mysql_hosts or _LOGIN in (self.pair.get("skipped") or ()):
+            return
+        met = self.master.ask([host], "cmha_needs.greeting")[host]
+        if isinstance(met, Interrupted):
+            raise met
+        if not isinstance(met, dict):  # a host of an earlier release can't be asked
+            return
+        text = f'the database at {met["to"]} refuses {host}: "{met["refusal"]}"'
+        advice = (
+            f"grant the user of db.properties access from {host} too. If the database has blocked {host}, "
+            "run mysqladmin flush-hosts"
+        )
+        finding = Finding("database-refuses", ERROR, text, advice, host)
+        if not self.force:
+            self.note_failure(target, [finding])
+        self.refuse_unless_forced([finding], self._stays_on(active))
+
+    def note_failure(self, node: str, why: list[Finding]) -> None:
+        """The service has left that node, or never came, for a fault that status doesn't see from afar."""
+        reason = "; ".join(each.text for each in why)
+        self.master.ask([self.host_of[node]], "cmha_served.note_failure", reason)
 
     def step(self, what, hosts):
         while self._unprinted:

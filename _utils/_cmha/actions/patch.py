@@ -170,7 +170,7 @@ class _Patch(Stepwise):
             starts.append(origin)
         if starts:
             self._look_before_stop(report)
-        self._say(next_start.list_doubts(report, *(self.host_of[node] for node in starts)))
+        self._say(self.list_doubts(report, *starts))
         host = self._masters_host
         if host and host in due and self._may_reboot(host):
             self._say(
@@ -213,13 +213,15 @@ class _Patch(Stepwise):
             raise HostError.of(*self.managed.losses, lead=lead)
         if worse := api_verdict.wait(self, before, target, self.steps):
             self._do(failover.failover, to=origin)
+            self.note_failure(target, worse)
             raise HostError.of(*worse, lead=f"{self.resource} runs on {origin} again: ")
 
     def _patch_host(self, host: str, is_half_done: bool) -> None:
         self.progress.roles.setdefault(host, self.results[host]["roles"])
         if self.confirm:
             self._note("started", node=self.name_of[host])
-            self.steps += self._do(leave.leave, host, confirm=True)["steps"]
+            left = self._do(leave.leave, host, confirm=True)["steps"]
+            self.steps += [line for line in left if line not in self.notes]
         elif is_half_done:  # leave would refuse as long as the other host is out
             self.steps.append(f"take {host} out of its cluster, unless it is out")
         else:

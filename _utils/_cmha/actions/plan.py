@@ -31,7 +31,7 @@ def report(opts, only, pair):
         known = of_pair.get((site, name), [])
         own = [finding.at(site, name) for finding in planned.get("findings", ())]
         new = [finding for finding in own if finding not in known]  # a lost host is lost to both
-        sites[site][name] = {**planned, "findings": known + new}
+        sites[site][name] = {**_without_told(planned, known), "findings": known + new}
         findings += new
         if planned["error"]:
             errors.append(f"site {site}, pair {name}: {planned['error']}")
@@ -39,6 +39,15 @@ def report(opts, only, pair):
     return reports.make(
         "plan", bool(errors), findings, sites=sites, errors=errors, warnings=checked.warnings
     )
+
+
+def _without_told(planned: dict, told: list[Finding]) -> dict:
+    """Preflight has many of status's warnings too."""
+    said = (planned.get("cluster") or {}).get("warnings")
+    if not said:
+        return planned
+    warnings = [line for line in said if not any(each.text in line for each in told)]
+    return {**planned, "cluster": {**planned["cluster"], "warnings": warnings}}
 
 
 def plans(opts, pairs):
@@ -105,6 +114,7 @@ class _Plan(cmha_pair.Pair):
         running = self.master.need(hosts, "crm.running")
         host = next((each for each in hosts if running[each]), hosts[0])
         plan = self.master.need([host], "cmha_host.plan")[host]
-        if self.managed.is_on and orchestrated_stop.is_foreseen(self, plan):
-            plan = {**plan, "warnings": [*orchestrated_stop.list_warnings(self), *plan["warnings"]]}
+        if orchestrated_stop.is_foreseen(self, plan):
+            doubts = orchestrated_stop.list_doubts(self, plan)
+            plan = {**plan, "warnings": [*doubts, *plan["warnings"]]}
         return {**plan, "disruptive": bool(crm_simulate.disruptive(plan["effects"]))}

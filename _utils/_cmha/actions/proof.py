@@ -129,7 +129,7 @@ class Proof:
         if unserved:
             error = HostError.of(*unserved)
             if way_back and self._origin not in (None, node):
-                error = error.retold(f"{error}. {self._go_back(node, way_back)}")
+                error = error.retold(f"{error}. {self._go_back(node, way_back, error)}")
             raise error
         self.report = action.health()
         self._need_once(node)
@@ -170,16 +170,17 @@ class Proof:
         if not refusal or action.pair.get("clients") or action.force:
             return
         error = HostError.of(find_refused(action.pair, node, refusal))
-        outcome = self._go_back(node, self.move_back)
+        outcome = self._go_back(node, self.move_back, error)
         raise error.retold(
             f"{error}. {outcome}. If cmha is wrong: set client_address in pillar, so that cmha asks "
             "as clients do"
         )
 
-    def _go_back(self, node: str, way_back: Callable[[str], None]) -> str:
+    def _go_back(self, node: str, way_back: Callable[[str], None], why: HostError) -> str:
         resource, origin = self._action.resource, str(self._origin)
         try:
             way_back(node)
+            self._action.note_failure(node, why.findings)
             self.demand(origin)
         except Interrupted:
             raise

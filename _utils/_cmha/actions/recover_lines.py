@@ -7,7 +7,7 @@ from typing import Any
 
 from _cmha.actions.joining import Joining
 from _cmha.actions.recover_pair import Recovering
-from _cmha.checks import brief, next_start, recovery
+from _cmha.checks import brief, recovery
 from _cmha.checks.recovery import Kind, Step
 from _cmha.master.client import HostError, Interrupted
 from _cmha.util import ages
@@ -32,9 +32,9 @@ def tell_what_happened(action: Recovering) -> list[str]:
 def tell_doubts(action: Recovering, steps: Sequence[Step]) -> list[str]:
     """About the start that follows where one of these steps stops the service, and about what a second
     service may have done."""
-    hosts = [action.host_of[each.node] for each in steps if each.kind in (Kind.MOVE, Kind.RESTART)]
+    nodes = [each.node for each in steps if each.kind in (Kind.MOVE, Kind.RESTART)]
     of_overlap = _tell_overlap(action) if any(each.kind is Kind.STOP for each in steps) else []
-    return of_overlap + next_start.list_doubts(action.report, *hosts)
+    return of_overlap + action.list_doubts(action.report, *nodes)
 
 
 def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:

@@ -137,6 +137,7 @@ def _move(action: Recovering, step: Step) -> Taken:
         return []
     try:
         action.refuse_unless_it_moves(report, origin, node)
+        action.refuse_if_database_refuses(origin, node)
     except Interrupted:
         raise
     except HostError as error:

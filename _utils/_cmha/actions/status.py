@@ -7,12 +7,12 @@ from typing import Any
 
 from _cmha.actions import advice, clients, reports
 from _cmha.actions import pair as pair_actions
-from _cmha.checks import certificates, last_served, next_start
+from _cmha.checks import certificates, last_served, next_start, status_warnings
 from _cmha.master import lookup
 from _cmha.pillar import site_list
 from _cmha.reports import history, patch_runs
 from _cmha.util import commands, refused_logins, release
-from _cmha.util.findings import UNKNOWN, WARNING, Finding, lines
+from _cmha.util.findings import UNKNOWN, WARNING, Concern, Finding, lines
 
 EXIT_CODES = {"good": 0, "poor": 1, "unknown": 2, "bad": 2}
 
@@ -47,9 +47,11 @@ def report(
     for (site, name), times in history.last_times(opts, outlines).items():
         last_ran = times.pop("last_ran")
         sites[site][name].update(times, **patch_runs.for_status(opts, site, name))
+        place = {"site": site} if only or len(known["sites"]) > 1 else {}
+        drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
+        if failed := times.get("last_failed_drill"):
+            status_warnings.add(sites[site][name], status_warnings.warn_of_drill(failed, drill))
         if sites[site][name].get("served"):
-            place = {"site": site} if only or len(known["sites"]) > 1 else {}
-            drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
             is_risky = _may_fail_to_start(sites[site][name], sites[site].values())
             last_served.complete(sites[site][name], last_ran, None if is_risky else drill)
     then = {}
@@ -82,7 +84,9 @@ def report(
 
 def _may_fail_to_start(report: dict[str, Any], of_site: Iterable[dict[str, Any]]) -> bool:
     """Nobody should try a drill while the other pair is down."""
-    has_doubts = bool(report.get("fitness") or next_start.find_crash_loops(report))
+    has_doubts = bool(
+        report.get("fitness") or next_start.select(report, Concern.START, Concern.NO_DRILL)
+    )
     return has_doubts or any(each["health"] == "bad" for each in of_site)
 
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from dataclasses import replace
+from typing import Any, NamedTuple
 
 from _cmha.checks.roles import Facts, Pair, are_expected
 from _cmha.util.findings import ERROR, WARNING, Finding, Severity
@@ -17,6 +18,14 @@ _STARTED = ("STARTED", "BUSY")
 _WELL = ("GOOD", "CONCERNING", "DISABLED")
 
 
+class Verdict(NamedTuple):
+    """``warnings`` don't change a pair's health. ``news`` are lines on what is well."""
+
+    faults: Sequence[Finding] = ()
+    warnings: Sequence[Finding] = ()
+    news: Sequence[str] = ()
+
+
 def asking_node(pair: Pair, facts: Facts, service: Mapping[str, Any]) -> Mapping[str, str] | None:
     """The active node, if it has asked."""
     active = [node for node in pair["nodes"] if [node["name"]] == service["nodes"]]
@@ -25,15 +34,14 @@ def asking_node(pair: Pair, facts: Facts, service: Mapping[str, Any]) -> Mapping
     )
 
 
-def judge(
-    pair: Pair, node: Mapping[str, str], fact: Health, told: Sequence[Finding]
-) -> tuple[list[Finding], list[str]]:
-    """Findings, and lines that change no verdict. What is bad of the host anyway, ``told``, says more."""
+def judge(pair: Pair, node: Mapping[str, str], fact: Health, told: Sequence[Finding]) -> Verdict:
+    """What is bad of the host anyway, ``told``, says more."""
     answer = fact["api"]
     if answer and answer["fault"]:
-        return [], [fault_line(node["id"], answer)]
+        fault = Finding("api-failed", WARNING, fault_line(node["id"], answer), host=node["id"])
+        return Verdict(warnings=[fault])
     if not answer or any(each.host == node["id"] for each in told):
-        return [], []
+        return Verdict()
     longest = pair["timeouts"]["started"]
     found = []
     if not is_heard(answer, SILENT_SECONDS):
@@ -42,13 +50,12 @@ def judge(
     if are_expected(pair):
         found += find_faults_of_roles(node["id"], answer)
     if not found:
-        return [], [summary(node["id"], answer)]
+        return Verdict(news=[summary(node["id"], answer)])
     started, roles = fact["since"].get(node["name"]), fact.get("roles")
     if started and roles and (now := roles["time"]) and now - started < longest:
-        return [], [
-            f"{each.text}; a start may take {started + longest - now} s more" for each in found
-        ]
-    return found, []
+        wait = f"a start may take {started + longest - now} s more"
+        return Verdict(warnings=[replace(each, severity=WARNING, advice=wait) for each in found])
+    return Verdict(faults=found)
 
 
 def is_heard(answer: ApiAnswer, within_seconds: float) -> bool:

@@ -19,7 +19,7 @@ from _cmha.checks import roles
 from _cmha.cloudera import disks, faults_of_directories, needs_agent, needs_layout, needs_server
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util import commands
-from _cmha.util.findings import WARNING, Finding, only_host
+from _cmha.util.findings import WARNING, Concern, Finding, only_host
 from _cmha.util.host_facts import ClouderaFacts, Fitness, Store, Tie
 from _cmha.util.mounts import is_within
 
@@ -44,13 +44,14 @@ class Verdict(NamedTuple):
 
 
 def judge(pair: Pair, facts: Mapping[str, ClouderaFacts]) -> Verdict:
+    """The pair may have ``server_host``, the minion id of the host where the site's server is now."""
     hosts, skipped = _inspect(facts), pair.get("skipped") or ()
     verdict = Verdict([], [])
     for tie, names in _group(_list_ties_of_agents(hosts)):
         is_certain = pair["role"] == "agent" and tie["is_its_own"]
         (verdict.problems if is_certain else verdict.warnings).append(_tied_agent(pair, tie, names))
     for host in hosts:
-        verdict.warnings.extend(_tied_roles(host))
+        verdict.warnings.extend(_tied_roles(pair, host))
         if pair["role"] == "server":
             verdict.warnings.extend(_stray_roles(host))
         elif needs_layout.STORES not in skipped:
@@ -106,7 +107,8 @@ def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
         "check each path in the role's configuration, copy a local store to shared storage while the "
         f"role is stopped, mount that on both hosts, and set {key}: [{listed}]"
     )
-    yield Finding("store-not-watched", WARNING, text, advice, host.name, key, unwatched[0][1])
+    finding = Finding("store-not-watched", WARNING, text, advice, host.name, key, unwatched[0][1])
+    yield finding.concerning(Concern.MOVE)
 
 
 def _holds(path: str, real: str, store: Store) -> bool:
@@ -133,7 +135,10 @@ def _local_data(host: Host, peer: Host) -> Iterator[Finding]:
             f"loses {_name_loss(path, [host, peer])}"
         )
         advice = "copy the data to shared storage while the service is stopped, and mount that on both hosts"
-        yield Finding("data-not-shared", WARNING, text, advice, only_host(holders), subject=path)
+        finding = Finding(
+            "data-not-shared", WARNING, text, advice, only_host(holders), subject=path
+        )
+        yield finding.concerning(Concern.MOVE)
 
 
 def _name_loss(path: str, hosts: Collection[Host]) -> str:
@@ -206,32 +211,50 @@ def _group(ties: Mapping[str, Tie | None]) -> Iterator[tuple[Tie, list[str]]]:
 
 def _tied_agent(pair: Pair, tie: Tie, hosts: list[str]) -> Finding:
     who = "the Management Service" if pair["role"] == "agent" else "the agent there"
-    text = f"server_host on {' and '.join(hosts)} {_describe(tie, who)}"
+    text = f"server_host on {' and '.join(hosts)} {_describe(pair, tie, who)}"
     restart = "restart cloudera-scm-agent"
     if pair["role"] == "agent":
         restart = f"run {commands.on_pair('restart', pair)} confirm=True"
     advice = f"set server_host in {needs_agent.CONFIG} to {_name_instead(tie)}, then {restart}"
     if not tie["instead"]:
         advice += f". If {tie['name']} is that name, make it the server's client_address in pillar"
-    return Finding(
+    finding = Finding(
         "agent-tied-to-host", WARNING, text, advice, only_host(hosts), subject=tie["host"]
     )
+    return finding.concerning(*_list_concerns_of_tie(pair))
 
 
-def _tied_roles(host: Host) -> Iterator[Finding]:
+def _tied_roles(pair: Pair, host: Host) -> Iterator[Finding]:
     for tie, names in _group({role: its["tie"] for role, its in host.layout["roles"].items()}):
-        text = (
-            f"scm.server.url of {' and '.join(names)} on {host.name} {_describe(tie, 'the role')}"
-        )
+        text = f"scm.server.url of {' and '.join(names)} on {host.name} {_describe(pair, tie, 'the role')}"
         advice = (
             f"set Cloudera Manager's Hostname Override to {_name_instead(tie)}, then restart the "
             "server, and the roles in Cloudera Manager"
         )
-        yield Finding("role-tied-to-host", WARNING, text, advice, host.name, subject=tie["host"])
+        if _has_server_left(pair, tie):
+            advice += f". Until then, you can move the server back to {tie['host']}"
+        finding = Finding(
+            "role-tied-to-host", WARNING, text, advice, host.name, subject=tie["host"]
+        )
+        yield finding.concerning(*_list_concerns_of_tie(pair))
 
 
-def _describe(tie: Tie, who: str) -> str:
+def _list_concerns_of_tie(pair: Pair) -> tuple[Concern, ...]:
+    """A role that has lost its server may not start again."""
+    return (Concern.MOVE,) if pair["role"] == "server" else (Concern.STOP, Concern.SERVER_MOVE)
+
+
+def _has_server_left(pair: Pair, tie: Tie) -> bool:
+    return pair.get("server_host") not in (None, tie["host"])
+
+
+def _describe(pair: Pair, tie: Tie, who: str) -> str:
     leads = "" if tie["name"] == tie["host"] else f", which leads to {tie['host']}"
+    if _has_server_left(pair, tie):
+        return (
+            f"names {tie['name']}{leads}, but the server runs on {pair['server_host']}, so {who} cannot "
+            "reach the server"
+        )
     return f"names {tie['name']}{leads}, so {who} loses the server when that leaves {tie['host']}"
 
 
@@ -245,4 +268,5 @@ def _stray_roles(host: Host) -> Iterator[Finding]:
             f"roles of the Management Service run on {host.name}, and die with that host: {names}"
         )
         advice = "move them to the Management Service's pair in Cloudera Manager"
-        yield Finding("role-on-server-host", WARNING, text, advice, host.name)
+        finding = Finding("role-on-server-host", WARNING, text, advice, host.name)
+        yield finding.concerning(Concern.MOVE)

@@ -1,32 +1,56 @@
-"""What a person is told before a command stops the service. Pure."""
+"""What a person is told before a command stops the service. Pure.
+
+Each finding says what it concerns, so nothing here names a code.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from _cmha.checks import start_times
 from _cmha.cloudera import java_unproven
-from _cmha.util.findings import ERROR, Finding
+from _cmha.util.findings import ERROR, WARNING, Concern, Finding
 from _cmha.util.host_facts import ClouderaFacts
 
 Report = Mapping[str, Any]
 
 
 def list_doubts(report: Report, *hosts: str) -> list[str]:
-    """Status's doubts about a start on these hosts. A certain fault is no doubt: that is refused."""
-    resource, lines = report["service"]["resource"], []
+    """Status's warnings on a stop after which the service starts on these hosts. A certain fault is no doubt:
+    that is refused."""
+    if not hosts:
+        return []
+    known, where = report.get("hosts", {}), report["service"]["nodes"]
+    is_move = any(known.get(host, {}).get("node") not in where for host in hosts)
+    concerns = [Concern.STOP, Concern.MOVE] if is_move else [Concern.STOP]
+    found = select(report, *concerns)
     for host in hosts:
-        unfit = report.get("fitness", {}).get(host, {}).get("findings", ())
-        doubts = [each for each in unfit if each.severity != ERROR]
-        doubts += [each for each in find_crash_loops(report) if each.host == host]
-        said = [*(each.line for each in doubts), *report.get("unproven", {}).get(host, ())]
-        lines += [f"warning: {resource} may not work on {host}: {line}" for line in said]
-    return lines
+        found += [each for each in select(report, Concern.START) if each.host == host]
+    return to_lines(report, found)
+
+
+def select(report: Report, *concerns: Concern) -> list[Finding]:
+    """Of a report's findings and warnings, those that concern any of these."""
+    found = [*report.get("findings", ()), *report.get("warnings", {}).get("findings", ())]
+    return [each for each in found if each.concerns.intersection(concerns)]
+
+
+def to_lines(report: Report, warnings: Iterable[Finding]) -> list[str]:
+    """For a plan, each once."""
+    resource = report["service"]["resource"]
+    return list(dict.fromkeys(f"warning: {describe(resource, each)}" for each in warnings))
+
+
+def describe(resource: str, warning: Finding) -> str:
+    """A warning's line, in status and in a plan."""
+    if Concern.START in warning.concerns:
+        return f"{resource} may not work on {warning.host}: {warning.line}"
+    return warning.line
 
 
 def report_unproven(facts: Mapping[str, ClouderaFacts]) -> Report:
-    """A report's field ``unproven``, if any. A new option is no fault, so only a stop names it."""
+    """A report's field ``unproven``, if any."""
     needs = {host: its for host, each in facts.items() if (its := each.get("needs"))}
     by_host = {
         host: lines
@@ -37,11 +61,18 @@ def report_unproven(facts: Mapping[str, ClouderaFacts]) -> Report:
     return {"unproven": by_host} if by_host else {}
 
 
+def warn_of_unproven(report: Report) -> list[Finding]:
+    return [
+        Finding("java-option-unproven", WARNING, line, host=host).concerning(Concern.START)
+        for host, lines in report.get("unproven", {}).items()
+        for line in lines
+    ]
+
+
 def why_no_drill(report: Report) -> list[Finding]:
-    """A drill can wait for the database. Another stop may be the cure: it frees the server's connections."""
-    found = (each for host in report.get("fitness", {}).values() for each in host["findings"])
-    not_ready = [each.with_severity(ERROR) for each in found if each.code == "database-not-ready"]
-    return not_ready[:1]  # the hosts have one database
+    """A drill can wait. Another stop may be the cure, as when it frees the database's connections."""
+    found = select(report, Concern.NO_DRILL)
+    return [each.with_severity(ERROR) for each in found[:1]]  # the hosts have one database
 
 
 def find_crash_loops(report: Report) -> list[Finding]:

@@ -44,11 +44,21 @@ def outlook(report):
 
 def harmless(report, remarks=None):
     """What isn't ``doomed``, and what a cut network does. ``remarks`` end the lines, by who takes over."""
+    return foresee_takeovers(report, remarks) + _of_a_cut(report)
+
+
+def foresee_takeovers(report, remarks=None):
+    """The lines of ``outlook`` that aren't ``doomed``."""
     return [
         _foreseen(report, node) + (remarks or {}).get(each["takes_over"], "")
         for node, each in _alive(report).items()
         if not _is_doomed(each)
-    ] + _of_a_cut(report)
+    ]
+
+
+def warn_of_cut(report):
+    """That both hosts would run the service when the network between them is cut: a list of findings."""
+    return [Finding("no-fencing", WARNING, line) for line in _of_a_cut(report)]
 
 
 def _of_a_cut(report):

@@ -51,12 +51,12 @@ def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Findin
     )
 
 
-def note_leftover(pair: Pair, view: Health | None) -> list[str]:
-    """A line on a mark without its maintenance mode. It would explain the next one that is set by hand."""
+def note_leftover(pair: Pair, view: Health | None) -> list[Finding]:
+    """A warning of a mark without its maintenance mode. It would explain the next one that is set by hand."""
     if not view or not view.get("pause") or not view["maintenance"] or view["maintenance"]["on"]:
         return []
-    command = commands.on_pair("resume", pair)
-    return [f"somebody has ended a pause by hand; {command} confirm=True removes its mark"]
+    advice = f"{commands.on_pair('resume', pair)} confirm=True removes its mark"
+    return [Finding("pause-mark-left", WARNING, "somebody has ended a pause by hand", advice)]
 
 
 def find_obstacles_to_resume(pair: Pair, report: Report) -> list[Finding]:

@@ -8,6 +8,7 @@ import re
 from collections import namedtuple
 
 from _cmha.checks import (
+    database_change,
     joiners,
     layout,
     mtu,
@@ -461,6 +462,11 @@ def _of_agent(pair):
     return f"cmha:pairs:{pair['pair']}:pacemaker:primitives:{pair['resource']}:agent"
 
 
+def _changed_database(case):
+    is_built = any(each.get("started") for each in case.facts.values())
+    return database_change.find(case.pair, case.facts, is_built)
+
+
 def _databases(case):
     found = {host: scm_database.of_answer(each) for host, each in case.facts.items()}
     return scm_database.different(found) + scm_database.mortal(case.pair["nodes"], found)
@@ -658,6 +664,7 @@ _CHECKS = (
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
     _Check("upgrades", _NEVER, lambda case: preflight_salt.find_upgrades(case.facts)),
     _Check("layout", _NEVER, lambda case: layout.find_for_preflight(case.pair, case.facts)),
+    _Check("database in use", _NEVER, _changed_database),
     _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("takeover", _UNLESS_IGNORED, _accidents),

@@ -35,16 +35,16 @@ def known(facts: Facts) -> set[str]:
 
 def judge(
     pair: Pair, facts: Facts, service: Mapping[str, Any], told: Sequence[Finding]
-) -> tuple[list[Finding], list[str]]:
+) -> tuple[list[Finding], list[Finding]]:
     """
-    What is bad, and lines on roles that still have time to come.
+    What is bad, and warnings of roles that still have time to come.
 
     ``told`` is what is bad anyway. It says more of a host than its roles do.
     """
     found = list(_find_faults(pair, facts, service, told))
     return (
         [each for each in found if each.severity == ERROR],
-        [each.line for each in found if each.severity != ERROR],
+        [each for each in found if each.severity != ERROR],
     )
 
 

@@ -60,14 +60,21 @@ def find_unseen_death(pair: Pair, facts: Mapping[str, Health]) -> Iterator[Findi
         )
 
 
-def outlook(pair: Pair, facts: Mapping[str, Health]) -> list[str]:
+def warn(pair: Pair, facts: Mapping[str, Health]) -> list[Finding]:
     """What a person should know, and the pair is good all the same."""
     missed = [
-        f"if {pair['resource']} hangs, or systemd restarts it after each crash, {agent} doesn't notice and "
-        f"nothing fails over; {_how_to_change(pair)}"
+        Finding(
+            "resource-agent-blind",
+            WARNING,
+            f"if {pair['resource']} hangs, or systemd restarts it after each crash, {agent} doesn't notice "
+            "and nothing fails over",
+            _how_to_change(pair),
+            path=_path(pair),
+            subject=agent,
+        )
         for agent in _hosts_by_agent(facts, server_agent.CRASH_LOOP)
     ]
-    return missed + [finding.line for finding in find_unprotected(facts)]
+    return [*missed, *find_unprotected(facts)]
 
 
 def _hosts_by_agent(facts: Mapping[str, Health], misses: str) -> dict[str, list[str]]:

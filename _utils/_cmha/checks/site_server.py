@@ -27,6 +27,16 @@ def with_servers(pair: Pair, site: Mapping[str, Any]) -> dict[str, Any]:
     return {**pair, "servers": servers} if servers else dict(pair)
 
 
+def find_host(servers: Sequence[tuple[Pair, Report]]) -> str | None:
+    """The minion id of the one host on which Pacemaker has the site's server."""
+    hosts = [
+        status_service.host_of(pair, node)
+        for pair, report in servers
+        for node in report["service"]["nodes"]
+    ]
+    return hosts[0] if len(hosts) == 1 else None
+
+
 def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
     """One finding, or none. A server whose hosts can't be asked isn't down, nor is one that may yet start."""
     if not servers or not all(_is_down(*each) for each in servers):

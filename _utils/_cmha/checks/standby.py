@@ -75,16 +75,11 @@ def correct_survival(pair: Pair, report: Report) -> dict[str, Any]:
 
 def problems_and_warnings(
     pair: Pair, facts: Facts, report: Report, lacks: Sequence[Finding] = ()
-) -> tuple[list[Finding], list[str]]:
-    """What makes a pair poor; and lines on what only may fail, which doesn't."""
+) -> tuple[list[Finding], list[Finding]]:
+    """What makes a pair poor; and what only may fail, which doesn't."""
     active = active_hosts(pair, report)
     found = [*lacks, *_of_pair(pair, facts, active, _skipped(pair, lacks))]
-    warnings = [
-        f"{pair['resource']} may not work on {each.host}: {each.line}"
-        for each in found
-        if each.severity != ERROR
-    ]
-    return _as_warnings(_certain(found)), warnings
+    return _as_warnings(_certain(found)), [each for each in found if each.severity != ERROR]
 
 
 def find_last_start(

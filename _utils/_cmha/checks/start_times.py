@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from _cmha.util.findings import WARNING, Concern, Finding
 from _cmha.util.host_facts import Life
 
 Pair = Mapping[str, Any]
@@ -34,7 +35,7 @@ def is_starting(life: Life, started: float) -> bool:
     return life["time"] < max(life["began"] + allowed_seconds(life, started), life["deadline"] or 0)
 
 
-def warn_of_timeout(pair: Pair, report: Report) -> list[str]:
+def warn_of_timeout(pair: Pair, report: Report) -> list[Finding]:
     """A command that waits in vain takes its move back, which costs another start."""
     known = _by_node(report)
     if not known:
@@ -43,10 +44,12 @@ def warn_of_timeout(pair: Pair, report: Report) -> list[str]:
     seconds, limit = known[node], pair["timeouts"]["started"]
     if seconds < _NEAR_A_TIMEOUT * limit:
         return []
-    return [
-        f"warning: the last start on {node} took {seconds} s, and cmha's commands may give a start up "
-        f"after {limit} s; raise timeouts:started in pillar to {2 * seconds}"
-    ]
+    text = (
+        f"the last start on {node} took {seconds} s, and cmha's commands may give a start up "
+        f"after {limit} s"
+    )
+    advice = f"raise timeouts:started in pillar to {2 * seconds}"
+    return [Finding("start-timeout-short", WARNING, text, advice).concerning(Concern.STOP)]
 
 
 def _by_node(report: Report) -> dict[str, int]:

@@ -11,16 +11,18 @@ from dataclasses import replace
 from _cmha.checks import api as api_checks
 from _cmha.checks import (
     certificates,
+    database_change,
+    failed_start,
     host_findings,
     last_served,
     layout,
     next_start,
     ring,
+    site_server,
     standby,
-    start_times,
-    status_guard,
     status_heal,
     status_life,
+    status_warnings,
     takeover,
 )
 from _cmha.checks import host_state as cmha_presence
@@ -67,7 +69,9 @@ def judge(pair, facts, silent, lacks=()):
         The findings, the worst first; and the line of each.
     ``outlook``
         Lines: what happens next when the active node dies, or the network between the hosts is cut. What is a
-        problem isn't among them.
+        problem isn't among them. Then the line of each warning.
+    ``warnings``
+        Perhaps ``findings``: what doesn't change the health, see ``status_warnings``.
     ``cluster_name``, ``dc``, ``quorum``
         As Corosync and Pacemaker have them; ``None`` where no cluster runs.
     ``nodes``
@@ -200,6 +204,7 @@ def judge(pair, facts, silent, lacks=()):
             for node in pair["nodes"]
             if node["id"] in facts
         },
+        **next_start.report_unproven(facts),
     }
     report["service"]["lost"] = cmha_outlook.lost(report)
     if left := cmha_service.half_there(of_node):
@@ -222,41 +227,39 @@ def judge(pair, facts, silent, lacks=()):
         report["service"]["roles"] = roles
         faults, notes = role_checks.judge(pair, facts, report["service"], bad)
         bad, doubts = bad + faults, doubts + notes
+    news = []
     if node := api_checks.asking_node(pair, facts, report["service"]):
         report["service"]["api"] = facts[node["id"]]["api"]
-        faults, notes = api_checks.judge(pair, node, facts[node["id"]], bad)
+        faults, notes, news = api_checks.judge(pair, node, facts[node["id"]], bad)
         bad += [each for each in faults if each.severity == ERROR]
-        unfit, doubts = unfit + [each for each in faults if each not in bad], doubts + notes
+        unfit, doubts = unfit + [each for each in faults if each not in bad], [*doubts, *notes]
     unknown = [] if views else _nobody_knows(report, silent)
     poor = _apart(views) + status_life.find(pair, of_node)
     poor += _poor(pair, report, silent if views else {}, view, of_node, bad)
-    poor += ring.find_missing_rules(facts)
-    poor += status_heal.find_stopped(facts)
-    laid_out = layout.judge(pair, facts)
-    doubts += [
-        *lines(laid_out.warnings),
-        *cmha_service.tell_of_pages(pair, of_node),
-        *status_life.outlook(pair, of_node),
-        *start_times.warn_of_timeout(pair, report),
-        *status_heal.outlook(facts),
-        *status_heal.name_blind_spot(pair, facts),
-        *status_guard.outlook(facts),
-    ]
+    poor += [*ring.find_missing_rules(facts), *status_heal.find_stopped(facts)]
+    laid_out = _judge_layout(pair, facts, report)
+    warned = status_warnings.find(pair, facts, report, [*doubts, *laid_out.warnings])
     poor += server_checks.find_unseen_death(pair, facts)
     poor += takeover.find_extra_nodes(pair, cluster) + laid_out.problems
     poor += [finding for finding in unfit if finding not in cmha_outlook.causes_of_doom(report)]
-    poor = _with_last_start(pair, facts, report, poor, lacks)
+    poor = [*database_change.find(pair, facts), *_with_last_start(pair, facts, report, poor, lacks)]
+    poor += failed_start.find(pair, facts, report, list(poor))
     poor = [status_heal.without_cleanup(each, report) for each in poor]
     findings = sorted(bad + unknown + poor, key=lambda each: list(_HEALTH).index(each.severity))
     return {
-        "outlook": cmha_outlook.harmless(report) + server_checks.outlook(pair, facts) + doubts,
+        **status_warnings.to_fields(report, warned, [*news, *status_heal.outlook(facts)]),
         "health": _HEALTH[findings[0].severity] if findings else "good",
         "findings": findings,
         "problems": lines(findings),
         **({"layout": {"findings": laid_out.warnings}} if laid_out.warnings else {}),
-        **next_start.report_unproven(facts),
         **report,
     }
+
+
+def _judge_layout(pair, facts, report):
+    if pair["role"] == "server":
+        pair = {**pair, "server_host": site_server.find_host([(pair, report)])}
+    return layout.judge(pair, facts)
 
 
 def _flags_of_resource(cluster, found, maintenance):

@@ -8,17 +8,21 @@ from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
 
 
-def outlook(facts: Mapping[str, Health]) -> Iterator[str]:
-    """A guard that is off or broken is no obstacle to a failover, so these lines are no findings."""
+def warn(facts: Mapping[str, Health]) -> Iterator[Finding]:
+    """A guard that is off or broken is no obstacle to a failover."""
     for host, each in facts.items():
         guard = each.get("start_guard")
         if guard and guard["is_off"]:
-            yield (
+            text = (
                 f"the start guard is off on {host} until the next boot, so anybody can start a second "
-                f"service there; on {host}: /usr/lib/cmha/guard on"
+                "service there"
             )
+            advice = f"on {host}: /usr/lib/cmha/guard on"
+            yield Finding("start-guard-switched-off", WARNING, text, advice, host)
         if guard and guard["trouble"]:
-            yield f"the start guard is broken on {host}: {guard['trouble']}; salt {host} state.apply cmha"
+            text = f"the start guard is broken on {host}: {guard['trouble']}"
+            advice = f"salt {host} state.apply cmha"
+            yield Finding("start-guard-broken", WARNING, text, advice, host)
 
 
 def advise(facts: Mapping[str, Fitness]) -> Iterator[Finding]:

@@ -24,7 +24,7 @@ def outlook(facts: Mapping[str, Health]) -> list[str]:
     ]
 
 
-def name_blind_spot(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> list[str]:
+def warn_of_blind_spot(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> list[Finding]:
     """A TNS alias, for instance, leaves nothing to connect to."""
     if pair["role"] != "server" or "database" in (pair.get("skipped") or ()):
         return []
@@ -36,7 +36,7 @@ def name_blind_spot(pair: Mapping[str, Any], facts: Mapping[str, Health]) -> lis
             needs and not needs["reach"] and not (needs.get("late") or {}).get("lookup")
         )
         if each.get("self_heal") and is_named and has_no_address:
-            return [_BLIND]
+            return [Finding("self-heal-blind", WARNING, _BLIND)]
     return []
 
 

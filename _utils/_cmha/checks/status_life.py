@@ -10,7 +10,7 @@ from _cmha.cloudera import role_deaths
 from _cmha.cloudera.life import LOOP_DEATHS, STEADY_SECONDS
 from _cmha.pacemaker import crm_mon
 from _cmha.util import ages, commands
-from _cmha.util.findings import WARNING, Finding
+from _cmha.util.findings import WARNING, Concern, Finding
 from _cmha.util.host_facts import Health, Life
 
 Pair = Mapping[str, Any]
@@ -75,7 +75,8 @@ def _find_crash_loops(pair: Pair, facts: Facts) -> Iterator[Finding]:
             advice += ", such as a heap that is too small or a database that refuses"
         if not fact["service"]["running"]:
             advice += f"; then prove {name}: {commands.on_pair('failover', pair)} drill=True"
-        yield Finding("crash-loop", WARNING, text, advice, node["id"], subject=pair["resource"])
+        loop = Finding("crash-loop", WARNING, text, advice, node["id"], subject=pair["resource"])
+        yield loop.concerning(Concern.START)
 
 
 def _has_crash_loop(life: Life) -> bool:
@@ -100,18 +101,21 @@ def _find_dying_roles(pair: Pair, facts: Facts) -> Iterator[Finding]:
             if count >= LOOP_DEATHS:
                 text = f"the role {role} has died {count} times in a row on {node['name']}"
                 advice = f"see its heap and its log in Cloudera Manager, and {role_deaths.LOG}"
-                yield Finding("role-crash-loop", WARNING, text, advice, node["id"], subject=role)
+                loop = Finding("role-crash-loop", WARNING, text, advice, node["id"], subject=role)
+                yield loop.concerning(Concern.START)
 
 
-def outlook(pair: Pair, facts: Facts) -> list[str]:
+def warn_of_death(pair: Pair, facts: Facts) -> Iterator[Finding]:
     """Of one death that a restart has mended."""
-    return [
-        f"{pair['resource']} {_last_death(life)} on {node}, and serves again; a second failure within "
-        f"{STEADY_SECONDS // 60} min of service may move it to the standby"
-        for node, fact in facts.items()
-        if (life := fact.get("life")) and life["deaths"] == 1 and life["has_served"]
-        if fact["answers"] is not False
-    ]
+    for node in pair["nodes"]:
+        fact = facts.get(node["name"])
+        life = fact.get("life") if fact and fact["answers"] is not False else None
+        if life and life["deaths"] == 1 and life["has_served"]:
+            text = (
+                f"{pair['resource']} {_last_death(life)} on {node['name']}, and serves again; a second "
+                f"failure within {STEADY_SECONDS // 60} min of service may move it to the standby"
+            )
+            yield Finding("service-died", WARNING, text, host=node["id"])
 
 
 def _last_death(life: Life) -> str:

@@ -152,19 +152,20 @@ def _slow_pages(facts):
     return {node: fact["slow_page"] for node, fact in facts.items() if fact.get("slow_page")}
 
 
-def tell_of_pages(pair, facts):
-    """Lines for the outlook, on a page that is slow or couldn't be asked for. Neither is a fault."""
+def warn_of_pages(pair, facts):
+    """Findings on a page that is slow or couldn't be asked for. Neither is a fault."""
     resource = pair["resource"]
-    slow = [
-        f"{resource} is slow on {node}: its page took {seconds:g} s, and a request fails after "
-        f"{http_check.PATIENCE_SECONDS} s; see {crm_mon.logs(pair['service'])} there"
-        for node, seconds in _slow_pages(facts).items()
-    ]
-    return slow + [
-        f"nobody can tell whether {resource} answers on {node}: {fact['unasked_page']}"
-        for node, fact in facts.items()
-        if fact.get("unasked_page")
-    ]
+    for node, seconds in _slow_pages(facts).items():
+        text = (
+            f"{resource} is slow on {node}: its page took {seconds:g} s, and a request fails after "
+            f"{http_check.PATIENCE_SECONDS} s"
+        )
+        advice = f"see {crm_mon.logs(pair['service'])} there"
+        yield Finding("service-slow", WARNING, text, advice, host_of(pair, node))
+    for node, fact in facts.items():
+        if fact.get("unasked_page"):
+            text = f"nobody can tell whether {resource} answers on {node}: {fact['unasked_page']}"
+            yield Finding("check-failed", WARNING, text, host=host_of(pair, node))
 
 
 def untold(pair, facts):

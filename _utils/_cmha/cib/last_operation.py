@@ -29,6 +29,14 @@ def digests(xml: str, resource: str, node: str) -> dict[str, str]:
     return {name: found[name] for name in _DIGESTS if name in found}
 
 
+def time_of_failure(xml: str, resource: str, node: str) -> int | None:
+    """Of the resource's last failed operation there, in seconds since 1970 by that node's clock."""
+    of_failure = path(resource, node).replace("_last_0']", "_last_failure_0']")
+    record = ElementTree.fromstring(xml).find(f".{of_failure}")
+    seconds = "" if record is None else record.get("last-rc-change", "")
+    return int(seconds) if seconds.isdecimal() else None
+
+
 def update(resource: str, new_digests: dict[str, str]) -> str:
     """What ``cibadmin --modify`` takes."""
     record = ElementTree.Element("lrm_rsc_op", {"id": f"{resource}_last_0", **new_digests})

@@ -15,7 +15,7 @@ from urllib.parse import parse_qsl
 
 from _cmha.cloudera import java_options, needs_agent, needs_server
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import postgresql, refused_logins, regular_file, tcp, tls_handshake
+from _cmha.util import mysql, postgresql, refused_logins, regular_file, tcp, tls_handshake
 from _cmha.util.host_facts import Admission
 
 # The driver's options that have no part in a login. With any other that cmha doesn't follow, it doesn't try.
@@ -52,6 +52,18 @@ def try_login(
         return None
     login = postgresql.Login(named["name"], user, password, *tls)
     return _log_in(*servers[0], login, seconds, backs_off)
+
+
+def read_greeting(host: HostFiles, seconds: float) -> Admission | None:
+    """MySQL's or MariaDB's refusal of this host. Only the first server that takes a connection gets one."""
+    named = needs_server.read_database(host)
+    if not named or named.get("type") != "mysql":
+        return None
+    for name, port in needs_server.list_servers(named):
+        with contextlib.suppress(OSError, OverflowError):
+            refusal = mysql.read_refusal(name, int(port or 0), seconds)
+            return _outcome(name, port, refusal) if refusal else None
+    return None
 
 
 def _driver_options(host: HostFiles, properties: dict[str, str]) -> list[tuple[str, str]]:

@@ -149,10 +149,17 @@ def mortal(nodes, found):
                     ERROR,
                     f"Cloudera Manager's database is on {node['id']} itself ({_said(database)}, {_FILE}), "
                     "and dies with it",
-                    "move it to a host of its own",
+                    "move it to a host of its own: stop the server first, then copy the database, change "
+                    f"{_FILE} on both hosts, and start the server",
                     node["id"],
                 )
     return list(findings.values())
+
+
+def may_have_same_name(one, other):
+    """Whether two of what ``named`` returned may be one database, if they are on one server."""
+    types = {each["type"] for each in (one, other) if each.get("type")}
+    return len(types) <= 1 and _may_be_same_name(one, other)
 
 
 def _said(database, with_type=False):

@@ -22,7 +22,7 @@ from _cmha.cloudera import faults_of_settings as settings
 from _cmha.cloudera import faults_of_software as software
 from _cmha.cloudera import faults_since_start, java_unproven
 from _cmha.cloudera.inspected_host import REACH, Fault, Host
-from _cmha.util.findings import ERROR, WARNING, Finding, Severity
+from _cmha.util.findings import ERROR, WARNING, Concern, Finding, Severity
 
 # Whether the service fails with the fault. "unless on both": a service that runs with a fault may start with
 # it too, so the fault is certain only where the peer is known not to have it. "if new": the fault counts only
@@ -34,7 +34,8 @@ Outcome = Literal["fails", "fails unless on both", "fails on a standby", "fails 
 class Item:
     """
     ``name`` is the word for ``preflight:skip``. An item has either ``each``, which finds the faults of one
-    host, or ``equal``, which finds what a host lacks beside its peer.
+    host, or ``equal``, which finds what a host lacks beside its peer. A fault that isn't certain is a warning
+    before each start on its host; ``concerns`` has what else it means.
     """
 
     name: str
@@ -43,6 +44,7 @@ class Item:
     code: str
     each: Callable[[Host], Iterable[Fault]] | None = None
     equal: Callable[[Host, Host], Iterable[Fault]] | None = None
+    concerns: tuple[Concern, ...] = ()
 
 
 _SERVER, _AGENT, _BOTH = ("server",), ("agent",), ("server", "agent")
@@ -106,7 +108,8 @@ ITEMS = (
     Item("database", _SERVER, _MAY, code="database-unreachable", each=connections.late_lookup),
     Item("database login", _SERVER, _FAILS, code="database-refuses", each=connections.database_refuses),
     Item("database login", _SERVER, _ALONE, code="database-refuses", each=connections.database_silent),
-    Item("database login", _SERVER, _MAY, code="database-not-ready", each=connections.database_not_ready),
+    Item("database login", _SERVER, _MAY, code="database-not-ready", each=connections.database_not_ready,
+         concerns=(Concern.NO_DRILL,)),
     Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_password),
     Item("database login", _SERVER, _MAY, code="database-login-mismatch", equal=settings.other_login),
     Item("driver", _SERVER, _FAILS, code="jdbc-driver-missing", equal=software.no_driver),
@@ -170,6 +173,8 @@ def judge(
             finding = Finding(
                 item.code, severity, fault.text, fault.advice, host.name, subject=fault.subject
             )
+            if not is_certain:
+                finding = finding.concerning(Concern.START, *item.concerns)
             before = findings.get(fault.subject)
             if before is None or (is_certain and before.severity != ERROR):
                 findings[fault.subject] = finding

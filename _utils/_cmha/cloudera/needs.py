@@ -17,6 +17,7 @@ from typing import Any
 
 from _cmha.cloudera import (
     admission,
+    database_in_use,
     java_trial,
     mounting,
     needs_agent,
@@ -86,6 +87,7 @@ def gather(
         del looks["admission"]
     if ("database" if role == "server" else "server") in skipped:
         del looks["reach"]
+        looks.pop("database change", None)
     if "certificates" in skipped:
         del looks["presented"]
     if role == "agent" and needs_agent.would_mount_disk(host):
@@ -121,6 +123,7 @@ def gather(
         "directories": {
             path: _directory(path, found, late, path in declared) for path in directories
         },
+        **({"database_change": change} if (change := found.get("database change")) else {}),
         **({"layout": found["layout"]} if found.get("layout") else {}),
     }
 
@@ -202,6 +205,7 @@ def _server_looks(host: HostFiles, seconds: float, has_page_failed: bool) -> Loo
         "admission": partial(admission.try_login, host, seconds, refused_logins.is_backing_off()),
         "addresses": partial(needs_server.resolve_database, host),
         "descriptors": partial(_descriptors, host),
+        "database change": partial(database_in_use.find_change, host),
     }
 
 

@@ -28,7 +28,8 @@ _COMMANDS = {
 _STATUS_SERVER = r"/cm-agent/(bin/\.\./)?bin/cm\0status_server\0"
 _UNITS = ("cloudera-scm-server", "cloudera-scm-agent", "cloudera-scm-supervisord", "supervisord")
 _JAVA = re.compile(r"(/(?!usr/bin/).+)/bin/java")
-_LISTEN = "0A"
+_TABLES = ("tcp", "tcp6")
+_ESTABLISHED, _LISTEN = "01", "0A"
 
 
 class Server(NamedTuple):
@@ -54,6 +55,26 @@ def find_server(host: HostFiles) -> Server | None:
     return None
 
 
+def is_still_running(host: HostFiles, process: object) -> bool:
+    """Of a ``Server``'s pid and ticks, as a note has them."""
+    if not isinstance(process, list) or len(process) != 2:
+        return False
+    stat = read_stat(f"{host.root}/proc/{process[0]}")[1]
+    return bool(stat) and int(stat[19]) == process[1]
+
+
+def list_connections(host: HostFiles, pid: int) -> list[tuple[str, int]]:
+    """The address and port at the other end of each of a process's TCP connections."""
+    sockets = _list_sockets(f"{host.root}/proc/{pid}")
+    found = []
+    for name in _TABLES:
+        for row in _read_table(host, name):
+            if row[3] == _ESTABLISHED and f"socket:[{row[9]}]" in sockets:
+                address, port = _read_endpoint(row[2])
+                found.append((str(address), port))
+    return found
+
+
 def inspect(host: HostFiles, role: str) -> Running:
     """``java``, the home of the service's; ``own``, what it listens on at each start; the ``others``."""
     listeners, sockets = list(_listeners(host)), set()
@@ -61,7 +82,7 @@ def inspect(host: HostFiles, role: str) -> Running:
     commands = f"{_COMMANDS[role]}|{_STATUS_SERVER}" if role == "agent" else _COMMANDS[role]
     for process, program in _find_by_command(host, role, commands):
         homes += filter(None, [_find_java(process, program)])
-        sockets |= set(map(_target, glob.glob(f"{glob.escape(process)}/fd/*")))
+        sockets |= _list_sockets(process)
     low, high = host.settings("/proc/sys/net/ipv4/ip_local_port_range").split() or (32768, 60999)
     found: Running = {"java": min(homes, default=None), "own": [], "others": []}
     for address, port, inode in listeners:
@@ -97,15 +118,26 @@ def _find_by_command(host: HostFiles, role: str, commands: str) -> Iterator[tupl
 
 
 def _listeners(host: HostFiles) -> Iterator[tuple[Any, int, str]]:
-    for name in ("tcp", "tcp6"):
-        with contextlib.suppress(OSError), open(f"{host.root}/proc/net/{name}") as table:
-            rows = map(str.split, itertools.islice(table, 1, None))
-            # they come before the connections, which may be many thousands
-            for row in itertools.takewhile(lambda row: row[3] == _LISTEN, rows):
-                words, port = row[1].split(":")
-                packed = (struct.pack("=I", int(each, 16)) for each in re.findall(".{8}", words))
-                address = ipaddress.ip_address(b"".join(packed))
-                yield getattr(address, "ipv4_mapped", None) or address, int(port, 16), row[9]
+    for name in _TABLES:
+        # they come before the connections, which may be many thousands
+        for row in itertools.takewhile(lambda row: row[3] == _LISTEN, _read_table(host, name)):
+            yield *_read_endpoint(row[1]), row[9]
+
+
+def _read_table(host: HostFiles, name: str) -> Iterator[list[str]]:
+    with contextlib.suppress(OSError), open(f"{host.root}/proc/net/{name}") as table:
+        yield from map(str.split, itertools.islice(table, 1, None))
+
+
+def _read_endpoint(field: str) -> tuple[Any, int]:
+    words, port = field.split(":")
+    packed = (struct.pack("=I", int(each, 16)) for each in re.findall(".{8}", words))
+    address = ipaddress.ip_address(b"".join(packed))
+    return getattr(address, "ipv4_mapped", None) or address, int(port, 16)
+
+
+def _list_sockets(process: str) -> set[str]:
+    return set(map(_target, glob.glob(f"{glob.escape(process)}/fd/*")))
 
 
 def _read(path: str) -> str:

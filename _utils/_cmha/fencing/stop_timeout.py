@@ -11,8 +11,14 @@ from collections.abc import Iterable
 from typing import Any
 
 from _cmha.cib import configuration
+from _cmha.fencing import in_cib
+from _cmha.pacemaker import values
 
 _STOP = {"interval": "0s", "timeout": "300s"}
+# A site's own default for all operations is enough from here on
+_ENOUGH_MILLISECONDS = 120_000
+# They ask no device over the network
+_LOCAL_AGENTS = ("stonith:fence_sbd", "stonith:external/sbd", "stonith:fence_watchdog")
 
 
 def declare(pacemaker: dict[str, Any], devices: Iterable[str], xml: str) -> dict[str, Any]:
@@ -23,6 +29,26 @@ def declare(pacemaker: dict[str, Any], devices: Iterable[str], xml: str) -> dict
             operations = {"stop": [dict(_STOP)], **primitives[name].get("operations", {})}
             primitives[name] = {**primitives[name], "operations": operations}
     return {**pacemaker, "primitives": primitives}
+
+
+def list_lacking(xml: str) -> list[str]:
+    """The cluster's fence devices whose stop has Pacemaker's short timeout."""
+    devices = in_cib.fence_devices(xml)
+    if not devices:
+        return []
+    by_default = configuration.model(xml, ["op_defaults"])["op_defaults"].get("timeout")
+    if values.milliseconds(by_default) >= _ENOUGH_MILLISECONDS:
+        return []
+    return [
+        name
+        for name, device in devices.items()
+        if device["agent"] not in _LOCAL_AGENTS and not _has_timeout(device)
+    ]
+
+
+def _has_timeout(device: dict[str, Any]) -> bool:
+    stop = device.get("operations", {}).get("stop", {})
+    return any("timeout" in each for each in ([stop] if isinstance(stop, dict) else stop))
 
 
 def _is_new_or_has_timeout(xml: str, name: str) -> bool:

@@ -83,6 +83,7 @@ SHAPES = {
     },
     "cmha_needs.java": (EachOf(OPTIONAL_TEXT), None),
     "cmha_needs.database": (_shape(host_facts.Reach), None),
+    "cmha_needs.greeting": ({"to": str, "refusal": str}, None),
     "cmha_needs.names": _shape(host_facts.Lookups),
     "cmha_api.inventory": _shape(api_inventory.Inventory),
     "cmha_clients.ask": ({"fault": OPTIONAL_TEXT}, None),

@@ -89,7 +89,8 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
     """
     For status: each pair's ``last_drill`` that went well, its ``last_failover``, and by node when the service
     ``last_ran`` there. If a person has ordered that failover, also the ``last_unplanned_failover``; and by
-    each node that a person has taken out, when it has ``left``. Asks no host.
+    each node that a person has taken out, when it has ``left``. If the last drill has failed, also
+    ``last_failed_drill``. Asks no host.
     """
     in_mine = journals.from_mine(opts, _hosts(pairs.values()))
     times = {}
@@ -104,6 +105,11 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
             **_last_failovers(newest_first),
             "last_ran": ran,
         }
+        ended = (
+            each for each in newest_first if each["kind"] == "drill" and each["ok"] is not None
+        )
+        if (drill := next(ended, None)) and not drill["ok"]:
+            times[place]["last_failed_drill"] = drill["time"]
         if leaves := _open_leaves(opts, place, found):
             times[place]["left"] = {node: each["time"] for node, each in leaves.items()}
     return times

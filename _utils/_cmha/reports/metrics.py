@@ -22,6 +22,7 @@ HELP = {
     "cmha_pair_servers": "On how many hosts the service runs. Missing if nobody can tell.",
     "cmha_pair_would_survive": "1 if the service would run after the loss of either host.",
     "cmha_pair_findings": "Problems of the pair, by code.",
+    "cmha_pair_warnings": "Warnings that don't change the pair's health, by code.",
     "cmha_pair_paused": "1 between cmha.pause and cmha.resume.",
     "cmha_pair_paused_timestamp_seconds": "When the pair was paused.",
     "cmha_pair_awaits_paused_server": "1 if the only fault is that the site's server is down in a pause.",
@@ -94,6 +95,9 @@ def _samples_of_pair(pair: Report) -> Iterator[Sample]:
     counts = Counter((each["code"], each["severity"]) for each in pair["findings"])
     for (code, severity), count in counts.items():
         yield "cmha_pair_findings", {"code": code, "level": severity}, count
+    warnings = Counter(each["code"] for each in pair.get("warnings", {}).get("findings", ()))
+    for code, count in warnings.items():
+        yield "cmha_pair_warnings", {"code": code}, count
     yield "cmha_pair_paused", {}, bool(pair.get("paused"))
     if api := pair["service"].get("api"):
         yield "cmha_pair_api_refuses", {}, bool(api["fault"]) and api.get("may_pass") is False

@@ -123,9 +123,10 @@ def _standby(served: Report) -> str:
 
 def _card(site: str, name: str, pair: Report) -> Element:
     shown = pair.get("brief", pair)
+    drill = "Last drill that passed" if pair.get("last_failed_drill") else "Last drill"
     times = element(
         "p.row.soft",
-        element("span", f"Last drill: {_when(pair.get('last_drill'))}"),
+        element("span", f"{drill}: {_when(pair.get('last_drill'))}"),
         element("span", f"Last failover: {_when(pair.get('last_failover'))}"),
     )
     return element(

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from enum import Enum, auto
 from typing import Any, Final, Literal
 
 Severity = Literal["error", "unknown", "warning"]
@@ -26,6 +27,17 @@ _BEFORE_ADVICE = re.compile(
 )
 
 
+class Concern(Enum):
+    """What a command may be about to do. Its plan prints each finding of status that concerns that."""
+
+    STOP = auto()  # of the service, wherever it starts afterwards
+    MOVE = auto()  # of the service to the other host
+    START = auto()  # of the service on the finding's host
+    SERVER_MOVE = auto()  # of the site's server, which is another pair's service
+    FENCING = auto()
+    NO_DRILL = auto()  # a drill is refused
+
+
 @dataclass(frozen=True)
 class Finding:
     """
@@ -41,6 +53,8 @@ class Finding:
         Set by who collects the findings of several pairs, see ``at``.
     separator
         What stands between text and advice in the line.
+    concerns
+        Before which actions it is a warning, see ``concerning``.
     """
 
     code: str
@@ -53,6 +67,7 @@ class Finding:
     site: str | None = None
     pair: str | None = None
     separator: str = "; "
+    concerns: frozenset[Concern] = field(default=frozenset(), compare=False, repr=False)
 
     @property
     def line(self) -> str:
@@ -77,6 +92,9 @@ class Finding:
         if self.advice is None:
             return replace(self, text=self.text + words)
         return replace(self, advice=self.advice + words)
+
+    def concerning(self, *concerns: Concern) -> Finding:
+        return replace(self, concerns=self.concerns.union(concerns))
 
     def with_severity(self, severity: Severity) -> Finding:
         return replace(self, severity=severity)

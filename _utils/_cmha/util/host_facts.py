@@ -31,6 +31,7 @@ class Database(TypedDict):
 Mount = TypedDict(
     "Mount", {"device": str, "path": str, "address": Optional[str], "kind": Lately[str]}
 )
+DatabaseChange = TypedDict("DatabaseChange", {"used": str, "named": str})
 Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str})
 Entry = TypedDict("Entry", {"inode": str, "changed": Time})
 Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Lately[bool]})
@@ -165,6 +166,7 @@ class Needs(TypedDict):
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
     sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
     layout: Lately[Layout]  # what is discovered, and so only warns
+    database_change: Lately[Optional[DatabaseChange]]  # see database_in_use.find_change
     server: Optional[Server]  # the server's settings
     agent: Optional[Agent]  # the agent's settings
     identity: Optional[dict[str, Optional[str]]]  # the agent's uuid and cm_guid, by path
@@ -323,6 +325,15 @@ class LastServed(TypedDict):
     unchecked: list[str]
 
 
+class FailedStart(TypedDict):
+    first: Time  # of the failures since the service last served here
+    last: Time
+    reason: str  # of the last one
+    served_before: Optional[Time]
+    served_again: Optional[Time]
+    is_excused: Optional[bool]  # None until the master has looked
+
+
 class Life(TypedDict):
     time: Time  # the host's clock
     began: Optional[Time]  # of the process that runs; None where that isn't known
@@ -400,6 +411,7 @@ class Health(ClouderaFacts):
     blind_spot: Lately[Optional[BlindSpot]]  # what a server's agent misses, see cmha.blind_spot
     roles: Lately[Optional[Roles]]  # see cmha_roles.seen; None of a server
     served: Lately[Optional[LastServed]]  # see cmha_served.seen
+    failed_start: Lately[Optional[FailedStart]]  # see cmha_failed_start.seen
     life: Lately[Optional[Life]]  # see cmha_life.seen
     role_deaths: Lately[dict[str, int]]  # by role, how many in a row
     api: Lately[Optional[ApiAnswer]]  # only of the active MGMT host, with a login in pillar
@@ -410,6 +422,7 @@ class Health(ClouderaFacts):
     twice: Lately[list[str]]  # the nodes that would both run the service when the network is cut
     depends: Lately[list[str]]  # why the service here stops when the other node dies
     unfenced: Lately[list[str]]  # why the active host couldn't fence its peer, though fencing is on
+    hasty_devices: Lately[list[str]]  # see fencing.stop_timeout.list_lacking
     duel: Lately[list[str]]  # why both hosts would be fenced when the network is cut
     unsure: Optional[str]  # why survival can't be foreseen
     pillar: Lately[Optional[str]]  # a digest; None where something hangs, or no pillar comes

@@ -22,6 +22,8 @@ listen database
     option mysql-check user haproxy post-41
     server primary 127.0.0.1:3306 check inter 1s
 """
+# Without the proxy, MariaDB sees which host connects
+_OWN_ADDRESS = "192.0.2.3"
 # What site-scripts/master.sh puts into PostgreSQL
 _CONTENTS = """
 CREATE USER haproxy@'127.0.0.1';
@@ -52,6 +54,31 @@ def install(lab):
         lab.on(host, "sh", "-ec", _SET_UP_SERVER)
     site.restart(lab.touched(), CMS)
     lab.on(HOST, "sh", "-ec", live_faults.DATABASE_DOWN.make)
+
+
+def connect_directly(lab):
+    """After `install`: both servers use MariaDB without the proxy, and each has an account of its own."""
+    listen = f"[mysqld]\nbind-address = 127.0.0.1,{_OWN_ADDRESS}\nskip-name-resolve\n"
+    lab.write(HOST, "/etc/mysql/mariadb.conf.d/90-lab.cnf", listen)
+    lab.on(HOST, "systemctl", "restart", "mariadb")
+    for host in CMS:
+        admit(lab, host)
+        name_it = f"s/db.host=.*/db.host={_OWN_ADDRESS}/"
+        lab.on(host, "sed", "-i", name_it, "/etc/cloudera-scm-server/db.properties")
+    site.restart(lab.touched(), CMS)
+
+
+def admit(lab, host):
+    _query(lab, f"GRANT ALL ON scm.* TO {_account(lab, host)} IDENTIFIED BY 'hunter2'")
+
+
+def shut_out(lab, host):
+    """As `scm_prepare_database.sh --scm-host` leaves the host that it doesn't name."""
+    _query(lab, f"DROP USER {_account(lab, host)}")
+
+
+def _account(lab, host):
+    return f"scm@'{lab.on(host, 'hostname', '-i')}'"
 
 
 def count_aborted_connections(lab):

@@ -1,5 +1,6 @@
 """A move after which clients or agents fare worse than before goes back."""
 
+import facts
 import pytest
 from facts import NEEDS
 from masters import PAIR
@@ -10,10 +11,11 @@ from _cmha.cloudera import client_check
 from _cmha.master.client import HostError
 
 BEHIND = {**PAIR, "clients": {"host": "cm.example.com", "port": 7180, "role": "server"}}
-MGMT = {**PAIR, "pair": "mgmt", "role": "agent", "nodes": [{"id": "m1"}, {"id": "m2"}]}
-REFUSED = {"admission": {"refusal": "unknown ca"}}
+NODES = [{"id": each, "name": each} for each in ("m1", "m2")]
+MGMT = {**PAIR, "pair": "mgmt", "role": "agent", "nodes": NODES}
+REFUSED = {"admission": {**NEEDS["admission"], "refusal": "unknown ca"}}
 HUNG_UP = {"admission": None, "late": {"server": "cm.example.com:7182"}}
-CUT_OFF = {"reach": {"fault": "no answer"}}
+CUT_OFF = {"reach": {**NEEDS["reach"], "fault": "no answer"}}
 STAYS, GOES_BACK = (["cms2"], []), (["cms1"], ["client-address-not-served"])
 
 
@@ -61,14 +63,16 @@ def test_only_a_new_refusal_of_clients_takes_a_move_back(  # noqa: PLR0917
     ("outline", "force", "expected"),
     [(PAIR, False, GOES_BACK), (PAIR, True, STAYS), (BEHIND, False, STAYS)],
 )
-def test_the_targets_own_client_decides_only_without_a_client_address(
-    statuses, pair, outline, force, expected
+def test_the_targets_own_client_decides_only_without_a_client_address(  # noqa: PLR0917
+    statuses, pair, actions, outline, force, expected
 ):
     pair.answers["cmha_move.move"] = lambda host, *words, **named: {
         **pair.move(host, *words, **named),
         **({"refusal": "HTTP status 403"} if host == "h2" else {}),
     }
     assert outcome(pair, outline, force=force) == expected
+    # status can't see from afar what clients would meet there
+    assert ("cmha_served.note_failure h2" in actions) == (expected == GOES_BACK)
 
 
 @pytest.mark.parametrize(
@@ -93,7 +97,9 @@ def test_only_a_server_that_newly_shuts_out_all_agents_takes_a_move_back(
         met = dict(zip(("m1", "m2"), before if pair.where == ["cms1"] else after))
         if host not in met:
             return pair.health(host, known)
-        return HostError("no answer") if met[host] is None else {"needs": {**NEEDS, **met[host]}}
+        if met[host] is None:
+            return HostError("no answer")
+        return facts.health(None, needs={**NEEDS, **met[host]})
 
     pair.answers["cmha_host.health"] = health
     assert outcome(pair, {**BEHIND, "agents": [MGMT]}) == expected

@@ -55,7 +55,7 @@ def test_a_start_that_the_cib_has_lost_is_still_pacemakers(is_starting):
 def test_status_says_where_healing_is_blind(more, heals, is_told):
     needs = {**facts.NEEDS, "server": {"database": {"host": "", "name": "ALIAS"}}, **more}
     fact = {"needs": needs, "self_heal": {"runs": True, "line": None} if heals else None}
-    assert len(status_heal.name_blind_spot(PAIR, {"a": fact, "b": fact})) == is_told
+    assert len(status_heal.warn_of_blind_spot(PAIR, {"a": fact, "b": fact})) == is_told
 
 
 @pytest.mark.parametrize(

@@ -112,4 +112,4 @@ def test_status_names_an_http_check_that_broke_and_finds_no_fault():
 def test_hosts_of_the_last_release_say_none_of_this():
     facts = {"cms1": {"agent": LSB}, "cms2": {"agent": LSB}}
     assert server.agree_on_agent(facts)
-    assert server.outlook(PAIR, facts) == []
+    assert server.warn(PAIR, facts) == []

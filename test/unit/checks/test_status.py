@@ -103,10 +103,13 @@ def test_each_field_is_documented(judge, facts, formula):
         for name in re.findall(r"`(\w+)`", line.split("|")[1])
     }
     added_at_the_master = {"brief", "last_drill", "last_failover", "clients", "patching"}
-    added_at_the_master |= {"last_unplanned_failover", "left"}
+    added_at_the_master |= {"last_unplanned_failover", "left", "last_failed_drill"}
     only_with_new_options = {"unproven"}  # see test_java_trial.py
     fields = {*judge(facts, device="h3"), *added_at_the_master, *only_with_new_options}
-    fields.add("layout")  # only with its warnings, see test_layout.py
+    fields |= {
+        "layout",
+        "warnings",
+    }  # only with any, see test_layout.py and test_status_warnings.py
     assert fields == documented, "say the same in docs/commands.md"
 
 

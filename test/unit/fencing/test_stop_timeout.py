@@ -35,5 +35,23 @@ def test_a_new_device_gets_the_timeout_and_no_other_changes(case):
     assert stop_timeout.declare(declared(said), ["fence-a"], xml) == declared(expected)
 
 
+@pytest.mark.parametrize(("timeout", "lacking"), [(None, ["fence-a"]), ("300s", []), ("90s", [])])
+def test_status_learns_of_a_device_without_a_timeout(timeout, lacking):
+    assert stop_timeout.list_lacking(cib(timeout)) == lacking
+
+
+@pytest.mark.parametrize(("default", "lacking"), [("20s", ["fence-a"]), ("10min", [])])
+def test_a_long_default_for_all_operations_is_enough(default, lacking):
+    defaults = declaration.check({"op_defaults": {"timeout": default}})
+    assert stop_timeout.list_lacking(configuration.difference(cib(), defaults)["xml"]) == lacking
+
+
+@pytest.mark.parametrize("agent", ["stonith:fence_sbd", "ocf:heartbeat:Dummy"])
+def test_what_has_no_bmc_needs_no_timeout(agent):
+    other = declaration.check({"primitives": {"x": {"agent": agent}}})
+    xml = configuration.difference(configuration.empty(), other)["xml"]
+    assert stop_timeout.list_lacking(xml) == []
+
+
 def test_a_device_that_pillar_declares_in_full_or_takes_away_is_left():
     assert stop_timeout.declare(declared(), ["fence-b"], configuration.empty()) == declared()

@@ -299,6 +299,8 @@ def test_health(host, there, pure):
     maintenance = found.pop("maintenance")
     assert (maintenance["on"], maintenance["ours"]) == (False, False)
     assert found == {
+        "failed_start": None,
+        "hasty_devices": [],
         "saved": None,
         "start_guard": None,
         "self_heal": None,

@@ -1,7 +1,11 @@
 """A move as a client of the service sees it."""
 
+import contextlib
+
 import pytest
 from salt.exceptions import CommandExecutionError
+
+from _cmha.host.pacemaker.crm_resource import StartFailed
 
 
 @pytest.fixture
@@ -190,6 +194,28 @@ def test_where_nobody_answers_it_goes_back_to_where_somebody_did(host, clock, se
     with pytest.raises(CommandExecutionError, match=f"nobody answers within 60 s{says}$"):
         host.move("cm", "cms2", ["a"], 7180, 60)
     assert ended == ([] if served else ["cms2"])
+
+
+@pytest.mark.parametrize(
+    ("error", "noted"),
+    [
+        (StartFailed("cm doesn't start", "no database", 7), [("no database", 7)]),
+        (CommandExecutionError("cm doesn't stop on cms2"), []),
+        (None, ["end"]),
+    ],
+)
+def test_the_target_notes_whether_the_service_has_started_there(host, clock, error, noted):
+    def fail(*_, **__):
+        raise error
+
+    moving(host, clock, 5)
+    seen = []
+    host.__salt__["cmha_failed_start.note"] = lambda *failure: seen.append(failure)
+    host.__salt__["cmha_failed_start.end"] = lambda: seen.append("end")
+    host.__salt__.update({"crm_resource.move": fail} if error else {})
+    with pytest.raises(CommandExecutionError) if error else contextlib.nullcontext():
+        host.move("cm", "cms1", ["a"], 7180)
+    assert seen == noted
 
 
 def with_roles(host, clock, second_comes):

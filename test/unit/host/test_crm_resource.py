@@ -130,8 +130,10 @@ def test_a_start_that_fails_meanwhile_ends_the_wait(
     monkeypatch.setattr(cluster, "_crm_resource", move)
     if before:
         cluster.mon = before(cluster.mon)
-    with pytest.raises(CommandExecutionError, match=said):
+    with pytest.raises(CommandExecutionError, match=said) as raised:
         crm_resource.move("cm", "cms9", timeout=5)
+    # a target that never had its turn isn't to blame
+    assert isinstance(raised.value, crm_resource.StartFailed) == ("no database" in said)
 
 
 def test_a_move_that_pacemaker_refuses_clears_too(crm_resource, cluster, monkeypatch):

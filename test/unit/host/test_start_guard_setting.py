@@ -48,7 +48,7 @@ def test_a_new_pair_is_guarded_and_an_existing_one_by_pillar(case, monkeypatch):
 def test_status_has_a_line_only_for_a_guard_that_is_off_or_broken(tmp_path, monkeypatch):
     def lines(is_expected=True):
         facts = {"cms2": {"start_guard": start_guard.inspect("cm", is_expected)}}
-        return " ".join(status_guard.outlook(facts))
+        return " ".join(each.line for each in status_guard.warn(facts))
 
     watch = {"active": True}
     monkeypatch.setattr(start_guard, "__grains__", SYSTEMD)

@@ -3,6 +3,7 @@
 import json
 import multiprocessing
 import time
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -209,7 +210,13 @@ def test_it_is_bounded_and_keeps_the_last_good_drill(ask, opts, file, monkeypatc
     assert len(file.read_text().splitlines()) == 10
     last = time.strftime("%FT%TZ", time.gmtime(drill(3).time))
     times = history.last_times(opts, {("east", "cms"): PAIR})
-    assert times == {("east", "cms"): {"last_drill": last, "last_failover": None, "last_ran": {}}}
+    failed = time.strftime("%FT%TZ", time.gmtime(max(drill(0).time, drill(19).time)))
+    drills = {"last_drill": last, "last_failed_drill": failed}
+    assert times == {("east", "cms"): {**drills, "last_failover": None, "last_ran": {}}}
+    store.add(str(file), replace(drill(20, ok=True), time=NOW))
+    assert (
+        "last_failed_drill" not in history.last_times(opts, {("east", "cms"): PAIR})["east", "cms"]
+    )
 
 
 @pytest.mark.parametrize("rc", [1, 10**4000], ids=["long-texts", "long-numbers"])

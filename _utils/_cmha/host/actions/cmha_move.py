@@ -7,9 +7,10 @@ import time
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cloudera import client_check
-from _cmha.host.cloudera import cmha_page, cmha_roles, scm_active
+from _cmha.host.cloudera import cmha_failed_start, cmha_page, cmha_roles, scm_active
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
+from _cmha.host.pacemaker.crm_resource import StartFailed
 from _cmha.pacemaker import crm_mon
 from _cmha.util import polling
 
@@ -50,7 +51,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
         except CommandExecutionError as error:
             if served:
                 raise  # it goes back to where somebody answered
-            late.append(error)
+            late.append(StartFailed(str(error)))
 
     try:
         started = crm_resource.move(resource, node, timeout, watch=watch, until=answered)
@@ -59,12 +60,15 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
         if client.is_missing:  # where it was there already
             client.ask_until_answered(timeout)
     except CommandExecutionError as error:
+        if isinstance(error, StartFailed):
+            cmha_failed_start.note(error.reason.removeprefix(f"{__grains__['id']}: "), error.time)
         owner = service and scm_active.owner(service, began)
         if owner and owner not in str(error):
             raise CommandExecutionError(
                 f"{error}; its log says: the database is owned by {owner}"
             ) from None
         raise
+    cmha_failed_start.end()
     over = [each for each in _failed(resource, node) if each not in failed_before]
     if over:
         crm_resource.cleanup(resource, node)

@@ -24,6 +24,7 @@ from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.fencing import stop_timeout
 from _cmha.host.answers import (
     cmha_highstate,
     cmha_seen,
@@ -31,7 +32,14 @@ from _cmha.host.answers import (
     pacemaker_package,
     site_salt,
 )
-from _cmha.host.cloudera import cmha_life, cmha_needs, cmha_roles, cmha_served, scm_settings
+from _cmha.host.cloudera import (
+    cmha_failed_start,
+    cmha_life,
+    cmha_needs,
+    cmha_roles,
+    cmha_served,
+    scm_settings,
+)
 from _cmha.host.configuration import crm_change, formula_map
 from _cmha.host.corosync import (
     cmha_conf,
@@ -215,6 +223,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 if seen["cluster"] or seen["waits"]
                 else _saved(given.get("resource")),
                 "self_heal": _self_heal(seen["cib"]),
+                "hasty_devices": _hasty_devices(seen),
                 "start_guard": start_guard.inspect(
                     given.get("service"), guard_tag.is_in(seen["cib"] or "")
                 ),
@@ -223,9 +232,17 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "drift": [finding.line for finding in drift],
                 "findings": seen["findings"] + here["findings"] + host_findings.to_json(drift),
             }
+            failures = (seen["cluster"] or {}).get("failures", ())
+            cmha_failed_start.note_failures(given.get("resource"), failures)
             served = _served(given.get("service"), wanted, facts)
             needs = with_replaced(facts["needs"], served)
-            return {**facts, "needs": needs, "served": served, "ring": _ring(seen, wanted)}
+            return {
+                **facts,
+                "needs": needs,
+                "served": served,
+                "failed_start": cmha_failed_start.seen(),
+                "ring": _ring(seen, wanted),
+            }
 
 
 def _life(role, facts, roles):
@@ -250,6 +267,11 @@ def _saved(resource):
             "is_paused": maintenance["on"] and not maintenance["ours"],
         }
     return None
+
+
+def _hasty_devices(seen):
+    is_fenced = seen["cluster"] and seen["cluster"]["fencing"] and seen["cib"]
+    return stop_timeout.list_lacking(seen["cib"]) if is_fenced else []
 
 
 def _self_heal(cib):

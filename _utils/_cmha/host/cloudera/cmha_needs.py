@@ -9,7 +9,16 @@ from typing import Any
 
 from _cmha.cib import configuration
 from _cmha.cib.dependencies import Dependencies, list_mounts, list_values, read_primitives
-from _cmha.cloudera import fitness, lookups, needs, needs_layout, needs_server, needs_unit, packages
+from _cmha.cloudera import (
+    admission,
+    fitness,
+    lookups,
+    needs,
+    needs_layout,
+    needs_server,
+    needs_unit,
+    packages,
+)
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.server_names import FLOATING_IPS
 from _cmha.host.dunders import __grains__
@@ -19,6 +28,8 @@ from _cmha.util.deadline import try_within
 
 # The resolver waits 5 s for a silent name server before it asks the next
 _LOOK_SECONDS = 7
+# MySQL looks the client's name up before it greets
+_GREETING_SECONDS = 15
 _HOST = HostFiles()
 _INTERFACES = "ocf:heartbeat:iface-"
 
@@ -88,6 +99,13 @@ def database(login: bool = False) -> dict[str, Any] | None:
     else:
         reach = needs_server.try_database(_HOST, _LOOK_SECONDS, is_suspected=True)
     return dict(reach) if reach else None
+
+
+def greeting() -> dict[str, Any] | None:
+    """``to`` and ``refusal``, if a MySQL or MariaDB server turns this host away."""
+    seconds = cmha_bounded.stretched(_GREETING_SECONDS)
+    met = try_within(seconds, "the database", lambda: admission.read_greeting(_HOST, seconds))
+    return dict(met) if met else None
 
 
 def names(role: str) -> dict[str, Any]:

@@ -55,6 +55,8 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
             return [each for each in _failed_since(failed_before, seen) if each["node"] == node]
 
         outcome = _taken_back(resource, before, timeout, watch, brought)
+        if isinstance(error, StartFailed):
+            raise StartFailed(f"{error}; {outcome}", error.reason, error.time) from None
         raise CommandExecutionError(f"{error}; {outcome}") from None
     return crm.started(resource)
 
@@ -165,6 +167,14 @@ class _MoveFailed(CommandExecutionError):
     """A move that was begun, and didn't end as it should."""
 
 
+class StartFailed(_MoveFailed):
+    """The move's target has had its turn, and has failed. A stop that fails elsewhere says nothing of it."""
+
+    def __init__(self, line: str, reason: str = "", failed_at: float = 0) -> None:
+        super().__init__(line)
+        self.reason, self.time = reason or line, failed_at or time.time()
+
+
 @contextlib.contextmanager
 def _cleared_afterwards(resource, nodes):
     """Whatever happens, a move's constraints go; and why it failed is never lost for one that stays."""
@@ -219,15 +229,21 @@ def _wait_for_start(resource, node, timeout, watch, failed_before):
         if rests > _PATIENCE:
             others = [f"{each['resource']} ({_failure_line(each)})" for each in failures]
             why = f", since this failed: {', '.join(others)}" if others else ""
-            raise _MoveFailed(
+            line = (
                 f"{__grains__['id']}: {resource} didn't start on {node}{why}; the cluster has nothing "
                 f"left to do, and {_is_where(resource, seen)}"
             )
+            for each in (each for each in failures if each["node"] == node):
+                raise StartFailed(line, f"{each['resource']}: {crm_mon.failure(each)}")
+            raise _MoveFailed(line)
         if limit.is_over(seen):
-            raise _MoveFailed(
+            line = (
                 f"{__grains__['id']}: {resource} didn't start on {node} within {timeout} s; "
                 f"{_is_where(resource, seen)}"
             )
+            if seen["resources"][resource]["nodes"] == [node]:
+                raise StartFailed(line, f"the start did not end within {timeout} s")
+            raise _MoveFailed(line)
         _pause(watch)
 
 
@@ -236,7 +252,7 @@ def _wait_for_more(until):
         if until:
             until()
     except CommandExecutionError as error:
-        raise _MoveFailed(str(error)) from None
+        raise StartFailed(str(error)) from None
 
 
 def _has_come_up(resource, node, seen):
@@ -263,9 +279,10 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
     if failure["task"] == "stop" and not found["blocked"]:
         return  # the node is fenced
     if (failure["task"], failure["node"]) == ("stop", node):
-        raise _MoveFailed(  # whatever started there, has to be ended there, and not where it was
+        raise StartFailed(  # whatever started there, has to be ended there, and not where it was
             f"{__grains__['id']}: {resource} neither starts on {node} nor stops there: {failure['reason']}; "
-            f"{crm_mon.how_to_mend(failure)}"
+            f"{crm_mon.how_to_mend(failure)}",
+            failure["reason"],
         )
     if failure["task"] == "stop":
         raise CommandExecutionError(
@@ -274,9 +291,10 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
             f"see {crm_mon.logs(resource)}, then crm_resource --cleanup --resource {resource}"
         )
     if (failure["task"], failure["node"]) == ("start", node):
-        raise _MoveFailed(
+        raise StartFailed(
             f"{__grains__['id']}: {resource} doesn't start on {node}: {failure['reason']}; "
-            f"{crm_mon.how_to_mend(failure)}"
+            f"{crm_mon.how_to_mend(failure)}",
+            failure["reason"],
         )
 
 

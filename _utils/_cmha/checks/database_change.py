@@ -1,0 +1,39 @@
+"""That the running server uses another database than its next start would get. Pure.
+
+It is no fault of a host: the next start would work. So it neither causes nor prevents a failover.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from _cmha.cloudera.needs_server import PROPERTIES
+from _cmha.util import commands
+from _cmha.util.findings import WARNING, Concern, Finding
+from _cmha.util.host_facts import ClouderaFacts
+
+Pair = Mapping[str, Any]
+
+
+def find(
+    pair: Pair, facts: Mapping[str, ClouderaFacts], is_built: bool = True
+) -> Iterator[Finding]:
+    """A pair that isn't built yet has no command for a stop."""
+    stop = "systemctl stop cloudera-scm-server"
+    if is_built:
+        stop = f"{commands.on_pair('pause', pair)} stop=True confirm=True"
+    for host, each in facts.items():
+        needs = each.get("needs")
+        if change := needs.get("database_change") if needs else None:
+            text = (
+                f"the server on {host} still uses the database {change['used']}, but {PROPERTIES} names "
+                f"{change['named']}, so the next start or failover loses every change since the database "
+                "was copied"
+            )
+            advice = (
+                f"stop the server first ({stop}), copy the database again, and then start the server; or "
+                f"restore {PROPERTIES} on both hosts. If both are the same database, restart the server"
+            )
+            finding = Finding("database-changed", WARNING, text, advice, host, subject=PROPERTIES)
+            yield finding.concerning(Concern.STOP, Concern.NO_DRILL)
