@@ -43,14 +43,15 @@ def note_failure(reason: str) -> bool:
     return True
 
 
-def settle_failure(is_excused: bool) -> bool:
+def settle_failure(verdict: str) -> bool:
     """
     Keep the master's verdict on the failure that this host has noted.
 
-    is_excused
-        Its cause is known, so that it doesn't count against this host.
+    verdict
+        ``counts``; or why it doesn't count against this host: ``named`` by a check, or ``shared`` with
+        the peer.
 
-    CLI Example: ``salt cms2 cmha_served.settle_failure True``
+    CLI Example: ``salt cms2 cmha_served.settle_failure counts``
     """
-    cmha_failed_start.settle(is_excused is True)
+    cmha_failed_start.settle(str(verdict))
     return True

@@ -28,6 +28,7 @@ _ADVICE = re.compile(
     rf"{_STOP}|"
     r"crm_resource --(?:cleanup|refresh|clear) --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
+    r"|(?<=then test cms[12]: )salt-run [^;]+ drill=True|(?<=then test mgmt[12]: )salt-run [^;]+ drill=True"
 )
 _RECORDS_OF_DEATHS = ("/var/run/cmha-server/life", "/var/run/cmha-agent/life")
 _NAME = re.compile(r"cluster_name: \w+")
@@ -316,6 +317,9 @@ class Field:
 
     def _type(self, command, where):
         """On the host that a line names, or on any whose cluster answers; what is Salt's, on its master."""
+        if command.startswith("salt-run "):
+            self.try_on("master", "timeout", str(LONGEST_ACTION), *command.split())
+            return
         if command.startswith(("salt ", "service salt-master ")):
             where = "master"
         if where in (*self.hosts, "master"):

@@ -13,7 +13,7 @@ from _cmha.checks.host_state import SILENT
 from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, Concern, Finding, from_line
+from _cmha.util.findings import ERROR, Finding, from_line
 
 _ONLINE = "online"
 _NOT_FENCED = "refused, nothing was fenced: "
@@ -197,7 +197,7 @@ class _Fence(Pair):
         host = self.host_of[name]
         if name in report["service"]["nodes"]:
             self.warn_of_next_start(report, self.peer_of(name))
-        self.warn(next_start.to_lines(report, next_start.select(report, Concern.FENCING)))
+        self.warn(next_start.warn_of_fencing(report))
         if host == own_host.find(self.master.opts, self.pair):
             is_left_off = name in self.pair["leaves_off"]
             when = (

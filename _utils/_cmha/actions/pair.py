@@ -18,7 +18,7 @@ from _cmha.master.client import HostError, Interrupted, Master
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import known_pause, server_version
 from _cmha.util import refused_logins, tcp
-from _cmha.util.findings import ERROR, Concern, Finding, summarize
+from _cmha.util.findings import ERROR, Concern, Finding, join, summarize
 
 log = logging.getLogger(__name__)
 
@@ -134,13 +134,13 @@ def _known(pair):
 def _judge_all(master: Master, pairs: list, answers: dict) -> list[dict]:
     """Hosts keep the verdict on a failed start, since its evidence may be gone at the next look."""
     reports = [_judged(site, pair, answers) for site, pair in pairs]
-    hosts_by_verdict: dict[bool, list[str]] = {}
+    hosts_by_verdict: dict[str, list[str]] = {}
     for (_, facts), report in zip(_by_pair(pairs, answers), reports):
-        for host, is_excused in failed_start.list_new_verdicts(facts, report).items():
-            hosts_by_verdict.setdefault(is_excused, []).append(host)
-    for is_excused, hosts in hosts_by_verdict.items():
+        for host, verdict in failed_start.list_new_verdicts(facts, report).items():
+            hosts_by_verdict.setdefault(verdict, []).append(host)
+    for verdict, hosts in hosts_by_verdict.items():
         # a host that fails at it is told again at the next look
-        master.ask(hosts, "cmha_served.settle_failure", is_excused)
+        master.ask(hosts, "cmha_served.settle_failure", verdict)
     return reports
 
 
@@ -341,8 +341,8 @@ class Pair:
         self.refuse_unless_forced([finding], self._stays_on(active))
 
     def note_failure(self, node: str, why: list[Finding]) -> None:
-        """The service has left that node, or never came, for a fault that status doesn't see from afar."""
-        reason = "; ".join(each.text for each in why)
+        """The service doesn't work on that node, for a fault that status won't see once it has left."""
+        reason = join(why)
         self.master.ask([self.host_of[node]], "cmha_served.note_failure", reason)
 
     def step(self, what, hosts):

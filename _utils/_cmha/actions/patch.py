@@ -88,9 +88,13 @@ class _Patch(Stepwise):
         if self.confirm and self.progress.saved:
             # else a later crash of a host that never left would pass for this run's doing
             is_cut_short = error.findings[0].code in ("interrupted", "active-node-lost")
-            is_in = not is_cut_short and not self._out(self.health())
+            now = None if is_cut_short else self.health()
+            is_in = now is not None and not self._out(now)
             # under another id, a state that is mended meanwhile counts as not applied yet
             self._note(None, **({"node": None, "id": patch_runs.Run().id} if is_in else {}))
+            if now and any(each.code == "start-failed" for each in now["findings"]):
+                drill = f"{commands.on_pair('failover', self.place)} drill=True"
+                error = error.retold(f"{error}. Fix the cause, and pass a drill first: {drill}")
             error = error.retold(f"{error}. To continue: {self._command()}")
         return {"next": None, "steps": self.steps, **error.to_report()}
 

@@ -2,7 +2,7 @@
 What the orchestration would change at a pair. Touches nothing.
 """
 
-from _cmha.actions import orchestrated_stop, preflight, reports
+from _cmha.actions import agents, orchestrated_stop, preflight, reports
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
@@ -17,13 +17,13 @@ def report(opts, only, pair):
     opts = {**opts, "cmha_test": True}
     checked = preflight.preflighted(opts, only, pair)
     pairs = [
-        (each["site"]["site"], site_list.outlined(model))
+        (each["site"]["site"], _outline(model, each["site"]))
         for each in checked.sites
         for model in each["pairs"]
     ]
     sites = {each["site"]["site"]: {} for each in checked.sites}
     findings, errors = checked.errors + checked.warnings, lines(checked.errors)
-    of_pair = {}
+    of_pair, told = {}, list(findings)
     for finding in findings:
         of_pair.setdefault((finding.site, finding.pair), []).append(finding)
     for (site, outline), planned in zip(pairs, plans(opts, pairs)):
@@ -31,7 +31,10 @@ def report(opts, only, pair):
         known = of_pair.get((site, name), [])
         own = [finding.at(site, name) for finding in planned.get("findings", ())]
         new = [finding for finding in own if finding not in known]  # a lost host is lost to both
-        sites[site][name] = {**_without_told(planned, known), "findings": known + new}
+        sites[site][name] = {
+            **_without_told(planned, [each for each in told if each.site == site]),
+            "findings": known + new,
+        }
         findings += new
         if planned["error"]:
             errors.append(f"site {site}, pair {name}: {planned['error']}")
@@ -39,6 +42,12 @@ def report(opts, only, pair):
     return reports.make(
         "plan", bool(errors), findings, sites=sites, errors=errors, warnings=checked.warnings
     )
+
+
+def _outline(pair: dict, site: dict) -> dict:
+    """With the Management Service's pair, whose warnings may concern a move of the server."""
+    outlines = [site_list.outlined(each) for each in site["pairs"]]
+    return agents.with_agents(site_list.outlined(pair), {"pairs": outlines})
 
 
 def _without_told(planned: dict, told: list[Finding]) -> dict:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import Any
 
 from _cmha.actions import clients, recording
@@ -180,8 +181,8 @@ class Proof:
         resource, origin = self._action.resource, str(self._origin)
         try:
             way_back(node)
-            self._action.note_failure(node, why.findings)
             self.demand(origin)
+            self._action.note_failure(node, why.findings)
         except Interrupted:
             raise
         except HostError as error:
@@ -222,6 +223,8 @@ class Proof:
             hosts = ",".join(action.hosts)
             advice = f"if that is on purpose: salt -L {hosts} cmha_roles.forget"
             missing = Finding("roles-missing", ERROR, f"on {error}", None if down else advice, host)
+            if not down and node != self._origin:
+                action.note_failure(node, [replace(missing, advice=None)])
             raise HostError.of(missing, *down) from None
 
     def _need_once(self, node: str) -> None:

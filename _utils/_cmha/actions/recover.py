@@ -219,7 +219,7 @@ class _Recover(Recovering):
         if step.kind in _STOPS:
             self._warn_of_commands()
         earlier = self.doubts
-        self.doubts = earlier + recover_lines.tell_doubts(self, [step])
+        self.doubts = list(dict.fromkeys(earlier + recover_lines.tell_doubts(self, [step])))
         try:
             self.taken += recover_steps.take(self, step)
         except HostError:

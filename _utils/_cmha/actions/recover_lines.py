@@ -7,7 +7,7 @@ from typing import Any
 
 from _cmha.actions.joining import Joining
 from _cmha.actions.recover_pair import Recovering
-from _cmha.checks import brief, recovery
+from _cmha.checks import brief, next_start, recovery
 from _cmha.checks.recovery import Kind, Step
 from _cmha.master.client import HostError, Interrupted
 from _cmha.util import ages
@@ -34,7 +34,9 @@ def tell_doubts(action: Recovering, steps: Sequence[Step]) -> list[str]:
     service may have done."""
     nodes = [each.node for each in steps if each.kind in (Kind.MOVE, Kind.RESTART)]
     of_overlap = _tell_overlap(action) if any(each.kind is Kind.STOP for each in steps) else []
-    return of_overlap + action.list_doubts(action.report, *nodes)
+    fences = any(each.kind is Kind.FENCE for each in steps)
+    of_fencing = next_start.warn_of_fencing(action.report) if fences else []
+    return of_overlap + of_fencing + action.list_doubts(action.report, *nodes)
 
 
 def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:

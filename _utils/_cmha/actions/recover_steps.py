@@ -167,6 +167,7 @@ def _after_failed_move(action: Recovering, before: Situation, node: str, error: 
         if serves_a_role or is_well or not recovery.may_move_back(before, origin):
             raise error.retold(f"{action.resource} has moved to {node}, but {error}") from None
         action.move(node, origin, [])
+        action.note_failure(node, error.findings)
     elif service["nodes"] != [origin]:
         raise error
     action.hold(node, f"the move didn't help, and {action.resource} is on {origin} again: {error}")

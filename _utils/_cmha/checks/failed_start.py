@@ -23,6 +23,9 @@ Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
 Facts = Mapping[str, Health]  # by minion id
 
+# The verdicts: no cause is known; a check has named one; the other host has failed alike
+COUNTS, NAMED, SHARED = "counts", "named", "shared"
+
 # For so long after a failure, a resource agent's acquittal of both hosts is about that failure
 _ACQUITTAL_SECONDS = 3600
 
@@ -36,30 +39,27 @@ def find(pair: Pair, facts: Facts, report: Report, told: Sequence[Finding]) -> I
     for node in pair["nodes"]:
         host, name = node["id"], node["name"]
         failed = _find_open(facts, host)
-        if not failed or _is_excused(host, failed, facts, report):
+        if not failed or _judge(host, failed, facts, report) != COUNTS:
             continue
         if name in (*service["nodes"], *service["seen"], *is_listed) or host in has_loop:
             continue
-        text = (
-            f"{resource} failed on {name} {ages.span(time.time() - failed['last'])} ago, and has not "
-            f"worked there since: {failed['reason']}"
-        )
+        age = ages.span(time.time() - failed["last"])
+        text = f"{resource} has not worked on {name} since a failure {age} ago: {failed['reason']}"
         advice = (
-            f"see {crm_mon.logs(pair['service'])} there and fix the cause, then test {name}: "
+            f"fix the cause (see {crm_mon.logs(pair['service'])} there), then test {name}: "
             f"{commands.on_pair('failover', pair)} drill=True"
         )
         finding = Finding("start-failed", WARNING, text, advice, host, subject=resource)
         yield finding.concerning(Concern.START)
 
 
-def list_new_verdicts(facts: Facts, report: Report) -> dict[str, bool]:
-    """By host, whether its failure is excused, where its note doesn't say so yet."""
+def list_new_verdicts(facts: Facts, report: Report) -> dict[str, str]:
+    """By host, the verdict on its failure, where its note doesn't have that yet."""
     verdicts = {}
     for host in facts:
-        if failed := _find_open(facts, host):
-            is_excused = _is_excused(host, failed, facts, report)
-            if is_excused != failed["is_excused"]:
-                verdicts[host] = is_excused
+        failed = _find_open(facts, host)
+        if failed and (verdict := _judge(host, failed, facts, report)) != failed["verdict"]:
+            verdicts[host] = verdict
     return verdicts
 
 
@@ -68,22 +68,31 @@ def _find_open(facts: Facts, host: str) -> FailedStart | None:
     return failed if failed and not failed["served_again"] else None
 
 
-def _is_excused(host: str, failed: FailedStart, facts: Facts, report: Report) -> bool:
-    if failed["is_excused"]:
-        return True
-    # a fault that comes later isn't the cause
-    is_first_look = failed["is_excused"] is None
-    if is_first_look and (standby.why_unfit(report, host) or facts[host]["service"].get("unfit")):
-        return True
-    return any(_has_failed_too(failed, facts[peer]) for peer in facts if peer != host)
+def _judge(host: str, failed: FailedStart, facts: Facts, report: Report) -> str:
+    if _is_named(host, failed, facts, report):
+        return NAMED
+    peers = (peer for peer in facts if peer != host)
+    if failed["verdict"] == SHARED or any(
+        _has_failed_too(failed, it, facts, report) for it in peers
+    ):
+        return SHARED
+    return COUNTS
 
 
-def _has_failed_too(failed: FailedStart, peer: Health) -> bool:
+def _is_named(host: str, failed: FailedStart, facts: Facts, report: Report) -> bool:
+    if failed["verdict"] is not None:  # a fault that comes after the first look isn't the cause
+        return failed["verdict"] == NAMED
+    return bool(standby.why_unfit(report, host) or facts[host]["service"].get("unfit"))
+
+
+def _has_failed_too(failed: FailedStart, peer: str, facts: Facts, report: Report) -> bool:
     """In one outage: neither host has served between the two failures."""
-    life, other = peer.get("life"), peer.get("failed_start")
+    life, other = facts[peer].get("life"), facts[peer].get("failed_start")
     acquitted = life.get("acquitted") if life else None
     if acquitted and 0 <= acquitted - failed["first"] < _ACQUITTAL_SECONDS:
         return True
     if not other or other["last"] < (failed["served_before"] or 0):
+        return False
+    if _is_named(peer, other, facts, report):  # the check would have named it on this host too
         return False
     return (other["served_before"] or 0) <= failed["first"] <= (other["served_again"] or math.inf)

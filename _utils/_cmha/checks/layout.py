@@ -15,7 +15,7 @@ import time
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple, cast
 
-from _cmha.checks import roles
+from _cmha.checks import roles, standby
 from _cmha.cloudera import disks, faults_of_directories, needs_agent, needs_layout, needs_server
 from _cmha.cloudera.inspected_host import Host
 from _cmha.util import commands
@@ -62,7 +62,12 @@ def judge(pair: Pair, facts: Mapping[str, ClouderaFacts]) -> Verdict:
 
 
 def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> list[Finding]:
-    verdict = judge({**pair, "skipped": pair["preflight"].get("skip", ())}, facts)
+    servers = standby.find_running_hosts(pair, facts) if pair["role"] == "server" else set()
+    known = {
+        "skipped": pair["preflight"].get("skip", ()),
+        "server_host": only_host(sorted(servers)),
+    }
+    verdict = judge({**pair, **known}, facts)
     return [*verdict.problems, *verdict.warnings, *_missing_parcels(facts)]
 
 

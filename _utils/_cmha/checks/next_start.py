@@ -30,6 +30,10 @@ def list_doubts(report: Report, *hosts: str) -> list[str]:
     return to_lines(report, found)
 
 
+def warn_of_fencing(report: Report) -> list[str]:
+    return to_lines(report, select(report, Concern.FENCING))
+
+
 def select(report: Report, *concerns: Concern) -> list[Finding]:
     """Of a report's findings and warnings, those that concern any of these."""
     found = [*report.get("findings", ()), *report.get("warnings", {}).get("findings", ())]

@@ -78,15 +78,17 @@ def _find_last_change(host: HostFiles) -> float:
 def _are_two(at_start: Database, named: Database, connections: list[Endpoint]) -> bool:
     if not database.may_have_same_name(at_start, named):
         return True
+    # connections count more than the old name, which may be gone from DNS, or lead to the copy by now
+    if _find_other_address(named, connections):
+        return True
     old, new = _resolve(at_start), _resolve(named)
-    if not new or new & (old | _normalize(connections)):
-        return False
-    # the old name may be gone from DNS already
-    return bool(old or _find_other_address(named, connections))
+    return bool(old and new) and not new & (old | _normalize(connections))
 
 
 def _find_other_address(named: Database, connections: list[Endpoint]) -> str | None:
     """A connection to a database's port, if the server has none to the database that is ``named``."""
+    if named.get("type") == "oracle":  # its listeners send clients on to other addresses
+        return None
     new = _resolve(named)
     if not new or new & _normalize(connections):
         return None

@@ -331,7 +331,7 @@ class FailedStart(TypedDict):
     reason: str  # of the last one
     served_before: Optional[Time]
     served_again: Optional[Time]
-    is_excused: Optional[bool]  # None until the master has looked
+    verdict: Optional[str]  # see checks.failed_start; None until the master has looked
 
 
 class Life(TypedDict):

@@ -7,6 +7,7 @@ import pytest
 from day_two import (
     active_node,
     at_rest,
+    is_poor_until_a_drill,
     moved,
     nobody_can_read,
     orchestrated,
@@ -151,8 +152,9 @@ def test_a_host_does_not_leave_when_the_roles_do_not_come(lab):
     assert (code, data["steps"]) == (1, [])
     assert f"didn't start within {START_SECONDS} s: HOSTMONITOR" in data["error"]
     assert active_node(lab, "mgmt") == here
-    assert status_when(lab, "good")["nodes"] == dict.fromkeys(MGMT, "online")
+    assert status_when(lab, "poor")["nodes"] == dict.fromkeys(MGMT, "online")
     wait_for_roles(lab, here)
+    is_poor_until_a_drill(lab, peer(here), "mgmt")
 
 
 def test_roles_that_start_on_neither_host(lab):

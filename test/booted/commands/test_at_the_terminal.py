@@ -3,7 +3,15 @@
 from contextlib import contextmanager
 
 import pytest
-from day_two import SERVER, active_node, at_rest, configuration, orchestrated, peer
+from day_two import (
+    SERVER,
+    active_node,
+    at_rest,
+    configuration,
+    is_poor_until_a_drill,
+    orchestrated,
+    peer,
+)
 from labs import booted_pair
 
 pytestmark = pytest.mark.lab
@@ -72,6 +80,7 @@ def test_without_a_client_address_a_move_to_a_403_goes_back(lab):
     with behaving(lab, peer(here), "PAGES=forbidden"):
         code, printed = typed(lab, "cmha.failover cms")
     assert (code, "403" in printed, active_node(lab)) == (1, True, here)
+    is_poor_until_a_drill(lab, peer(here))
 
 
 def test_a_failover_of_six_minutes_says_what_it_waits_for_in_few_lines(lab):

@@ -17,6 +17,7 @@ from day_two import (
     WITHOUT_DEVICE,
     active_node,
     configuration,
+    is_poor_until_a_drill,
     orchestrated,
     peer,
     served,
@@ -174,6 +175,9 @@ def test_the_service_goes_back_from_a_standby_on_which_it_fails(lab, follow):
 def test_the_site_is_good_when_the_master_is_back(lab, follow):
     lab.on("master", "systemctl", "start", "salt-master")
     lab.wait_for_minions()
-    follow("When the master is back", "cms1")
+    # its last line is status, which exits with 1: the start has failed on the standby meanwhile
+    with pytest.raises(pytest.fail.Exception, match="has not worked on"):
+        follow("When the master is back", "cms1")
+    is_poor_until_a_drill(lab, peer(active_node(lab)))
     assert lab.faults() == []
     never_twice(lab)

@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import updates
-from day_two import active_node, it_is_good, peer, status
+from day_two import acted, active_node, it_is_good, peer, status
 from guide import wait_for
 from labs import CMS
 from updates import offer, patch, version
@@ -106,13 +106,18 @@ def test_the_master_restarts_and_then_the_patched_host_serves_nobody(lab, standb
         lab.on("master", "systemctl", "restart", "salt-master")
         lab.wait_for_minions()
         lab.on(standby, "rm", "/root/waits")
-    assert f"runs on {peer(standby)} again, and clients reach it{AGAIN}" in run.result()
+    assert f"runs on {peer(standby)} again, and clients reach it. " in run.result()
+    assert f"cmha.failover cms site=lab drill=True{AGAIN}" in run.result()
     assert f"{standby}: 14 changed: " in run.result()  # by all attempts together
     assert [version(lab, host, "rude") for host in (standby, peer(standby))] == ["2", "1"]
     report = status(lab)[1]
-    assert [each["code"] for each in report["findings"]] == ["pacemaker-too-old-to-join"]
+    assert [each["code"] for each in report["findings"]] == [
+        "pacemaker-too-old-to-join",
+        "start-failed",
+    ]
     assert "patching" not in report
     lab.on(standby, "iptables", "-D", *NO_CLIENTS.split())
+    assert acted(lab, "failover", "cms", "drill=True")[:2] == (0, [])
 
 
 def test_the_same_command_patches_the_host_with_the_older_pacemaker(lab, standby):

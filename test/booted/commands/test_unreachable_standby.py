@@ -67,7 +67,10 @@ def test_a_host_that_would_leave_stays(lab, pair, here):
     assert acted(lab, "leave", here)[:2] == UNSERVED
     assert_served_by(lab, pair, here)
     code, report = status(lab, pair)
-    assert (code, set(report["nodes"].values())) == (0, {"online"})
+    assert (code, set(report["nodes"].values())) == (1, {"online"})
+    assert [(each["code"], each["host"]) for each in report["findings"]] == [
+        ("start-failed", peer(here))
+    ]
     assert [each["code"] for each in report["fitness"][peer(here)]["findings"]] == ["port-filtered"]
     entries = lab.runner("cmha.history", f"pair={pair}")[1]["entries"]
     (entry,) = (each for each in entries if each["kind"] == "leave")

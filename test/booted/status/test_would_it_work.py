@@ -204,6 +204,8 @@ def test_status_says_whether_it_comes_back(site, of_cms, of_mgmt):
             try:
                 came_back[pair] = whole_site.comes_back(site, pair, active[pair])
                 troubles[pair] = whole_site.read_troubles(site, peer(active[pair]))
+                if not came_back[pair]:  # as a person would look before the repair
+                    site.runner("cmha.status", f"pair={pair}")
             finally:
                 repairs.append(pool.submit(whole_site.repair, site, pair, active[pair]))
     for each in repairs:

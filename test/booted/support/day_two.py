@@ -171,6 +171,14 @@ def acted(lab, function, *arguments):
     return code, [each["code"] for each in data["findings"]], data
 
 
+def is_poor_until_a_drill(lab, host, pair="cms"):
+    """The service has failed on that standby, and the cause is gone."""
+    found = [(each["code"], each["host"]) for each in status(lab, pair)[1]["findings"]]
+    assert found == [("start-failed", host)]
+    assert acted(lab, "failover", pair, "drill=True")[:2] == (0, [])
+    assert faults(lab, pair) == []
+
+
 def rejoined(lab, host):
     """What was fenced or crashed is switched on by now, or gets its power; then a person has it back."""
     lab.run("boot", host)

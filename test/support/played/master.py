@@ -216,6 +216,9 @@ class _Jobs:
             return "no page"
         return None
 
+    def cmha_served_note_failure(self, reason):
+        """Played hosts keep no such note, since no rule of healing or of recover reads it."""
+
     def cmha_roles_wait(self, roles, seconds):
         if not self.site.wait(lambda: self.host.roles >= set(roles), seconds):
             raise HostError(f"{self.host.name}: roles are missing")

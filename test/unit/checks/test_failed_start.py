@@ -9,8 +9,10 @@ from _cmha.actions import failover
 from _cmha.actions import pair as pair_actions
 from _cmha.master import answers
 
-CIB = """<cib><status><node_state uname="{node}"><lrm_resource id="cm">
-<lrm_rsc_op id="cm_last_failure_0" operation="start" last-rc-change="{time}"/>
+CIB = """<cib><configuration><resources><primitive id="other"/>
+<group id="all"><primitive id="vip"/><primitive id="cm"/></group></resources></configuration>
+<status><node_state uname="{node}"><lrm_resource id="{resource}">
+<lrm_rsc_op id="{resource}_last_failure_0" last-rc-change="{time}"/>
 </lrm_resource></node_state></status></cib>"""
 NO_DATABASE = {**NEEDS, "reach": {"to": "db:5432", "fault": "connection refused"}}
 
@@ -19,6 +21,7 @@ class Host:
     def __init__(self, node, directory, load_file, clock):
         self.node, self.clock, self.directory, self.load_file = node, clock, directory, load_file
         self.served, self.failed_at, self.lacked, self.more = None, None, None, {}
+        self.failure = {**FAILURE, "node": node}
 
     @property
     def notes(self):
@@ -26,7 +29,7 @@ class Host:
         salt = {
             "cmha_served.last": lambda: self.served,
             "crm.node": lambda: self.node,
-            "crm.query": lambda: CIB.format(node=self.node, time=self.failed_at),
+            "crm.query": lambda: CIB.format(time=self.failed_at, **self.failure),
         }
         healer = {
             "cloudera.heal_note.load": lambda: {"lacked": self.lacked},
@@ -41,15 +44,16 @@ class Host:
         module.time = self.clock
         return module
 
-    def fails(self):
+    def fails(self, **how):
         """Pacemaker's start, which the beacon sees a little later."""
+        self.failure.update(how)
         self.clock.sleep(30)
         self.failed_at = int(self.clock.time())
         self.clock.sleep(15)
         self.looks()
 
     def looks(self):
-        self.notes.note_failures("cm", [{**FAILURE, "node": self.node}])
+        self.notes.note_failures("cm", [self.failure])
 
     def serves(self):
         self.clock.sleep(30)
@@ -130,11 +134,36 @@ def test_an_old_failure_that_pacemaker_still_lists_is_no_new_one(hosts):
     assert blamed() == []
 
 
-def test_the_failure_of_the_peer_or_of_a_monitor_is_not_noted(hosts):
-    standby = hosts[1]
-    standby.failed_at = 1_900_000_000
-    standby.notes.note_failures("cm", [{**FAILURE, "node": "cms1"}, {**FAILURE, "task": "monitor"}])
-    assert standby.notes.seen() is None
+@pytest.mark.parametrize(
+    ("failure", "expected"),
+    [
+        ({"resource": "vip"}, ["h2"]),
+        ({"task": "monitor", "rc": 7}, ["h2"]),
+        ({"resource": "other"}, []),
+        ({"node": "cms1"}, []),
+        ({"task": "stop"}, []),
+        ({"task": "monitor", "rc": 5}, []),
+    ],
+    ids=str,
+)
+def test_only_what_has_kept_the_service_from_working_here_is_noted(hosts, failure, expected):
+    hosts[1].fails(**failure)
+    assert blamed() == expected
+
+
+def test_the_death_of_a_service_that_has_served_is_no_failed_start(hosts):
+    hosts[1].serves()
+    hosts[1].fails(task="monitor", rc=7)
+    assert blamed() == []
+
+
+def test_a_named_fault_of_the_active_host_excuses_no_failure_of_the_standby(hosts, clock):
+    active, standby = hosts
+    active.lacked = clock.time() + 30
+    active.fails()
+    standby.fails()
+    active.serves()
+    assert blamed() == ["h2"]
 
 
 def test_a_fault_that_a_check_has_named_blames_nobody_once_it_is_gone(hosts):

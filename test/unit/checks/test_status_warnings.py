@@ -50,7 +50,7 @@ FAILED = {
     **dict.fromkeys(("first", "last"), NOW - 60),
     "reason": "timed out",
     **dict.fromkeys(("served_before", "served_again")),
-    "is_excused": False,
+    "verdict": "counts",
 }
 
 

@@ -127,6 +127,19 @@ def test_an_old_name_that_is_gone_from_dns_is_known_by_the_connection(host, monk
     assert host.change() is None
 
 
+def test_an_old_name_that_leads_to_the_copy_by_now_hides_nothing(host, monkeypatch):
+    serving(host)
+    monkeypatch.setitem(NAMES, "old", NAMES["new"])
+    host.name("new")
+    assert host.change() == {"used": "scm at old", "named": "scm at new"}
+
+
+def test_the_address_to_which_oracles_listener_has_sent_the_server_is_no_other_database(host):
+    host.start("192.0.2.9", 1521, seconds_ago=10)
+    host.name(kind="oracle")
+    assert host.change() is None
+
+
 def test_a_restart_or_a_restored_file_ends_it(host):
     serving(host)
     host.name("new")

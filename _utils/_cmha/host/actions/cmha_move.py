@@ -68,7 +68,8 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
                 f"{error}; its log says: the database is owned by {owner}"
             ) from None
         raise
-    cmha_failed_start.end()
+    if port or roles:  # else only Pacemaker's start was seen
+        cmha_failed_start.end()
     over = [each for each in _failed(resource, node) if each not in failed_before]
     if over:
         crm_resource.cleanup(resource, node)

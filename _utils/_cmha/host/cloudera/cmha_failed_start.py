@@ -15,8 +15,10 @@ from typing import cast
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.checks.failed_start import COUNTS, NAMED
 from _cmha.cib import last_operation
-from _cmha.cloudera import heal_note
+from _cmha.cib.dependencies import Dependencies
+from _cmha.cloudera import heal_note, life
 from _cmha.host.cloudera import cmha_served
 from _cmha.host.dunders import __opts__
 from _cmha.host.pacemaker import crm
@@ -24,7 +26,8 @@ from _cmha.util import versioned_json
 from _cmha.util.host_facts import FailedStart, Failure
 
 _VERSION = 1
-_LONGEST_REASON = 300
+_LONGEST_REASON = 400
+_NOT_RUNNING = 7  # the exit code of a monitor
 # A start that begins so soon after the healer has last found a lack may still have met it
 _LACK_SECONDS = 10
 
@@ -39,39 +42,58 @@ def seen() -> FailedStart | None:
 
 
 def note_failures(resource: str, failures: Iterable[Failure]) -> None:
-    """Of the failures that Pacemaker lists, note a start on this host that is newer than the note."""
-    starts = [each for each in failures if (each["resource"], each["task"]) == (resource, "start")]
-    if not starts:
+    """Of the failures that Pacemaker lists, note the new ones that kept the service from working here."""
+    suspects = [
+        each
+        for each in failures
+        if each["task"] == "start"
+        or (each["resource"], each["task"], each["rc"]) == (resource, "monitor", _NOT_RUNNING)
+    ]
+    if not suspects:
         return
     with contextlib.suppress(CommandExecutionError):  # the next look tries again
         node = crm.node()
-        for failure in (each for each in starts if each["node"] == node):
-            failed_at = last_operation.time_of_failure(crm.query(), resource, node) or 0
-            earlier = _load()
-            if failed_at > max(cmha_served.last() or 0, earlier["last"] if earlier else 0):
-                note(failure["reason"] or "Pacemaker names no reason", failed_at)
+        for failure in (each for each in suspects if each["node"] == node):
+            _note_if_new(resource, failure, crm.query())
+
+
+def _note_if_new(resource: str, failure: Failure, cib: str) -> None:
+    name, reason = str(failure["resource"]), failure["reason"] or "Pacemaker names no reason"
+    if name != resource and name not in Dependencies(cib).needed_by(resource):
+        return
+    failed_at = last_operation.time_of_failure(cib, name, str(failure["node"])) or 0
+    served, earlier = cmha_served.last() or 0, _load()
+    if failed_at <= max(served, earlier["last"] if earlier else 0):
+        return
+    if name != resource:
+        note(f"{name} did not start: {reason}", failed_at)
+    elif failure["task"] == "start":
+        note(reason, failed_at)
+    elif failed_at - served > life.STEADY_SECONDS:
+        # the start of a script or a unit succeeds before the service works
+        note("its process ended before it served", failed_at)
 
 
 def note(reason: str, failed_at: float | None = None) -> None:
     """The service has failed to start here, by default just now."""
     failed_at, earlier = failed_at or time.time(), seen()
     latest = {"last": failed_at, "reason": reason[:_LONGEST_REASON]}
-    if earlier and not earlier["served_again"] and not earlier["is_excused"]:
+    if earlier and not earlier["served_again"] and earlier["verdict"] in (None, COUNTS):
         _save(cast(FailedStart, {**earlier, **latest}))
         return
     first = {
         "first": failed_at,
         "served_before": cmha_served.last(),
         "served_again": None,
-        "is_excused": True if _has_lacked_since(failed_at) else None,
+        "verdict": NAMED if _has_lacked_since(failed_at) else None,
     }
     _save(cast(FailedStart, {**first, **latest}))
 
 
-def settle(is_excused: bool) -> None:
+def settle(verdict: str) -> None:
     """Keep the master's verdict, whose evidence may be gone at its next look."""
     if earlier := _load():
-        earlier["is_excused"] = is_excused
+        earlier["verdict"] = verdict
         _save(earlier)
 
 
