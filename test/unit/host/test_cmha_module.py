@@ -1,5 +1,8 @@
 """What pillar declares for this host's cluster, as `crm.plan` and `crm.apply` take it."""
 
+import json
+import shlex
+
 import pytest
 import yaml
 from pillars import IPMI, OF_CMS, SITE, with_
@@ -65,6 +68,21 @@ def test_defaults_and_pillar_become_one(cmha):
     }
     assert list(declared["primitives"]) == ["cloudera-scm-agent"]
     assert (declared["absent"], declared["purge"]) == ({}, [])
+
+
+def test_a_new_fence_device_is_declared_with_a_timeout_for_its_stop(cmha):
+    primitives = cmha("cms1", with_(OF_CMS, IPMI)).declared()["primitives"]
+    devices = [each for each in primitives.values() if each["agent"].startswith("stonith:")]
+    stops = [each["operations"].get("stop") for each in devices]
+    assert stops == [[{"interval": "0s", "timeout": "300s"}]] * 2
+
+
+def test_the_healer_gets_the_shared_directories_of_pillar(cmha, defaults, formula_yaml):
+    pillar = with_("pairs:cms:shared_directories", ["/data/parcels"])
+    pillar["pairs"]["cms"]["self_heal"] = True
+    mapped = cmha("cms1", pillar).mapping(defaults, formula_yaml("cmha/platforms.yaml"))
+    (settings,) = shlex.split(mapped["healer"]["settings"])
+    assert json.loads(settings).get("directories") == ["/data/parcels"]
 
 
 @pytest.mark.parametrize(
