@@ -13,7 +13,7 @@ import yaml
 FORMULA = Path(__file__).resolve().parent.parent
 LIBRARY = FORMULA / "_utils/_cmha"
 
-pytest_plugins = ["asked_host", "groups", "loader", "results", "times", "stories"]
+pytest_plugins = ["asked_host", "endings", "groups", "loader", "results", "times", "stories"]
 
 
 def pytest_configure():
