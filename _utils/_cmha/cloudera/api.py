@@ -23,7 +23,7 @@ from typing import Any, TypeVar
 
 from _cmha.cloudera import needs_agent
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import refused_logins
+from _cmha.util import refused_logins, tls_handshake
 from _cmha.util.deadline import call_within
 from _cmha.util.host_facts import ApiAnswer, ApiRole
 
@@ -32,6 +32,8 @@ _MOST_BYTES, _PIECE_BYTES = 2**20, 2**16
 _WORD = re.compile(r"[A-Z][A-Z0-9_]{0,79}")
 _ORIGIN = re.compile(r"https?://[\w.\[\]:-]{1,260}(?=/|$)", re.ASCII)
 _NOT_THE_API = "doesn't answer as Cloudera Manager does; check api:url in pillar"
+# So does a balancer that has no server yet, or that gives one up
+_HANGS_UP = "doesn't answer (the connection was closed)"
 
 _Value = TypeVar("_Value")
 
@@ -133,9 +135,13 @@ def _role(said: dict[str, Any]) -> ApiRole:
         "state": _word(said.get("roleState")),
         "health": _word(said.get("healthSummary")),
         "failed_checks": [_word(each.get("name")) for each in failed],
-        "in_maintenance": said.get("maintenanceMode") is True
-        or bool(said.get("maintenanceOwners")),
+        "in_maintenance": is_in_maintenance(said),
     }
+
+
+def is_in_maintenance(said: dict[str, Any]) -> bool:
+    """Of a role or a host: by its own setting, or by that of its service, host or cluster."""
+    return said.get("maintenanceMode") is True or bool(said.get("maintenanceOwners"))
 
 
 def _word(said: object) -> str:
@@ -205,11 +211,15 @@ class Client:
                 f"has a certificate that isn't trusted ({why}); check api:url and api:ca_file in pillar"
             ) from None
         except ssl.SSLError as error:
+            if tls_handshake.is_hang_up(error):
+                raise PassingFault(_HANGS_UP) from None
             raise Fault(f"fails at TLS ({error.reason}); check api:url in pillar") from None
         except OSError as error:
             raise PassingFault(
                 f"doesn't answer ({(error.strerror or 'no reply').lower()})"
             ) from None
+        except http.client.IncompleteRead:
+            raise PassingFault(_HANGS_UP) from None
         except http.client.HTTPException:
             raise Fault(_NOT_THE_API) from None
 
@@ -238,6 +248,8 @@ def _read(response: http.client.HTTPResponse, most_bytes: int) -> bytes:
     body = bytearray()
     while piece := response.read(min(_PIECE_BYTES, most_bytes - len(body))):
         body += piece
+    if response.length and len(body) < most_bytes:
+        raise http.client.IncompleteRead(b"", response.length)
     return bytes(body)
 
 

@@ -171,7 +171,7 @@ def _host(said: dict[str, Any], date: Optional[str], took: int) -> Host:
         "address": _name(said.get("ipAddress") or ""),
         "heartbeat": _name(heartbeat) if heartbeat else None,
         "silent_seconds": None if age is None else max(age - took, 0),
-        "in_maintenance": said.get("maintenanceMode") is True,
+        "in_maintenance": api.is_in_maintenance(said),
     }
 
 

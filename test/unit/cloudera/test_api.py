@@ -5,7 +5,9 @@ import datetime
 import importlib
 import json
 import socket
+import socketserver
 import ssl
+import struct
 import subprocess
 import sys
 import threading
@@ -300,6 +302,88 @@ def test_a_port_that_is_closed_and_one_that_stays_silent():
         assert fault(url) == "doesn't answer (connection refused)"
         listener.listen()
         assert fault(url, seconds=0.2) == "doesn't answer within 0.2 s"
+
+
+@pytest.fixture
+def balancer(certificate):
+    """Starts one that does this with each connection, and then closes it. Gives its URL."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificate, f"{certificate}.key")
+    with contextlib.ExitStack() as stack:
+
+        def served(act):
+            def handle(line, *_):
+                with contextlib.suppress(OSError):
+                    act(line, context)
+
+            server = stack.enter_context(socketserver.TCPServer(("127.0.0.1", 0), handle))
+            server.shutdown_request = socket.socket.close
+            threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
+            stack.callback(server.shutdown)
+            return f"https://127.0.0.1:{server.server_address[1]}"
+
+        yield served
+
+
+def reset(line, _):
+    line.recv(4096)
+    line.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+
+
+def end_tls_and_send(reply):
+    def act(line, context):
+        with context.wrap_socket(line, server_side=True) as secured:
+            secured.recv(4096)
+            secured.sendall(reply)
+
+    return act
+
+
+HANG_UPS = {
+    "at once": lambda line, _: line.shutdown(socket.SHUT_WR),
+    "after the client's hello": lambda line, _: line.recv(4096),
+    "with a reset": reset,
+    "within the server's hello": lambda line, _: (line.recv(4096), line.send(b"\x16\x03\x03")),
+    "after the handshake": lambda line, tls: tls.wrap_socket(line, server_side=True).close(),
+    "after the request": end_tls_and_send(b""),
+    "within the body": end_tls_and_send(b"HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nv"),
+    "within a chunk": end_tls_and_send(
+        b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nv"
+    ),
+}
+
+
+def ask_both(url, ca_file):
+    """What status and a command get."""
+    login = api.Login(url, "reader", PASSWORD, ca_file)
+    return api.ask(login, SECONDS), api_inventory.ask(login, SECONDS, with_commands=False)
+
+
+@pytest.mark.parametrize("when", HANG_UPS)
+def test_a_balancer_that_hangs_up_on_https_may_get_a_server(balancer, certificate, when):
+    for answer in ask_both(balancer(HANG_UPS[when]), certificate):
+        assert (answer["may_pass"], "api:url" in answer["fault"]) == (True, False)
+
+
+def test_a_wrong_certificate_or_protocol_is_a_lasting_fault(serve, balancer, certificate):
+    with_tls, without_tls = serve(certificate=certificate)[0], serve()[0]
+    alert = balancer(lambda line, _: (line.recv(4096), line.send(b"\x15\3\3\0\2\2\x28")))
+    for url, ca_file in (
+        (with_tls, None),
+        (with_tls.replace("127.0.0.1", "localhost"), certificate),
+        (without_tls.replace("http:", "https:"), certificate),
+        (alert, certificate),
+        (balancer(end_tls_and_send(b"220 mail\r\n")), certificate),
+    ):
+        for answer in ask_both(url, ca_file):
+            assert (answer["may_pass"], "api:url" in answer["fault"]) == (False, True)
+
+
+def test_a_list_that_is_too_long_is_not_fetched_again(serve, inventory, monkeypatch):
+    monkeypatch.setattr(api_inventory, "_MOST_BYTES", 10**5)
+    url, _ = serve(lambda path: "/hosts" in path and items({"hostId": "a" * 10**5}))
+    found = inventory(url)
+    assert (bool(found["fault"]), found["may_pass"]) == (True, False)
 
 
 def test_the_sessions_cookie_is_sent_back(serve):
