@@ -42,6 +42,9 @@ class PlayedApi:
         node = self.where()
         self.heard.update({host: self._time() for host, to in self.reaches.items() if node in to})
 
+    def fall_silent(self, host, seconds_ago):
+        self.reaches[host], self.heard[host] = [], self._time() - seconds_ago
+
     def sleep(self, seconds):
         before, self.now = self.now, self.now + seconds
         if before // self.interval < self.now // self.interval:
@@ -77,3 +80,9 @@ def counts(outcome):
         (each["node"], each["expected"], each["missing"])
         for each in outcome.get("managed_hosts", ())
     ]
+
+
+def list_uncounted(outcome):
+    """At the last start: the hosts that were silent anyway, and those in maintenance mode."""
+    last = outcome["managed_hosts"][-1]
+    return last["silent"], last["in_maintenance"]

@@ -18,7 +18,8 @@ Report = dict[str, Any]
 # After so many, Cloudera Manager itself calls a host bad
 _HEARTBEATS = 10
 USUAL_WAIT_SECONDS = _HEARTBEATS * api_inventory.USUAL_INTERVAL
-_LOOKS_PER_HEARTBEAT = 3
+# After how many heartbeats to look. Most hosts are back after one, and the list is work for a new server.
+_LOOKS = (1 / 3, 1, 4 / 3, 2, 3, 5, 7, _HEARTBEATS)
 # For one look; and for one that holds up the repair of an outage
 _SECONDS, _HURRIED_SECONDS = 30, 4
 # A new server's API, and its balancer, may fail for so long
@@ -48,6 +49,9 @@ class Watch:
         self._origin: str | None = None
         self.before: set[str] | None = None
         self.mgmt_hosts: set[str] = set()
+        # When the last server was seen serving, and when the present one was started
+        self._last_served: str | None = None
+        self._started: str | None = None
 
     @property
     def is_on(self) -> bool:
@@ -58,10 +62,19 @@ class Watch:
         """Of hosts that reported before, and haven't come back."""
         return [each.to_finding() for each in self._counts if each.is_loss]
 
+    def note_times(self, report: Report) -> None:
+        """At each look at the pair. After a crash, they tell which hosts fell silent with it."""
+        if not self.is_on:
+            return
+        self._started = report["service"]["since"]
+        # a host that doesn't answer may be the one that served last
+        if not _list_serving(report) and not report["silent"]:
+            times = [each["last"] for each in report["served"].values() if each["last"]]
+            self._last_served = max(times, default=None)
+
     def look_before_stop(self, report: Report, *, is_way_back: bool = False) -> list[str]:
         """Notes who reports, and returns warnings. Nobody waits for the API of a server without a page."""
-        service = report["service"]
-        serving = [node for node in service["seen"] if service["answers"].get(node) is not False]
+        serving = _list_serving(report)
         if not self.is_on or not serving:
             return []
         with self._master.printed(self._at("ask Cloudera Manager for its hosts and commands")):
@@ -93,8 +106,8 @@ class Watch:
             return
         with self._master.printed(self._at("ask Cloudera Manager for its hosts")):
             seen = self._ask(gone)
-        count = self._count(seen, checks.list_reporting(seen), node, gone)
-        if count.missing or not only_if_missing:
+        count = self._count(seen, seen, checks.list_reporting(seen), node, gone)
+        if count.missing or count.silent or not only_if_missing:
             self._note(count, seen["fault"])
 
     def end_drill(self, node: str) -> list[Finding]:
@@ -113,25 +126,33 @@ class Watch:
         began = asked = time.monotonic()
         result = checks.Count(node)
         while not seen["fault"]:
-            count = self._count(seen, checks.list_heard_since(first, seen), node, gone)
+            count = self._count(first, seen, checks.list_heard_since(first, seen), node, gone)
             # until each host has had its turn, it says nothing that one is missing
             if not count.missing or asked > began + interval:
                 result = count
             if not count.missing or asked >= began + _HEARTBEATS * interval:
                 break
-            time.sleep(interval / _LOOKS_PER_HEARTBEAT)
+            time.sleep(_until_next_look(time.monotonic() - began, interval))
             asked, seen = time.monotonic(), self._ask_patiently(gone)
         self._note(result, seen["fault"])
 
     def _count(
-        self, seen: Inventory, heard: set[str], node: str, gone: Collection[str]
+        self, first: Inventory, seen: Inventory, heard: set[str], node: str, gone: Collection[str]
     ) -> checks.Count:
         down = [each for each in self._pair["nodes"] if each["id"] in gone]
-        expected = checks.select_expected(seen, self.before, down)
-        missing = sorted(name for key, name in expected.items() if key not in heard)
+        outage = checks.find_outage(self._last_served, self._started, first, heard)
+        hosts = checks.select(seen, self.before, outage, down)
         is_sure = self.before is not None
-        is_own_fault = is_sure and node == self._origin
-        return checks.Count(node, len(expected), missing, self._origin, is_sure, is_own_fault)
+        return checks.Count(
+            node,
+            expected=len(hosts.expected),
+            missing=[host["name"] for key, host in hosts.expected.items() if key not in heard],
+            origin=self._origin,
+            is_sure=is_sure,
+            is_own_fault=is_sure and node == self._origin,
+            silent=hosts.silent,
+            in_maintenance=hosts.in_maintenance,
+        )
 
     def _note(self, count: checks.Count, fault: str | None) -> None:
         if fault:
@@ -186,3 +207,14 @@ class Watch:
 
     def _at(self, words: str) -> str:
         return f"{self._site} {self._pair['pair']}: {words}"
+
+
+def _list_serving(report: Report) -> list[str]:
+    service = report["service"]
+    return [node for node in service["seen"] if service["answers"].get(node) is not False]
+
+
+def _until_next_look(waited: float, interval: int) -> float:
+    """A server that is slow with its list gets a pause too."""
+    due = next((each * interval for each in _LOOKS if each * interval > waited), waited)
+    return max(due - waited, _LOOKS[0] * interval)

@@ -2,17 +2,46 @@
 
 from __future__ import annotations
 
+import datetime
+import statistics
+import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from _cmha.cloudera.api_inventory import Host, Inventory
+from _cmha.util import ages
 from _cmha.util.findings import ERROR, Finding
 
 # The screen names so many hosts, or commands
 _NAMED = 10
 # The server tells its time in whole seconds, and agents aren't punctual
 _SLACK_SECONDS = 2
+# A last heartbeat so near to an outage may have to do with it. Clocks differ, and a hang begins unseen.
+_NEAR_SECONDS = 3600
+
+
+@dataclass(frozen=True)
+class Outage:
+    """How many seconds ago the last server stopped serving, and the present one was started."""
+
+    began: float
+    ended: float
+
+    def may_explain(self, silent_seconds: int | None) -> bool:
+        """A new server may know no earlier heartbeat at all."""
+        if silent_seconds is None or silent_seconds <= _NEAR_SECONDS:
+            return True
+        return self.ended - _NEAR_SECONDS <= silent_seconds <= self.began + _NEAR_SECONDS
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The hosts that are expected to report, by id; and those that nobody waits for."""
+
+    expected: Mapping[str, Host]
+    silent: Sequence[Host]
+    in_maintenance: Sequence[Host]
 
 
 @dataclass(frozen=True)
@@ -30,29 +59,47 @@ class Count:
     is_own_fault: bool = False
     # Why the check has no result
     fault: str | None = None
+    # Counted apart: they were silent anyway, or are in Cloudera Manager's maintenance mode
+    silent: Sequence[Host] = ()
+    in_maintenance: Sequence[Host] = ()
 
     @property
     def is_loss(self) -> bool:
         return bool(self.missing) and self.is_sure and not self.fault
 
     def to_finding(self) -> Finding:
-        text, cause = self._tell_numbers(), self._tell_cause()
+        text, cause = self._tell_numbers(), self._tell_cause() + self._tell_uncounted()
         return Finding("hosts-not-reporting", ERROR, text, cause, subject=self.node, separator=". ")
 
     def to_json(self) -> dict[str, Any]:
-        if self.fault or not self.expected:
-            line = (
-                f"cmha hasn't checked the Hadoop hosts: {self.fault or 'none has reported before'}"
-            )
-            line += f". The last look found: {self._tell_numbers()}" if self.missing else ""
-            return {"node": self.node, "expected": None, "missing": [], "line": line}
-        line = self.to_finding().line if self.missing else self._tell_numbers()
+        is_checked = bool(self.expected) and not self.fault
         return {
             "node": self.node,
-            "expected": self.expected,
-            "missing": list(self.missing),
-            "line": line,
+            "expected": self.expected if is_checked else None,
+            "missing": list(self.missing) if is_checked else [],
+            "silent": [host["name"] for host in self.silent],
+            "in_maintenance": [host["name"] for host in self.in_maintenance],
+            "line": self._tell_result() if is_checked else self._tell_why_unchecked(),
         }
+
+    def _tell_result(self) -> str:
+        if self.missing:
+            return self.to_finding().line
+        return self._tell_numbers() + self._tell_uncounted()
+
+    def _tell_why_unchecked(self) -> str:
+        why = "none is expected to report" if self.in_maintenance else "none has reported before"
+        line = f"cmha hasn't checked the Hadoop hosts: {self.fault or why}"
+        if self.missing:
+            line += f". The last look found: {self._tell_numbers()}"
+        return line + self._tell_uncounted()
+
+    def _tell_uncounted(self) -> str:
+        hosts = [
+            *(f"{host['name']} ({_tell_silence(host)})" for host in self.silent),
+            *(f"{host['name']} (in maintenance mode)" for host in self.in_maintenance),
+        ]
+        return f". Not counted: {_list_some(hosts)}" if hosts else ""
 
     def _tell_numbers(self) -> str:
         text = f"{self.expected - len(self.missing)} of {self.expected} hosts report to {self.node}"
@@ -102,16 +149,51 @@ def list_heard_since(first: Inventory, seen: Inventory) -> set[str]:
     }
 
 
-def select_expected(
-    seen: Inventory, before: Collection[str] | None, gone: Sequence[Mapping[str, str]]
-) -> dict[str, str]:
-    """Names by id. ``before``: those that reported, if known. ``gone``: the pair's nodes that are down."""
-    return {
-        key: host["name"]
-        for key, host in seen["hosts"].items()
-        if (not host["in_maintenance"] if before is None else key in before)
-        and not any(_is_node(host, node) for node in gone)
+def find_outage(
+    last_served: str | None, started: str | None, first: Inventory, heard: Collection[str]
+) -> Outage:
+    """
+    By the times that the pair's hosts tell, and by ``first``, the server's first answer.
+
+    The outage is at least as old as the newest heartbeat, and as the silence of most hosts that have been
+    ``heard`` since. Where no host has reported for long, it hasn't ended for them.
+    """
+    silences = {
+        key: host["silent_seconds"]
+        for key, host in first["hosts"].items()
+        if host["silent_seconds"] is not None
     }
+    newest = min(silences.values(), default=0)
+    usual = statistics.median_high([silences[key] for key in heard if key in silences] or [0])
+    began = max(_seconds_since(last_served), _seconds_since(started), newest, usual)
+    return Outage(began, ended=0 if newest > _NEAR_SECONDS else _seconds_since(started))
+
+
+def select(
+    seen: Inventory,
+    before: Collection[str] | None,
+    outage: Outage,
+    gone: Sequence[Mapping[str, str]],
+) -> Selection:
+    """``before``: the ids of those that reported, if known. ``gone``: the pair's nodes that are down."""
+    expected, silent, in_maintenance = {}, [], []
+    reporting = list_reporting(seen)
+    for key, host in sorted(seen["hosts"].items(), key=lambda each: each[1]["name"]):
+        if any(_is_node(host, node) for node in gone):
+            continue
+        if before is not None and key in before:
+            expected[key] = host
+        elif host["in_maintenance"]:
+            in_maintenance.append(host)
+        elif before is not None:
+            # the Management Service may be paused too, and its own status tells of it
+            if key not in reporting and key not in seen["mgmt_hosts"]:
+                silent.append(host)
+        elif outage.may_explain(host["silent_seconds"]):
+            expected[key] = host
+        else:
+            silent.append(host)
+    return Selection(expected, silent, in_maintenance)
 
 
 def warn_before_stop(seen: Inventory) -> list[str]:
@@ -136,6 +218,17 @@ def _is_node(host: Host, node: Mapping[str, str]) -> bool:
     own = (f"{node[key]}.".lower() for key in ("id", "name"))
     is_named = any(name.startswith(each) or each.startswith(name) for each in own)
     return is_named or host["address"] == node["address"]
+
+
+def _seconds_since(moment: str | None) -> float:
+    if not moment:
+        return 0
+    return time.time() - datetime.datetime.strptime(moment, "%Y-%m-%dT%H:%M:%S%z").timestamp()
+
+
+def _tell_silence(host: Host) -> str:
+    seconds = host["silent_seconds"]
+    return "silent before" if seconds is None else f"silent for {ages.span(seconds)}"
 
 
 def _list_some(names: Sequence[str]) -> str:

@@ -2,7 +2,7 @@
 
 import pytest
 from masters import PAIR
-from played_api import BOTH, FUNCTION, PlayedApi, counts
+from played_api import BOTH, FUNCTION, PlayedApi, counts, list_uncounted
 
 from _cmha.actions import (
     clean,
@@ -159,6 +159,34 @@ def test_only_hosts_count_that_reported_before_and_are_still_there(run, cm, pair
     just_before(pair, "cmha_move.move", lambda: cm.reaches.pop("removed", None))
     done = run("drill")
     assert (done["error"], counts(done)) == (None, [("cms2", 2, []), ("cms1", 2, [])])
+
+
+@pytest.mark.parametrize("name", STARTING)
+def test_hosts_that_were_silent_before_a_planned_stop_are_named_apart(run, cm, pair, name):
+    cm.fall_silent("old", 45 * 86400)
+    cm.fall_silent("repaired", 600)
+    cm.more["repaired"] = {"maintenanceOwners": ["CLUSTER"]}
+    done = run(name)
+    assert (done["error"], cm.now) == (None, cm.interval * len(counts(done)))
+    assert list_uncounted(done) == (["old"], ["repaired"])
+    assert done["screen"][-1] == (
+        f"3 of 3 hosts report to {pair.where[0]}. "
+        "Not counted: old (silent for 45 d), repaired (in maintenance mode)"
+    )
+
+
+def test_a_host_in_maintenance_that_reported_before_the_move_has_to_follow(run, cm):
+    cm.reaches["worker2"], cm.more["worker2"] = ["cms1"], {"maintenanceOwners": ["CLUSTER"]}
+    cm.fall_silent("old", 45 * 86400)
+    done = run("drill")
+    assert (counts(done)[0], bool(done["error"])) == (("cms2", 3, ["worker2"]), True)
+    assert len(lines_with("worker2", done)) == 1
+
+
+def test_a_missing_host_costs_the_new_server_few_lists(run, cm):
+    cm.reaches["worker2"] = ["cms1"]
+    run("failover")
+    assert (cm.now, len(cm.askers) <= 10) == (10 * cm.interval, True)
 
 
 def test_the_way_back_of_a_drill_has_a_look_of_its_own(run, cm, pair):

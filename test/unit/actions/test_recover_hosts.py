@@ -2,12 +2,13 @@
 
 import pytest
 from played import facts_of, faults, stage
-from played_api import BOTH, FUNCTION, PlayedApi, counts
+from played_api import BOTH, FUNCTION, PlayedApi, counts, list_uncounted
 
-from _cmha.checks import status_service
+from _cmha.checks import managed_hosts, status_service
 from _cmha.cloudera.api import PassingFault
 
 CRASH = faults.LOSSES[0]
+HOUR, DAY = 3600, 86400
 
 
 @pytest.fixture
@@ -21,6 +22,7 @@ def played():
 def cm(played, monkeypatch, clock):
     clock.sleep(facts_of.EPOCH)
     monkeypatch.setattr(status_service.time, "time", clock.time)
+    monkeypatch.setattr(managed_hosts, "time", clock)
     api = PlayedApi(monkeypatch, lambda: played.pair.where.name)
     played.master.answers.update({FUNCTION: api.answer, "test.ping": True})
     return api
@@ -94,3 +96,119 @@ def test_a_server_that_does_not_serve_is_not_asked(played, cm):
         1,
         [],
     )
+
+
+# --- hosts that nobody waits for -----------------------------------------------------------------
+
+OUTAGES = [{"active": CRASH}, {"both": CRASH}, {"active": "the service hangs"}]
+
+
+def line_of(done):
+    return done.pairs["cms"]["managed_hosts"][-1]["line"]
+
+
+@pytest.mark.parametrize("outage", OUTAGES, ids=str)
+@pytest.mark.parametrize(("seconds", "told"), [(45 * DAY, "45 d"), (3 * HOUR, "3 h")])
+def test_a_host_that_was_silent_long_before_is_counted_apart(played, cm, outage, seconds, told):
+    cm.fall_silent("old", seconds)
+    done = played.after(**outage).recover()
+    assert counts(done.pairs["cms"]) == [(cm.where(), 3, [])]
+    assert (list_uncounted(done.pairs["cms"]), cm.now <= cm.interval) == ((["old"], []), True)
+    assert f"old (silent for {told})" in line_of(done)
+    assert "server_host" not in line_of(done)
+
+
+@pytest.mark.parametrize(
+    "said",
+    [
+        {"maintenanceMode": True},
+        {"maintenanceMode": False, "maintenanceOwners": ["CLUSTER"]},
+    ],
+)
+def test_a_host_in_maintenance_is_counted_apart(played, cm, said):
+    cm.more.update(worker1={"maintenanceMode": False, "maintenanceOwners": []}, worker2=said)
+    cm.reaches["worker2"] = []
+    done = played.after(both=CRASH).recover()
+    assert (counts(done.pairs["cms"]), cm.now) == ([(cm.where(), 2, [])], cm.interval)
+    assert list_uncounted(done.pairs["cms"]) == ([], ["worker2"])
+
+
+def test_a_site_that_is_all_in_maintenance_is_said_to_be_unchecked(played, cm):
+    cm.more = {host: {"maintenanceOwners": ["CLUSTER"]} for host in cm.reaches}
+    done = played.after(both=CRASH).recover()
+    assert (counts(done.pairs["cms"]), cm.now) == ([(cm.where(), None, [])], 0)
+    assert "worker3 (in maintenance mode)" in line_of(done)
+    assert "none has reported" not in line_of(done)
+
+
+def test_the_advice_is_only_for_the_host_that_fell_silent_with_the_crash(played, cm):
+    cm.fall_silent("old", 45 * DAY)
+    cm.reaches["worker2"] = []
+    done = played.after(both=CRASH).recover()
+    assert (counts(done.pairs["cms"]), cm.now) == ([(cm.where(), 3, ["worker2"])], 150)
+    line = line_of(done)
+    assert line.index("worker2") < line.index("server_host") < line.index("old")
+
+
+def test_a_host_that_fell_silent_with_a_failover_days_ago_is_still_missed(played, cm, clock):
+    cm.fall_silent("old", 45 * DAY)
+    cm.reaches["worker2"] = ["cms1"]
+    played.after(active=CRASH).recover()
+    played.pair.since = played.site.now
+    cm.sleep(3 * DAY)
+    clock.sleep(3 * DAY)
+    done = played.recover()
+    assert counts(done.pairs["cms"]) == [("cms2", 3, ["worker2"])]
+    assert list_uncounted(done.pairs["cms"]) == (["old"], [])
+
+
+def test_a_host_that_has_reported_to_this_server_for_days_does_not_name_another(played, cm, clock):
+    played.after(active=CRASH).recover()
+    cm.sleep(9 * DAY)
+    clock.sleep(9 * DAY)
+    cm.fall_silent("worker2", 2 * DAY)
+    done = played.recover()
+    assert list_uncounted(done.pairs["cms"]) == (["worker2"], [])
+    assert "server_host" not in line_of(done)
+
+
+def test_hosts_that_all_fell_silent_days_ago_are_missed(played, cm, clock):
+    played.after(active=CRASH).recover()
+    cm.sleep(9 * DAY)
+    clock.sleep(9 * DAY)
+    for host in list(cm.reaches):
+        cm.fall_silent(host, 2 * DAY)
+    assert "the balancer, a firewall" in line_of(played.recover())
+
+
+@pytest.mark.parametrize("back_at_once", [[], ["worker1"]])
+def test_after_days_without_a_server_the_hosts_are_awaited(played, cm, back_at_once):
+    cm.heard.update({host: cm.heard[host] - 3 * DAY for host in cm.heard.keys() - back_at_once})
+    cm.fall_silent("old", 45 * DAY)
+    cm.reaches["worker2"] = []
+    done = played.after(both=CRASH).recover()
+    assert counts(done.pairs["cms"]) == [(cm.where(), 3, ["worker2"])]
+    assert list_uncounted(done.pairs["cms"]) == (["old"], [])
+
+
+def test_the_hosts_of_the_pair_tell_how_long_the_outage_was(played, cm, monkeypatch):
+    """All other Hadoop hosts have reported again when cmha first asks."""
+    served = facts_of._served
+    long_ago = {"last": facts_of.EPOCH - 5 * HOUR}
+    monkeypatch.setattr(facts_of, "_served", lambda *given: {**served(*given), **long_ago})
+    cm.fall_silent("worker2", 5 * HOUR)
+    cm.fall_silent("old", 9 * HOUR)
+    done = played.after(both=CRASH).recover()
+    assert counts(done.pairs["cms"]) == [(cm.where(), 3, ["worker2"])]
+
+
+def test_a_silent_host_that_comes_back_is_counted(played, cm):
+    cm.heard["worker2"] -= 45 * DAY
+    cm.fall_silent("old", 40 * DAY)
+    done = played.after(both=CRASH).recover()
+    assert counts(done.pairs["cms"]) == [(cm.where(), 3, [])]
+
+
+def test_a_good_pair_gets_no_line_for_maintenance(played, cm):
+    cm.more["worker2"] = {"maintenanceOwners": ["CLUSTER"]}
+    assert counts(played.after().recover().pairs["cms"]) == []
