@@ -257,6 +257,7 @@ class Pair:
         (report,) = _judge_all(self.master, [(self.site, self.pair)], answers)
         self.lacks_server = site_server.find_down(_judge_servers(self.site, self.pair, answers))
         self._mysql_hosts = {host for host, each in facts.items() if _has_mysql(each)}
+        self.managed.note_times(report)
         if role_checks.are_expected(self.pair):
             self.roles = report["service"].get("roles", {})
             self.known_roles = sorted(role_checks.known(facts))

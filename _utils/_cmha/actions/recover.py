@@ -104,6 +104,7 @@ class _Recover(Recovering):
         # no step waits for the Hadoop hosts, since the next repair would have to
         super().__init__(opts, site, managed_hosts.without_api(pair), report)
         self._hadoop = managed_hosts.Watch(self.master, site, pair)
+        self._hadoop.note_times(report)
         self._was_served = self.seen.is_served
         self._api_warnings: list[str] = []
         self.happened: list[str] = []
@@ -139,6 +140,7 @@ class _Recover(Recovering):
         """After all repairs. A pair that has nothing to repair, and no new server, gets no good news."""
         if not self._hadoop.is_on:
             return
+        self._hadoop.note_times(self.report)
         service, gone = self.report["service"], self.report["silent"]
         is_young = status_service.is_young(self.pair, service, managed_hosts.USUAL_WAIT_SECONDS)
         is_new = is_young or not self._was_served
