@@ -203,7 +203,21 @@ def _judge(
     now, client_name = time.time(), (pair.get("clients") or {}).get("host")
     server_pair = next((each["pair"] for each in pair.get("servers", ())), None)
     peer_needs = needs[other] if other else None
-    here = Host(host, needs[host], peer_needs, now, client_name, server_pair=server_pair)
+    peer_names = [
+        name
+        for node in pair.get("nodes", ())
+        if node["id"] != host
+        for name in (node["id"], node["name"], node["address"], *node.get("addresses", ()))
+    ]
+    here = Host(
+        host,
+        needs[host],
+        peer_needs,
+        now,
+        client_name,
+        server_pair=server_pair,
+        peer_names=peer_names,
+    )
     peer = Host(other, needs[other], needs[host], now) if other else None
     return fitness.judge(pair["role"], here, peer, skipped, compare, is_active=is_active)
 

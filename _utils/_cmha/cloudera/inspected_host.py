@@ -45,9 +45,11 @@ class Host:
         client_name: str | None = None,
         *,
         server_pair: str | None = None,
+        peer_names: Collection[str] = (),
     ) -> None:
         self.name, self.needs, self.now, self.client_name = name, needs, now, client_name
         self.server_pair = server_pair
+        self.peer_names = peer_names  # the other node's minion id, name and addresses, by pillar
         both = (needs, peer_needs or needs)
         managed = {path for each in both for path in each["cluster_mounts"]}
         self.floating = {address for each in both for address in each["cluster_addresses"]}

@@ -113,6 +113,7 @@ def gather(
         **{name: found.get(name) for name in ("running", "unit", "likely", "descriptors", "late")},
         **(found.get("java") or {"java": None}),
         **_seek_own_java(host, found, seconds),
+        "reported_name": found.get("reported_name"),
         "presented": found.get("presented") or {},
         "has_program": found.get("program"),
         "failed_at_boot": sorted(filter(partial(mounting.has_failed_at_boot, host), unmounted)),
@@ -220,6 +221,7 @@ def _agent_looks(host: HostFiles, seconds: float, with_server: bool) -> Looks:
         "admission": partial(admission.try_handshake, host, seconds / 3),
         "presented": partial(tls_ports.of_agent, host, seconds / 6, with_server),
         "listening": partial(needs_agent.try_listening, host),
+        "reported_name": partial(needs_agent.try_reported_name, host),
     }
 
 

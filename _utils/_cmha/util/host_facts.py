@@ -173,6 +173,7 @@ class Needs(TypedDict):
     reach: Optional[Reach]  # a connection to the database, or to the server
     admission: Lately[Optional[Admission]]  # whether that lets this host in
     listening: Optional[Listening]  # where the agent would listen
+    reported_name: Lately[Optional[Listening]]  # by which Cloudera Manager would know the host
     addresses: list[str]  # the database's
     cluster_mounts: list[str]  # directories that come with the service
     cluster_addresses: list[str]  # addresses that come with the service
