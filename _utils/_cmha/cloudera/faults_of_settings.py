@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 import os
 import time
 from collections.abc import Iterator
@@ -234,31 +233,6 @@ def other_identity(host: Host, peer: Host) -> Iterator[Fault]:
         if other and own != other and (own or name == "uuid"):
             text = f"{path} is {own or 'missing'} on {host.name}, and {other} on {peer.name}"
             yield Fault(path, text, f"share {directory}, or copy that file from {peer.name}")
-
-
-def cannot_listen(host: Host) -> Iterator[Fault]:
-    seen = host.listening
-    if seen and not seen["is_own"] and seen["address"] not in host.floating:
-        why = (
-            f"is {seen['address']}, no address of its own" if seen["address"] else "doesn't resolve"
-        )
-        text = f"the agent of {host.name} listens on {seen['name']}, which there {why}"
-        yield Fault(
-            "listening address", text, "map that name to the host's own address in its /etc/hosts"
-        )
-
-
-def listens_on_loopback(host: Host, peer: Host) -> Iterator[Fault]:
-    own, other = host.listening, peer.listening
-    if own and _is_loopback(own["address"]) and not (other and _is_loopback(other["address"])):
-        text = f"the agent of {host.name} listens on {own['name']}, which there is loopback, {own['address']}"
-        yield Fault(
-            "listening address", text, "map that name to the host's own address in its /etc/hosts"
-        )
-
-
-def _is_loopback(address: str | None) -> bool:
-    return bool(address and is_address(address) and ipaddress.ip_address(address).is_loopback)
 
 
 def other_server_port(host: Host, peer: Host) -> Iterator[Fault]:

@@ -142,7 +142,16 @@ def try_server(host: HostFiles, seconds: float, lookup_seconds: float = 0) -> Re
 def try_listening(host: HostFiles) -> Listening | None:
     """The agent listens on ``listening_ip``, or else on the address of ``listening_hostname``."""
     general = read_section(host, "General") or {}
-    name = general.get("listening_ip") or general.get("listening_hostname")
+    return _look_up(general.get("listening_ip") or general.get("listening_hostname"))
+
+
+def try_reported_name(host: HostFiles) -> Listening | None:
+    """Cloudera Manager knows the host by ``reported_hostname``, or else by ``listening_hostname``."""
+    general = read_section(host, "General") or {}
+    return _look_up(general.get("reported_hostname") or general.get("listening_hostname"))
+
+
+def _look_up(name: str | None) -> Listening | None:
     if not name:
         return None
     address = next(iter(tcp.resolve(name)), None)
