@@ -18,6 +18,7 @@ from typing import Literal
 
 from _cmha.cloudera import faults_of_connections as connections
 from _cmha.cloudera import faults_of_directories as directories
+from _cmha.cloudera import faults_of_names as names
 from _cmha.cloudera import faults_of_settings as settings
 from _cmha.cloudera import faults_of_software as software
 from _cmha.cloudera import faults_since_start, java_unproven
@@ -124,8 +125,10 @@ ITEMS = (
     Item("server", _AGENT, _FAILS, code="server-refuses", equal=connections.server_refuses),
     Item("server", _AGENT, _NEW, code="server-refuses", each=faults_since_start.unloadable_keys),
     Item("server", _AGENT, _MAY, code="server-refuses", equal=connections.both_refused),
-    Item("own name", _AGENT, _FAILS, code="listening-address-foreign", each=settings.cannot_listen),
-    Item("own name", _AGENT, _FAILS, code="listening-address-foreign", equal=settings.listens_on_loopback),
+    Item("own name", _AGENT, _FAILS, code="listening-address-foreign", each=names.cannot_listen),
+    Item("own name", _AGENT, _FAILS, code="listening-address-foreign", equal=names.listens_on_loopback),
+    Item("own name", _AGENT, _MAY, code="listening-address-foreign", each=names.reports_as_peer),
+    Item("own name", _AGENT, _MAY, code="listening-address-foreign", equal=names.would_get_peers_settings),
     Item("own name", _AGENT, _MAY, code="listening-address-foreign", each=connections.late_own_name),
     Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_tls),
     Item("settings", _AGENT, _FAILS, code="settings-mismatch", equal=settings.other_server_port),
