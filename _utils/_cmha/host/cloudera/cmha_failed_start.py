@@ -66,9 +66,9 @@ def _note_if_new(resource: str, failure: Failure, cib: str) -> None:
     if failed_at <= max(served, earlier["last"] if earlier else 0):
         return
     if name != resource:
-        note(f"{name} did not start: {reason}", failed_at)
+        note(f"{name} did not start ({reason})", failed_at)
     elif failure["task"] == "start":
-        note(reason, failed_at)
+        note(f"its start failed ({reason})", failed_at)
     elif failed_at - served > life.STEADY_SECONDS:
         # the start of a script or a unit succeeds before the service works
         note("its process ended before it served", failed_at)

@@ -282,7 +282,7 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
         raise StartFailed(  # whatever started there, has to be ended there, and not where it was
             f"{__grains__['id']}: {resource} neither starts on {node} nor stops there: {failure['reason']}; "
             f"{crm_mon.how_to_mend(failure)}",
-            failure["reason"],
+            f"it neither started nor stopped ({failure['reason']})",
         )
     if failure["task"] == "stop":
         raise CommandExecutionError(
@@ -294,7 +294,7 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
         raise StartFailed(
             f"{__grains__['id']}: {resource} doesn't start on {node}: {failure['reason']}; "
             f"{crm_mon.how_to_mend(failure)}",
-            failure["reason"],
+            f"its start failed ({failure['reason']})",
         )
 
 
