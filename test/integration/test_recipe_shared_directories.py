@@ -1,10 +1,14 @@
-"""docs/recipes.md's shared directories, applied by a real Salt to a mount table as Linux shows NFS in it."""
+"""docs/recipes.md's shared directories, applied by a real Salt to a mount table as Linux shows NFS in it.
+
+The check that the recipe runs before a mount needs root, and has its own tests in test_check_export.py.
+"""
 
 import copy
 import grp
 import os
 import pwd
 import shutil
+from pathlib import Path
 
 import pytest
 import recipes
@@ -12,6 +16,7 @@ import salt.loader
 import salt.utils.files
 from pillars import SITE, with_
 
+FORMULA = Path(__file__).parents[2]
 COMMON = "rsize=1048576,wsize=1048576,namlen=255,hard"
 SHOWN = {
     "3": ("nfs", f"rw,vers=3,{COMMON},nolock,proto=tcp,timeo=600,sec=sys,local_lock=all"),
@@ -24,6 +29,14 @@ for directory; do :; done
 source=nfs.example.com:/media$directory
 echo "90 1 0:50 / $directory rw,relatime shared:1 - {type} $source {options}" >> {root}/table
 """
+CHECK = """#!/bin/sh
+echo "$@" >> {root}/checks
+[ ! -e "$1/would-be-hidden" ]
+"""
+FINDMNT = """#!/bin/sh
+[ "$1" != --fstab ] || exec {findmnt} --tab-file {root}/fstab "$@"
+exec {findmnt} --tab-file {root}/table "$@"
+"""
 
 
 class Host:
@@ -35,22 +48,26 @@ class Host:
         programs = {
             "mount": MOUNT.format(root=root, type=kind, options=options),
             "umount": f'#!/bin/sh\necho "umount $*" >> {root}/calls\n',
-            "findmnt": f'#!/bin/sh\nexec {shutil.which("findmnt")} --tab-file {root}/table "$@"\n',
+            "findmnt": FINDMNT.format(root=root, findmnt=shutil.which("findmnt")),
             "blkid": "#!/bin/sh\n",
         }
         (root / "bin").mkdir(parents=True)
         for name, text in programs.items():
             (root / "bin" / name).write_text(text)
             (root / "bin" / name).chmod(0o755)
+        (root / "cmha/files").mkdir(parents=True)
+        (root / "cmha/files/check-export.sh").write_text(CHECK.format(root=root))
+        for name in ("defaults.yaml", "platforms.yaml"):
+            shutil.copy(FORMULA / "cmha" / name, root / "cmha")
         (root / "etc/cloudera-scm-agent").mkdir(parents=True)
         (root / "etc/cloudera-scm-agent/config.ini").write_text(
             "[General]\nserver_host=localhost\n"
         )
         (root / "table").write_text("1 0 8:1 / / rw - ext4 /dev/sda1 rw\n")
-        for name in ("calls", "fstab", "hosts"):
+        for name in ("calls", "checks", "fstab", "hosts"):
             (root / name).touch()
 
-    def apply(self, *changes, test=False, site=SITE):
+    def apply(self, *changes, test=False, site=SITE, failures=0):
         """The states that changed something, or would."""
         text = recipes.block("Shared directories and config.ini", "sls")
         for old, new in (
@@ -65,10 +82,11 @@ class Host:
             assert old in text
             text = text.replace(old, new)
         (self.root / "hosts.sls").write_text(text)
-        opts = {**copy.deepcopy(self.opts), "test": test}
+        opts = {**copy.deepcopy(self.opts), "test": test, "pillar": {"cmha": site}}
         modules = salt.loader.minion_mods(opts, utils=salt.loader.utils(opts))
         states = modules["state.sls"]("hosts", pillar={"cmha": site}, test=test)
-        assert [each for each in states.values() if each["result"] is False] == []
+        failed = [each for each in states.values() if each["result"] is False]
+        assert len(failed) == failures, failed
         return [name for name, each in states.items() if each["changes"] or not each["result"]]
 
     def calls(self):
@@ -85,7 +103,7 @@ def host(request, minion_opts, tmp_path, monkeypatch):
     opts = copy.deepcopy(minion_opts)
     opts.update(
         {"id": "mgmt1", "file_roots": {"base": [str(root)]}, "hosts.file": str(root / "hosts")},
-        grains={"id": "mgmt1", "kernel": "Linux", "os": "Debian", "shell": "/bin/sh"},
+        grains={**opts["grains"], "id": "mgmt1", "shell": "/bin/sh"},
         cachedir=str(tmp_path / "cache"),
     )
     made, fopen = Host(root, opts, request.param), salt.utils.files.fopen
@@ -107,6 +125,36 @@ def test_a_further_directory_of_pillar_is_mounted_too(host):
     usual = f"{host.root}/var/lib/cloudera-scm-navigator"
     host.apply(site=with_("pairs:mgmt:shared_directories", [store, usual]))
     assert host.calls()[7:] == [f"mount {store}"]
+
+
+@pytest.mark.parametrize("host", ["4"], indirect=True)
+def test_directories_without_brackets_are_read_as_cmha_reads_them(host):
+    first, second = f"{host.root}/data/1/x", f"{host.root}/shared"
+    site = with_("pairs:mgmt:shared_directories", f"{first}, {second}/")
+    host.apply(site=site)
+    assert host.calls()[7:] == [f"mount {first}", f"mount {second}"]
+
+
+@pytest.mark.parametrize("host", ["4"], indirect=True)
+def test_a_pillar_that_cmha_refuses_mounts_nothing(host):
+    site = with_("pairs:mgmt:shared_directories", ["/"])
+    (name,) = host.apply(site=site, test=True, failures=1)
+    assert "cmha pillar" in name
+
+
+@pytest.mark.parametrize("host", ["4"], indirect=True)
+def test_a_directory_that_fails_the_check_or_is_left_out_gets_no_mount_and_no_line(host):
+    store, own = host.root / "data/1/hmon", f"{host.root}/data/2/s mon"
+    store.mkdir(parents=True)
+    (store / "would-be-hidden").touch()
+    before = host.calls(), host.written()
+    site = with_("pairs:mgmt:shared_directories", [str(store), own])
+    # the check, and the three states that require it
+    host.apply(("not_mounted_here = []", f"not_mounted_here = ['{own}']"), site=site, failures=4)
+    assert (host.calls(), host.written()) == before
+    assert (host.root / "checks").read_text().splitlines()[7:] == [
+        f"{store} nfs.example.com:/media{store} nfs hard,nolock,_netdev,nofail"
+    ]
 
 
 def test_a_second_run_changes_nothing(host):
