@@ -25,6 +25,11 @@ OMISSIONS = {
 }
 (PILLAR,) = recipes.blocks(PAGE, "Have ready", "yaml")
 (AGENTS_STATE,) = recipes.blocks(PAGE, HEADINGS[2], "sls")
+AT_THE_MASTER = re.findall(r"^```sh\n# on the master\n(.*?)^```$", _TEXT, re.M | re.S)
+
+
+def text(step: int) -> str:
+    return _TEXT.split(f"\n## {HEADINGS[step]}\n")[1].split("\n## ")[0]
 
 
 def blocks(heading: str) -> list[str]:

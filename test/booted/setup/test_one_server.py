@@ -1,5 +1,7 @@
 """docs/one-server.md, as typed there: one server becomes a site, crashes, and goes the way back.
 
+Each block is typed twice. test_one_server_blocks.py has the other slips.
+
 A step is left out by asking cmha before it is done, or by undoing it on the finished site. The page's table
 says who has to name it, and how. The tests tell one story, in their order.
 """
@@ -11,7 +13,7 @@ import one_server
 import one_server_page as page
 import pytest
 import whole_site
-from day_two import AGENT, SERVER, active_node, moved, pillar, served
+from day_two import AGENT, SERVER, active_node, pillar, served
 from labs import HOSTS, booted, own_name
 from managed_hosts import ManagedHost
 from one_server import STORE, WORKERS, follow
@@ -23,7 +25,8 @@ COMMANDS = {
     "status": ("cmha.status",),
     "the drill": ("cmha.failover", "drill=True"),
 }
-EARLY_WAY_BACK, WITHOUT_CLUSTERS, LATE_WAY_BACK = page.blocks("The way back")
+EARLY_WAY_BACK, WITHOUT_CLUSTERS, *LEAVING, FETCH = page.blocks("The way back")
+PSQL = ("runuser", "-u", "postgres", "--", "psql", "--cluster", "15/main", "-At", "scm")
 SERVERS_DATA = (
     "/var/lib/cloudera-scm-server/state",
     "/opt/cloudera/parcel-repo/CDH-7.1.7-el8.parcel",
@@ -111,16 +114,27 @@ def test_without_step_5(lab):
 
 def test_step_5_the_other_host_has_the_database(lab):
     follow(lab, 5)
-    psql = ("runuser", "-u", "postgres", "--", "psql", "--cluster", "15/main", "-At", "scm")
-    assert lab.on("master", *psql, "-c", "SELECT guid FROM cm_version") == "guid-main"
+    assert lab.on("master", *PSQL, "-c", "SELECT guid FROM cm_version") == "guid-main"
 
 
 def test_the_early_way_back_starts_the_server_on_its_old_database(lab):
-    with moved(lab, "cms1", "/etc/cloudera-scm-server/db.properties"):
-        one_server.type_block(lab, EARLY_WAY_BACK)
-        served(lab, "cms1")
-        assert "java" in lab.on("cms1", "ss", "-tnp", "dport = :7432")
-        lab.on("cms1", "systemctl", "stop", SERVER)
+    one_server.type_twice(lab, EARLY_WAY_BACK)
+    served(lab, "cms1")
+    assert "java" in lab.on("cms1", "ss", "-tnp", "dport = :7432")
+
+
+def test_another_attempt_stops_the_server_and_needs_an_empty_database(lab):
+    move, _ = page.blocks(page.HEADINGS[5])
+    assert one_server.is_refused(lab, move)
+    lab.on("master", *PSQL, "-c", "DROP TABLE cm_version, hosts")
+    one_server.type_block(lab, move)
+    assert lab.code("cms1", "systemctl", "is-active", SERVER) != 0
+
+
+def test_a_state_of_the_site_cannot_start_the_server_before_step_6(lab):
+    lab.code("cms1", "salt-call", "state.single", "service.running", SERVER, "enable=True")
+    assert lab.on("cms1", "systemctl", "is-enabled", SERVER, check=False) == "masked"
+    assert lab.code("cms1", "pgrep", "-u", "cloudera-scm") == 1
 
 
 def test_without_step_6(lab):
@@ -173,6 +187,16 @@ def test_step_11_the_pairs_are_good_and_nothing_has_restarted(lab):
 def test_without_step_12(lab):
     omission = page.OMISSIONS[12]
     assert lab.typed(*COMMANDS[omission.named_by])[1].count(omission.sign) == 2
+
+
+def test_the_blocks_of_the_hosts_disturb_no_finished_site(lab):
+    before = processes_of(lab, "cms1", "mgmt1")
+    for step in range(4, 11):
+        for block in page.blocks(page.HEADINGS[step]):
+            if "copy-database" not in block:
+                one_server.type_block(lab, block)
+    assert all(one_server.is_refused(lab, each) for each in (EARLY_WAY_BACK, *LEAVING, FETCH))
+    assert processes_of(lab, "cms1", "mgmt1") == before
 
 
 def test_step_12_all_hosts_follow_the_drill(lab):
@@ -267,13 +291,15 @@ def test_recover_makes_both_pairs_good(lab):
 
 
 def test_the_way_back_ends_with_one_server_and_the_newest_data(lab, console):
-    one_server.type_block(lab, WITHOUT_CLUSTERS)
+    assert one_server.is_refused(lab, FETCH)
+    one_server.type_twice(lab, WITHOUT_CLUSTERS)
     for pair in ("cms", "mgmt"):
         whole_site.wait_until_served(lab, pair)
     console.stop_roles("mgmt1")
     newest = "newer metrics"
     lab.write("mgmt1", f"{STORE}/store", newest)
-    one_server.type_block(lab, LATE_WAY_BACK)
+    for block in (*LEAVING, FETCH):
+        one_server.type_twice(lab, block)
     lab.on("master", "rm", "-r", one_server.EXPORTS)
 
     began = time.monotonic()

@@ -24,14 +24,16 @@ WORKERS = ["worker1", "worker2", "worker3"]
 STORE = "/data/1/cloudera-host-monitor"
 
 EXPORTS = "/mnt/cm-shared/media"
-# In place of the prompts of PostgreSQL's tools
 _WITH_PASSWORD = ("env", "PGPASSWORD=hunter2")
 _API = {"url": "http://cms.example.com:7180", "username": "reader", "password": "may only look"}
 _IN_THE_LAB = {
-    "mount nfs.example.com:/media": f"mount --bind {EXPORTS}",
     "'nfs.example.com:/media', 'nfs', 'hard,nolock,_netdev,nofail'": f"'{EXPORTS}', 'none', 'bind'",
     "salt-run ": f"{WARM} salt-run ",
 }
+# What mount(8) calls for NFS
+_MOUNT_NFS = f"""#!/bin/sh
+[ "$1" = nfs.example.com:/media ] && exec mount --bind {EXPORTS} "$2"
+"""
 _STOP_ROLES = """
 import xmlrpc.client
 xmlrpc.client.ServerProxy("http://127.0.0.1:19001").supervisor.stopProcessGroup("cm")
@@ -50,10 +52,14 @@ def build(lab):
     programs.install(lab, "cms1", "postgresql")
     for host in (*MGMT, "cms2", "cms1"):
         lab.on(host, *_WITH_PASSWORD, "sh", "-c", Path(__file__).with_suffix(".sh").read_text())
+        lab.write(host, "/sbin/mount.nfs", _MOUNT_NFS)
+        lab.on(host, "chmod", "+x", "/sbin/mount.nfs")
     Console(lab).override_host_name("cms1")
     lab.on("cms1", "systemctl", "start", "cloudera-scm-server", "cloudera-scm-agent")
     managed_hosts.add(lab, WORKERS, "cms1", tls=True)
     _wait_for_roles(lab, "cms1")
+    (installation,) = page.blocks("Have ready")
+    type_twice(lab, installation)
 
 
 def _declare(lab):
@@ -71,16 +77,29 @@ def save_state(lab, name, text):
 
 
 def follow(lab, step):
-    """Types the commands of a step; returns what they print."""
-    (block,) = page.blocks(page.HEADINGS[step])
-    return type_block(lab, block)
+    """Types the commands of a step, but for those of the roles' databases, which the stand-ins lack."""
+    blocks = page.blocks(page.HEADINGS[step])
+    return "\n".join(type_twice(lab, each) for each in blocks if "copy-database" not in each)
+
+
+def type_twice(lab, block):
+    """Returns what the block prints the first time."""
+    printed = type_block(lab, block)
+    type_block(lab, block)
+    return printed
 
 
 def type_block(lab, block):
-    return "\n".join(
-        lab.on(host, *_WITH_PASSWORD, "bash", "-ec", f"cd /root\n{_in_the_lab(script)}")
-        for host, script in page.scripts(block)
-    )
+    return "\n".join(lab.on(host, *_typed(script)) for host, script in page.scripts(block))
+
+
+def is_refused(lab, block):
+    ((host, script),) = page.scripts(block)
+    return lab.code(host, *_typed(script)) == 1
+
+
+def _typed(script):
+    return "bash", "-c", f"cd /root\n{_in_the_lab(script)}"
 
 
 def _in_the_lab(text):
