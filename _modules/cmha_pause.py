@@ -6,7 +6,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_pause
+from _cmha.host.actions import cmha_pause, service_holder
 
 
 def begin(mark: str) -> bool:
@@ -15,7 +15,8 @@ def begin(mark: str) -> bool:
     monitors. A mark that the orchestration has left goes: it would let the next one end the pause.
 
     mark
-        See ``pause_mark.encode``.
+        See ``pause_mark.encode``. On a pair with the start guard, the node where Pacemaker has the service
+        becomes its holder, see ``holder.put``.
 
     Returns ``True``. Raises ``CommandExecutionError``.
 
@@ -48,6 +49,18 @@ def stop(resource: str, service: str, role: str) -> bool:
     CLI Example: none; ``salt-run cmha.pause stop=True`` is what a person types.
     """
     return cmha_pause.stop(resource, service, role)
+
+
+def release() -> bool:
+    """
+    Tell the start guard of a host that is out of its cluster that the host holds the service no more. Its
+    saved CIB keeps the mark of a pause or an orchestration that its peer ends.
+
+    Returns whether the host is out of its cluster.
+
+    CLI Example: ``salt cms1 cmha_pause.release``
+    """
+    return service_holder.release()
 
 
 def probe(resource: str) -> bool:

@@ -1,10 +1,44 @@
 #!jinja|yaml
 # No step of the guide: start_guard. The guard allows every start until the CIB has its tag.
+# A host that still has the modules of 202701-1 keeps the guard that it has.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.get('guard') %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif 'watch_files' in (cmha.get('guard') or {}) %}
 
 include:
   - cmha.packages
+{% if cmha.guard.watch_files %}
+
+# The guard of 202701-1 let either host start the service in a pause, and its marks name no holder. Today's then
+# goes by Pacemaker, which so has to learn of such a start.
+cmha Pacemaker knows of a start in a pause:
+  cmd.run:
+    - name: {{ data('crm_resource --refresh --resource ' ~ cmha.guard.settings.resource ~ ' && timeout 120 crm_resource --wait') }}
+    - onlyif:
+      - grep -qsx running /run/cmha-guard/state
+      - timeout 10 cibadmin --query --scope crm_config | grep -q 'name="cmha-pause"'
+    - unless:
+      - {{ data('timeout 10 crm_resource --quiet --locate --resource ' ~ cmha.guard.settings.resource ~ ' | grep -qixF ' ~ cmha.guard.settings.node) }}
+
+# Before its script is replaced. An older peer would believe the last value of its attribute.
+cmha no watch of the start guard:
+  service.dead:
+    - name: cmha-guard-watch
+    - enable: false
+    - require:
+      - cmd: cmha Pacemaker knows of a start in a pause
+  cmd.run:
+    - name: timeout 5 attrd_updater --private --name cmha-guard-1 --delete || true
+    - require:
+      - service: cmha no watch of the start guard
+  file.absent:
+    - names: {{ data(cmha.guard.watch_files) }}
+    - require:
+      - cmd: cmha no watch of the start guard
+    - require_in:
+      - file: cmha start guard
+    - onchanges_in:
+      - cmd: cmha systemd knows the start guard
+{% endif %}
 
 cmha start guard:
   file.managed:
@@ -24,6 +58,8 @@ cmha {{ path }}:
   file.managed:
     - name: {{ data(path) }}
     - source: salt://cmha/files/guard/{{ source }}
+    - template: jinja
+    - context: {restarts_unchecked: {{ data(cmha.guard.restarts_unchecked) }} }
     - user: root
     - group: root
     - mode: '0644'
@@ -45,26 +81,4 @@ cmha no {{ path }}:
 cmha systemd knows the start guard:
   cmd.run:
     - name: systemctl daemon-reload
-
-cmha start guard watches with its new script:
-  cmd.run:
-    - name: systemctl try-restart cmha-guard-watch
-    - onchanges:
-      - file: cmha start guard
-    - require:
-      - cmd: cmha systemd knows the start guard
-
-# With nothing to do, these two ask systemd once each; service.running asks it many times.
-cmha start guard watches after a boot:
-  {{ cmha.states.daemons }}.at_boot:
-    - name: cmha-guard-watch
-    - from_package: true
-    - require:
-      - cmd: cmha systemd knows the start guard
-
-cmha start guard watches:
-  {{ cmha.states.daemons }}.running:
-    - name: cmha-guard-watch
-    - require:
-      - cmd: cmha start guard watches with its new script
 {% endif %}

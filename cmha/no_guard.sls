@@ -1,5 +1,5 @@
 #!jinja|yaml
-# Takes away what cmha.guard has brought.
+# Takes away what cmha.guard has brought. The service cmha-guard-watch is that of 202701-1.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.get('guard_files') %}
 

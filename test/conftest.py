@@ -97,7 +97,8 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("guard_map.with_files", lambda cmha: cmha)
         dunders["salt"].setdefault("start_guard.is_possible", lambda: True)
         dunders["salt"].setdefault("start_guard.inspect", lambda service, is_expected: None)
-        dunders["salt"].setdefault("start_guard.forget_service", lambda: None)
+        for name in ("note", "take_back", "release"):
+            dunders["salt"].setdefault(f"service_holder.{name}", lambda: None)
         for once in ("once", "once_a_run"):
             dunders["salt"].setdefault(f"cmha_bounded.{once}", lambda what, find: find())
         for name, function in _as_salt_says(dunders["salt"]).items():

@@ -21,12 +21,16 @@ print(json.dumps({sls: list(each)[:1] if isinstance(each, dict) else each for sl
 """
 
 
-@pytest.mark.parametrize("host", ["cms1", "mgmt1"])
-def test_the_modules_of_the_last_release_render_todays_state_files(formula, tmp_path, host):
-    command = ["git", "archive", "067bcce", "_modules", "_states", "_utils"]
+@pytest.mark.parametrize(
+    ("release", "host"), [("067bcce", "cms1"), ("067bcce", "mgmt1"), ("ed84369b", "mgmt1")]
+)
+def test_the_modules_of_the_last_release_render_todays_state_files(
+    formula, tmp_path, release, host
+):
+    command = ["git", "archive", release, "_modules", "_states", "_utils"]
     archive = subprocess.run(command, cwd=formula, capture_output=True, check=False)
     if archive.returncode:
-        pytest.skip("this clone doesn't reach back to 067bcce")
+        pytest.skip(f"this clone doesn't reach back to {release}")
     shutil.copytree(formula / "cmha", tmp_path / "files/cmha")
     subprocess.run(["tar", "-x", "-C", tmp_path / "files"], input=archive.stdout, check=True)
     (tmp_path / "minion").write_text(
@@ -47,4 +51,4 @@ grains: {{os: Debian, os_family: Debian, osmajorrelease: 12, init: systemd}}
         for sls, each in shown.items()
         if not each[0].startswith("cmha ") or each == ["cmha pillar"]
     }
-    assert not faults, "a state file may use only what 067bcce's mapping has, or a default"
+    assert not faults, f"a state file may use only what {release}'s mapping has, or a default"

@@ -121,8 +121,8 @@ def test_only_one_file_starts_anything_of_a_cluster(formula):
         for path in (formula / "cmha").rglob("*.sls")
         if "daemons }}.running" in path.read_text() or "service.running" in path.read_text()
     }
-    # qnetd is for a host of no cluster, and cmha-heal and the start guard wait for one
-    assert starting == {"start.sls", "qnetd.sls", "heal.sls", "guard.sls"}
+    # qnetd is for a host of no cluster, and cmha-heal waits for one
+    assert starting == {"start.sls", "qnetd.sls", "heal.sls"}
 
 
 @pytest.mark.parametrize(

@@ -1,20 +1,30 @@
 """The rules of the start guard, with Pacemaker's own tools. test/booted/guard has systemd's part."""
 
+import fcntl
 import json
 import os
 import subprocess
 import sys
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 from guarded_host import SERVICE, TAG, Host, cib
 
+from _cmha.cib import holder, pause_mark
+from _cmha.host.system import start_guard
 from _cmha.pacemaker import alert_spool
 
-ALLOWS, REFUSES, UNCHECKED = "allows", "refuses", "allows, and logs"
-PAUSE = {"maintenance_mode": "true"}
-ORCHESTRATION = {**PAUSE, "cmha_maintenance": "unset"}
+ALLOWS, REFUSES, SKIPS, UNCHECKED = "allows", "refuses", "skips", "allows, and logs"
+WAY_OUT = "/usr/lib/cmha/guard off"
+# The marks of 202701-1, which name no holder
+OLD_PAUSE = {"maintenance_mode": "true", "cmha_pause": "version=1&by=ann&since=&reason="}
+OLD_ORCHESTRATION = {"maintenance_mode": "true", "cmha_maintenance": "was-unset"}
+# cms1 is their holder
+PAUSE = {
+    **OLD_PAUSE,
+    "cmha_pause": holder.put(pause_mark.encode("ann", "", "&holder=cms2"), "cms1"),
+}
+ORCHESTRATION = {**OLD_ORCHESTRATION, "cmha_maintenance": holder.put("was-unset", "cms1")}
 RECORDINGS = Path(__file__).parents[1] / "data/recordings"
 UNIT, WRAPPER = f'class="systemd" type="{SERVICE}"', 'class="lsb" type="wrapper"'
 OWN = {"OCF_RESOURCE_INSTANCE": SERVICE}
@@ -25,8 +35,9 @@ RECURRING = {**OWN, "OCF_RESKEY_CRM_meta_interval": "30000"}
 def pair(tmp_path, pacemaker_tools):
     hosts = []
 
-    def with_cib(xml, tools=pacemaker_tools):
-        hosts[:] = Host(tmp_path, "cms1", "cms2", tools), Host(tmp_path, "cms2", "cms1", tools)
+    def with_cib(xml, tools=pacemaker_tools, has_roles=False):
+        names = [("cms1", "cms2"), ("cms2", "cms1")]
+        hosts[:] = [Host(tmp_path, name, peer, tools, has_roles) for name, peer in names]
         for host in hosts:
             host.set_cib(xml)
         return hosts
@@ -62,18 +73,55 @@ CASES = {
     "the peer awaits its fencing": (cib("lost", "stopped", stonith_enabled="true"), None, REFUSES),
     "the host has lost the quorum": (cib("lost", "stopped", quorum=0), None, REFUSES),
     "the host has yet to join": (cib("unknown", "unknown", quorum=0), REFUSES, REFUSES),
-    "the host joins in a pause": (cib("unknown", "unknown", **PAUSE), REFUSES, REFUSES),
-    "starts have failed on both hosts": (cib("banned", "banned"), ALLOWS, REFUSES),
-    "starts have failed on the last host": (cib("left", "banned"), None, ALLOWS),
+    "starts have failed on both hosts": (cib("banned", "banned"), REFUSES, REFUSES),
+    "starts have failed on the last host": (cib("left", "banned"), None, REFUSES),
+    "Pacemaker has found it on both hosts": (cib("started", "started"), REFUSES, REFUSES),
+    "a pause": (cib("started", "stopped", **PAUSE), ALLOWS, REFUSES),
+    "a pause, and a probe has found it stopped": (
+        cib("stopped", "stopped", **PAUSE),
+        ALLOWS,
+        REFUSES,
+    ),
+    "a pause, and a probe has found it on both hosts": (
+        cib("started", "started", **PAUSE),
+        ALLOWS,
+        REFUSES,
+    ),
+    "a pause, and a probe has found it on the standby": (
+        cib("stopped", "started", **PAUSE),
+        REFUSES,
+        REFUSES,
+    ),
+    "the hosts join in a pause": (cib("unknown", "unknown", **PAUSE), ALLOWS, REFUSES),
     "an upgrade": (cib("started", "left", **PAUSE), ALLOWS, None),
     "an upgrade in a pair that ignores the quorum": (
         cib("stopped", "left", quorum=0, no_quorum_policy="ignore", **PAUSE),
         ALLOWS,
         None,
     ),
-    "a pause with a peer that says nothing": (cib("started", "stopped", **PAUSE), None, REFUSES),
-    "an orchestration has stopped the peer": (
+    "an orchestration has stopped the holder's cluster": (
         cib("left", "stopped", **ORCHESTRATION),
+        None,
+        REFUSES,
+    ),
+    "somebody has ended a pause by hand, and the service has moved": (
+        cib("stopped", "started", **{**PAUSE, "maintenance_mode": "false"}),
+        REFUSES,
+        ALLOWS,
+    ),
+    "an older orchestration beside the leftover of a pause": (
+        cib("stopped", "started", **{**PAUSE, **OLD_ORCHESTRATION}),
+        REFUSES,
+        ALLOWS,
+    ),
+    "an older pause": (cib("started", "stopped", **OLD_PAUSE), ALLOWS, REFUSES),
+    "an older pause, and a probe has found it stopped": (
+        cib("stopped", "stopped", **OLD_PAUSE),
+        REFUSES,
+        REFUSES,
+    ),
+    "an older orchestration has stopped the peer": (
+        cib("left", "stopped", **OLD_ORCHESTRATION),
         None,
         REFUSES,
     ),
@@ -114,7 +162,11 @@ def test_one_host_may_start_by_a_recorded_cib(pair, platform):
         (["IPaddr2", "start"], {"OCF_RESOURCE_INSTANCE": f"{SERVICE}-ip"}, REFUSES),
     ],
 )
-def test_pacemakers_own_start_is_allowed_whatever_the_cib_says(standby, words, environment, answer):
+@pytest.mark.parametrize("mode", [{}, PAUSE, OLD_PAUSE], ids=["managed", "pause", "older pause"])
+def test_pacemakers_own_start_is_allowed_whatever_the_cib_says(
+    standby, words, environment, answer, mode
+):
+    standby.set_cib(cib("started", "stopped", **mode))
     standby.executes(*words, **environment)
     assert standby.ask() == answer
 
@@ -142,10 +194,9 @@ def test_no_start_undoes_a_stop_that_the_cib_does_not_show(pair):
 
 def test_a_refusal_says_why_and_what_to_type_and_is_an_alert(standby):
     assert standby.ask() == REFUSES
-    why, advice, way_out = standby.journal.splitlines()
+    why, advice = standby.journal.splitlines()
     assert why.endswith("cms1")
     assert advice.endswith("salt-run cmha.failover cms")
-    assert way_out.endswith("/usr/lib/cmha/guard off")
     (alert,) = map(alert_spool.read, alert_spool.waiting(standby.folder / "spool"))
     assert (alert["kind"], alert["node"], alert["rsc"]) == ("refusal", "cms2", SERVICE)
     assert alert_spool.is_news(alert)
@@ -159,21 +210,56 @@ def test_refusals_leave_half_of_the_spool_to_other_alerts(standby):
     assert len(alert_spool.waiting(standby.folder / "spool")) == alert_spool.MOST // 2
 
 
+@pytest.mark.parametrize(
+    ("xml", "advice", "is_way_out_offered"),
+    [
+        (cib("started", "stopped"), "cmha.failover", False),
+        (cib("lost", "stopped", stonith_enabled="true"), "cmha.recover", False),
+        (cib("started", "started"), "crm_resource --refresh", False),
+        (cib("stopped", "stopped", **PAUSE), "on cms1", False),
+        (cib("banned", "banned"), "cmha.recover", True),
+    ],
+    ids=["it runs", "the peer is lost", "it runs twice", "a pause", "failed starts"],
+)
+def test_the_advice_suits_the_peer(standby, xml, advice, is_way_out_offered):
+    standby.set_cib(xml)
+    assert standby.ask() == REFUSES
+    assert advice in standby.journal.splitlines()[1]
+    assert (WAY_OUT in standby.journal) is is_way_out_offered
+
+
+def test_a_restart_that_pacemakers_stop_overtakes_is_no_alert(pair):
+    failing, standby = pair(cib("stopping", "stopped"))
+    standby.write("jobs", f"78 {SERVICE}.service stop running\n")
+    assert (failing.ask(), standby.ask()) == (REFUSES, REFUSES)
+    assert [alert_spool.waiting(host.folder / "spool") for host in (failing, standby)] == [[], []]
+
+
 def test_a_refusal_lasts_as_long_as_its_start_waits(standby):
     assert standby.ask() == REFUSES
-    standby.set_unit("inactive", job=77)
-    standby.watch()
-    assert len(standby.refusals) == 1
-    standby.set_unit("inactive")
-    standby.watch()
-    assert standby.refusals == []
+    _, _, *words = (standby.folder / "expiry").read_text().split()
+    standby.play("sleep", "ls run/cmha-guard >meanwhile; : >jobs")
+    standby.run(*words)
+    assert ("refusal" in (standby.folder / "meanwhile").read_text(), standby.refusals) == (True, [])
+
+
+@pytest.mark.parametrize("lock", ["dpkg/lock", "dpkg/lock-frontend", "rpm/.rpm.lock"])
+def test_while_a_package_manager_has_its_lock_a_refusal_is_a_skip(pair, lock):
+    active, standby = pair(cib("started", "stopped"))
+    with standby.write(f"var/lib/{lock}").open("w") as file:
+        assert standby.ask() == REFUSES
+        fcntl.lockf(file, fcntl.LOCK_EX)
+        assert (active.ask(), standby.ask()) == (ALLOWS, SKIPS)
+    (line,) = standby.journal.splitlines()
+    assert line.endswith("cms1")
+    assert len(alert_spool.waiting(standby.folder / "spool")) == 2
 
 
 def test_only_roots_command_allows_a_start_without_a_cluster(pair):
     crashed, _ = pair(cib("started", "stopped"))
     crashed.write("cluster-is-stopped")
     assert crashed.ask() == REFUSES
-    assert "salt-run cmha.recover" in crashed.journal
+    assert ("salt-run cmha.recover" in crashed.journal, WAY_OUT in crashed.journal) == (True, True)
     assert (crashed.run("off").returncode, crashed.ask()) == (0, UNCHECKED)
     assert (crashed.run("on").returncode, crashed.ask()) == (0, REFUSES)
     assert (crashed.run("of").returncode, crashed.ask()) == (2, REFUSES)
@@ -190,7 +276,7 @@ def test_a_pacemaker_that_starts_is_no_broken_tool(standby, code):
 @pytest.mark.parametrize("tool", ["cibadmin", "crm_resource", "crm_simulate"])
 @pytest.mark.parametrize("code", [1, 127])
 def test_a_broken_tool_allows_the_start_and_is_named(pair, tool, code):
-    host, _ = pair(cib("stopped", "stopped"))
+    host, _ = pair(cib("stopped", "stopped", agent=WRAPPER))
     host.play(tool, f"exit {code}")
     assert (host.ask(), tool in host.journal) == (UNCHECKED, True)
 
@@ -200,63 +286,129 @@ def test_a_tool_that_hangs_allows_the_start(standby):
     assert standby.ask(TOOL_SECONDS="1") == UNCHECKED
 
 
-def test_in_a_pause_the_peer_says_whether_it_runs_the_service(pair):
-    first, second = pair(cib("started", "stopped", **PAUSE))
-    first.set_unit("active")
-    assert (first.watch(), second.watch(), second.ask()) == ("running", "stopped", REFUSES)
-    first.set_unit("inactive", job=77)  # a restart
-    assert (first.watch(), second.ask(), first.ask()) == ("running", REFUSES, ALLOWS)
-    first.set_unit("inactive")
-    first.play("resource-agent", "exit 1")  # roles have outlived their agent
-    assert (first.watch(), second.ask()) == ("running", REFUSES)
-    first.play("resource-agent", "exit 7")
-    assert (first.watch(), second.ask(), first.ask()) == ("stopped", ALLOWS, REFUSES)
+@pytest.mark.parametrize("text", ["exit 1", "/bin/sleep 600"])
+def test_in_a_pause_the_standby_refuses_without_its_tools(pair, text):
+    hosts = pair(cib("started", "stopped", **PAUSE))
+    for host in hosts:
+        host.play("cibadmin", text)
+    assert [host.ask(TOOL_SECONDS="1") for host in hosts] == [UNCHECKED, REFUSES]
 
 
-def test_of_two_hosts_that_ask_at_once_the_first_starts(pair):
-    first, second = pair(cib("banned", "banned"))
-    # Each host has found the other silent before either speaks. The first then waits for the second's answer.
-    meet = "touch {0}; until [ -e ../cms1/{0} ] && [ -e ../cms2/{0} ]; do /bin/sleep 0.05; done"
-    for host in (first, second):
-        host.play("flock", meet.format("has-listened"))
-    second.play("sleep", meet.format("has-spoken"))
-    first.play(
-        "sleep",
-        f"""[ -e has-spoken ] || {{ {meet.format("has-spoken")}; exit; }}
-        timeout 60 sh -c 'until grep -q stopped ../cms2/attribute; do /bin/sleep 0.05; done'""",
-    )
-    with ThreadPoolExecutor() as pool:
-        assert list(pool.map(Host.ask, (first, second))) == [ALLOWS, REFUSES]
+@pytest.mark.parametrize(("is_pacemakers", "answer"), [(False, REFUSES), (True, ALLOWS)])
+def test_the_refusal_of_a_guard_that_is_killed_stands_except_for_pacemaker(
+    pair, is_pacemakers, answer
+):
+    _, standby = pair(cib("unprobed", "unprobed"))
+    standby.play("sleep", "kill -KILL $PPID")
+    assert standby.run("ask").returncode == -9
+    standby.write("journal")
+    if is_pacemakers:
+        standby.executes("agent", "start", **OWN)
+    assert standby.confirm() == answer
+    assert ("refuses" in standby.journal) is not is_pacemakers
 
 
-def test_a_start_by_hand_is_watched_until_pacemaker_has_the_service(pair):
-    first, _ = pair(cib("banned", "banned"))
-    assert (first.watch(), first.ask()) == (None, ALLOWS)
-    first.set_unit("active")
-    first.play("crm_resource", ":")
-    assert first.watch() == "running"
-    first.play("crm_resource", "echo cms1")
-    assert first.watch() == "unwatched"
+def test_the_live_cib_outweighs_a_saved_one_that_is_outdated(pair):
+    hosts = pair(cib("started", "stopped", **PAUSE))
+    for host in hosts:
+        host.write("live.xml", cib("stopped", "started"))
+        host.play("cibadmin", "cat live.xml")
+    assert [host.ask() for host in hosts] == [REFUSES, ALLOWS]
 
 
-@pytest.mark.parametrize(("mode", "after_a_stop"), [(ORCHESTRATION, ALLOWS), (PAUSE, REFUSES)])
-def test_a_host_keeps_the_service_while_its_cluster_restarts(pair, mode, after_a_stop):
-    active, standby = pair(cib("started", "stopped", **mode))
-    active.set_unit("active")
-    for host in (active, standby):
+@pytest.mark.parametrize(
+    ("afterwards", "answer"),
+    [(cib("stopped", "stopped", **OLD_PAUSE), REFUSES), (cib("started", "stopped"), ALLOWS)],
+    ids=["the holder is taken out", "it has ended, and the service stays"],
+)
+def test_a_pause_ends_while_the_holder_is_asked(pair, afterwards, answer):
+    host, _ = pair(cib("started", "stopped", **PAUSE))
+    host.write("afterwards.xml", afterwards)
+    host.play("attrd_updater", "cp afterwards.xml var/lib/pacemaker/cib/cib.xml")
+    assert host.ask() == answer
+
+
+@pytest.mark.parametrize(
+    ("mode", "answer"),
+    [(ORCHESTRATION, ALLOWS), (PAUSE, ALLOWS), (OLD_ORCHESTRATION, REFUSES), (OLD_PAUSE, REFUSES)],
+)
+def test_the_holder_is_known_without_a_cluster(pair, mode, answer):
+    hosts = pair(cib("started", "stopped", **mode))
+    for host in hosts:
         host.write("cluster-is-stopped")
-        host.watch()
-    assert (active.ask(), standby.ask()) == (ALLOWS, REFUSES)
-    active.set_unit("inactive")
-    active.watch()
-    assert active.ask() == after_a_stop
+    assert [host.ask() for host in hosts] == [answer, REFUSES]
 
 
-def test_without_its_watch_the_guard_refuses_no_restart_in_an_orchestration(pair):
-    active, _ = pair(cib("started", "stopped", **ORCHESTRATION))
-    active.write("cluster-is-stopped")
-    active.write("cmha-guard-watch-is-stopped")
-    assert active.ask() == UNCHECKED
+@pytest.mark.parametrize(
+    ("has_roles", "peers_port", "system", "answer"),
+    [
+        (False, "Connection refused", "running", ALLOWS),
+        (False, "Connection refused", "degraded", ALLOWS),
+        (False, "Connection refused", "starting", REFUSES),
+        (False, "connected", "running", REFUSES),
+        (False, "No route to host", "running", REFUSES),
+        (True, "Connection refused", "running", REFUSES),
+    ],
+)
+def test_after_a_boot_the_peer_may_have_ended_the_pause(
+    pair, has_roles, peers_port, system, answer
+):
+    host, _ = pair(cib("started", "stopped", **PAUSE), has_roles=has_roles)
+    host.boot()
+    host.write("peers-port", peers_port)
+    host.write("system", system)
+    assert host.ask() == answer
+    assert (WAY_OUT in host.journal) is (answer == REFUSES and peers_port != "connected")
+
+
+def test_a_holder_that_is_told_of_the_end_refuses_until_its_cib_is_newer(pair, monkeypatch):
+    host, _ = pair(cib("started", "stopped", **PAUSE))
+    host.write("cluster-is-stopped")
+    assert host.ask() == ALLOWS
+    monkeypatch.setattr(start_guard, "_SCRIPT", str(host.script))
+    monkeypatch.setattr(start_guard, "_NOTES", str(host.notes))
+    start_guard.release_hold()
+    assert host.ask() == REFUSES
+    host.set_cib(cib("started", "stopped", **PAUSE))
+    assert host.ask() == ALLOWS
+
+
+# The CIB, or None without a cluster; and the answer of cms2, whose roles run
+ROLES = {
+    "its cluster is stopped": (None, ALLOWS),
+    "Pacemaker has it on no host": (cib("stopped", "stopped"), ALLOWS),
+    "Pacemaker has it on the peer": (cib("started", "stopped"), REFUSES),
+    "Pacemaker is stopping it": (cib("stopped", "stopping"), REFUSES),
+    "the peer holds it": (cib("stopped", "stopped", **PAUSE), REFUSES),
+}
+
+
+@pytest.mark.parametrize("case", ROLES)
+def test_an_agent_starts_where_its_roles_run(pair, case):
+    xml, answer = ROLES[case]
+    _, host = pair(xml or cib("stopped", "started"), has_roles=True)
+    if not xml:
+        host.write("cluster-is-stopped")
+    assert host.ask() == REFUSES
+    host.play("roles-agent", '[ "$1" = has-roles ]')
+    assert host.ask() == answer
+    host.write("peers-port", "connected")
+    assert (host.ask(), WAY_OUT in host.journal) == (REFUSES, False)
+
+
+@pytest.mark.parametrize(
+    ("peer_says", "pacemaker_saw", "answer"),
+    [
+        ("running", "started", REFUSES),
+        ("stopped", "started", ALLOWS),  # the peer refuses, since Pacemaker has it here
+        ("stopped", "stopped", REFUSES),  # the peer would allow a start too
+        ("unwatched", "stopped", ALLOWS),
+    ],
+)
+def test_a_holder_heeds_the_older_guard_of_its_peer(pair, peer_says, pacemaker_saw, answer):
+    host, _ = pair(cib(pacemaker_saw, "stopped", **PAUSE))
+    host.write("peers-attribute", peer_says)
+    assert host.ask() == answer
 
 
 def test_a_restart_just_after_a_cleanup_waits_for_the_probe(pair):
@@ -264,34 +416,6 @@ def test_a_restart_just_after_a_cleanup_waits_for_the_probe(pair):
     active.write("probed.xml", cib("started", "stopped"))
     active.play("sleep", "cp probed.xml var/lib/pacemaker/cib/cib.xml")
     assert active.ask() == ALLOWS
-
-
-def test_a_host_of_an_interrupted_orchestration_keeps_a_stopped_service_only_for_a_while(pair):
-    host, _ = pair(cib("started", "stopped", **ORCHESTRATION))
-    host.write("cluster-is-stopped")
-    for state in ("active", "inactive"):
-        host.set_unit(state)
-        host.watch()
-    for note in host.notes.iterdir():
-        os.utime(note, (0, 0))
-    host.watch()
-    assert host.ask() == REFUSES
-
-
-def test_the_word_of_a_stopped_watch_does_not_outweigh_the_peers(pair):
-    first, second = pair(cib("started", "stopped", **PAUSE))
-    for host in (first, second):
-        host.set_unit("active")
-        host.watch()
-    first.write("cmha-guard-watch-is-stopped")
-    assert first.ask() == REFUSES
-
-
-def test_in_a_pause_a_start_past_systemd_is_seen(pair):
-    first, second = pair(cib("stopped", "stopped", **PAUSE))
-    assert first.watch() == "stopped"
-    first.play("resource-agent", "exit 0")
-    assert (first.watch(), second.ask()) == ("running", REFUSES)
 
 
 def test_a_cib_that_a_power_cut_has_emptied_is_read_from_its_backup(standby):

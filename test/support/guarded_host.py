@@ -1,43 +1,46 @@
 """The real script of the start guard, in a folder. Pacemaker's own tools read a CIB in a file; systemd, the
-list of processes and the attribute daemon are played."""
+list of processes, the peer's port and the attribute daemon are played."""
 
 import os
 import shlex
 import subprocess
 from pathlib import Path
+from xml.sax.saxutils import escape
 
 import jinja2
 
 SERVICE = "cloudera-scm-server"
 TAG = f'<tags>\n<tag id="cmha-start-guard">\n<obj_ref id="{SERVICE}"/>\n</tag>\n</tags>\n'
 _FILES = Path(__file__).parents[2] / "cmha/files"
-# Each runs in the host's folder, beside which the peer's lies
+# Each runs in the host's folder
 _PLAYED = {
     "pgrep": """
         case $* in
             -P*) cat children ;;
             *) [ ! -e cluster-is-stopped ] && echo 1 ;;
         esac""",
-    "ps": "echo '   5'",
+    "ps": """
+        case $* in
+            *pacemakerd) echo '   5' ;;
+            *) echo ' 86400' ;;
+        esac""",
     "systemctl": """
-        case $* in
-            is-active*) [ ! -e "$2-is-stopped" ] ;;
-            *) cat unit ;;
+        case $1 in
+            is-system-running) cat system ;;
+            list-jobs) cat jobs ;;
         esac""",
-    "attrd_updater": """
-        case $* in
-            *--query) value=$(cat "../$4/attribute") && echo "name=\\"$2\\" value=\\"$value\\"" ;;
-            *) echo "$5" >attribute.new && mv attribute.new attribute ;;
-        esac""",
+    "systemd-run": 'shift && echo "$@" >expiry',
+    "attrd_updater": 'value=$(cat peers-attribute) && echo "name=\\"$2\\" value=\\"$value\\""',
+    "bash": "cat peers-port",
     "logger": 'echo "$4" | sed -n s/^MESSAGE=//p >>journal',
     "chroot": 'shift 2 && exec "$@"',
     "sleep": ":",
-    "resource-agent": "exit 7",
+    "roles-agent": "exit 1",
 }
 
 
 class Host:
-    def __init__(self, folder, name, peer, tools):
+    def __init__(self, folder, name, peer, tools, has_roles=False):
         self.folder, self.script = folder / name, folder / name / "guard"
         self.notes, self.processes = self.folder / "run/cmha-guard", []
         for each in ("bin", "spool", "run", "var/lib/pacemaker/cib"):
@@ -46,22 +49,24 @@ class Host:
             self.play(tool, text)
         self.play("alert", (_FILES / "alert.sh").read_text())
         self.write("children", "")
-        self.set_unit("inactive")
+        self.write("system", "running\n")
+        self.write("jobs", f"77 {SERVICE}.service start waiting\n")
+        self.write("peers-port", "bash: connect: Connection refused\n")
         settings = {
             **dict.fromkeys(("service", "units", "resource"), SERVICE),
-            **{"node": name, "peer": peer, "first_node": min(name, peer)},
+            **{"node": name, "peer": peer, "peers_port": f"{peer}/7180"},
             **{"failover": "salt-run cmha.failover cms", "recover": "salt-run cmha.recover"},
-            **{"resource_agent": "bin/resource-agent", "alert_agent": "bin/alert"},
-            "spool": "spool",
+            **{"alert_agent": "bin/alert", "spool": "spool"},
+            "roles_agent": "bin/roles-agent" if has_roles else "",
+            "update_peer": f"salt {peer} state.apply cmha",
         }
         text = (_FILES / "guard/guard.jinja").read_text()
         for path in ("/run/", "/var/"):
             text = text.replace(path, f"{self.folder}{path}")
         text = text.replace("\nPATH=", f"\nPATH={self.folder}/bin:{tools}:")
-        text = text.replace("while :; do", "for _ in $(seq 1); do")
         # a busy machine mustn't look like a tool that hangs
         text = text.replace("TOOL_SECONDS=5", "TOOL_SECONDS=${TOOL_SECONDS:-60}")
-        text = text.replace("timeout 2 ", "timeout 60 ")
+        text = text.replace("timeout 2 ", "timeout 60 ").replace('timeout "$2" ', "timeout 60 ")
         template = jinja2.Template(text, undefined=jinja2.StrictUndefined)
         self.script.write_text(
             template.render({key: shlex.quote(value) for key, value in settings.items()})
@@ -80,8 +85,10 @@ class Host:
         self.write("var/lib/pacemaker/cib/cib.xml", xml)
         self.play("cibadmin", "cat var/lib/pacemaker/cib/cib.xml")
 
-    def set_unit(self, state, job=""):
-        self.write("unit", f"ActiveState={state}\nJob={job}\n")
+    def boot(self):
+        """It comes back without its cluster, and its saved CIB is older than the boot."""
+        self.write("cluster-is-stopped")
+        os.utime(self.folder / "var/lib/pacemaker/cib/cib.xml", (0, 0))
 
     def executes(self, *words, **environment):
         """Pacemaker's executor has a child with these words and this environment."""
@@ -95,9 +102,9 @@ class Host:
         self.processes.append(child)
         self.write("children", f"{child.pid}\n")
 
-    def run(self, command, **environment):
+    def run(self, *words, **environment):
         return subprocess.run(
-            ["/bin/sh", self.script, command],
+            ["/bin/sh", self.script, *words],
             cwd=self.folder,
             env={**os.environ, **environment},
             capture_output=True,
@@ -105,21 +112,22 @@ class Host:
             check=False,
         )
 
-    def watch(self):
-        """One look of cmha-guard-watch. Returns what the peer reads."""
-        assert self.run("watch").stderr == ""
-        attribute = self.folder / "attribute"
-        return attribute.read_text().strip() if attribute.exists() else None
-
     def ask(self, **environment):
-        """``allows`` or ``refuses``; or ``allows, and logs`` where the guard hasn't judged."""
+        """As cmha-guard.service does. Returns ``allows``, ``refuses`` or ``skips``; or ``allows, and logs``
+        where the guard hasn't judged."""
         for each in self.refusals:
             each.unlink()
         self.write("journal")
         done = self.run("ask", **environment)
         assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+        return self.confirm()
+
+    def confirm(self):
         if self.refusals:
-            return "refuses"
+            done = self.run("confirm")
+            assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+        if self.refusals:
+            return "skips" if list(self.notes.glob("refusal.*.skip")) else "refuses"
         return "allows, and logs" if self.journal else "allows"
 
     @property
@@ -173,7 +181,7 @@ def _node_state(number, state):
 def cib(cms1, cms2, *, agent='class="ocf" provider="cm" type="server"', quorum=1, **properties):
     """Of a pair that prefers cms2. ``cms1``, ``cms2``: the service's state there."""
     pairs = "\n".join(
-        f'<nvpair id="{name}" name="{name.replace("_", "-")}" value="{value}"/>'
+        f'<nvpair id="{name}" name="{name.replace("_", "-")}" value="{escape(value)}"/>'
         for name, value in {"stonith_enabled": "false", **properties}.items()
     )
     return f"""<cib validate-with="pacemaker-3.0" have-quorum="{quorum}" epoch="1" admin_epoch="0"

@@ -281,7 +281,7 @@ def maintenance(xml):
     properties = _BY_KEY["properties"].effective(Document(xml))
     mark = properties.get(MAINTENANCE_MARK)
     on = cib_values.is_true(properties.get(MAINTENANCE, ""))
-    before = (mark or "").removeprefix("was-")
+    before = (mark or "").partition("&")[0].removeprefix("was-")  # the holder may follow
     return {
         "on": on,
         "ours": mark is not None,

@@ -7,12 +7,19 @@ crmsh would complain of a cluster property or a meta attribute that it doesn't k
 from __future__ import annotations
 
 from typing import Any
+from xml.etree import ElementTree
 
 ID = "cmha-start-guard"
 
 
 def is_in(xml: str) -> bool:
     return f'<tag id="{ID}"' in xml
+
+
+def find_resource(xml: str) -> str | None:
+    """The one that the hosts guard."""
+    reference = ElementTree.fromstring(xml).find(f"configuration/tags/tag[@id='{ID}']/obj_ref")
+    return None if reference is None else reference.get("id")
 
 
 def declare(pacemaker: dict[str, Any], resource: str, is_on: bool) -> dict[str, Any]:

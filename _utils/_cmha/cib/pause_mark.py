@@ -2,7 +2,7 @@
 The mark of a pause: a cluster property beside ``maintenance-mode`` that says who has paused, when and why.
 
 Its value is a URL's query, ``version=1&by=…&since=…&reason=…``. So it is one word of ASCII to crmsh, pcs and
-Pacemaker's log, whatever the reason holds.
+Pacemaker's log, whatever the reason holds. ``cib.holder`` adds a field.
 """
 
 from __future__ import annotations

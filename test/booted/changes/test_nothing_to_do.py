@@ -14,7 +14,6 @@ from drift import (
     functions_of,
     idle,
     not_mended,
-    sh,
     states_of,
 )
 from labs import CMS
@@ -55,15 +54,6 @@ def test_so_are_the_mode_and_the_owner_of_files(lab, chunks, change):
     lab.on(CMS[HOST], *change.split(), *files)
     orchestrated(lab)
     assert lab.on(*stat) == before
-
-
-def test_a_stopped_watch_of_the_start_guard_is_seen_and_started(lab, chunks):
-    """The usual change for this function stops the cluster, which hides all else."""
-    name = "daemons.running: cmha-guard-watch"
-    pair, chunk = chunks[name]
-    changes = {"daemons.running": sh('systemctl stop "$1"')}
-    assert not_mended(lab, pair, {name: chunk}, changes) == []
-    assert lab.code(PAIRS[pair]["hosts"][HOST], "systemctl", "is-active", chunk["name"]) == 0
 
 
 def test_a_service_that_does_not_answer_is_something_to_do(lab, chunks):

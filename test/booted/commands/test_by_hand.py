@@ -4,7 +4,6 @@ one story, in their order."""
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import nullcontext
 
 import pytest
 import whole_site
@@ -43,7 +42,7 @@ def test_a_forced_resume_starts_no_second_server(lab, has_left):
     assert acted(lab, "pause", "cms", "stop=True")[:2] == DONE
     # it ends itself until the stopped server's claim on the database has run out
     start = f"systemctl reset-failed; systemctl start {SERVER}"
-    with past_the_guard(lab, peer(here)) if has_left else nullcontext():
+    with past_the_guard(lab, peer(here)):
         wait_for(lab, peer(here), f"{start}; ss -ltn | grep -q ':7180 '")
     began = time.monotonic()
     assert acted(lab, "resume", "cms")[0] == 1

@@ -1,8 +1,6 @@
 """Each start that the guard has to allow, from a single server to a pair and back. The tests tell one story,
 in their order."""
 
-from concurrent.futures import ThreadPoolExecutor
-
 import procedures
 import pytest
 from cms_hosts import clean_up, fail_over, kill
@@ -17,6 +15,7 @@ from day_two import (
     orchestrated,
     peer,
     pillar,
+    rejoined,
     served,
     status,
 )
@@ -28,7 +27,6 @@ from starts_by_hand import (
     is_allowed,
     is_refused,
     nothing_runs_on,
-    resume_on,
     show,
     wait_for_reason,
 )
@@ -36,7 +34,6 @@ from starts_by_hand import (
 pytestmark = pytest.mark.lab
 
 FILES = "find /etc/systemd /usr/lib/cmha /run/cmha-* -name '*guard*'"
-WATCH = "cmha-guard-watch"
 
 
 @pytest.fixture(scope="module")
@@ -58,19 +55,6 @@ def test_a_highstate_leaves_a_single_server_as_it_was(lab):
     served(lab, "cms1")
     orchestrated(lab)
     assert (active_node(lab), is_refused(lab, "cms2")) == ("cms1", True)
-
-
-def test_a_highstate_starts_the_watch_and_restarts_it_for_a_new_script_only(lab):
-    def pid_after_highstate():
-        lab.salt(["cms2"], "state.apply", "cmha")
-        return lab.on("cms2", "systemctl", "show", "--value", "--property=MainPID", WATCH)
-
-    lab.on("cms2", "systemctl", "disable", "--now", WATCH)
-    pid = pid_after_highstate()
-    assert lab.on("cms2", "systemctl", "is-enabled", WATCH) == "enabled"
-    assert pid_after_highstate() == pid != "0"
-    lab.on("cms2", "sed", "-i", "1a # of another release", GUARD)
-    assert pid_after_highstate() not in (pid, "0")
 
 
 def test_the_ordinary_agent_of_a_standby_starts(lab):
@@ -105,24 +89,32 @@ def test_the_service_restarts_while_an_orchestration_restarts_the_cluster(lab):
         orchestrated(lab)
 
 
-def test_in_a_pause_either_host_starts_unless_the_other_runs(lab):
-    active, standby = hosts(lab)
+def test_in_a_pause_the_holder_alone_starts_also_after_its_reboot(lab):
+    holder, standby = hosts(lab)
     assert acted(lab, "pause", "cms")[0] == 0
-    assert (is_refused(lab, standby), is_allowed(lab, active, "restart")) == (True, True)
-    lab.on(active, "systemctl", "stop", SERVER)
-    assert (is_allowed(lab, standby), is_refused(lab, active)) == (True, True)
+    assert (is_refused(lab, standby), is_allowed(lab, holder, "restart")) == (True, True)
+    lab.on(holder, "systemctl", "enable", SERVER)  # as a package does
+    lab.run("reboot", holder)
+    wait_for(lab, holder, "systemctl is-system-running | grep -qE 'running|degraded'")
+    assert show(lab, holder, "ActiveState") == "inactive"
+    assert (is_refused(lab, standby), is_allowed(lab, holder)) == (True, True)
+    lab.on(holder, "systemctl", "disable", "--now", SERVER)
 
 
-def test_of_two_hosts_that_ask_at_once_in_a_pause_one_starts(lab):
-    assert acted(lab, "pause", "cms", "stop=True")[0] == 0
-    with ThreadPoolExecutor() as pool:
-        answers = list(pool.map(lambda host: is_allowed(lab, host), CMS))
-    assert sorted(answers) == [False, True]
-    served(lab, CMS[answers.index(True)])
-    resume_on(lab, CMS[answers.index(True)])
+def test_a_host_outside_its_cluster_holds_nothing_after_the_resume(lab):
+    """The host that has just rebooted: its saved CIB still has the pause."""
+    (old,) = (host for host in CMS if lab.code(host, "pidof", "corosync"))
+    assert acted(lab, "resume", "cms", "force=True")[0] == 0
+    served(lab, peer(old))
+    lab.on(old, "test", "-e", "/run/cmha-guard/released")
+    assert is_refused(lab, old)
+    lab.on(old, "rm", "/run/cmha-guard/released")  # as if it had been off
+    assert is_refused(lab, old)
+    wait_for_reason(lab, old, f"port is open on {peer(old)}")
+    rejoined(lab, old)
 
 
-def test_after_failed_starts_on_both_hosts_one_may_start(lab):
+def test_after_failed_starts_on_both_hosts_only_pacemaker_starts(lab):
     active, standby = hosts(lab)
     is_stopped = f"! crm_resource --quiet --locate --resource {SERVER} | grep -q ."
     lab.salt(CMS, "service.stop", "cmha-heal")  # it would try again
@@ -130,11 +122,11 @@ def test_after_failed_starts_on_both_hosts_one_may_start(lab):
         lab.on(active, "systemctl", "stop", SERVER)
         wait_for(lab, active, is_stopped)
         at_rest(lab, active)
-    assert (is_allowed(lab, standby), is_refused(lab, active)) == (True, True)
+    assert (is_refused(lab, standby), is_refused(lab, active)) == (True, True)
     clean_up(lab)
     lab.salt(CMS, "service.start", "cmha-heal")
-    served(lab, standby)
-    assert (active_node(lab), faults(lab)) == (standby, [])
+    served(lab, active_node(lab))
+    assert faults(lab) == []
     lab.run("activity.py")
 
 

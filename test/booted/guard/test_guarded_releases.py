@@ -11,7 +11,6 @@ from starts_by_hand import (
     is_allowed,
     is_refused,
     nothing_runs_on,
-    resume_on,
     service_of,
     wait_for_reason,
 )
@@ -68,16 +67,15 @@ def test_the_init_scripts_of_the_guide(lab, pair):
     check_pair(lab, pair)
 
 
-def test_roles_that_outlive_their_agent_in_a_pause_keep_the_peer_from_starting(lab):
-    active = active_node(lab, "mgmt")
+def test_in_a_pause_the_holder_alone_starts_the_agent_and_its_roles(lab):
+    holder = active_node(lab, "mgmt")
     assert acted(lab, "pause", "mgmt")[0] == 0
-    lab.on(active, "systemctl", "stop", service_of(active))
-    assert is_refused(lab, peer(active))
-    wait_for_reason(lab, peer(active), f"{AGENT_FILE} stop")
-    lab.on(active, AGENT_FILE, "stop")
-    assert is_allowed(lab, peer(active))
-    wait_for_roles(lab, peer(active))
-    resume_on(lab, peer(active))
+    lab.on(holder, "systemctl", "stop", service_of(holder))
+    assert is_refused(lab, peer(holder))
+    lab.on(holder, AGENT_FILE, "stop")
+    assert (is_refused(lab, peer(holder)), is_allowed(lab, holder)) == (True, True)
+    wait_for_roles(lab, holder)
+    assert acted(lab, "resume", "mgmt")[0] == 0
 
 
 @pytest.fixture(scope="module")

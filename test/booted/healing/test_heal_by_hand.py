@@ -1,4 +1,4 @@
-"""Starts have failed on both hosts, and a person starts the server past Pacemaker."""
+"""Starts have failed on both hosts, and a person starts the server past Pacemaker and the start guard."""
 
 import time
 
@@ -9,6 +9,7 @@ from day_two import SERVER, active_node, at_rest, served
 from guide import wait_for
 from healing import looks_for, says
 from labs import CMS, booted, own_name
+from unguarded import past_the_guard
 
 pytestmark = pytest.mark.lab
 
@@ -32,7 +33,8 @@ def test_healing_starts_no_second_server_beside_a_persons(lab):
         says(lab, "cms2", "the next try is in [0-9]{3} s", 300)
         says(lab, "cms1", "the next try is in [3-9][0-9] s", 300)
     began = time.monotonic()
-    lab.on("cms2", "systemctl", "start", SERVER)
+    with past_the_guard(lab, "cms2"):
+        lab.on("cms2", "systemctl", "start", SERVER)
     wait_for(lab, "cms2", f"crm_mon -1 | grep -q '{SERVER}.*Started'", 300)
     looks_for(lab, "cms1")
     assert activity.overlaps(lab.active(began)) == []

@@ -3,7 +3,7 @@
 import contextlib
 import time
 
-from day_two import AGENT, SERVER, acted, at_rest
+from day_two import AGENT, SERVER
 from guide import wait_for
 from labs import CMS
 
@@ -33,14 +33,6 @@ def is_allowed(lab, host, action="start"):
 
 def wait_for_reason(lab, host, pattern):
     wait_for(lab, host, f"systemctl status --full {service_of(host)} | grep -q '{pattern}'", 30)
-
-
-def resume_on(lab, host):
-    """`resume` refuses while Pacemaker believes that the service is on the peer, and advises this."""
-    lab.on(host, "crm_resource", "--refresh", "--resource", service_of(host))
-    wait_for(lab, host, f"crm_resource --locate --resource {service_of(host)} | grep -q {host}")
-    at_rest(lab, host)
-    assert acted(lab, "resume", "cms" if host in CMS else "mgmt")[0] == 0
 
 
 @contextlib.contextmanager

@@ -417,6 +417,7 @@ cms1:
   cmha.guard:
     cmha /etc/systemd/system/cloudera-scm-server.service.d/cmha-guard.conf:
       file.managed:
+        context: {restarts_unchecked: true}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -427,22 +428,11 @@ cms1:
         require:
         - {file: cmha start guard}
         source: salt://cmha/files/guard/cmha-guard.conf
-        user: root
-    cmha /etc/systemd/system/cmha-guard-watch.service:
-      file.managed:
-        dir_mode: '0755'
-        group: root
-        makedirs: true
-        mode: '0644'
-        name: /etc/systemd/system/cmha-guard-watch.service
-        onchanges_in:
-        - {cmd: cmha systemd knows the start guard}
-        require:
-        - {file: cmha start guard}
-        source: salt://cmha/files/guard/cmha-guard-watch.service
+        template: jinja
         user: root
     cmha /etc/systemd/system/cmha-guard.service:
       file.managed:
+        context: {restarts_unchecked: true}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -453,13 +443,14 @@ cms1:
         require:
         - {file: cmha start guard}
         source: salt://cmha/files/guard/cmha-guard.service
+        template: jinja
         user: root
     cmha start guard:
       file.managed:
         context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover cms site=east''',
-          first_node: cms1, node: cms1, peer: cms2, recover: '''salt-run cmha.recover site=east''', resource: cloudera-scm-server,
-          resource_agent: /usr/lib/ocf/resource.d/cm/server, service: cloudera-scm-server, spool: /var/spool/cmha/alerts,
-          units: cloudera-scm-server}
+          node: cms1, peer: cms2, peers_port: 192.0.2.12/7180, recover: '''salt-run cmha.recover site=east''',
+          resource: cloudera-scm-server, roles_agent: '''''', service: cloudera-scm-server, spool: /var/spool/cmha/alerts,
+          units: cloudera-scm-server, update_peer: '''salt cms2 state.apply cmha'''}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -470,24 +461,6 @@ cms1:
         source: salt://cmha/files/guard/guard.jinja
         template: jinja
         user: root
-    cmha start guard watches:
-      daemons.running:
-        name: cmha-guard-watch
-        require:
-        - {cmd: cmha start guard watches with its new script}
-    cmha start guard watches after a boot:
-      daemons.at_boot:
-        from_package: true
-        name: cmha-guard-watch
-        require:
-        - {cmd: cmha systemd knows the start guard}
-    cmha start guard watches with its new script:
-      cmd.run:
-        name: systemctl try-restart cmha-guard-watch
-        onchanges:
-        - {file: cmha start guard}
-        require:
-        - {cmd: cmha systemd knows the start guard}
     cmha systemd knows the start guard:
       cmd.run: {name: systemctl daemon-reload}
   cmha.identity:
@@ -1180,6 +1153,7 @@ mgmt1:
   cmha.guard:
     cmha /etc/systemd/system/cloudera-scm-agent.service.d/cmha-guard.conf:
       file.managed:
+        context: {restarts_unchecked: true}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1190,22 +1164,11 @@ mgmt1:
         require:
         - {file: cmha start guard}
         source: salt://cmha/files/guard/cmha-guard.conf
-        user: root
-    cmha /etc/systemd/system/cmha-guard-watch.service:
-      file.managed:
-        dir_mode: '0755'
-        group: root
-        makedirs: true
-        mode: '0644'
-        name: /etc/systemd/system/cmha-guard-watch.service
-        onchanges_in:
-        - {cmd: cmha systemd knows the start guard}
-        require:
-        - {file: cmha start guard}
-        source: salt://cmha/files/guard/cmha-guard-watch.service
+        template: jinja
         user: root
     cmha /etc/systemd/system/cmha-guard.service:
       file.managed:
+        context: {restarts_unchecked: true}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1216,13 +1179,15 @@ mgmt1:
         require:
         - {file: cmha start guard}
         source: salt://cmha/files/guard/cmha-guard.service
+        template: jinja
         user: root
     cmha start guard:
       file.managed:
         context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover mgmt site=east''',
-          first_node: mgmt1, node: mgmt1, peer: mgmt2, recover: '''salt-run cmha.recover site=east''',
-          resource: cloudera-scm-agent, resource_agent: /usr/lib/ocf/resource.d/cm/agent, service: cloudera-scm-agent,
-          spool: /var/spool/cmha/alerts, units: cloudera-scm-agent}
+          node: mgmt1, peer: mgmt2, peers_port: 192.0.2.22/9000, recover: '''salt-run cmha.recover site=east''',
+          resource: cloudera-scm-agent, roles_agent: /usr/lib/ocf/resource.d/cm/agent, service: cloudera-scm-agent,
+          spool: /var/spool/cmha/alerts, units: cloudera-scm-agent, update_peer: '''salt mgmt2 state.apply
+            cmha'''}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1233,24 +1198,6 @@ mgmt1:
         source: salt://cmha/files/guard/guard.jinja
         template: jinja
         user: root
-    cmha start guard watches:
-      daemons.running:
-        name: cmha-guard-watch
-        require:
-        - {cmd: cmha start guard watches with its new script}
-    cmha start guard watches after a boot:
-      daemons.at_boot:
-        from_package: true
-        name: cmha-guard-watch
-        require:
-        - {cmd: cmha systemd knows the start guard}
-    cmha start guard watches with its new script:
-      cmd.run:
-        name: systemctl try-restart cmha-guard-watch
-        onchanges:
-        - {file: cmha start guard}
-        require:
-        - {cmd: cmha systemd knows the start guard}
     cmha systemd knows the start guard:
       cmd.run: {name: systemctl daemon-reload}
   cmha.heal:

@@ -81,9 +81,11 @@ def give_nobody_a_role(run_directory):
 def test_only_a_roles_user_runs_a_role(agent, spawn, tmp_path):
     process = spawn("java", SUPERVISOR_PROCESS_NAME=f"1-{agent._mark}-A")
     assert agent.run("monitor").returncode == NOT_RUNNING
+    assert agent.run("has-roles").returncode == GENERIC
     assert (agent.run("stop", 60_000).returncode, process.poll()) == (SUCCESS, None)
     give_nobody_a_role(tmp_path / "run/cloudera-scm-agent")
     assert agent.run("monitor").returncode == GENERIC
+    assert agent.run("has-roles").returncode == SUCCESS
     assert (agent.run("stop", 60_000).returncode, process.poll()) == (SUCCESS, -signal.SIGTERM)
 
 

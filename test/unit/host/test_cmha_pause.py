@@ -44,6 +44,12 @@ def test_without_a_resource_agent_the_service_manager_does_it(host):
     assert host.ran == [(["systemctl", "stop", "cloudera-scm-server"], None)]
 
 
+def test_the_start_guard_is_told_of_a_stop(host):
+    host.__salt__["service_holder.release"] = lambda: host.ran.append("release")
+    host.stop("cm", "cloudera-scm-server", "server")
+    assert host.ran[1:] == ["release"]
+
+
 @pytest.mark.parametrize("afterwards", [True, None])
 def test_the_outcome_counts(host, afterwards):
     host.afterwards = afterwards

@@ -50,9 +50,7 @@ def test_status_has_a_line_only_for_a_guard_that_is_off_or_broken(tmp_path, monk
         facts = {"cms2": {"start_guard": start_guard.inspect("cm", is_expected)}}
         return " ".join(each.line for each in status_guard.warn(facts))
 
-    watch = {"active": True}
     monkeypatch.setattr(start_guard, "__grains__", SYSTEMD)
-    monkeypatch.setattr(start_guard.cmha_services, "unit", lambda name: watch)
     for name, path in {"_SCRIPT": "guard", "_NOTES": "", "_UNITS": ""}.items():
         monkeypatch.setattr(start_guard, name, str(tmp_path / path))
     assert lines(is_expected=False) == ""
@@ -61,8 +59,6 @@ def test_status_has_a_line_only_for_a_guard_that_is_off_or_broken(tmp_path, monk
         assert str(path) in lines()
         (tmp_path / path).touch()
     assert lines() == ""
-    watch["active"] = False
-    assert "cmha-guard-watch" in lines()
     (tmp_path / "off").touch()
     assert "on cms2: /usr/lib/cmha/guard on" in lines(is_expected=False)
 

@@ -98,7 +98,15 @@ def test_a_note_of_another_form_is_a_warning(key_of_corosync, caplog, note):
     assert "cmha-authkey is no note that cmha can read" in caplog.text
 
 
-@pytest.mark.parametrize(("mark", "before"), [("was-unset", None), ("was-false", "false")])
+@pytest.mark.parametrize(
+    ("mark", "before"),
+    [
+        ("was-unset", None),
+        ("was-false", "false"),
+        ("was-unset&amp;holder=cms1", None),
+        ("was-no&amp;holder=cms1", "no"),
+    ],
+)
 def test_the_mark_of_maintenance_in_the_cib(mark, before):
     xml = f"""<cib><configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
         <nvpair id="a" name="maintenance-mode" value="true"/>

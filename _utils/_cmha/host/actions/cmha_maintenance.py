@@ -4,9 +4,9 @@ Maintenance mode that cmha has entered: it is marked, and only cmha leaves it.
 In maintenance mode Pacemaker starts, stops and recovers nothing: services run on while the cluster is
 restarted below them, and nothing fails over meanwhile.
 
-The mark is the cluster property ``cmha-maintenance``. Maintenance mode without it is somebody else's, and
-stays. While the mark is there, the module ``crm`` leaves ``maintenance-mode`` as it is, whatever pillar
-says, so that a highstate can't leave it half-way.
+The mark is the cluster property ``cmha-maintenance``; it also names the holder (``cib.holder``). Maintenance
+mode without it is somebody else's, and stays. While the mark is there, the module ``crm`` leaves
+``maintenance-mode`` as it is, whatever pillar says, so that a highstate can't leave it half-way.
 
 Source: "Pacemaker Explained", cluster options.
 """
@@ -14,6 +14,7 @@ Source: "Pacemaker Explained", cluster options.
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration as cib_configuration
+from _cmha.host.actions import service_holder
 from _cmha.host.configuration import crm_change
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
@@ -39,6 +40,8 @@ def enter():
             raise CommandExecutionError(
                 f"{__grains__['id']}: the cluster didn't go into maintenance mode"
             )
+    if seen["ours"]:
+        service_holder.note()
     return seen
 
 
@@ -47,6 +50,7 @@ def leave():
     seen = status()
     if not seen["ours"]:
         return {}
+    service_holder.take_back()
     return crm_change.apply(*cib_configuration.out_of_maintenance(seen))["changes"]
 
 

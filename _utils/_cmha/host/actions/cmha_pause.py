@@ -12,10 +12,11 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration, pause_mark
 from _cmha.cib.objects import MAINTENANCE
+from _cmha.host.actions import service_holder
 from _cmha.host.configuration import crm_change
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_resource
-from _cmha.host.system import cmha_bounded, start_guard
+from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 
@@ -32,11 +33,13 @@ def begin(mark: str) -> bool:
     )
     _wait_until_settled()
     _require_mode(True)
+    service_holder.note()
     return True
 
 
 def end() -> bool:
     """Leave maintenance mode, whoever has entered it, and remove cmha's marks."""
+    service_holder.take_back()
     changes = crm_change.apply({}, {"properties": list(pause_mark.PROPERTIES)})["changes"]
     _require_mode(False)
     return f"properties:{PAUSE_MARK}" in changes
@@ -62,7 +65,7 @@ def stop(resource: str, service: str, role: str) -> bool:
         raise CommandExecutionError(
             f"{__grains__['id']}: {service} doesn't stop: {cli.said(answer)}"
         )
-    start_guard.forget_service()
+    service_holder.release()
     return True
 
 

@@ -57,7 +57,7 @@ def work(salt: Salt, family: str) -> None:
     while salt["state.running"]():
         time.sleep(1)
     minions = list(filter(salt["service.status"], filter(salt["service.available"], _MINIONS)))
-    # the guard would refuse the supervisor, and so fail a package's script that starts the agent
+    # also the supervisor, since a patch's own state may start the agent, and the guard would fail that
     services = sorted({record["service"], *start_guard.find_services()})
     try:
         with _kept_from_starting(salt, family, [*_DAEMONS, *services]):

@@ -9,6 +9,8 @@ from _cmha.cib import configuration, guard_tag
 from _cmha.host.system import start_guard
 from _cmha.util import commands
 
+_AGENT_PORT = 9000
+
 
 def with_setting(pair: dict[str, Any], xml: str) -> dict[str, Any]:
     """Unless pillar says, a new pair is guarded, and one that exists stays as it is: its ``start_guard`` is
@@ -33,26 +35,31 @@ def with_files(cmha: dict[str, Any]) -> dict[str, Any]:
         guard = {
             "settings": _quote_settings(cmha, services),
             "unit_files": unit_files,
+            "restarts_unchecked": start_guard.restarts_unchecked(),
             "outdated_files": [
                 path for path in start_guard.find_drop_ins() if path not in unit_files
             ],
+            "watch_files": start_guard.find_watch_files(),
         }
     return {**cmha, "guard": guard, "guard_files": start_guard.find_files()}
 
 
 def _quote_settings(cmha: dict[str, Any], services: list[str]) -> dict[str, str]:
-    node, names = cmha["node"]["name"], [each["name"] for each in cmha["nodes"]]
+    node = cmha["node"]["name"]
+    peer = next(each for each in cmha["nodes"] if each["name"] != node)
+    has_roles = cmha["role"] == "agent"
     settings = {
         "service": cmha["service"],
         "units": " ".join(services),
         "resource": cmha["resource"],
-        "resource_agent": f"{cmha['ocf_root']}/resource.d/cm/{cmha['role']}",
+        "roles_agent": f"{cmha['ocf_root']}/resource.d/cm/agent" if has_roles else "",
         "node": node,
-        "peer": next(name for name in names if name != node),
-        "first_node": min(names),
+        "peer": peer["name"],
+        "peers_port": f"{peer['address'] or peer['name']}/{cmha['port'] or _AGENT_PORT}",
         "alert_agent": cmha["alert"]["agent"],
         "spool": cmha["alert"]["spool"],
         "failover": commands.on_pair("failover", cmha),
         "recover": commands.recover(cmha["site"]),
+        "update_peer": f"salt {peer['id']} state.apply cmha",
     }
     return {name: shlex.quote(value) for name, value in settings.items()}

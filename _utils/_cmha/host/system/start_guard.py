@@ -6,33 +6,40 @@ import contextlib
 import glob
 import os
 import re
-
-from salt.exceptions import CommandExecutionError
+from pathlib import Path
 
 from _cmha.host.dunders import __grains__
-from _cmha.host.system import cmha_services
 from _cmha.util.host_facts import StartGuard
 
 _SCRIPT = "/usr/lib/cmha/guard"
 _NOTES = "/run/cmha-guard"
 _UNITS = "/etc/systemd/system"
-_WATCH = "cmha-guard-watch"
-_OWN_UNITS = ("cmha-guard.service", f"{_WATCH}.service")
+_OWN_UNIT = "cmha-guard.service"
+# The service by which the guard of 202701-1 tells its peer whether the pair's service runs
+_WATCH = "cmha-guard-watch.service"
 _DROP_IN = "cmha-guard.conf"
 _FIRST_SYSTEMD = 219
+_FIRST_WITH_UNCHECKED_RESTARTS = 254
 
 
 def is_possible() -> bool:
-    if __grains__.get("init") != "systemd":
-        return False
+    return __grains__.get("init") == "systemd" and _may_have_systemd(_FIRST_SYSTEMD)
+
+
+def restarts_unchecked() -> bool:
+    """Whether systemd passes over a unit's conditions and assertions when it restarts that unit by itself."""
+    return _may_have_systemd(_FIRST_WITH_UNCHECKED_RESTARTS)
+
+
+def _may_have_systemd(first_version: int) -> bool:
     version = re.match(r"\d+", str((__grains__.get("systemd") or {}).get("version")))
-    return version is None or int(version[0]) >= _FIRST_SYSTEMD
+    return version is None or int(version[0]) >= first_version
 
 
 def name_unit_files(services: list[str]) -> dict[str, str]:
     """By their paths, the sources of the files that systemd needs to guard these services."""
     return {
-        **{f"{_UNITS}/{unit}": unit for unit in _OWN_UNITS},
+        f"{_UNITS}/{_OWN_UNIT}": _OWN_UNIT,
         **{f"{_UNITS}/{service}.service.d/{_DROP_IN}": _DROP_IN for service in services},
     }
 
@@ -46,15 +53,28 @@ def find_services() -> list[str]:
     return [each.removesuffix(".service.d") for each in directories]
 
 
+def find_watch_files() -> list[str]:
+    """What this host has of the service that the guard of 202701-1 needed."""
+    notes = [f"{_NOTES}/{name}" for name in ("state", "seen", "lock")]
+    unit = f"{_UNITS}/{_WATCH}"
+    return [*notes, unit] if os.path.lexists(unit) else []
+
+
 def find_files() -> list[str]:
     """All that this host has of the guard."""
-    return [*find_drop_ins(), *filter(os.path.lexists, [*name_unit_files([]), _SCRIPT, _NOTES])]
+    others = [*name_unit_files([]), f"{_UNITS}/{_WATCH}", _SCRIPT, _NOTES]
+    return [*find_drop_ins(), *filter(os.path.lexists, others)]
 
 
-def forget_service() -> None:
-    """After a stop for good: during an orchestration, the guard would allow another start here."""
-    with contextlib.suppress(OSError):
-        os.unlink(f"{_NOTES}/state")
+def release_hold() -> None:
+    """The guard disregards the holder in the saved CIB, until Pacemaker saves a newer one."""
+    if not os.path.exists(_SCRIPT):
+        return
+    notes = Path(_NOTES)
+    with contextlib.suppress(OSError):  # a guard that can't write there allows every start
+        notes.mkdir(0o700, exist_ok=True)
+        (notes / "released").touch()
+        (notes / "state").unlink(missing_ok=True)  # by which the guard of 202701-1 allows a start
 
 
 def inspect(service: str | None, is_expected: bool) -> StartGuard | None:
@@ -68,7 +88,4 @@ def _find_trouble(service: str) -> str | None:
     for path in (_SCRIPT, *name_unit_files([service])):
         if not os.path.isfile(path):
             return f"{path} is missing"
-    with contextlib.suppress(CommandExecutionError):
-        if not cmha_services.unit(_WATCH)["active"]:
-            return f"the service {_WATCH} doesn't run"
     return None
