@@ -11,7 +11,7 @@ from _cmha.actions import proof
 from _cmha.actions.stepwise import Outcome, Stepwise
 from _cmha.checks import outlook, standby
 from _cmha.checks import pause as pause_checks
-from _cmha.cib import pause_mark
+from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError, Interrupted
 from _cmha.pacemaker import crm_mon, crm_simulate
 from _cmha.reports import known_pause
@@ -79,7 +79,7 @@ class _Pause(Stepwise):
             # at the resume, Pacemaker starts it on a host of its choice
             self.steps += self.warn_of_next_start(report, *self.host_of) if running else []
         if not report["paused"]:
-            self.take(line, self.hosts, lambda: self._begin(hosts, host, by, reason))
+            self.take(line, self.hosts, lambda: self._begin(report, hosts, host, by, reason))
         if stop:
             if self.confirm and self.managed.before is not None:
                 # the Management Service may be paused too, and is resumed after the server
@@ -92,11 +92,16 @@ class _Pause(Stepwise):
         stopped = f", and {self.resource} is stopped" if stop else ""
         return f"the pair is paused{stopped}. {way_back}" if self.confirm else None
 
-    def _begin(self, hosts: list[str], host: str, by: str, reason: str | None) -> None:
+    def _begin(
+        self, report: Report, hosts: list[str], host: str, by: str, reason: str | None
+    ) -> None:
         # older modules would take the mark for a stranger's property, and purge it
         self.master.sync(hosts)
         since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        self.master.need([host], "cmha_pause.begin", mark=pause_mark.encode(by, since, reason))
+        # also a service that runs nowhere gets a holder, so that a person can start it
+        nodes = report["service"]["nodes"] or report["service"]["seen"] or [self.name_of[host]]
+        mark = holder.put(pause_mark.encode(by, since, reason), nodes[0])
+        self.master.need([host], "cmha_pause.begin", mark=mark)
         known_pause.save(*self.memory, {"by": by, "since": since, "reason": reason})
 
 
@@ -121,6 +126,7 @@ class _Resume(Stepwise):
         if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service["seen"]):
             self.steps += self.warn(self.managed.look_before_stop(report))
         with self.watching(report) as proven:
+            self._release(report)
             self._prepare(report, host)
             follows = self._what_follows(service["seen"], effects, obstacles)
             line = f"end {_name_mode(report)}: {follows}"
@@ -142,6 +148,12 @@ class _Resume(Stepwise):
         line = f"end the pause of {remembered['by'] or 'somebody'}, which this master remembers"
         self.take(line, [], lambda: known_pause.forget(*self.memory))
         return f"no cluster runs; see {commands.recover(self.site)}" if self.confirm else None
+
+    def _release(self, report: Report) -> None:
+        """A host outside the cluster keeps the pause in its saved CIB, and may be its holder."""
+        outside = [host for host in self.hosts if report["nodes"][self.name_of[host]] == "stopped"]
+        if self.confirm and outside:
+            self.master.ask(outside, "cmha_pause.release")
 
     def _prepare(self, report: Report, host: str) -> None:
         """Pacemaker has to know where the service is. What it can't see, it would start a second time."""

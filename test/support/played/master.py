@@ -32,6 +32,7 @@ _CONSTANTS = {
     "cmha_host.packets": {"packets": []},
     "cmha_host.pending": {"unwritten": []},
     "cmha_maintenance.ends": [],
+    "cmha_pause.release": True,
     "saltutil.is_running": [],
     "cib_disk.is_new": False,
     "crm.feature_set": "3.16.1",

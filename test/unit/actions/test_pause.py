@@ -14,7 +14,7 @@ from _cmha.actions import pair as pairs
 from _cmha.actions import pause as pauses
 from _cmha.actions import restart as restarts
 from _cmha.checks import host_state
-from _cmha.cib import pause_mark
+from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 
 PAUSE = {"by": "ann", "since": "2026-11-24T12:00:00Z", "reason": "upgrade\nto 7.13"}
@@ -101,6 +101,25 @@ def test_nothing_is_touched_without_confirm(pair, pause, resume, restart, action
         assert done["steps"]
         assert (done["error"], done["next"]) == (None, "nothing was touched; confirm=True does it")
     assert actions == []
+
+
+@pytest.mark.parametrize(("where", "expected"), [(["cms2"], "cms2"), ([], "cms1")])
+def test_a_pause_names_a_holder(pair, pause, where, expected):
+    marks = []
+    pair.where = where
+    pair.services = {
+        host: "running" if name in where else "stopped" for host, name in NAMES.items()
+    }
+    pair.answers["cmha_pause.begin"] = lambda host, mark: marks.append(holder.Mark("", mark))
+    assert (pause()["error"], [each.holder for each in marks]) == (None, [expected])
+
+
+def test_a_resume_releases_a_holder_outside_the_cluster(paused, resume, actions):
+    paused.running, paused.where, paused.chosen = {"h2"}, [], "cms2"
+    paused.services = dict.fromkeys(NAMES, "stopped")
+    assert (resume(False, force=True)["error"], actions) == (None, [])
+    resume(force=True)
+    assert actions[:3] == ["cmha_pause.release h1", "cmha_pause.probe h2", "cmha_pause.end h2"]
 
 
 def test_a_pause(pair, pause, master):
@@ -257,7 +276,8 @@ def test_force_starts_no_second_server(paused, resume, actions):
     """A package has started it on the host that has left."""
     paused.running, paused.services = {"h1"}, {"h1": "stopped", "h2": "running"}
     stop, paused.answers["cmha_pause.stop"] = paused.answers["cmha_pause.stop"], fails("h2: no")
-    assert (resume(force=True)["error"], actions) == ("h2: no", ["cmha_pause.stop h2"])
+    assert (resume(force=True)["error"], actions[-1]) == ("h2: no", "cmha_pause.stop h2")
+    assert actions[:-1] == ["cmha_pause.release h2"]
     paused.answers["cmha_pause.stop"] = stop
     assert "stop cm on cms2, outside the cluster" in resume(force=True)["steps"]
     assert (paused.pause, paused.services) == (None, {"h1": "running", "h2": "stopped"})
