@@ -238,6 +238,7 @@ _ANSWERS = {
     },
     "cmha_clients.ask": {"fault": None},
     "cmha_needs.database": {"to": "db1.example.com:5432", "fault": None},
+    "cmha_needs.greeting": {"to": "db1.example.com:3306", "refusal": "Host 'cms2' is blocked"},
     "cmha_needs.java": {"/srv/jdk": "11"},
     "cmha_host.ports": {"ports": {"5404": "heard", "5405": "heard"}},
     "cmha_host.packets": {"packets": [PACKETS]},

@@ -207,7 +207,8 @@ def _judge(
         name
         for node in pair.get("nodes", ())
         if node["id"] != host
-        for name in (node["id"], node["name"], node["address"], *node.get("addresses", ()))
+        for name in (node["id"], node["name"], node.get("address"), *node.get("addresses", ()))
+        if name
     ]
     here = Host(
         host,

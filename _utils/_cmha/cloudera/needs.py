@@ -124,7 +124,7 @@ def gather(
         "directories": {
             path: _directory(path, found, late, path in declared) for path in directories
         },
-        **({"database_change": change} if (change := found.get("database change")) else {}),
+        "database_change": found.get("database change"),
         **({"layout": found["layout"]} if found.get("layout") else {}),
     }
 

@@ -215,7 +215,7 @@ def test_the_standby_stays_in_while_clients_may_need_it(balancer, pair):
 
 def test_a_pair_is_not_taken_apart_where_clients_do_not_follow(cut_off, pair, actions):
     assert cmha_clean.clean({}, "east", BEHIND, "cms2", confirm=True)["error"]
-    assert actions == ["cmha_move.move h2", "cmha_move.move h1"]
+    assert actions == ["cmha_move.move h2", "cmha_move.move h1", "cmha_served.note_failure h2"]
 
 
 @pytest.mark.parametrize(
