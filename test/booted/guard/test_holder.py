@@ -7,7 +7,8 @@ import activity
 import healing
 import pytest
 import updates
-from cms_hosts import JAVA, fail_over, kill
+from cmhalab.settings import FORMULA
+from cms_hosts import JAVA, fail_over, kill, settings
 from day_two import AGENT, SERVER, acted, active_node, faults, peer, served
 from guide import wait_for
 from labs import CMS, MGMT, booted, own_name
@@ -145,3 +146,14 @@ def test_systemd_257_restarts_the_server_of_the_holder(lab, servers):
     wait_for(lab, active, f"systemctl show --property=NRestarts {SERVER} | grep -q =1")
     served(lab, active)
     assert (active_node(lab), show(lab, active, "NRestarts")) == (active, "1")
+
+
+def test_a_failed_drill_leaves_no_refusal_but_a_persons_start_does(lab, servers):
+    _, standby = servers
+    with settings(lab, [standby], "FAIL_START=yes"):
+        assert acted(lab, "failover", "cms", "drill=True")[0] == 1
+    said = lab.on(standby, "sh", "-c", f"systemctl start {SERVER} 2>&1", check=False)
+    assert f"| `{said}` |" in (FORMULA / "docs/start-guard.md").read_text()
+    last = healing.last_entry(lab, "cms", "refusal")
+    entries = lab.runner("cmha.history", "pair=cms")[1]["entries"]
+    assert [each for each in entries if each["kind"] == "refusal"] == [last]
