@@ -10,6 +10,7 @@ include:
   - cmha.no_boot
   - cmha.no_guard
   - cmha.no_heal
+  - cmha.no_hold
 
 cmha cluster is stopped before:
   {{ cmha.states.corosync }}.stopped:
@@ -20,6 +21,9 @@ cmha cluster is stopped before:
 {% endif %}
 {% if cmha.get('guard_files') %}
       - service: cmha no start guard
+{% endif %}
+{% if cmha.get('hold_files') %}
+      - file: cmha no report of a stop by hand
 {% endif %}
 
 cmha cluster is forgotten:

@@ -25,6 +25,11 @@ include:
 {% elif cmha.get('self_heal') is sameas false %}
   - cmha.no_heal
 {% endif %}
+{% if cmha.get('hold') %}
+  - cmha.hold
+{% elif cmha.get('hold_files') %}
+  - cmha.no_hold
+{% endif %}
 {% if cmha.get('guard') %}
   - cmha.guard
 {% elif cmha.get('start_guard') is sameas false %}

@@ -95,6 +95,10 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("cmha_journal.note_boot", lambda last: None)
         dunders["salt"].setdefault("guard_map.with_setting", lambda pair, xml: pair)
         dunders["salt"].setdefault("guard_map.with_files", lambda cmha: cmha)
+        dunders["salt"].setdefault("hold_map.with_setting", lambda pair, xml: pair)
+        dunders["salt"].setdefault("hold_map.with_files", lambda cmha: cmha)
+        dunders["salt"].setdefault("hold_map.find_impossible", lambda cmha: {})
+        dunders["salt"].setdefault("cmha_life.find_stop_by_hand", dict)
         dunders["salt"].setdefault("start_guard.is_possible", lambda: True)
         dunders["salt"].setdefault("start_guard.inspect", lambda service, is_expected: None)
         for name in ("note", "take_back", "release"):

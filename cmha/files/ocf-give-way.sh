@@ -11,7 +11,7 @@ CHECK_SECONDS=90
 # With a longer failure-timeout, a crash of the peer would cost more than any crash loop
 LONGEST_BAN_SECONDS=3600
 CLEANUP_SECONDS=10
-RESOURCE=${OCF_RESOURCE_INSTANCE:-$SERVICE}
+RESOURCE=${OCF_RESOURCE_INSTANCE:-{{ resource | default(service) }}}
 
 should_give_way() {
     has_failed_enough && may_give_way

@@ -142,6 +142,10 @@ stop_life() {
     fi
     life_process=none
     write_life
+    stop_watching_stops
+    if is_called_by_pacemaker; then
+        end_hold "Pacemaker has stopped the resource"
+    fi
     "$1" || return
     if [ "$life_failed" -gt 0 ]; then
         life_failed=$(now)

@@ -14,6 +14,7 @@ import clock
 import full_disk
 import live_faults
 import updates
+from cmhalab.settings import LabError
 from guide import wait_for
 
 _SERVICE = "[c]loudera-stand-in/(server|role).py|/[c]mf-agent$|/[c]m.agent$"
@@ -312,11 +313,49 @@ def _jumps(way, seconds):
     )
 
 
-# --- starts by hand, which the start guard answers -----------------------------------------------
+# --- starts and stops by hand -------------------------------------------------------------------
 
 
 def _restart_by_hand(field, host):
     field.try_on(host, "systemctl", "restart", field.service)
+
+
+def _stop_by_hand(field, host):
+    field.lab.on(host, "systemctl", "stop", field.service)
+
+
+def _start_what_is_held(field, host):
+    """Only the active host has a service to stop, and may start it."""
+    is_running = field.lab.code(host, "systemctl", "is-active", field.service) == 0
+    if is_running or field.active_node() != host:
+        raise LabError(f"Pacemaker has undone the stop by hand on {host}")
+    field.lab.on(host, "systemctl", "start", field.service)
+
+
+def _stop_and_crash(field, host):
+    _stop_by_hand(field, host)
+    field.crash(host)
+
+
+def _stop_and_crash_peer(field, host):
+    _stop_by_hand(field, host)
+    field.crash(field.peer(host))
+
+
+def _stop_in_failover(field, host):
+    _failover(field, host)
+    _stop_by_hand(field, host)
+
+
+def _try_start(field, host):
+    """The start guard refuses it where the service has left."""
+    field.wait_for_actions()
+    field.try_on(host, "systemctl", "start", field.service)
+
+
+def _stopped_by_hand(when, strike, mend=_nothing):
+    name = f"the service is stopped by hand{when}"
+    return Fault(name, strike, mend, holds=True, standby=False, guarded=True)
 
 
 def _begin_starts(field, host):
@@ -462,6 +501,10 @@ FAULTS = (
     _by_hand("during a change", _starts_in_change),
     _by_hand("as the other host crashes", _starts_in_crash_of_peer),
     _by_hand("after the host's crash", _starts_after_crash),
+    _stopped_by_hand("", _stop_by_hand, _start_what_is_held),
+    _stopped_by_hand(", and its host crashes", _stop_and_crash),
+    _stopped_by_hand(", and the other host crashes", _stop_and_crash_peer, _start_what_is_held),
+    _stopped_by_hand(" during a failover", _stop_in_failover, _try_start),
 )
 
 

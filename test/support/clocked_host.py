@@ -38,12 +38,14 @@ def _rendered(formula, role):
 
 
 class Host:
-    """``attributes`` are its private node attributes. ``healer_says`` changes with its healer's words."""
+    """``attributes`` are its private node attributes. ``healer_says`` changes with its healer's words.
+    ``jobs`` and ``properties`` are what systemd lists, and by unit what it shows. ``terminals`` has their lines."""
 
     def __init__(self, pair, name, habits):
         self.pair, self.name, self.habits, self.unit = pair, name, habits, Unit(habits)
         self.folder, self.failed_at = pair.folder / name, -math.inf
         self.attributes, self.healer_says = {}, None
+        self.jobs, self.properties, self.terminals = [], {}, []
         for each in ("etc", "proc", "run/systemd/system", "var/run/cmha-heal"):
             (self.folder / each).mkdir(parents=True)
         text = _rendered(pair.formula, pair.role).replace("/proc/uptime", f"{pair.folder}/uptime")
@@ -72,22 +74,26 @@ class Host:
             **variables,
         }
         pair.action = action
+        code, said = self._run([action], variables, began + TIMEOUTS[pair.role][action])
+        pair.action = None
+        pair.calls.append(Call(self, action, code, began, pair.now, said))
+        return code
+
+    def _run(self, words, variables, deadline):
         with subprocess.Popen(
-            ["sh", self.folder / "agent", action],
+            ["sh", self.folder / "agent", *words],
             env={name: str(value) for name, value in variables.items()},
             **dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE),
             text=True,
         ) as agent:
             try:
-                self._answer(agent, began + TIMEOUTS[pair.role][action])
+                self._answer(agent, deadline)
             except BaseException:
                 agent.kill()
                 raise
             said = agent.stderr.read()
-        pair.action = None
         assert all(each.startswith("ocf-exit-reason:") for each in said.splitlines()), said
-        pair.calls.append(Call(self, action, agent.returncode, began, pair.now, said))
-        return agent.returncode
+        return agent.returncode, said
 
     def _answer(self, agent, deadline):
         for line in agent.stdout:
@@ -117,6 +123,23 @@ class Host:
         if state == "active":
             self.unit.start()
 
+    def systemctl(self, verb):
+        """A person's ``stop``, ``start`` or ``restart``, of which the unit cmha-hold@ tells the agent."""
+        service = f"cloudera-scm-{self.pair.role}"
+        variables = {"PATH": os.environ["PATH"], "OCF_RESOURCE_INSTANCE": "service"}
+        if verb != "start":
+            self.jobs = [f"7 {service}.service {verb} waiting"]
+            self._run(["note-stop", service], variables, math.inf)
+            self.jobs = []
+            self.unit.stop()
+        if verb != "stop":
+            self.unit.start()
+            self._run(["note-start", service], variables, math.inf)
+
+    @property
+    def is_held(self):
+        return (self.folder / "var/run/cmha-hold").exists()
+
 
 class _Tools:
     """Each returns its exit code, and the lines that it prints."""
@@ -138,6 +161,13 @@ class _Tools:
         return 0, str(_EPOCH + self.pair.now)
 
     def systemctl(self, verb, *words):
+        if verb == "list-jobs":
+            return 0, *self.host.jobs
+        if verb == "show" and "--all" in words:
+            state = self.unit.state if words[-1].endswith(self.pair.role) else "active"
+            usual = {"ActiveState": state, "Job": "", "ActiveEnterTimestampMonotonic": 1000}
+            shown = {**usual, **self.host.properties.get(words[-1], {})}
+            return 0, *(f"{name}={value}" for name, value in shown.items())
         if verb == "show":
             return self._show(" ".join(words[:-1]), words[-1])
         if words[-1].endswith("supervisord"):
@@ -170,6 +200,20 @@ class _Tools:
             return 1, f"ExecMainPID={self.unit.pid}"
         return 0, f"ExecMainPID={self.unit.pid}", f"NRestarts={self.unit.restarts}"
 
+    def crm_node(self):
+        return 0, self.host.name
+
+    def crm_mon(self):
+        """The booted tests have the real tool's lines."""
+        managed = "false" if self.pair.is_paused else "true"
+        flags = f'active="true" managed="{managed}" failed="false"'
+        resource = f'<resource id="service" resource_agent="ocf" role="Started" {flags}>'
+        return 0, resource, f'<node name="{self.pair.active.name}"/>'
+
+    def wall(self, *words):
+        self.host.terminals += " ".join(words).split("|")
+        return (0,)
+
     def journalctl(self, *words):
         (seconds,) = (each[len("--since=-") : -1] for each in words if each.startswith("--since"))
         since = self.pair.now - int(seconds)
@@ -191,6 +235,10 @@ class _Tools:
         query = " ".join(words)
         if "cmha-peer-lacked-seconds" in query:
             is_found = self.pair.drawn_to is not None
+        elif "cmha-hold" in query:
+            is_found = self.pair.holds
+        elif "maintenance-mode" in query:
+            is_found = self.pair.is_paused
         elif "node_state" in query:
             hosts = self.pair.usable if "fail-count" in query else self.pair.online
             is_found = bool(set(hosts) - {self.host})
@@ -203,6 +251,8 @@ class _Tools:
     def crm_resource(self, *words):
         if "--cleanup" in words:
             return (self.pair.clean_up(self.pair.host(_value("--node", words))),)
+        if "--locate" in words:
+            return (0, self.pair.active.name) if self.pair.active else (0,)
         seconds = self.pair.failure_timeout
         return (0, f"{seconds}s") if seconds else (_NO_SUCH_OBJECT,)
 

@@ -20,6 +20,9 @@ curl() { played curl "$@"; }
 cibadmin() { played cibadmin "$@"; }
 crm_resource() { played crm_resource "$@"; }
 attrd_updater() { played attrd_updater "${OCF_RESKEY_CRM_meta_on_node:-any}" "$@"; }
+crm_node() { played crm_node; }
+crm_mon() { played crm_mon; }
+wall() { played wall "$(paste -sd '|')"; }
 date() { played date; }
 
 timeout() {
@@ -33,4 +36,5 @@ timeout() {
 
 mv() { # of a note, without the cost of a process
     read -r played_line <"$2" && echo "$played_line" >"$3"
+    case $3 in */cmha-hold/*) rm "$2" ;; esac
 }

@@ -590,6 +590,7 @@ WRONG = [
         "pillar cmha:firewall:backend: should be auto, iptables, nftables,",
     ),
     ("alerts", "of", "pillar cmha:alerts: should be true or false, is 'of'"),
+    ("stop_by_hand", "held", "pillar cmha:stop_by_hand: should be one of hold, restart"),
     ("start_guard", "of", "pillar cmha:start_guard: should be true or false, is 'of'"),
     ("crmsh:install", 2, "pillar cmha:crmsh:install: should be true or false, is 2"),
     ("crmsh:instal", True, "pillar cmha:crmsh:instal: is no known key; did you mean install?"),

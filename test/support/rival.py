@@ -43,6 +43,8 @@ class Story:
         Meanwhile each process on the first host dies at that age.
     cut, away
         The first host has no database; or neither has.
+    stopped
+        A person stops the service by hand, and starts it again on that host.
     """
 
     role: str
@@ -58,6 +60,7 @@ class Story:
     cut: Span = NEVER
     away: Span = NEVER
     healing_sees_database: bool = True
+    stopped: Span = NEVER
 
     def strike(self, *units):
         """Each second. The first unit is that of the first host."""
@@ -86,7 +89,7 @@ def draw(seed):
         needs_database_at=dice.choice([5, start - 10]),
     )
     story = Story(role, dice.random() < 0.5, dice.choice([0, 600]), home, replace(home))
-    for part in (_draw_standby, _draw_trouble, _draw_database):
+    for part in (_draw_standby, _draw_trouble, _draw_database, _draw_stop_by_hand):
         story = replace(story, **part(dice, story))
     return story
 
@@ -131,6 +134,36 @@ def _draw_database(dice, story):
     return {"away": away, "healing_sees_database": dice.random() < 0.5}
 
 
+def _draw_stop_by_hand(dice, _story):
+    if dice.random() < 0.6:
+        return {}
+    return {"stopped": Span(TROUBLE + dice.randrange(-300, HOUR), dice.choice([20, 200, 1200]))}
+
+
+class _Person:
+    """Stops the service and starts it again, on both sites. ``undone``: the seconds in which cmha has run it
+    in between."""
+
+    def __init__(self, span, rival, pair):
+        self._span, self._rival, self._pair = span, rival, pair
+        self._host, self.undone = None, 0
+
+    def act(self):
+        pair, span = self._pair, self._span
+        if span.seconds and pair.now == span.begin:
+            self._rival.stop()
+            # a move that self-healing has ordered goes on
+            if pair.active and pair.active.unit.state == "active" and not pair.drawn_to:
+                self._host = pair.active
+                self._host.systemctl("stop")
+        elif span.seconds and pair.now == span.begin + span.seconds:
+            self._rival.start()
+            if self._host and self._host is pair.active:
+                self._host.systemctl("start")
+        elif self._host and span.has(pair.now):
+            self.undone += any(each.unit.state == "active" for each in pair.hosts)
+
+
 def price(story):
     """Of one failed move and its way back, by docs/outages.md."""
     home, standby = story.home, story.standby
@@ -146,12 +179,13 @@ def price(story):
 
 class Outcome(NamedTuple):
     """``excess``: in the worst hour, for how much longer cmha was without service. ``excused``: the restarts
-    for a hang that would have passed, whose outages aren't in that."""
+    for a hang that would have passed, whose outages aren't in that. ``undone``: see ``_Person``."""
 
     excess: int
     excused: int
     ends_stopped: bool
     pair: ClockedPair
+    undone: int
 
 
 def play(story, formula, folder):
@@ -161,9 +195,11 @@ def play(story, formula, folder):
         pair.second.lose_mount()
     rival, behind, would_pass = Unit(replace(story.home)), [0], set()
     rival.start()
+    person = _Person(story.stopped, rival, pair)
 
     def each_second():
         rival.tick()
+        person.act()
         story.strike(rival)
         story.strike(pair.first.unit, pair.second.unit)
         assert [each.unit.state for each in pair.hosts] != ["active", "active"]
@@ -183,7 +219,7 @@ def play(story, formula, folder):
     for when in excused:
         _excuse(behind, when, story.home.stop + story.home.start)
     ends_stopped = rival.serves and pair.active is None and not pair.usable
-    return Outcome(_worst_hour(behind), len(excused), ends_stopped, pair)
+    return Outcome(_worst_hour(behind), len(excused), ends_stopped, pair, person.undone)
 
 
 def _has_passing_hang(story, unit):

@@ -245,6 +245,7 @@ class _Fence(Pair):
 
     def _refuse_without(self, report, peer):
         self.refuse_if_paused(report)
+        self.refuse_if_stopped_by_hand(report)
         peer_host = self.host_of[peer]
         if peer_host in report["silent"]:
             raise HostError.of(report["silent"][peer_host], lead=_NOT_FENCED)

@@ -6,7 +6,7 @@ import contextlib
 import logging
 
 from _cmha.actions import managed_hosts, recording, role_notes, second_look
-from _cmha.checks import awaited, failed_start, gate, next_start, site_server, standby
+from _cmha.checks import awaited, failed_start, gate, next_start, site_server, standby, stop_by_hand
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -383,9 +383,14 @@ class Pair:
             place = {**self.pair, "site": self.site}
             raise HostError.of(pause_checks.to_finding(place, report["paused"]), lead="refused: ")
 
+    def refuse_if_stopped_by_hand(self, report: dict) -> None:
+        if found := stop_by_hand.find({**self.pair, "site": self.site}, report["service"]):
+            raise HostError.of(*found, lead="refused: ")
+
     def active_node(self, report):
         """For an action that needs Pacemaker to manage the service."""
         self.refuse_if_paused(report)
+        self.refuse_if_stopped_by_hand(report)
         where = report["service"]["nodes"]
         if len(where) != 1:
             raise HostError.of(report["findings"][0], lead="refused: ")

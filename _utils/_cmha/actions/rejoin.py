@@ -161,7 +161,7 @@ class Rejoin(Pair):
 
     def _take_in(self, report, host, start, done):
         name = self.name_of[host]
-        if report["paused"]:  # the service may be stopped on purpose
+        if report["paused"] or "stopped_by_hand" in report["service"]:  # no service to wait for
             self.joining.bring_back(host, name, start, done)
             done += cmha_outlook.outlook(self.health())
             return

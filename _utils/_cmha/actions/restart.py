@@ -8,7 +8,7 @@ from typing import Any
 from _cmha.actions import proof
 from _cmha.actions.pair import in_maintenance
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import next_start
+from _cmha.checks import next_start, stop_by_hand
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.util.findings import ERROR, Finding
@@ -18,6 +18,7 @@ _CURABLE = (
     "service-not-answering",
     "service-dead",
     "service-frozen",
+    stop_by_hand.CODE,
     "roles-missing",
     "host-not-heard",
 )
@@ -47,7 +48,8 @@ class _Restart(Stepwise):
         if report["maintenance"] != "off":
             text = "the cluster is in maintenance mode, in which Pacemaker restarts nothing"
             raise HostError.of(in_maintenance(text, report), lead="refused: ")
-        active = self.active_node(report)
+        stopped = report["service"].get("stopped_by_hand")
+        active = stopped["node"] if stopped else self.active_node(report)
         host = self.host_of[active]
         lead = "refused, nothing was restarted: "
         # it runs elsewhere too, or the cluster can't act

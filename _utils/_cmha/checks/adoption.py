@@ -10,7 +10,7 @@ from functools import partial
 from typing import Any
 
 from _cmha.checks import takeover
-from _cmha.cib import configuration, declaration, document, guard_tag, heal_constraint
+from _cmha.cib import configuration, declaration, document, guard_tag, heal_constraint, hold_tag
 from _cmha.corosync import conf, meaning, nodelist, render
 from _cmha.fencing import devices
 from _cmha.pacemaker import fence_device, values
@@ -146,6 +146,8 @@ def adopt(
         pair["self_heal"] = seconds
     if guard_tag.is_in(survey["cib"]):
         pair["start_guard"] = True
+    if hold_tag.is_in(survey["cib"]):
+        pair["stop_by_hand"] = "hold"
     pillar = {"site": names["site"], "pairs": {name: pair}}
     fit = partial(_fit, pillar, defaults, survey["corosync"], notes)
 
@@ -320,7 +322,8 @@ def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
     if major > 1:
         properties.setdefault("no-quorum-policy", values.quorum_policy(effective))
     found.get("locations", {}).pop(heal_constraint.ID, None)
-    found.get("tags", {}).pop(guard_tag.ID, None)
+    for tag in (guard_tag.ID, hold_tag.ID):
+        found.get("tags", {}).pop(tag, None)
     for name in defaults["pacemaker"]["alerts"]:
         found.get("alerts", {}).pop(name, None)
     return {key: each for key, each in found.items() if each}

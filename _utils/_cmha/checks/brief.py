@@ -87,7 +87,11 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
     if finding.code in _SYMPTOMS:
         return has_cause and not _has_failed(report, hosts, "stop")
     if finding.code in _OUTAGE:
-        return has_cause or _has_failed(report, hosts, "start")
+        return (
+            has_cause
+            or "stopped_by_hand" in report["service"]
+            or _has_failed(report, hosts, "start")
+        )
     if finding.code == "resource-failed" and finding.subject == pair["resource"]:
         return has_cause and not _has_failed(report, hosts, "stop")
     return (finding.code, finding.subject) == ("service-cannot-start", FAILURES)

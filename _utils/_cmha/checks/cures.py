@@ -42,6 +42,7 @@ CHANGE_THE_PAIR = OF_A_LOSS | {
     "service-dead",
     "service-frozen",
     "service-not-answering",
+    "service-stopped-by-hand",
     "started-by-hand",
     "started-by-hand-blocked",
 }

@@ -45,6 +45,8 @@ class Cluster:
         This node has the attribute that draws the service to it.
     failures
         By node, the worst one of the service and of what it can't run without.
+    is_stopped_by_hand
+        Such a stop holds on this node, though Pacemaker has the service started here.
     """
 
     here: str
@@ -58,6 +60,7 @@ class Cluster:
     has_fencing: bool = True
     has_points: bool = False
     failures: Mapping[str, Failure] = field(default_factory=dict)
+    is_stopped_by_hand: bool = False
 
     def has_failed(self, task: str, node: str) -> bool:
         return node in self.failures and self.failures[node].task == task

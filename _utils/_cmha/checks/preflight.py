@@ -20,6 +20,7 @@ from _cmha.checks import (
     standby,
     status_guard,
     status_heal,
+    stop_by_hand,
     takeover,
 )
 from _cmha.checks import preflight_fencing as cmha_fence_checks
@@ -118,6 +119,10 @@ def _unfit_hosts(case):
     refused = {each.code for each in _wrong_servers(case)}
     found = standby.find_for_preflight(case.pair, case.facts)
     return [each for each in found if each.code not in refused]
+
+
+def _stopped_by_hand(case):
+    return stop_by_hand.find_for_preflight(case.pair, case.facts)
 
 
 def _foreign(case):
@@ -661,11 +666,13 @@ _CHECKS = (
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
     _Check("start guard", _NEVER, lambda case: status_guard.advise(case.facts)),
+    _Check("hold", _NEVER, lambda case: stop_by_hand.warn_if_impossible(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
     _Check("upgrades", _NEVER, lambda case: preflight_salt.find_upgrades(case.facts)),
     _Check("layout", _NEVER, lambda case: layout.find_for_preflight(case.pair, case.facts)),
     _Check("database in use", _NEVER, _changed_database),
     _Check("test mode", _ALWAYS, lambda case: preflight_salt.find_test_mode(case.facts, case.test)),
+    _Check("stop by hand", _ALWAYS, _stopped_by_hand),
     _Check("foreign", _ALWAYS, _foreign),
     _Check("takeover", _UNLESS_IGNORED, _accidents),
     _Check("accidents", _ALWAYS, lambda case: takeover.find_accidents(case.facts, takeover.AFTER)),

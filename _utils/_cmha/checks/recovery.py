@@ -36,6 +36,7 @@ class State(Enum):
     PAUSED = auto()
     TWICE = auto()  # and Pacemaker knows only one of the two
     IN_DOUBT = auto()
+    STOPPED_BY_HAND = auto()
     UNFINISHED = auto()  # the first orchestration hasn't added the service
     DATABASE_AT_RISK = auto()  # once Pacemaker goes on, it may start a server of another version
     STOP_FAILED = auto()
@@ -121,7 +122,7 @@ def plan(pair: Situation) -> Plan:
     usable = [each for each in pair.nodes if _may_get_service(pair, each)]
     points = recovery_mounts.choose(pair, usable)
     then = _plan_by_rules(recovery_mounts.foresee(pair, points))
-    if then.state in (State.TWICE, State.IN_DOUBT, State.UNFINISHED):
+    if then.state in (State.TWICE, State.IN_DOUBT, State.STOPPED_BY_HAND, State.UNFINISHED):
         return _plan_by_rules(pair)
     steps = tuple(
         Step(Kind.MOUNT, node, f"mount {', '.join(each)} on {node}", tuple(each))
@@ -446,6 +447,10 @@ def _leave_alone(_pair: Situation) -> Decision:
     return Decision()
 
 
+def _is_stopped_by_hand(pair: Situation) -> bool:
+    return pair.service.stopped_by_hand_on is not None
+
+
 def _is_unfinished(pair: Situation) -> bool:
     is_new = all(each.is_stopped and not each.saved.has_service for each in pair.nodes)
     return pair.service.is_missing or is_new
@@ -708,6 +713,7 @@ RULES = (
     Rule(State.PAUSED, _is_paused, _name_the_pause),
     Rule(State.TWICE, _runs_twice, _stop_second),
     Rule(State.IN_DOUBT, _is_in_doubt, _leave_alone),
+    Rule(State.STOPPED_BY_HAND, _is_stopped_by_hand, _leave_alone),
     Rule(State.UNFINISHED, _is_unfinished, _name_the_orchestration),
     Rule(State.DATABASE_AT_RISK, _is_database_at_risk, _name_the_standby_mode),
     Rule(State.STOP_FAILED, _is_blocked, _unblock),

@@ -78,7 +78,7 @@ def tell(view: View) -> Message:
         reaches=[each for each in heard.misses if each in view.reaches],
         runs_unknown=view.runs_unknown,
     )
-    if not looks.lacking or cluster.active != [cluster.here]:
+    if not looks.lacking or cluster.active != [cluster.here] or cluster.is_stopped_by_hand:
         return message
     seconds = {need: int(looks.age(need)) for need in looks.lacking}
     return replace(message, seconds=seconds, wait=max(int(moves.next_move - view.now), 0))
@@ -276,7 +276,7 @@ def watch_agent(memory: Memory, cluster: Cluster, answers: bool | None) -> bool:
     watch, now = memory.agent, memory.looks.now
     if answers:
         watch.agent_answered = now
-    elif cluster.active != [cluster.here]:
+    elif cluster.active != [cluster.here] or cluster.is_stopped_by_hand:
         watch.agent_answered = 0
     if answers is not False or memory.looks.lacking or not cluster.is_managed:
         watch.agent_excused = now

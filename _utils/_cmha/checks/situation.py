@@ -167,6 +167,8 @@ class Service:
         The agent runs, and none of the roles that it should have.
     is_tried_again
         By healing, after each start that fails.
+    stopped_by_hand_on
+        The node on which such a stop holds.
     """
 
     resource: str
@@ -181,6 +183,7 @@ class Service:
     is_tried_again: bool = False
     is_agent: bool = False
     is_unmanaged: bool = False
+    stopped_by_hand_on: str | None = None
 
 
 @dataclass(frozen=True)
@@ -366,4 +369,5 @@ def _read_service(pair: Outline, report: Report) -> Service:
         is_tried_again=service.get("is_tried_again", False),
         is_agent=pair["role"] == "agent",
         is_unmanaged=service.get("is_unmanaged", False),
+        stopped_by_hand_on=service.get("stopped_by_hand", {}).get("node"),
     )

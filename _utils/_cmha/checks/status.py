@@ -23,6 +23,7 @@ from _cmha.checks import (
     status_heal,
     status_life,
     status_warnings,
+    stop_by_hand,
     takeover,
 )
 from _cmha.checks import host_state as cmha_presence
@@ -87,7 +88,8 @@ def judge(pair, facts, silent, lacks=()):
         ``broken``, those whose server answers with an error; ``slow``, by node the seconds of a slow page;
         ``is_tried_again``, see
         ``status_heal``; ``is_starting``, see ``start_times``; ``is_unmanaged``, if Pacemaker leaves it alone
-        outside maintenance mode; and ``is_missing``, if a cluster runs and has no such resource.
+        outside maintenance mode; ``stopped_by_hand``, the ``node`` and ``since`` of a stop that holds;
+        and ``is_missing``, if a cluster runs and has no such resource.
     ``others``
         What else runs in the cluster, fence devices apart, a list of names.
     ``survival``
@@ -211,6 +213,7 @@ def judge(pair, facts, silent, lacks=()):
         report["service"]["left"] = left
     report["service"].update(cmha_service.of_pages(of_node))
     report["service"].update(_flags_of_resource(cluster, found, report["maintenance"]))
+    report["service"].update(stop_by_hand.of_service(report, of_node))
     if status_heal.is_at_work(facts, report):
         report["service"]["is_tried_again"] = True
         report["survival"] = {}  # no node has the service, so no crash can move it

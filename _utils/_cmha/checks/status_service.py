@@ -8,7 +8,7 @@ import datetime
 import time
 from functools import partial
 
-from _cmha.checks import lines_without_code, start_times, status_life
+from _cmha.checks import lines_without_code, start_times, status_life, stop_by_hand
 from _cmha.cloudera import http_check
 from _cmha.pacemaker import crm_mon
 from _cmha.util import commands as cmha_advice
@@ -77,8 +77,9 @@ def bad(pair, service, found, facts, survival):
         for node, fact in facts.items()
         if node not in where and _is_half_there(fact)
     ]
+    findings += stop_by_hand.find(pair, service)
     for node in where:
-        if node in facts:
+        if node in facts and node != service.get("stopped_by_hand", {}).get("node"):
             instead = survival.get(node, {}).get("takes_over") is not None
             findings += _not_served(pair, node, facts[node], service["since"], found, instead)
     return findings + ([_failed(pair, found, facts)] if found and found["failed"] else [])

@@ -9,11 +9,13 @@ from __future__ import annotations
 from typing import Any
 from xml.etree import ElementTree
 
+from _cmha.cib import tags
+
 ID = "cmha-start-guard"
 
 
 def is_in(xml: str) -> bool:
-    return f'<tag id="{ID}"' in xml
+    return tags.is_in(xml, ID)
 
 
 def find_resource(xml: str) -> str | None:
@@ -24,8 +26,4 @@ def find_resource(xml: str) -> str | None:
 
 def declare(pacemaker: dict[str, Any], resource: str, is_on: bool) -> dict[str, Any]:
     """A pair's checked declaration with the tag, or with its absence."""
-    others = {name: each for name, each in pacemaker.get("tags", {}).items() if name != ID}
-    if is_on:
-        return {**pacemaker, "tags": {**others, ID: {"references": [resource]}}}
-    absent = {**pacemaker["absent"], "tags": [*pacemaker["absent"].get("tags", ()), ID]}
-    return {**pacemaker, "tags": others, "absent": absent}
+    return tags.declare(pacemaker, ID, resource, is_on)

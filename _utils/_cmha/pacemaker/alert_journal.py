@@ -24,7 +24,17 @@ THIS_NODE = "_"  # without a cluster, a host doesn't know its node's name
 
 # These are no events, and are about an earlier time
 _OF_THE_PAST = ("back", "down")
-_KINDS = ("node", "fencing", "resource", "second", "death", "heal", "refusal", *_OF_THE_PAST)
+_KINDS = (
+    "node",
+    "fencing",
+    "resource",
+    "second",
+    "death",
+    "heal",
+    "refusal",
+    "hold",
+    *_OF_THE_PAST,
+)
 _LONGEST_TEXT = 200
 _TIME = (int, float)
 _TOLD_TYPES: tuple[type | tuple[type, ...], ...] = (str, str, str, str, int, str, _TIME, _TIME, int)

@@ -17,8 +17,8 @@ log = logging.getLogger(__name__)
 MOST = 1000  # files that may wait
 LARGEST = 65536  # bytes of an alert
 
-# Pacemaker's, and those of the beacon cmha_watch, of the service cmha-heal and of the start guard
-_KINDS = ("node", "fencing", "resource", "second", "silent", "death", "heal", "refusal")
+# Pacemaker's, and those of the beacon cmha_watch, of the service cmha-heal, of the start guard and of a stop by hand
+_KINDS = ("node", "fencing", "resource", "second", "silent", "death", "heal", "refusal", "hold")
 _CANCELLED = "1"  # the status of a monitor that Pacemaker has ended; it repeats its last result
 
 # What a field of an alert may be. None of it means anything to YAML, to a shell or to a terminal.

@@ -410,6 +410,7 @@ _SETTINGS = {
     "alerts": pillar_values.flag,
     "self_heal": _self_heal,
     "start_guard": pillar_values.flag,
+    "stop_by_hand": pillar_values.one_of("hold", "restart"),
     "platform": pillar_values.platform,
     "start_on_boot": pillar_values.one_of("never", "after_clean_shutdown", "always"),
     "timeouts": dict.fromkeys(("online", "started", "clients", "patch", "reboot"), _SECONDS),

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from _cmha.reports import happenings, tries
+from _cmha.reports import happenings, holds, tries
 from _cmha.reports.happenings import Happening
 from _cmha.reports.records import Action, Alert, Record
 
@@ -70,6 +70,8 @@ def _began_earlier(action: Action, happening: Happening) -> bool:
 def _has_caused(action: Action, happening: Happening, end: float) -> bool:
     """Of a happening during the action. A crash at that time keeps its own entry."""
     absence = happening.absence
+    if happening.by == holds.BY:
+        return False
     if happening.kind == "rejoin" or action.kind == "clean":
         return True
     if absence is None:

@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from _cmha.reports import absences, deaths
+from _cmha.reports import absences, deaths, holds
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
 from _cmha.reports.records import Alert
 from _cmha.util import ages
@@ -81,6 +81,7 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
         Happening(each.time, "refusal", each.text, node=each.node, by="start guard")
         for each in refusals
     ]
+    found += map(_of_hold, holds.find(alerts))
     for death in deaths.find(alerts):
         _add_death(found, death)
     told = {each.absence for each in found}
@@ -97,6 +98,13 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
             cause = f"{absence.node} joined its cluster"
             found.append(Happening(absence.back, "rejoin", cause, absence=absence))
     return found
+
+
+def _of_hold(end: holds.End) -> Happening:
+    alert = end.alert
+    return Happening(
+        alert.time, end.kind, alert.text, away_seconds=end.seconds, node=alert.node, by=holds.BY
+    )
 
 
 def _add_death(found: list[Happening], death: deaths.Death) -> None:

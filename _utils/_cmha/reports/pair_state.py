@@ -21,6 +21,7 @@ _OUTAGES = frozenset(
         "service-frozen",
         "service-in-transition",
         "service-not-answering",
+        "service-stopped-by-hand",
         "service-unmanaged",
     }
 )

@@ -135,7 +135,7 @@ def from_journal(line: str, site: str, pair: dict[str, Any], host: str) -> Alert
     if alert.time > time.time() + _AHEAD_SECONDS:
         raise ValueError("its time is in the future")
     speaks_of = {"node": [peer], **{kind: [teller, peer] for kind in ("fencing", "heal", "down")}}
-    own_kinds = ("resource", "second", "back", "death", "refusal")
+    own_kinds = ("resource", "second", "back", "death", "refusal", "hold")
     speaks_of.update({kind: [teller] for kind in own_kinds})
     is_here = (values.get("site", site), values.get("pair", pair["pair"])) == (site, pair["pair"])
     if not is_here or alert.node not in speaks_of.get(alert.kind, ()):

@@ -56,7 +56,7 @@ def test_starts_have_failed_and_the_cause_is_mended(lab):
     no_retries = Fault("systemctl stop cmha-heal", "systemctl start cmha-heal")
     with during(lab, no_retries, *CMS):
         with during(lab, faults.setting("server", "FAIL_START=yes"), *CMS):
-            lab.on(active_node(lab), "systemctl", "stop", SERVER)
+            lab.on(active_node(lab), "/usr/lib/ocf/resource.d/cm/server", "stop")
             failed = "crm_mon -1f | grep -c fail-count=1000000"
             wait_for(lab, "cms1", f"[ $({failed}) = 2 ]", 400)
         assert "clean up the failures" in recover(lab, "confirm=True")

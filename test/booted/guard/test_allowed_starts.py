@@ -119,7 +119,7 @@ def test_after_failed_starts_on_both_hosts_only_pacemaker_starts(lab):
     is_stopped = f"! crm_resource --quiet --locate --resource {SERVER} | grep -q ."
     lab.salt(CMS, "service.stop", "cmha-heal")  # it would try again
     with moved(lab, active, "/usr/bin/curl"), moved(lab, standby, "/usr/bin/curl"):
-        lab.on(active, "systemctl", "stop", SERVER)
+        lab.on(active, "/usr/lib/ocf/resource.d/cm/server", "stop")
         wait_for(lab, active, is_stopped)
         at_rest(lab, active)
     assert (is_refused(lab, standby), is_refused(lab, active)) == (True, True)

@@ -23,7 +23,7 @@ def lab(ready):
 
 def test_healing_starts_no_second_server_beside_a_persons(lab):
     with settings(lab, CMS, "FAIL_START=yes"):
-        lab.on(active_node(lab), "systemctl", "stop", SERVER)
+        lab.on(active_node(lab), "/usr/lib/ocf/resource.d/cm/server", "stop")
         for host in CMS:
             says(lab, host, "the next try is in", 300)
         # On an idle machine the hosts' tries coincide. This puts cms2's far behind, as load does.

@@ -28,8 +28,10 @@ def test_the_guide_by_hand_gives_the_same_and_is_gone_on_with(lab, orchestrated,
 
     # Deliberate: the alert that feeds the events, and operations with time limits of minutes, where the
     # guide's primitive has none; the one property that the lab's pillar has; and the constraint by which a
-    # new pair with cmha's agent heals, and the tag of the start guard. All else is equal.
-    assert (set(formula.pop("tags")), guide.pop("tags")) == ({"cmha-start-guard"}, {})
+    # new pair with cmha's agent heals, and the tags of the start guard and of a stop by hand. All else is
+    # equal.
+    tags = {"cmha-start-guard", "cmha-hold"} if name == "mgmt" else {"cmha-start-guard"}
+    assert (set(formula.pop("tags")), guide.pop("tags")) == (tags, {})
     assert set(formula.pop("locations")) == ({"cmha-self-heal"} if name == "mgmt" else set())
     assert not guide.pop("locations")
     assert formula["properties"].pop("dc-deadtime") == "2s"

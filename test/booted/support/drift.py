@@ -60,7 +60,7 @@ CHANGES = {
 
 # What only looks, at what another one cares for or Pacemaker does by itself
 LOOKS = {
-    "cmd.run": "follows a change of the start guard's files, which are states of their own",
+    "cmd.run": "follows a change of the files of systemd, which are states of their own",
     "corosync.no_other_cluster": "of a stranger's cluster preflight tells",
     "corosync.packaged_cluster_absent": "the packages' own cluster runs where the pair's doesn't",
     "corosync.authkey": "there is no key in the lab's pillar",

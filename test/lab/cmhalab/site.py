@@ -75,10 +75,9 @@ def make_fit(lab, host):
 def restart(lab, hosts):
     """Pacemaker forgets what has failed, finds the service stopped, and starts it."""
     role = service_of(hosts[0])
-    stop = {
-        "agent": "/usr/lib/ocf/resource.d/cm/agent stop",
-        "server": "systemctl stop cloudera-scm-server",
-    }
+    agent = f"/usr/lib/ocf/resource.d/cm/{role}"
+    # a stop by hand would hold, wherever cmha's resource agent is
+    stop = f"if [ -x {agent} ]; then {agent} stop; else systemctl stop cloudera-scm-{role}; fi"
     for host in hosts:
-        inside.run(lab, host, "sh", "-ec", f"{stop[role]}; systemctl reset-failed")
+        inside.run(lab, host, "sh", "-ec", f"{stop}; systemctl reset-failed")
     inside.run(lab, hosts[0], "crm_resource", "--refresh", "--resource", f"cloudera-scm-{role}")

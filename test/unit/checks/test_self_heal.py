@@ -427,3 +427,12 @@ def test_the_note_of_22c35d7b_opens_whole():
         "by_others": [],
     }
     assert memory.hearing.message.seconds == {DATABASE: 95}
+
+
+def test_a_service_that_is_stopped_by_hand_stays_where_it_is(pair):
+    pair.cluster["is_stopped_by_hand"] = True
+    pair.live(600, a=UNREACHED)
+    assert pair.moves == []
+    pair.cluster["is_stopped_by_hand"] = False
+    pair.live(60, a=UNREACHED)
+    assert len(pair.moves) == 1

@@ -6,6 +6,7 @@ import os
 import shutil
 import sys
 import time
+from dataclasses import replace
 from typing import Any
 
 from _cmha.checks import heal_check, heal_retry, heal_standby, self_heal
@@ -14,6 +15,7 @@ from _cmha.checks.heal_memory import Check, Cluster, Failure, Memory, Moves, Vie
 from _cmha.cib import configuration, dependencies, heal_constraint
 from _cmha.cloudera import (
     heal_note,
+    hold,
     lacks,
     life,
     needs_agent,
@@ -146,6 +148,7 @@ class Healer:
             self._read_cluster()
         if not (cluster := self._cluster):
             return "off", None
+        cluster = replace(cluster, is_stopped_by_hand=hold.find_beginning(HostFiles()) is not None)
         view = self._observe(cluster, heard, is_read)
         move, retry = self_heal.decide(view), heal_retry.decide(view)
         self._move(cluster, move)

@@ -17,7 +17,7 @@ from _cmha.cloudera import database as scm_database
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.host.answers import crm_forecast
-from _cmha.host.cloudera import cmha_page, scm_active, scm_settings
+from _cmha.host.cloudera import cmha_life, cmha_page, scm_active, scm_settings
 from _cmha.host.configuration import formula_map
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__
@@ -130,6 +130,7 @@ def service(seen, resource, service, port, seconds):
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
             **({"is_starting": True} if is_starting else {}),
+            **cmha_life.find_stop_by_hand(),
             "every": every,
             "owner": scm_active.owner(service, started) if port else None,
         },

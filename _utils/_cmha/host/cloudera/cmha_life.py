@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection
 
-from _cmha.cloudera import life, role_deaths, running
+from _cmha.cloudera import hold, life, role_deaths, running
 from _cmha.cloudera.host_files import HostFiles
 from _cmha.host.cloudera import cmha_roles, cmha_served
 from _cmha.util.deadline import try_within
@@ -41,6 +41,12 @@ def seen(role: str, is_running: bool, answers: bool | None) -> Life:
         "has_any_served": record.longest > 0,
         "acquitted": to_epoch(record.acquitted),
     }
+
+
+def find_stop_by_hand() -> dict[str, int]:
+    """The fact ``stopped_by_hand``, while such a stop holds."""
+    since = to_epoch(hold.find_beginning(_HOST) or 0)
+    return {"stopped_by_hand": since} if since else {}
 
 
 def count_deaths_of_roles(since: float) -> dict[str, int]:

@@ -26,7 +26,7 @@ from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.fencing import stop_timeout
-from _cmha.host.configuration import guard_map
+from _cmha.host.configuration import guard_map, hold_map
 from _cmha.host.corosync import cmha_corosync, cmha_packet_filter
 from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.pacemaker import crm
@@ -149,7 +149,7 @@ def _mapping(defaults, platforms, pillar):
         "healer": healer(pair, node, _alert(defaults)["spool"]),
         "log_rule": log_rotation.RULE,
     }
-    return guard_map.with_files(cmha)
+    return hold_map.with_files(guard_map.with_files(cmha))
 
 
 def _crmsh(platform, wanted):
@@ -284,6 +284,7 @@ def _here(defaults, pillar):
     xml = crm.query()
     pair = _with_self_heal({**pair, "agent_is_new": is_new}, xml)
     pair = guard_map.with_setting(pair, xml)
+    pair = hold_map.with_setting(pair, xml)
     pacemaker = stop_timeout.declare(pair["pacemaker"], pair["fencing"]["devices"], xml)
     pair = {**pair, "pacemaker": pacemaker}
     is_before = version_order.is_before

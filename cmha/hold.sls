@@ -1,0 +1,34 @@
+#!jinja|yaml
+# No step of the guide: stop_by_hand. systemd tells the resource agent of each stop, and the CIB says whether it holds.
+{% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% elif cmha.get('hold') %}
+{% for path, source in cmha.hold.unit_files.items() %}
+
+cmha {{ path }}:
+  file.managed:
+    - name: {{ data(path) }}
+    - source: salt://cmha/files/hold/{{ source }}
+    - template: jinja
+    - context: {agent: {{ data(cmha.hold.agent) }} }
+    - user: root
+    - group: root
+    - mode: '0644'
+    - dir_mode: '0755'
+    - makedirs: true
+    - onchanges_in:
+      - cmd: cmha systemd reports a stop by hand
+{% endfor %}
+{% for path in cmha.hold.outdated_files %}
+
+# Its unit is no longer the pair's.
+cmha no {{ path }}:
+  file.absent:
+    - name: {{ data(path) }}
+    - onchanges_in:
+      - cmd: cmha systemd reports a stop by hand
+{% endfor %}
+
+cmha systemd reports a stop by hand:
+  cmd.run:
+    - name: {{ data(cmha.hold.activate) }}
+{% endif %}

@@ -1,0 +1,85 @@
+"""What status, recover, the metrics and the history make of a stop by hand."""
+
+import pytest
+from journals import line, operation
+from masters import PAIR as PAIR_OF_HISTORY
+from situations import ONLINE, STOPPED, pair, told
+from status_reports import NOW, PAIR, view
+
+from _cmha.checks import recovery, status, stop_by_hand
+from _cmha.reports import entries, pair_state, records
+from _cmha.reports.records import Action
+
+SITE_PAIR = {**PAIR, "site": "east"}
+STOP = {"running": False, "text": "", "every": 30, "owner": None, "stopped_by_hand": NOW}
+
+
+def judge(on="cms1", **changes):
+    facts = {
+        "cms1.example.com": view(False, on, service=STOP, **changes),
+        "cms2.example.com": view(on == "cms2", on, **changes),
+    }
+    return status.judge(SITE_PAIR, facts, {})
+
+
+def test_status_is_bad_and_says_since_when_and_what_to_type():
+    report = judge()
+    (finding,) = report["findings"]
+    assert (report["health"], finding.code) == ("bad", stop_by_hand.CODE)
+    assert report["service"]["stopped_by_hand"] == {"node": "cms1", "since": "2026-12-26T19:06:58Z"}
+    assert "19:06:58" in finding.text
+    assert "systemctl start cloudera-scm-server" in finding.advice
+    assert "cmha.restart cms site=east confirm=True" in finding.advice
+
+
+def test_a_management_service_whose_agent_is_stopped_does_not_count_as_serving():
+    report = judge(answers=None)
+    assert not pair_state.is_serving({**report, "findings": [report["findings"][0].to_json()]})
+
+
+@pytest.mark.parametrize(
+    "changes", [{"on": "cms2"}, {"maintenance": {"on": True, "ours": False, "before": None}}]
+)
+def test_a_failover_and_a_pause_take_over_from_the_stop(changes):
+    assert stop_by_hand.CODE not in [each.code for each in judge(**changes)["findings"]]
+
+
+def test_recover_takes_no_step():
+    holder = {**ONLINE, "is_listed_active": True}
+    held = pair(holder, STOPPED, [stop_by_hand.CODE], service={"stopped_by_hand_on": "a"})
+    assert told(recovery.plan(held)) == ""
+    assert told(recovery.plan(pair(holder, STOPPED, ["service-dead"]))) != ""
+
+
+@pytest.mark.parametrize(
+    ("fact", "is_refused"),
+    [({}, True), ({"started": ["cms2"]}, False), ({"paused": {"by": "ann"}}, False)],
+)
+def test_preflight_refuses_while_the_stop_holds(fact, is_refused):
+    facts = {"cms1.example.com": {"stopped_by_hand": NOW, "started": ["cms1"], **fact}}
+    assert bool(list(stop_by_hand.find_for_preflight(SITE_PAIR, facts))) is is_refused
+
+
+def history(*lines, actions=()):
+    alerts = [records.from_journal(each, "east", PAIR_OF_HISTORY, "h1") for each in lines]
+    in_order = sorted([*alerts, *actions], key=lambda each: each.time)
+    found = entries.of_pair("east", "cms", in_order)
+    return [(each["kind"], each["by"], each["away_seconds"]) for each in found]
+
+
+def hold(time, task):
+    return line(time, "hold", "cms1", resource="cm", task=task)
+
+
+def test_the_history_has_both_ends():
+    assert history(hold(100, "stop"), hold(700, "start")) == [
+        ("stop", "systemctl", None),
+        ("start", "systemctl", 600),
+    ]
+
+
+def test_a_restart_is_the_other_end():
+    restart = Action("1", "restart", "ann", 690, "typed", ended=720, ok=True)
+    ended = [hold(700, "end"), operation(701, "cms1", "stop"), operation(710, "cms1", "start")]
+    found = history(hold(100, "stop"), *ended, actions=[restart])
+    assert [each[:2] for each in found] == [("stop", "systemctl"), ("restart", "ann")]
