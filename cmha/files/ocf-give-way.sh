@@ -57,7 +57,7 @@ because_of_deaths() {
     local verb=died
     case $life_events in *"hang-$life_died") verb='hung or died' ;; esac
     if [ "$1" -eq 1 ]; then
-        because "$SERVICE has hung in its start; see /var/log/$SERVICE"
+        because "$SERVICE hung while it was starting; see /var/log/$SERVICE"
     else
         because "$SERVICE has $verb $1 times in a row, soon after each start; see /var/log/$SERVICE"
     fi

@@ -214,7 +214,7 @@ def play(story, formula, folder):
     excused = [
         each.ended
         for each in pair.failures
-        if each.action == "monitor" and each.ended in would_pass and "gives no page" in each.said
+        if each.action == "monitor" and each.ended in would_pass and "HTTP check" in each.said
     ]
     for when in excused:
         _excuse(behind, when, story.home.stop + story.home.start)

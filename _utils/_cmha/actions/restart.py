@@ -46,7 +46,7 @@ class _Restart(Stepwise):
     def restart(self, report: Report) -> str | None:
         self.refuse_if_paused(report)
         if report["maintenance"] != "off":
-            text = "the cluster is in maintenance mode, in which Pacemaker restarts nothing"
+            text = "the cluster is in maintenance mode, so Pacemaker can't restart the service"
             raise HostError.of(in_maintenance(text, report), lead="refused: ")
         stopped = report["service"].get("stopped_by_hand")
         active = stopped["node"] if stopped else self.active_node(report)
@@ -101,7 +101,7 @@ class _Restart(Stepwise):
         if node == active:
             proven.demand(node, is_restarted=True)
             return
-        text = f"{self.resource} didn't come back on {active}, and runs on {node}"
+        text = f"{self.resource} didn't start again on {active}, and now runs on {node}"
         faults = [
             Finding(
                 "restart-failed", ERROR, text, "salt-run cmha.status shows what has failed", host

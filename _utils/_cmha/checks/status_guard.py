@@ -14,8 +14,8 @@ def warn(facts: Mapping[str, Health]) -> Iterator[Finding]:
         guard = each.get("start_guard")
         if guard and guard["is_off"]:
             text = (
-                f"the start guard is off on {host} until the next boot, so anybody can start a second "
-                "service there"
+                f"the start guard is off on {host} until the next boot, so nothing prevents a second "
+                "instance of the service from starting there"
             )
             advice = f"on {host}: /usr/lib/cmha/guard on"
             yield Finding("start-guard-switched-off", WARNING, text, advice, host)
@@ -29,12 +29,13 @@ def advise(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     settings = {host: its for host, each in facts.items() if (its := each.get("start_guard"))}
     if any(its["is_possible"] and its["is_on"] is None for its in settings.values()):
         text = (
-            "a playbook, a package or a person can start the service a second time, on the standby"
+            "the start guard is off, so a playbook, a package or an administrator can start a second "
+            "instance of the service on the standby"
         )
-        advice = "add start_guard: true below cmha in pillar, which restarts nothing; or start_guard: false"
+        advice = "set cmha:start_guard to true in pillar (this restarts nothing), or to false"
         yield Finding("start-guard-off", WARNING, text, advice, path="cmha:start_guard")
     for host, its in settings.items():
         if its["is_on"] and not its["is_possible"]:
-            text = "start_guard needs systemd 219 or later, so nothing refuses a second start"
+            text = "start_guard needs systemd 219 or later, so nothing prevents a second start here"
             advice = "set start_guard: false for this pair"
             yield Finding("start-guard-impossible", WARNING, text, advice).on(host)

@@ -69,12 +69,12 @@ def _find_crash_loops(pair: Pair, facts: Facts) -> Iterator[Finding]:
             f"and last {_last_death(life)}"
         )
         if life["deaths"] == 1:
-            text = f"{pair['resource']} {_last_death(life)} in its start on {name}"
+            text = f"{pair['resource']} {_last_death(life)} while it was starting on {name}"
         advice = f"see {crm_mon.logs(pair['service'])} there, and fix the cause"
         if pair["role"] == "server":
-            advice += ", such as a heap that is too small or a database that refuses"
+            advice += ", such as a heap that is too small or a database that refuses connections"
         if not fact["service"]["running"]:
-            advice += f"; then prove {name}: {commands.on_pair('failover', pair)} drill=True"
+            advice += f"; then test {name}: {commands.on_pair('failover', pair)} drill=True"
         loop = Finding("crash-loop", WARNING, text, advice, node["id"], subject=pair["resource"])
         yield loop.concerning(Concern.START)
 
@@ -100,7 +100,7 @@ def _find_dying_roles(pair: Pair, facts: Facts) -> Iterator[Finding]:
         for role, count in sorted(deaths.items()):
             if count >= LOOP_DEATHS:
                 text = f"the role {role} has died {count} times in a row on {node['name']}"
-                advice = f"see its heap and its log in Cloudera Manager, and {role_deaths.LOG}"
+                advice = f"check the role's heap size and log in Cloudera Manager, and see {role_deaths.LOG}"
                 loop = Finding("role-crash-loop", WARNING, text, advice, node["id"], subject=role)
                 yield loop.concerning(Concern.START)
 
@@ -113,7 +113,7 @@ def warn_of_death(pair: Pair, facts: Facts) -> Iterator[Finding]:
         if life and life["deaths"] == 1 and life["has_served"]:
             text = (
                 f"{pair['resource']} {_last_death(life)} on {node['name']}, and serves again; a second "
-                f"failure within {STEADY_SECONDS // 60} min of service may move it to the standby"
+                f"failure before it has served for {STEADY_SECONDS // 60} min may move it to the standby"
             )
             yield Finding("service-died", WARNING, text, host=node["id"])
 

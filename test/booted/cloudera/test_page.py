@@ -89,7 +89,7 @@ def test_one_that_hangs_fails_over(lab, here):
     # 5 s to the next monitor, 20 s until it gives up, 20 s until the stop kills it, 2 s to start
     assert time.monotonic() - began < 90
     assert active_node(lab) == peer(here)
-    said = f"{SERVER} runs, and gives no page on port 7180"
+    said = f"{SERVER} is running, but fails the HTTP check on port 7180"
     assert failures(lab) == [("monitor", here, said)]
     assert activity.overlaps(lab.active(began)) == []
 

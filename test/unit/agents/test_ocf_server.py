@@ -85,7 +85,7 @@ def test_a_server_that_hangs_is_a_failure(host):
     done = host.run("monitor", seconds=8, interval=30)
     assert done.returncode == GENERIC
     assert done.stderr.startswith(
-        f"ocf-exit-reason:cloudera-scm-server runs, and gives no page on port {host.port}"
+        f"ocf-exit-reason:cloudera-scm-server is running, but fails the HTTP check on port {host.port}"
     )
     assert 2 < done.took < 8  # one request alone isn't enough, and Pacemaker needn't end it
 
