@@ -1,10 +1,10 @@
-# --- a stop by hand. Each agent brings own_units. ---
+# --- a stop by hand. Each agent brings own_units and service_pids. ---
 #
 # The unit cmha-hold@UNIT calls note-stop before systemd stops UNIT, and note-start after each start. While a stop
 # holds, Pacemaker is told that the service runs. So it leaves the service alone, and still acts on the loss of the host.
 
-# A file for each unit that is held, as in _cmha/cloudera/hold.py. Its line: the version of its form, and when the
-# hold began.
+# A file for each unit that is held, as in _cmha/cloudera/hold.py. Its line: the version of its form, when the
+# hold began, and the pid of pacemakerd.
 HOLDS=/var/run/cmha-hold
 # When the last hold ended
 HOLD_ENDED=/var/run/cmha-hold.ended
@@ -19,20 +19,23 @@ PAUSE_COMMAND='{{ pause_command | default('salt-run cmha.pause') | replace("'", 
 note_stop() { # of the unit $1
     local here
     has_stop_job "$1" && own_units | grep -qxF "$1" && ! is_passed_on || return 0
-    here=$(timeout 5 crm_node --name) && is_managed_on "$here" || return 0
-    if ! is_in_cib "//tag[@id='cmha-hold']" cmha-hold || ! begin_hold "$1" "$here"; then
-        # the stop of the supervisor may stop the agent too, and one message is enough
-        if [ "$1" = "$SERVICE" ] || ! has_stop_job "$SERVICE"; then
-            tell_terminals "Pacemaker will start $SERVICE again when its monitor finds the service stopped." \
-                "To keep the service stopped, run this on the Salt master: $PAUSE_COMMAND stop=True confirm=True"
-        fi
+    if ! here=$(timeout 5 crm_node --name) || ! is_managed_on "$here"; then
+        is_paused || warn_of_start "$1" "This stop doesn't hold: Pacemaker may start $SERVICE again, on either host."
+    elif ! is_in_cib "//tag[@id='cmha-hold']" cmha-hold || ! begin_hold "$1" "$here"; then
+        warn_of_start "$1" "Pacemaker will start $SERVICE again when its monitor finds the service stopped."
+    fi
+}
+
+warn_of_start() { # at the stop of the unit $1. That of the supervisor may stop the agent too, and one message is enough.
+    if [ "$1" = "$SERVICE" ] || ! has_stop_job "$SERVICE"; then
+        tell_terminals "$2" "To keep the service stopped, run this on the Salt master: $PAUSE_COMMAND stop=True confirm=True"
     fi
 }
 
 begin_hold() { # of the unit $1, on the node $2
     local is_first=true
     mkdir "$HOLDS" 2>/dev/null || is_first=false
-    write_note "$HOLDS/$1" 1 "$(now)"
+    write_note "$HOLDS/$1" 1 "$(now)" "$(unit_values pacemaker.service MainPID)"
     if [ ! -e "$HOLDS/$1" ]; then
         rmdir "$HOLDS" 2>/dev/null
         return 1
@@ -63,8 +66,9 @@ is_passed_on() {
     is_undisturbed pacemaker.service 0 || return 0
     for unit in $(own_units); do
         began=$(unit_values "$unit" ActiveEnterTimestampMonotonic)
+        [ -n "$began" ] || return 0
         for other in $(unit_values "$unit" 'Requires|Requisite|BindsTo|PartOf|StopPropagatedFrom'); do
-            if ! own_units | grep -qxF "${other%.service}" && ! is_undisturbed "$other" "${began:-0}"; then
+            if ! own_units | grep -qxF "${other%.service}" && ! is_undisturbed "$other" "$began"; then
                 return 0
             fi
         done
@@ -84,9 +88,10 @@ is_undisturbed() { # the unit $1 has no job, and hasn't gone down since the micr
 }
 
 # Of the unit $1, the values of the properties that match $2, but for a job that isn't there. All properties are
-# asked for, since RHEL 7's systemctl fails at one that it doesn't know.
+# asked for, since RHEL 7's systemctl fails at one that it doesn't know. Each release of systemd escapes the \x2d in a
+# mount's name once more, and in its own way.
 unit_values() {
-    timeout 5 systemctl show --all -- "$1" | sed -nE "/^Job=0?\$/d; s/^($2)=(.+)/\\2/p"
+    timeout 5 systemctl show --all -- "$1" | sed -nE "/^Job=0?\$/d; s/^($2)=(.+)/\\2/p" | sed 's/"//g; s/\\\\/\\/g; s/\\x5c/\\/g'
 }
 
 is_managed_on() { # not in a pause or in maintenance, and not while Pacemaker stops or recovers the service
@@ -136,7 +141,7 @@ monitor_unless_held() {
     local since code
     since=$(now)
     end_stale_holds
-    if ! is_held; then
+    if ! is_held && ! is_restarting; then
         "$1"
         code=$?
         if [ "$code" -eq "$OCF_SUCCESS" ] || ! was_held_since "$since"; then
@@ -148,7 +153,7 @@ monitor_unless_held() {
 
 was_held_since() {
     local ended=0
-    is_held && return
+    { is_held || is_restarting; } && return
     { read -r ended <"$HOLD_ENDED"; } 2>/dev/null
     [ "$ended" -ge "$1" ]
 }
@@ -156,22 +161,45 @@ was_held_since() {
 end_stale_holds() { # a start that has left cmha-hold@ out would blind the monitor for good
     local note
     for note in "$HOLDS"/*; do
-        if [ -e "$note" ] && [ "$(unit_values "${note##*/}" 'ActiveState|Job')" = active ]; then
+        if [ -e "$note" ] && was_started_unseen "${note##*/}"; then
             note_start "${note##*/}"
         fi
     done
 }
 
+was_started_unseen() { # the unit $1; or its program past systemd, as by an init script's clean_start
+    local since pid ticks
+    [ "$(unit_values "$1" 'ActiveState|Job')" != active ] || return 0
+    [ "$1" = "$SERVICE" ] && [ -z "$(unit_values "$1" Job)" ] && read -r _ since _ <"$HOLDS/$1" || return
+    for pid in $(service_pids); do
+        ticks=$(began "$pid")
+        [ $((${ticks:-0} / 100)) -le "$since" ] || return 0
+    done
+    return 1
+}
+
 # Status and people are told what runs. Pacemaker's own probe would end the hold with a start.
 is_held_for_probe() {
-    is_called_by_pacemaker && is_held || return
+    is_called_by_pacemaker || return
+    ! is_restarting || return 0
+    is_held || return
     if is_paused; then
         end_hold "the pair was paused"
+    elif has_pacemaker_restarted; then
+        end_hold "the cluster has stopped on this host"
     elif timeout 10 crm_resource --quiet --locate --resource "$RESOURCE" 2>/dev/null |
         grep -qvixF "$OCF_RESKEY_CRM_meta_on_node"; then
         end_hold "the service has failed over"
     fi
     is_held
+}
+
+has_pacemaker_restarted() { # the peer has had the service meanwhile
+    local pid noted=''
+    set -- "$HOLDS"/*
+    read -r _ _ noted <"$1"
+    pid=$(unit_values pacemaker.service MainPID)
+    are_numbers "$pid" "$noted" && [ "$pid" != "$noted" ]
 }
 
 is_paused() { # in any maintenance mode but an orchestration's

@@ -133,6 +133,10 @@ open_start() {
 
 # Stops by the function $1. This end is no death.
 stop_life() {
+    if is_called_by_pacemaker; then
+        end_restart
+        end_hold "Pacemaker has stopped the resource"
+    fi
     read_life
     if ! is_within "$RECOVERY_SECONDS" "$life_failed"; then
         life_failed=0
@@ -143,9 +147,6 @@ stop_life() {
     life_process=none
     write_life
     stop_watching_stops
-    if is_called_by_pacemaker; then
-        end_hold "Pacemaker has stopped the resource"
-    fi
     "$1" || return
     if [ "$life_failed" -gt 0 ]; then
         life_failed=$(now)

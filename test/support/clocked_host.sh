@@ -7,7 +7,7 @@ if [ -z "${IS_CONNECTED:-}" ]; then # trace_ra has bash read this file again
 fi
 
 played() {
-    echo "$*" >&7
+    printf '%s\n' "$*" >&7
     read -r played_code played_output <&6
     [ -z "$played_output" ] || printf '%b\n' "$played_output"
     return "$played_code"

@@ -77,6 +77,7 @@ def _stays_stopped(pair: Pair, report: Report, codes: set[str]) -> bool:
         return True
     if service["nodes"]:
         is_moving = bool(report["leftovers"]) or "service-in-transition" in codes
-        return not is_moving and bool(codes & {"service-dead", "database-owned"})
+        is_gone = bool(codes & {"service-dead", "service-stopped-by-hand", "database-owned"})
+        return is_gone and not is_moving
     # Pacemaker's scheduler says why it starts the server nowhere
     return all(host in report["unable"] for host in members)

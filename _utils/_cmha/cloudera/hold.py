@@ -16,6 +16,6 @@ def find_beginning(host: HostFiles) -> int | None:
     with contextlib.suppress(OSError):
         for note in list(Path(f"{host.root}{NOTES}").iterdir()):
             with contextlib.suppress(OSError, ValueError):
-                version, since = note.read_text().split()
+                version, since, *_ = note.read_text().split()
                 times += [int(since)] if version == "1" else []
     return min(times, default=None)

@@ -4,7 +4,7 @@ Each test leaves its pair serving."""
 
 import healing
 import pytest
-from cms_hosts import JAVA
+from cms_hosts import JAVA, settings
 from day_two import (
     AGENT,
     SERVER,
@@ -75,6 +75,7 @@ def test_a_stop_holds_until_a_start_on_that_host(lab, active):
     assert f"systemctl start {SERVER}" in finding["advice"]
     assert 'cmha_pair_serving{site="lab",pair="cms"} 0' in lab.shown("cmha.metrics")[0]
 
+    assert "server-down" in codes(lab, "mgmt")
     acted(lab, "recover", "pair=cms")
     assert acted(lab, "failover", "cms")[:2] == (1, [HELD])
     assert "was stopped by hand" in orchestrate(lab).printed
@@ -97,6 +98,17 @@ def test_restart_starts_a_service_that_was_stopped_by_hand(lab, active):
     lab.on(active, "systemctl", "stop", SERVER)
     assert is_held(lab, active)
     assert acted(lab, "restart", "cms")[:2] == (0, [])
+    assert (active_node(lab), is_held(lab, active), faults(lab)) == (active, False, [])
+
+
+def test_with_pacemaker_3_restart_restarts_a_running_service_in_its_place(lab, active):
+    with settings(lab, [active], "STOP_DELAY=40"):  # so that a monitor comes meanwhile
+        lab.on(active, "systemctl", "restart", SERVER)
+    served(lab, active)
+    process = show(lab, active, "InvocationID")
+    assert acted(lab, "restart", "cms")[:2] == (0, [])
+    wait_for_monitor(lab, active)
+    assert show(lab, active, "InvocationID") != process
     assert (active_node(lab), is_held(lab, active), faults(lab)) == (active, False, [])
 
 
@@ -152,19 +164,19 @@ def test_no_other_end_holds(lab, active, end):
     wait_for_recovery(lab, active, process)
 
 
-_MOUNT = "mkdir -p /srv/store; systemd-mount --type=tmpfs tmpfs /srv/store"
+_MOUNT = "mkdir -p /srv/cm-store; systemd-mount --type=tmpfs tmpfs /srv/cm-store"
 _FOREIGN = "printf '[Service]\\nExecStart=sleep infinity\\n' >/run/systemd/system/foreign.service"
 # What is set up, the lines for the server's unit, and what a person then types
 DEPENDENCIES = {
     "a mount is stopped": (
         _MOUNT,
-        "RequiresMountsFor=/srv/store",
-        "systemctl stop srv-store.mount",
+        "RequiresMountsFor=/srv/cm-store",
+        "systemctl stop /srv/cm-store",
     ),
     "a mount is gone": (
         _MOUNT,
-        "BindsTo=srv-store.mount\nAfter=srv-store.mount",
-        "umount /srv/store",
+        "BindsTo=srv-cm\\x2dstore.mount\nAfter=srv-cm\\x2dstore.mount",
+        "umount /srv/cm-store",
     ),
     "a foreign unit is stopped": (
         f"{_FOREIGN}; systemctl daemon-reload; systemctl start foreign",

@@ -93,12 +93,28 @@ def test_no_stop_holds_while_pacemaker_is_being_stopped(pair):
     assert not pair.first.is_held
 
 
-def test_no_restart_holds_nor_a_stop_on_the_standby_or_in_a_pause(pair):
+@pytest.mark.parametrize(
+    "shown",
+    [r"a\\x2db.mount", r'"a\\\\x2db.mount"', r"a\\x5cx2db.mount"],
+    ids=["plain", "252", "219"],
+)
+def test_a_mount_with_a_dash_is_known_however_systemd_escapes_it(pair, shown):
+    host, service = pair.first, f"cloudera-scm-{pair.role}"
+    host.properties = {service: {"Requires": shown}, r"a\x2db.mount": {"Job": 8}}
+    host.systemctl("stop")
+    assert not host.is_held
+
+
+def test_no_restart_holds_nor_a_stop_in_a_pause(pair):
     pair.first.systemctl("restart")
-    pair.second.systemctl("stop")
     pair.is_paused = True
     pair.first.systemctl("stop")
-    assert [(host.is_held, host.terminals) for host in pair.hosts] == [(False, [])] * 2
+    assert (pair.first.is_held, pair.first.terminals) == (False, [])
+
+
+def test_a_stop_where_pacemaker_has_no_service_does_not_hold_and_says_so(pair):
+    pair.second.systemctl("stop")
+    assert (pair.second.is_held, len(pair.second.terminals)) == (False, 2)
 
 
 def test_pacemakers_probe_keeps_the_hold_and_status_is_told_the_truth(pair):
@@ -108,13 +124,16 @@ def test_pacemakers_probe_keeps_the_hold_and_status_is_told_the_truth(pair):
     assert pair.first.is_held
 
 
-@pytest.mark.parametrize("meanwhile", ["a pause", "a failover"])
+@pytest.mark.parametrize("meanwhile", ["a pause", "a failover", "a new Pacemaker"])
 def test_a_probe_ends_a_hold_that_is_outdated(pair, meanwhile):
+    pair.first.properties = {"pacemaker.service": {"MainPID": 70}}
     pair.first.systemctl("stop")
     if meanwhile == "a pause":
         pair.is_paused = True
-    else:
+    elif meanwhile == "a failover":
         pair.active = pair.second
+    else:
+        pair.first.properties = {"pacemaker.service": {"MainPID": 71}}
     assert (pair.first.call("monitor", **PROBE), pair.first.is_held) == (7, False)
 
 

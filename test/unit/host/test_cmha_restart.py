@@ -5,7 +5,7 @@ from xml.etree import ElementTree
 import pytest
 from salt.exceptions import CommandExecutionError
 
-from _cmha.cib import last_operation
+from _cmha.cib import configuration, last_operation
 
 DIGESTS = {"op-digest": "aa", "op-restart-digest": "bb"}
 RECORD = """<lrm_resource id="cm">
@@ -27,6 +27,7 @@ def host(load_file, monkeypatch):
         return {"retcode": 0, "stdout": ElementTree.tostring(root, encoding="unicode")}
 
     salt = {"cmha_bounded.run": cibadmin, "crm.node": lambda: "cms2", "crm.settled": lambda: True}
+    salt["crm.version"] = lambda: "2.1.5"
     module = load_file("host/actions/cmha_restart.py", salt=salt, grains={"id": "h2"})
     module.root, module.written = root, written
     return module
@@ -57,3 +58,45 @@ def test_what_does_not_run_here(host):
     with pytest.raises(CommandExecutionError, match="hasn't started other here"):
         host.restart("other")
     assert host.written == []
+
+
+@pytest.fixture
+def newer(host):
+    """Returns what gives the resource an agent, and that agent an exit code."""
+    cibadmin, host.calls = host.__salt__["cmha_bounded.run"], []
+
+    def with_agent(agent, code=0):
+        def run(command, stdin=None, **_):
+            if command[0] == "cibadmin":
+                return cibadmin(command, stdin)
+            host.calls.append(command)
+            return {"retcode": code, "stdout": "", "stderr": "it is still running"}
+
+        declared = {"primitives": {"cm": {"agent": agent}}}
+        xml = configuration.difference(configuration.empty(), declared)["xml"]
+        host.__salt__.update(
+            {"cmha_bounded.run": run, "crm.version": lambda: "3.0.0", "crm.query": lambda: xml}
+        )
+        return host
+
+    return with_agent
+
+
+def test_with_a_newer_pacemaker_the_resource_agent_restarts_its_service(newer):
+    host = newer("ocf:cm:server")
+    assert host.restart("cm") is True
+    assert host.calls == [["/usr/lib/ocf/resource.d/cm/server", "restart-in-place"]]
+    assert host.written == []
+
+
+@pytest.mark.parametrize(
+    ("agent", "code", "said"),
+    [
+        ("systemd:cm", 0, "cmha.pause"),
+        ("ocf:cm:server", 3, "state.apply cmha"),
+        ("ocf:cm:server", 1, "it is still running"),
+    ],
+)
+def test_a_newer_pacemaker_and_no_restart(newer, agent, code, said):
+    with pytest.raises(CommandExecutionError, match=said):
+        newer(agent, code).restart("cm")

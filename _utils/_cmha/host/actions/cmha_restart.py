@@ -2,7 +2,8 @@
 Pacemaker restarts a resource on this host, as it does after a change of its parameters.
 
 Only the CIB's status is touched, once, and Pacemaker does the rest by itself. So nothing is left to clean up
-if this job or this host dies, and the resource can fail over at every moment.
+if this job or this host dies, and the resource can fail over at every moment. A newer Pacemaker undoes that change,
+so there the resource agent restarts its service, see ``cmha/files/ocf-restart.sh``.
 """
 
 from __future__ import annotations
@@ -11,15 +12,22 @@ import time
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.cib import last_operation
+from _cmha.cib import configuration, last_operation
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_scheduler
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli
+from _cmha.util import versions
 
 _PAUSE_SECONDS = 0.5
 # Looks in a row at a cluster that rests, after which it won't act any more
 _PATIENCE = 20
+# It rebuilds the CIB's status when cibadmin has changed that
+_FIRST_THAT_REBUILDS_STATUS = "2.1.7"
+_OWN_AGENTS, _OWN_PROVIDER = "/usr/lib/ocf/resource.d/cm", "ocf:cm:"
+# As the resource agents advise it to Pacemaker
+_STOP_SECONDS = 300
+_UNIMPLEMENTED = 3  # OCF_ERR_UNIMPLEMENTED
 
 
 def effects(resource: str) -> list[dict[str, str]]:
@@ -27,7 +35,10 @@ def effects(resource: str) -> list[dict[str, str]]:
     # crm.query masks secrets, and each resource that has one would look changed
     xml = last_operation.outdate(_cibadmin("--query"), resource, crm.node())
     found: list[dict[str, str]] = crm_scheduler.effects(xml)
-    return found
+    if not _rebuilds_status():
+        return found
+    _find_own_agent(resource)
+    return [each for each in found if each["what"] == resource]
 
 
 def restart(resource: str, timeout: int = 600) -> bool:
@@ -36,6 +47,9 @@ def restart(resource: str, timeout: int = 600) -> bool:
     before = _digests(resource, node)
     if not before:
         raise CommandExecutionError(f"{__grains__['id']}: Pacemaker hasn't started {resource} here")
+    if _rebuilds_status():
+        _restart_in_place(resource, timeout)
+        return True
     outdated = dict.fromkeys(before, last_operation.OUTDATED)
     _record(resource, node, outdated)
     end, rests = time.monotonic() + timeout, 0
@@ -48,6 +62,41 @@ def restart(resource: str, timeout: int = 600) -> bool:
             )
         time.sleep(_PAUSE_SECONDS)
     return True
+
+
+def _rebuilds_status() -> bool:
+    return not versions.is_before(crm.version(), _FIRST_THAT_REBUILDS_STATUS)
+
+
+def _find_own_agent(resource: str) -> tuple[str, dict[str, object]]:
+    """Its path, and the resource's parameters."""
+    primitive = configuration.primitive(crm.query(), resource)
+    if not primitive["agent"].startswith(_OWN_PROVIDER):
+        raise CommandExecutionError(
+            f"{__grains__['id']}: with Pacemaker {crm.version()}, cmha can restart {resource} only if it "
+            f"has cmha's resource agent, not {primitive['agent']}; use salt-run cmha.pause with stop=True, "
+            "and then cmha.resume"
+        )
+    name = primitive["agent"].removeprefix(_OWN_PROVIDER)
+    return f"{_OWN_AGENTS}/{name}", primitive.get("params", {})
+
+
+def _restart_in_place(resource: str, timeout: int) -> None:
+    path, params = _find_own_agent(resource)
+    given = {**params, "CRM_meta_timeout": _STOP_SECONDS * 1000}
+    environment = {f"OCF_RESKEY_{key}": str(value) for key, value in given.items()}
+    command = [path, "restart-in-place"]
+    answer = cmha_bounded.run(command, seconds=_STOP_SECONDS + timeout, env=environment)
+    if answer["retcode"] == _UNIMPLEMENTED:
+        host = __grains__["id"]
+        raise CommandExecutionError(
+            f"{host}: its resource agent is too old to restart {resource}; run salt {host} state.apply cmha"
+        )
+    if answer["retcode"] != 0:
+        raise CommandExecutionError(
+            f"{__grains__['id']}: the restart of {resource} failed: {cli.said(answer)}; Pacemaker recovers "
+            "the service, see salt-run cmha.status"
+        )
 
 
 def _digests(resource: str, node: str) -> dict[str, str]:
