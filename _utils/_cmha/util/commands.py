@@ -62,6 +62,6 @@ def no_pillar(error):
         What Salt has raised.
     """
     return (
-        f"the master gives this host no pillar ({str(error).rstrip('.')}); if that goes on, on the master: "
-        "service salt-master restart"
+        f"the master returned no pillar for this host ({str(error).rstrip('.')}); if the error persists, "
+        "run service salt-master restart on the master"
     )

@@ -35,7 +35,7 @@ def call_all_within(
         try:
             return finders[name]()
         except Exception:
-            log.warning("cmha can't look at %s", name, exc_info=True)
+            log.warning("cmha failed to check %s", name, exc_info=True)
             return None
 
     guarded = {name: partial(find_or_log, name) for name in finders}

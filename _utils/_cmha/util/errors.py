@@ -68,7 +68,7 @@ def _name_invisible(line: str) -> str:
     if not found:
         return ""
     name = unicodedata.name(chr(int(found[0][2:], 16))).lower()
-    return f"; {found[0]} is a {name}: delete it, or type a plain space"
+    return f"; {found[0]} is a {name}: delete it, or replace it with a plain space"
 
 
 def in_pillar(path: str, finding: Finding) -> Finding:
@@ -114,7 +114,7 @@ def matching(pattern: re.Pattern[str], what: str, more: str = "") -> Callable[[o
 
     def rule(value: object, path: str) -> str:
         if not isinstance(value, str) or not pattern.fullmatch(value):
-            raise SiteError(path, f"should be {what}, is {described(value)}{more}")
+            raise SiteError(path, f"is {described(value)}, but must be {what}{more}")
         return value
 
     return rule

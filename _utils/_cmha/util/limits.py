@@ -43,7 +43,8 @@ def excess(data: object, limits: Limits) -> Excess | None:
         number += len(held)
         if number > limits.number:
             return Excess(
-                (), f"has more than {limits.number:,} values, with all that aliases repeat"
+                (),
+                f"has more than {limits.number:,} values, counting those that YAML aliases repeat",
             )
         for key, value in held.items() if isinstance(held, dict) else enumerate(held):
             if isinstance(key, str):
@@ -57,7 +58,7 @@ def excess(data: object, limits: Limits) -> Excess | None:
             elif isinstance(value, (dict, list, tuple)):
                 waiting.append(((*keys, key), value))
     if length > limits.total_length:
-        return Excess((), f"has more than {limits.total_length:,} characters in all")
+        return Excess((), f"has more than {limits.total_length:,} characters in total")
     return None
 
 
@@ -84,7 +85,7 @@ def excess_of_xml(text: str, limits: Limits) -> str | None:
         depth -= 1
 
     def refuse_entity(*_: object) -> None:
-        raise _TooLargeError("declares an entity, which may stand for a text of any size")
+        raise _TooLargeError("declares an entity that could expand to any size")
 
     parser = expat.ParserCreate()
     parser.StartElementHandler, parser.EndElementHandler = enter, leave

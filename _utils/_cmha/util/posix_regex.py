@@ -28,11 +28,13 @@ def as_python(pattern):
 
     def known(match):
         if match[1] not in _CLASSES:
-            raise re.error(f"there is no class [:{match[1]}:]")
+            raise re.error(f"there is no character class [:{match[1]}:]")
         return _CLASSES[match[1]]
 
     for alone in filter(_NAMED.fullmatch, _tokens(pattern)):
-        raise re.error(f"{alone} stands in brackets of its own, [{alone}]")
+        raise re.error(
+            f"the character class {alone} must be inside a bracket expression, as in [{alone}]"
+        )
     return _NAMED.sub(known, pattern)
 
 
@@ -76,10 +78,10 @@ def costly(pattern):
         elif token in ("|", "?") or repeats:
             repetitions += repeats
             if repeats and was_closed:
-                return "repeats a group that has a repetition, or alternatives, in it"
+                return "repeats a group that itself contains a repetition or alternatives"
             groups[-1] = True
     if repetitions > _MOST_REPETITIONS:
-        return f"has {repetitions} repetitions, of at most {_MOST_REPETITIONS}"
+        return f"has {repetitions} repetitions (the limit is {_MOST_REPETITIONS})"
     return None
 
 

@@ -22,9 +22,7 @@ _NOTES = Path("/var/run/cmha-logins")
 _VERSION = 1
 # After each refusal in a row. The first costs no wait: a person may correct its cause, and look again.
 _WAIT_MINUTES = (0, 5, 10, 15)
-_REMARK = (
-    f"(status repeats this login within {_WAIT_MINUTES[-1]} min, and cmha.recover does so at once)"
-)
+_REMARK = f"(status retries this login within {_WAIT_MINUTES[-1]} min; cmha.recover retries it immediately)"
 
 _backs_off = ContextVar("backs_off", default=False)
 

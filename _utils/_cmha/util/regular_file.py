@@ -55,13 +55,13 @@ def open_binary(path: str) -> BinaryIO:
 
 def _check(path: str, place: path_walk.Place, file: os.stat_result) -> None:
     if not stat.S_ISREG(file.st_mode):
-        raise RefusedError(errno.EINVAL, "is no regular file", path)
+        raise RefusedError(errno.EINVAL, "isn't a regular file", path)
     # a hard link has no owner of its own
     linkers = [os.fstat(place.directory).st_uid] if file.st_nlink > 1 else []
     for uid in {*place.strangers, *filter(path_walk.is_stranger, linkers)} - {file.st_uid}:
         may_reach = all(_permits(uid, each, stat.S_IXOTH) for each in place.detour)
         if not (may_reach and _permits(uid, file, stat.S_IROTH)):
-            why = f"is linked by uid {uid} to a file which that user can't read"
+            why = f"is a link, made by uid {uid}, to a file that this user can't read"
             raise RefusedError(errno.EACCES, why, path)
 
 

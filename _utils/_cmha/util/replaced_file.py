@@ -27,7 +27,9 @@ def replaced(path):
     if real != os.path.abspath(path):
         with path_walk.walk(path if os.path.lexists(path) else os.path.dirname(path)) as place:
             if place.strangers:
-                raise OSError(errno.ELOOP, "another user's symlink leads there", path)
+                raise OSError(
+                    errno.ELOOP, "the path contains a symlink that another user owns", path
+                )
             there = os.readlink(f"/proc/self/fd/{place.directory}")
             real = os.path.join(there, os.path.basename(path) if place.name == "." else place.name)
     with tempfile.TemporaryDirectory() as own, private_file.writing(real, 0o600) as new:

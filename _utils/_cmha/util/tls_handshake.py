@@ -58,7 +58,9 @@ def _await_verdict(secured: ssl.SSLSocket) -> None:
         with contextlib.suppress(ssl.SSLWantReadError):
             if secured.recv(1) or _has_ticket(secured):
                 return
-            raise ConnectionAbortedError(0, "the server hangs up after the handshake")
+            raise ConnectionAbortedError(
+                0, "the server closed the connection after the TLS handshake"
+            )
 
 
 def _has_ticket(secured: ssl.SSLSocket) -> bool:

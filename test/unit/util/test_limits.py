@@ -24,7 +24,7 @@ BEYOND = {
     "values": lambda: nested(12, 10),
     "levels deep": lambda: nested(5000),
     "characters,": lambda: "x" * 50_000_000,
-    "characters in all": lambda: ["x" * 90_000] * 1000,
+    "characters in total": lambda: ["x" * 90_000] * 1000,
 }
 
 
@@ -53,7 +53,7 @@ def test_an_answer_beyond_the_limits(pure, what):
     ],
 )
 def test_a_cib_beyond_the_limits(pure, what, made):
-    with pytest.raises(ValueError, match=f"^the CIB .*{what}.*beyond cmha's limits"):
+    with pytest.raises(ValueError, match=f"^the CIB .*{what}.*exceeds cmha's limits"):
         pure("cib.configuration").difference(made(), {})
 
 

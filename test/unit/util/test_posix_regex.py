@@ -32,9 +32,9 @@ def test_what_matches(as_python, pattern, matches, not_):
 @pytest.mark.parametrize(
     ("pattern", "says"),
     [
-        ("[:digit:]", r"\[:digit:\] stands in brackets of its own"),
-        ("[a][:digit:]", r"\[:digit:\] stands in brackets of its own"),
-        ("[[:digits:]]", r"there is no class \[:digits:\]"),
+        ("[:digit:]", r"\[:digit:\] must be inside a bracket expression"),
+        ("[a][:digit:]", r"\[:digit:\] must be inside a bracket expression"),
+        ("[[:digits:]]", r"there is no character class \[:digits:\]"),
     ],
 )
 def test_what_is_none(as_python, pattern, says):

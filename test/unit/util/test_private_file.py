@@ -56,5 +56,5 @@ def test_a_tool_changes_a_file_through_no_link_but_an_administrators(pure, tmp_p
         copy.write(", new")
     assert (file.read_text(), file.stat().st_mode & 0o777) == ("old, new", 0o640)
     os.lchown(link, 7, -1)
-    with pytest.raises(OSError, match="another user's symlink"), replaced(str(link)):
+    with pytest.raises(OSError, match="a symlink that another user owns"), replaced(str(link)):
         pass

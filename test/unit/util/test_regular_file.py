@@ -37,7 +37,7 @@ def test_a_file_is_read_whole_or_not_at_all_and_a_log_from_its_end(file):
 @pytest.mark.parametrize("make", [os.mkfifo, os.mkdir, lambda path: os.symlink(os.devnull, path)])
 def test_only_a_regular_file_is_read(tmp_path, make):
     make(tmp_path / "odd")
-    with pytest.raises(regular_file.RefusedError, match="no regular file"):
+    with pytest.raises(regular_file.RefusedError, match="isn't a regular file"):
         regular_file.read(str(tmp_path / "odd"))
 
 
@@ -71,7 +71,7 @@ def test_no_link_of_a_users_shows_a_file_of_roots(tmp_path, file, way):
     (tmp_path / "home").mkdir()
     os.chown(tmp_path / "home", NOBODY.pw_uid, -1)
     os.link(file, tmp_path / "home" / "hard")
-    with pytest.raises(regular_file.RefusedError, match="that user can't read"):
+    with pytest.raises(regular_file.RefusedError, match="this user can't read"):
         regular_file.read(str(tmp_path / way))
 
 
@@ -79,5 +79,5 @@ def test_no_link_of_a_users_shows_a_file_of_roots(tmp_path, file, way):
 def test_nor_one_that_only_its_directory_hides(tmp_path, file):
     file.chmod(0o644)
     file.parent.chmod(0o700)
-    with pytest.raises(regular_file.RefusedError, match="that user can't read"):
+    with pytest.raises(regular_file.RefusedError, match="this user can't read"):
         regular_file.read(link(tmp_path / "link", file))
