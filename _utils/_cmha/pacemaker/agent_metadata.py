@@ -82,7 +82,7 @@ def wrong_action(agent, known, name, value):
     """
     if not _ACTION.fullmatch(name) or value is None or not known or value in known:
         return None
-    return f"{agent} has no action {value}; it has {', '.join(known)}"
+    return f"{agent} has no action {value}; its actions are {', '.join(known)}"
 
 
 def faults(agent, known, params, names=None):
@@ -115,7 +115,10 @@ def faults(agent, known, params, names=None):
         newer = newer_of.get(name)
         if newer in given and str(given[newer]) != str(given.get(name)):
             found.append(
-                (said, f"is an older name of {newer}, which has another value; leave it out")
+                (
+                    said,
+                    f"is an older name for {newer}, which is set to a different value; remove this parameter",
+                )
             )
         elif name not in known:
             of_fencer = pacemaker_table.FENCING if standard == "stonith" else ()
@@ -123,12 +126,14 @@ def faults(agent, known, params, names=None):
             hint = f"; did you mean {near}?" if near else ""
             found.append((said, f"{agent} has no such parameter{hint}"))
         elif not _fits(standard, known[name]["type"], given.get(name)):
-            found.append((said, f"{agent} takes it for {_KINDS[known[name]['type']]}"))
+            found.append((said, f"the agent {agent} expects {_KINDS[known[name]['type']]}"))
     if names is None:
         missing = [name for name, each in known.items() if _is_missing(name, each, given)]
         by_fencer = _GIVEN.get(standard, set())
         found += [
-            (name, f"is missing: {agent} needs it") for name in missing if name not in by_fencer
+            (name, f"is missing, but {agent} requires it")
+            for name in missing
+            if name not in by_fencer
         ]
     return found
 

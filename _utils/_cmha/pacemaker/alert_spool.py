@@ -49,7 +49,7 @@ def read(path: str) -> dict[str, str]:
     try:
         about = os.fstat(file)
         if not stat.S_ISREG(about.st_mode) or about.st_nlink != 1 or about.st_size > LARGEST:
-            raise ValueError("no file of the alert agent's")
+            raise ValueError("the file wasn't written by the alert agent")
         lines = os.read(file, LARGEST).decode("utf-8").split("\n")
     finally:
         os.close(file)
@@ -68,7 +68,7 @@ def leave(spool: str, **fields: object) -> None:
     hidden = os.path.join(spool, f".{name}")
     try:
         if len(os.listdir(spool)) > MOST:
-            raise OSError("too many alerts wait there")
+            raise OSError("too many alerts are waiting in the spool directory")
         # the directory is another user's: nothing that is there is written to
         file = os.open(hidden, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o640)
         with os.fdopen(file, "w") as alert:
@@ -77,7 +77,7 @@ def leave(spool: str, **fields: object) -> None:
             )
         os.rename(hidden, os.path.join(spool, name))
     except OSError as error:
-        log.error("the alert that %s is dropped: %s", fields["desc"], error)
+        log.error('dropped the alert "%s": %s', fields["desc"], error)
 
 
 def is_news(alert: dict[str, str]) -> bool:

@@ -58,14 +58,15 @@ def how_to_start(host):
         Minion id.
     """
     return (
-        f"at the master: salt-run cmha.rejoin node={host} says why, and with confirm=True starts it"
+        f"on the master, run salt-run cmha.rejoin node={host} to see why, and add confirm=True to start the "
+        "cluster"
     )
 
 
 # When nothing runs unseen that would be started a second time
 ALL_IS_SEEN = (
-    "crm_mon -1 shows both nodes online, or the one that is missing has no power and won't get it back "
-    "soon"
+    "crm_mon -1 shows both nodes online, or the missing node is "
+    "powered off and will stay off for now"
 )
 
 
@@ -76,7 +77,10 @@ def by_hand_out_of_maintenance(resume="salt-run cmha.resume PAIR"):
     resume
         That command, for the pair.
     """
-    return f"By hand, only when {ALL_IS_SEEN}: {resume} force=True confirm=True"
+    return (
+        f"To end maintenance mode manually, first check that {ALL_IS_SEEN}; then run {resume} force=True "
+        "confirm=True"
+    )
 
 
 def on_a_file():

@@ -56,7 +56,7 @@ def status(xml):
         raise UnreadableError("", f"crm_mon's output is not well-formed XML: {error}") from None
     # as Pacemaker 2.1 answers while it starts its daemons
     if len(root) and all(each.tag in ("pacemakerd", "status") for each in root):
-        raise UnreadableError("", "crm_mon's output has no status of the cluster")
+        raise UnreadableError("", "crm_mon's output contains no cluster status")
     dc = _attributes(root.find("summary/current_dc"))
     options = _attributes(root.find("summary/cluster_options"))
     return {
@@ -146,7 +146,10 @@ def how_to_mend(each: dict) -> str:
     """The advice for one of ``status``' failures. After a cleanup, Pacemaker may start it elsewhere."""
     resource = str(each["resource"])
     first = f"make sure that {resource} is stopped" if each["task"] == "stop" else "fix the cause"
-    return f"see {logs(resource)} there, {first}, then run crm_resource --cleanup --resource {resource}"
+    return (
+        f"see {logs(resource)} on that host, {first}, then run "
+        f"crm_resource --cleanup --resource {resource}"
+    )
 
 
 def _attributes(element):

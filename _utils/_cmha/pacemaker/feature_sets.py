@@ -57,8 +57,9 @@ def apart(found):
     for host, other in itertools.permutations(found, 2):
         if not may_join(found[host]["feature_set"], found[other]["feature_set"]):
             return (
-                f"{host} has Pacemaker {found[host]['version']}, {other} has {found[other]['version']}, and "
-                f"may keep {host} out of the cluster: upgrade Pacemaker on {host} first, then start both"
+                f"{host} has Pacemaker {found[host]['version']}, and {other} has the newer "
+                f"{found[other]['version']}, which may keep {host} from joining the cluster; upgrade "
+                f"Pacemaker on {host} first, then start the cluster on both hosts"
             )
     return None
 
@@ -69,15 +70,15 @@ def _comes_not_back(host, other, found, is_in):
         return Finding(
             "pacemaker-too-old-to-join",
             WARNING,
-            f"{host} has Pacemaker {own}, {other} has {needed}: when {host} leaves the cluster (a crash, a "
-            "stop, a reboot), it can't come back before its Pacemaker is upgraded",
+            f"{host} has Pacemaker {own}, and {other} has {needed}: if {host} leaves the cluster (after a "
+            "crash, stop or reboot), it can't rejoin until its Pacemaker is upgraded",
             f"upgrade {host} next",
             host,
         )
     return Finding(
         "pacemaker-too-old-to-join",
         WARNING,
-        f"{host} has Pacemaker {own}, and can't come back to {other}, which has {needed}",
-        f"upgrade Pacemaker on {host}, then salt-run cmha.rejoin node={host}",
+        f"{host} has Pacemaker {own}, which is too old to rejoin {other} with Pacemaker {needed}",
+        f"upgrade Pacemaker on {host}, then run salt-run cmha.rejoin node={host}",
         host,
     )

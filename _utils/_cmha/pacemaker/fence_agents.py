@@ -331,7 +331,7 @@ def answer(said, params, secrets=()):
     lines = [line.strip() for line in said.splitlines() if line.strip()]
     lines = [line for line in lines if not line.endswith(_USAGE_HINT)]
     errors = [error for line in lines if (error := line.partition("ERROR: ")[2])]
-    last = (errors or lines or ["it says nothing"])[-1]
+    last = (errors or lines or ["the command printed no message"])[-1]
     secret = {
         str(value) for name, value in params.items() if cib_values.masked(value, name) != value
     }

@@ -57,7 +57,7 @@ def check(declared, path, earlier=()):
     path
         Where the sections stand, as a prefix for messages.
     """
-    hint = f"; {ALLOW} lets it pass"
+    hint = f" (to skip this check, add the name to {ALLOW})"
     found = (InvalidCib(at(path, key), why + hint) for key, why in faults(declared))
     refuse_all([*earlier, *found])
 
@@ -128,7 +128,10 @@ def unknown_to(version, word):
     """
     if any(_is_in(version, *span) for span in KNOWN[word]):
         return None
-    return f"Pacemaker {version} doesn't know {word}, which exists {', '.join(map(_span, KNOWN[word]))}"
+    return (
+        f"Pacemaker {version} doesn't support {word}, which is available "
+        f"{', '.join(map(_span, KNOWN[word]))}"
+    )
 
 
 def _is_in(version, first, last):
@@ -148,8 +151,8 @@ def _all_faults(declared, judge=None):
     bundled = [each.get("primitive") for each in (declared.get("bundles") or {}).values()]
     for section, words, what in (
         ("properties", PROPERTIES, "property"),
-        ("rsc_defaults", CLONE_META, "meta attribute of a resource"),
-        ("op_defaults", OPERATION, "option of an operation"),
+        ("rsc_defaults", CLONE_META, "resource meta attribute"),
+        ("op_defaults", OPERATION, "operation option"),
     ):
         checked_by = words, what, judge
         yield from _in_values(section, declared.get(section), *checked_by)
@@ -165,7 +168,7 @@ def _all_faults(declared, judge=None):
         for identifier, each in (declared.get(section) or {}).items():
             place = at(section, identifier)
             known = CLONE_META if section == "primitives" and identifier in bundled else words
-            checked_by = known, f"meta attribute of a {what}", judge
+            checked_by = known, f"{what} meta attribute", judge
             yield from _in_values(at(place, "meta"), each.get("meta"), *checked_by)
             yield from _in_sets(at(place, "meta_sets"), each.get("meta_sets"), *checked_by)
             yield from _in_operations(at(place, "operations"), each.get("operations"), judge)
@@ -178,7 +181,7 @@ def _all_faults(declared, judge=None):
                     if OF_THE_FENCER.match(name)
                 }
                 yield from _in_values(
-                    at(place, "params"), own, FENCING, "parameter of a fence device", judge
+                    at(place, "params"), own, FENCING, "fence device parameter", judge
                 )
             yield from _in_values(at(place, "utilization"), each.get("utilization"), *_NUMBERS)
             yield from _in_sets(
@@ -202,12 +205,12 @@ def _all_faults(declared, judge=None):
 def _of_nodes(path, values):
     for name, value in values.items() if isinstance(values, dict) else ():
         if name in OF_A_NODE and value is not None and not _is_boolean(value):
-            yield path, name, f"should be {BOOLEAN}, is {value!r}"
+            yield path, name, f"is {value!r}, but must be {BOOLEAN}"
         if HEALTH.match(name) and value not in COLOURS and not _is_score(value):
             yield (
                 path,
                 name,
-                f"should be {cib_values.alternatives(COLOURS)}, or a score, is {value!r}",
+                f"is {value!r}, but must be {cib_values.alternatives(COLOURS)}, or a score",
             )
 
 
@@ -221,7 +224,10 @@ def _without_score(colocation):
     ]
     if all(re.fullmatch("[+-]?0*", each) for each in scores):
         said = "is 0" if scores else "is missing"
-        return f"{said}, and Pacemaker ignores the colocation then; INFINITY keeps them together"
+        return (
+            f"{said}, so Pacemaker would ignore the colocation; set INFINITY "
+            "to keep the resources together"
+        )
     return None
 
 
@@ -229,7 +235,7 @@ def _of_utilization(_name, value, *_):
     """What is needed, and what there is, are whole numbers; Pacemaker takes other text for 0, or 4G for 4."""
     if value is None or _KINDS[INTEGER](value):
         return None
-    return f"should be {INTEGER}, is {value!r}"
+    return f"is {value!r}, but must be {INTEGER}"
 
 
 # Names are an administrator's
@@ -257,7 +263,7 @@ def _in_parameters(path, params, fences):
             yield (
                 path,
                 name,
-                f"is {value!r}; write '{meant}', in quotes, which YAML leaves as it is",
+                f"is {value!r}, because YAML reads on and off as booleans; write '{meant}' in quotes",
             )
         elif (_CUTS.fullmatch(name) or (fences and name == "action")) and str(
             value
@@ -265,14 +271,15 @@ def _in_parameters(path, params, fences):
             yield (
                 path,
                 name,
-                f"is {value!r}, which cuts no power, and counts as fencing all the same",
+                f"is {value!r}, which doesn't cut the power, but Pacemaker would still count the host as "
+                "fenced",
             )
 
 
 def _in_operations(path, operations, judge):
     for name, said in (operations or {}).items():
         if name not in ACTIONS:
-            yield path, name, f"is no action that Pacemaker has{_nearest(name, ACTIONS)}"
+            yield path, name, f"unknown action{_nearest(name, ACTIONS)}"
         several = said if isinstance(said, list) else [said]
         yield path, name, _run_by_nobody(several)
         for operation in several:
@@ -286,8 +293,8 @@ def _in_operation(path, operation, judge):
         elif not isinstance(value, dict):
             # a parameter may have any name but one that is meant to be an attribute's
             near = _nearest(key, list(OPERATION), 0.8)
-            yield path, key, near and f"is no attribute of an operation{near}"
-    checked_by = OPERATION, "option of an operation", judge
+            yield path, key, near and f"unknown operation attribute{near}"
+    checked_by = OPERATION, "operation option", judge
     yield from _in_values(at(path, "meta"), operation.get("meta"), *checked_by)
     yield from _in_sets(at(path, "meta_sets"), operation.get("meta_sets"), *checked_by)
 
@@ -296,7 +303,10 @@ def _run_by_nobody(operations):
     """Of those that recur, Pacemaker looks at the interval alone (``is_op_dup`` of its scheduler)."""
     intervals = [cib_values.operation_identity(each)[0] for each in operations]
     if any(each and intervals.count(each) > 1 for each in intervals):
-        return "two of one interval, and Pacemaker runs neither, whatever their roles"
+        return (
+            "has two operations with the same interval, so Pacemaker runs neither, even if their roles "
+            "differ"
+        )
     return None
 
 
@@ -335,15 +345,15 @@ def _unknown(name, words, what):
         return None
     place = next((place for known, place in _PLACES if name in known and known is not words), None)
     if place and words in (PROPERTIES, CLONE_META, OPERATION):
-        return f"is no {what}; it belongs under {place}"
-    return f"is no {what} that Pacemaker knows{_nearest(name, list(words))}"
+        return f"is not a valid {what}; it belongs under {place}"
+    return f"unknown {what}{_nearest(name, list(words))}"
 
 
 def _fault(name, value, words, what):
     if name not in words:
         return _unknown(name, words, what)
     if words is PROPERTIES and name in WRITTEN_BY_ITSELF:
-        return "is what Pacemaker writes itself; leave it out"
+        return "is set by Pacemaker itself; remove this property"
     kind = words[name]
     if isinstance(kind, tuple):
         same = {cib_values.role(word): word for word in kind}
@@ -351,11 +361,11 @@ def _fault(name, value, words, what):
             return None
         read = value == "false" and "off" in kind
         hint = "; write 'off', in quotes" if read else _nearest(value, kind)
-        return f"should be {cib_values.alternatives(kind)}, is {value!r}{hint}"
+        return f"is {value!r}, but must be {cib_values.alternatives(kind)}{hint}"
     if _KINDS[kind](value) or value == "#default":
         return None
     fraction = kind in (DURATION, TIMEOUT, SPAN) and _FRACTION.search(value)
-    return f"should be {kind}, is {value!r}{'; Pacemaker drops the fraction' if fraction else ''}"
+    return f"is {value!r}, but must be {kind}{'; Pacemaker drops the fraction' if fraction else ''}"
 
 
 def _is_boolean(value):

@@ -115,7 +115,7 @@ def kind(value):
         tuple: "a list",
         bool: "a boolean",
         str: "text",
-        type(None): "nothing",
+        type(None): "empty",
     }
     return next((word for type_, word in kinds.items() if isinstance(value, type_)), "a number")
 
@@ -128,7 +128,7 @@ def mapping(value, path):
 def some_mapping(value, path):
     """The value, a mapping; nothing is none."""
     if not isinstance(value, dict):
-        raise InvalidCib(path, f"a mapping is wanted, not {kind(value)}")
+        raise InvalidCib(path, f"is {kind(value)}, but must be a mapping")
     return value
 
 
@@ -137,7 +137,7 @@ def listed(value, path):
     if value is None:
         return []
     if not isinstance(value, (list, tuple)):
-        raise InvalidCib(path, f"a list is wanted, not {kind(value)}")
+        raise InvalidCib(path, f"is {kind(value)}, but must be a list")
     return value
 
 
@@ -148,9 +148,9 @@ def known_keys(value, known, path, word, elsewhere=None):
             meant = _SYNONYMS.get(str(key))
             near = meant if meant in known else nearest(key, known)
             place = elsewhere and elsewhere(key)
-            hint = f"did you mean {near}?" if near else f"known are {', '.join(known)}"
+            hint = f"did you mean {near}?" if near else f"the valid names are {', '.join(known)}"
             hint = f"it belongs under {place}" if place else hint
-            raise InvalidCib(at(path, key), f"unknown {word}, {hint}")
+            raise InvalidCib(at(path, key), f"unknown {word}; {hint}")
 
 
 # What crmsh, pcs and the CIB itself call a key that has another name here
@@ -173,19 +173,19 @@ def alternatives(words):
 
 def identifier(value, path):
     """The value, an id."""
-    rule = "begin with a letter or underscore; then letters, digits, underscore, dot and hyphen"
+    rule = "begin with a letter or underscore, and use only letters, digits, underscores, dots and hyphens"
     return _matching(_ID, value, path, "an id", rule)
 
 
 def reference(value, path):
     """The value, what refers to an id that may be a name too."""
-    rule = "letters, digits, underscore, dot, colon and hyphen"
+    rule = "use only letters, digits, underscores, dots, colons and hyphens"
     return _matching(_REFERENCE, value, path, "an id", rule)
 
 
 def name(value, path):
     """The value, the name of an option."""
-    rule = "letters, digits, underscore, dot, colon, # and hyphen"
+    rule = "use only letters, digits, underscores, dots, colons, hyphens and #"
     return _matching(_NAME, value, path, "a name", rule)
 
 
@@ -217,15 +217,19 @@ def agent(value, path):
         "or @TEMPLATE"
     )
     if str(value).startswith("ocf:stonith:"):
-        raise InvalidCib(path, f"{value!r} fences nobody; write {value.removeprefix('ocf:')}")
+        raise InvalidCib(
+            path, f"{value!r} is not a fence agent; write {value.removeprefix('ocf:')}"
+        )
     return _matching(_AGENT, value, path, "a resource agent", rule)
 
 
 def _matching(pattern, value, path, word, rule):
     if not isinstance(value, str):
-        raise InvalidCib(path, f"{word} is text, not {kind(value)} ({value!r}): quote it")
+        raise InvalidCib(
+            path, f"is {kind(value)} ({value!r}), but {word} must be text; write it in quotes"
+        )
     if not pattern.fullmatch(value):
-        raise InvalidCib(path, f"{value!r} is not {word}: {rule}")
+        raise InvalidCib(path, f"{value!r} is not {word}; {rule}")
     return value
 
 
@@ -236,15 +240,15 @@ def text(value, path):
     if isinstance(value, float) and math.isinf(value):
         return "INFINITY" if value > 0 else "-INFINITY"
     if isinstance(value, float) and math.isnan(value):
-        raise InvalidCib(path, "not a number")
+        raise InvalidCib(path, "is NaN (not a number), which Pacemaker can't read")
     if isinstance(value, (int, float)):
         if abs(value) >= _BEYOND:  # nor would Python spell it
-            raise InvalidCib(path, "is a number beyond everything that Pacemaker reads")
+            raise InvalidCib(path, "is a number too large for Pacemaker")
         return str(value)
     if not isinstance(value, str):
-        raise InvalidCib(path, f"one value is wanted, not {kind(value)}")
+        raise InvalidCib(path, f"is {kind(value)}, but must be a single value")
     if _NOT_IN_XML.search(value):
-        raise InvalidCib(path, "the value holds a control character, which XML can't carry")
+        raise InvalidCib(path, "contains a control character, which XML doesn't allow")
     return value
 
 
@@ -257,7 +261,7 @@ def one_of(*words):
         if found is None:
             near = nearest(said, words)
             hint = f"; did you mean {near}?" if near else ""
-            raise InvalidCib(path, f"should be one of {', '.join(words)}, is {said!r}{hint}")
+            raise InvalidCib(path, f"is {said!r}, but must be one of {', '.join(words)}{hint}")
         return found
 
     return check
@@ -267,7 +271,7 @@ def boolean(value, path):
     """A truth value, as Pacemaker spells it."""
     meant = _boolean(text(value, path))
     if not isinstance(meant, bool):
-        raise InvalidCib(path, f"should be true or false, is {value!r}")
+        raise InvalidCib(path, f"is {value!r}, but must be true or false")
     return "true" if meant else "false"
 
 
@@ -275,7 +279,7 @@ def score(value, path):
     """A score: a number, INFINITY or -INFINITY."""
     said = text(value, path)
     if not isinstance(_score(said), int):
-        raise InvalidCib(path, f"should be a number, INFINITY or -INFINITY, is {said!r}")
+        raise InvalidCib(path, f"is {said!r}, but must be a number, INFINITY or -INFINITY")
     return said
 
 
@@ -283,7 +287,7 @@ def number(value, path):
     """A whole number, not negative."""
     said = text(value, path)
     if not (said.isascii() and said.isdecimal()):
-        raise InvalidCib(path, f"should be a whole number, is {said!r}")
+        raise InvalidCib(path, f"is {said!r}, but must be a whole number")
     return said
 
 

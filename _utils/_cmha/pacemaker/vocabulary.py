@@ -9,11 +9,11 @@ each version, and their sources for what these leave out; "Pacemaker Explained".
 
 import re
 
-BOOLEAN, DURATION, INTEGER = "true or false", "a duration, as 60s or 5min", "a whole number"
-TIMEOUT = "a duration, as 10s, or -1"
-SPAN = "a duration, as 60s or 5min, and not of ISO 8601"
-THRESHOLD, POSITIVE = "a number from 0 on, or INFINITY", "a number from 1 on"
-SCORE, PERCENTAGE, TEXT = "a number, INFINITY or -INFINITY", "a percentage, as 80%", "text"
+BOOLEAN, DURATION, INTEGER = "true or false", "a duration, such as 60s or 5min", "a whole number"
+TIMEOUT = "-1 or a duration, such as 10s"
+SPAN = "a duration, such as 60s or 5min (not in ISO 8601 format)"
+THRESHOLD, POSITIVE = "a number of 0 or more, or INFINITY", "a number of 1 or more"
+SCORE, PERCENTAGE, TEXT = "a number, INFINITY or -INFINITY", "a percentage, such as 80%", "text"
 
 
 def _of(kind, names):

@@ -211,5 +211,5 @@ def test_the_first_answer_of_pacemaker_2_1_is_no_status(pure):
       <pacemakerd sys_from="pacemakerd" state="running"/>
       <status code="0" message="OK"><errors><error>Could not connect to the CIB</error></errors></status>
     </pacemaker-result>"""
-    with pytest.raises(ValueError, match="no status"):
+    with pytest.raises(ValueError, match="no cluster status"):
         pure("pacemaker.crm_mon").status(printed)

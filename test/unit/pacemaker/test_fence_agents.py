@@ -135,7 +135,7 @@ def test_a_plug_that_pillar_has(agents):
             "Failed: no such plug",
         ),
         (f"ERROR: {PASSWORD} isn't it, nor word2", "**** isn't it, nor ****"),
-        ("", "it says nothing"),
+        ("", "the command printed no message"),
     ],
 )
 def test_what_an_agent_says(agents, said, line):

@@ -23,7 +23,7 @@ def operation(name="monitor", **options):
 WRONG = [
     (
         operation(meta_sets={"s": {"score": 1, "values": {"timout": 1}}}),
-        "monitor:meta_sets:s:values:timout: is no",
+        "monitor:meta_sets:s:values:timout: unknown operation option",
         "timeout?",
     ),
     (
@@ -32,87 +32,87 @@ WRONG = [
                 "a": {"path": "/x", "recipients": {"r": {"value": "x", "meta": {"timeot": 1}}}}
             }
         },
-        "alerts:a:recipients:r:meta:timeot: is no",
+        "alerts:a:recipients:r:meta:timeot: unknown alert meta attribute",
         "timeout?",
     ),
     (
         {"properties": {"stonith-watchdog-timeout": "soon"}},
-        "properties:stonith-watchdog-timeout: should be a duration, as 10s, or -1",
+        "properties:stonith-watchdog-timeout: is 'soon', but must be -1 or a duration, such as 10s",
         "",
     ),
     (
         {"properties": {"no-quorum-polcy": "stop"}},
-        "properties:no-quorum-polcy: is no property",
+        "properties:no-quorum-polcy: unknown property",
         "no-quorum-policy?",
     ),
     (
         {"properties": {"no_quorum_policy": "stop"}},
-        "properties:no_quorum_policy: is no",
+        "properties:no_quorum_policy: unknown property",
         "no-quorum-policy?",
     ),
     (
         {"properties": {"stonith-enable": True}},
-        "properties:stonith-enable: is no",
+        "properties:stonith-enable: unknown property",
         "did you mean stonith-enabled?",
     ),
     (
         {"properties": {"no-quorum-policy": "stopp"}},
-        "no-quorum-policy: should be stop, freeze,",
+        "no-quorum-policy: is 'stopp', but must be stop, freeze,",
         "mean stop?",
     ),
     (
         {"properties": {"stonith-enabled": "flase"}},
-        "stonith-enabled: should be true or false, is 'flase'",
+        "stonith-enabled: is 'flase', but must be true or false",
         "",
     ),
     (
         {"properties": {"batch-limit": "many"}},
-        "properties:batch-limit: should be a whole number, is 'many'",
+        "properties:batch-limit: is 'many', but must be a whole number",
         "",
     ),
     (
         {"properties": {"load-threshold": "high"}},
-        "load-threshold: should be a percentage, as 80%",
+        "load-threshold: is 'high', but must be a percentage, such as 80%",
         "",
     ),
     (
         {"properties": {"node-health-red": "low"}},
-        "node-health-red: should be a number, INFINITY or",
+        "node-health-red: is 'low', but must be a number, INFINITY or",
         "",
     ),
     (
         {"rsc_defaults": {"resource-stickyness": 1}},
-        "rsc_defaults:resource-stickyness: is no",
+        "rsc_defaults:resource-stickyness: unknown resource meta attribute",
         "resource-stickiness?",
     ),
     (
         {"rsc_defaults": {"resource-stickiness": "high"}},
-        "resource-stickiness: should be a number",
+        "resource-stickiness: is 'high', but must be a number",
         "",
     ),
     (
         {"op_defaults": {"timout": "60s"}},
-        "op_defaults:timout: is no option of an operation",
+        "op_defaults:timout: unknown operation option",
         "did you mean timeout?",
     ),
     (
         {"op_defaults": {"timeout": "5months"}},
-        "op_defaults:timeout: should be a duration, as 60s",
+        "op_defaults:timeout: is '5months', but must be a duration, such as 60s",
         "",
     ),
     (
         primitive(meta={"is_managed": True}),
-        "primitives:x:meta:is_managed: is no meta attribute",
+        "primitives:x:meta:is_managed: unknown primitive meta attribute",
         "is-managed?",
     ),
     (
         primitive(meta={"clone-max": 1}),
-        "primitives:x:meta:clone-max: is no meta attribute of a primitive",
+        "primitives:x:meta:clone-max: unknown primitive meta attribute",
         "",
     ),
     (
         primitive(meta={"target-role": "Startet"}),
-        "x:meta:target-role: should be Stopped, Started",
+        "x:meta:target-role: is 'Startet', but must be Stopped, Started",
         "mean Started?",
     ),
     (
@@ -124,7 +124,7 @@ WRONG = [
                 ]
             }
         ),
-        "x:operations:monitor: two of one interval, and Pacemaker runs neither",
+        "x:operations:monitor: has two operations with the same interval, so Pacemaker runs neither",
         "",
     ),
     (
@@ -136,66 +136,86 @@ WRONG = [
                 ]
             }
         ),
-        "operations:monitor:meta:timeuot: is no option of an operation",
+        "operations:monitor:meta:timeuot: unknown operation option",
         "did you mean timeout?",
     ),
     (
         primitive(operations={"moniter": {"interval": "9s"}}),
-        "x:operations:moniter: is no action",
+        "x:operations:moniter: unknown action",
         "monitor?",
     ),
     (
         operation(intervall="5s"),
-        "operations:monitor:intervall: is no attribute of an operation",
+        "operations:monitor:intervall: unknown operation attribute",
         "mean interval?",
     ),
     (
         operation(on_fail="block"),
-        "operations:monitor:on_fail: is no attribute",
+        "operations:monitor:on_fail: unknown operation attribute",
         "did you mean on-fail?",
     ),
-    (operation(timeout="PT5M"), "x:operations:monitor:timeout: should be a duration, as 60s", ""),
-    ({"op_defaults": {"timeout": "PT60S"}}, "op_defaults:timeout: should be a duration", ""),
+    (
+        operation(timeout="PT5M"),
+        "x:operations:monitor:timeout: is 'PT5M', but must be a duration, such as 60s",
+        "",
+    ),
+    (
+        {"op_defaults": {"timeout": "PT60S"}},
+        "op_defaults:timeout: is 'PT60S', but must be a duration",
+        "",
+    ),
     (
         {"op_defaults": {"timeout": "0.5h"}},
-        "op_defaults:timeout: should be a duration",
-        "is '0.5h'; Pacemaker drops the fraction",
+        "op_defaults:timeout: is '0.5h', but must be a duration",
+        "format); Pacemaker drops the fraction",
     ),
     (
         {"rsc_defaults": {"failure-timeout": "1.5min"}},
-        "failure-timeout: should be a duration",
-        "is '1.5min'; Pacemaker drops the fraction",
+        "failure-timeout: is '1.5min', but must be a duration",
+        "5min; Pacemaker drops the fraction",
     ),
     (
         {"alerts": {"a": {"path": "/x", "meta": {"timeout": "PT15S"}}}},
-        "alerts:a:meta:timeout: should be a duration",
+        "alerts:a:meta:timeout: is 'PT15S', but must be a duration",
         "",
     ),
     (
         {"rsc_defaults": {"migration-threshold": -1}},
-        "migration-threshold: should be a number from 0 on",
+        "migration-threshold: is '-1', but must be a number of 0 or more",
         "",
     ),
     (
         primitive(meta={"migration-threshold": "-INFINITY"}),
-        "x:meta:migration-threshold: should",
+        "x:meta:migration-threshold: is '-INFINITY', but must be",
         "",
     ),
-    ({"properties": {"load-threshold": 80}}, "load-threshold: should be a percentage, as 80%", ""),
+    (
+        {"properties": {"load-threshold": 80}},
+        "load-threshold: is '80', but must be a percentage, such as 80%",
+        "",
+    ),
     (
         {"properties": {"stonith-max-attempts": 0}},
-        "stonith-max-attempts: should be a number from 1",
+        "stonith-max-attempts: is '0', but must be a number of 1",
         "",
     ),
-    ({"properties": {"cluster-ipc-limit": -1}}, "cluster-ipc-limit: should be a number from 1", ""),
-    ({"properties": {"master-max": 1}}, "properties:master-max: is no property", ""),
-    ({"properties": {"dc-version": "x"}}, "dc-version: is what Pacemaker writes itself", ""),
+    (
+        {"properties": {"cluster-ipc-limit": -1}},
+        "cluster-ipc-limit: is '-1', but must be a number of 1",
+        "",
+    ),
+    ({"properties": {"master-max": 1}}, "properties:master-max: unknown property", ""),
+    ({"properties": {"dc-version": "x"}}, "dc-version: is set by Pacemaker itself", ""),
     (
         {"properties": {"migration-threshold": 3}},
-        "properties:migration-threshold: is no property; it belongs under rsc_defaults",
+        "properties:migration-threshold: is not a valid property; it belongs under rsc_defaults",
         "",
     ),
-    ({"rsc_defaults": {"timeout": "3s"}}, "timeout: is no meta", "it belongs under op_defaults"),
+    (
+        {"rsc_defaults": {"timeout": "3s"}},
+        "timeout: is not a valid resource meta attribute",
+        "it belongs under op_defaults",
+    ),
     ({"colocations": {"c": {"rsc": "x", "with-rsc": "y"}}}, "colocations:c:score: is missing", ""),
     ({"colocations": {"c": {"sets": [["x", "y"]], "score": 0}}}, "colocations:c:score: is 0", ""),
     *(
@@ -205,70 +225,91 @@ WRONG = [
             near,
         )
         for name, value, says, near in (
-            ("pcmk_hostlist", "a", "is no parameter of a fence device", "mean pcmk_host_list?"),
-            ("pcmk_host_check", "static", "should be dynamic-list, static-list", "static-list?"),
-            ("pcmk_reboot_timeout", "5months", "should be a duration", ""),
-            ("pcmk_delay_max", "1 5s", "should be a duration", ""),
-            ("pcmk_off_retries", "x", "should be a whole number", ""),
+            ("pcmk_hostlist", "a", "unknown fence device parameter", "mean pcmk_host_list?"),
+            (
+                "pcmk_host_check",
+                "static",
+                "is 'static', but must be dynamic-list, static-list",
+                "static-list?",
+            ),
+            ("pcmk_reboot_timeout", "5months", "is '5months', but must be a duration", ""),
+            ("pcmk_delay_max", "1 5s", "is '1 5s', but must be a duration", ""),
+            ("pcmk_off_retries", "x", "is 'x', but must be a whole number", ""),
         )
     ),
     (
         {"node_attributes": {"cms1": {"standby": "onn"}}},
-        "cms1:standby: should be true or false",
+        "cms1:standby: is 'onn', but must be true or false",
         "",
     ),
     (
         {"node_attributes": {"cms1": {"#health-cpu": "orange"}}},
-        "cms1:#health-cpu: should be red, yellow or green, or a score, is 'orange'",
+        "cms1:#health-cpu: is 'orange', but must be red, yellow or green, or a score",
         "",
     ),
-    (primitive(utilization={"memory": "4G"}), "x:utilization:memory: should be a whole number", ""),
+    (
+        primitive(utilization={"memory": "4G"}),
+        "x:utilization:memory: is '4G', but must be a whole number",
+        "",
+    ),
     (
         primitive(utilization_sets={"s": {"score": 1, "values": {"cpu": 1.5}}}),
-        "x:utilization_sets:s:values:cpu: should be a whole number, is '1.5'",
+        "x:utilization_sets:s:values:cpu: is '1.5', but must be a whole number",
         "",
     ),
     (
         {"node_utilization": {"cms1": {"memory": "much"}}},
-        "node_utilization:cms1:memory: should be a whole number, is 'much'",
+        "node_utilization:cms1:memory: is 'much', but must be a whole number",
         "",
     ),
     (
         {"node_utilization_sets": {"cms1": {"s": {"score": 1, "values": {"memory": "x"}}}}},
-        "node_utilization_sets:cms1:s:values:memory: should be a whole number",
+        "node_utilization_sets:cms1:s:values:memory: is 'x', but must be a whole number",
         "",
     ),
-    (operation(timeout="5months"), "x:operations:monitor:timeout: should be a duration", ""),
+    (
+        operation(timeout="5months"),
+        "x:operations:monitor:timeout: is '5months', but must be a duration",
+        "",
+    ),
     (
         operation(timeout="500 milliseconds"),
-        "x:operations:monitor:timeout: should be a duration",
+        "x:operations:monitor:timeout: is '500 milliseconds', but must be a duration",
         "",
     ),
     (
         operation(**{"on-fail": "blok"}),
-        "operations:monitor:on-fail: should be ignore, block",
+        "operations:monitor:on-fail: is 'blok', but must be ignore, block",
         "mean block?",
     ),
-    (operation(enabled="perhaps"), "operations:monitor:enabled: should be true or false", ""),
-    (operation(meta={"timout": "1s"}), "operations:monitor:meta:timout: is no option", "timeout?"),
+    (
+        operation(enabled="perhaps"),
+        "operations:monitor:enabled: is 'perhaps', but must be true or false",
+        "",
+    ),
+    (
+        operation(meta={"timout": "1s"}),
+        "operations:monitor:meta:timout: unknown operation option",
+        "timeout?",
+    ),
     (
         primitive(meta_sets={"s": {"score": 1, "values": {"priorty": 1}}}),
-        "primitives:x:meta_sets:s:values:priorty: is no",
+        "primitives:x:meta_sets:s:values:priorty: unknown primitive meta attribute",
         "priority?",
     ),
     (
         {"properties_sets": {"s": {"score": 1, "values": {"stonith-enabld": 1}}}},
-        "properties_sets:s:values:stonith-enabld: is no",
+        "properties_sets:s:values:stonith-enabld: unknown property",
         "stonith-enabled?",
     ),
     (
         {"clones": {"c": {"resource": "x", "meta": {"inteleave": True}}}},
-        "clones:c:meta:inteleave: is no",
+        "clones:c:meta:inteleave: unknown clone meta attribute",
         "interleave?",
     ),
     (
         {"alerts": {"a": {"path": "/x", "meta": {"timestamp": "%H"}}}},
-        "alerts:a:meta:timestamp: is no",
+        "alerts:a:meta:timestamp: unknown alert meta attribute",
         "timestamp-format?",
     ),
 ]
@@ -281,7 +322,7 @@ def test_a_word_that_pacemaker_does_not_know(cib, declared, where, hint):
     assert str(error.value).startswith("cmha:pacemaker:")
     assert where in str(error.value)
     assert hint in str(error.value)
-    assert str(error.value).endswith("; allow_unknown lets it pass")
+    assert str(error.value).endswith(" (to skip this check, add the name to allow_unknown)")
 
 
 @pytest.mark.parametrize(("declared", "where", "hint"), WRONG)
@@ -349,9 +390,11 @@ def test_what_pacemaker_knows(cib, declared):
 
 
 def test_names_to_allow_are_names(cib):
-    with pytest.raises(ValueError, match="^allow_unknown: a list is wanted, not text"):
+    with pytest.raises(ValueError, match="^allow_unknown: is text, but must be a list"):
         cib_declared.check_whole({"allow_unknown": "x"})
-    with pytest.raises(ValueError, match="^allow_unknown:0: a name is text, not a number"):
+    with pytest.raises(
+        ValueError, match="^allow_unknown:0: is a number .*, but a name must be text"
+    ):
         cib_declared.check_whole({"allow_unknown": [7]})
 
 
@@ -452,7 +495,9 @@ def test_what_is_allowed_is_not_told(pure):
 )
 def test_since_when_and_until_when_there_is_a_word(pure, version, word, said):
     line = pure("pacemaker.unknown_words").unknown_to(version, word)
-    assert line == (said and f"Pacemaker {version} doesn't know {word}, which exists {said}")
+    assert line == (
+        said and f"Pacemaker {version} doesn't support {word}, which is available {said}"
+    )
 
 
 def test_each_word_of_some_versions_is_one_that_is_known(pure):
