@@ -29,7 +29,7 @@ def made(major=3, recipient=None, gnupghome=None):
     """
     if major not in _SIZES:
         known = ", ".join(map(str, _SIZES))
-        raise ValueError(f"major should be one of {known}, is {major!r}")
+        raise ValueError(f"major is {major!r}, but must be one of {known}")
     text = base64.encodebytes(os.urandom(_SIZES[major])).decode()
     head = ""
     if recipient:
@@ -54,5 +54,5 @@ def _encrypted(text, recipient, gnupghome):
         raise ValueError(f"gpg can't be run on this master: {error.strerror}") from None
     if done.returncode != 0:
         said = " ".join(done.stderr.split())
-        raise ValueError(f"gpg doesn't encrypt to {recipient} (keys in {gnupghome}): {said}")
+        raise ValueError(f"gpg failed to encrypt for {recipient} (keys in {gnupghome}): {said}")
     return done.stdout

@@ -32,13 +32,13 @@ def fault(rule):
     """
     match = rule.get("match") if isinstance(rule, dict) else None
     if not isinstance(match, dict):
-        return "a rule is a mapping with chain, family and match"
+        return "a rule must be a mapping with chain, family and match"
     if rule.get("chain") not in _HOOKS:
-        return f"chain should be INPUT or OUTPUT, is {rule.get('chain')!r}"
+        return f"chain is {rule.get('chain')!r}, but must be INPUT or OUTPUT"
     if rule.get("family") not in _TABLES:
-        return f"family should be ipv4 or ipv6, is {rule.get('family')!r}"
+        return f"family is {rule.get('family')!r}, but must be ipv4 or ipv6"
     if not re.fullmatch(r"\d+(,\d+)*", str(match.get("dports"))) or "proto" not in match:
-        return "match needs proto, and dports as '5404,5405'"
+        return "match requires proto and dports, such as dports '5404,5405'"
     return None
 
 
@@ -59,15 +59,17 @@ def choose(wanted, active, otherwise, host):
     """
     if wanted in _ASLEEP and wanted not in active:
         raise ValueError(
-            f"pillar cmha:firewall:backend: {wanted} isn't active on {host}, and cmha turns no firewall on, "
-            "since that would close the host's other ports; start it there, or leave the choice to auto"
+            f"pillar cmha:firewall:backend: {wanted} isn't active on {host}, and cmha doesn't enable a "
+            "firewall, because that would close the other ports of the host; start the firewall yourself, "
+            "or set the backend to auto"
         )
     if wanted != "auto":
         return wanted
     if len(active) > 1:
         raise ValueError(
-            f"pillar cmha:firewall:backend: is auto, and {' and '.join(active)} are active on {host}; say "
-            "which of them shall let the pair through, or turn one off"
+            f"pillar cmha:firewall:backend: is auto, but {' and '.join(active)} are active at the same time "
+            f"on {host}; set the backend to the firewall in which cmha should open the ports, or leave only "
+            "one active"
         )
     return active[0] if active else otherwise
 

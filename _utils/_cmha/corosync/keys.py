@@ -257,12 +257,14 @@ def unknown(major, section, key, value, version=None):
     majors, rule = keys[key]
     if major not in majors:
         instead = INSTEAD.get((section, key, major))
-        return f"Corosync {major}.x doesn't know it{f'; use {instead}' if instead else ''}"
+        return f"Corosync {major}.x doesn't support this key{f'; use {instead}' if instead else ''}"
     if isinstance(rule, dict) and major not in rule.get(str(value), ()):
         known = ", ".join(word for word, those in rule.items() if major in those)
-        return f"Corosync {major}.x doesn't know {value}; it knows {known}"
-    for what, name in (((section, key), "it"), ((section, key, str(value)), value)):
+        return f"Corosync {major}.x doesn't support {value}; use one of {known}"
+    for what, name in (((section, key), "this key"), ((section, key, str(value)), value)):
         since = SINCE.get(what, {}).get(major)
         if since and version_order.is_before(version, since):
-            return f"Corosync {version} doesn't know {name}; {since} is the first that does"
+            return (
+                f"Corosync {version} doesn't support {name}; version {since} or later is required"
+            )
     return None

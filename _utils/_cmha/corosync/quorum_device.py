@@ -103,7 +103,7 @@ def taken_for_another(site, pair, site_models):
             )
             if not itself and is_its and each["cluster_name"] == name:
                 return (
-                    f"site {other['site']}, pair {each['pair']} has the cluster_name {name}, too; the quorum "
-                    f"device {host} needs another name for each pair"
+                    f"site {other['site']}, pair {each['pair']} also has the cluster_name {name}, but the "
+                    f"quorum device {host} requires a unique name for each pair"
                 )
     return None

@@ -134,10 +134,10 @@ def _wrong_times(said, major):
     for key in (*_WITH_A_LEAST_TIME, "hold"):
         least = _LEAST_HOLD[major] if key == "hold" else _LEAST
         if said.get(key, least) < least:
-            yield key, f"should be at least {least} ms, is {said[key]}"
+            yield key, f"is {said[key]} ms, but must be at least {least} ms"
     for key in _THRESHOLDS:
         if said.get(key, _LEAST_THRESHOLD) < _LEAST_THRESHOLD:
-            yield key, f"should be at least {_LEAST_THRESHOLD}, is {said[key]}"
+            yield key, f"is {said[key]}, but must be at least {_LEAST_THRESHOLD}"
     token = said.get("token", _TOKEN[major])
     times = said.get("token_retransmits_before_loss_const", _RETRANSMITS)
     retransmit = said.get("token_retransmit", int(token / (times + 0.2)))
@@ -146,19 +146,19 @@ def _wrong_times(said, major):
         key = "token" if "token" in said else "token_retransmits_before_loss_const"
         yield (
             key,
-            f"leaves {retransmit} ms for each of {times} retransmits, too little for Corosync; make "
-            "token longer",
+            f"leaves only {retransmit} ms for each of {times} token retransmits, which is too short for "
+            "Corosync; set a longer token timeout",
         )
     consensus = said.get("consensus", token * 1.2)
     if consensus < said.get("join", _JOIN):
-        yield "join", f"should be at most consensus ({int(consensus)} ms), is {said['join']}"
+        yield "join", f"is {said['join']} ms, but must not exceed consensus ({int(consensus)} ms)"
     if said.get("netmtu", _LEAST_MTU) < _LEAST_MTU:
-        yield "netmtu", f"should be at least {_LEAST_MTU} bytes, is {said['netmtu']}"
+        yield "netmtu", f"is {said['netmtu']}, but must be at least {_LEAST_MTU} bytes"
     most = _MOST_MTU.get(major)
     if most and said.get("netmtu", most) > most:
-        yield "netmtu", f"should be at most {most} bytes, is {said['netmtu']}"
+        yield "netmtu", f"is {said['netmtu']}, but must be at most {most} bytes"
     if said.get("token_warning", 0) > 100:
-        yield "token_warning", f"should be a percentage, 0 to 100, is {said['token_warning']}"
+        yield "token_warning", f"is {said['token_warning']}, but must be a percentage from 0 to 100"
 
 
 def wrong_ping(link, totem, version):
@@ -184,8 +184,8 @@ def wrong_ping(link, totem, version):
         return None
     said = "knet_ping_interval" if link.get("knet_ping_interval") else "knet_ping_timeout"
     return said, (
-        f"is in milliseconds: a ping every {interval} ms, and the other host is given up after {timeout} ms "
-        "without one; leave both times out, or make knet_ping_timeout twice knet_ping_interval"
+        f"knet would ping every {interval} ms but time out after {timeout} ms, so a healthy link would go "
+        "down; remove both settings, or set knet_ping_timeout to twice knet_ping_interval (in milliseconds)"
     )
 
 

@@ -29,7 +29,7 @@ def test_each_key_is_another(made):
 
 @pytest.mark.parametrize("major", [0, 4, "3", None])
 def test_an_unknown_major(made, major):
-    with pytest.raises(ValueError, match="major should be one of 1, 2, 3, is "):
+    with pytest.raises(ValueError, match="major is .*, but must be one of 1, 2, 3$"):
         made(major)
 
 
@@ -81,7 +81,7 @@ def test_the_key_is_on_no_command_line(pure, monkeypatch):
 
 
 def test_an_unknown_recipient_is_one_line(made, gnupghome):
-    with pytest.raises(ValueError, match="^gpg doesn't encrypt to nobody@example.com") as error:
+    with pytest.raises(ValueError, match="^gpg failed to encrypt for nobody@example.com") as error:
         made(recipient="nobody@example.com", gnupghome=gnupghome)
     assert "\n" not in str(error.value)
 

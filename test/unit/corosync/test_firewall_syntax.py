@@ -40,7 +40,9 @@ def test_what_is_active_is_chosen_unless_pillar_says_otherwise(rules, wanted, ac
 
 
 def test_of_two_active_ones_pillar_chooses(rules):
-    with pytest.raises(ValueError, match="is auto, and ufw and nftables are active on cms1; say"):
+    with pytest.raises(
+        ValueError, match="is auto, but ufw and nftables are active at the same time on cms1; set"
+    ):
         rules.choose("auto", ["ufw", "nftables"], "iptables", "cms1")
 
 

@@ -71,7 +71,7 @@ def test_every_word_is_known_to_a_major_that_knows_its_key(keys):
 
 def test_every_hint_is_a_key_that_its_major_knows(keys):
     for (section, key, major), instead in keys.INSTEAD.items():
-        assert keys.unknown(major, section, key, "x").endswith(f"it; use {instead}")
+        assert keys.unknown(major, section, key, "x").endswith(f"this key; use {instead}")
         assert instead in of_major(keys, major, section)
 
 
@@ -82,8 +82,14 @@ def test_every_hint_is_a_key_that_its_major_knows(keys):
         ((3, "totem", "transport", "knet"), None),
         ((2, "totem", "version", 2), None),
         ((2, "quorum:device:heuristics", "exec_ping", "ping"), None),
-        ((1, "quorum:device:heuristics", "exec_ping", "ping"), "Corosync 1.x doesn't know it"),
-        ((2, "logging", "timestamp", "hires"), "Corosync 2.x doesn't know hires; it knows on, off"),
+        (
+            (1, "quorum:device:heuristics", "exec_ping", "ping"),
+            "Corosync 1.x doesn't support this key",
+        ),
+        (
+            (2, "logging", "timestamp", "hires"),
+            "Corosync 2.x doesn't support hires; use one of on, off",
+        ),
     ],
 )
 def test_unknown(keys, asked, problem):

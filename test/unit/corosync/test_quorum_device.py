@@ -18,8 +18,8 @@ def test_two_sites_with_one_name_at_one_device(site_model, quorum_device):
     west = {**copy.deepcopy(east), "site": "west"}
     pair = east["pairs"][0]
     assert quorum_device.taken_for_another("east", pair, [east, west]) == (
-        "site west, pair cms has the cluster_name cmf, too; the quorum device 192.0.2.2 needs another name "
-        "for each pair"
+        "site west, pair cms also has the cluster_name cmf, but the quorum device 192.0.2.2 requires a "
+        "unique name for each pair"
     )
     assert quorum_device.taken_for_another("east", pair, [east]) is None
     # it has an address in the network of each site, and one minion
@@ -27,7 +27,7 @@ def test_two_sites_with_one_name_at_one_device(site_model, quorum_device):
         site["pairs"][0]["corosync"]["quorum"]["device"]["net"]["host"] = address
     assert quorum_device.taken_for_another("east", pair, [east, west]) is None
     east["pairs"][0]["qnetd"] = west["pairs"][0]["qnetd"] = "third"
-    assert "has the cluster_name cmf, too" in quorum_device.taken_for_another(
+    assert "also has the cluster_name cmf" in quorum_device.taken_for_another(
         "east", pair, [east, west]
     )
 

@@ -84,12 +84,12 @@ def test_whether_messages_are_authenticated(totem, major, settings, authenticate
 @pytest.mark.parametrize(
     ("major", "key", "values", "problem"),
     [
-        (2, "rrp_problem_count_threshold", (2, 1), "should be at least 2, is 1"),
-        (1, "rrp_problem_count_mcast_threshold", (2, 1), "should be at least 2, is 1"),
-        (2, "rrp_problem_count_timeout", (30, 29), "should be at least 30 ms, is 29"),
-        (1, "rrp_token_expired_timeout", (30, 29), "should be at least 30 ms, is 29"),
-        (1, "netmtu", (10000, 10001), "should be at most 10000 bytes, is 10001"),
-        (2, "netmtu", (10001, 100), "should be at least 576 bytes, is 100"),
+        (2, "rrp_problem_count_threshold", (2, 1), "is 1, but must be at least 2"),
+        (1, "rrp_problem_count_mcast_threshold", (2, 1), "is 1, but must be at least 2"),
+        (2, "rrp_problem_count_timeout", (30, 29), "is 29 ms, but must be at least 30 ms"),
+        (1, "rrp_token_expired_timeout", (30, 29), "is 29 ms, but must be at least 30 ms"),
+        (1, "netmtu", (10000, 10001), "is 10001, but must be at most 10000 bytes"),
+        (2, "netmtu", (10001, 100), "is 100, but must be at least 576 bytes"),
     ],
 )
 def test_what_corosync_does_not_start_with(totem, major, key, values, problem):
