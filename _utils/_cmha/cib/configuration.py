@@ -140,7 +140,7 @@ def export(xml, secrets=False):
     if secrets:
         return found
     notes = [
-        printable.line(f"{path}: has a secret within it")
+        printable.line(f"{path}: contains a secret")
         for key in _BY_KEY.keys() & found.keys()
         for path in _drop_inner_secrets(found[key], key)
     ]

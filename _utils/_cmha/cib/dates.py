@@ -38,7 +38,7 @@ def moment(value, path):
     if parts is None or not _is_there(parts):
         raise InvalidCib(
             path,
-            f"is no date that Pacemaker reads, {said!r}; write it as 2026-11-27 08:00:00 +01:00",
+            f"is {said!r}, but must be a date that Pacemaker can read, such as 2026-11-27 08:00:00 +01:00",
         )
     return said
 
@@ -73,15 +73,13 @@ def span(least, most):
         said = cib_values.text(value, path)
         found = _SPAN.fullmatch(said.strip())
         if not found or not (found["first"] or found["last"]):
-            raise InvalidCib(path, f"should be a number or a span such as 9-17, is {said!r}")
+            raise InvalidCib(path, f"is {said!r}, but must be a number or a range, such as 9-17")
         first = int(found["first"]) if found["first"] else least
         last = int(found["last"]) if found["last"] else most if found["to"] else first
         if first > last:
-            raise InvalidCib(
-                path, f"should begin with the lesser number, is {said!r}: nothing is in it"
-            )
+            raise InvalidCib(path, f"is {said!r}, an empty range; write the lower number first")
         if last < least or first > most or (found["first"] and first < least):
-            raise InvalidCib(path, f"should be from {least} to {most}, is {said!r}")
+            raise InvalidCib(path, f"is {said!r}, but must be from {least} to {most}")
         return said
 
     return check

@@ -68,7 +68,9 @@ def check(declared, path=""):
     """
     declared = cib_values.mapping(declared, path)
     if excess := limits.excess(declared, limits.ANSWER):  # what a state or a command declares, too
-        raise InvalidCib(path, f"what is declared {excess.text}; see docs/pillar.md, Limits")
+        raise InvalidCib(
+            path, f"the declared configuration {excess.text}; see docs/pillar.md, Limits"
+        )
     beside = (cib_export.LEFT_OUT, pacemaker_words.ALLOW)
     cib_values.known_keys(declared, [*_BY_KEY, *beside], path, "section", pacemaker_words.place)
     found = check_each(_BY_KEY, lambda key: _BY_KEY[key].check(declared.get(key), at(path, key)))
@@ -123,7 +125,8 @@ def _refuse_masks(value, path):
                 _refuse_masks(each, at(path, key))
     elif masking.is_masked(value):
         raise InvalidCib(
-            path, "has the mask of a secret, and not the secret: export it with secrets=True"
+            path,
+            "contains a masked secret instead of the real value; export the configuration with secrets=True",
         )
 
 
@@ -152,7 +155,8 @@ def _refuse_two_places(declared, path):
                 if there != here:
                     raise InvalidCib(
                         at(path, at(here, key)),
-                        f"{resource} is in {there} already, and can be in only one place",
+                        f"{resource} is already in {there}, and a resource can be in only one group, clone "
+                        "or bundle",
                     )
 
 
@@ -238,4 +242,7 @@ def refuse_both(declared, absent, path=""):
     for key, names in absent.items():
         for name in names:
             if name in declared[key] and not isinstance(names, dict):
-                raise InvalidCib(at(path, at(key, name)), "is declared and also declared absent")
+                raise InvalidCib(
+                    at(path, at(key, name)),
+                    "is declared, but is also listed under absent; remove one of the two entries",
+                )

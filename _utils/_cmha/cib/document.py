@@ -52,7 +52,7 @@ def nodes(xml):
 def too_large(xml):
     """A line where the text of a CIB is beyond cmha's limits, or ``None``."""
     excess = limits.excess_of_xml(xml, limits.CIB) if isinstance(xml, str) else None
-    return excess and f"the CIB {excess}, which is beyond cmha's limits; see docs/pillar.md, Limits"
+    return excess and f"the CIB {excess}, which exceeds cmha's limits; see docs/pillar.md, Limits"
 
 
 class Document:

@@ -50,14 +50,16 @@ class Edit:
     def need_free(self, path, identifier):
         taken_by = self.document.with_id(identifier)
         if taken_by is not None:
-            raise InvalidCib(path, f"the id is taken by a {taken_by.tag}")
+            raise InvalidCib(
+                path, f"this id is already used by a {taken_by.tag} element in the CIB"
+            )
 
     def refuse_hollow_collections(self):
         for each in self.touched:
             if self.document.with_id(each.get("id")) is each and _is_hollow(each):
                 raise InvalidCib(
                     _kind(each).path_of(each),
-                    "has nothing in it any more: declare it absent, or say what it holds",
+                    "would be left without any resource; list it under absent, or declare its members",
                 )
 
     def remove_if_hollow(self, collection):
@@ -95,7 +97,8 @@ class Edit:
         # a level needs all of its devices: with one less it may leave a power supply on
         raise InvalidCib(
             at(kind.path_of(level), "devices"),
-            f"has {identifier}, which is to be absent, beside others; say which devices are left",
+            f"{identifier} is listed under absent, but this fencing level uses it together with other "
+            "devices; declare the level with the remaining devices",
         )
 
     def index_references(self):

@@ -147,7 +147,7 @@ def _leave_out_what_refers_to_nothing(document, found, left_out):
             return
         for key, name, reference in dangling:
             if found[key].pop(name, None) is not None:
-                left_out.append(f"{at(key, name)}: refers to {reference}, which is left out")
+                left_out.append(f"{at(key, name)}: refers to {reference}, which isn't exported")
         for key in [key for key in found if not found[key]]:
             del found[key]
 
@@ -165,12 +165,12 @@ def _unknown(document):
         known.setdefault(section.part, set()).update(section.tags)
     for part in document.children(document.configuration):
         if part.tag not in known:
-            yield f"{part.tag}: is a section that cmha doesn't know"
+            yield f"{part.tag}: is a section that cmha doesn't support"
             continue
         for element in document.children(part):
             if element.tag not in known[part.tag]:
                 where = f"{part.tag}:{element.get('id') or element.tag}"
-                yield f"{where}: is a {element.tag}, which cmha doesn't know"
+                yield f"{where}: is a {element.tag} element, which cmha doesn't support"
     for node in document.section("nodes").findall("node"):
         for name in set(node.attrib) - {*_NODE_ATTRIBUTES}:
-            yield f"nodes:{node.get('uname')}:{name}: is an attribute that cmha doesn't know"
+            yield f"nodes:{node.get('uname')}:{name}: is an attribute that cmha doesn't support"

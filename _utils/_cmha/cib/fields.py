@@ -453,11 +453,11 @@ def unread(document, element, fields):
     known = {"id", *(name for field in fields for name in field.attributes)}
     for name in element.attrib:
         if name not in known:
-            yield name, "is an attribute that cmha doesn't know"
+            yield name, "is an attribute that cmha doesn't support"
     tags = {tag for field in fields for tag in field.tags}
     for child in document.children(element):
         if child.tag not in tags:
-            yield child.tag, "is an element that cmha doesn't know"
+            yield child.tag, "is an element that cmha doesn't support"
     for field in fields:
         for path, why in field.unread(document, element):
             yield at(field.key, path) if path else field.key, why

@@ -131,18 +131,19 @@ class Nvpairs:
             for pair in self._document.referred(each).findall("nvpair"):
                 name = self._literal_name(pair)
                 if name is None:
-                    yield each.get("id"), "holds a pair without a name"
+                    yield each.get("id"), "contains an nvpair without a name"
                 elif self._value(pair) is None:
                     yield name, "has no value"
                 elif not cib_values.is_name(name):
-                    yield name, "is no name that could be declared"
+                    yield name, "has a name that can't be declared in pillar"
                 elif name in seen:
-                    yield name, "is there twice; the first counts"
+                    yield name, "is set twice; Pacemaker uses the first value"
                 seen.add(name)
         for name in self._unsettled():
             yield (
                 name,
-                "differs in two sets of the same score; which one counts depends on Pacemaker's version",
+                "has different values in two sets with the same score; which value applies depends on the "
+                "Pacemaker version",
             )
 
     def put(self, name, value):
@@ -177,7 +178,8 @@ class Nvpairs:
                     continue
                 if self._is_borrowed(each):
                     raise InvalidCib(
-                        name, f"comes from the shared set {each.get('id-ref')}: remove it there"
+                        name,
+                        f"is defined in the shared set {each.get('id-ref')}; remove it from that set",
                     )
                 self._document.remove(pair)
                 if not self._pairs(each) and not self._document.is_referred_to(each):

@@ -56,7 +56,8 @@ class Values:
         for old, new in self._renamed.items():
             if old in checked and new in checked:
                 raise InvalidCib(
-                    at(path, new), f"is {old} too, by its newer name: declare one of them"
+                    at(path, new),
+                    f"is the newer name of {old}, which is also set; remove one of the two",
                 )
             if new in checked:
                 checked[old] = checked.pop(new)
@@ -132,7 +133,8 @@ class Sets:
             if not apart and cib_values.rank(each.get("score", "0")) == 0:
                 raise InvalidCib(
                     at(path, identifier),
-                    "needs a rule, or a score that isn't 0: else declare its values by name alone",
+                    "needs a rule, or a score other than 0; otherwise declare its values directly, without "
+                    "a set",
                 )
 
     @staticmethod
@@ -212,8 +214,12 @@ class Sets:
     def _need_set(self, document, path, identifier):
         found = document.with_id(identifier)
         if found is None or found.tag != self._tag:
-            what = "there is none" if found is None else f"that is a {found.tag}"
-            raise InvalidCib(path, f"should be the id of a {self._tag}, {what}")
+            what = (
+                "the CIB has no element with this id"
+                if found is None
+                else f"this id belongs to a {found.tag}"
+            )
+            raise InvalidCib(path, f"must be the id of a {self._tag} element, but {what}")
 
     def remove(self, edit, path, element, identifiers):
         for identifier in identifiers:
@@ -248,7 +254,8 @@ def _checked_value(name, value, path):
     said = cib_values.text(value, path)
     if said == cib_values.MASK and cib_values.masked("", name):
         raise InvalidCib(
-            path, "is the mask of a secret, and not the secret: export it with secrets=True"
+            path,
+            "is a masked secret instead of the real value; export the configuration with secrets=True",
         )
     return said
 
@@ -271,7 +278,8 @@ def refuse_contradiction(values, sets, path):
             if name in values and not cib_values.same(name, values[name], value):
                 raise InvalidCib(
                     at(path, identifier, "values", name),
-                    f"is {value} here, and {values[name]} without a set: this score overrides it",
+                    f"is {value} in this set, whose higher score would override the value {values[name]} "
+                    "that is declared outside the set",
                 )
 
 

@@ -106,12 +106,13 @@ class NodeSection:
         for node in document.section("nodes").findall("node"):
             path = at(self.key, node.get("uname"))
             if not cib_values.is_name(node.get("uname")):
-                yield path, "is no name that could be declared"
+                yield path, "has a name that can't be declared in pillar"
                 continue
             if self._node_of(document, node.get("uname")) is not node:
                 yield (
                     path,
-                    f"is another node of this name; crm_node --force --remove {node.get('id')} removes it",
+                    "is a second node with this name; remove it with crm_node --force --remove "
+                    f"{node.get('id')}",
                 )
                 continue
             for name, why in self._values.unread(document, node):
@@ -141,7 +142,7 @@ class NodeSection:
             nodes = edit.document.section("nodes").findall("node")
             known = ", ".join(node.get("uname") for node in nodes) or "none"
             raise InvalidCib(
-                at(self.key, name), f"the cluster has no node {name} (it has: {known})"
+                at(self.key, name), f"the cluster has no node {name} (its nodes: {known})"
             )
         return found
 
@@ -206,7 +207,7 @@ class Kind:
         for keys in self._exclusive:
             both = [key for key in keys if key in found]
             if len(both) > 1:
-                raise InvalidCib(at(path, both[1]), f"not together with {both[0]}")
+                raise InvalidCib(at(path, both[1]), f"can't be combined with {both[0]}")
         if self._sense:
             self._sense(found, path)
         return {
@@ -242,7 +243,10 @@ class Kind:
     def unread(self, document):
         for element in self.elements(document):
             if str(element.get("id")).startswith(ADMINISTRATORS_OWN):
-                yield self.path_of(element), "is what crm_resource has written for an administrator"
+                yield (
+                    self.path_of(element),
+                    "is a constraint that crm_resource created for a manual move or ban",
+                )
                 continue
             for path, why in cib_fields.unread(document, element, self._fields):
                 yield at(self.path_of(element), path), why
@@ -343,8 +347,8 @@ class TemplateKind(ResourceKind):
         if made:
             raise InvalidCib(
                 self.path_of(element),
-                f"is to be absent, and {' and '.join(made)} is made from it; take that out, too, or declare "
-                "it with an agent of its own",
+                f"is listed under absent, but this template is still used by {' and '.join(made)}; remove "
+                "each resource that uses it, or give that resource its own agent",
             )
         super()._take_away(edit, element)
 
@@ -413,7 +417,8 @@ class CloneKind(CollectionKind):
         if element.tag == "master" and "promotable" in wanted["meta"]:
             if not self._is_promotable(wanted):
                 raise InvalidCib(
-                    at(path, "meta", "promotable"), "a master can't be made a plain clone"
+                    at(path, "meta", "promotable"),
+                    "a master resource can't be converted to a plain clone",
                 )
             rest = {key: value for key, value in wanted["meta"].items() if key != "promotable"}
             wanted = {**wanted, "meta": rest}
@@ -442,7 +447,7 @@ class UserKind(Kind):
         for identifier in sorted(map(str, doubles)):
             yield (
                 at(self.key, identifier),
-                "is there twice; Pacemaker gives it the roles of both",
+                "is defined twice; Pacemaker grants the roles of both definitions",
             )
         yield from super().unread(document)
 
@@ -501,7 +506,7 @@ class Held:
     def unread(self, document, element):
         more = [] if self._several else _held(document, element)[1:]
         for each in more:
-            yield "", f"{each.get('id')} is in it too; one is all that Pacemaker takes"
+            yield "", f"also contains {each.get('id')}, but Pacemaker allows only one resource here"
 
     def put(self, edit, path, element, wanted):
         present = self.read(edit.document, element)
@@ -523,7 +528,7 @@ class Held:
     def _resource(self, document, identifier, path):
         found = document.with_id(identifier)
         if found is None or found.tag not in self._tags:
-            what = "there is none" if found is None else f"it is a {found.tag}"
+            what = "doesn't exist" if found is None else f"is a {found.tag}"
             wanted = " or ".join(tag for tag in self._tags if tag != "master")
-            raise InvalidCib(path, f"{identifier} should be a {wanted}, {what}")
+            raise InvalidCib(path, f"{identifier} {what}, but must be a {wanted}")
         return found

@@ -83,10 +83,10 @@ class Operations:
             for number, each in enumerate(value if several else [value])
         ]
         if not operations:
-            raise InvalidCib(path, "an empty list: leave the name out instead")
+            raise InvalidCib(path, "is an empty list; remove this operation")
         identities = [cib_values.operation_identity(operation) for operation in operations]
         if len(set(identities)) < len(identities):
-            raise InvalidCib(path, "two operations with the same interval and role")
+            raise InvalidCib(path, "has two operations with the same interval and role")
         return operations
 
     @staticmethod
@@ -101,29 +101,35 @@ class Operations:
         )
         for key in ("name", "id"):
             if key in operation:
-                raise InvalidCib(at(path, key), "is what the operation is called; leave it out")
+                raise InvalidCib(
+                    at(path, key),
+                    "can't be set, because cmha derives it from the key of the operation; remove this "
+                    "setting",
+                )
         if name == "monitor" and "interval" not in operation:
             raise InvalidCib(
-                path, "a monitor needs an interval: without one it never runs again after the start"
+                path,
+                "a monitor operation needs an interval; without one, Pacemaker doesn't repeat the check",
             )
         operation = {"interval": "0s", **_as_spelt(operation, path)}
         if not cib_values.is_duration(operation["interval"]):
             raise InvalidCib(at(path, "interval"), f"{operation['interval']!r} is not a duration")
         if name in _ONCE and _recurs(operation):
             raise InvalidCib(
-                at(path, "interval"), f"Pacemaker never repeats a {name}; leave it out"
+                at(path, "interval"),
+                f"Pacemaker never repeats a {name} operation; remove the interval",
             )
         if name == "stop" and operation.get("on-fail", "").lower() in _NOT_OF_A_STOP:
             raise InvalidCib(
                 at(path, "on-fail"),
-                f"{operation['on-fail']} isn't for a stop, and Pacemaker takes its default: block, or fence "
-                "where fencing is on",
+                f"{operation['on-fail']} isn't valid for a stop operation; Pacemaker would use the default "
+                "instead (fence if fencing is enabled, otherwise block)",
             )
         if operation.get("on-fail", "").lower() == "demote" and not _may_demote(name, operation):
             raise InvalidCib(
                 at(path, "on-fail"),
-                "demote is for promote, and for a monitor of the role Promoted; else Pacemaker takes its "
-                "default",
+                "demote is valid only for a promote operation, or for a monitor with the role Promoted; "
+                "Pacemaker would use the default instead",
             )
         for key, each in parts.items():
             operation[key] = _PARTS[key].check(each, at(path, key))
@@ -171,11 +177,11 @@ class Operations:
             if fault:
                 yield fault.path, fault.message
             elif each not in readable:
-                neither = "is there twice, and Pacemaker runs neither"
-                first = "is there twice; Pacemaker takes the first"
+                neither = "is defined twice, so Pacemaker runs neither operation"
+                first = "is defined twice; Pacemaker uses the first definition"
                 yield label, neither if _recurs(operation) else first
             for name in set(each.attrib) - {"id", "name", *_OP_ATTRIBUTES}:
-                yield label, f"has an attribute {name}"
+                yield label, f"has the unsupported attribute {name}"
             for part in (PARAMS, *_PARTS.values()):
                 for name, why in part.unread(document, each):
                     yield f"{label}:{name}", why
@@ -184,7 +190,7 @@ class Operations:
                 if name in _TAKEN:
                     yield (
                         f"{label}:{name}",
-                        "is a parameter, and called like an attribute of operations",
+                        "is a parameter that has the same name as an operation attribute",
                     )
 
     @staticmethod
@@ -230,7 +236,10 @@ class Operations:
                 label = _label(name, self._read_one(edit.document, found))
                 self._put_one(edit, at(path, label), found, operation)
         if len(edit.changes) > before and element.find("operations[@id-ref]") is not None:
-            raise InvalidCib(at(path, name), "shared by id-ref: change it where it is defined")
+            raise InvalidCib(
+                at(path, name),
+                "is shared through an id-ref; change the operation where it is defined",
+            )
 
     def _add(self, edit, element, name, wanted):
         own = (each for each in element.findall("operations") if "id-ref" not in each.attrib)

@@ -147,7 +147,7 @@ def refuse_nowhere(document, declared, only, allowed):
             known = _node_names(document) if what == "node" else _all_of(what, document)
             near = cib_values.nearest(name, known)
             there = ", ".join(sorted(known)) or "none"
-            hint = f"did you mean {near}?" if near else f"it has {there}"
+            hint = f"did you mean {near}?" if near else f"available: {there}"
             raise InvalidCib(path, f"the cluster has no {what} {name}; {hint}")
 
 
@@ -185,7 +185,8 @@ def refuse_taken(document, declared, only, allowed):
     for path, name in taken(document, declared, only):
         if name not in allowed:
             raise InvalidCib(
-                path, f"{name} is a resource or a node already; a guest has a name of its own"
+                path,
+                f"{name} is already the name of a resource or node; give the guest node a unique name",
             )
 
 

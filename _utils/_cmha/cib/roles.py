@@ -55,7 +55,8 @@ def refuse_never(document, declared, only, allowed):
     for path, resource, why in never(document, declared, only):
         if resource not in allowed:
             raise InvalidCib(
-                path, f"{resource} is never promoted, since no clone of it is promotable{why}"
+                path,
+                f"{resource} can never be promoted, because it isn't in a promotable clone{why}",
             )
 
 
@@ -69,7 +70,11 @@ def _promoted(section, constraint):
     if section == "orders":
         first = constraint.get("first-action")
         then = constraint.get("then-action", first)
-        hint = "" if "then-action" in constraint else "; it has first's action: write then-action"
+        hint = (
+            ""
+            if "then-action" in constraint
+            else "; set then-action, which defaults to first-action"
+        )
         for key, whose, action, more in (
             ("first-action", "first", first, ""),
             ("then-action", "then", then, hint),

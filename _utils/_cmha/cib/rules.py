@@ -92,7 +92,7 @@ def _rule(value, path):
     if not value.get("expressions"):
         raise InvalidCib(path, "has no expressions")
     if value.get("score") is not None and value.get("score-attribute") is not None:
-        raise InvalidCib(at(path, "score-attribute"), "not together with score")
+        raise InvalidCib(at(path, "score-attribute"), "can't be combined with score")
     expressions = cib_values.listed(value["expressions"], at(path, "expressions"))
     return {
         **_attributes(value, _RULE, path),
@@ -112,8 +112,11 @@ def _expression(value, path):
     if "attribute" in value:
         return _element("expression", value, path)
     if len(value) != 1:
-        raise InvalidCib(path, "should be a comparison with attribute and operation, or one of "
-                         "date_expression, rsc_expression, op_expression and rule")  # fmt: skip
+        raise InvalidCib(
+            path,
+            "must be a comparison with attribute and operation, or one of date_expression, rsc_expression, "
+            "op_expression and rule",
+        )
     ((kind, inner),) = value.items()
     if kind == "rule":
         return {"rule": _rule(inner, at(path, kind))}
@@ -129,17 +132,19 @@ def _comparison(words, said, path):
         if {"and", "or"} & {word.lower() for word in words[2:]}:
             raise InvalidCib(
                 path,
-                f"{said!r} is several comparisons: write each as one of expressions, with boolean-op",
+                f"{said!r} contains several comparisons; write each as a separate entry of expressions, and "
+                "combine them with boolean-op",
             )
         if words[0] == "date":
             raise InvalidCib(
-                path, f"{said!r} compares with an attribute date; write date_expression"
+                path,
+                f"{said!r} would compare a node attribute named date; use date_expression to compare dates",
             )
         return {"attribute": words[0], "operation": words[1], "value": value}
     raise InvalidCib(
         path,
-        f"{said!r} is no comparison: write ATTRIBUTE OPERATION VALUE with one of "
-        f"{', '.join(_COMPARISONS)}, or {' or '.join(_TESTS)} ATTRIBUTE",
+        f"{said!r} is not a valid comparison; write ATTRIBUTE OPERATION VALUE with one of the operations "
+        f"{', '.join(_COMPARISONS)}, or write {' or '.join(_TESTS)} ATTRIBUTE",
     )
 
 
@@ -176,21 +181,24 @@ def _check_comparison(expression, path):
     operation, attribute = expression["operation"], expression["attribute"]
     if operation in _TESTS and "value" in expression:
         raise InvalidCib(
-            at(path, "value"), f"doesn't go with {operation}, which compares with nothing"
+            at(path, "value"),
+            f"can't be combined with the operation {operation}, which takes no value",
         )
     if operation in _COMPARISONS and "value" not in expression:
-        raise InvalidCib(at(path, "value"), f"is missing; {operation} compares with it")
+        raise InvalidCib(
+            at(path, "value"), f"is missing, but the operation {operation} requires a value"
+        )
     if attribute in _OWN_ALONE:
         raise InvalidCib(
             at(path, "attribute"),
-            f"{attribute} is no attribute that anybody sets; did you mean '#{attribute}', in quotes?",
+            f"there is no node attribute {attribute}; did you mean '#{attribute}', in quotes?",
         )
     if attribute.startswith("#") and not _OWN_ATTRIBUTE.fullmatch(attribute):
         near = cib_values.nearest(attribute, ["#uname", "#id", "#kind", "#is_dc", "#site-name"])
         if near:  # else it may be one of a later version
             raise InvalidCib(
                 at(path, "attribute"),
-                f"{attribute} is none of Pacemaker's own; did you mean {near}?",
+                f"{attribute} isn't a built-in node attribute; did you mean {near}?",
             )
 
 
@@ -198,11 +206,13 @@ def _check_needs(expression, path):
     operation = expression["operation"]
     needs = _NEEDS[operation]
     if not any(key in expression for key in needs):  # one without any span is always
-        raise InvalidCib(path, f"with operation {operation} needs {cib_values.alternatives(needs)}")
+        raise InvalidCib(
+            path, f"the operation {operation} requires {cib_values.alternatives(needs)}"
+        )
     if operation == "in_range" and cib_dates.is_reversed(
         expression.get("start"), expression.get("end")
     ):
-        raise InvalidCib(at(path, "end"), "is before start: no moment is in it")
+        raise InvalidCib(at(path, "end"), "is before start, so the range is empty")
 
 
 def _attributes(value, known, path):

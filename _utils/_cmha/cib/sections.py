@@ -89,7 +89,7 @@ def _permission(value, path):
     if len(words) == 3 and words[1] in ("xpath", "reference", "object-type"):
         return {"kind": words[0], words[1]: words[2]}
     raise InvalidCib(
-        path, "write KIND xpath XPATH, KIND reference ID or KIND object-type TAG, or a mapping"
+        path, "must be KIND xpath XPATH, KIND reference ID, KIND object-type TAG, or a mapping"
     )
 
 
@@ -154,7 +154,7 @@ def _level(value, path):
     """The fencer keeps nine levels; it leaves a device of another one out."""
     said = cib_values.number(value, path)
     if not re.fullmatch("0*[1-9]", said):
-        raise InvalidCib(path, f"should be a number from 1 to 9, is {said!r}")
+        raise InvalidCib(path, f"is {said!r}, but must be a number from 1 to 9")
     return said
 
 
@@ -163,7 +163,7 @@ def _pattern(value, path):
     try:
         re.compile(posix_regex.as_python(said))
     except (re.error, OverflowError, RecursionError) as error:
-        raise InvalidCib(path, f"is no regular expression, {error}: {said!r}") from None
+        raise InvalidCib(path, f"{said!r} is not a valid regular expression: {error}") from None
     return said
 
 
@@ -192,7 +192,7 @@ def _order_of_different_actions(order, path):
 def _colocation_of_different_resources(colocation, path):
     both = [(key, colocation.get(f"{key}-role", "Started")) for key in ("rsc", "with-rsc")]
     members = _members(colocation, both, "role", "Started")
-    _refuse_twice(members, path, "is where it is")
+    _refuse_twice(members, path, "would be colocated with itself")
 
 
 def _members(constraint, both, what, default):
@@ -209,7 +209,7 @@ def _refuse_twice(members, path, why):
     seen = set()
     for key, *member in members:
         if tuple(member) in seen:
-            raise InvalidCib(at(path, key), f"{member[0]} is there twice, and {why}")
+            raise InvalidCib(at(path, key), f"{member[0]} is listed twice, and {why}")
         seen.add(tuple(member))
 
 

@@ -29,7 +29,9 @@ def test_what_is_a_moment(dates, said):
     ],
 )  # fmt: skip
 def test_what_is_none(dates, said):
-    with pytest.raises(ValueError, match="^start: is no date that Pacemaker reads, "):
+    with pytest.raises(
+        ValueError, match="^start: is .*, but must be a date that Pacemaker can read, "
+    ):
         dates.moment(said, "start")
 
 
@@ -41,13 +43,13 @@ def test_what_is_a_span(dates, said):
 @pytest.mark.parametrize(
     ("said", "message"),
     [
-        ("nine", "should be a number or a span such as 9-17, is 'nine'"),
-        ("9:00-17:00", "should be a number or a span"),
-        ("-", "should be a number or a span"),
-        ("9,10", "should be a number or a span"),
-        ("22-6", "should begin with the lesser number, is '22-6': nothing is in it"),
-        ("24", "should be from 0 to 23, is '24'"),
-        ("24-30", "should be from 0 to 23, is '24-30'"),
+        ("nine", "is 'nine', but must be a number or a range, such as 9-17"),
+        ("9:00-17:00", "is '9:00-17:00', but must be a number or a range"),
+        ("-", "is '-', but must be a number or a range"),
+        ("9,10", "is '9,10', but must be a number or a range"),
+        ("22-6", "is '22-6', an empty range; write the lower number first"),
+        ("24", "is '24', but must be from 0 to 23"),
+        ("24-30", "is '24-30', but must be from 0 to 23"),
     ],
 )
 def test_what_no_moment_is_in(dates, said, message):
@@ -59,15 +61,16 @@ def test_what_no_moment_is_in(dates, said, message):
 @pytest.mark.parametrize(
     ("expression", "message"),
     [
-        ({"operation": "in_range"}, "with operation in_range needs start or end"),
-        ({"operation": "gt", "end": "2026-11-27"}, "with operation gt needs start"),
-        ({"operation": "lt", "start": "2026-11-27"}, "with operation lt needs end"),
-        ({"operation": "date_spec"}, "with operation date_spec needs date_spec"),
-        ({"operation": "lt", "end": "soon"}, "end: is no date"),
-        ({"operation": "date_spec", "date_spec": {"weekdays": "mon-fri"}}, "date_spec:weekdays: should"),
+        ({"operation": "in_range"}, "the operation in_range requires start or end"),
+        ({"operation": "gt", "end": "2026-11-27"}, "the operation gt requires start"),
+        ({"operation": "lt", "start": "2026-11-27"}, "the operation lt requires end"),
+        ({"operation": "date_spec"}, "the operation date_spec requires date_spec"),
+        ({"operation": "lt", "end": "soon"}, "end: is 'soon', but must be a date"),
+        ({"operation": "date_spec", "date_spec": {"weekdays": "mon-fri"}},
+         "date_spec:weekdays: is 'mon-fri', but must be"),
         (
             {"operation": "in_range", "start": "2026-11-27", "duration": {"hours": "two"}},
-            "duration:hours: should be a whole number",
+            "duration:hours: is 'two', but must be a whole number",
         ),
     ],
 )  # fmt: skip

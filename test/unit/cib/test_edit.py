@@ -36,7 +36,9 @@ def test_many_changes_inside_one_addition_are_one(edit_of):
 def test_an_id_is_taken_once(edit_of):
     edit = edit_of(resources=primitive("vip"))
     edit.need_free("groups:g", "g")
-    with pytest.raises(ValueError, match="^groups:vip: the id is taken by a primitive"):
+    with pytest.raises(
+        ValueError, match="^groups:vip: this id is already used by a primitive element in the CIB"
+    ):
         edit.need_free("groups:vip", "vip")
 
 

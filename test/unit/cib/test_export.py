@@ -191,7 +191,7 @@ def test_a_set_of_another_object_stays_one(cib, exported):
     assert exported(xml)["primitives"]["y"]["meta_sets"] == {"m": "id-ref"}
     nowhere = {"primitives": {"y": {"agent": "ocf:pacemaker:Dummy", "meta_sets": {"n": "id-ref"}}}}
     with pytest.raises(
-        ValueError, match="^primitives:y:meta_sets:n: should be the id of a meta_attributes"
+        ValueError, match="^primitives:y:meta_sets:n: must be the id of a meta_attributes"
     ):
         cib.difference(xml, nowhere)
 
@@ -202,7 +202,7 @@ def test_a_value_that_a_set_would_override_is_refused(cib):
         "rsc_defaults_sets": {"s": {"score": 5, "values": {"priority": 2}}},
     }
     with pytest.raises(
-        ValueError, match="^rsc_defaults_sets:s:values:priority: is 2 here, and 1 without a set"
+        ValueError, match="^rsc_defaults_sets:s:values:priority: is 2 in this set, .* the value 1 "
     ):
         cib_declared.check(defaults)
     defaults["rsc_defaults_sets"]["s"]["score"] = -5
@@ -211,7 +211,7 @@ def test_a_value_that_a_set_would_override_is_refused(cib):
 
 def test_a_set_that_nothing_sets_apart_is_refused(cib):
     with pytest.raises(
-        ValueError, match="^op_defaults_sets:s: needs a rule, or a score that isn't 0"
+        ValueError, match="^op_defaults_sets:s: needs a rule, or a score other than 0"
     ):
         cib_declared.check({"op_defaults_sets": {"s": {"values": {"timeout": "1s"}}}})
 
@@ -264,7 +264,7 @@ def test_two_operations_that_are_alike(cib, exported):
     found = exported(xml)
     assert found["primitives"]["x"]["operations"]["start"]["timeout"] == "1s"
     assert found["left_out"] == [
-        "primitives:x:operations:start: is there twice; Pacemaker takes the first"
+        "primitives:x:operations:start: is defined twice; Pacemaker uses the first definition"
     ]
     # … and is the one that a change changes
     start = {"start": {"interval": 0, "timeout": "3s"}}
@@ -282,7 +282,7 @@ def test_an_operation_that_is_like_one_without_words(cib, exported):
     found = exported(xml)
     assert "operations" not in found["primitives"]["x"]
     assert found["left_out"][1:] == [
-        "primitives:x:operations:monitor 10s: is there twice, and Pacemaker runs neither"
+        "primitives:x:operations:monitor 10s: is defined twice, so Pacemaker runs neither operation"
     ]
     found.pop("left_out")
     assert cib.difference(xml, found)["xml"] is None
@@ -293,7 +293,9 @@ def test_one_name_twice_in_one_set(cib, exported):
     xml = cib_of(dummy("x", f'<meta_attributes id="m">{twice}</meta_attributes>'))
     found = exported(xml)
     assert found["primitives"]["x"]["meta"] == {"priority": "1"}
-    assert found["left_out"] == ["primitives:x:meta:priority: is there twice; the first counts"]
+    assert found["left_out"] == [
+        "primitives:x:meta:priority: is set twice; Pacemaker uses the first value"
+    ]
     declared = {"primitives": {"x": {"agent": "ocf:pacemaker:Dummy", "meta": {"priority": 3}}}}
     after = cib.difference(xml, declared)["xml"]
     assert cib.difference(after, declared)["xml"] is None
@@ -319,7 +321,7 @@ def test_a_pair_without_value_is_none(exported):
     )
     assert left_out(exported, xml) == [
         "primitives:x:meta:priority: has no value",
-        "primitives:x:meta:a b: is no name that could be declared",
+        "primitives:x:meta:a b: has a name that can't be declared in pillar",
     ]
 
 
@@ -346,11 +348,11 @@ def test_what_is_unknown_altogether_is_named(exported):
         rest="<moods><mood/></moods>",
     )
     assert left_out(exported, xml) == [
-        "primitives:x:colour: is an attribute that cmha doesn't know",
-        "primitives:x:smell: is an element that cmha doesn't know",
-        "locations:cli-ban-x: is what crm_resource has written for an administrator",
-        "resources:c: is a cluster, which cmha doesn't know",
-        "moods: is a section that cmha doesn't know",
+        "primitives:x:colour: is an attribute that cmha doesn't support",
+        "primitives:x:smell: is an element that cmha doesn't support",
+        "locations:cli-ban-x: is a constraint that crm_resource created for a manual move or ban",
+        "resources:c: is a cluster element, which cmha doesn't support",
+        "moods: is a section that cmha doesn't support",
     ]
 
 
@@ -368,7 +370,7 @@ def test_no_line_of_what_is_left_out_does_anything(exported):
         )
     )
     assert left_out(exported, xml) == [
-        r"primitives:x:meta:a\nb\t\x85: is no name that could be declared"
+        r"primitives:x:meta:a\nb\t\x85: has a name that can't be declared in pillar"
     ]
 
 
@@ -398,7 +400,8 @@ def test_a_parameter_that_is_called_name(cib, exported):
         "primitives:x:operations:monitor 10s:name: is a parameter"
     )
     with pytest.raises(
-        ValueError, match="^primitives:x:operations:monitor:name: is what the operation is called"
+        ValueError,
+        match="^primitives:x:operations:monitor:name: can't be set, because cmha derives it",
     ):
         cib_declared.check(
             {
@@ -418,7 +421,7 @@ def test_what_could_not_be_made_is_left_out(exported):
 def test_a_mask_is_no_secret(cib):
     secret = f'<instance_attributes id="i">{pair("passwd", "hush")}</instance_attributes>'
     xml = cib_of(dummy("x", secret))
-    with pytest.raises(ValueError, match="^primitives:x:params:passwd: is the mask of a secret"):
+    with pytest.raises(ValueError, match="^primitives:x:params:passwd: is a masked secret"):
         cib.difference(xml, cib.export(xml))
     assert cib.difference(xml, cib.export(xml, secrets=True))["changes"] == {}
 
@@ -502,7 +505,10 @@ def test_what_leads_nowhere(cib, declared, message):
 def test_a_guest_has_a_name_of_its_own(cib, name):
     xml = cib_of(f'<group id="g">{dummy("x")}</group>', nodes=NODES)
     declared = {"primitives": {"p": {"agent": "ocf:heartbeat:VM", "meta": {"remote-node": name}}}}
-    with pytest.raises(ValueError, match=f"^primitives:p:meta:remote-node: {name} is a resource"):
+    with pytest.raises(
+        ValueError,
+        match=f"^primitives:p:meta:remote-node: {name} is already the name of a resource",
+    ):
         cib.difference(xml, declared)
     assert cib.difference(xml, {**declared, "allow_unknown": [name]})["changes"]
     declared["primitives"]["p"]["meta"]["remote-node"] = "guest"
@@ -530,7 +536,7 @@ def test_what_makes_no_sense_is_left_out(cib):
     order = '<rsc_order id="o" first="x" then="x"/>'
     found = cib.export(cib_of(dummy("x"), order, nodes=NODES))
     assert "orders" not in found
-    assert found["left_out"] == ["orders:o:then: x is there twice, and would wait for itself"]
+    assert found["left_out"] == ["orders:o:then: x is listed twice, and would wait for itself"]
 
 
 @pytest.mark.parametrize(
@@ -562,14 +568,14 @@ def test_what_is_never_promoted(cib, exported, declared, message):
     promotable = f'<meta_attributes id="m">{pair("promotable", "true")}</meta_attributes>'
     clones = f'<clone id="k">{promotable}{dummy("p")}</clone><clone id="c">{dummy("z")}</clone>'
     xml = cib_of(dummy("x") + dummy("y") + clones, nodes=NODES)
-    with pytest.raises(ValueError, match=f"{message} is never promoted") as error:
+    with pytest.raises(ValueError, match=f"{message} can never be promoted") as error:
         cib.difference(xml, declared)
     first = declared.get("orders", {}).get("o", {}).get("first", "")
     names = {message.rpartition(" ")[2], *(("y",) if first == "x" else ())}
     allowed = cib.difference(xml, {**declared, "allow_unknown": sorted(names)})
     assert allowed["changes"]
     assert exported(allowed["xml"])["allow_unknown"] == sorted(names)
-    assert ("write then-action" in str(error.value)) == ("then-action" in message)
+    assert ("set then-action" in str(error.value)) == ("then-action" in message)
 
 
 def test_what_may_be_promoted(cib):
@@ -632,7 +638,8 @@ def test_two_nodes_of_one_name(cib):
     xml = cib_of(dummy("x"), nodes=one + two)
     found = cib.export(xml)
     assert "node_attributes" not in found
-    assert any("node_attributes:cms1: is another node of this name; crm_node --force --remove 7" in line
+    assert any("node_attributes:cms1: is a second node with this name; "
+               "remove it with crm_node --force --remove 7" in line
                for line in found["left_out"])  # fmt: skip
     assert cib.difference(xml, found)["changes"] == {}
 
@@ -646,7 +653,7 @@ def test_a_master_that_says_it_is_none(cib, said):
 
 def test_a_clone_of_two(cib):
     found = cib.export(cib_of(f'<clone id="k">{dummy("p")}{dummy("q")}</clone>'))
-    assert any("clones:k:resource: q is in it too" in line for line in found["left_out"])
+    assert any("clones:k:resource: also contains q" in line for line in found["left_out"])
 
 
 @pytest.mark.parametrize("node", ["my node", "nöde"])
@@ -690,7 +697,8 @@ def test_a_user_that_stands_there_twice(cib):
     found = cib.export(cib_of(rest=acls))
     assert list(found["acl_users"]) == ["bob"]
     assert (
-        "acl_users:alice: is there twice; Pacemaker gives it the roles of both" in found["left_out"]
+        "acl_users:alice: is defined twice; Pacemaker grants the roles of both definitions"
+        in found["left_out"]
     )
     assert cib.difference(cib_of(rest=acls), found)["changes"] == {}
 
@@ -698,7 +706,7 @@ def test_a_user_that_stands_there_twice(cib):
 @pytest.mark.parametrize("key", ["meta_sets", "params_sets"])
 def test_sets_of_an_operation_that_are_none(cib, key):
     monitor = {"interval": "10s", "timeout": "5s", "meta": {"a": "b"}, key: "../x"}
-    with pytest.raises(ValueError, match=f"{key}: a mapping is wanted"):
+    with pytest.raises(ValueError, match=f"{key}: is .*, but must be a mapping"):
         cib_declared.check(
             {"primitives": {"a": {"agent": "lsb:a", "operations": {"monitor": monitor}}}}
         )

@@ -102,14 +102,14 @@ def test_what_is_cleared_is_gone(fields, edit, element, kind):
 @pytest.mark.parametrize(
     ("kind", "value", "message"),
     [
-        ("Attribute", "high", "^it: should be a number"),
+        ("Attribute", "high", "^it: is .*, but must be a number"),
         ("Agent", "ocf:", "^it: "),
         ("References", ["vip", "vip"], "^it:1: vip is listed twice"),
-        ("Items", [{"prt": 1}], "^it:0:prt: unknown key, did you mean port"),
+        ("Items", [{"prt": 1}], "^it:0:prt: unknown key; did you mean port"),
         ("Rules", [rule(), rule("is")], "^it:1:expressions:0:operation: "),
-        ("Lifetime", "soon", "^it:0:expressions:0: .soon. is no comparison"),
-        ("Select", ["noods"], "^it:noods: unknown kind of event, did you mean nodes"),
-        ("Nested", {"depth": "deep"}, "^it:depth: should be a whole number, is 'deep'"),
+        ("Lifetime", "soon", "^it:0:expressions:0: .soon. is not a valid comparison"),
+        ("Select", ["noods"], "^it:noods: unknown kind of event; did you mean nodes"),
+        ("Nested", {"depth": "deep"}, "^it:depth: is 'deep', but must be a whole number"),
         ("Objects", {"r": {}}, "^it:r: has no value"),
     ],
 )

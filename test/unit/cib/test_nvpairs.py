@@ -81,7 +81,7 @@ def test_what_counts_is_what_is_shown(cib):
     # neither is shown: to declare one of both again would be a change
     assert "stonith-enabled" not in cib.model(both)["properties"]
     assert cib.export(both)["left_out"][0].startswith(
-        "properties:stonith-enabled: differs in two sets"
+        "properties:stonith-enabled: has different values in two sets"
     )
     changes = cib.difference(both, {"properties": {"stonith-enabled": True}})["changes"]
     assert changes == {"properties:stonith-enabled": {"old": "false", "new": "true"}}
@@ -103,7 +103,9 @@ def test_a_purge_keeps_what_is_declared_by_the_other_name(cib):
 
 def test_both_names_declared(cib):
     declared = {"properties": {"stonith-action": "off", "fencing-action": "off"}}
-    with pytest.raises(ValueError, match="^properties:fencing-action: is stonith-action too"):
+    with pytest.raises(
+        ValueError, match="^properties:fencing-action: is the newer name of stonith-action"
+    ):
         cib_declared.check(declared)
 
 

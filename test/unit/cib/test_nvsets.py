@@ -32,7 +32,7 @@ def test_a_shared_set_is_read_and_replaced(cib, full):
     [
         (
             {"locations": {"l": {"rsc": "vip", "sets": [["cm"]], "node": "cms1", "score": 1}}},
-            "locations:l:sets: not together with rsc",
+            "locations:l:sets: can't be combined with rsc",
         ),
         (
             {"colocations": {"c": {"sets": [{"resources": []}], "score": 1}}},

@@ -28,7 +28,9 @@ def test_another_agent(cib):
 
 def test_an_id_that_something_else_has(cib):
     before = xml(resources=f'<group id="g">{primitive("inner")}</group>')
-    with pytest.raises(ValueError, match="^primitives:g: the id is taken by a group"):
+    with pytest.raises(
+        ValueError, match="^primitives:g: this id is already used by a group element in the CIB"
+    ):
         cib.difference(before, {"primitives": {"g": "lsb:x"}})
     with pytest.raises(ValueError, match="^primitives:g: is a group, not a primitive"):
         cib.difference(before, {}, {"primitives": ["g"]})
@@ -90,7 +92,7 @@ def test_a_clone_around_a_group(cib, full):
 
 def test_a_group_that_would_be_left_empty_is_refused(cib, full):
     stolen = {"groups": {"other": ["vip", "cm"]}}
-    with pytest.raises(ValueError, match="^groups:cloudera: has nothing in it any more"):
+    with pytest.raises(ValueError, match="^groups:cloudera: would be left without any resource"):
         cib.difference(full, stolen)
     after = cib.difference(full, stolen, {"groups": ["cloudera"]})["xml"]
     assert cib.model(after)["groups"]["other"]["members"] == ["vip", "cm"]
@@ -116,26 +118,29 @@ def test_a_bundle_of_any_number_of_containers(cib):
         ({"groups": {"g": []}}, "groups:g:members: is empty"),
         (
             {"groups": {"g": ["nosuch"]}},
-            "groups:g:members: nosuch should be a primitive, there is none",
+            "groups:g:members: nosuch doesn't exist, but must be a primitive",
         ),
         ({"groups": {"g": ["vip", "vip"]}}, "groups:g:members:1: vip is listed twice"),
-        ({"groups": {"g": ["cloudera"]}}, "cloudera should be a primitive, it is a group"),
+        ({"groups": {"g": ["cloudera"]}}, "cloudera is a group, but must be a primitive"),
         ({"groups": {"g": {"meta": {}}}}, "groups:g: has no members"),
-        ({"groups": {"vip": ["cm"]}}, "groups:vip: the id is taken by a primitive"),
+        (
+            {"groups": {"vip": ["cm"]}},
+            "groups:vip: this id is already used by a primitive element in the CIB",
+        ),
         (
             {"clones": {"c": {"resources": "vip"}}},
-            "clones:c:resources: unknown key, did you mean resource",
+            "clones:c:resources: unknown key; did you mean resource",
         ),
         ({"bundles": {"b": {"network": {}}}}, "bundles:b: needs docker or podman or rkt"),
         (
             {"bundles": {"web-bundle": {"docker": {"replicas": "many"}}}},
-            "bundles:web-bundle:docker:replicas: should be a whole number, is 'many'",
+            "bundles:web-bundle:docker:replicas: is 'many', but must be a whole number",
         ),
         ({"locations": {"l": {"rsc": "vip", "score": 1}}}, "locations:l: needs node or rules"),
         ({"locations": {"l": {"node": "cms1", "score": 1}}}, "needs rsc or rsc-pattern or sets"),
         (
             {"locations": {"l": {"rsc": "vip", "node": "cms1", "score": "high"}}},
-            "locations:l:score: should be a number, INFINITY or -INFINITY, is 'high'",
+            "locations:l:score: is 'high', but must be a number, INFINITY or -INFINITY",
         ),
         (
             {"colocations": {"c": {"rsc": "vip", "score": 1}}},
@@ -143,18 +148,18 @@ def test_a_bundle_of_any_number_of_containers(cib):
         ),
         (
             {"orders": {"o": {"first": "vip", "then": "cm", "kind": "Mandatry"}}},
-            "should be one of Mandatory, Optional, Serialize, is 'Mandatry'; did you mean Mandatory",
+            "is 'Mandatry', but must be one of Mandatory, Optional, Serialize; did you mean Mandatory",
         ),
         ({"tickets": {"t": {"rsc": "vip"}}}, "tickets:t: has no ticket"),
         ({"tickets": {"t": {"rsc": "vip", "ticket": " "}}}, "tickets:t:ticket: is empty"),
         (
             {"locations": {"l": {"rsc-pattern": "(", "node": "cms1", "score": 1}}},
-            "locations:l:rsc-pattern: is no regular expression",
+            "locations:l:rsc-pattern: '(' is not a valid regular expression",
         ),
         ({"alerts": {"a": {"path": " "}}}, "alerts:a:path: is empty"),
         (
             {"locations": {"l": {"rsc-pattern": "c{99999999999}", "node": "cms1", "score": 1}}},
-            "locations:l:rsc-pattern: is no regular expression",
+            "locations:l:rsc-pattern: 'c{99999999999}' is not a valid regular expression",
         ),
         (
             {"acl_roles": {"r": [{"xpath": "//x"}]}},
@@ -166,11 +171,12 @@ def test_a_bundle_of_any_number_of_containers(cib):
         ),
         (
             {"groups": {"g": ["vip"], "h": ["vip"]}},
-            "groups:h:members: vip is in groups:g already, and can be in only one place",
+            "groups:h:members: vip is already in groups:g, and a resource can be in only one group, clone "
+            "or bundle",
         ),
         (
             {"groups": {"g": ["vip"]}, "clones": {"c": "vip"}},
-            "clones:c:resource: vip is in groups:g already",
+            "clones:c:resource: vip is already in groups:g",
         ),
         (
             {"fencing_levels": {"f": {"index": 1, "devices": []}}},
@@ -178,19 +184,19 @@ def test_a_bundle_of_any_number_of_containers(cib):
         ),
         (
             {"fencing_levels": {"f": {"index": 10, "target": "cms1", "devices": ["d"]}}},
-            "fencing_levels:f:index: should be a number from 1 to 9, is '10'",
+            "fencing_levels:f:index: is '10', but must be a number from 1 to 9",
         ),
         (
             {"fencing_levels": {"f": {"index": 1, "target-pattern": "(", "devices": ["d"]}}},
-            "fencing_levels:f:target-pattern: is no regular expression, ",
+            "fencing_levels:f:target-pattern: '(' is not a valid regular expression: ",
         ),
         (
             {"acl_roles": {"r": ["look at //status"]}},
-            "acl_roles:r:permissions:0: write KIND xpath XPATH",
+            "acl_roles:r:permissions:0: must be KIND xpath XPATH",
         ),
         (
             {"alerts": {"a": {"path": "/bin/true", "select": ["noods"]}}},
-            "alerts:a:select:noods: unknown kind of event, did you mean nodes",
+            "alerts:a:select:noods: unknown kind of event; did you mean nodes",
         ),
         (
             {"alerts": {"a": {"path": "/bin/true", "recipients": {"r": {"meta": {}}}}}},
@@ -198,7 +204,7 @@ def test_a_bundle_of_any_number_of_containers(cib):
         ),
         (
             {"node_attributes": {"cms9": {"a": 1}}},
-            "the cluster has no node cms9 (it has: cms1, cms2)",
+            "the cluster has no node cms9 (its nodes: cms1, cms2)",
         ),
     ],
 )

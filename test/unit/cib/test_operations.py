@@ -107,7 +107,9 @@ def test_shared_operations_are_not_edited(cib):
     )
     borrower = primitive("vip", '<operations id-ref="ops"/>')
     declared = declared_vip(operations={"start": {"timeout": "300s"}})
-    with pytest.raises(ValueError, match="^primitives:vip:operations:start: shared by id-ref"):
+    with pytest.raises(
+        ValueError, match="^primitives:vip:operations:start: is shared through an id-ref"
+    ):
         cib.difference(xml(resources=shared + borrower), declared)
 
 
@@ -141,23 +143,26 @@ def with_operations(**operations):
     [
         (
             with_operations(start={"interval": "10s"}),
-            "primitives:cm:operations:start:interval: Pacemaker never repeats a start; leave it out",
+            "primitives:cm:operations:start:interval: Pacemaker never repeats a start operation; remove the "
+            "interval",
         ),
         (
             with_operations(monitor={"interval": "10s", "on-fail": "demote"}),
-            "primitives:cm:operations:monitor:on-fail: demote is for promote, and for a monitor of",
+            "primitives:cm:operations:monitor:on-fail: demote is valid only for a promote operation, or for "
+            "a monitor with",
         ),
         (
             with_operations(start={"on-fail": "demote"}),
-            "primitives:cm:operations:start:on-fail: demote is for promote",
+            "primitives:cm:operations:start:on-fail: demote is valid only for a promote",
         ),
         (
             with_operations(stop={"on-fail": "Standby"}),
-            "primitives:cm:operations:stop:on-fail: standby isn't for a stop, and Pacemaker takes",
+            "primitives:cm:operations:stop:on-fail: standby isn't valid for a stop operation; Pacemaker "
+            "would use",
         ),
         (
             {"primitives": {"cm": {"agent": "ocf:x:y", "parameters": {}}}},
-            "primitives:cm:parameters: unknown key, did you mean params?",
+            "primitives:cm:parameters: unknown key; did you mean params?",
         ),
     ],
 )

@@ -74,5 +74,5 @@ def test_a_pause_is_not_exported():
     "section", [{"properties": {"cmha-pause": "x"}}, {"absent": {"properties": ["cmha-pause"]}}]
 )
 def test_pillar_may_not_name_the_mark(section):
-    with pytest.raises(SiteError, match="mark of salt-run"):
+    with pytest.raises(SiteError, match="is reserved: salt-run"):
         corosync_conflicts.reserved(section, "cmha:pacemaker")

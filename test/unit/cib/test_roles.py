@@ -43,5 +43,5 @@ def test_a_master_can_not_be_made_a_plain_clone(cib):
         "clones": {"c": {"resource": "db", "meta": {"promotable": True}}},
     }
     old = cib.difference(empty(cib, "pacemaker-2.10"), promotable)["xml"]
-    with pytest.raises(ValueError, match="^clones:c:meta:promotable: a master can't"):
+    with pytest.raises(ValueError, match="^clones:c:meta:promotable: a master resource can't"):
         cib.difference(old, {"clones": {"c": {"resource": "db", "meta": {"promotable": False}}}})

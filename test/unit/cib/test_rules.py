@@ -50,30 +50,31 @@ def test_a_node_instead_of_a_rule(cib, full):
     [
         (
             {"locations": {"l": {"rsc": "vip", "rules": ["pingd is 1"]}}},
-            "locations:l:rules:0:expressions:0: 'pingd is 1' is no comparison",
+            "locations:l:rules:0:expressions:0: 'pingd is 1' is not a valid comparison",
         ),
         (
             {"locations": {"l": {"rsc": "vip", "rules": "pingd lt 1 or not_defined pingd"}}},
-            "'pingd lt 1 or not_defined pingd' is several comparisons: write each as one of expressions",
+            "'pingd lt 1 or not_defined pingd' contains several comparisons; write each as a separate entry "
+            "of expressions",
         ),
         (
             {"locations": {"l": {"rsc": "vip", "rules": ["date gt 2026-01-01"]}}},
-            "compares with an attribute date; write date_expression",
+            "would compare a node attribute named date; use date_expression",
         ),
         *(
             ({"locations": {"l": {"rsc": "vip", "rules": [rule]}}}, f"locations:l:rules:0:{says}")
             for rule, says in (
                 (
                     "#unam eq cms1",
-                    "expressions:0:attribute: #unam is none of Pacemaker's own; did you mean #uname",
+                    "expressions:0:attribute: #unam isn't a built-in node attribute; did you mean #uname",
                 ),
                 (
                     "uname eq cms1",
-                    "expressions:0:attribute: uname is no attribute that anybody sets; did you mean '#uname'",
+                    "expressions:0:attribute: there is no node attribute uname; did you mean '#uname'",
                 ),
                 (
                     {"expressions": [{"date_expression": {"operation": "in_range", **CHRISTMAS}}]},
-                    "expressions:0:date_expression:end: is before start: no moment is in it",
+                    "expressions:0:date_expression:end: is before start, so the range is empty",
                 ),
                 (
                     {
@@ -86,19 +87,19 @@ def test_a_node_instead_of_a_rule(cib, full):
                             }
                         ]
                     },
-                    "expressions:0:date_expression:date_spec:weekdays: should be from 1 to 7, is '0-6'",
+                    "expressions:0:date_expression:date_spec:weekdays: is '0-6', but must be from 1 to 7",
                 ),
                 (
                     {"expressions": [{"attribute": "a", "operation": "lt"}]},
-                    "expressions:0:value: is missing; lt compares with it",
+                    "expressions:0:value: is missing, but the operation lt requires a value",
                 ),
                 (
                     {"expressions": [{"attribute": "a", "operation": "defined", "value": 1}]},
-                    "expressions:0:value: doesn't go with defined",
+                    "expressions:0:value: can't be combined with the operation defined",
                 ),
                 (
                     {"score": 1, "score-attribute": "a", "expressions": ["defined a"]},
-                    "score-attribute: not together with score",
+                    "score-attribute: can't be combined with score",
                 ),
             )
         ),
@@ -112,7 +113,7 @@ def test_a_node_instead_of_a_rule(cib, full):
                     "l": {"rsc": "vip", "rules": [{"expressions": [{"date_expresion": {}}]}]}
                 }
             },
-            "expressions:0:date_expresion: unknown kind of expression, did you mean date_expression",
+            "expressions:0:date_expresion: unknown kind of expression; did you mean date_expression",
         ),
     ],
 )

@@ -85,8 +85,8 @@ def test_an_export_leaves_the_value_out_with_a_note(value):
     assert found["primitives"]["fs"]["params"] == {"fstype": "cifs"}
     assert list(found["alerts"]["chat"]["recipients"]) == ["log"]
     assert found["left_out"] == [
-        "alerts:chat:recipients:ops: has a secret within it",
-        "primitives:fs:params:options: has a secret within it",
+        "alerts:chat:recipients:ops: contains a secret",
+        "primitives:fs:params:options: contains a secret",
     ]
     assert configuration.difference(cib, found)["changes"] == {}
     # adopt has only the masked CIB
@@ -97,7 +97,7 @@ def test_an_export_leaves_the_value_out_with_a_note(value):
 @pytest.mark.parametrize("section", ["primitives", "alerts"])
 @pytest.mark.parametrize("value", SECRETS)
 def test_a_mask_is_never_applied(value, section):
-    with pytest.raises(InvalidCib, match="has the mask of a secret, and not the secret"):
+    with pytest.raises(InvalidCib, match="contains a masked secret instead of the real value"):
         declaration.check({section: configuration.masked(declared(value))[section]})
 
 
@@ -110,7 +110,7 @@ def test_a_value_without_one_stays(value):
 
 @pytest.mark.parametrize("value", SECRETS)
 def test_an_error_that_quotes_the_value_shows_none(value):
-    assert "S3cret" not in masking.without_secrets("a:b", f"should be a mapping, is {value!r}")
+    assert "S3cret" not in masking.without_secrets("a:b", f"is {value!r}, but must be a mapping")
 
 
 def test_no_digest_of_parameters_leaves_with_a_query():

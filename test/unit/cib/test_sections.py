@@ -218,9 +218,7 @@ def test_a_fence_device_that_is_absent_leaves_its_level(cib):
     there = cib.difference(nodes, {"primitives": fences, "fencing_levels": levels})["xml"]
     after = cib.difference(there, {}, {"primitives": ["ipmi"]})["xml"]
     assert list(cib.model(after)["fencing_levels"]) == ["l2"]
-    with pytest.raises(
-        ValueError, match="fencing_levels:l2:devices: has pdu1, which is to be absent"
-    ):
+    with pytest.raises(ValueError, match="fencing_levels:l2:devices: pdu1 is listed under absent"):
         cib.difference(there, {}, {"primitives": ["pdu1"]})
     less = {"fencing_levels": {"l2": {**levels["l2"], "devices": ["pdu2"]}}}
     after = cib.difference(there, less, {"primitives": ["pdu1"]})["xml"]
