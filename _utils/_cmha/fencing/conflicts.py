@@ -49,9 +49,14 @@ def params(said, path):
     """
     for name in said:
         if isinstance(name, int) and not isinstance(name, bool):
-            raise SiteError(path(), f"has the key {name}; is there a comma in place of a dot?")
+            raise SiteError(
+                path(), f"has the number {name} as a key; check for a comma in place of a dot"
+            )
         if not isinstance(name, str):
-            raise SiteError(path(), f"has the key {name!r}; write names in quotes, as 'on'")
+            raise SiteError(
+                path(),
+                f"has a key that YAML reads as {name!r}; write the name in quotes, such as 'on'",
+            )
     for name in fence_device.ADDRESSES:
         if "://" in str(said.get(name)):
             raise SiteError(
@@ -64,8 +69,8 @@ def params(said, path):
         ):
             raise SiteError(
                 path(name),
-                f"should be an IP address such as 198.51.100.11, but is {described(said[name])}, so the "
-                "fence agent may contact the wrong machine (011, for example, is read as 9)",
+                f"is {described(said[name])}, but must be an IP address such as 198.51.100.11; the fence "
+                "agent may contact the wrong machine (011, for example, is read as 9)",
             )
 
 
@@ -83,11 +88,11 @@ def other_than_meant(agent, name, value, path):
     ):
         raise SiteError(
             path,
-            "should be text of one line; write a password in quotes if it looks like a number (the value "
+            "must be one line of text; write a password in quotes if it looks like a number (the value "
             "isn't shown here)",
         )
     if name in _TEXTS and isinstance(value, (bool, float)):
-        raise SiteError(path, f"YAML reads this as {_kind(value)}; put what you mean in quotes")
+        raise SiteError(path, f"YAML reads this value as {_kind(value)}; write the value in quotes")
     if name in _DIGITS and not isinstance(value, str):
         raise SiteError(
             path,
@@ -138,8 +143,8 @@ def named_otherwise(said, host, names, path):
         if hosts and host not in hosts:
             raise SiteError(
                 path,
-                f"the device of {host} has the {kind} {called}, which is the name of {hosts[0]}: the device "
-                "would switch the wrong host off",
+                f"the fence device of {host} has the {kind} {called}, which is the name of {hosts[0]}, so "
+                "the device would power off the wrong host",
             )
 
 
@@ -157,7 +162,7 @@ def shared(devices):
             if owner != host:
                 raise SiteError(
                     path,
-                    f"the fence devices of {owner} and {host} both switch the same machine, at {which[0]}; "
+                    f"the fence devices of {owner} and {host} both control the same machine ({which[0]}); "
                     f"give each host its own address or plug{network_port(said)}",
                 )
 
@@ -246,8 +251,8 @@ def _refuse_switching_questions(said, path):
         if str(said.get(name)).lower() in ("on", "off", "reboot"):
             raise SiteError(
                 path(name),
-                f"with {said[name]}, each routine check of the fence device would switch a host's power; "
-                "remove this parameter",
+                f"is {said[name]}, so each routine check of the fence device would switch the power of a "
+                "host; remove this parameter",
             )
 
 
@@ -286,7 +291,7 @@ def _refuse_no_delay(said, path):
     for value in filter(str.strip, values):
         meant = cib_values.duration(value)
         if not isinstance(meant, int):
-            raise SiteError(path, f"should be a duration such as 5s, but is {described(value)}")
+            raise SiteError(path, f"is {described(value)}, but must be a duration such as 5s")
         _refuse_long_delay(meant, path)
 
 
@@ -318,8 +323,8 @@ def unused(pair, devices, at):
     if not cib_values.is_true(properties.get("startup-fencing", "true")):
         raise SiteError(
             at("properties", "startup-fencing"),
-            f"with false, a cluster that starts doesn't fence a missing host, so {pair['service']} may run "
-            "on both hosts; remove this property",
+            f"is false, so at startup the cluster wouldn't fence a missing host, and {pair['service']} may "
+            "run on both hosts; remove this property",
         )
     if not devices:
         return
@@ -400,9 +405,9 @@ def _fault(pacemaker, name, node, names, at):
     if not _is_invited(pacemaker, name, others):
         return SiteError(
             at("properties", "symmetric-cluster"),
-            "with false, a resource runs only where a location constraint allows it, so "
-            f"{' or '.join(others)} can't use {name} to fence {node}; add a location for {name} on "
-            f"{' or '.join(others)}",
+            "is false, so a resource runs only where a location constraint allows it, and "
+            f"{' or '.join(others)} can't use {name} to fence {node}; add a location constraint for {name} "
+            f"on {' or '.join(others)}",
         )
     return None
 

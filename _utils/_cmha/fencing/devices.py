@@ -213,8 +213,8 @@ def _needs(pair, declared, at):
         none = Finding(
             "no-fence-device",
             ERROR,
-            "turns fencing on, and there is no fence device, so Pacemaker would start nothing",
-            "declare one, see docs/fencing.md",
+            "enables fencing, but there is no fence device, so Pacemaker wouldn't start any resource",
+            "declare a fence device, see docs/fencing.md",
         )
         found.append((None, in_pillar(at("properties", "stonith-enabled"), none)))
     return found

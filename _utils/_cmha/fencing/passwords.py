@@ -168,8 +168,8 @@ def left(primitives):
     Returns a list of lines, each with the command that takes one away.
     """
     return [
-        f"the password of {name} is in the CIB, which everybody in the group haclient can read, and isn't "
-        f"needed there any more: crm_resource --resource {name} --delete-parameter {way.param}"
+        f"the password of {name} is no longer needed in the CIB, where every member of the group haclient "
+        f"can read it; remove it with crm_resource --resource {name} --delete-parameter {way.param}"
         for name, each in primitives.items()
         for way in _FENCE_AGENTS
         if way.param in each.get("params", {}) and is_there(each["params"].get(way.reads, ""))

@@ -50,8 +50,8 @@ def at_once(pair, devices, times=None):
             Finding(
                 "fence-race",
                 ERROR,
-                "if the network between the hosts is cut, each fences the other at nearly the same time, "
-                "and both go down",
+                "if the network between the hosts is cut, both hosts fence each other at nearly the same "
+                "time, and both go down",
                 f"set {_advice(devices, runners)}",
             ),
         )
@@ -90,8 +90,9 @@ def narrow(pair, devices):
         yield Finding(
             "fence-race",
             WARNING,
-            f"the fencing delays are random. In {math.ceil(100 * share)} of 100 cuts of the network between "
-            "the hosts, each fences the other at nearly the same time, and both may go down",
+            "the fencing delays are random. If the network between the hosts is cut, there is a "
+            f"{math.ceil(100 * share)}% chance that the hosts fence each other at nearly the same time, and "
+            "both may go down",
             f"in place of {fence_device.LONGEST_DELAY}, set {_advice(devices, runners)}",
         )
     elif 2 * apart < cib_values.milliseconds(fence_agents.delay(agent)):
@@ -162,10 +163,10 @@ def _delay(devices, runners):
 def _advice(devices, runners):
     delay = _delay(devices, runners)
     if len(devices[runners[0].device]["nodes"]) < len(runners):
-        return f"{fence_device.DELAY}: {delay} on the device of one host"
+        return f"{fence_device.DELAY}: {delay} on the fence device of one host"
     return (
-        f"{fence_device.DELAY}: '{delay}' (before Pacemaker 2.1.2: one device for each host, with the delay "
-        "on one)"
+        f"{fence_device.DELAY}: '{delay}' (before Pacemaker 2.1.2, use one device for each host, and set "
+        "the delay on only one)"
     )
 
 
@@ -226,9 +227,9 @@ def priority(pair, devices):
             Finding(
                 "fence-race",
                 ERROR,
-                f"is {wait / 1000:g} s, which is too short beside the fence devices' own delay of up to "
-                f"{longest / 1000:g} s. If the network between the hosts is cut, each may fence the other, "
-                "and both go down",
+                f"is {wait / 1000:g} s, which is too short compared with the fence devices' own delay of up "
+                f"to {longest / 1000:g} s. If the network between the hosts is cut, each may fence the "
+                "other, and both go down",
                 f"set at least {enough / 1000:g}s",
             ),
         )

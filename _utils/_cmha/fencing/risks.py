@@ -107,7 +107,7 @@ def misread_times(pair, devices, at):
         too_short = Finding(
             "fence-timeout-too-short",
             ERROR,
-            "needs a longer stonith-timeout: this version of Pacemaker gives up on a fencing before the "
+            "requires a longer stonith-timeout: this version of Pacemaker times out the fencing before the "
             "watchdog has reset the lost host, so the service wouldn't fail over",
             f"set stonith-timeout: {needs}s",
         )
@@ -156,7 +156,7 @@ def _devices(pair, devices):
                     ERROR,
                     f"the privilege level {level} can read a host's power state but can't switch the host "
                     "off, so fencing would fail",
-                    "set operator, and give the BMC's account that privilege",
+                    "set the level to operator, and give the BMC account that privilege",
                 ),
             )
         wait = cib_values.milliseconds(params.get(fence_device.OWN_DELAY))
@@ -400,8 +400,8 @@ def _called_as_others(pair, devices):
                     Finding(
                         "fence-wrong-target",
                         ERROR,
-                        f"{name} is set to fence {node}, but switches off {machine}, whose name suggests "
-                        f"{called[0]}",
+                        f"{name} is set to fence {node}, but powers off {machine}, whose name suggests that "
+                        f"it belongs to {called[0]}",
                         "check whether the two hosts' addresses or plugs are swapped",
                     ),
                 )

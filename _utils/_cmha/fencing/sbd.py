@@ -30,8 +30,8 @@ MORE = 10
 _MARGIN = 5000
 
 
-device = matching(_DEVICE, "a device, as /dev/watchdog")
-_a_disk = matching(_DEVICE, "a disk, as /dev/disk/by-id/scsi-3600a0b80")
+device = matching(_DEVICE, "a device, such as /dev/watchdog")
+_a_disk = matching(_DEVICE, "a disk, such as /dev/disk/by-id/scsi-3600a0b80")
 
 
 def _disk(value, path):
@@ -40,8 +40,9 @@ def _disk(value, path):
     if _COUNTED.fullmatch(value):
         raise SiteError(
             path,
-            f"the name {value} may mean another disk after a boot or on the other host, and Corosync "
-            "doesn't start without SBD's disk; use the disk's name in /dev/disk/by-id or /dev/disk/by-path",
+            f"the name {value} may refer to a different disk after a reboot or on the peer, and Corosync "
+            "doesn't start without the SBD disk; use the name of the disk in /dev/disk/by-id or "
+            "/dev/disk/by-path",
         )
     return value
 
@@ -50,7 +51,7 @@ def disks(value, path):
     """A rule for the disks that both hosts share: one, or a list."""
     named = value if isinstance(value, list) else [value]
     if len(set(map(str, named))) < len(named) or not 1 <= len(named) <= _MOST_DISKS:
-        raise SiteError(path, f"should be 1 to {_MOST_DISKS} different disks")
+        raise SiteError(path, f"must list 1 to {_MOST_DISKS} different disks")
     return [_disk(each, path) for each in named]
 
 
@@ -80,8 +81,8 @@ def two_disks(found):
         Finding(
             "sbd-disk-not-shared",
             WARNING,
-            f"SBD's disk {disk} isn't the same disk on {' and '.join(found)}, so a fenced host may never "
-            "get the order to reset, and keep running",
+            f"the SBD device {disk} isn't the same disk on {' and '.join(found)}, so a fenced host may miss "
+            "the reset message and keep running",
             "Attach one disk to both hosts, and set fencing:sbd:SBD_DEVICE to a name that the disk has on "
             "both",
             subject=disk,

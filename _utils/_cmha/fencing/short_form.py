@@ -104,20 +104,21 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         if each not in ids and each in foreign and place.startswith(_OF_A_PAIR):
             raise SiteError(
                 place,
-                "is a node of another pair; write its device below that pair, or all of fencing below cmha",
+                "is a node of another pair; declare its fence device under that pair, or move the whole "
+                "fencing section directly under cmha",
             )
         if each not in (*ids, *foreign):
             meant = [node["id"] for node in nodes if node["name"] == each]
             if meant:
-                raise SiteError(place, f"is a node's name; write its minion id, {meant[0]}")
+                raise SiteError(place, f"is a node name; use the minion id {meant[0]} instead")
             near = nearest(each, [*ids, *foreign])
-            raise SiteError(place, f"is no node of this site{near}")
+            raise SiteError(place, f"isn't a node of this site{near}")
     for each in ids:
         if each not in own:
             raise SiteError(
                 path("nodes", each),
-                "is missing: each node of a pair needs a fence device; if only one pair has devices, write "
-                "fencing below that pair",
+                "is missing, but each node of a pair needs a fence device; if only one pair has fence "
+                "devices, move the fencing section under that pair",
             )
     common = fencing.get("params", {})
     agent = fencing["agent"]
@@ -130,7 +131,7 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         if twice:
             raise SiteError(
                 path("nodes", node["id"]),
-                f"has {' and '.join(twice)}, which each give the fence device's password; remove all "
+                f"has {' and '.join(twice)}, which each set the password of the fence device; remove all "
                 "but one",
             )
         found[node["name"]] = params
@@ -143,11 +144,11 @@ def _check(agent, params, path):
     secret = {*cmha_fence_passwords.said(), *cmha_fence_passwords.reading()}
     for name, value in params.items():
         if cib_values.is_nearly_secret(name) or _is_meant_for_password(name):
-            raise SiteError(path(name), "isn't known; did you mean password?")
+            raise SiteError(path(name), "unknown parameter; did you mean password?")
         cmha_fence_refusals.other_than_meant(agent, name, value, path(name))
         # agents read both spellings
         if name not in secret and name.replace("-", "_") in secret:
-            raise SiteError(path(name), f"should be written {name.replace('-', '_')}")
+            raise SiteError(path(name), f"must be spelled {name.replace('-', '_')}")
     for name in cmha_fence_passwords.said():
         if name not in params:
             continue
@@ -164,14 +165,14 @@ def _check(agent, params, path):
             place = cmha_fence_passwords.place()
             raise SiteError(
                 path(name),
-                f"is in {place}, where cmha removes files that aren't its own; use another directory",
+                f"is in {place}, where cmha deletes files that it didn't create; use another directory",
             )
     for name in _WHOM:
         if name in params:
             raise SiteError(
                 path(name),
-                "can't be set below fencing, where each device fences the node that it is listed for; "
-                "remove this parameter",
+                "can't be set under fencing, because each device there fences only the node that it is "
+                "listed for; remove this parameter",
             )
 
 
@@ -193,7 +194,7 @@ def _refuse_alike(agent, devices, path):
     if own[0] == own[1] and not is_told:
         raise SiteError(
             path("nodes"),
-            f"the fence devices of {' and '.join(devices)} have the same parameters, so both would switch "
+            f"the fence devices of {' and '.join(devices)} have the same parameters, so both would control "
             "the same machine; give each host its own address or plug",
         )
     cmha_fence_refusals.shared(

@@ -134,7 +134,7 @@ def test_a_host_that_looks_at_its_own_pair_alone_finds_the_same(pure, cms, place
     assert list(reduced["pairs"]) == ["cms"]
     assert cms(reduced)["pacemaker"] == cms(pillar)["pacemaker"]
     wrong = with_(place, {**IPMI, "nodes": {**EVERYONE, "cms22": {}}})
-    with pytest.raises(ValueError, match="cms22: is no node of this site; did you mean cms2"):
+    with pytest.raises(ValueError, match="cms22: isn't a node of this site; did you mean cms2"):
         cms(pure("pillar.site").of_host(wrong, "cms1"))
 
 
@@ -504,7 +504,7 @@ def test_machines_that_are_called_as_the_nodes_need_no_parameter(declared, agent
     [
         (
             {"properties": {"stonith-enabled": True}},
-            {None: "properties:stonith-enabled: turns fencing"},
+            {None: "properties:stonith-enabled: enables fencing"},
         ),
         ({"properties": {"stonith-enabled": True, "stonith-watchdog-timeout": "70s"}}, {}),
         (

@@ -67,15 +67,15 @@ def test_a_bmc_that_is_slower_than_the_delay(fencing, pure, declared, takes, tol
 
 
 FOR_BOTH = (
-    "set pcmk_delay_base: 'cms1:15s;cms2:0s' (before Pacemaker 2.1.2: one device for each host, with the "
-    "delay on one)"
+    "set pcmk_delay_base: 'cms1:15s;cms2:0s' (before Pacemaker 2.1.2, use one device for each host, and set "
+    "the delay on only one)"
 )
 
 
 @pytest.mark.parametrize(
     ("params", "advice"),
     [
-        ({"pcmk_host_list": "cms1"}, "set pcmk_delay_base: 15s on the device of one host"),
+        ({"pcmk_host_list": "cms1"}, "set pcmk_delay_base: 15s on the fence device of one host"),
         ({}, FOR_BOTH),
     ],
 )
@@ -99,8 +99,8 @@ BY_CHANCE = {"pcmk_delay_max": "5s"}
     [
         ("fence_ipmilan", {"pcmk_delay_base": "2s"}, {}, None),
         ("fence_ipmilan", {}, {}, None),  # that is refused
-        ("fence_ipmilan", BY_CHANCE, BY_CHANCE, "In 52 of 100 cuts"),
-        ("fence_ipmilan", {"pcmk_delay_max": "10s"}, {}, "In 20 of 100 cuts"),
+        ("fence_ipmilan", BY_CHANCE, BY_CHANCE, "there is a 52% chance"),
+        ("fence_ipmilan", {"pcmk_delay_max": "10s"}, {}, "there is a 20% chance"),
         ("fence_ipmilan", {"pcmk_delay_base": "4s", "pcmk_delay_max": "10s"}, {}, None),
         ("fence_aws", {}, {"pcmk_delay_base": "2s"}, "set pcmk_delay_base: 15s for cms2"),
         ("fence_aws", {"pcmk_delay_base": "10s"}, {}, None),

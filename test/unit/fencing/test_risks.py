@@ -585,7 +585,7 @@ def test_a_watchdog_that_an_older_pacemaker_gives_up(site_model, times, told):
     (pair, _) = site_model(pillar)["pairs"]
     assert [
         line.partition(": this")[0].partition("timeout: ")[2] for line in pair["fencing"]["misread"]
-    ] == ["needs a longer stonith-timeout"] * told
+    ] == ["requires a longer stonith-timeout"] * told
 
 
 def test_a_pattern_of_which_nobody_knows_what_it_finds_bans_no_device(doubts):
