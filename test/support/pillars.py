@@ -65,7 +65,7 @@ CMS = SITE["pairs"]["cms"]
 CMS1, CMS2 = CMS["nodes"].values()
 OWN = {"agent": "stonith:fence_x"}
 FENCING = {"agent": "fence_x", "nodes": {"cms1": {"ip": "x"}, "cms2": {"ip": "y"}}}
-ONCE = "1 leaves Cloudera Manager stopped after a crash"
+ONCE = "is 1, so Cloudera Manager would stay stopped after a host crash"
 WRONG = [
     (
         "pairs:cms:pacemaker",
@@ -85,36 +85,38 @@ WRONG = [
             f"cmha:pacemaker:primitives:cloudera-scm-server: {said}",
         )
         for wrong, said in (
-            ([{"meta": {"priority": 10}}], "should be a mapping, is a list"),
-            (5, "should be a mapping, is 5"),
+            ([{"meta": {"priority": 10}}], "is a list, but must be a mapping"),
+            (5, "is 5, but must be a mapping"),
             (None, "is empty; remove it, or set its agent"),
         )
     ),
     (
         "pairs:mgmt:pacemaker",
         {"primitives": {"cloudera-scm-server": {"agent": "lsb:cloudera-scm-server"}}},
-        "pillar cmha:pairs:mgmt:pacemaker:primitives:cloudera-scm-server: would run in the cluster of mgmt, "
-        "too, and is cms's service; write it below cmha:pairs:cms",
+        "pillar cmha:pairs:mgmt:pacemaker:primitives:cloudera-scm-server: is the service of pair cms, but "
+        "would also run in the cluster of pair mgmt; move this resource under cmha:pairs:cms",
     ),
     (
         "pairs:cms:service",
         "cloudera-scm-agent",
-        "pillar cmha:pairs:cms:service: is cloudera-scm-agent, and the pair cms has the role server",
+        "pillar cmha:pairs:cms:service: is cloudera-scm-agent, which doesn't match the role server of pair "
+        "cms",
     ),
     (
         "service",
         "cloudera-scm-server",
-        "pillar cmha:service: is cloudera-scm-server, and the pair mgmt has the role agent; write it below",
+        "pillar cmha:service: is cloudera-scm-server, which doesn't match the role agent of pair mgmt; set "
+        "it only under",
     ),
     # what is written for the whole site, two clusters would have
     (
         "pacemaker",
         {"primitives": {"x": {"agent": "ocf:heartbeat:IPaddr2", "params": {"ip": "10.1.0.99"}}}},
-        "cmha:pacemaker:primitives:x: would have 10.1.0.99 in the cluster of mgmt, and that of cms has it",
+        "cmha:pacemaker:primitives:x: would bring up the address 10.1.0.99 in both pair mgmt and pair cms",
     ),
     # a path, as messages write it
     *(
-        (place, {**rest, typed: 1}, f"{typed}: is no known key; write {right}")
+        (place, {**rest, typed: 1}, f"{typed}: unknown key; write {right}")
         for place, rest, typed, right in (
             ("pairs:cms", CMS, "firewall:sources", "firewall: {sources: …}"),
             ("corosync", {}, "quorum:device:model", "quorum: {device: {model: …}}"),
@@ -142,7 +144,7 @@ WRONG = [
         (
             "fencing",
             {**FENCING, "params": {"password": "hunter2", tail: None}},
-            "pillar cmha:fencing:params: its key number 2 has no value, and isn't shown",
+            "pillar cmha:fencing:params: key number 2 has no value (its name is hidden",
         )
         for tail in ("dragon", "dragon:z", "Password1", "secret99")
     ),
@@ -150,7 +152,7 @@ WRONG = [
         (
             "fencing",
             {**FENCING, "params": {name: "hunter2"}},
-            f"pillar cmha:fencing:params:{name}: isn't known; did you mean password?",
+            f"pillar cmha:fencing:params:{name}: unknown parameter; did you mean password?",
         )
         for name in (
             "pasword",
@@ -166,7 +168,7 @@ WRONG = [
     (
         "pairs:cms:pacemaker:primitives",
         {"x": {"agent": "ocf:stonith:fence_ipmilan"}},
-        "primitives:x:agent: 'ocf:stonith:fence_ipmilan' fences nobody; write stonith:fence_ipmilan",
+        "primitives:x:agent: 'ocf:stonith:fence_ipmilan' is not a fence agent; write stonith:fence_ipmilan",
     ),
     (
         "pairs:cms",
@@ -182,9 +184,13 @@ WRONG = [
     (
         "fencing",
         {**FENCING, "params": {"username": False}},
-        "fencing:params:username: YAML reads this as false; put what you mean in quotes",
+        "fencing:params:username: YAML reads this value as false; write the value in quotes",
     ),
-    ("fencing:nodes", "x", "must be a mapping by node (the value is hidden: it may be a password)"),
+    (
+        "fencing:nodes",
+        "x",
+        "must be a mapping with one entry for each node (the value is hidden: it may be a password)",
+    ),
     ("pairs:cms:fencing", {"nodes": {}}, "cms:fencing:nodes: is empty; add at least one entry"),
     (
         "fencing",
@@ -200,14 +206,14 @@ WRONG = [
     (
         "pairs:cms:fencing",
         {"agent": "fence_ipmilan", "nodes": {"cms1": {}, "cms22": {}}},
-        "pillar cmha:pairs:cms:fencing:nodes:cms22: is no node of this site; did you mean cms2?",
+        "pillar cmha:pairs:cms:fencing:nodes:cms22: isn't a node of this site; did you mean cms2?",
     ),
     *(
         (
             "pairs:cms:fencing",
             {"agent": wrong, "nodes": {"cms1": {}, "cms2": {}}},
-            "pillar cmha:pairs:cms:fencing:agent: should be a fence agent as fence_ipmilan or external/ipmi, "
-            f"is {wrong!r}",
+            f"pillar cmha:pairs:cms:fencing:agent: is {wrong!r}, but must be a fence agent, such as "
+            "fence_ipmilan or external/ipmi",
         )
         for wrong in ("/bin/sh", "reboot", "meatware")
     ),
@@ -220,7 +226,7 @@ WRONG = [
         (
             "pairs:cms:fencing",
             {"agent": "fence_x", "params": {"passwd": wrong}, "nodes": {"cms1": {}, "cms2": {}}},
-            "pillar cmha:pairs:cms:fencing:params:passwd: should be text of one line",
+            "pillar cmha:pairs:cms:fencing:params:passwd: must be one line of text",
         )
         for wrong in (None, True, ["x"], "two\nlines", 83, "")
     ),
@@ -246,7 +252,8 @@ WRONG = [
     (
         "pairs:cms:fencing",
         {"agent": "fence_x", "nodes": {"cms1": {"ip": "10.2.0", 11: None}, "cms2": {"ip": "y"}}},
-        "pillar cmha:pairs:cms:fencing:nodes:cms1: has the key 11; is there a comma in place of a dot?",
+        "pillar cmha:pairs:cms:fencing:nodes:cms1: has the number 11 as a key; check for a comma in place "
+        "of a dot",
     ),
     (
         "pairs:cms:fencing",
@@ -282,10 +289,10 @@ WRONG = [
             (
                 "fence_apc",
                 {"password": 5349},
-                "params:password: should be text of one line … quotes",
+                "params:password: must be one line of text … quotes",
             ),
             ("fence_apc", {"plug": 63}, "params:plug: … YAML … 63 … quotes"),
-            ("fence_apc", {"username": False}, "params:username: YAML reads this as false"),
+            ("fence_apc", {"username": False}, "params:username: YAML reads this value as false"),
         )
     ),
     (
@@ -295,7 +302,7 @@ WRONG = [
             "params": {"devices": "/dev/a,/dev/sdb"},
             "nodes": {"cms1": {}, "cms2": {}},
         },
-        "pillar cmha:pairs:cms:fencing:params:devices: … /dev/sdb … another disk … /dev/disk/by-id",
+        "pillar cmha:pairs:cms:fencing:params:devices: … /dev/sdb … different disk … /dev/disk/by-id",
     ),
     (
         "pairs:cms:fencing",
@@ -314,7 +321,7 @@ WRONG = [
             "params": {"pcmk_host_list": "cms1"},
             "nodes": {"cms1": {"ip": "x"}, "cms2": {"ip": "y"}},
         },
-        "pillar cmha:pairs:cms:fencing:params:pcmk_host_list: … below fencing … remove",
+        "pillar cmha:pairs:cms:fencing:params:pcmk_host_list: … under fencing … remove",
     ),
     *(
         (
@@ -327,173 +334,229 @@ WRONG = [
     *(
         ("pairs:cms:fencing:sbd", {key: value}, f"pillar cmha:pairs:cms:fencing:sbd:{key}: {said}")
         for key, value, said in (
-            ("SBD_DEVICE", "sdb", "should be a disk, as /dev/disk/by-id/scsi-3600a0b80, is 'sdb'"),
-            ("SBD_DEVICE", "/dev/a;b", "should be a disk"),
-            ("SBD_DEVICE", "/dev/../etc/passwd", "should be a disk"),
-            ("SBD_DEVICE", [], "should be 1 to 3 … disks"),
-            ("SBD_DEVICE", ["/dev/a", "/dev/a"], "should be 1 to 3 … disks"),
-            ("SBD_WATCHDOG_DEV", "softdog", "should be a device, as /dev/watchdog, is 'softdog'"),
-            ("SBD_DEVICE", "/dev/sdb", "… /dev/sdb … another disk … /dev/disk/by-id"),
+            (
+                "SBD_DEVICE",
+                "sdb",
+                "is 'sdb', but must be a disk, such as /dev/disk/by-id/scsi-3600a0b80",
+            ),
+            ("SBD_DEVICE", "/dev/a;b", "is … but must be a disk"),
+            ("SBD_DEVICE", "/dev/../etc/passwd", "is … but must be a disk"),
+            ("SBD_DEVICE", [], "must list 1 to 3 … disks"),
+            ("SBD_DEVICE", ["/dev/a", "/dev/a"], "must list 1 to 3 … disks"),
+            (
+                "SBD_WATCHDOG_DEV",
+                "softdog",
+                "is 'softdog', but must be a device, such as /dev/watchdog",
+            ),
+            ("SBD_DEVICE", "/dev/sdb", "… /dev/sdb … different disk … /dev/disk/by-id"),
             (
                 "SBD_DEVICE",
                 ["/dev/a", "/dev/nvme0n1p3"],
-                "… /dev/nvme0n1p3 … another disk … /dev/disk/by-id",
+                "… /dev/nvme0n1p3 … different disk … /dev/disk/by-id",
             ),
             ("SBD_DEVICE", "/dev/watchdog", "/dev/watchdog … shared disk"),
-            ("SBD_WATCHDOG_TIMEOUT", "5ms", "should be a number from 5 to 600"),
-            ("SBD_WATCHDOG_TIMEOUT", 1, "should be a number from 5 to 600"),
-            ("SBD_DEVICES", "/dev/a", "is no known key; did you mean SBD_DEVICE?"),
+            ("SBD_WATCHDOG_TIMEOUT", "5ms", "is … but must be a number from 5 to 600"),
+            ("SBD_WATCHDOG_TIMEOUT", 1, "is … but must be a number from 5 to 600"),
+            ("SBD_DEVICES", "/dev/a", "unknown key; did you mean SBD_DEVICE?"),
         )
     ),
     (
         "fencing:packages",
         {"ipmitool": True},
-        "pillar cmha:fencing:packages: should be a list, is a mapping",
+        "pillar cmha:fencing:packages: is a mapping, but must be a list",
     ),
     (
         "fencing:packages",
         ["a b"],
-        "pillar cmha:fencing:packages: should be the name of a package, as corosync, is 'a b'",
+        "pillar cmha:fencing:packages: is 'a b', but must be a package name, such as corosync",
     ),
     ("pairs", REMOVED, "pillar cmha:pairs: is missing"),
     ("pairs", {}, "pillar cmha:pairs: is empty"),
-    ("pairs", ["cms"], "pillar cmha:pairs: should be a mapping, is a list"),
-    ("pairs:cms", None, "pillar cmha:pairs:cms: should be a mapping, is empty"),
+    ("pairs", ["cms"], "pillar cmha:pairs: is a list, but must be a mapping"),
+    ("pairs:cms", None, "pillar cmha:pairs:cms: is empty, but must be a mapping"),
     ("site", REMOVED, "pillar cmha:site: is missing"),
-    ("site", "the east", "pillar cmha:site: should be a name of letters"),
+    ("site", "the east", "pillar cmha:site: is … but must be a name of letters"),
     ("site", 7, "pillar cmha:site: … YAML … quotes"),
     (
         "site",
         False,
         "pillar cmha:site: … YAML … quotes",
     ),
-    ("agent", "fence_ipmilan", "pillar cmha:agent: is no known key; it belongs under fencing"),
+    ("agent", "fence_ipmilan", "pillar cmha:agent: unknown key; it belongs under fencing"),
     (
         "fencing",
         {"levels": {}},
-        "fencing:levels: is no known key; write it as pacemaker:fencing_levels",
+        "fencing:levels: unknown key; write it as pacemaker:fencing_levels",
     ),
     (
         "fencing",
         {"devices": {}},
-        "fencing:devices: is no known key; write it as pacemaker:primitives",
+        "fencing:devices: unknown key; write it as pacemaker:primitives",
     ),
-    ("pears", {}, "pillar cmha:pears: is no known key; did you mean pairs?"),
+    ("pears", {}, "pillar cmha:pears: unknown key; did you mean pairs?"),
     ("pairs:cms:nodes", REMOVED, "pillar cmha:pairs:cms:nodes: is missing"),
     (
         "pairs:cms:nodes:cms2",
         REMOVED,
-        "pillar cmha:pairs:cms:nodes: a pair has two nodes, this one",
+        "pillar cmha:pairs:cms:nodes: must list exactly two nodes, but lists",
     ),
-    ("pairs:cms:nodes:cms3", {"nodeid": 3, "address": "192.0.2.13"}, "this one has 3"),
-    ("pairs:cms:nodes:cms2:nodeid", 1, "cms:nodes:cms2:nodeid: 1 is cms1's too"),
+    ("pairs:cms:nodes:cms3", {"nodeid": 3, "address": "192.0.2.13"}, "but lists 3"),
+    ("pairs:cms:nodes:cms2:nodeid", 1, "cms:nodes:cms2:nodeid: 1 is also used by cms1"),
     ("pairs:cms:nodes:cms2:nodeid", REMOVED, "cms:nodes:cms2:nodeid: is missing"),
-    ("pairs:cms:nodes:cms2:nodeid", "b", "nodeid: should be a number from 1 to 4294967295, is 'b'"),
-    ("pairs:cms:agent_port", 7182, "agent_port: is no known key; it belongs under cmha"),
-    ("pairs:cms:skip", ["java"], "skip: is no known key; it belongs under preflight"),
-    ("pairs:cms:nodes:cms2:nodeid", True, "nodeid: should be a number from 1"),
-    ("pairs:cms:nodes:cms2:nodeid", 0, "nodeid: should be a number from 1"),
-    ("pairs:cms:nodes:cms2:address", "192.0.2.11", "cms2:address: 192.0.2.11 is cms1's too"),
+    (
+        "pairs:cms:nodes:cms2:nodeid",
+        "b",
+        "nodeid: is 'b', but must be a number from 1 to 4294967295",
+    ),
+    ("pairs:cms:agent_port", 7182, "agent_port: unknown key; it belongs under cmha"),
+    ("pairs:cms:skip", ["java"], "skip: unknown key; it belongs under preflight"),
+    ("pairs:cms:nodes:cms2:nodeid", True, "nodeid: is … but must be a number from 1"),
+    ("pairs:cms:nodes:cms2:nodeid", 0, "nodeid: is … but must be a number from 1"),
+    ("pairs:cms:nodes:cms2:address", "192.0.2.11", "cms2:address: 192.0.2.11 is also used by cms1"),
     (
         "pairs:cms:nodes:cms2:address",
         "cms2",
-        "cms2:address: should be an IP address, as 192.0.2.11, is 'cms2'",
+        "cms2:address: is 'cms2', but must be an IP address, such as 192.0.2.11",
     ),
     ("pairs:cms:nodes:cms2:address", "127.0.1.1", "address: 127.0.1.1 can't be reached"),
-    ("pairs:cms:nodes:cms2:name", "cms1", "cms2:name: cms1 is cms1's too"),
-    ("pairs:cms:nodes:cms2:name", "cms 2", "cms2:name: should be a name of letters"),
-    ("pairs:cms:nodes:cms2:adress", "192.0.2.12", "adress: is no known key; did you mean address?"),
+    ("pairs:cms:nodes:cms2:name", "cms1", "cms2:name: cms1 is also used by cms1"),
+    ("pairs:cms:nodes:cms2:name", "cms 2", "cms2:name: is … but must be a name of letters"),
+    ("pairs:cms:nodes:cms2:adress", "192.0.2.12", "adress: unknown key; did you mean address?"),
     (
         "pairs:mgmt:nodes:cms1",
         {"nodeid": 3, "address": "192.0.2.99"},
-        "pillar cmha:pairs:mgmt:nodes: a pair has two nodes",
+        "pillar cmha:pairs:mgmt:nodes: must list exactly two nodes",
     ),
     (
         "pairs:cms:role",
         "sever",
-        "pillar cmha:pairs:cms:role: should be server or agent, is 'sever'",
+        "pillar cmha:pairs:cms:role: is 'sever', but must be server or agent",
     ),
     (
         "roles:agent:agent_stop",
         "hard_stop",
-        "agent_stop: should be hard_stop_confirmed, next_stop_hard",
+        "agent_stop: is … but must be hard_stop_confirmed, next_stop_hard",
     ),
     (
         "roles:agent:agent_processes",
         "A='x'",
-        "agent_processes: should be a regular expression without",
+        "agent_processes: is … but must be a regular expression without",
     ),
-    ("agent_processes", "", "cmha:agent_processes: should be a regular expression"),
-    ("shared_directories", ["/a"], "is no known key; it belongs under pairs:PAIR"),
-    ("pairs:cms:shared_directories", {"/a": 1}, "shared_directories: should be a list"),
-    ("pairs:cms:shared_directories", ["data/1"], "should list absolute paths"),
-    ("pairs:cms:shared_directories", [{"/a": "b"}], "should list absolute paths"),
-    ("pairs:cms:shared_directories", ["/a\n/b"], "has a character that can't be printed"),
-    ("pairs:cms:shared_directories", ["/a/../b"], "write the path without .."),
-    ("pairs:cms:shared_directories", ["//"], "has /, which hosts can't share"),
-    ("pairs:cms:shared_directories", ["/dev/sdb"], "has /dev/sdb, which hosts can't share"),
+    ("agent_processes", "", "cmha:agent_processes: is … but must be a regular expression"),
+    ("shared_directories", ["/a"], "unknown key; it belongs under pairs:PAIR"),
+    ("pairs:cms:shared_directories", {"/a": 1}, "shared_directories: is … but must be a list"),
+    ("pairs:cms:shared_directories", ["data/1"], "each entry must be an absolute path"),
+    ("pairs:cms:shared_directories", [{"/a": "b"}], "each entry must be an absolute path"),
+    ("pairs:cms:shared_directories", ["/a\n/b"], "contains the unprintable character"),
+    ("pairs:cms:shared_directories", ["/a/../b"], "write the path without a .. component"),
+    (
+        "pairs:cms:shared_directories",
+        ["//"],
+        "contains /, a system directory that hosts can't share",
+    ),
+    (
+        "pairs:cms:shared_directories",
+        ["/dev/sdb"],
+        "contains /dev/sdb, a system directory that hosts can't share",
+    ),
     ("pairs:cms:shared_directories", ["/a" * 101], "has a path of more than 200 bytes"),
-    ("pairs:cms:shared_directories", ["/a"] * 33, "should have at most 32 directories"),
-    ("client_address", "cm", "client_address: is no known key; it belongs under pairs:PAIR"),
-    ("pairs:cms:client_address", "https://cm/", "client_address: should be no URL or network"),
-    ("pairs:cms:client_address", "cm:70000", "should have a port from 1 to 65535, has 70000"),
+    ("pairs:cms:shared_directories", ["/a"] * 33, "directories, but at most 32 are allowed"),
+    ("client_address", "cm", "client_address: unknown key; it belongs under pairs:PAIR"),
+    ("pairs:cms:client_address", "https://cm/", "client_address: must not be a URL or a network"),
+    (
+        "pairs:cms:client_address",
+        "cm:70000",
+        "has the port 70000, but the port must be from 1 to 65535",
+    ),
     *(
-        ("pairs:cms:client_address", wrong, "client_address: should be a name or an IP address")
+        (
+            "pairs:cms:client_address",
+            wrong,
+            "client_address: is … but must be a host name or an IP address",
+        )
         for wrong in (7180, "", "cm:http", "cm x", "192.0.2.300", "localhost", "127.0.0.1:7180")
     ),
     ("pairs:cms:role", REMOVED, "pillar cmha:pairs:cms:role: is missing"),
-    ("pairs:cms:cluster_name", 'c"m', "pillar cmha:pairs:cms:cluster_name: should be a name"),
+    (
+        "pairs:cms:cluster_name",
+        'c"m',
+        "pillar cmha:pairs:cms:cluster_name: is … but must be a name",
+    ),
     (
         "pairs:cms:cluster_name",
         "cmf; reboot",
-        "pillar cmha:pairs:cms:cluster_name: should be a name",
+        "pillar cmha:pairs:cms:cluster_name: is … but must be a name",
     ),
-    ("corosync:quorum:two_nodes", 1, "two_nodes: is no known key; did you mean two_node?"),
-    ("corosync:totemm", {}, "pillar cmha:corosync:totemm: is no known key; did you mean totem?"),
-    ("corosync:totem:secauth", "of", "pillar cmha:corosync:totem:secauth: should be on or off"),
-    ("corosync:totem:token", "1 tick", "pillar cmha:corosync:totem:token: should be a number"),
-    ("corosync:totem:transport", "tcp", "transport: should be udpu, udp or knet, is 'tcp'"),
-    ("corosync:totem:key", "hunter2", "pillar cmha:corosync:totem:key: is no known key"),
+    ("corosync:quorum:two_nodes", 1, "two_nodes: unknown key; did you mean two_node?"),
+    ("corosync:totemm", {}, "pillar cmha:corosync:totemm: unknown key; did you mean totem?"),
+    (
+        "corosync:totem:secauth",
+        "of",
+        "pillar cmha:corosync:totem:secauth: is … but must be on or off",
+    ),
+    (
+        "corosync:totem:token",
+        "1 tick",
+        "pillar cmha:corosync:totem:token: is … but must be a number",
+    ),
+    ("corosync:totem:transport", "tcp", "transport: is 'tcp', but must be udpu, udp or knet"),
+    ("corosync:totem:key", "hunter2", "pillar cmha:corosync:totem:key: unknown key"),
     (
         "corosync:interface",
         {"ring0": {}},
-        "cmha:corosync:interface:ring0: should be a number from 0",
+        "cmha:corosync:interface:ring0: is … but must be a number from 0",
     ),
     (
         "corosync:interface",
         {8: {}},
-        "cmha:corosync:interface:8: should be a number from 0 to 7, is 8",
+        "cmha:corosync:interface:8: is 8, but must be a number from 0 to 7",
     ),
-    ("corosync:interface", {0: {"ringnumber": 0}}, "interface:0:ringnumber: is no known key"),
-    ("corosync:interface", {0: {"mcastport": 0}}, "mcastport: should be a number from 1 to 65535"),
-    ("corosync:interface", {0: {"ttl": 256}}, "interface:0:ttl: should be a number from 0 to 255"),
+    ("corosync:interface", {0: {"ringnumber": 0}}, "interface:0:ringnumber: unknown key"),
+    (
+        "corosync:interface",
+        {0: {"mcastport": 0}},
+        "mcastport: is … but must be a number from 1 to 65535",
+    ),
+    (
+        "corosync:interface",
+        {0: {"ttl": 256}},
+        "interface:0:ttl: is … but must be a number from 0 to 255",
+    ),
     (
         "corosync:interface",
         {0: {"mcastaddr": "192.0.2.1"}},
-        "mcastaddr: should be a multicast addr",
+        "mcastaddr: is … but must be a multicast addr",
     ),
-    ("corosync:interface", {0: {"bindnetaddr": "cms1"}}, "bindnetaddr: should be an IP address"),
-    ("corosync:quorum:auto_tie_breaker_node", "first", "should be lowest, highest or the nodeid"),
-    ("corosync:quorum:device", {"model": "disk"}, "quorum:device:model: should be net, is 'disk'"),
+    (
+        "corosync:interface",
+        {0: {"bindnetaddr": "cms1"}},
+        "bindnetaddr: is … but must be an IP address",
+    ),
+    ("corosync:quorum:auto_tie_breaker_node", "first", "must be lowest, highest or the nodeid"),
+    (
+        "corosync:quorum:device",
+        {"model": "disk"},
+        "quorum:device:model: is 'disk', but must be net",
+    ),
     (
         "corosync:quorum:device",
         {"net": {"tls": "maybe"}},
-        "device:net:tls: should be on, off or requi",
+        "device:net:tls: is … but must be on, off or requi",
     ),
     (
         "corosync:quorum:device",
         {"heuristics": {"exec_ping": "a\nb"}},
-        "quorum:device:heuristics:exec_ping: should be a command in one line",
+        "quorum:device:heuristics:exec_ping: is … but must be a one-line command",
     ),
     (
         "corosync:quorum:device",
         {"heuristics": {"execping": "a"}},
-        "heuristics:execping: is no known key; known are exec_NAME",
+        "heuristics:execping: unknown key; the valid keys are exec_NAME",
     ),
     (
         "corosync:logging:logger_subsys",
         {"QB": {"debug": "maybe"}},
-        "logging:logger_subsys:QB:debug: should be on, off or trace, is 'maybe'",
+        "logging:logger_subsys:QB:debug: is 'maybe', but must be on, off or trace",
     ),
     (
         "corosync:logging:logger_subsys",
@@ -503,118 +566,135 @@ WRONG = [
     (
         "corosync:totem",
         {"knet_compression_model": "zlibb"},
-        "knet_compression_model: should be zlib, lz4, lz4hc, lzo2, lzma, bzip2 or zstd, is 'zlibb'",
+        "knet_compression_model: is 'zlibb', but must be zlib, lz4, lz4hc, lzo2, lzma, bzip2 or zstd",
     ),
-    ("corosync:authkey", 7, "pillar cmha:corosync:authkey: should be base64; salt-run cmha.keygen"),
+    (
+        "corosync:authkey",
+        7,
+        "pillar cmha:corosync:authkey: isn't valid base64; make a key with salt-run cmha.keygen",
+    ),
     (
         "pairs:cms:corosync",
         {"authkey": "aGk="},
-        "authkey: should be a key of 128 to 4096 bytes, has 2",
+        "authkey: is a key of 2 bytes, but must have 128 to 4096 bytes",
     ),
     (
         "roles:server:corosync",
         {"authkey": "-----BEGIN PGP MESSAGE-----\n"},
-        "pillar cmha:roles:server:corosync:authkey: is still encrypted: the first line",
+        "pillar cmha:roles:server:corosync:authkey: is still encrypted; make #!yaml|gpg the first line",
     ),
     (
         "pairs:cms:nodes:cms2:address",
         REMOVED,
-        "cms2:address: is missing; set address, or addresses with one for each link",
+        "cms2:address: is missing; set address, or addresses with one address for each link",
     ),
     (
         "pairs:cms:nodes:cms2:addresses",
         ["192.0.2.12"],
-        "cms2:address: a node has either one address or addresses",
+        "cms2:address: can't be combined with addresses",
     ),
     (
         "pairs:cms:nodes:cms2",
         {"nodeid": 2, "addresses": ["192.0.2.12", "198.51.100.12"]},
-        "cms2:addresses: has 2, cms1 has 1; a link needs an address on each node",
+        "cms2:addresses: the nodes have different numbers of addresses (2 here, 1 on cms1); give each node "
+        "one address for each link",
     ),
     (
         "pairs:cms:nodes:cms2",
         {"nodeid": 2, "addresses": ["192.0.2.12", "192.0.2.12"]},
-        "cms2:addresses: has an address twice",
+        "cms2:addresses: lists an address twice",
     ),
     (
         "pairs:cms:nodes:cms2",
         {"nodeid": 2, "addresses": ["192.0.2.11"]},
-        "cms2:addresses: 192.0.2.11 is cms1's too",
+        "cms2:addresses: 192.0.2.11 is also used by cms1",
     ),
     (
         "pairs:cms:nodes:cms2",
         {"nodeid": 2, "addresses": 192.0},
-        "cms2:addresses: should be a list of 1 to 8 addresses, one for each link, as [192.0.2.11, "
-        "198.51.100.11], is 192.0",
+        "cms2:addresses: is 192.0, but must be a list of 1 to 8 addresses, one for each link, such as "
+        "[192.0.2.11, 198.51.100.11]",
     ),
-    ("pairs:cms:nodes:cms2:address", "2001:db8::12", "mix IPv4 and IPv6 on one link"),
-    ("pairs:cms:nodes:cms2:quorum_votes", "many", "cms2:quorum_votes: should be a number"),
-    ("corosync:logging:logfile", "corosync.log", "logfile: should be an absolute path"),
-    ("corosync:logging:logfile", "/var/log/a b.log", "logfile: should be one word"),
+    ("pairs:cms:nodes:cms2:address", "2001:db8::12", "one link can't mix IPv4 and IPv6"),
+    ("pairs:cms:nodes:cms2:quorum_votes", "many", "cms2:quorum_votes: is … but must be a number"),
+    ("corosync:logging:logfile", "corosync.log", "logfile: is … but must be an absolute path"),
+    ("corosync:logging:logfile", "/var/log/a b.log", "logfile: is … but must be one word"),
     (
         "corosync:logging:logfile",
         "/etc/shadow",
-        "logfile: /etc/shadow is in a place of the system's",
+        "logfile: /etc/shadow is in a system or hidden location",
     ),
     (
         "corosync:totem:keyfile",
         "/etc/passwd",
-        "keyfile: /etc/passwd is in a place of the system's own",
+        "keyfile: /etc/passwd is in a system or hidden location",
     ),
     (
         "corosync:totem:keyfile",
         "/usr/bin/salt",
-        "keyfile: /usr/bin/salt is in a place of the system's",
+        "keyfile: /usr/bin/salt is in a system or hidden location",
     ),
     (
         "corosync:logging:logger_subsys",
         {"QB": {"logfile": "/dev/sda"}},
-        "QB:logfile: /dev/sda is in a place of the system's own",
+        "QB:logfile: /dev/sda is in a system or hidden location",
     ),
-    ("versions", {"corosync": "latest"}, "versions:corosync: should be a version as the package"),
+    ("versions", {"corosync": "latest"}, "versions:corosync: is … but must be a package version"),
     (
         "crmsh:repository",
         {"name": "deb https://x y z", "file": "/etc/apt/sources.list.d/a.list\n/etc/passwd"},
-        "crmsh:repository:file: has a character that can't be printed: '\\n'",
+        "crmsh:repository:file: contains the unprintable character '\\n'",
     ),
     (
         "corosync:totem:cluster_name",
         "cmf",
-        "cluster_name: is no known key; it belongs under pairs:PAIR",
+        "cluster_name: unknown key; it belongs under pairs:PAIR",
     ),
-    ("firewall:enabled", "yse", "pillar cmha:firewall:enabled: should be true or false, is 'yse'"),
-    ("firewall:sources", "all", "pillar cmha:firewall:sources: should be pair or any, is 'all'"),
+    (
+        "firewall:enabled",
+        "yse",
+        "pillar cmha:firewall:enabled: is 'yse', but must be true or false",
+    ),
+    ("firewall:sources", "all", "pillar cmha:firewall:sources: is 'all', but must be pair or any"),
     (
         "firewall:backend",
         "ufv",
-        "pillar cmha:firewall:backend: should be auto, iptables, nftables,",
+        "pillar cmha:firewall:backend: is … but must be auto, iptables, nftables,",
     ),
-    ("alerts", "of", "pillar cmha:alerts: should be true or false, is 'of'"),
-    ("stop_by_hand", "held", "pillar cmha:stop_by_hand: should be one of hold, restart"),
-    ("start_guard", "of", "pillar cmha:start_guard: should be true or false, is 'of'"),
-    ("crmsh:install", 2, "pillar cmha:crmsh:install: should be true or false, is 2"),
-    ("crmsh:instal", True, "pillar cmha:crmsh:instal: is no known key; did you mean install?"),
-    ("crmsh:repository", "https://x", "crmsh:repository: should be a mapping, is 'https://x'"),
+    ("alerts", "of", "pillar cmha:alerts: is 'of', but must be true or false"),
+    ("stop_by_hand", "held", "pillar cmha:stop_by_hand: is 'held', but must be hold or restart"),
+    ("start_guard", "of", "pillar cmha:start_guard: is 'of', but must be true or false"),
+    ("crmsh:install", 2, "pillar cmha:crmsh:install: is 2, but must be true or false"),
+    ("crmsh:instal", True, "pillar cmha:crmsh:instal: unknown key; did you mean install?"),
+    ("crmsh:repository", "https://x", "crmsh:repository: is 'https://x', but must be a mapping"),
     ("crmsh:repository", {"baseurl": "https://x"}, "crmsh:repository:name: is missing; see Salt's"),
     (
         "start_on_boot",
         "after_clean_shutdwn",
-        "cmha:start_on_boot: should be never, after_clean_shutdown or always, is",
+        "cmha:start_on_boot: is … but must be never, after_clean_shutdown or always",
     ),
     (
         "platform",
         "RHEL9",
-        "pillar cmha:platform: should be a platform as RedHat 9 or Debian 12, is 'RHEL9'",
+        "pillar cmha:platform: is 'RHEL9', but must be a platform, such as RedHat 9 or Debian 12",
     ),
-    ("platform", 9, "pillar cmha:platform: should be a platform as RedHat 9 or Debian 12, is 9"),
-    ("platform", "Red Hat 9", "pillar cmha:platform: should be a platform as RedHat 9"),
-    ("timeouts:online", -1, "pillar cmha:timeouts:online: should be a number from 1"),
+    (
+        "platform",
+        9,
+        "pillar cmha:platform: is 9, but must be a platform, such as RedHat 9 or Debian 12",
+    ),
+    (
+        "platform",
+        "Red Hat 9",
+        "pillar cmha:platform: is … but must be a platform, such as RedHat 9",
+    ),
+    ("timeouts:online", -1, "pillar cmha:timeouts:online: is … but must be a number from 1"),
     (
         "pairs:cms:resource",
         "sysmted:cm",
-        "pillar cmha:pairs:cms:resource: should be a name of letters",
+        "pillar cmha:pairs:cms:resource: is … but must be a name of letters",
     ),
-    ("roles:master", {}, "cmha:roles:master: is no known key; known are agent, server"),
+    ("roles:master", {}, "cmha:roles:master: unknown key; the valid keys are agent, server"),
     ("pairs:cms:resource", "cloudera-scm-serve", "did you mean cloudera-scm-server?"),
     (
         "pacemaker:properties:no-quorum-policy",
@@ -628,11 +708,15 @@ WRONG = [
     ),
     ("pacemaker:propertys", {}, "did you mean properties?"),
     # what doesn't go together
-    ("pairs:CMS", {**SITE["pairs"]["mgmt"], "cluster_name": "x"}, "mgmt1 is in pair mgmt already"),
+    (
+        "pairs:CMS",
+        {**SITE["pairs"]["mgmt"], "cluster_name": "x"},
+        "mgmt1 is already used in pair mgmt",
+    ),
     (
         "pairs:cms:nodes:cms2:name",
         "CMS1",
-        "nodes:cms2:name: CMS1 and cms1's cms1 differ in capitals",
+        "nodes:cms2:name: CMS1 differs only in case from cms1, which is used by cms1",
     ),
     (
         "pairs:mgmt:nodes",
@@ -640,33 +724,41 @@ WRONG = [
             "CMS1": {"nodeid": 1, "address": "192.0.2.21"},
             "mgmt2": {"nodeid": 2, "address": "192.0.2.22"},
         },
-        "pairs:mgmt:nodes:CMS1: CMS1 and pair cms, cms1's cms1 differ in capitals only",
+        "pairs:mgmt:nodes:CMS1: CMS1 differs only in case from cms1, which is used by host cms1 of pair cms",
     ),
-    ("versions", {"corosink": "3.0.1"}, "is no package of the cluster; did you mean corosync?"),
-    ("corosync:interface", {0: {}, "0": {}}, "cmha:corosync:interface: has a number twice"),
+    ("versions", {"corosink": "3.0.1"}, "isn't a cluster package; did you mean corosync?"),
+    ("corosync:interface", {0: {}, "0": {}}, "cmha:corosync:interface: has the same key twice"),
     (
         "corosync:totem:token",
         100,
-        "cmha:corosync:totem:token: leaves 23 ms for each of 4 retransmits",
+        "cmha:corosync:totem:token: leaves only 23 ms for each of 4 token retransmits",
     ),
-    ("corosync:totem:token", 29, "cmha:corosync:totem:token: should be at least 30 ms, is 29"),
-    ("corosync:totem:hold", 10, "cmha:corosync:totem:hold: should be at least 14 ms, is 10"),
-    ("corosync:totem:join", 5000, "totem:join: should be at most consensus (3600 ms), is 5000"),
+    ("corosync:totem:token", 29, "cmha:corosync:totem:token: is 29 ms, but must be at least 30 ms"),
+    ("corosync:totem:hold", 10, "cmha:corosync:totem:hold: is 10 ms, but must be at least 14 ms"),
+    (
+        "corosync:totem:join",
+        5000,
+        "totem:join: is 5000 ms, but must not exceed consensus (3600 ms)",
+    ),
     (
         "corosync:totem:netmtu",
         100,
-        "cmha:corosync:totem:netmtu: should be at least 576 bytes, is 100",
+        "cmha:corosync:totem:netmtu: is 100, but must be at least 576 bytes",
     ),
     (
         "corosync:totem:token_warning",
         101,
-        "token_warning: should be a percentage, 0 to 100, is 101",
+        "token_warning: is 101, but must be a percentage from 0 to 100",
     ),
-    ("corosync:quorum:expected_votes", 3, "quorum:expected_votes: is 3, and the nodes have 2"),
+    (
+        "corosync:quorum:expected_votes",
+        3,
+        "quorum:expected_votes: is 3, but the votes of the nodes add up to 2",
+    ),
     (
         "corosync:quorum:auto_tie_breaker_node",
         3,
-        "no node of this pair has the nodeid 3; they have 1",
+        "no node of this pair has the nodeid 3; use one of the nodeids 1",
     ),
     *(
         (
@@ -676,81 +768,97 @@ WRONG = [
         )
         for host, net, more, message in (
             ("127.0.0.1", {}, {}, "device:net:host: 127.0.0.1 can't be reached from the peer"),
-            ("localhost", {}, {}, "device:net:host: localhost is each node itself"),
+            (
+                "localhost",
+                {},
+                {},
+                "device:net:host: localhost is a loopback name, so each node would connect to itself",
+            ),
             (
                 "192.0.2.300",
                 {},
                 {},
-                "net:host: should be an IP address, as 192.0.2.20, is '192.0.2.300'",
+                "net:host: is '192.0.2.300', but must be an IP address, such as 192.0.2.20",
             ),
             (
                 "-x",
                 {},
                 {},
-                "net:host: should be an IP address or the name of a host, as qnetd.example.com, is '-x'",
+                "net:host: is '-x', but must be an IP address or a host name, such as qnetd.example.com",
             ),
             (
                 "a..b",
                 {},
                 {},
-                "net:host: should be an IP address or the name of a host, as qnetd.example.com, is 'a..b'",
+                "net:host: is 'a..b', but must be an IP address or a host name, such as qnetd.example.com",
             ),
-            ("192.0.2.11", {}, {}, "net:host: 192.0.2.11 is cms1, a node of this pair"),
+            ("192.0.2.11", {}, {}, "net:host: 192.0.2.11 is the node cms1 of this pair"),
             (
                 "CMS2",
                 {},
                 {},
-                "net:host: CMS2 is cms2, a node of this pair: the device has to be a third",
+                "net:host: CMS2 is the node cms2 of this pair, but the quorum device must be a third",
             ),
-            ("ip6-localhost", {}, {}, "device:net:host: ip6-localhost is each node itself"),
+            (
+                "ip6-localhost",
+                {},
+                {},
+                "device:net:host: ip6-localhost is a loopback name, so each node would connect to itself",
+            ),
             (
                 "0x7f000001",
                 {},
                 {},
-                "net:host: should be an IP address, as 192.0.2.20, is '0x7f000001'",
+                "net:host: is '0x7f000001', but must be an IP address, such as 192.0.2.20",
             ),
             (
                 "q",
                 {"tie_breaker": "1 2"},
                 {},
-                "tie_breaker: should be lowest, highest or one nodeid",
+                "tie_breaker: is … but must be lowest, highest or a single nodeid",
             ),
-            ("q", {"connect_timeout": 999}, {}, "should be a number from 1000 to 120000, is 999"),
+            ("q", {"connect_timeout": 999}, {}, "is 999, but must be a number from 1000 to 120000"),
             (
                 "q",
                 {},
                 {"heuristics": {"interval": 1}},
-                "should be a number from 1000 to 3600000, is 1",
+                "is 1, but must be a number from 1000 to 3600000",
             ),
             (
                 "q",
                 {},
                 {"heuristics": {"timeout": 1}},
-                "should be a number from 1000 to 120000, is 1",
+                "is 1, but must be a number from 1000 to 120000",
             ),
             ("q", {"tie_breaker": 0}, {}, "net:tie_breaker: no node of this pair has the nodeid 0"),
             ("q", {"tie_breaker": 7}, {}, "net:tie_breaker: no node of this pair has the nodeid 7"),
-            ("q", {}, {"votes": 2}, "quorum:device:votes: a pair's device has one vote, with lms"),
+            (
+                "q",
+                {},
+                {"votes": 2},
+                "quorum:device:votes: must be 1: the quorum device of a pair has one vote, even with the "
+                "algorithm lms",
+            ),
         )
     ),
     (
         "qnetd",
         "cms1",
-        "cmha:pairs:cms:qnetd: cms1 is a node of this pair: the device has to be a third",
+        "cmha:pairs:cms:qnetd: cms1 is a node of this pair, but the quorum device must be a third",
     ),
-    ("agent_processes", "(?i)x", "cmha:agent_processes: has a (?, which grep doesn't know"),
-    ("pacemaker", {"primitives": 3}, "cmha:pacemaker:primitives: should be a mapping, is 3"),
+    ("agent_processes", "(?i)x", "cmha:agent_processes: … contains (?, which grep doesn't support"),
+    ("pacemaker", {"primitives": 3}, "cmha:pacemaker:primitives: is 3, but must be a mapping"),
     (
         "crmsh:repository",
         {"name": "x", "require": []},
-        "repository:require: is no option of Salt's",
+        "repository:require: isn't an option of the Salt state",
     ),
     (
         "agent_processes",
         r"NAME=\d+-mgmt",
-        r"agent_processes: has \d, which grep -E doesn't know; [0-9]",
+        r"agent_processes: … contains \d, which grep -E doesn't support; … [0-9]",
     ),
-    ("agent_processes", "^PATH=", "agent_processes: matches the environment of every process"),
+    ("agent_processes", "^PATH=", "agent_processes: … matches the environment of every process"),
     ("pacemaker", {"rsc_defaults": "resource-stickiness=100"}, "rsc_defaults"),
     ("pacemaker", {"rsc_defaults": ["x"]}, "rsc_defaults"),
     (
@@ -765,9 +873,13 @@ WRONG = [
                 "f": {"agent": "stonith:fence_x", "params": {"pcmk_reboot_action": False}}
             }
         },
-        "primitives:f:params:pcmk_reboot_action: is 'false'; write 'off', in quotes",
+        "primitives:f:params:pcmk_reboot_action: is 'false' … write 'off' in quotes",
     ),
-    ("pacemaker", {"properties": {"stonith-action": False}}, "is 'false'; write 'off', in quotes"),
+    (
+        "pacemaker",
+        {"properties": {"stonith-action": False}},
+        "is 'false', but must be … ; write 'off', in quotes",
+    ),
     ("pairs:cms:pacemaker", {"rsc_defaults": {"migration-threshold": "+1"}}, f"threshold: {ONCE}"),
     ("pairs:cms:pacemaker", {"rsc_defaults": {"migration-threshold": "01"}}, f"threshold: {ONCE}"),
     (
@@ -799,102 +911,117 @@ WRONG = [
         {"rsc_defaults_sets": {"s": {"values": {"migration-threshold": 1}}}},
         f"rsc_defaults_sets:s:values:migration-threshold: {ONCE}",
     ),
-    ("agent_processes", "(", "cmha:agent_processes: is no regular expression, missing ), "),
-    ("agent_processes", "[[:digits:]]", "is no regular expression, there is no class [:digits:]"),
+    (
+        "agent_processes",
+        "(",
+        "cmha:agent_processes: … is not a valid regular expression: missing ), ",
+    ),
+    (
+        "agent_processes",
+        "[[:digits:]]",
+        "is not a valid regular expression: there is no character class [:digits:]",
+    ),
     *(
-        ("agent_processes", pattern, "agent_processes: matches the environment of every process")
+        ("agent_processes", pattern, "agent_processes: … matches the environment of every process")
         for pattern in (".*", "x*", "^", "=", "A|", "^[A-Z_]+=")
     ),
-    ("crmsh:repository", {"name": None}, "crmsh:repository:name: should be text, is empty"),
+    ("crmsh:repository", {"name": None}, "crmsh:repository:name: is empty, but must be text"),
     (
         "crmsh:repository",
         {"name": "x", 7: "y"},
-        "crmsh:repository:7: is no option of Salt's pkgrepo",
+        "crmsh:repository:7: isn't an option of the Salt state pkgrepo",
     ),
     (
         "corosync:totem",
         {"two_node": 1},
-        "totem:two_node: is no known key; it belongs under corosync:quorum",
+        "totem:two_node: unknown key; it belongs under corosync:quorum",
     ),
     (
         "corosync",
         {"token": 1},
-        "cmha:corosync:token: is no known key; it belongs under corosync:totem",
+        "cmha:corosync:token: unknown key; it belongs under corosync:totem",
     ),
-    ("totem", {}, "pillar cmha:totem: is no known key; it belongs under corosync"),
+    ("totem", {}, "pillar cmha:totem: unknown key; it belongs under corosync"),
     (
         "pairs:cms:pacemaker:stonith-enabled",
         False,
-        "pacemaker:stonith-enabled: unknown section, it belongs under properties",
+        "pacemaker:stonith-enabled: unknown section; it belongs under properties",
     ),
     (
         "pairs:cms:pacemaker:resource-stickiness",
         100,
-        "pacemaker:resource-stickiness: unknown section, it belongs under rsc_defaults",
+        "pacemaker:resource-stickiness: unknown section; it belongs under rsc_defaults",
     ),
-    ("pairs:cms:cluster-name", "cmf", "cluster-name: is no known key; did you mean cluster_name?"),
+    ("pairs:cms:cluster-name", "cmf", "cluster-name: unknown key; did you mean cluster_name?"),
     (
         "corosync:quorum:expected-quorum-votes",
         2,
-        "expected-quorum-votes: is no known key; did you mean expected_votes?",
+        "expected-quorum-votes: unknown key; did you mean expected_votes?",
     ),
     (
         "corosync:logging:priority",
         "info",
-        "logging:priority: is no known key; did you mean syslog_priority?",
+        "logging:priority: unknown key; did you mean syslog_priority?",
     ),
     (
         "pairs:cms:nodes:cms1:alerts",
         False,
-        "cms1:alerts: is no known key; it belongs under cmha or pairs:PAIR",
+        "cms1:alerts: unknown key; it belongs under cmha or pairs:PAIR",
     ),
     (
         "pairs:cms:maintenance",
         True,
-        "cms:maintenance: is no known key; pillar.example lists the keys",
+        "cms:maintenance: unknown key; pillar.example lists the keys",
     ),
     (
         "pairs:cms:pacemaker:maintenance",
         True,
-        "pacemaker:maintenance: unknown section, known are",
+        "pacemaker:maintenance: unknown section; the valid names are",
     ),
     (
         "pairs:cms:pacemaker:dc-version",
         "1",
-        "pacemaker:dc-version: unknown section, known are",
+        "pacemaker:dc-version: unknown section; the valid names are",
     ),
     (
         "pairs:cms:no-quorum-policy",
         "ignore",
-        "cms:no-quorum-policy: is no known key; it belongs under pacemaker:properties",
+        "cms:no-quorum-policy: unknown key; it belongs under pacemaker:properties",
     ),
     (
         "migration-threshold",
         3,
-        "cmha:migration-threshold: is no known key; it belongs under pacemaker:rsc_defaults",
+        "cmha:migration-threshold: unknown key; it belongs under pacemaker:rsc_defaults",
     ),
     (
         "pairs:cms:primitives",
         {},
-        "cms:primitives: is no known key; it belongs under pacemaker",
+        "cms:primitives: unknown key; it belongs under pacemaker",
     ),
     *(
         ("agent_processes", pattern, says)
         for pattern, says in (
-            ("^NAME=[:digit:]+-mgmt", "[:digit:] stands in brackets of its own, [[:digit:]]"),
-            ("a{99999}", "agent_processes: repeats too often for grep"),
-            ("(((x{200}){200}){200})", "agent_processes: repeats a group that has a repetition"),
+            (
+                "^NAME=[:digit:]+-mgmt",
+                "the character class [:digit:] must be inside a bracket expression, as in [[:digit:]]",
+            ),
+            ("a{99999}", "agent_processes: … has repetition counts that are too high for grep"),
+            (
+                "(((x{200}){200}){200})",
+                "agent_processes: … repeats a group that itself contains a repetition",
+            ),
             (
                 "(" * 200 + "x" + ")" * 200 + "y" * 200,
-                "should have at most 500 characters, has 601",
+                "has 601 characters, but at most 500 are allowed",
             ),
             (
                 "(.*)+-cloudera",
-                "agent_processes: repeats a group that has a repetition, or alternatives, in",
+                "agent_processes: … repeats a group that itself contains a repetition or alternatives",
             ),
             (
                 ".*a.*b.*c.*d.*e.*f.*",
-                "agent_processes: has 7 repetitions, of at most 6, which takes too",
+                "agent_processes: … would take too long to match, because it has 7 repetitions (the limit "
+                "is 6)",
             ),
             ("INVOCATION_ID=", "matches the environment of every process"),
             ("USER=root|x", "matches the environment of every process"),
@@ -904,31 +1031,40 @@ WRONG = [
     *(
         ("corosync:totem:keyfile", path, says)
         for path, says in (
-            ("/etc/corosync/corosync.conf", "is Corosync's own, for something else"),
-            ("/etc/corosync/uidgid.d/x", "is Corosync's own, for something else"),
-            ("/etc/corosync", "in a place of the system's own"),
-            ("/root/key", "in a place of the system's own"),
-            ("/srv/.ssh/authorized_keys", "in a place of the system's own"),
-            ("/var/lib/pacemaker/cib/cib.xml", "in a place of the system's own"),
+            ("/etc/corosync/corosync.conf", "Corosync already uses … for another purpose"),
+            ("/etc/corosync/uidgid.d/x", "Corosync already uses … for another purpose"),
+            ("/etc/corosync", "in a system or hidden location"),
+            ("/root/key", "in a system or hidden location"),
+            ("/srv/.ssh/authorized_keys", "in a system or hidden location"),
+            ("/var/lib/pacemaker/cib/cib.xml", "in a system or hidden location"),
         )
     ),
     *(
         ("corosync:logging:logfile", path, says)
         for path, says in (
-            ("/etc/corosync/authkey", "is where configuration is; a log may be in /var/log"),
-            ("/var/spool/cron/root", "in a place of the system's own"),
-            ("/run/x", "in a place of the system's own"),
-            ("/var/log", "in a place of the system's own"),
+            (
+                "/etc/corosync/authkey",
+                "is under /etc, which is for configuration; use /var/log for a log",
+            ),
+            ("/var/spool/cron/root", "in a system or hidden location"),
+            ("/run/x", "in a system or hidden location"),
+            ("/var/log", "in a system or hidden location"),
         )
     ),
     *(
         ("crmsh:repository", {"name": "x", **options}, says)
         for options, says in (
-            ({"file": "/etc/passwd"}, "repository:file: should be a file of repositories"),
-            ({"file": "/etc/apt/sources.list.d/../x"}, "repository:file: should be a file of"),
-            ({"check_cmd": "true"}, "repository:check_cmd: is no option of Salt's pkgrepo"),
-            ({"runas": "x"}, "repository:runas: is no option"),
-            ({"__id__": "x"}, "repository:__id__: is no option"),
+            ({"file": "/etc/passwd"}, "repository:file: is … but must be a repository file"),
+            (
+                {"file": "/etc/apt/sources.list.d/../x"},
+                "repository:file: is … but must be a repository file",
+            ),
+            (
+                {"check_cmd": "true"},
+                "repository:check_cmd: isn't an option of the Salt state pkgrepo",
+            ),
+            ({"runas": "x"}, "repository:runas: isn't an option"),
+            ({"__id__": "x"}, "repository:__id__: isn't an option"),
         )
     ),
     (
@@ -937,17 +1073,18 @@ WRONG = [
             "allow_downscale": 1,
             "device": {"model": "net", "net": {"host": "q", "algorithm": "lms"}},
         },
-        "corosync:quorum:allow_downscale: doesn't go with a quorum device",
+        "corosync:quorum:allow_downscale: can't be combined with a quorum device",
     ),
     (
         "corosync:quorum",
         {"expected_votes": 3, "device": {"model": "net", "net": {"host": "q", "algorithm": "lms"}}},
-        "corosync:quorum:device:votes: is missing; Corosync needs it when expected_votes is set",
+        "corosync:quorum:device:votes: is missing, but Corosync requires it when expected_votes is set",
     ),
     (
         "corosync:quorum:device",
         {"model": "net", "heuristics": {"exec_ping": "ping -c 1 192.0.2.1"}},
-        "exec_ping: should begin with the path of a program, which no shell looks for",
+        "exec_ping: is … but must begin with the absolute path of a program, because the command runs "
+        "without a shell",
     ),
     (
         "corosync:quorum:device",
@@ -956,7 +1093,7 @@ WRONG = [
             "net": {"host": "q", "algorithm": "lms"},
             "heuristics": {"mode": "on", **{f"exec_{n}": "/bin/true" for n in range(33)}},
         },
-        "quorum:device:heuristics: has 33 commands; corosync-qdevice runs 32 at most",
+        "quorum:device:heuristics: has 33 commands, but corosync-qdevice runs at most 32",
     ),
     (
         "corosync:quorum:device",
@@ -965,7 +1102,7 @@ WRONG = [
             "net": {"host": "q", "algorithm": "lms"},
             "heuristics": {"mode": "on", "exec_page": "/usr/bin/curl -u cm:********"},
         },
-        "heuristics:exec_page: has the mask of a secret, and not the secret",
+        "heuristics:exec_page: contains a masked secret instead of the real value",
     ),
     ("pacemaker:groups", {"g": {"members": 7}}, "pacemaker:groups:g:members: "),
     (
@@ -981,13 +1118,15 @@ WRONG = [
     (
         "pairs:cms:pacemaker",
         {"primitives": {"again": {"agent": "systemd:cloudera-scm-server"}}},
-        "pacemaker:primitives:again: is for cloudera-scm-server too, which cloudera-scm-server runs",
+        "pacemaker:primitives:again: runs cloudera-scm-server, which the resource cloudera-scm-server "
+        "already runs",
     ),
-    ("pairs:cms:service", "corosync", "cms:service: corosync is no service for a pair"),
+    ("pairs:cms:service", "corosync", "cms:service: corosync can't be the service of a pair"),
     (
         "corosync:totem:keyfile",
         "c2VjcmV0" * 9,
-        "authkey or /var/log/corosync.log, is another text",
+        "is some other text (hidden, because it may be a secret), but must be … authkey or "
+        "/var/log/corosync.log",
     ),
     (
         "pairs:cms:corosync",
@@ -998,9 +1137,9 @@ WRONG = [
                 1: {"mcastaddr": "239.1.1.1", "mcastport": 5406},
             },
         },
-        "interface:1:mcastport: goes to 239.1.1.1 and port 5406, which interface 0 hears too",
+        "interface:1:mcastport: the address 239.1.1.1 and port 5406 conflict with those of interface 0",
     ),
-    ("a\x1b[2J", {}, "pillar cmha:'a\\x1b[2J': is no known key"),
+    ("a\x1b[2J", {}, "pillar cmha:'a\\x1b[2J': unknown key"),
     (
         "pacemaker:primitives",
         {"a\x1b[2J": "ocf:pacemaker:Dummy"},
@@ -1017,7 +1156,8 @@ WRONG = [
         (
             f"pairs:{key}",
             value,
-            f"pairs:{key}: is among the pairs; indent it less, so that it is cmha:{key}",
+            f"pairs:{key}: is a setting, but is indented like a pair; indent it less, so that it becomes "
+            f"cmha:{key}",
         )
         for key, value in (
             ("fencing", {"agent": "fence_ipmilan"}),
@@ -1028,7 +1168,8 @@ WRONG = [
     (
         "pairs:mgmt:role",
         "server",
-        "cmha:pairs:mgmt:role: is server, like pair cms, and a site has one Cloudera Manager; write agent",
+        "cmha:pairs:mgmt:role: is server, but pair cms already has that role, and a site can have only one "
+        "Cloudera Manager Server; set the role to agent",
     ),
     # --- what would leave a pair without its failover, though each value is one that it may be
     *(
@@ -1039,14 +1180,15 @@ WRONG = [
                     "corosync": {"quorum": {"two_node": 0}},
                     "pacemaker": {"properties": {"no-quorum-policy": "stop"}},
                 },
-                "corosync:quorum:two_node: is 0, and no-quorum-policy is stop: when a node dies, the other",
+                "corosync:quorum:two_node: is 0, and no-quorum-policy is stop: if one node fails, the "
+                "surviving node",
             ),
             (
                 {
                     "corosync": {"quorum": {"two_node": 0}},
                     "pacemaker": {"properties": {"no-quorum-policy": "Freeze"}},
                 },
-                "corosync:quorum:two_node: is 0, and no-quorum-policy is freeze: when a node dies",
+                "corosync:quorum:two_node: is 0, and no-quorum-policy is freeze: if one node fails",
             ),
             (
                 {
@@ -1066,7 +1208,7 @@ WRONG = [
                             "primitives": {"vip": {"agent": agent, "params": {key: address}}}
                         }
                     },
-                    "pacemaker:primitives:vip: would take 192.0.2.2",
+                    "pacemaker:primitives:vip: uses 192.0.2.2",
                 )
                 for agent, key, address in (
                     ("ocf:heartbeat:IPaddr2", "ip", "192.0.2.21"),  # the other pair's
@@ -1080,15 +1222,16 @@ WRONG = [
             ),
             (
                 {"pacemaker": {"fencing": {"agent": "fence_ipmilan"}}},
-                "pacemaker:fencing: is below pacemaker; indent it less, so that it is cmha:pairs:cms",
+                "pacemaker:fencing: doesn't belong under pacemaker; indent it less, so that it becomes "
+                "cmha:pairs:cms",
             ),
             (
                 {"corosync": {"totem": {"token": "10k"}}},
-                "corosync:totem:token: should be a number from 0 to 2147483647, is '10k'",
+                "corosync:totem:token: is '10k', but must be a number from 0 to 2147483647",
             ),
             (
                 {"nodes": {"cms1.a": CMS1, "cms2.a": CMS2}, "qnetd": "cms2"},
-                "qnetd: cms2 is a node of this pair: the device has to be a third host",
+                "qnetd: cms2 is a node of this pair, but the quorum device must be a third host",
             ),
             (
                 {
@@ -1102,7 +1245,7 @@ WRONG = [
                         }
                     },
                 },
-                "corosync:quorum:device:net:host: CMS1 is cms1.a, a node of this pair",
+                "corosync:quorum:device:net:host: CMS1 is the node cms1.a of this pair",
             ),
         )
     ),
@@ -1113,20 +1256,28 @@ WRONG = [
             f"primitives:cloudera-scm-server:operations:monitor:{said}",
         )
         for monitor, said in (
-            ({"interval": "30s", "on-fail": "ignore"}, "on-fail: ignore doesn't restart"),
+            (
+                {"interval": "30s", "on-fail": "ignore"},
+                "on-fail: is ignore, so Pacemaker wouldn't restart",
+            ),
         )
     ),
     (
         "pacemaker:properties",
         {"cmha-maintenance": "was-false"},
-        "pillar cmha:pacemaker:properties:cmha-maintenance: is cmha's own mark",
+        "pillar cmha:pacemaker:properties:cmha-maintenance: is reserved: cmha sets this property",
     ),
-    ("pairs:cms:nodes:cms1", {"nodeid": 1, "addresses": []}, "198.51.100.11], has 0"),
+    (
+        "pairs:cms:nodes:cms1",
+        {"nodeid": 1, "addresses": []},
+        "has 0 entries, but must be … 198.51.100.11]",
+    ),
     # --- what keeps a service from being seen, or from starting in time
     (
         "pairs:cms:resource",
         "systemd:cloudera-scm-agent",
-        "pillar cmha:pairs:cms:resource: runs cloudera-scm-agent, and the pair's service is cloudera-scm-s",
+        "pillar cmha:pairs:cms:resource: runs cloudera-scm-agent, but the service of this pair is "
+        "cloudera-scm-s",
     ),
     *(
         (
@@ -1135,7 +1286,7 @@ WRONG = [
             f"pillar cmha:pairs:cms:pacemaker:primitives:cloudera-scm-server:operations{said}",
         )
         for operations, said in (
-            ({"start": None}, ":start: is empty; leave it out, or set a timeout"),
+            ({"start": None}, ":start: is empty; remove this operation, or set a timeout"),
             (
                 {"monitor": {"interval": 30, "timeout": "60ms"}},
                 ":monitor:timeout: is 0.06 s, too short",
@@ -1153,7 +1304,8 @@ WRONG = [
             "resource": "cm",
             "pacemaker": {"primitives": {"cm": {"agent": "lsb:cm", "operations": {}}}},
         },
-        "primitives:cm:operations: have no monitor: nobody would see that cloudera-scm-server has died",
+        "primitives:cm:operations: has no monitor operation, so Pacemaker wouldn't detect a failure of "
+        "cloudera-scm-server",
     ),
     # --- what keeps a fence device from fencing its host
     *(
@@ -1175,7 +1327,7 @@ WRONG = [
             (
                 "cms1:cms2",
                 "cms2:cms1",
-                "f1: the device of cms1 has the plug cms2, which is the name",
+                "f1: the fence device of cms1 has the plug cms2, which is the name",
             ),
             (
                 "cms1:vm1",
@@ -1193,11 +1345,12 @@ WRONG = [
         for nodes, said in (
             (
                 {"cms1": {"plug": "cms2"}, "cms2": {"plug": "cms1"}},
-                "the device of cms1 has the plug cms2, which is the name of cms2: the device would",
+                "the fence device of cms1 has the plug cms2, which is the name of cms2, so the device would",
             ),
             (
                 {"cms1": {"plug": "MGMT1"}, "cms2": {"plug": "cms2"}},
-                "the device of cms1 has the plug MGMT1, which is the name of mgmt1: the device would",
+                "the fence device of cms1 has the plug MGMT1, which is the name of mgmt1, so the device "
+                "would",
             ),
             (
                 {"cms1": {"plug": "vm"}, "cms2": {"plug": "vm", "username": "x"}},
@@ -1317,7 +1470,7 @@ WRONG = [
             ),
             (
                 {"primitives": {"fence-cms1": {"params": {"pcmk_delay_base": "five"}}}},
-                "primitives:fence-cms1:params:pcmk_delay_base: … duration … 'five'",
+                "primitives:fence-cms1:params:pcmk_delay_base: … 'five' … duration",
             ),
         )
     ),
@@ -1333,24 +1486,27 @@ WRONG = [
                     "agent": "fence_x",
                     "nodes": {"cms1": {"pcmk_delay_base": "five"}, "cms2": {"ip": "y"}},
                 },
-                "nodes:cms1:pcmk_delay_base: … duration … 'five'",
+                "nodes:cms1:pcmk_delay_base: … 'five' … duration",
             ),
             (
                 {**FENCING, "params": {"pcmk_delay_base": "cms1:five;cms2:0s"}},
-                "params:pcmk_delay_base: … duration … 'five'",
+                "params:pcmk_delay_base: … 'five' … duration",
             ),
             (
                 {
                     "agent": "fence_x",
                     "nodes": {"cms1": {"pcmk_delay_base": "cms1=5s"}, "cms2": {"ip": "y"}},
                 },
-                "nodes:cms1:pcmk_delay_base: … duration … 'cms1=5s'",
+                "nodes:cms1:pcmk_delay_base: … 'cms1=5s' … duration",
             ),
             (
                 {**FENCING, "params": {"pcmk_delay_base": "cms1:5s,cms2:0s"}},
-                "params:pcmk_delay_base: … duration … '5s,cms2:0s'",
+                "params:pcmk_delay_base: … '5s,cms2:0s' … duration",
             ),
-            ({**FENCING, "params": {True: 1}}, "params: has the key True; write names in quotes"),
+            (
+                {**FENCING, "params": {True: 1}},
+                "params: has a key that YAML reads as True; write the name in quotes",
+            ),
             (
                 {
                     "agent": "fence_vmware_rest",
@@ -1367,15 +1523,15 @@ WRONG = [
                         "cms2": {"hostname": "cms1", "ipaddr": "198.51.100.111"},
                     },
                 },
-                "nodes: the device of cms1 has the hostname cms2, which is the name of cms2",
+                "nodes: the fence device of cms1 has the hostname cms2, which is the name of cms2",
             ),
             (
                 {"agent": "fence_x", "nodes": {"cms": {"ip": "x"}, "cms2": {"ip": "y"}}},
-                "nodes:cms: is no node of this site",
+                "nodes:cms: isn't a node of this site",
             ),
             (
                 {"agent": "fence_x", "nodes": {"cms1": "198.51.100.111", "cms2": {"ip": "y"}}},
-                "nodes:cms1: must be a mapping of parameters, as {ip: 198.51.100.11}",
+                "nodes:cms1: must be a mapping of parameters, such as {ip: 198.51.100.11}",
             ),
         )
     ),
@@ -1426,7 +1582,7 @@ WRONG = [
     (
         "pairs:cms:pacemaker",
         {"op_defaults": {"on-fail": "ignore"}},
-        "pillar cmha:pairs:cms:pacemaker:op_defaults:on-fail: ignore doesn't restart",
+        "pillar cmha:pairs:cms:pacemaker:op_defaults:on-fail: is ignore, so Pacemaker wouldn't restart",
     ),
     (
         "fencing",
@@ -1446,7 +1602,7 @@ WRONG = [
         (
             OF_CMS,
             {**IPMI, "nodes": {**IPMI["nodes"], "cms2": {"ip": address}}},
-            f"pillar cmha:{OF_CMS}:nodes:cms2:ip: … IP address … {address!r}",
+            f"pillar cmha:{OF_CMS}:nodes:cms2:ip: … {address!r} … IP address",
         )
         for address in ("10.2.0.012", "10.2.12", "10.2.0.256", "10.2.0.12/24", 10.2)
     ),
@@ -1494,7 +1650,7 @@ WRONG = [
     (
         "pairs:mgmt:fencing",
         {**IPMI, "nodes": {host: {"ip": f"10.2.0.{number}"} for number, host in enumerate(ALL, 1)}},
-        "pairs:mgmt:fencing:nodes:cms1: is a node of another pair; write its device below that pair",
+        "pairs:mgmt:fencing:nodes:cms1: is a node of another pair; declare its fence device under that pair",
     ),
     # milliseconds where seconds are meant
     (
@@ -1510,13 +1666,13 @@ WRONG = [
     (
         "pairs:cms:pacemaker",
         {"primitives": {"cloudera-scm-server": {"agent": "ocf:cm:agent"}}},
-        "runs cloudera-scm-agent, and the pair's service is cloudera-scm-server",
+        "runs cloudera-scm-agent, but the service of this pair is cloudera-scm-server",
     ),
     # a password that stands one level off, or in a command
     *(
         (path, value, message)
         for path, value, message in (
-            ("pairs:password", "hunter2", "pairs:password: should be a mapping, is ********"),
+            ("pairs:password", "hunter2", "pairs:password: is ********, but must be a mapping"),
             (
                 "pairs:cms:pacemaker",
                 {"primitives": {"password": "hunter2"}},
@@ -1530,7 +1686,7 @@ WRONG = [
             (
                 "crmsh:repository",
                 "https://me:hunter2@example.com/",
-                "should be a mapping, is 'https://********@example.com/'",
+                "is 'https://********@example.com/', but must be a mapping",
             ),
         )
     ),

@@ -25,7 +25,7 @@ def _url(value: object, path: str) -> str:
             if urllib.parse.urlsplit(value).port != 0:
                 return value.rstrip("/")
     # it may have a password in it
-    raise SiteError(path, f"should be a URL without a login and without a path, as {_EXAMPLE}")
+    raise SiteError(path, f"must be a URL without a login and without a path, such as {_EXAMPLE}")
 
 
 def _username(value: object, path: str) -> str:
@@ -35,17 +35,17 @@ def _username(value: object, path: str) -> str:
         and re.fullmatch(r"[^: ]([^:]*[^: ])?", value)
     ):
         return value
-    raise SiteError(path, "should be the name of a user of Cloudera Manager, without a colon")
+    raise SiteError(path, "must be the name of a Cloudera Manager user, without a colon")
 
 
 def _password(value: object, path: str) -> str:
     if not isinstance(value, str) or not value:
-        raise SiteError(path, "should be text; put it in quotes")
+        raise SiteError(path, "must be text; put the password in quotes")
     if "-----BEGIN PGP MESSAGE-----" in value:
         raise SiteError(
             path,
-            "is still encrypted: the first line of that file has to be #!yaml|gpg, and this master needs "
-            "the GPG key",
+            "is still encrypted; make #!yaml|gpg the first line of its pillar file, and check that this "
+            "master has the GPG key",
         )
     return value
 
@@ -54,7 +54,9 @@ RULES = {
     "url": _url,
     "username": _username,
     "password": _password,
-    "ca_file": matching(re.compile(r"(/[\w.@+-]+)+"), "an absolute path, as /etc/pki/cm-ca.pem"),
+    "ca_file": matching(
+        re.compile(r"(/[\w.@+-]+)+"), "an absolute path, such as /etc/pki/cm-ca.pem"
+    ),
 }
 
 
@@ -64,14 +66,17 @@ def read(pillar: Any) -> Login | None:
         return None
     said = pillar["api"]
     if not isinstance(said, Mapping) or said.keys() - RULES.keys():
-        raise SiteError(_PATH, f"should be a mapping with the keys {', '.join(RULES)}")
+        raise SiteError(_PATH, f"must be a mapping with the keys {', '.join(RULES)}")
     for key in ("url", "username", "password"):
         if key not in said:
             raise SiteError(f"{_PATH}:{key}", "is missing; api needs url, username and password")
     api = {key: RULES[key](value, f"{_PATH}:{key}") for key, value in said.items()}
     login = Login(api["url"], api["username"], api["password"], api.get("ca_file"))
     if login.ca_file and not login.has_tls:
-        raise SiteError(f"{_PATH}:url", f"has no TLS, though there is a ca_file; write {_EXAMPLE}")
+        raise SiteError(
+            f"{_PATH}:url",
+            f"doesn't use TLS, although ca_file is set; use an https URL, such as {_EXAMPLE}",
+        )
     return login
 
 

@@ -17,18 +17,18 @@ _WITH_PORT = re.compile(r"(?:\[(?P<ipv6>[^]]+)\]|(?P<name>[^:]+))(?::(?P<port>[0
 def check(value: Any, path: str) -> str:
     """The rule of the key."""
     if isinstance(value, str) and re.search("[/@]", value):  # a URL may hold a password
-        raise SiteError(path, "should be no URL or network; write NAME or NAME:PORT")
+        raise SiteError(path, "must not be a URL or a network; write NAME or NAME:PORT")
     host, port = _split(value) if isinstance(value, str) else (None, None)
     try:
         validators.host(host, path)
     except SiteError:
         raise SiteError(
             path,
-            "should be a name or an IP address that other hosts reach, as cms.example.com or "
-            f"192.0.2.10:443, is {described(value)}",
+            f"is {described(value)}, but must be a host name or an IP address that other hosts can reach, "
+            "such as cms.example.com or 192.0.2.10:443",
         ) from None
     if port is not None and not 0 < port < 2**16:
-        raise SiteError(path, f"should have a port from 1 to 65535, has {port}")
+        raise SiteError(path, f"has the port {port}, but the port must be from 1 to 65535")
     return str(value)
 
 

@@ -27,14 +27,15 @@ def beside(pillar):
     cmha = mapping(pillar.get("cmha"))
     if "cmha" in pillar and not cmha and any(str(key).startswith("\xa0") for key in pillar):
         raise SiteError(
-            "cmha", "is empty, since no-break spaces indent its keys; type plain spaces"
+            "cmha", "is empty, because its keys are indented with no-break spaces; use plain spaces"
         )
     layers = [cmha, *mapping(cmha.get("roles")).values(), *mapping(cmha.get("pairs")).values()]
     for key, is_ours in _OURS.items():
         if is_ours(pillar.get(key)) and not any(key in mapping(layer) for layer in layers):
             raise SiteError(
                 key,
-                f"is beside cmha, where nothing reads it; indent it, so that it is cmha:{key}",
+                "is at the top level of the pillar, where cmha ignores it; indent it so that it becomes "
+                f"cmha:{key}",
             )
 
 
@@ -60,11 +61,11 @@ def alike(names):
         same, before = seen.setdefault(name.lower(), (name, whose))
         if before != whose:
             problem = (
-                f"is {before}'s too"
+                f"is also used by {before}"
                 if same == name
-                else f"and {before}'s {same} differ in capitals only"
+                else f"differs only in case from {same}, which is used by {before}"
             )
-            raise SiteError(path, f"{name} {problem}; each needs its own")
+            raise SiteError(path, f"{name} {problem}; use a unique name")
 
 
 def shared_names(checked):
@@ -78,7 +79,7 @@ def shared_names(checked):
     alike([(name, f"cmha:pairs:{name}", f"pair {name}") for name in pairs])
     alike(
         [
-            (node, f"cmha:pairs:{name}:nodes:{node}", f"pair {name}, {node}")
+            (node, f"cmha:pairs:{name}:nodes:{node}", f"host {node} of pair {name}")
             for name, pair in pairs.items()
             for node in pair.get("nodes", {})
         ]
@@ -123,20 +124,21 @@ def votes(pair, at):
     if device and quorum.get("allow_downscale"):
         raise SiteError(
             at("quorum", "allow_downscale"),
-            "doesn't go with a quorum device: Corosync doesn't start then",
+            "can't be combined with a quorum device, because Corosync would fail to start; remove this "
+            "setting",
         )
     if device and "expected_votes" in quorum and "votes" not in device:
         raise SiteError(
             at("quorum", "device", "votes"),
-            "is missing; Corosync needs it when expected_votes is set: remove expected_votes",
+            "is missing, but Corosync requires it when expected_votes is set; remove expected_votes",
         )
     all_votes = sum(of_nodes) + (device.get("votes", 1) if device else 0)
     expected = quorum.get("expected_votes", all_votes)
     if expected != all_votes:
         raise SiteError(
             at("quorum", "expected_votes"),
-            f"is {expected}, and the nodes{' and the device' if device else ''} have {all_votes}; leave "
-            "it out",
+            f"is {expected}, but the votes of the nodes{' and the device' if device else ''} add up to "
+            f"{all_votes}; remove this setting",
         )
     alone = quorum.get("two_node") and not device and not quorum.get("auto_tie_breaker")
     for node, count in zip(pair["nodes"], of_nodes):
@@ -144,7 +146,7 @@ def votes(pair, at):
             why = "two_node" if alone else "a quorum device"
             raise SiteError(
                 f"cmha:pairs:{pair['pair']}:nodes:{node['id']}:quorum_votes",
-                f"doesn't go with {why}, by which each node has one vote; leave it out",
+                f"can't be combined with {why}, which requires one vote for each node; remove this setting",
             )
 
 
@@ -162,13 +164,13 @@ def reserved(section, path):
     if MAINTENANCE_MARK in said:
         raise SiteError(
             f"{path}:properties:{MAINTENANCE_MARK}",
-            "is cmha's own mark of a change that is under way; take it out of pillar",
+            "is reserved: cmha sets this property while a change is in progress; remove it from pillar",
         )
     for where, names in (("properties", said), ("absent:properties", absent)):
         if PAUSE_MARK in names:
             raise SiteError(
                 f"{path}:{where}:{PAUSE_MARK}",
-                "is the mark of salt-run cmha.pause; take it out of pillar",
+                "is reserved: salt-run cmha.pause sets this property; remove it from pillar",
             )
         if MAINTENANCE in names:
             raise SiteError(
@@ -196,8 +198,8 @@ def own_alert(name, alert, default, at):
         if said != default[key]:
             raise SiteError(
                 at("alerts", name, key),
-                "belongs to the alert by which cmha hears of events; give your own alert another name, and "
-                "leave this one out",
+                "can't be changed, because cmha uses this alert to receive cluster events; remove this "
+                "setting, and give your own alert a different name",
             )
 
 
@@ -224,8 +226,8 @@ def left_alone(pair, at):
     if not any(2 * each > sum(votes) for each in votes):
         raise SiteError(
             at("quorum", "two_node"),
-            f"is 0, and no-quorum-policy is {policy}: when a node dies, the other one has no quorum and "
-            "starts nothing; leave two_node out, or declare a quorum device",
+            f"is 0, and no-quorum-policy is {policy}: if one node fails, the surviving node loses quorum "
+            "and can't start the service; remove two_node, or declare a quorum device",
         )
 
 
@@ -293,7 +295,8 @@ def tie_breakers(pair, at):
             if each not in ids:
                 known = " and ".join(map(str, ids))
                 raise SiteError(
-                    at(*keys), f"no node of this pair has the nodeid {each}; they have {known}"
+                    at(*keys),
+                    f"no node of this pair has the nodeid {each}; use one of the nodeids {known}",
                 )
 
 
@@ -309,12 +312,12 @@ def device(pair, at):
     if pair["qnetd"] and _node_of(str(pair["qnetd"]), names):
         raise SiteError(
             f"cmha:pairs:{pair['pair']}:qnetd",
-            f"{pair['qnetd']} is a node of this pair: the device has to be a third host",
+            f"{pair['qnetd']} is a node of this pair, but the quorum device must be a third host",
         )
     if pair["qnetd"] and declared is None:
         raise SiteError(
             f"cmha:pairs:{pair['pair']}:qnetd",
-            "names a quorum device, and corosync:quorum:device is missing",
+            "names the host of a quorum device, but corosync:quorum:device is missing",
         )
     if declared is None:
         return
@@ -326,18 +329,19 @@ def device(pair, at):
     if node:
         raise SiteError(
             at("quorum", "device", "net", "host"),
-            f"{net['host']} is {node}, a node of this pair: the device has to be a third host",
+            f"{net['host']} is the node {node} of this pair, but the quorum device must be a third host",
         )
     if declared.get("votes", 1) != 1:
         raise SiteError(
             at("quorum", "device", "votes"),
-            f"a pair's device has one vote, with {net.get('algorithm', 'ffsplit')} too; leave it out",
+            "must be 1: the quorum device of a pair has one vote, even with the algorithm "
+            f"{net.get('algorithm', 'ffsplit')}; remove this setting",
         )
     if pair["qnetd"] and net.get("port", corosync_totem.QNETD_PORT) != corosync_totem.QNETD_PORT:
         raise SiteError(
             at("quorum", "device", "net", "port"),
-            f"the corosync-qnetd that cmha sets up (qnetd) listens on {corosync_totem.QNETD_PORT}; leave "
-            "it out",
+            f"must be {corosync_totem.QNETD_PORT}, the port of the corosync-qnetd that cmha sets up (see "
+            "the key qnetd); remove this setting",
         )
 
 
@@ -356,12 +360,12 @@ def heuristics(pair, at):
         if masking.is_masked(declared[key]):
             raise SiteError(
                 at("quorum", "device", "heuristics", key),
-                "has the mask of a secret, and not the secret: copy the command from corosync.conf",
+                "contains a masked secret instead of the real value; copy the command from corosync.conf",
             )
     if len(commands) > _MOST_COMMANDS:
         raise SiteError(
             at("quorum", "device", "heuristics"),
-            f"has {len(commands)} commands; corosync-qdevice runs {_MOST_COMMANDS} at most",
+            f"has {len(commands)} commands, but corosync-qdevice runs at most {_MOST_COMMANDS}",
         )
 
 
@@ -378,8 +382,8 @@ def rings(pair, at):
             if ring in heard and corosync_totem.meet(each, heard[ring]):
                 raise SiteError(
                     at("interface", number, "mcastport"),
-                    f"goes to {each[0]} and port {each[1]}, which interface {ring} hears too; give it "
-                    "another port, at least 2 away",
+                    f"the address {each[0]} and port {each[1]} conflict with those of interface {ring}; use "
+                    "ports that differ by at least 2",
                 )
 
 
@@ -406,9 +410,9 @@ def heard_by_others(pairs):
             )
             if met:
                 lines.setdefault(pair["pair"], []).append(
-                    f"Corosync of pair {other['pair']} goes to {met[0]} and port {met[1]} too: on one "
-                    "network the two pairs are one cluster; give one of them another mcastport, at least 2 "
-                    "away"
+                    f"Corosync of pair {other['pair']} also uses the address {met[0]} and port {met[1]}, so "
+                    "on a shared network the two pairs would merge into one cluster; give the pairs "
+                    "mcastport values that differ by at least 2"
                 )
     return lines
 

@@ -212,18 +212,29 @@ def _check_links(pair, major, said):
     count, transport = len(node["addresses"]), totem["transport"]
     at = said.of_node(node, "addresses")
     if major == 3 and count > 1 and transport != "knet":
-        raise SiteError(at, f"{count} links need transport knet, with {transport} there is one")
+        raise SiteError(
+            at,
+            f"has {count} addresses, but transport {transport} supports only one link; use transport knet",
+        )
     if major < 3 and count > _RINGS:
-        raise SiteError(at, f"Corosync {major}.x has {_RINGS} rings at most, these are {count}")
+        raise SiteError(
+            at, f"has {count} addresses, but Corosync {major}.x supports at most {_RINGS} rings"
+        )
     if major < 3 and count > 1 and totem["rrp_mode"] == "none":
-        raise said.wrong(("totem", "rrp_mode"), "two rings need active or passive")
+        raise said.wrong(
+            ("totem", "rrp_mode"), "must be active or passive when there are two rings"
+        )
     families = {":" in address for address in node["addresses"]}
     if major < 3 and len(families) > 1:
-        raise SiteError(at, f"Corosync {major}.x has rings of one address family only")
+        raise SiteError(
+            at,
+            f"mixes IPv4 and IPv6, but Corosync {major}.x requires the same address family on all rings",
+        )
     for number in pair["corosync"].get("interface", {}):
         if number >= count:
             raise said.wrong(
-                ("interface", number), f"there is no such link; the nodes have {count}, from 0 on"
+                ("interface", number),
+                f"this link doesn't exist: links are numbered from 0, and the nodes have only {count}",
             )
 
 
@@ -236,14 +247,14 @@ def _check_families(pair, said):
             if version == ("ipv4" if ":" in address else "ipv6"):
                 raise said.wrong(
                     ("totem", "ip_version"),
-                    f"is {version}, and {node['id']} has {address}; leave it out",
+                    f"is {version}, but {node['id']} has the address {address}; remove this setting",
                 )
     for number, settings in corosync.get("interface", {}).items():
         address, group = pair["nodes"][0]["addresses"][number], settings.get("mcastaddr", "")
         if group and (":" in group) != (":" in address):
             raise said.wrong(
                 ("interface", number, "mcastaddr"),
-                f"{group} isn't of the IP version of the nodes' addresses, such as {address}",
+                f"is {group}, but must have the same IP version as the node address {address}",
             )
 
 
@@ -255,7 +266,7 @@ def _check_family_of_device(quorum, said):
     if (forced == "4" and is_six) or (forced == "6" and is_four):
         raise said.wrong(
             ("quorum", "device", "net", "force_ip_version"),
-            f"is {forced}, and the host is {host}; leave it out",
+            f"is {forced}, which doesn't match the address {host} of the quorum device; remove this setting",
         )
 
 
@@ -266,13 +277,15 @@ def _check_interfaces(corosync, major, version, said):
             keys = ("interface", number, key)
             # crmsh writes ttl: 1 whatever the transport, and Corosync takes that one value
             if key in _MULTICAST_ONLY and transport != "udp" and (key, settings[key]) != ("ttl", 1):
-                raise said.wrong(keys, f"needs transport udp, this is {transport}")
+                raise said.wrong(keys, f"requires transport udp, but the transport is {transport}")
             if key == "bindnetaddr" and major > 2:
                 raise said.wrong(
-                    keys, f"Corosync {major}.x binds to the node's address; leave it out"
+                    keys,
+                    f"isn't needed, because Corosync {major}.x binds to the address of the node; remove "
+                    "this setting",
                 )
             if key.startswith("knet_") and transport != "knet":
-                raise said.wrong(keys, f"needs transport knet, this is {transport}")
+                raise said.wrong(keys, f"requires transport knet, but the transport is {transport}")
         wrong = corosync_totem.wrong_ping(settings, corosync["totem"], version)
         if transport == "knet" and wrong:
             raise said.wrong(("interface", number, wrong[0]), wrong[1])
@@ -287,8 +300,8 @@ def _check_broadcast(corosync, major, version, said):
         if loud and "mcastaddr" in settings and not takes:
             raise said.wrong(
                 ("interface", number, "mcastaddr"),
-                f"doesn't go with broadcast of ring {loud[0]}: Corosync {version or f'{major}.x'} then "
-                "broadcasts on all rings; leave it out",
+                f"can't be combined with broadcast on ring {loud[0]}, because Corosync "
+                f"{version or f'{major}.x'} then broadcasts on all rings; remove this setting",
             )
 
 
@@ -315,7 +328,7 @@ def _check_crypto(totem, major, said):
         )
         raise said.wrong(
             ("totem", asked),
-            f"needs transport knet: Corosync 3.x can't encrypt {totem['transport']}",
+            f"requires transport knet: Corosync 3.x can't encrypt {totem['transport']}",
         )
     if (
         major > 1
@@ -330,7 +343,7 @@ def _check_key(size, major, said):
     if size and major < 3 and size != wanted:
         raise said.wrong(
             ("authkey",),
-            f"Corosync {major}.x reads {wanted} bytes of a key, this one has {size}; make one with "
+            f"is a key of {size} bytes, but Corosync {major}.x requires {wanted} bytes; make a new key with "
             f"salt-run cmha.keygen major={major}",
         )
 
@@ -346,15 +359,20 @@ def _check_ports(pair, said):
         if 0 in link["ports"]:
             raise said.wrong(
                 ("interface", link["number"], "mcastport"),
-                "should be a number from 2 on: Corosync uses the port below it too",
+                "must be at least 2, because Corosync also uses the next lower port",
             )
 
 
 def _check_quorum(quorum, said):
     if quorum.get("auto_tie_breaker") and quorum.get("two_node"):
-        raise said.wrong(("quorum", "two_node"), "doesn't go with auto_tie_breaker; set only one")
+        raise said.wrong(
+            ("quorum", "two_node"),
+            "can't be combined with auto_tie_breaker; set only one of the two",
+        )
     if "device" not in quorum:
         return
     for key in ("two_node", "auto_tie_breaker", "last_man_standing"):
         if quorum.get(key):
-            raise said.wrong(("quorum", key), "doesn't go with a quorum device; leave it out")
+            raise said.wrong(
+                ("quorum", key), "can't be combined with a quorum device; remove this setting"
+            )

@@ -18,10 +18,10 @@ Doubt = tuple[str, str, str]
 # Sites far apart say 30 s
 _LONGEST_COROSYNC_SECONDS = 300
 _COROSYNC_DELAYS = {
-    "totem:token": "a dead host would be noticed",
-    "totem:consensus": "the others would go on without a dead host",
-    "quorum:device:timeout": "a quorum device that died would be noticed",
-    "quorum:device:sync_timeout": "a host's death would be decided without the quorum device",
+    "totem:token": "Corosync would detect a failed host",
+    "totem:consensus": "Corosync would form a new membership without a failed host",
+    "quorum:device:timeout": "Corosync would detect a failed quorum device",
+    "quorum:device:sync_timeout": "Corosync would stop waiting for the quorum device in a membership change",
 }
 _LEAST_TIMEOUT_SECONDS = {"online": 5, "started": 20}
 _MOST_CLOCK_SECONDS = 3600
@@ -65,21 +65,32 @@ def _of_settings(pair: Pair, at: Place) -> Iterator[Doubt]:
     seconds = pair["preflight"]["clock_difference"]
     if seconds > _MOST_CLOCK_SECONDS:
         text = f"is {seconds} s, so preflight accepts clocks that are over an hour apart"
-        yield f"{at('preflight')}:clock_difference", text, "synchronize the clocks, and remove it"
+        yield (
+            f"{at('preflight')}:clock_difference",
+            text,
+            "synchronize the clocks, and remove this setting",
+        )
     for name in pair["versions"]:
         if not validators.is_of_the_cluster(name):
             text = (
-                "is no package of the cluster, and cmha restarts the cluster to change its version"
+                "isn't a cluster package, but cmha would restart the cluster to change its version"
             )
-            yield f"{at('versions')}:{name}", text, "manage it with a state of your own"
+            yield (
+                f"{at('versions')}:{name}",
+                text,
+                "manage this package with a Salt state of your own",
+            )
 
 
 def _of_cluster_name(pair: Pair, checked: dict[str, Any]) -> Iterator[Doubt]:
     name = pair["cluster_name"]
     first = next(key for key, each in checked["pairs"].items() if each.get("cluster_name") == name)
     if first != pair["pair"]:
-        text = f"{name} is pair {first}'s too, so their logs and tools show the same name"
-        yield f"cmha:pairs:{pair['pair']}:cluster_name", text, "give each pair its own"
+        text = (
+            f"pair {first} also has the cluster name {name}, so logs and tools show the same name for both "
+            "clusters"
+        )
+        yield f"cmha:pairs:{pair['pair']}:cluster_name", text, "give each pair its own cluster name"
 
 
 def _of_corosync_times(corosync: dict[str, Any], at: Place) -> Iterator[Doubt]:
@@ -89,13 +100,17 @@ def _of_corosync_times(corosync: dict[str, Any], at: Place) -> Iterator[Doubt]:
         for name in sections:
             section = section.get(name, {})
         if section.get(key, 0) > _LONGEST_COROSYNC_SECONDS * 1000:
-            text = f"is in milliseconds: {what} after {section[key] // 1000} s"
+            text = f"is in milliseconds, so {what} only after {section[key] // 1000} s"
             yield at(path), text, f"set at most {_LONGEST_COROSYNC_SECONDS * 1000}"
     # corosync.conf(5) asks for 1.2 times token, and calls less than that safe for two nodes
     consensus, token = corosync["totem"].get("consensus"), corosync["totem"].get("token") or 3000
     if consensus and consensus < token * 1.2:
         text = f"is {consensus} ms, less than 1.2 times token ({int(token * 1.2)} ms)"
-        yield at("totem:consensus"), text, "remove it, and Corosync calculates it"
+        yield (
+            at("totem:consensus"),
+            text,
+            "remove this setting, so that Corosync calculates the value",
+        )
 
 
 def _of_votes(pair: Pair, at: Place) -> Iterator[Doubt]:
@@ -104,10 +119,14 @@ def _of_votes(pair: Pair, at: Place) -> Iterator[Doubt]:
     commands = [key for key in heuristics if key.startswith("exec_")]
     mode = "quorum:device:heuristics:mode"
     if commands and "mode" not in heuristics:
-        yield at(mode), f"is missing, which means off: {commands[0]} isn't run", "set on or sync"
+        yield (
+            at(mode),
+            f"is missing and defaults to off, so {commands[0]} is never run",
+            "set on or sync",
+        )
     if not commands and heuristics.get("mode", "off") != "off":
-        text = f"is {heuristics['mode']}, and no exec_NAME says what to run"
-        yield at(mode), text, "add a command, or remove it"
+        text = f"is {heuristics['mode']}, but no command is defined with exec_NAME"
+        yield at(mode), text, "add a command, or remove this setting"
     for node in pair["nodes"]:
         if (
             node.get("quorum_votes", 1) > 1
@@ -115,14 +134,18 @@ def _of_votes(pair: Pair, at: Place) -> Iterator[Doubt]:
             and not quorum.get("auto_tie_breaker")
         ):
             path = f"cmha:pairs:{pair['pair']}:nodes:{node['id']}:quorum_votes"
-            yield path, "has no effect: with two_node, each node has quorum alone", "remove it"
+            yield (
+                path,
+                "has no effect, because with two_node each node has quorum by itself",
+                "remove this setting",
+            )
 
 
 def _of_threshold(pair: Pair, at: Place) -> Iterator[Doubt]:
     keys, seconds = resource_conflicts.gives_up_at_once(pair)
     if keys:
         text = f"is 1: after a crash the server may fail its first start, and stay stopped for {seconds} s"
-        yield at(*keys), text, "set 3, or name the agent ocf:cm:server"
+        yield at(*keys), text, "set 3, or use the resource agent ocf:cm:server"
 
 
 def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
@@ -131,13 +154,13 @@ def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
         for operation, place in resource_conflicts.operations(pair, name, at):
             seconds, (least, most) = _seconds(operation, "timeout"), _OPERATION_TIMEOUT_SECONDS
             if 0 < seconds < least:
-                text = f"is {seconds:g} s, and a {name} of {service} that takes longer is a failure"
+                text = (
+                    f"is only {seconds:g} s, and Pacemaker counts a {name} of {service} that takes longer "
+                    "as failed"
+                )
                 yield place("timeout"), text, f"set at least {least}s"
             if seconds > most:
-                text = (
-                    f"is {seconds:.0f} s, so Pacemaker would wait that long for a {name} of {service} that "
-                    "hangs"
-                )
+                text = f"is {seconds:.0f} s, so Pacemaker would wait that long if a {name} of {service} hangs"
                 yield place("timeout"), text, f"{_NO_UNIT}; set 300s"
     monitors = resource_conflicts.operations(pair, "monitor", at)
     of_monitors = [list(_of_monitor(each, place, service)) for each, place in monitors]
@@ -148,13 +171,24 @@ def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
 def _of_monitor(monitor: dict[str, Any], at: Place, service: str) -> Iterator[Doubt]:
     least, most = _MONITOR_SECONDS
     if 0 < (seconds := _seconds(monitor, "interval")) < least:
-        yield at("interval"), f"is {seconds:g} s: {service} is checked without a pause", "set 30s"
-    for key, advice in (("interval", f"{_NO_UNIT}; set 30s"), ("start-delay", "remove it")):
+        yield (
+            at("interval"),
+            f"is only {seconds:g} s, so {service} is checked almost continuously",
+            "set 30s",
+        )
+    for key, advice in (
+        ("interval", f"{_NO_UNIT}; set 30s"),
+        ("start-delay", "remove this setting"),
+    ):
         if (seconds := _seconds(monitor, key)) > most:
             text = f"is {seconds:.0f} s, so Pacemaker may take that long to notice that {service} has died"
             yield at(key), text, advice
     if (on_fail := str(monitor.get("on-fail")).lower()) in ("block", "stop"):
-        yield at("on-fail"), f"{on_fail} leaves {service} down when it has died", "remove it"
+        yield (
+            at("on-fail"),
+            f"is {on_fail}, so {service} stays down after a failure",
+            "remove this setting",
+        )
 
 
 def _seconds(operation: dict[str, Any], key: str) -> float:

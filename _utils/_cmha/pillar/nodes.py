@@ -23,7 +23,7 @@ def of_pair(nodes, path):
     ``addresses``. Raises SiteError.
     """
     if len(nodes) != 2:
-        raise SiteError(f"{path}:nodes", f"a pair has two nodes, this one has {len(nodes)}")
+        raise SiteError(f"{path}:nodes", f"must list exactly two nodes, but lists {len(nodes)}")
     # a node that lacks a key is listed too, for the checks of the pair's other settings
     listed = []
     for minion_id, node in nodes.items():
@@ -45,21 +45,28 @@ def _mistakes(nodes, first, second, path):
             yield SiteError(f"{at}:nodeid", "is missing; for example nodeid: 1")
         if ("address" in node) == ("addresses" in node):
             problem = (
-                "a node has either one address or addresses, one for each link"
+                "can't be combined with addresses; set either address, or addresses with one address for "
+                "each link"
                 if "address" in node
-                else "is missing; set address, or addresses with one for each link"
+                else "is missing; set address, or addresses with one address for each link"
             )
             yield SiteError(f"{at}:address", problem)
-    at, taken = f"{path}:{second['id']}", f"is {first['id']}'s too; each node needs its own"
+    at, taken = f"{path}:{second['id']}", f"is also used by {first['id']}; give each node its own"
     one, other = len(first["addresses"]), len(second["addresses"])
     if one and other and one != other:
-        problem = f"has {other}, {first['id']} has {one}; a link needs an address on each node"
+        problem = (
+            f"the nodes have different numbers of addresses ({other} here, {one} on {first['id']}); give "
+            "each node one address for each link"
+        )
         yield SiteError(f"{at}:addresses", problem)
     if "nodeid" in second and first.get("nodeid") == second["nodeid"]:
         yield SiteError(f"{at}:nodeid", f"{second['nodeid']} {taken}")
     for peers, own in zip(first["addresses"], second["addresses"]) if one == other else ():
         if ip_addresses.family(peers) != ip_addresses.family(own):
-            problem = f"{own} and {first['id']}'s {peers} mix IPv4 and IPv6 on one link"
+            problem = (
+                f"{own} is on the same link as {peers} of {first['id']}, but one link can't mix IPv4 and "
+                "IPv6"
+            )
             yield SiteError(f"{at}:addresses", problem)
         elif own in first["addresses"]:
             key = "address" if "address" in nodes[second["id"]] else "addresses"
@@ -82,6 +89,6 @@ def refuse_shared(pairs):
                 if value in owner:
                     raise SiteError(
                         f"cmha:pairs:{pair['pair']}:nodes:{node['id']}",
-                        f"{value} is in pair {owner[value]} already; a node belongs to one pair",
+                        f"{value} is already used in pair {owner[value]}; a node can belong to only one pair",
                     )
                 owner[value] = pair["pair"]

@@ -36,9 +36,10 @@ def platform(table, grains, unit_only=False, like=None):
     release = _nearest(releases, described.get("osmajorrelease"))
     if release is None:
         raise ValueError(
-            f"cmha doesn't know the platform of {grains['id']}: {_name(grains)}, of the family "
-            f"{grains.get('os_family')}; it knows {', '.join(_known(table))} (cmha/platforms.yaml). If the "
-            "host is like one of these, name that one in pillar, cmha:platform"
+            f"the platform of {grains['id']} isn't supported: {_name(grains)} (OS family "
+            f"{grains.get('os_family')}). The supported platforms are {', '.join(_known(table))} "
+            "(cmha/platforms.yaml). If the host is compatible with one of them, set cmha:platform in pillar "
+            "to that platform"
         )
     settings = overlaid(settings, releases[release])
     is_known = settings.pop("rolling", None) or like or release == described.get("osmajorrelease")
@@ -112,8 +113,8 @@ def need_place_to_save(platform, backend, save):
     """
     if save and backend == "iptables" and not platform["iptables_saved"]:
         raise ValueError(
-            f"pillar cmha:firewall:save: {platform['platform']} has no file of iptables' rules that it loads "
-            "at boot; leave it false"
+            f"pillar cmha:firewall:save: can't be true, because {platform['platform']} loads no iptables "
+            "rules file at boot; set it to false"
         )
 
 
@@ -121,7 +122,7 @@ def _described_as(table, like):
     """The grains of a host of the platform that pillar names."""
     if like not in _known(table):
         raise ValueError(
-            f"pillar cmha:platform: {like} isn't known; it can be {', '.join(_known(table))} "
+            f"pillar cmha:platform: is {like}, but must be one of {', '.join(_known(table))} "
             "(cmha/platforms.yaml)"
         )
     section, release = like.rsplit(" ", 1)

@@ -20,26 +20,30 @@ _NO_BREAK_SPACE = re.compile(r" *(?:-|[\w.-]+:)?\xa0")
 
 # By what YAML says, what people have done
 _MEANT = {
-    r"found conflicting ID '(?P<key>[a-z_]+)'": "the key {key} is there a second time; write what is "
-    "below it to the first",
-    r"mapping values are not allowed.*": "no colon may be there: the key is indented too far, the line "
-    "above has none, or the value needs quotes",
-    r"did not find expected key": "the key isn't indented as those beside it are, or text follows a "
-    "closing quote",
+    r"found conflicting ID '(?P<key>[a-z_]+)'": (
+        "the key {key} appears twice; merge its two sections into one"
+    ),
+    r"mapping values are not allowed.*": (
+        "unexpected colon: the key is indented too far, the previous line lacks a colon, or the value needs "
+        "quotes"
+    ),
+    r"did not find expected key": (
+        "the key isn't aligned with the other keys of its level, or text follows a closing quote"
+    ),
     r"could not find expected ':'": "the line above has no colon",
-    r"found character that cannot start any token": "a tab indents it, or a value that begins with "
-    "%, @ or ` needs quotes",
+    r"found character that cannot start any token": (
+        "the line is indented with a tab, or a value that begins with %, @ or ` needs quotes"
+    ),
     r"found undefined alias.*": "a value that begins with * needs quotes",
     # the tag may be a password
     r"could not determine a constructor for the tag.*|.*(tag handle|URI escaped|tag URI|UTF-8 octet).*"
     r"|did not find (the )?expected ('!'|'>'|whitespace or line break)": "a value that begins with ! "
     "needs quotes",
     r"did not find expected alphabetic or numeric character": "a value that begins with * or & needs quotes",
-    r"'utf-8' codec can't decode.*": "the file isn't UTF-8; save it in that encoding",
-    r"maximum recursion depth exceeded.*": "it is nested too deeply, or an alias is within its "
-    "own anchor",
-    r"found a tab character.*": "a tab indents it, where YAML knows only spaces",
-    r"found unexpected end of stream": "the file ends within quotes",
+    r"'utf-8' codec can't decode.*": "the file isn't valid UTF-8; save it as UTF-8",
+    r"maximum recursion depth exceeded.*": "the data is nested too deeply, or a YAML alias refers to itself",
+    r"found a tab character.*": "the line is indented with a tab, but YAML allows only spaces",
+    r"found unexpected end of stream": "the file ends inside a quoted string",
 }
 
 
@@ -65,7 +69,7 @@ def in_a_line(error, line=None, read=None):
     if found["line"]:
         where += f", line {found['line']}"
     elif line:  # YAML's, of what Jinja has made
-        where += f", line {line} after Jinja"
+        where += f", line {line} of the Jinja output"
     unseen = _unseen(read(found["file"]), line) if read else None
     if unseen:
         return f"pillar file {found['file']}, {unseen}"
@@ -78,10 +82,10 @@ def _unseen(content, line):
         lines = content.decode().split("\n")
     except UnicodeDecodeError as error:
         number = content.count(b"\n", 0, error.start) + 1
-        return f"line {number}: the file isn't UTF-8; save it in that encoding"
+        return f"line {number}: the file isn't valid UTF-8; save it as UTF-8"
     for number, text in enumerate(lines if line else (), 1):
         if _NO_BREAK_SPACE.match(text):
-            return f"line {number}: it has a no-break space, where YAML needs a plain one"
+            return f"line {number}: contains a no-break space; replace it with a plain space"
     return None
 
 

@@ -58,16 +58,16 @@ def second_manager(pairs, place_of):
     if others:
         raise SiteError(
             f"cmha:pairs:{others[0]}:role",
-            f"is server, like pair {owner}, and a site has one Cloudera Manager; write agent, or give the "
-            "other one a site of its own",
+            f"is server, but pair {owner} already has that role, and a site can have only one Cloudera "
+            "Manager Server; set the role to agent, or move one of the pairs to a separate site",
         )
     for pair in pairs:
         for name, each in pair["pacemaker"]["primitives"].items():
             if owner and pair["service"] != server and _run_by(each) == server:
                 raise SiteError(
                     place_of(pair)("primitives", name),
-                    f"would run in the cluster of {pair['pair']}, too, and is {owner}'s service; write it "
-                    f"below cmha:pairs:{owner}",
+                    f"is the service of pair {owner}, but would also run in the cluster of pair "
+                    f"{pair['pair']}; move this resource under cmha:pairs:{owner}",
                 )
 
 
@@ -100,23 +100,23 @@ def held_twice(pairs, place_of):
                 if not by_rules and without.setdefault(name, pair["pair"]) != pair["pair"]:
                     raise SiteError(
                         place_of(pair)("primitives", name),
-                        f"has no params:{_ADDRESSES[agent]}; write it with its address below the pair that "
-                        f"it is for, as cmha:pairs:{without[name]}:pacemaker",
+                        f"has no params:{_ADDRESSES[agent]}; set the address, and declare the resource "
+                        f"under the one pair that needs it, such as cmha:pairs:{without[name]}:pacemaker",
                     )
                 continue
             address = _address(params.get(_ADDRESSES[agent]))
             if address in hosts:
                 raise SiteError(
                     place_of(pair)("primitives", name),
-                    f"would take {address} away from {hosts[address]} when the resource stops; "
-                    "give it an address that no host has",
+                    f"uses {address}, the address of the host {hosts[address]}, which would lose that "
+                    "address when the resource stops; use an address that no host has",
                 )
             other = held.setdefault(address, pair["pair"])
             if other != pair["pair"]:
                 raise SiteError(
                     place_of(pair)("primitives", name),
-                    f"would have {address} in the cluster of {pair['pair']}, and that of {other} has it too; "
-                    f"write it below the one pair that it is for, as cmha:pairs:{other}:pacemaker",
+                    f"would bring up the address {address} in both pair {pair['pair']} and pair {other}; "
+                    f"declare the resource under only one pair, such as cmha:pairs:{other}:pacemaker",
                 )
 
 
@@ -136,10 +136,14 @@ def _page_agent(pair, of_setting):
     if pair["role"] != "server":
         raise SiteError(
             of_setting("resource"),
-            f"{_PAGE_AGENT} is for a pair of role server; {pair['service']} has no web page",
+            f"{_PAGE_AGENT} can only be used in a pair with the role server, because {pair['service']} has "
+            "no web page to check",
         )
     if pair["port"] is None:
-        raise SiteError(of_setting("port"), f"{_PAGE_AGENT} needs the port of the page")
+        raise SiteError(
+            of_setting("port"),
+            f"must be set, because {_PAGE_AGENT} checks the login page on this port",
+        )
 
 
 def _asks_for_page(pair):
@@ -160,8 +164,9 @@ def _threshold(pair, at):
     if keys and not seconds:
         raise SiteError(
             at(*keys),
-            "1 leaves Cloudera Manager stopped after a crash: its server ends itself while the database "
-            "is claimed by the host that crashed, and that is a failure; leave it out, or set 3",
+            "is 1, so Cloudera Manager would stay stopped after a host crash: the server exits while the "
+            "crashed host still holds the database, and Pacemaker counts that as a failure; remove this "
+            "setting, or set 3",
         )
 
 
@@ -185,7 +190,7 @@ def _requires(pair, at):
     if said == "nothing" or (said == "quorum" and fences):
         raise SiteError(
             at(*keys),
-            f"with {said}, Pacemaker starts {pair['service']} without waiting until a lost host is fenced, "
+            f"is {said}, so Pacemaker starts {pair['service']} without waiting until a lost host is fenced, "
             "so the service may run on both hosts; remove this setting",
         )
 
@@ -198,14 +203,14 @@ def _watched(pair, at):
         if each in (None, "", {}, []):
             raise SiteError(
                 at("primitives", resource, "operations", name),
-                "is empty; leave it out, or set a timeout",
+                "is empty; remove this operation, or set a timeout",
             )
     monitors = operations(pair, "monitor", at)
     if not monitors:
         raise SiteError(
             at("primitives", resource, "operations"),
-            f"have no monitor: nobody would see that {pair['service']} has died; add monitor: {{interval: "
-            "30s}",
+            f"has no monitor operation, so Pacemaker wouldn't detect a failure of {pair['service']}; add "
+            "monitor: {interval: 30s}",
         )
     unseen = [_why_unseen(each, pair["service"]) for each, _ in monitors]
     if all(unseen):
@@ -215,8 +220,8 @@ def _watched(pair, at):
         if str(each.get("on-fail")).lower() == "ignore":
             raise SiteError(
                 place_of("on-fail"),
-                f"ignore starts {pair['service']} on the other host while it still runs on the first; leave "
-                "it out",
+                f"is ignore, so after a failed stop Pacemaker would start {pair['service']} on the peer "
+                "while the service is still running; remove this setting",
             )
 
 
@@ -228,8 +233,8 @@ def _in_time(pair, at):
             if isinstance(said, int) and said < _SHORTEST_TIMEOUT:
                 raise SiteError(
                     place_of("timeout"),
-                    f"is {said / 1000:g} s, too short for a {name} of {pair['service']}; set at least "
-                    "5s, or leave it out",
+                    f"is {said / 1000:g} s, too short for a {name} of {pair['service']}; set at least 5s, "
+                    "or remove this setting",
                 )
 
 
@@ -245,18 +250,18 @@ def _own_service(pair, of_setting):
     if service == _OF_THE_OTHER_ROLE[pair["role"]]:
         raise SiteError(
             of_setting("service"),
-            f"is {service}, and the pair {pair['pair']} has the role {pair['role']}; write it below the pair "
-            "that it is for",
+            f"is {service}, which doesn't match the role {pair['role']} of pair {pair['pair']}; set it only "
+            "under the pair that runs this service",
         )
     if runs == _OF_THE_OTHER_ROLE[pair["role"]]:
         raise SiteError(
             of_setting("resource"),
-            f"runs {runs}, and the pair's service is {service}; see cmha:pairs:{pair['pair']}:role "
-            "and service",
+            f"runs {runs}, but the service of this pair is {service}; check cmha:pairs:{pair['pair']}:role "
+            "and the key service",
         )
     if runs != service and {runs, service} <= {*_OF_THE_OTHER_ROLE.values()}:
         raise SiteError(
-            of_setting("service"), f"is {service}, and the resource {pair['resource']} runs {runs}"
+            of_setting("service"), f"is {service}, but the resource {pair['resource']} runs {runs}"
         )
 
 
@@ -292,12 +297,15 @@ def _why_unseen(monitor, service):
     """Why a monitor does nothing about a dead service: the key that says so, and a line; or ``None``."""
     if not _recurs(monitor):
         return "", (
-            f"never runs again after the start: nobody would see that {service} has died; set an "
-            "interval, as 30s"
+            f"isn't a recurring operation, so Pacemaker wouldn't detect a failure of {service}; set an "
+            "interval, such as 30s"
         )
     said = str(monitor.get("on-fail")).lower()
     if said == "ignore":
-        return "on-fail", f"{said} doesn't restart {service} when it has died; leave it out"
+        return (
+            "on-fail",
+            f"is {said}, so Pacemaker wouldn't restart {service} after a failure; remove this setting",
+        )
     return None
 
 
@@ -325,14 +333,16 @@ def _second_server(pair, at):
             if isinstance(held, str) and held in holders:
                 raise SiteError(
                     at(section, name),
-                    f"would run {resource} on both hosts at once; a pair's service runs on one",
+                    f"would run {resource} on both hosts at once, but the service of a pair must run on "
+                    "only one host",
                 )
     for name, each in mapping(declared.get("primitives")).items():
         is_for_it = _run_by(each) == service or _agent(each) == f"ocf:cm:{pair['role']}"
         if is_for_it and name != resource and resource in declared["primitives"]:
             raise SiteError(
                 at("primitives", name),
-                f"is for {service} too, which {resource} runs; remove one of the two resources",
+                f"runs {service}, which the resource {resource} already runs; remove one of the two "
+                "resources",
             )
 
 

@@ -95,7 +95,7 @@ def _mapping(value, rules, path):
     def check_key(key):
         if key not in rules:
             hint, meant = _belongs(key, value[key], rules, path)
-            raise SiteError(below(path, key), f"is no known key{hint}", meant)
+            raise SiteError(below(path, key), f"unknown key{hint}", meant)
         return _checked(value[key], rules[key], below(path, key))
 
     need_mapping(value, path)
@@ -110,7 +110,7 @@ def _mapping_of(key_rule, value_rule):
             raise SiteError(path, "is empty; add at least one entry")
         found = {key_rule(key, below(path, key)): item for key, item in value.items()}
         if len(found) < len(value):
-            raise SiteError(path, "has a number twice, once as text")
+            raise SiteError(path, "has the same key twice, once as a number and once as text")
         return _mapping(found, dict.fromkeys(found, value_rule), path)
 
     return rule
@@ -120,7 +120,7 @@ def _list_of(item_rule):
     @takes(items=item_rule)
     def rule(value, path):
         if not isinstance(value, list):
-            raise SiteError(path, f"should be a list, is {described(value)}")
+            raise SiteError(path, f"is {described(value)}, but must be a list")
         return [item_rule(each, path) for each in value]
 
     return rule
@@ -151,7 +151,7 @@ def _all_of(rules):
     known = sorted(map(str, rules))
     if len(known) > _MOST_IN_A_LINE:
         return "; pillar.example lists the keys"
-    return f"; known are {', '.join(known)}"
+    return f"; the valid keys are {', '.join(known)}"
 
 
 def _heuristics(value, path):
@@ -172,7 +172,7 @@ def _pairs(value, path):
         if name in _SETTINGS and not is_pair:
             raise SiteError(
                 below(path, name),
-                f"is among the pairs; indent it less, so that it is cmha:{name}",
+                f"is a setting, but is indented like a pair; indent it less, so that it becomes cmha:{name}",
             )
     return _mapping_of(pillar_values.name, _PAIR)(value, path)
 
@@ -196,7 +196,7 @@ def _section(value, path):
         beside = f"{path.rpartition(':')[0]}:fencing"
         raise SiteError(
             below(path, "fencing"),
-            f"is below pacemaker; indent it less, so that it is {beside}",
+            f"doesn't belong under pacemaker; indent it less, so that it becomes {beside}",
         )
     # what the roles' own are laid over
     primitives = below(path, "primitives")
@@ -233,9 +233,11 @@ def _repository(value, path):
             or not re.fullmatch(r"[A-Za-z][A-Za-z_]*", key)
             or key in _REQUISITES
         ):
-            raise SiteError(below(path, key), "is no option of Salt's pkgrepo.managed")
+            raise SiteError(below(path, key), "isn't an option of the Salt state pkgrepo.managed")
     if value and not (isinstance(value.get("name"), str) and value["name"].strip()):
-        said = f"should be text, is {described(value['name'])}" if "name" in value else "is missing"
+        said = (
+            f"is {described(value['name'])}, but must be text" if "name" in value else "is missing"
+        )
         raise SiteError(f"{path}:name", f"{said}; see Salt's pkgrepo.managed")
     for key, each in value.items():
         # they become lines of a file of the host
@@ -244,8 +246,8 @@ def _repository(value, path):
     if "file" in value and not _REPOSITORY_FILE.fullmatch(str(value["file"])):
         raise SiteError(
             below(path, "file"),
-            "should be a file of repositories, as /etc/apt/sources.list.d/x.list, is "
-            f"{described(value['file'])}",
+            f"is {described(value['file'])}, but must be a repository file, such as "
+            "/etc/apt/sources.list.d/x.list",
         )
     return copy.deepcopy(value)
 
@@ -269,7 +271,7 @@ def _params(value, path):
     # What an agent takes is checked as of any primitive, when the device has become one.
     if not isinstance(value, dict):
         raise SiteError(
-            path, f"must be a mapping of parameters, as {{ip: 198.51.100.11}} {_HIDDEN}"
+            path, f"must be a mapping of parameters, such as {{ip: 198.51.100.11}} {_HIDDEN}"
         )
     return copy.deepcopy(value)
 
@@ -277,7 +279,7 @@ def _params(value, path):
 @takes(others=_params)
 def _each_params(value, path):
     if not isinstance(value, dict):
-        raise SiteError(path, f"must be a mapping by node {_HIDDEN}")
+        raise SiteError(path, f"must be a mapping with one entry for each node {_HIDDEN}")
     return _mapping_of(pillar_values.name, _params)(value, path)
 
 
@@ -380,7 +382,7 @@ def _self_heal(value, path):
     if isinstance(value, bool) or (isinstance(value, int) and 10 <= value <= 86400):
         return value
     said = pillar_values.described(value)
-    raise SiteError(path, f"should be true, false, or a time from 10 s to a day, is {said}")
+    raise SiteError(path, f"is {said}, but must be true, false, or a time from 10 s to a day")
 
 
 _SETTINGS = {

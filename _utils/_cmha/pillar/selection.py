@@ -30,30 +30,31 @@ def meant(said, keys, of_site=()):
         _need_spelling(key)
     misplaced = _misplaced(keys, of_site)
     if misplaced:
-        raise SiteError(misplaced[0], f"isn't read{_WHERE}; nothing was done")
+        raise SiteError(misplaced[0], f"isn't valid{_WHERE}; nothing was done")
     if said in ("", None) and "cmha_only" not in keys:
         return None, None, {}
     if not isinstance(said, dict) or not said:
         raise SiteError(
             "cmha_only",
-            f"should be a mapping with {', '.join(_MEANT)}, or some of these, is {said!r}; nothing was done",
+            f"is {said!r}, but must be a mapping with one or more of the keys {', '.join(_MEANT)}; nothing "
+            "was done",
         )
     for key in said:
         if key not in _MEANT:
             near = nearest(key, _MEANT)
-            raise SiteError(f"cmha_only:{key}", f"isn't known{near}; nothing was done")
+            raise SiteError(f"cmha_only:{key}", f"unknown key{near}; nothing was done")
     said = {key: _typed(value) if key in _NAMES else value for key, value in said.items()}
     sites = said.get("sites")
     sites = [sites] if isinstance(sites, str) else sites
     is_list = isinstance(sites, list) and all(isinstance(each, str) and each for each in sites)
     if "sites" in said and not (is_list and sites):
         raise SiteError(
-            "cmha_only:sites", f"should be a list of names of sites, is {sites!r}; nothing was done"
+            "cmha_only:sites", f"is {sites!r}, but must be a list of site names; nothing was done"
         )
     pair = said.get("pair")
     if "pair" in said and not (isinstance(pair, str) and pair):
         raise SiteError(
-            "cmha_only:pair", f"should be the name of a pair, is {pair!r}; nothing was done"
+            "cmha_only:pair", f"is {pair!r}, but must be the name of a pair; nothing was done"
         )
     wrong = wrong_pace(said)
     if wrong:
@@ -62,7 +63,8 @@ def meant(said, keys, of_site=()):
     if "fail_fast" in pace and pace.get("batch") in (None, "100%"):
         raise SiteError(
             "cmha_only:fail_fast",
-            "needs a batch of fewer than all, as 10%: else all sites are begun at once; nothing was done",
+            "requires a batch smaller than 100%, such as 10%, because otherwise all sites start at once; "
+            "nothing was done",
         )
     return sites, pair, pace
 
@@ -78,7 +80,7 @@ def wrong_pace(said):
     """
     for key, (is_right, words) in _PACE.items():
         if key in said and not is_right(said[key]):
-            return key, f"should be {words}, is {said[key]!r}; nothing was done"
+            return key, f"is {said[key]!r}, but must be {words}; nothing was done"
     return None
 
 
@@ -93,7 +95,7 @@ def need_read(typed):
     for key in typed:
         if key != "cmha_only":
             _need_spelling(key)
-            raise SiteError(key, f"isn't read{_WHERE}; nothing was done")
+            raise SiteError(key, f"isn't valid{_WHERE}; nothing was done")
 
 
 def no_canary(name, there, refused):
@@ -107,11 +109,11 @@ def no_canary(name, there, refused):
     refused
         Of these, those that preflight refuses. Why is said elsewhere.
     """
-    line = f"cmha_only:canary: the site {name} can't go first"
+    line = f"cmha_only:canary: the site {name} can't be the canary"
     if name not in there:
-        line += f": it is none of the sites that are meant{cmha_sites.did_you_mean(name, there)}"
+        line += f": it isn't among the selected sites{cmha_sites.did_you_mean(name, there)}"
     elif name not in refused:
-        line += ": it has no such pair (cmha_only:pair)"
+        line += ": it doesn't have the pair that cmha_only:pair selects"
     return f"{line}; nothing was done"
 
 
@@ -124,7 +126,7 @@ def _typed(said):
 
 def _need_spelling(key):
     if key not in ("cmha", "cmha_only") and _is_like_ours(str(key).lower()):
-        raise SiteError(key, "isn't read; did you mean cmha_only? nothing was done")
+        raise SiteError(key, "unknown key; did you mean cmha_only? nothing was done")
 
 
 def _is_like_ours(key):
@@ -154,10 +156,10 @@ def _is_batch(value):
 
 # What may be said of the pace, and in which words it is asked for
 _PACE = {
-    "batch": (_is_batch, "a number of sites, as 5, or a percentage, as 10%"),
+    "batch": (_is_batch, "a number of sites, such as 5, or a percentage, such as 10%"),
     "fail_fast": (
         lambda value: value is False or _is_number(value),
-        "a number of failures, as 1, or false",
+        "false or a number of failures, such as 1",
     ),
     "canary": (
         lambda value: isinstance(value, str) and bool(value) and not cmha_sites.is_glob(value),
@@ -165,6 +167,9 @@ _PACE = {
     ),
 }
 _MEANT = ["sites", "pair", *_PACE]
-_WHERE = " there: it belongs under cmha_only, as pillar='{cmha_only: {sites: [east]}}'"
+_WHERE = (
+    " here: options of the orchestration belong under cmha_only, as in "
+    "pillar='{cmha_only: {sites: [east]}}'"
+)
 _NAMES = ("sites", "pair", "canary")
 _MISPLACED = ("site", "test", *_MEANT)

@@ -19,18 +19,21 @@ _OF_THE_KERNEL = ("dev", "proc", "sys")
 def _check_one(value: Any, path: str) -> str:
     if not isinstance(value, str) or not value.startswith("/"):
         raise SiteError(
-            path, f"should list absolute paths, as /data/1/hmon, has {described(value)}"
+            path,
+            f"contains {described(value)}, but each entry must be an absolute path, such as /data/1/hmon",
         )
     validators.need_printable(value, path)
     if len(value.encode()) > _LONGEST_BYTES:
         raise SiteError(path, f"has a path of more than {_LONGEST_BYTES} bytes; use a shorter one")
     names = [name for name in value.split("/") if name not in ("", ".")]
     if ".." in names:
-        raise SiteError(path, f"has {value!r}; write the path without ..")
+        raise SiteError(path, f"contains {value!r}; write the path without a .. component")
     directory = "/" + "/".join(names)
     if directory in disks.OF_THE_SYSTEM or names[0] in _OF_THE_KERNEL:
         raise SiteError(
-            path, f"has {directory}, which hosts can't share; name the service's own directory"
+            path,
+            f"contains {directory}, a system directory that hosts can't share; name the service's own "
+            "directory",
         )
     return directory
 
@@ -39,7 +42,7 @@ def _check_one(value: Any, path: str) -> str:
 def check(value: Any, path: str) -> list[str]:
     """The rule of the key. Returns each path once, spelt as the kernel spells it."""
     if not isinstance(value, list):
-        raise SiteError(path, f"should be a list, as [/data/1/hmon], is {described(value)}")
+        raise SiteError(path, f"is {described(value)}, but must be a list, such as [/data/1/hmon]")
     if len(value) > _MOST:
-        raise SiteError(path, f"should have at most {_MOST} directories, has {len(value)}")
+        raise SiteError(path, f"has {len(value)} directories, but at most {_MOST} are allowed")
     return list(dict.fromkeys(_check_one(each, path) for each in value))

@@ -60,11 +60,13 @@ def site(pillar, defaults, check_cib):
     Raises SiteError, a ValueError, with each mistake that doesn't follow from another.
     """
     if pillar in (None, "", {}):
-        raise SiteError("cmha", "is missing; describe the site there, see pillar.example")
+        raise SiteError(
+            "cmha", "is missing; describe the site under this key, as in pillar.example"
+        )
     if excess := limits.excess(pillar, limits.PILLAR):
         path = functools.reduce(pillar_values.below, excess.keys, "cmha")
         raise SiteError(
-            path, f"{excess.text}, which is beyond cmha's limits; see docs/pillar.md, Limits"
+            path, f"{excess.text}, which exceeds cmha's limits; see docs/pillar.md, Limits"
         )
     pillar, tolerated_by_layer = tolerated.put_right(spelling.normalize(pillar))
     mistakes = Mistakes([])
@@ -187,13 +189,14 @@ def pair_of(site_model, minion_id):
             if node["id"].lower() == minion_id.lower():
                 raise SiteError(
                     f"cmha:pairs:{pair['pair']}:nodes:{node['id']}",
-                    f"this minion's id is {minion_id}: write it with the same upper and lower case",
+                    f"differs in case from the minion id {minion_id}; write the id exactly as the minion "
+                    "has it",
                 )
     known = [node["id"] for pair in site_model["pairs"] for node in pair["nodes"]]
     raise SiteError(
         "cmha:pairs",
-        f"no pair lists this minion, {minion_id}{pillar_values.nearest(minion_id, known)}; "
-        "add it to a pair's nodes, or don't assign cmha to it",
+        f"no pair lists this minion, {minion_id}{pillar_values.nearest(minion_id, known)}; add the minion "
+        "to the nodes of a pair, or don't assign cmha to it",
     )
 
 
@@ -373,8 +376,8 @@ def _pair(name, checked, defaults, mistakes):
             return None
         raise SiteError(
             f"{path}:resource",
-            f"{merged['resource']} is no primitive of this pair"
-            f"{pillar_values.nearest(merged['resource'], primitives)}",
+            f"{merged['resource']} isn't a primitive of this "
+            f"pair{pillar_values.nearest(merged['resource'], primitives)}",
         )
     default = defaults["roles"][role]["resource"]
     _watch_like(primitives.get(default), primitives[merged["resource"]])

@@ -82,8 +82,8 @@ def read(pillars, defaults, only=None, unread=None):
             errors.append(from_line("pillar-inconsistent", ERROR, str(error)).at(name))
         except Exception as error:
             # the other sites go on, and whoever reads the log can tell why
-            log.exception("the pillar of the site %s", name)
-            text = "its pillar can't be read, and cmha can't say why"
+            log.exception("can't read the pillar of site %s", name)
+            text = "reading the site's pillar failed with an unexpected error"
             errors.append(
                 Finding("internal-error", ERROR, text, f"please report it: {error!r}").at(name)
             )
@@ -201,7 +201,7 @@ def known(models, errors, unread, recalled, pillars):
         sites[name], also_wrong[name] = kept, wrong[1:]
         changed.update((name, pair) for pair in _with_other_nodes(kept, pillars))
         seen_anyway[name] = wrong[0].followed_by(
-            f" (its pairs are shown as they were known at {when})"
+            f" (showing the site's pairs as last known, at {when})"
         )
         hidden = [
             finding
@@ -267,8 +267,8 @@ def lost(site):
         "site-not-in-pillar",
         ERROR,
         f"{_unnamed(site)} any more",
-        "see cmha:site there and the pillar's top.sls, or, when the site is no more, salt-run cmha.forget "
-        f"{cmha_advice.argument(site)}",
+        "check cmha:site in the hosts' pillar, and the pillar's top.sls; if the site no longer exists, run "
+        f"salt-run cmha.forget {cmha_advice.argument(site)}",
     ).at(site)
 
 
@@ -325,7 +325,7 @@ def did_you_mean(said, sites):
         The names that there are.
     """
     if "," in said:
-        return f"; several are a list: [{', '.join(re.findall('[^, ]+', said))}]"
+        return f"; write several sites as a list: [{', '.join(re.findall('[^, ]+', said))}]"
     of_lower = {name.lower(): name for name in sites}
     near = cib_values.nearest(said.lower(), of_lower, _NEAR)
     return f"; did you mean {of_lower[near]}?" if near else ""
@@ -349,7 +349,7 @@ def _site(minions, pillars, defaults, unread):
     for node in nodes(site):
         if node["id"] in unread:
             raise ValueError(
-                f"{node['id']} is in the pair {node['pair']}, and its own pillar doesn't render: "
+                f"{node['id']} is listed in pair {node['pair']}, but its own pillar doesn't render: "
                 f"{unread[node['id']]}"
             )
         if node["id"] not in pillars:
@@ -357,23 +357,24 @@ def _site(minions, pillars, defaults, unread):
             near = cib_values.nearest(node["id"].lower(), sorted({*minions} - listed))
             if near:
                 raise ValueError(
-                    f"{node['id']} is in the pair {node['pair']}, and there is no minion of that name with "
-                    f"this pillar; did you mean {near}?"
+                    f"{node['id']} is listed in pair {node['pair']}, but no minion of that name has this "
+                    f"pillar; did you mean {near}?"
                 )
             raise ValueError(
-                f"{node['id']} is in the pair {node['pair']}, but its own pillar has no cmha; assign "
-                "the site's pillar to it, and see that its key is accepted"
+                f"{node['id']} is listed in pair {node['pair']}, but its own pillar has no cmha key; assign "
+                "the site's pillar to this minion, and check that its Salt key is accepted"
             )
         other = name_in(pillars[node["id"]])
         if other != site["site"]:
             raise ValueError(
-                f"{node['id']} is in the pair {node['pair']}, but its own pillar is that of site {other}; a "
-                "host belongs to one site"
+                f"{node['id']} is listed in pair {node['pair']}, but its own pillar is for site {other}; a "
+                "host can belong to only one site"
             )
     for minion in minions:
         if pillars[minion] != pillar:
             raise ValueError(
-                f"{minions[0]} and {minion} have different pillars; all hosts of a site get the same"
+                f"{minions[0]} and {minion} have different cmha pillars; give all hosts of a site the same "
+                "one"
             )
         if minion not in {pair["qnetd"] for pair in site["pairs"]}:
             cmha_site.pair_of(site, minion)

@@ -62,7 +62,9 @@ def _is_misspelt(name: str, known: Collection[str], likeness: float = _MISSPELT)
 
 
 def _ignored(path: str, why: str) -> Finding:
-    return in_pillar(path, Finding("pillar-ignored", WARNING, f"is ignored: {why}", "remove it"))
+    return in_pillar(
+        path, Finding("pillar-ignored", WARNING, f"is ignored: {why}", "remove this setting")
+    )
 
 
 def _drop_idle_keys(corosync: Layer, path: str) -> Iterator[Finding]:
@@ -91,11 +93,13 @@ def _drop_idle_keys(corosync: Layer, path: str) -> Iterator[Finding]:
             del subsystems[name]
             if not subsystems:
                 del logging["logger_subsys"]
-            yield _ignored(f"{at}:{name}", "no part of Corosync logs by this name")
+            yield _ignored(f"{at}:{name}", "Corosync has no logging subsystem of this name")
 
 
 def _drop_maintenance(pacemaker: Layer, path: str) -> Iterator[Finding]:
-    why = "a highstate would end the maintenance mode that somebody has turned on"
+    why = (
+        "otherwise a highstate would turn off maintenance mode while an administrator relies on it"
+    )
     properties = mapping(pacemaker.get("properties"))
     if str(properties.get(MAINTENANCE)).lower() in _OFF:
         del properties[MAINTENANCE]
@@ -111,7 +115,7 @@ def _drop_pacemakers_own(pacemaker: Layer, path: str) -> Iterator[Finding]:
     # they come along when pillar is made of what crm configure show prints
     for name in unknown_words.WRITTEN_BY_ITSELF:
         if properties.pop(name, None) is not None:
-            yield _ignored(f"{path}:properties:{name}", "Pacemaker writes it itself")
+            yield _ignored(f"{path}:properties:{name}", "Pacemaker sets this property itself")
 
 
 def allow_own_names(declared: Any) -> tuple[Any, list[str]]:
@@ -129,9 +133,9 @@ def _allow_own_names(pacemaker: Layer, prefix: str) -> Iterator[tuple[str, Findi
         for name in values:
             if isinstance(name, str) and name not in allowed and _is_own(name, place):
                 pacemaker[unknown_words.ALLOW] = [*(pacemaker.get(unknown_words.ALLOW) or ()), name]
-                text = "Pacemaker doesn't know this name, and only stores it"
+                text = "Pacemaker doesn't recognize this name, so it stores the value but doesn't use it"
                 meant = nearest(name, _PACEMAKERS)
-                advice = f"if it is your own, add it to {prefix}{unknown_words.ALLOW}{meant}"
+                advice = f"if the name is intended, add it to {prefix}{unknown_words.ALLOW}{meant}"
                 yield f"{prefix}{place}:{name}", Finding("pillar-own-name", WARNING, text, advice)
 
 

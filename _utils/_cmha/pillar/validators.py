@@ -54,19 +54,20 @@ def authkey(value, path):
     if isinstance(value, str) and "-----BEGIN PGP MESSAGE-----" in value:
         raise SiteError(
             path,
-            "is still encrypted: the first line of that file has to be #!yaml|gpg, and this master needs the "
-            "GPG key (Salt's gpg renderer)",
+            "is still encrypted; make #!yaml|gpg the first line of its pillar file, and check that this "
+            "master has the GPG key (see Salt's gpg renderer)",
         )
     try:
         # as corosync-keygen's output is folded by base64(1)
         key = base64.b64decode("".join(value.split()), validate=True)
     except (AttributeError, ValueError, binascii.Error):
-        raise SiteError(path, "should be base64; salt-run cmha.keygen makes a key") from None
+        raise SiteError(path, "isn't valid base64; make a key with salt-run cmha.keygen") from None
     low, high = corosync_totem.KEY_SIZES
     if not low <= len(key) <= high:
         raise SiteError(
             path,
-            f"should be a key of {low} to {high} bytes, has {len(key)}; salt-run cmha.keygen makes one",
+            f"is a key of {len(key)} bytes, but must have {low} to {high} bytes; make a key with salt-run "
+            "cmha.keygen",
         )
     return key
 
@@ -91,7 +92,7 @@ def need_mapping(value, path):
     word = _word_of(value) if isinstance(value, str) else None
     if word and (cib_values.is_secret(word) or _SEPARATED.match(value)):
         raise SiteError(below(path, word), _no_space(value))
-    raise SiteError(path, f"should be a mapping, is {described(value)}")
+    raise SiteError(path, f"is {described(value)}, but must be a mapping")
 
 
 def need_values(value, path):
@@ -113,9 +114,9 @@ def need_values(value, path):
         if each is None and secrets and not (is_secret and word == str(key)):
             raise SiteError(
                 path,
-                f"its key number {number} has no value, and isn't shown because it may be the rest of a "
-                "password that YAML has split at a comma; write the password in quotes, or give that key "
-                "a value",
+                f"key number {number} has no value (its name is hidden, because it may be part of a "
+                "password that YAML split at a comma); write the password in quotes, or give that key a "
+                "value",
             )
         for item in each if isinstance(each, list) else [each]:
             if isinstance(item, dict):
@@ -140,28 +141,36 @@ def name(value, path):
     """Of a site, a pair, a node, a cluster or a service."""
     if isinstance(value, (int, float)) and _NAME.fullmatch(str(value)):
         raise SiteError(
-            path, f"isn't text to YAML, which reads {value!r}; write the name in quotes"
+            path, f"YAML reads this name as {value!r}, not as text; write the name in quotes"
         )
     if not isinstance(value, str) or not _NAME.fullmatch(value):
         raise SiteError(
             path,
-            f"should be a name of letters, digits, dots, dashes and underscores, as cms1.example.com, is "
-            f"{described(value)}",
+            f"is {described(value)}, but must be a name of letters, digits, dots, dashes and underscores, "
+            "such as cms1.example.com",
         )
     if len(value) > _LONGEST_NAME:
-        raise SiteError(path, f"should have at most {_LONGEST_NAME} characters, has {len(value)}")
+        raise SiteError(
+            path, f"has {len(value)} characters, but at most {_LONGEST_NAME} are allowed"
+        )
     return value
 
 
 # The platform that a host is like, as cmha/platforms.yaml names it
-platform = matching(_PLATFORM, "a platform as RedHat 9 or Debian 12", "; docs/platforms.md")
+platform = matching(
+    _PLATFORM, "a platform, such as RedHat 9 or Debian 12", "; see docs/platforms.md"
+)
 
 
 def service(value, path):
     """The name of the service that a pair keeps running, and that starts at boot no more."""
     value = name(value, path).removesuffix(".service")
     if value in _NOT_TO_SWITCH_OFF:
-        raise SiteError(path, f"{value} is no service for a pair: cmha would switch it off at boot")
+        raise SiteError(
+            path,
+            f"{value} can't be the service of a pair, because the host needs it and cmha would disable it "
+            "at boot",
+        )
     return value
 
 
@@ -181,9 +190,11 @@ def resource(value, path):
 def word(value, path):
     """Goes into corosync.conf as it is."""
     if not isinstance(value, str) or not _WORD.fullmatch(value):
-        raise SiteError(path, f"should be one word, is {described(value)}")
+        raise SiteError(path, f"is {described(value)}, but must be one word")
     if len(value) > _LONGEST_VALUE:
-        raise SiteError(path, f"should have at most {_LONGEST_VALUE} characters, has {len(value)}")
+        raise SiteError(
+            path, f"has {len(value)} characters, but at most {_LONGEST_VALUE} are allowed"
+        )
     return value
 
 
@@ -191,26 +202,34 @@ def file(value, path):
     """The path of a file that Corosync has for itself."""
     if not isinstance(value, str) or not value.startswith("/"):
         # the key itself, perhaps, where its file belongs
-        said = "another text" if len(str(value)) > _LONGEST_NAME // 10 else described(value)
+        said = (
+            "some other text (hidden, because it may be a secret)"
+            if len(str(value)) > _LONGEST_NAME // 10
+            else described(value)
+        )
         raise SiteError(
             path,
-            f"should be an absolute path, as /etc/corosync/authkey or /var/log/corosync.log, is {said}",
+            f"is {said}, but must be an absolute path, such as /etc/corosync/authkey or "
+            "/var/log/corosync.log",
         )
     parts = word(value, path).split("/")
     if not all(parts[1:]) or {".", ".."} & set(parts):
         raise SiteError(
-            path, f"should be the path of a file, without //, . and .. in it, is {described(value)}"
+            path,
+            f"is {described(value)}, but must be the path of a file, with no empty, . or .. components",
         )
     own = parts[1:3] in (["etc", "corosync"], ["var", "log"]) and len(parts) > 3
     own = own or (parts[1] in ("etc", "run", "var") and _NAMED_FOR_IT.search(value))
     if (parts[1] in _OF_THE_SYSTEM and not own) or any(each.startswith(".") for each in parts):
         raise SiteError(
             path,
-            f"{value} is in a place of the system's own, where cmha writes nothing; a key may be in "
-            "/etc/corosync, a log in /var/log",
+            f"{value} is in a system or hidden location, where cmha doesn't write; use /etc/corosync for a "
+            "key, or /var/log for a log",
         )
     if parts[1:3] == ["etc", "corosync"] and parts[3] in _NOT_A_KEY:
-        raise SiteError(path, f"{value} is Corosync's own, for something else")
+        raise SiteError(
+            path, f"Corosync already uses {value} for another purpose; use a different path"
+        )
     return value
 
 
@@ -228,7 +247,9 @@ def log(value, path):
     """The path of a file that grows."""
     parts = file(value, path).split("/")
     if parts[1] == "etc":
-        raise SiteError(path, f"{value} is where configuration is; a log may be in /var/log")
+        raise SiteError(
+            path, f"{value} is under /etc, which is for configuration; use /var/log for a log"
+        )
     return value
 
 
@@ -238,36 +259,42 @@ def pattern(value, path):
     if not isinstance(value, str) or not value or "'" in value:
         raise SiteError(
             path,
-            f"should be a regular expression without single quotes, as ^NAME=x, is {described(value)}",
+            f"is {described(value)}, but must be a regular expression without single quotes, such as ^NAME=x",
         )
     need_printable(value, path)
     if value.startswith("-"):
-        raise SiteError(path, f"begins with a dash, as an option does; [-] means it: {value!r}")
+        raise SiteError(
+            path,
+            f"{value!r} begins with a dash, which grep would read as an option; write the dash as [-]",
+        )
     if len(value) > _LONGEST_PATTERN:
         raise SiteError(
-            path, f"should have at most {_LONGEST_PATTERN} characters, has {len(value)}"
+            path, f"has {len(value)} characters, but at most {_LONGEST_PATTERN} are allowed"
         )
     costly = posix_regex.costly(value)
     if costly:
-        raise SiteError(path, f"{costly}, which takes too long to match: {value!r}")
+        raise SiteError(path, f"{value!r} would take too long to match, because it {costly}")
     try:
         matches = re.compile(posix_regex.as_python(value)).search
     except (re.error, RecursionError, OverflowError) as error:
-        raise SiteError(path, f"is no regular expression, {error}: {value!r}") from None
+        raise SiteError(path, f"{value!r} is not a valid regular expression: {error}") from None
     times = [int(each) for each in re.findall(r"\{(?:[0-9]*,)?([0-9]+)", value)]
     if math.prod(times) > _MOST_TIMES:
-        raise SiteError(path, f"repeats too often for grep: {value!r}")
+        raise SiteError(path, f"{value!r} has repetition counts that are too high for grep")
     if "(?" in value:
-        raise SiteError(path, f"has a (?, which grep doesn't know: {value!r}")
+        raise SiteError(path, f"{value!r} contains (?, which grep doesn't support")
     unknown = re.search(r"(?<!\\)(?:\\\\)*(\\[AC-RT-VX-Zac-rt-vx-z0])", value)
     if unknown:
         raise SiteError(
             path,
-            f"has {unknown[1]}, which grep -E doesn't know; [0-9] and its like mean it: {value!r}",
+            f"{value!r} contains {unknown[1]}, which grep -E doesn't support; use a bracket expression, "
+            "such as [0-9]",
         )
     if any(map(matches, _VARIABLES)):
         raise SiteError(
-            path, f"matches the environment of every process, not of the roles alone: {value!r}"
+            path,
+            f"{value!r} matches the environment of every process, but must match only that of the "
+            "Management Service roles",
         )
     return value
 
@@ -285,13 +312,17 @@ def need_printable(value, path):
     """Raises where a text has what a terminal, a file or a unit would take for more than text."""
     odd = [character for character in value if not character.isprintable()]
     if odd:
-        raise SiteError(path, f"has a character that can't be printed: {odd[0]!r}")
+        raise SiteError(path, f"contains the unprintable character {odd[0]!r}")
 
 
 def address(value, path):
     """Of a node: an address that its peer can reach."""
     is_name = isinstance(value, str) and re.fullmatch(r"[0-9_.-]*[A-Za-z][\w.-]*", value)
-    hint = "; a host name may resolve to a loopback address on the host itself" if is_name else ""
+    hint = (
+        "; host names are not accepted, because a name may resolve to a loopback address on its own host"
+        if is_name
+        else ""
+    )
     address = _ip_address(value, path, hint)
     for is_such, what in _NO_NODES.items():
         if is_such(address):
@@ -307,7 +338,7 @@ def _ip_address(value, path, hint=""):
     except ValueError:
         raise SiteError(
             path,
-            f"should be an IP address, as 192.0.2.11, is {described(value)}{_surplus(value) or hint}",
+            f"is {described(value)}, but must be an IP address, such as 192.0.2.11{_surplus(value) or hint}",
         ) from None
 
 
@@ -318,27 +349,27 @@ def _surplus(value):
 
 
 _SURPLUS = {
-    r"[0-9A-Fa-f:.]+/[0-9.]+": "leave out the prefix length, from the / on",
-    r"([0-9.]+|\[[0-9A-Fa-f:.]+\]):[0-9]+": "leave out the port",
-    r"\[[0-9A-Fa-f:.]+\]": "leave out the brackets",
-    r"[0-9A-Fa-f:.]+%\w+": "leave out the interface, from the % on",
-    r"(?=(.*\.)?0[0-9])[0-9]+(\.[0-9]+){3}": "leave out the zeros in front, which may mean octal",
+    r"[0-9A-Fa-f:.]+/[0-9.]+": "remove the / and the prefix length",
+    r"([0-9.]+|\[[0-9A-Fa-f:.]+\]):[0-9]+": "remove the port",
+    r"\[[0-9A-Fa-f:.]+\]": "remove the brackets",
+    r"[0-9A-Fa-f:.]+%\w+": "remove the % and the interface",
+    r"(?=(.*\.)?0[0-9])[0-9]+(\.[0-9]+){3}": "remove the leading zeros, which may be read as octal",
 }
 
 
 # What no other host can reach, or Corosync can't send to.
 _NO_NODES = {
-    lambda address: address.is_loopback: "the host's own, for itself (loopback)",
-    lambda address: address.is_unspecified: "no host's (unspecified)",
-    lambda address: address.is_multicast: "many hosts' (multicast)",
-    lambda address: address == ipaddress.ip_address("255.255.255.255"): "every host's (broadcast)",
-    lambda address: address in ipaddress.ip_network("0.0.0.0/8"): "no host's (0.0.0.0/8)",
+    lambda address: address.is_loopback: "a loopback address",
+    lambda address: address.is_unspecified: "the unspecified address",
+    lambda address: address.is_multicast: "a multicast address",
+    lambda address: address == ipaddress.ip_address("255.255.255.255"): "the broadcast address",
+    lambda address: address in ipaddress.ip_network("0.0.0.0/8"): "in the reserved range 0.0.0.0/8",
     # of IPv4 it may be a cable between the two hosts
-    lambda address: address.version == 6 and address.is_link_local: "of one link only (link-local)",
+    lambda address: address.version == 6 and address.is_link_local: "a link-local address",
     lambda address: getattr(address, "ipv4_mapped", None) is not None: (
         "an IPv4-mapped address; write the IPv4 address"
     ),
-    lambda address: address.is_reserved: "of a range that nobody may use yet (reserved)",
+    lambda address: address.is_reserved: "in a reserved range",
 }
 
 
@@ -348,12 +379,13 @@ def addresses(value, path):
     if not isinstance(value, list) or not 1 <= len(value) <= LINKS:
         raise SiteError(
             path,
-            f"should be a list of 1 to {LINKS} addresses, one for each link, as [192.0.2.11, 198.51.100.11], "
-            f"{f'has {len(value)}' if isinstance(value, list) else f'is {described(value)}'}",
+            f"{f'has {len(value)} entries' if isinstance(value, list) else f'is {described(value)}'}, "
+            f"but must be a list of 1 to {LINKS} addresses, one for each link, such as "
+            "[192.0.2.11, 198.51.100.11]",
         )
     addresses = [address(each, path) for each in value]
     if len(set(addresses)) < len(addresses):
-        raise SiteError(path, "has an address twice; each link has its own")
+        raise SiteError(path, "lists an address twice; give each link its own address")
     return addresses
 
 
@@ -367,7 +399,7 @@ def multicast(value, path):
     address = network(value, path)
     if not ipaddress.ip_address(address).is_multicast:
         raise SiteError(
-            path, f"should be a multicast address, as 239.255.1.1, is {described(value)}"
+            path, f"is {described(value)}, but must be a multicast address, such as 239.255.1.1"
         )
     return address
 
@@ -381,7 +413,7 @@ def tie_breaker(value, path):
     text = str(value)
     if isinstance(value, bool) or not re.fullmatch(r"lowest|highest|[0-9]+( [0-9]+)*", text):
         raise SiteError(
-            path, f"should be lowest, highest or the nodeid of a node, is {described(value)}"
+            path, f"is {described(value)}, but must be lowest, highest or the nodeid of a node"
         )
     return value
 
@@ -390,7 +422,9 @@ def tie_breaker(value, path):
 def tie_breaker_of_device(value, path):
     """As a quorum device has it: one node."""
     if " " in str(value):
-        raise SiteError(path, f"should be lowest, highest or one nodeid, is {described(value)}")
+        raise SiteError(
+            path, f"is {described(value)}, but must be lowest, highest or a single nodeid"
+        )
     return tie_breaker(value, path)
 
 
@@ -399,19 +433,24 @@ def command(value, path):
     if not isinstance(value, str) or not value.strip() or "\n" in value:
         raise SiteError(
             path,
-            f"should be a command in one line, as /bin/ping -c 1 192.0.2.1, is {described(value)}",
+            f"is {described(value)}, but must be a one-line command, such as /bin/ping -c 1 192.0.2.1",
         )
     need_printable(value, path)
     if "{" in value:
-        raise SiteError(path, f"has a {{, with which corosync.conf begins a section: {value!r}")
+        raise SiteError(
+            path, f"{value!r} contains a {{, which would begin a new section in corosync.conf"
+        )
     if len(value.encode()) > _LONGEST_VALUE:
         raise SiteError(
             path,
-            f"should have at most {_LONGEST_VALUE} bytes, has {len(value.encode())}; put it into a script",
+            f"has {len(value.encode())} bytes, but at most {_LONGEST_VALUE} are allowed; put the command "
+            "into a script",
         )
     if not value.lstrip().startswith("/"):
         raise SiteError(
-            path, f"should begin with the path of a program, which no shell looks for: {value!r}"
+            path,
+            f"is {value!r}, but must begin with the absolute path of a program, because the command runs "
+            "without a shell",
         )
     return value
 
@@ -426,17 +465,23 @@ def host(value, path):
         if not all(map(_LABEL.fullmatch, labels)) or len(said) > _LONGEST_NAME:
             raise SiteError(
                 path,
-                f"should be an IP address or the name of a host, as qnetd.example.com, is {said!r}",
+                f"is {said!r}, but must be an IP address or a host name, such as qnetd.example.com",
             ) from None
         if labels[-1].isdecimal():
-            raise SiteError(path, f"should be an IP address, as 192.0.2.20, is {said!r}") from None
+            raise SiteError(
+                path, f"is {said!r}, but must be an IP address, such as 192.0.2.20"
+            ) from None
         if re.fullmatch("0[xX][0-9a-fA-F]*", labels[-1]):  # inet_aton(3) reads it as a number
-            raise SiteError(path, f"should be an IP address, as 192.0.2.20, is {said!r}") from None
+            raise SiteError(
+                path, f"is {said!r}, but must be an IP address, such as 192.0.2.20"
+            ) from None
         if (
             re.fullmatch("(ip6-)?(localhost[0-9]*|loopback)", labels[0].lower())
             or labels[-1].lower() == "localhost"
         ):
-            raise SiteError(path, f"{said} is each node itself") from None
+            raise SiteError(
+                path, f"{said} is a loopback name, so each node would connect to itself"
+            ) from None
         return said
     return address(said, path)
 
@@ -447,7 +492,9 @@ def number(low, high, in_seconds=False):
     @takes(numbers=(low, high), in_seconds=in_seconds)
     def rule(value, path):
         if isinstance(value, bool) or not isinstance(value, int) or not low <= value <= high:
-            raise SiteError(path, f"should be a number from {low} to {high}, is {described(value)}")
+            raise SiteError(
+                path, f"is {described(value)}, but must be a number from {low} to {high}"
+            )
         return value
 
     return rule
@@ -457,7 +504,7 @@ def number(low, high, in_seconds=False):
 def flag(value, path):
     """A boolean, and no word for one."""
     if not isinstance(value, bool):
-        raise SiteError(path, f"should be true or false, is {described(value)}")
+        raise SiteError(path, f"is {described(value)}, but must be true or false")
     return value
 
 
@@ -469,7 +516,7 @@ def one_of(*words):
         if value not in words or isinstance(value, bool):
             raise SiteError(
                 path,
-                f"should be {cib_values.alternatives(words)}, is {described(value)}{nearest(value, words)}",
+                f"is {described(value)}, but must be {cib_values.alternatives(words)}{nearest(value, words)}",
             )
         return value
 
@@ -499,16 +546,16 @@ def switch(on, off):
         if isinstance(value, bool):
             return on if value else off
         if value not in (on, off):
-            raise SiteError(path, f"should be {on} or {off}, is {described(value)}")
+            raise SiteError(path, f"is {described(value)}, but must be {on} or {off}")
         return value
 
     return rule
 
 
-any_package = matching(_PACKAGE, "the name of a package, as corosync")
-package_glob = matching(re.compile(r"[A-Za-z0-9.+_*?-]+"), "the name of a package, as java-*")
+any_package = matching(_PACKAGE, "a package name, such as corosync")
+package_glob = matching(re.compile(r"[A-Za-z0-9.+_*?-]+"), "a package name, such as java-*")
 # With or without its class
-fence_agent = matching(_FENCE_AGENT, "a fence agent as fence_ipmilan or external/ipmi")
+fence_agent = matching(_FENCE_AGENT, "a fence agent, such as fence_ipmilan or external/ipmi")
 
 
 def is_of_the_cluster(package):
@@ -522,8 +569,8 @@ def package(value, path):
     if not is_of_the_cluster(value) and masking.nearest(value, _PACKAGES, 0.7):
         raise SiteError(
             below(path, value),
-            f"is no package of the cluster{nearest(value, _PACKAGES)}; cmha keeps the versions of "
-            f"{cib_values.alternatives(_PACKAGES)} and of what belongs to them",
+            f"isn't a cluster package{nearest(value, _PACKAGES)}; cmha only manages the version of "
+            f"{cib_values.alternatives(_PACKAGES)}, or of a related package",
         )
     return value
 
@@ -533,8 +580,7 @@ def version(value, path):
     if not isinstance(value, str) or not _VERSION.fullmatch(value) or value.isalpha():
         raise SiteError(
             path,
-            "should be a version as the package manager spells it, in quotes, as '3.1.7-1', is "
-            f"{described(value)}",
+            f"is {described(value)}, but must be a package version in quotes, such as '3.1.7-1'",
         )
     return value
 

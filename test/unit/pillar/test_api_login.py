@@ -24,17 +24,17 @@ def test_the_password_is_taken_as_written_and_is_in_no_model(site_model):
 @pytest.mark.parametrize(
     ("changes", "said"),
     [
-        ({"url": "https://reader:hunter2@cms:7183"}, "url: should be a URL without a login"),
-        ({"url": "cms.example.com:7183"}, "url: should be a URL"),
-        ({"url": "https://cms:99999"}, "url: should be a URL"),
-        ({"url": "https://cms:7183/api/v19"}, "url: should be a URL"),
-        ({"url": "http://cms:7180", "ca_file": "/ca.pem"}, "url: has no TLS"),
-        ({"username": "reader:hunter2"}, "username: should be the name"),
-        ({"password": 20252}, "password: should be text; put it in quotes"),
-        ({"password": ["hunter2"]}, "password: should be text"),
+        ({"url": "https://reader:hunter2@cms:7183"}, "url: must be a URL without a login"),
+        ({"url": "cms.example.com:7183"}, "url: must be a URL"),
+        ({"url": "https://cms:99999"}, "url: must be a URL"),
+        ({"url": "https://cms:7183/api/v19"}, "url: must be a URL"),
+        ({"url": "http://cms:7180", "ca_file": "/ca.pem"}, "url: doesn't use TLS"),
+        ({"username": "reader:hunter2"}, "username: must be the name"),
+        ({"password": 20252}, "password: must be text; put the password in quotes"),
+        ({"password": ["hunter2"]}, "password: must be text"),
         ({"password": "-----BEGIN PGP MESSAGE-----\nhunter2"}, "password: is still encrypted"),
-        ({"passwd": "hunter2"}, "passwd: is no known key; did you mean password?"),
-        ({"ca_file": "ca.pem"}, "ca_file: should be an absolute path"),
+        ({"passwd": "hunter2"}, "passwd: unknown key; did you mean password?"),
+        ({"ca_file": "ca.pem"}, "ca_file: is 'ca.pem', but must be an absolute path"),
     ],
 )
 def test_a_mistake_is_one_line_without_the_password(site_model, changes, said):

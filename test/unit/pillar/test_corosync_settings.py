@@ -148,18 +148,24 @@ def test_ipv6(fitted, major, transport, version):
 @pytest.mark.parametrize(
     ("major", "corosync", "nodes", "message"),
     [
-        (3, {"totem": {"ip_version": "ipv6"}}, {}, "totem:ip_version: is ipv6, and cms1 has 192.0.2.11"),
-        (2, {"totem": {"ip_version": "ipv6"}}, {}, "totem:ip_version: is ipv6, and cms1 has 192.0.2.11"),
-        (3, {"totem": {"ip_version": "ipv4"}}, SIX, "totem:ip_version: is ipv4, and cms1 has 2001:db8::11"),
-        (2, {"totem": {"ip_version": "ipv4"}}, SIX, "totem:ip_version: is ipv4, and cms1 has 2001:db8::11"),
+        (3, {"totem": {"ip_version": "ipv6"}}, {},
+         "totem:ip_version: is ipv6, but cms1 has the address 192.0.2.11"),
+        (2, {"totem": {"ip_version": "ipv6"}}, {},
+         "totem:ip_version: is ipv6, but cms1 has the address 192.0.2.11"),
+        (3, {"totem": {"ip_version": "ipv4"}}, SIX,
+         "totem:ip_version: is ipv4, but cms1 has the address 2001:db8::11"),
+        (2, {"totem": {"ip_version": "ipv4"}}, SIX,
+         "totem:ip_version: is ipv4, but cms1 has the address 2001:db8::11"),
         (3, {"totem": {"transport": "udp"}, "interface": {0: {"mcastaddr": "ff05::7"}}}, {},
-         "interface:0:mcastaddr: ff05::7 isn't of the IP version of the nodes' addresses, such as"),
+         "interface:0:mcastaddr: is ff05::7, but must have the same IP version as the node address"),
         (1, {"totem": {"transport": "udp"}, "interface": {0: {"mcastaddr": "239.255.7.7"}}}, SIX,
-         "interface:0:mcastaddr: 239.255.7.7 isn't of the IP version of the nodes'"),
+         "interface:0:mcastaddr: is 239.255.7.7, but must have the same IP version as the node"),
         (3, {"quorum": {"device": forced("192.0.2.9", 6)}}, {},
-         "quorum:device:net:force_ip_version: is 6, and the host is 192.0.2.9; leave it out"),
+         "quorum:device:net:force_ip_version: is 6, which doesn't match the address 192.0.2.9 of the quorum "
+         "device; remove this setting"),
         (2, {"quorum": {"device": forced("2001:db8::9", "4")}}, {},
-         "quorum:device:net:force_ip_version: is 4, and the host is 2001:db8::9; leave it out"),
+         "quorum:device:net:force_ip_version: is 4, which doesn't match the address 2001:db8::9 of the "
+         "quorum device; remove this setting"),
     ],
 )  # fmt: skip
 def test_addresses_of_another_ip_version(fitted, major, corosync, nodes, message):
@@ -284,7 +290,8 @@ def test_what_came_with_a_later_version(site_model, pure, version, section, sinc
     fitted = pure("pillar.corosync_settings").for_version
     pair = site_model(with_("corosync", section))["pairs"][0]
     with pytest.raises(
-        ValueError, match=rf"Corosync {version} doesn't know \w+; {since} is the first that does"
+        ValueError,
+        match=rf"Corosync {version} doesn't support (\w+|this key); version {since} or later is required",
     ):
         fitted(pair, int(version[0]), version)
     assert fitted(pair, int(version[0]), since)
@@ -301,7 +308,7 @@ def test_one_ring_broadcasts_and_another_has_an_address(site_model, pure, major,
         pillar["pairs"]["cms"]["nodes"][name] = {"nodeid": number, "addresses": addresses}
     pair = site_model(pillar)["pairs"][0]
     with pytest.raises(
-        ValueError, match="interface:1:mcastaddr: doesn't go with broadcast of ring 0"
+        ValueError, match="interface:1:mcastaddr: can't be combined with broadcast on ring 0"
     ):
         pure("pillar.corosync_settings").for_version(pair, major, version)
     assert pure("pillar.corosync_settings").for_version(pair, 2, "2.4.6")
@@ -309,14 +316,15 @@ def test_one_ring_broadcasts_and_another_has_an_address(site_model, pure, major,
 
 def test_a_port_below_which_there_is_none(site_model, pure):
     pair = site_model(with_("corosync:interface", {0: {"mcastport": 1}}))["pairs"][0]
-    with pytest.raises(ValueError, match="interface:0:mcastport: should be a number from 2 on"):
+    with pytest.raises(ValueError, match="interface:0:mcastport: must be at least 2"):
         pure("pillar.corosync_settings").for_version(pair, 3)
 
 
 def test_bindnetaddr_is_the_nodes_own(site_model, pure):
     pair = site_model(with_("corosync:interface", {0: {"bindnetaddr": "192.0.2.0"}}))["pairs"][0]
     with pytest.raises(
-        ValueError, match="interface:0:bindnetaddr: Corosync .* binds to the node's address"
+        ValueError,
+        match="interface:0:bindnetaddr: isn't needed, because Corosync .* binds to the address of the node",
     ):
         pure("pillar.corosync_settings").for_version(pair, 3)
 
@@ -324,37 +332,54 @@ def test_bindnetaddr_is_the_nodes_own(site_model, pure):
 @pytest.mark.parametrize(
     ("major", "corosync", "message"),
     [
-        (1, {"totem": {"crypto_cipher": "aes256"}}, "totem:crypto_cipher: Corosync 1.x doesn't know it; use"),
-        (1, {"totem": {"transport": "knet"}}, "totem:transport: Corosync 1.x doesn't know knet; it knows ud"),
-        (2, {"totem": {"transport": "knet"}}, "totem:transport: Corosync 2.x doesn't know knet"),
-        (2, {"totem": {"link_mode": "rr"}}, "totem:link_mode: Corosync 2.x doesn't know it; use rrp_mode"),
-        (3, {"totem": {"rrp_mode": "none"}}, "totem:rrp_mode: Corosync 3.x doesn't know it; use link_mode"),
-        (3, {"totem": {"crypto_cipher": "3des"}}, "totem:crypto_cipher: Corosync 3.x doesn't know 3des; it"),
-        (2, {"totem": {"ip_version": "ipv6-4"}}, "totem:ip_version: Corosync 2.x doesn't know ipv6-4"),
-        (1, {"quorum": {"two_node": 1}}, "quorum:two_node: Corosync 1.x doesn't know it"),
-        (1, {"quorum": {"device": DEVICE}}, "quorum:device:model: Corosync 1.x doesn't know it"),
-        (2, {"logging": {"timestamp": "hires"}}, "logging:timestamp: Corosync 2.x doesn't know hires"),
+        (1, {"totem": {"crypto_cipher": "aes256"}},
+         "totem:crypto_cipher: Corosync 1.x doesn't support this key; use"),
+        (1, {"totem": {"transport": "knet"}},
+         "totem:transport: Corosync 1.x doesn't support knet; use one of ud"),
+        (2, {"totem": {"transport": "knet"}}, "totem:transport: Corosync 2.x doesn't support knet"),
+        (2, {"totem": {"link_mode": "rr"}},
+         "totem:link_mode: Corosync 2.x doesn't support this key; use rrp_mode"),
+        (3, {"totem": {"rrp_mode": "none"}},
+         "totem:rrp_mode: Corosync 3.x doesn't support this key; use link_mode"),
+        (3, {"totem": {"crypto_cipher": "3des"}},
+         "totem:crypto_cipher: Corosync 3.x doesn't support 3des; use"),
+        (2, {"totem": {"ip_version": "ipv6-4"}}, "totem:ip_version: Corosync 2.x doesn't support ipv6-4"),
+        (1, {"quorum": {"two_node": 1}}, "quorum:two_node: Corosync 1.x doesn't support this key"),
+        (1, {"quorum": {"device": DEVICE}}, "quorum:device:model: Corosync 1.x doesn't support this key"),
+        (2, {"logging": {"timestamp": "hires"}}, "logging:timestamp: Corosync 2.x doesn't support hires"),
         (2, {"interface": {0: {"knet_pong_count": 3}}}, "interface:0:knet_pong_count: Corosync 2.x doesn't"),
         # what can't be
-        (3, {"totem": {"transport": "udpu", "secauth": "on"}}, "totem:secauth: needs transport knet: Corosy"),
-        (3, {"totem": {"transport": "udp", "crypto_hash": "sha1"}}, "totem:crypto_hash: needs transport kne"),
+        (3, {"totem": {"transport": "udpu", "secauth": "on"}},
+         "totem:secauth: requires transport knet: Corosy"),
+        (3, {"totem": {"transport": "udp", "crypto_hash": "sha1"}},
+         "totem:crypto_hash: requires transport kne"),
         (3, {"totem": {"transport": "knet", "crypto_cipher": "aes256"}}, "totem:crypto_cipher: needs a cryp"),
         (2, {"totem": {"crypto_cipher": "aes256"}}, "totem:crypto_cipher: needs a crypto_hash too"),
-        (2, {"authkey": KEY}, "authkey: Corosync 2.x reads 128 bytes of a key, this one has 256; make one "
-                              "with salt-run cmha.keygen major=2"),
-        (3, {"interface": {0: {"ttl": 2}}}, "interface:0:ttl: needs transport udp, this is udpu"),
-        (3, {"interface": {0: {"mcastaddr": "239.1.1.1"}}}, "interface:0:mcastaddr: needs transport udp"),
-        (3, {"interface": {0: {"knet_pong_count": 3}}}, "interface:0:knet_pong_count: needs transport knet"),
-        (3, {"interface": {0: {"bindnetaddr": "192.0.2.0"}}}, "interface:0:bindnetaddr: Corosync 3.x binds"),
-        (3, knet(knet_ping_interval=2000), "knet_ping_interval: is in milliseconds: a ping every 2000"),
-        (3, knet(knet_ping_timeout=500), "knet_ping_timeout: is in milliseconds: a ping every 750 ms"),
-        (3, knet(knet_ping_interval=500, knet_ping_timeout=500), "knet_ping_interval: is in milliseconds"),
-        (3, {"interface": {1: {"mcastport": 5500}}}, "interface:1: there is no such link; the nodes have 1"),
+        (2, {"authkey": KEY},
+         "authkey: is a key of 256 bytes, but Corosync 2.x requires 128 bytes; make a new key with "
+        "salt-run cmha.keygen major=2"),
+        (3, {"interface": {0: {"ttl": 2}}},
+         "interface:0:ttl: requires transport udp, but the transport is udpu"),
+        (3, {"interface": {0: {"mcastaddr": "239.1.1.1"}}}, "interface:0:mcastaddr: requires transport udp"),
+        (3, {"interface": {0: {"knet_pong_count": 3}}},
+         "interface:0:knet_pong_count: requires transport knet"),
+        (3, {"interface": {0: {"bindnetaddr": "192.0.2.0"}}},
+         "interface:0:bindnetaddr: isn't needed, because Corosync 3.x binds"),
+        (3, knet(knet_ping_interval=2000), "knet_ping_interval: knet would ping every 2000"),
+        (3, knet(knet_ping_timeout=500), "knet_ping_timeout: knet would ping every 750 ms"),
+        (3, knet(knet_ping_interval=500, knet_ping_timeout=500),
+         "knet_ping_interval: knet would ping every 500 ms"),
+        (3, {"interface": {1: {"mcastport": 5500}}},
+         "interface:1: this link doesn't exist: links are numbered from 0, and the nodes have only 1"),
         (1, {"totem": {"transport": "udp"}}, "interface:0:mcastaddr: is missing"),
-        (3, {"quorum": {"device": DEVICE, "two_node": 1}}, "quorum:two_node: doesn't go with a quorum"),
-        (3, {"quorum": {"device": DEVICE, "last_man_standing": 1}}, "quorum:last_man_standing: doesn't go"),
-        (3, {"quorum": {"device": DEVICE, "auto_tie_breaker": 1}}, "quorum:auto_tie_breaker: doesn't go"),
-        (3, {"quorum": {"auto_tie_breaker": 1, "two_node": 1}}, "quorum:two_node: doesn't go with auto_tie"),
+        (3, {"quorum": {"device": DEVICE, "two_node": 1}},
+         "quorum:two_node: can't be combined with a quorum"),
+        (3, {"quorum": {"device": DEVICE, "last_man_standing": 1}},
+         "quorum:last_man_standing: can't be combined"),
+        (3, {"quorum": {"device": DEVICE, "auto_tie_breaker": 1}},
+         "quorum:auto_tie_breaker: can't be combined"),
+        (3, {"quorum": {"auto_tie_breaker": 1, "two_node": 1}},
+         "quorum:two_node: can't be combined with auto_tie"),
     ],
 )  # fmt: skip
 def test_refused_where_pillar_says_it(fitted, major, corosync, message):
@@ -375,10 +400,14 @@ def test_the_path_is_the_one_where_it_stands(fitted, place):
 @pytest.mark.parametrize(
     ("major", "corosync", "nodes", "message"),
     [
-        (3, {"totem": {"transport": "udpu"}}, TWO, "cms1:addresses: 2 links need transport knet, with udpu"),
-        (2, {}, links("192.0.2.1", "198.51.100.1", "203.0.113.1"), "cms1:addresses: Corosync 2.x has 2 ring"),
-        (1, {}, links("192.0.2.1", "2001:db8::1"), "cms1:addresses: Corosync 1.x has rings of one address f"),
-        (1, {}, links("192.0.2.1", quorum_votes=1), "cms1:quorum_votes: Corosync 1.x doesn't know it"),
+        (3, {"totem": {"transport": "udpu"}}, TWO,
+         "cms1:addresses: has 2 addresses, but transport udpu supports only one link; use transport knet"),
+        (2, {}, links("192.0.2.1", "198.51.100.1", "203.0.113.1"),
+         "cms1:addresses: has 3 addresses, but Corosync 2.x supports at most 2 ring"),
+        (1, {}, links("192.0.2.1", "2001:db8::1"),
+         "cms1:addresses: mixes IPv4 and IPv6, but Corosync 1.x requires the same address f"),
+        (1, {}, links("192.0.2.1", quorum_votes=1),
+         "cms1:quorum_votes: Corosync 1.x doesn't support this key"),
     ],
 )  # fmt: skip
 def test_refused_of_nodes(fitted, major, corosync, nodes, message):
@@ -388,7 +417,9 @@ def test_refused_of_nodes(fitted, major, corosync, nodes, message):
 
 
 def test_two_rings_without_a_mode(fitted):
-    with pytest.raises(ValueError, match="totem:rrp_mode: two rings need active or passive"):
+    with pytest.raises(
+        ValueError, match="totem:rrp_mode: must be active or passive when there are two rings"
+    ):
         fitted(2, {"totem": {"rrp_mode": "none"}}, **TWO)
 
 

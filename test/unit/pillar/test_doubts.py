@@ -44,40 +44,42 @@ WARNED = [
     ("corosync:totem:crypto_compat", "2.2", IGNORED, "", "is ignored"),
     ("roles:server:corosync:logging:tags", "enter", IGNORED, "", "is ignored"),
     ("corosync:logging:logger_subsys:AMF", {"debug": "off", "tags": "enter"}, IGNORED, ":tags", "is ignored"),
-    ("corosync:logging:logger_subsys:openais", {"debug": "on"}, IGNORED, "", "no part of Corosync"),
-    ("pacemaker:properties:maintenance-mode", False, IGNORED, "", "would end the maintenance"),
-    ("pairs:cms:pacemaker:properties:maintenance-mode", "false", IGNORED, "", "would end the"),
-    ("pacemaker:absent:properties", ["maintenance-mode"], IGNORED, ":maintenance-mode", "would end"),
-    ("pacemaker:properties:cluster-infrastructure", "corosync", IGNORED, "", "writes it itself"),
-    (f"{SERVER}:meta:description", "the server", OWN, "", "only stores it"),
+    ("corosync:logging:logger_subsys:openais", {"debug": "on"}, IGNORED, "", "no logging subsystem"),
+    ("pacemaker:properties:maintenance-mode", False, IGNORED, "", "would turn off maintenance"),
+    ("pairs:cms:pacemaker:properties:maintenance-mode", "false", IGNORED, "", "would turn off"),
+    ("pacemaker:absent:properties", ["maintenance-mode"], IGNORED, ":maintenance-mode", "would turn off"),
+    ("pacemaker:properties:cluster-infrastructure", "corosync", IGNORED, "", "sets this property itself"),
+    (f"{SERVER}:meta:description", "the server", OWN, "", "stores the value but doesn't use it"),
     ("pacemaker:properties:site-owner", "dba", OWN, "", "cmha:pacemaker:allow_unknown"),
-    ("pacemaker:properties:cluster-owner", "dba", OWN, "", "only stores it"),
-    ("pacemaker:rsc_defaults:team", "dba", OWN, "", "only stores it"),
-    (f"{SERVER}:meta:runbook", "wiki-7", OWN, "", "only stores it"),
+    ("pacemaker:properties:cluster-owner", "dba", OWN, "", "stores the value but doesn't use it"),
+    ("pacemaker:rsc_defaults:team", "dba", OWN, "", "stores the value but doesn't use it"),
+    (f"{SERVER}:meta:runbook", "wiki-7", OWN, "", "stores the value but doesn't use it"),
     (f"{SERVER}:meta", {"migration-threshold": 1, "failure-timeout": "2min"}, DOUBTFUL,
      ":migration-threshold", "stay stopped for 120 s"),
     (f"{MONITOR}:interval", "15 minutes", DOUBTFUL, "", "is 900 s"),
     (f"{MONITOR}:interval", "15min", DOUBTFUL, "", "is 900 s"),
     (f"{MONITOR}:interval", 30000, DOUBTFUL, "", "a number without a unit is seconds"),
-    (f"{MONITOR}:interval", "500ms", DOUBTFUL, "", "without a pause"),
+    (f"{MONITOR}:interval", "500ms", DOUBTFUL, "", "almost continuously"),
     (f"{MONITOR}:start-delay", "1h", DOUBTFUL, "", "is 3600 s"),
     (f"{MONITOR}:timeout", "3s", DOUBTFUL, "", "set at least 5s"),
     (f"{MONITOR}:timeout", 300000, DOUBTFUL, "", "is 300000 s"),
     (f"{SERVER}:operations:start:timeout", "3h", DOUBTFUL, "", "is 10800 s"),
     (f"{SERVER}:operations:stop:timeout", 300000, DOUBTFUL, "", "is 300000 s"),
-    (f"{MONITOR}:on-fail", "stop", DOUBTFUL, "", "stop leaves cloudera-scm-server down"),
-    ("pacemaker:op_defaults:on-fail", "block", DOUBTFUL, "", "block leaves"),
-    ("versions:openssl", "3.0.1", DOUBTFUL, "", "is no package of the cluster"),
+    (f"{MONITOR}:on-fail", "stop", DOUBTFUL, "", "is stop, so cloudera-scm-server stays down"),
+    ("pacemaker:op_defaults:on-fail", "block", DOUBTFUL, "", "is block, so"),
+    ("versions:openssl", "3.0.1", DOUBTFUL, "", "isn't a cluster package"),
     ("timeouts:online", 2, DOUBTFUL, "", "set at least 5"),
     ("pairs:cms:timeouts:started", 10, DOUBTFUL, "", "set at least 20"),
     ("preflight:clock_difference", 7200, DOUBTFUL, "", "is 7200 s"),
-    ("corosync:totem:token", 300_001, DOUBTFUL, "", "a dead host would be noticed after 300 s"),
-    ("corosync:totem:consensus", 3_600_000, DOUBTFUL, "", "would go on without a dead host"),
+    ("corosync:totem:token", 300_001, DOUBTFUL, "", "Corosync would detect a failed host only after 300 s"),
+    ("corosync:totem:consensus", 3_600_000, DOUBTFUL, "",
+     "would form a new membership without a failed host"),
     ("corosync:totem:consensus", 1000, DOUBTFUL, "", "less than 1.2 times token (3600 ms)"),
-    (DEVICE, {**NET, "timeout": 300_001}, DOUBTFUL, ":timeout", "a quorum device that died"),
-    (DEVICE, {**NET, "sync_timeout": 300_001}, DOUBTFUL, ":sync_timeout", "a host's death"),
-    (DEVICE, {**NET, "heuristics": {"exec_up": "/bin/true"}}, DOUBTFUL, ":heuristics:mode", "isn't run"),
-    (DEVICE, {**NET, "heuristics": {"mode": "sync"}}, DOUBTFUL, ":heuristics:mode", "no exec_NAME"),
+    (DEVICE, {**NET, "timeout": 300_001}, DOUBTFUL, ":timeout", "a failed quorum device"),
+    (DEVICE, {**NET, "sync_timeout": 300_001}, DOUBTFUL, ":sync_timeout", "a membership change"),
+    (DEVICE, {**NET, "heuristics": {"exec_up": "/bin/true"}}, DOUBTFUL, ":heuristics:mode", "is never run"),
+    (DEVICE, {**NET, "heuristics": {"mode": "sync"}}, DOUBTFUL, ":heuristics:mode",
+     "no command is defined with exec_NAME"),
     ("pairs:cms:nodes:cms1:quorum_votes", 2, DOUBTFUL, "", "has no effect"),
 ]  # fmt: skip
 
@@ -153,9 +155,12 @@ def test_the_name_of_a_unit_is_that_of_its_service(preflighted):
 def test_two_clusters_may_have_one_name_where_nothing_goes_by_it(preflighted):
     pillar = with_("pairs:mgmt:cluster_name", "cmf")
     _, (finding,) = preflighted(pillar, number=1)
-    assert "cmf is pair cms's too" in finding.line
+    assert "pair cms also has the cluster name cmf" in finding.line
     for corosync in ({"quorum": {"device": NET}}, {"totem": {"transport": "udp"}}):
-        for name, words in (("cmf", "cmf is pair cms's too"), ("CMF", "differ in capitals")):
+        for name, words in (
+            ("cmf", "cmf is also used by pair cms"),
+            ("CMF", "differs only in case"),
+        ):
             with pytest.raises(ValueError, match=words):
                 preflighted({**with_("pairs:mgmt:cluster_name", name), "corosync": corosync})
 
@@ -196,12 +201,12 @@ def test_an_address_to_bind_to_is_left_out_for_corosync_2(preflighted):
     [
         ("pacemaker:properties:stonith-enabeld", True, "did you mean stonith-enabled"),
         ("pacemaker:properties:stonith_enabled", True, "did you mean stonith-enabled"),
-        ("pacemaker:properties:stonith", True, "is no property"),
+        ("pacemaker:properties:stonith", True, "unknown property"),
         ("pacemaker:properties:resource-stickiness", 1, "it belongs under rsc_defaults"),
         ("pacemaker:rsc_defaults:stickiness", 1, "did you mean resource-stickiness"),
-        ("pairs:cms:service", "corosync.service", "corosync is no service for a pair"),
-        ("corosync:totem:keyfile", "/etc/default/corosync", "a place of the system's own"),
-        ("timeouts:online", 0, "should be a number from 1"),
+        ("pairs:cms:service", "corosync.service", "corosync can't be the service of a pair"),
+        ("corosync:totem:keyfile", "/etc/default/corosync", "in a system or hidden location"),
+        ("timeouts:online", 0, "must be a number from 1"),
     ],
 )
 def test_what_cannot_work_is_refused(preflighted, path, value, words):

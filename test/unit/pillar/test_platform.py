@@ -79,9 +79,10 @@ def test_a_platform_that_the_table_does_not_know(platform, distribution, family,
     with pytest.raises(ValueError) as error:
         platform(distribution, family, release)
     assert str(error.value) == (
-        f"cmha doesn't know the platform of cms1: {distribution} {release}, of the family {family}; it "
-        "knows Debian 12, Debian 13, Ubuntu 14, Ubuntu 16, RedHat 9, Suse 15, Suse 16 (cmha/platforms.yaml). "
-        "If the host is like one of these, name that one in pillar, cmha:platform"
+        f"the platform of cms1 isn't supported: {distribution} {release} (OS family {family}). The "
+        "supported platforms are Debian 12, Debian 13, Ubuntu 14, Ubuntu 16, RedHat 9, Suse 15, Suse 16 "
+        "(cmha/platforms.yaml). If the host is compatible with one of them, set cmha:platform in pillar to "
+        "that platform"
     )
 
 
@@ -118,13 +119,13 @@ def test_pillar_says_what_a_host_is_like(platform):
     ubuntu = platform("Pop", "Debian", 14, like="Ubuntu 14")
     assert (ubuntu["defaults_file"], ubuntu["service_manager"]) == ("/debian", "upstart")
     with pytest.raises(
-        ValueError, match="^pillar cmha:platform: RHEL 9 isn't known; it can be Deb"
+        ValueError, match="^pillar cmha:platform: is RHEL 9, but must be one of Deb"
     ):
         platform("Arch", "Arch", None, like="RHEL 9")
 
 
 def test_a_host_that_reports_nothing(cmha_platform):
-    with pytest.raises(ValueError, match="doesn't know the platform of cms1: None None"):
+    with pytest.raises(ValueError, match="the platform of cms1 isn't supported: None None"):
         cmha_platform.platform(TABLE, {"id": "cms1"})
 
 
@@ -148,7 +149,10 @@ def test_a_firewall_is_installed_only_where_it_closes_nothing(
 
 def test_rules_are_saved_where_they_are_loaded(cmha_platform):
     suse = {"platform": "SUSE 15", "iptables_saved": {}}
-    with pytest.raises(ValueError, match="^pillar cmha:firewall:save: SUSE 15 has no file of"):
+    with pytest.raises(
+        ValueError,
+        match="^pillar cmha:firewall:save: can't be true, because SUSE 15 loads no iptables rules file",
+    ):
         cmha_platform.need_place_to_save(suse, "iptables", True)
     cmha_platform.need_place_to_save(suse, "iptables", False)
     cmha_platform.need_place_to_save(suse, "nftables", True)

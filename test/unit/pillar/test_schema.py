@@ -29,7 +29,7 @@ CONTROLS = ["\n", "\r", "\t", "\x00", "\x1b[2J", "\x85", "\u2028", "\u2029", "\u
 )
 @pytest.mark.parametrize("address", ["fe80::1", "2001:db8::12"])
 def test_no_address_has_a_scope(refused, address, scope):
-    assert "should be an IP address" in refused(ADDRESS, f"{address}%{scope}")
+    assert "must be an IP address" in refused(ADDRESS, f"{address}%{scope}")
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_an_address_of_a_node(site_model, address):
 )
 def test_what_is_no_address(site_model, path, value):
     place = with_(path, value) if path == ADDRESS else _with_interface(path, value)
-    with pytest.raises(ValueError, match="should be an IP address"):
+    with pytest.raises(ValueError, match="must be an IP address"):
         site_model(place)
 
 
@@ -80,7 +80,7 @@ def _with_interface(path, value):
 
 def test_a_scope_in_an_interfaces_address(site_model):
     for key in ("bindnetaddr", "mcastaddr"):
-        with pytest.raises(ValueError, match="should be an IP address"):
+        with pytest.raises(ValueError, match="must be an IP address"):
             site_model(with_("corosync:interface", {0: {key: "ff02::1%x\n}"}}))
 
 
@@ -104,11 +104,11 @@ def test_a_command_is_one_line_that_can_be_printed(site_model, control):
 @pytest.mark.parametrize(
     ("command", "says"),
     [
-        ("/bin/sh -c { true; }", "begins a section"),
-        ("x" * 401, "at most 400 bytes, has 401"),
-        ("é" * 201, "at most 400 bytes, has 402"),
-        ("   ", "a command in one line"),
-        (7, "a command in one line"),
+        ("/bin/sh -c { true; }", "begin a new section"),
+        ("x" * 401, "has 401 bytes, but at most 400"),
+        ("é" * 201, "has 402 bytes, but at most 400"),
+        ("   ", "a one-line command"),
+        (7, "a one-line command"),
     ],
 )
 def test_a_command_that_corosync_would_read_otherwise(site_model, command, says):
@@ -154,8 +154,8 @@ def test_a_pattern_that_the_agent_could_not_hold(refused, pattern, says):
     ],
 )
 def test_a_file_has_the_path_of_one(refused, path):
-    assert "should be the path of a file" in refused("corosync:logging:logfile", path)
-    assert "should be the path of a file" in refused("corosync:totem:keyfile", path)
+    assert "must be the path of a file" in refused("corosync:logging:logfile", path)
+    assert "must be the path of a file" in refused("corosync:totem:keyfile", path)
 
 
 @pytest.mark.parametrize("value", ["-oDPkg::Pre-Invoke::=id", "--force", "a b", "", "a;b", "a\nb"])
@@ -177,7 +177,7 @@ def test_a_package_is_no_option(site_model, value):
     ],
 )
 def test_no_name_is_longer_than_its_line(refused, path, value):
-    assert "should have at most" in refused(path, value)
+    assert ", but at most" in refused(path, value)
 
 
 def test_digits_are_ascii(refused):

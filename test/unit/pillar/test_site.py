@@ -27,17 +27,19 @@ def test_no_pillar_at_all(site_model):
 def test_a_node_in_two_pairs(site_model):
     pillar = with_("pairs:mgmt:nodes:mgmt2", REMOVED)
     pillar["pairs"]["mgmt"]["nodes"]["cms1"] = {"nodeid": 2, "address": "192.0.2.99"}
-    with pytest.raises(ValueError, match="mgmt:nodes:cms1: cms1 is in pair cms already"):
+    with pytest.raises(ValueError, match="mgmt:nodes:cms1: cms1 is already used in pair cms"):
         site_model(pillar)
 
 
 def test_an_address_in_two_pairs(site_model):
-    with pytest.raises(ValueError, match="nodes:mgmt1: 192.0.2.11 is in pair cms already"):
+    with pytest.raises(ValueError, match="nodes:mgmt1: 192.0.2.11 is already used in pair cms"):
         site_model(with_("pairs:mgmt:nodes:mgmt1:address", "192.0.2.11"))
 
 
 def test_a_minion_whose_id_has_other_capitals(site_model, cmha_site):
-    with pytest.raises(ValueError, match="cms:nodes:cms1: this minion's id is CMS1: write it with"):
+    with pytest.raises(
+        ValueError, match="cms:nodes:cms1: differs in case from the minion id CMS1; write the id"
+    ):
         cmha_site.pair_of(site_model(SITE), "CMS1")
 
 
@@ -189,7 +191,10 @@ def test_another_pairs_key_is_not_this_ones(cmha_site):
 def test_what_is_no_key_is_not_shown(site_model, cmha_site, secret):
     pillar = with_("corosync:authkey", secret)
     for read in (site_model, lambda pillar: cmha_site.authkey(pillar, "cms1")):
-        with pytest.raises(ValueError, match="^pillar cmha:corosync:authkey: should be ") as error:
+        with pytest.raises(
+            ValueError,
+            match=r"^pillar cmha:corosync:authkey: (isn't valid base64|is a key of \d+ bytes, but must have)",
+        ) as error:
             read(pillar)
         assert not any(word in str(error.value) for word in ("hunter", "aHVu", "1234"))
 
@@ -259,7 +264,7 @@ def test_our_alert_is_nobody_elses(site_model, key, said):
     """cmha would write its own agent over somebody's, or never hear of an event."""
     pillar = with_(f"pacemaker:alerts:cmha:{key}", said)
     where = f"pillar cmha:pacemaker:alerts:cmha:{key}: "
-    with pytest.raises(ValueError, match=f"^{where}belongs to the alert by which cmha hears of"):
+    with pytest.raises(ValueError, match=f"^{where}can't be changed, because cmha uses this alert"):
         site_model(pillar)
     pillar["alerts"] = False
     assert "cmha" not in site_model(pillar)["pairs"][0]["pacemaker"]["alerts"]
@@ -332,14 +337,14 @@ def test_a_device_that_cmha_sets_up_listens_where_it_always_does(site_model):
     pillar = with_("corosync:quorum:device", {**DEVICE, "net": {**DEVICE["net"], "port": 5500}})
     site_model(pillar)
     with pytest.raises(
-        ValueError, match="^pillar cmha:corosync:quorum:device:net:port: .* on 5403;"
+        ValueError, match="^pillar cmha:corosync:quorum:device:net:port: must be 5403,"
     ):
         site_model({**pillar, "qnetd": "third"})
 
 
 def test_a_minion_for_a_device_that_is_not_declared(site_model):
     with pytest.raises(
-        ValueError, match="^pillar cmha:pairs:cms:qnetd: names a quorum device, and"
+        ValueError, match="^pillar cmha:pairs:cms:qnetd: names the host of a quorum device, but"
     ):
         site_model(with_("qnetd", "third"))
 
@@ -355,7 +360,8 @@ def test_a_property_overrides_the_default_by_its_newer_name_too(site_model, plac
 def test_a_property_by_both_names_is_refused_where_it_stands(site_model):
     both = {"fencing-enabled": True, "stonith-enabled": True}
     with pytest.raises(
-        ValueError, match="cmha:pacemaker:properties:fencing-enabled: is stonith-enab"
+        ValueError,
+        match="cmha:pacemaker:properties:fencing-enabled: is the newer name of stonith-enab",
     ):
         site_model(with_("pacemaker:properties", both))
 
@@ -427,7 +433,7 @@ def test_one_failure_may_move_what_waits_for_a_claim(site_model):
         (
             "mgmt",
             {"resource": "ocf:cm:server"},
-            "mgmt:resource: ocf:cm:server is for a pair of role",
+            "mgmt:resource: ocf:cm:server can only be used in a pair with the role",
         ),
         ("cms", {"resource": "ocf:cm:server", "port": None}, "cms:port"),
     ],
@@ -614,7 +620,7 @@ FENCED = {
     ],
 )
 def test_a_service_that_nobody_watches_is_refused(site_model, monitor):
-    with pytest.raises(ValueError, match=f"{OPERATIONS}:monitor: never runs again after the start"):
+    with pytest.raises(ValueError, match=f"{OPERATIONS}:monitor: isn't a recurring operation"):
         site_model(site_with(server(operations={"monitor": monitor})))
 
 
@@ -632,7 +638,9 @@ def test_a_service_that_is_watched(site_model, monitor):
 
 
 def test_a_stop_that_failed_is_not_ignored(site_model):
-    with pytest.raises(ValueError, match=f"{OPERATIONS}:stop:on-fail: ignore starts {SERVER} on"):
+    with pytest.raises(
+        ValueError, match=f"{OPERATIONS}:stop:on-fail: is ignore, .* start {SERVER} on"
+    ):
         site_model(site_with(server(operations={"stop": {"on-fail": "ignore"}})))
     assert site_model(site_with(server(operations={"stop": {"on-fail": "block"}})))
 
@@ -660,7 +668,9 @@ def test_what_a_service_may_require(site_model, requires, fencing):
 
 def test_the_page_agent_beside_the_servers_own_is_a_second_server(site_model):
     again = {"primitives": {"cm": {"agent": "ocf:cm:server"}}}
-    with pytest.raises(ValueError, match="pacemaker:primitives:cm: is for cloudera-scm-server too"):
+    with pytest.raises(
+        ValueError, match="pacemaker:primitives:cm: runs cloudera-scm-server, .* already runs"
+    ):
         site_model(site_with(again))
 
 
@@ -669,7 +679,7 @@ def test_the_page_agent_beside_the_servers_own_is_a_second_server(site_model):
 def test_an_action_that_cuts_no_power_is_no_fencing(site_model, name, said):
     fencing = copy.deepcopy(FENCED["fencing"])
     fencing["params"] = {name: said}
-    with pytest.raises(ValueError, match=f"{name}: is '{said}', which cuts no power"):
+    with pytest.raises(ValueError, match=f"{name}: is '{said}', which doesn't cut the power"):
         site_model(site_with({}, fencing=fencing))
     fencing["params"] = {"pcmk_reboot_action": "off"}
     assert site_model(site_with({}, fencing=fencing))
