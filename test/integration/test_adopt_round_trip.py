@@ -163,4 +163,4 @@ def test_secrets_within_values_stay_in_the_cluster(load_file, defaults, cib_file
     (pair,) = found.pillar["cmha"]["pairs"].values()
     assert pair["pacemaker"]["primitives"]["fs"]["params"] == {"fstype": "cifs"}
     assert list(pair["pacemaker"]["groups"]) == ["cm"]
-    assert len([note for note in found.notes if "has a secret within it" in note]) == 2
+    assert len([note for note in found.notes if "contains a secret" in note]) == 2

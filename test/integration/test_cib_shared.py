@@ -82,7 +82,9 @@ def test_what_is_taken_out_leaves_the_others_what_they_had_from_it(
 
 @pytest.mark.parametrize("function", ["plan", "apply"])
 def test_a_template_stays_while_something_is_made_from_it(crm, function):
-    line = "templates:t: is to be absent, and made is made from it; take that out, too"
+    line = (
+        "templates:t: is listed under absent, but this template is still used by made; remove each"
+    )
     with pytest.raises(CommandExecutionError, match=line):
         crm(function, {}, {"templates": ["t"]})
     crm(function, {}, {"templates": ["t"], "primitives": ["made"]})

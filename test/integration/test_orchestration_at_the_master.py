@@ -66,8 +66,7 @@ def test_a_wrong_pillar_is_one_line(orchestrate):
     code, failed, printed = orchestrate(with_("pairs:cms:role", "sever"))
     assert code != 0
     assert failed == [
-        "site east: pillar cmha:pairs:cms:role: should be server or agent, is 'sever'; "
-        "did you mean server?"
+        "site east: pillar cmha:pairs:cms:role: is 'sever', but must be server or agent; did you mean server?"
     ]
     assert "Traceback" not in printed
 
@@ -76,13 +75,13 @@ def test_a_site_whose_hosts_are_not_all_enrolled_is_not_begun(orchestrate):
     code, failed, printed = orchestrate(SITE)
     assert code != 0
     (line,) = failed
-    assert line.startswith("site east: cms2 is in the pair cms, but its own pillar has no cmha")
+    assert line.startswith("site east: cms2 is listed in pair cms, but its own pillar has no cmha")
     assert "Traceback" not in printed
 
 
 def test_the_orchestration_runs_by_sudo(master, orchestrate):
     _, (line,), _ = orchestrate(SITE, env={**master.salt_run_cli().environ, "SUDO_USER": "ann"})
-    assert line.startswith("site east: cms2 is in the pair cms")
+    assert line.startswith("site east: cms2 is listed in pair cms")
 
 
 def test_the_orchestration_does_not_become_the_user_who_called_it(master, minion):
@@ -90,7 +89,7 @@ def test_the_orchestration_does_not_become_the_user_who_called_it(master, minion
     (master.pillar / "cmha.sls").write_text(json.dumps({"cmha": SITE}))
     command = [sys.executable, "-c", FOR_A_USER, master.config_file, "nobody"]
     done = subprocess.run(command, capture_output=True, text=True, timeout=300, check=True)
-    assert "site east: cms2 is in the pair cms" in done.stdout
+    assert "site east: cms2 is listed in pair cms" in done.stdout
 
 
 def test_what_belongs_under_cmha_only_is_no_orchestration_of_all(orchestrate):
@@ -101,10 +100,13 @@ def test_what_belongs_under_cmha_only_is_no_orchestration_of_all(orchestrate):
         ({"cmha": {"site": "east"}}, "cmha"),
     ):
         _, _, printed = orchestrate(SITE, pillar=typed)
-        assert f"{where}: isn't read there: it belongs under cmha_only" in printed
+        assert (
+            f"{where}: isn't valid here: options of the orchestration belong under cmha_only"
+            in printed
+        )
     _, failed, printed = orchestrate(SITE, theirs={"sites": ["nginx"]})
-    assert "isn't read there" not in printed
-    assert failed[0].startswith("site east: cms2 is in the pair cms")
+    assert "isn't valid here" not in printed
+    assert failed[0].startswith("site east: cms2 is listed in pair cms")
 
 
 def test_a_test_run_reads_the_site_that_was_typed(orchestrate):
@@ -122,7 +124,7 @@ def test_no_site_at_all(master, orchestrate):
 def test_the_orchestration_needs_no_sync_before(master, orchestrate):
     shutil.rmtree(f"{master.config['extension_modules']}/runners", ignore_errors=True)
     _, failed, _ = orchestrate(with_("site", 7))
-    assert failed[0].startswith("site 7: pillar cmha:site: isn't text to YAML")
+    assert failed[0].startswith("site 7: pillar cmha:site: YAML reads this name as 7, not as text")
 
 
 def test_a_change_of_the_formula_counts_at_once(file_root, orchestrate):

@@ -391,7 +391,7 @@ def test_the_runners_module_knows_the_same_platforms(minion, tmp_path):
     (tmp_path / "top.sls").write_text("{base: {'*': [cmha]}}")
     (tmp_path / "cmha.sls").write_text(yaml.safe_dump({"cmha": SITE}))
     assert minion(reports("debian-12")[0])["cmha_host.pending"]()["running"] is False
-    with pytest.raises(CommandExecutionError, match="doesn't know the platform of cms1"):
+    with pytest.raises(CommandExecutionError, match="the platform of cms1 isn't supported"):
         minion({**reports("rhel-6")[0], "osmajorrelease": 5})["cmha_host.pending"]()
 
 

@@ -111,7 +111,8 @@ def test_without_a_key_no_key_is_asked_for(show):
 def test_what_the_hosts_corosync_does_not_know(show):
     said = only_error(show(with_("roles:server:corosync:totem:rrp_mode", "passive")))
     assert said == (
-        "pillar cmha:roles:server:corosync:totem:rrp_mode: Corosync 3.x doesn't know it; use link_mode"
+        "pillar cmha:roles:server:corosync:totem:rrp_mode: Corosync 3.x doesn't support this key; use "
+        "link_mode"
     )
 
 

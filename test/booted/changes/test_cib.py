@@ -111,9 +111,9 @@ def test_what_runs_isnt_purged_and_can_be_removed_by_name(lab):
         (
             "ocf:pacemaker:ping",
             {"host_list": "127.0.0.1", "multiplier": "many"},
-            "multiplier: ocf:pacemaker:ping takes it for a number",
+            "multiplier: the agent ocf:pacemaker:ping expects a number",
         ),
-        ("ocf:pacemaker:ping", {}, "host_list: is missing: ocf:pacemaker:ping needs it"),
+        ("ocf:pacemaker:ping", {}, "host_list: is missing, but ocf:pacemaker:ping requires it"),
         ("stonith:null", {"hostlis": "a"}, "hostlis: stonith:null has no such parameter"),
     ],
 )
@@ -131,13 +131,13 @@ def test_words_of_another_version_are_told(lab):
     later = json.dumps({"properties": {"node-pending-timeout": "2h"}})
     for act in ("plan", "apply"):
         answer = lab.salt(["cms1"], f"crm.{act}", later, check=False)["cms1"]
-        assert "properties:node-pending-timeout: Pacemaker 2.1.5 doesn't know" in answer
+        assert "properties:node-pending-timeout: Pacemaker 2.1.5 doesn't support" in answer
         assert "since 2.1.7" in answer
     assert crm(lab, "plan", {"properties": {"shutdown-lock": False}})["warnings"] == []
     earlier = {"rsc_defaults": {"isolation": "x"}}
     assert crm(lab, "plan", earlier)["warnings"] == []
     (line,) = crm(lab, "plan", {"rsc_defaults": {"resource-failure-stickiness": 1}})["warnings"]
-    assert "doesn't know resource-failure-stickiness, which exists" in line
+    assert "doesn't support resource-failure-stickiness, which is available" in line
     assert line.endswith("until 1.1.24")
 
 

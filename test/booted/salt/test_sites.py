@@ -97,7 +97,9 @@ def test_what_is_lost_is_one_line_and_the_others_are_seen(lab, lost):
 def test_a_canary_that_is_not_fit_keeps_the_others_from_being_begun(lab, lost):
     done = lab.orchestrate("pillar={cmha_only: {canary: north}}")
     assert done.code != 0
-    assert done.failed[-1] == "cmha_only:canary: the site north can't go first; nothing was done"
+    assert (
+        done.failed[-1] == "cmha_only:canary: the site north can't be the canary; nothing was done"
+    )
     assert not steps_of(done, "east")
 
 

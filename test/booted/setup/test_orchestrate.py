@@ -71,12 +71,12 @@ def test_a_wrong_pillar_touches_nothing(lab, wrong_pillar):
     assert done.code != 0
     (line,) = done.failed
     assert line.startswith(
-        "site lab: pillar cmha:pairs:cms:role: should be server or agent, is 'sever'"
+        "site lab: pillar cmha:pairs:cms:role: is 'sever', but must be server or agent"
     )
     for host, states in lab.state(CMS, "cmha").items():
         (state,) = states.values()
         assert state["result"] is False
-        assert "cmha:pairs:cms:role: should be server or agent" in state["comment"]
+        assert "cmha:pairs:cms:role: is 'sever', but must be server or agent" in state["comment"]
         assert touchable(lab, host) == before[host]
     called = lab.run("on", "cms1", "salt-call", "state.apply", "cmha", check=False)
     assert "Traceback" not in called.stdout + called.stderr + done.printed

@@ -276,7 +276,7 @@ def test_a_wrong_pillar_hides_no_pair(lab, old, new, says):
     assert code == 1
     (error,) = data["errors"]
     assert says in error
-    assert "as they were known at" in error
+    assert "as last known, at" in error
     assert [each["service"]["nodes"] != [] for each in data["sites"]["lab"].values()] == [
         True,
         True,

@@ -7,12 +7,12 @@ from labs import CMS, booted_pair
 
 OLD, NEW = CMS
 STAYS = (
-    "cms1 has Pacemaker 2.1.5, cms2 has 3.0.0: when cms1 leaves the cluster (a crash, a stop, a reboot), it "
-    "can't come back before its Pacemaker is upgraded; upgrade cms1 next"
+    "cms1 has Pacemaker 2.1.5, and cms2 has 3.0.0: if cms1 leaves the cluster (after a crash, stop or "
+    "reboot), it can't rejoin until its Pacemaker is upgraded; upgrade cms1 next"
 )
 OUT = (
-    "cms1 has Pacemaker 2.1.5, and can't come back to cms2, which has 3.0.0; upgrade Pacemaker on cms1, then "
-    "salt-run cmha.rejoin node=cms1"
+    "cms1 has Pacemaker 2.1.5, which is too old to rejoin cms2 with Pacemaker 3.0.0; upgrade Pacemaker on "
+    "cms1, then run salt-run cmha.rejoin node=cms1"
 )
 
 

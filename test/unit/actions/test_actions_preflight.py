@@ -43,10 +43,10 @@ def test_a_canary_that_cannot_go_first_lets_nobody_go(master_of, pure, said, fir
         assert {"canary": "east"} in found["summary"][0]["arguments"]
     else:
         why = {
-            "north": ": it is none of the sites that are meant",
-            "west": ": it has no such pair (cmha_only:pair)",
+            "north": ": it isn't among the selected sites",
+            "west": ": it doesn't have the pair that cmha_only:pair selects",
         }[said["canary"]]
-        line = f"cmha_only:canary: the site {said['canary']} can't go first{why}; nothing was done"
+        line = f"cmha_only:canary: the site {said['canary']} can't be the canary{why}; nothing was done"
         assert (found["sites"], found["states"], found["errors"][-1]) == ([], [], line)
 
 
@@ -73,7 +73,7 @@ def test_a_refused_canary_has_no_summary_that_forgets_the_others(master_of, pure
     runner = master_of(pillars, there, **fitness)
     found = runner.orchestration(said={"canary": "east"}, keys=["cmha_only"])
     assert (found["summary"], found["states"]) == ([], [])
-    assert found["errors"][-1].endswith("can't go first; nothing was done")
+    assert found["errors"][-1].endswith("can't be the canary; nothing was done")
 
 
 @pytest.mark.parametrize(
@@ -199,8 +199,8 @@ def test_a_name_that_another_site_has_at_the_same_device(master_of, pure, only):
     runner = master_of(pillars, **{"cmha_host.fitness": lambda minion: per_site[minion](minion)})
     report = runner.preflight(only)
     assert report["errors"] == [
-        f"site {site}, pair cms: pillar cmha:pairs:cms:cluster_name: site {other}, pair cms has the "
-        "cluster_name cmf, too; the quorum device 192.0.2.2 needs another name for each pair"
+        f"site {site}, pair cms: pillar cmha:pairs:cms:cluster_name: site {other}, pair cms also has the "
+        "cluster_name cmf, but the quorum device 192.0.2.2 requires a unique name for each pair"
         for site, other in (("east", "west"), ("west", "east"))
         if only in (None, site)
     ]

@@ -149,8 +149,8 @@ def test_what_is_left_of_another_resources_move_stays(failover, pair, actions, t
         ),
         (
             {"failures": [FAILURE]},
-            f"{STAYS}start failed on cms2: timed out (today); see journalctl -u pacemaker there, "
-            "fix the cause, then run crm_resource --cleanup --resource cm",
+            f"{STAYS}start failed on cms2: timed out (today); see journalctl -u pacemaker on that host, fix "
+            "the cause, then run crm_resource --cleanup --resource cm",
         ),
         (
             {"foreseen": []},

@@ -64,11 +64,11 @@ def test_a_host_that_could_not_come_back_is_told(leave, monkeypatch):
         lambda self, health=cmha_pair.Pair.health: {**health(self), "pacemaker": old},
     )
     assert leave("h2")["next"].startswith(
-        "h2 has Pacemaker 2.0.5, h1 has 2.1.5: when h2 leaves the cluster"
+        "h2 has Pacemaker 2.0.5, and h1 has 2.1.5: if h2 leaves the cluster"
     )
     after = leave("h2", confirm=True)["next"]
     assert after.startswith(
-        "h2 has Pacemaker 2.0.5, and can't come back to h1, which has 2.1.5; upgrade"
+        "h2 has Pacemaker 2.0.5, which is too old to rejoin h1 with Pacemaker 2.1.5; upgrade"
     )
 
 

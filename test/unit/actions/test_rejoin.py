@@ -318,7 +318,9 @@ def test_versions_that_do_not_go_together_are_not_started_together(rejoin, pair)
         **health(host, known),
         "pacemaker": dict(zip(("version", "feature_set"), versions[host])),
     }
-    assert rejoin("h1")["error"].endswith("upgrade Pacemaker on h1 first, then start both")
+    assert rejoin("h1")["error"].endswith(
+        "upgrade Pacemaker on h1 first, then start the cluster on both hosts"
+    )
 
 
 def test_a_host_in_its_cluster_where_nothing_is_served(rejoin, pair):

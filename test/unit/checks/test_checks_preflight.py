@@ -555,7 +555,7 @@ RANDOM = {"pcmk_delay_max": "10s"}
     ("fencing", "told"),
     [
         (IPMI, None),
-        ({**IPMI, "params": {**IPMI["params"], **RANDOM}}, "In 28 of 100 cuts"),
+        ({**IPMI, "params": {**IPMI["params"], **RANDOM}}, "there is a 28% chance"),
         ({"sbd": {"SBD_DEVICE": "/dev/disk/by-id/a"}}, None),
         (
             {"sbd": {"SBD_DEVICE": "/dev/disk/by-id/a", "SBD_WATCHDOG_DEV": "/dev/null"}},
@@ -618,7 +618,7 @@ def test_a_second_server_is_stopped_by_a_person(judge, facts, started, refused):
 
 @pytest.mark.parametrize(
     ("there", "refused"),
-    [([], ["turns fencing on", "there is no fence device pdu"]), (["pdu"], [])],
+    [([], ["enables fencing", "there is no fence device pdu"]), (["pdu"], [])],
 )
 def test_a_device_that_is_nowhere_is_refused_before_anything_is_touched(
     judge, facts, there, refused
@@ -814,8 +814,8 @@ def test_two_pairs_that_hear_each_other(pure, site_model, facts, interface, hear
     assert cms["heard_by"] == []
     cms["heard_by"] = mgmt["heard_by"]
     _, warnings = lines_of(pure, cms, facts, DIGEST, NOW, NOW)
-    said = [line for line in warnings if line.startswith("Corosync of pair cms goes to")]
-    assert [f"goes to {heard} too: on one network" in line for line in said] == [True] * bool(heard)
+    said = [line for line in warnings if line.startswith("Corosync of pair cms also uses")]
+    assert [f"also uses the address {heard}" in line for line in said] == [True] * bool(heard)
     mgmt = site_model({**pillar, "pairs": {**pillar["pairs"], "mgmt": {**pillar["pairs"]["mgmt"],
         "corosync": {"interface": {0: {"mcastport": 5600}}}}}})["pairs"][1]  # fmt: skip
     assert mgmt["heard_by"] == []

@@ -351,9 +351,9 @@ def test_two_versions_of_pacemaker(judge, facts):
     report = judge(facts)
     (line,) = report["problems"]
     assert report["health"] == "poor"
-    assert line.startswith(f"{CMS2} has Pacemaker 2.1.5, {CMS1} has 3.0.0: when {CMS2} leaves")
+    assert line.startswith(f"{CMS2} has Pacemaker 2.1.5, and {CMS1} has 3.0.0: if {CMS2} leaves")
     see(facts, nodes={"cms1": {"online": True, **NODE}, "cms2": {"online": False, **NODE}})
-    assert any(f"can't come back to {CMS1}" in line for line in judge(facts)["problems"])
+    assert any(f"too old to rejoin {CMS1}" in line for line in judge(facts)["problems"])
 
 
 def test_a_stopped_host(judge, facts):
@@ -598,8 +598,9 @@ def test_a_failure(judge, facts):
     report = judge(facts)
     assert (report["health"], report["failures"]) == ("poor", [FAILURE])
     assert report["problems"] == [
-        "cm: monitor failed on cms2: not running (2026-11-24); see journalctl -u pacemaker there, fix the "
-        "cause, then run crm_resource --cleanup --resource cm, after which it may move back to cms2 at once"
+        "cm: monitor failed on cms2: not running (2026-11-24); see journalctl -u pacemaker on that host, "
+        "fix the cause, then run crm_resource --cleanup --resource cm, after which it may move back to cms2 "
+        "at once"
     ]
 
 
@@ -1242,8 +1243,8 @@ def test_the_way_out_of_maintenance_mode_with_one_host(judge, facts):
     del facts[CMS1]
     problems = " ".join(judge(facts, {CMS1: "is mute"})["problems"])
     assert (
-        "or the one that is missing has no power and won't get it back soon: salt-run cmha.resume cms force"
-        in problems
+        "or the missing node is powered off and will stay off for now; then run salt-run cmha.resume cms "
+        "force" in problems
     )
 
 
@@ -1414,7 +1415,8 @@ def test_a_node_where_a_stop_has_failed_is_not_lost(judge, facts):
     said = " ".join(report["problems"])
     assert "cm has failed on cms1, and Pacemaker waits until that is fenced" in said
     assert (
-        "there, make sure that cm is stopped, then run crm_resource --cleanup --resource cm" in said
+        "on that host, make sure that cm is stopped, then run crm_resource --cleanup --resource cm"
+        in said
     )
     assert "is_off=True" not in said
 
@@ -1486,7 +1488,7 @@ def test_two_versions_are_not_started_together(judge, facts):
         facts[host]["pacemaker"] = {"version": version, "feature_set": feature_set}
     (line,) = judge(facts)["problems"]
     assert "cmf runs on no host; " in line
-    assert line.endswith(f"upgrade Pacemaker on {CMS1} first, then start both")
+    assert line.endswith(f"upgrade Pacemaker on {CMS1} first, then start the cluster on both hosts")
 
 
 def test_a_fence_device_that_somebody_has_stopped(judge, facts):

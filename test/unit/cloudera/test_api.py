@@ -344,7 +344,7 @@ HANG_UPS = {
     "after the client's hello": lambda line, _: line.recv(4096),
     "with a reset": reset,
     "within the server's hello": lambda line, _: (line.recv(4096), line.send(b"\x16\x03\x03")),
-    "after the handshake": lambda line, tls: tls.wrap_socket(line, server_side=True).close(),
+    "after the TLS handshake": lambda line, tls: tls.wrap_socket(line, server_side=True).close(),
     "after the request": end_tls_and_send(b""),
     "within the body": end_tls_and_send(b"HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nv"),
     "within a chunk": end_tls_and_send(

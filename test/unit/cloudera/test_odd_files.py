@@ -19,7 +19,7 @@ DB, UUID = "com.cloudera.cmf.db.", f"{AGENT_STATE}/uuid"
 )
 def test_a_fifo_for_settings_is_named(world, role, path):
     report = world.status(role, [lambda _, b: (b.remove(path), os.mkfifo(f"{b.root}{path}"))])
-    assert f"{path} is no regular file on b" in report["problems"][0]
+    assert f"{path} isn't a regular file on b" in report["problems"][0]
 
 
 @pytest.mark.parametrize(

@@ -723,7 +723,9 @@ def test_before_cmhas_agent_is_there_the_service_manager_tells(host, there):
 def test_a_wrong_pillar_is_one_line(host, there):
     there.pillar["pairs"]["cms"]["role"] = "sever"
     for function in (host.fitness, host.pending, host.plan, host.service):
-        with pytest.raises(CommandExecutionError, match="cmha:pairs:cms:role: should be server"):
+        with pytest.raises(
+            CommandExecutionError, match="cmha:pairs:cms:role: is 'sever', but must be server"
+        ):
             function()
 
 
@@ -737,8 +739,8 @@ def test_a_master_that_gives_no_pillar_is_one_line_and_hides_nothing(host, there
 
     there.says["pillar.items"] = fails
     line = (
-        "the master gives this host no pillar (Exception getting pillar); if that goes on, on the master: "
-        "service salt-master restart"
+        "the master returned no pillar for this host (Exception getting pillar); if the error persists, run "
+        "service salt-master restart on the master"
     )
     found = host.health(KNOWN)
     assert (found["wrong"], found["pillar"]) == (line, None)
@@ -785,7 +787,7 @@ def test_a_wrong_pillar_hides_nothing(host, there):
     good = host.health(KNOWN)
     there.pillar["pairs"]["cms"]["role"] = "sever"
     found = host.health(KNOWN)
-    assert "cmha:pairs:cms:role: should be server" in found["wrong"]
+    assert "cmha:pairs:cms:role: is 'sever', but must be server" in found["wrong"]
     seen = ("cluster", "service", "answers", "since", "survival", "unable", "hangs")
     assert {key: found[key] for key in seen} == {key: good[key] for key in seen}
     assert (found["at_boot"], found["drift"]) == (None, [])

@@ -68,7 +68,9 @@ def test_a_master_that_gives_no_pillar_is_waited_for_once(look, error):
 
     module = look(True)
     module.__salt__["state.apply"] = apply
-    with pytest.raises(CommandExecutionError, match=r"gives this host no pillar \(no answer\)"):
+    with pytest.raises(
+        CommandExecutionError, match=r"returned no pillar for this host \(no answer\)"
+    ):
         module.everything("cmha.host")
     assert module.asked == []
 

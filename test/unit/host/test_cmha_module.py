@@ -117,17 +117,17 @@ def test_what_shall_go(cmha):
 @pytest.mark.parametrize(
     ("minion", "pillar", "message"),
     [
-        ("cms1", with_("site", 7), "^cms1: pillar cmha:site: isn't text"),
+        ("cms1", with_("site", 7), "^cms1: pillar cmha:site: YAML reads this name as"),
         ("nosuch", SITE, "^nosuch: pillar cmha:pairs: no pair lists this minion, nosuch"),
         (
             "cms1",
             with_("pacemaker:absent", {"primitives": ["cloudera-scm-server"]}),
-            "^cms1: pillar cmha:pairs:cms:pacemaker:primitives:cloudera-scm-server: is declared and",
+            "^cms1: pillar cmha:pairs:cms:pacemaker:primitives:cloudera-scm-server: is declared, but",
         ),
         (
             "cms1",
             with_("pacemaker:purge", ["tag"]),
-            "^cms1: pillar cmha:pacemaker:purge:tag: unknown section, did you mean tags",
+            "^cms1: pillar cmha:pacemaker:purge:tag: unknown section; did you mean tags",
         ),
     ],
 )
@@ -155,7 +155,9 @@ DEVICE = {"model": "net", "net": {"host": "192.0.2.9", "algorithm": "ffsplit"}}
 def test_what_is_indented_too_little_is_refused(cmha, defaults, formula_yaml, key, value):
     minion = cmha("cms1", SITE, other_keys={key: value})
     error = minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))["error"]
-    assert error.startswith(f"pillar {key}: is beside cmha, where nothing reads it")
+    assert error.startswith(
+        f"pillar {key}: is at the top level of the pillar, where cmha ignores it"
+    )
 
 
 @pytest.mark.parametrize(
@@ -263,15 +265,15 @@ def test_rules_are_for_the_firewall_that_is_active(firewall, active, wanted, fou
 
 def test_nobody_guesses_between_two_firewalls(firewall):
     assert firewall(["firewalld", "ufw"]) == (
-        "pillar cmha:firewall:backend: is auto, and firewalld and ufw are active on cms1; say which of them "
-        "shall let the pair through, or turn one off"
+        "pillar cmha:firewall:backend: is auto, but firewalld and ufw are active at the same time on cms1; "
+        "set the backend to the firewall in which cmha should open the ports, or leave only one active"
     )
 
 
 def test_no_firewall_is_turned_on(firewall):
     said = firewall([], with_("firewall:backend", "ufw"))
     assert said.startswith(
-        "pillar cmha:firewall:backend: ufw isn't active on cms1, and cmha turns no"
+        "pillar cmha:firewall:backend: ufw isn't active on cms1, and cmha doesn't enable a"
     )
 
 

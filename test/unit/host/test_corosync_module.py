@@ -391,10 +391,12 @@ def test_the_keys_of_two_hosts_are_compared_without_being_shown(keyed):
 
 def test_something_else_than_a_key_is_one_line(keyed, monkeypatch):
     def refuse(pillar, minion):
-        raise ValueError("pillar cmha:corosync:authkey: should be base64")
+        raise ValueError("pillar cmha:corosync:authkey: isn't valid base64")
 
     monkeypatch.setitem(keyed.keys.library, "pillar.site.authkey", refuse)
-    with pytest.raises(CommandExecutionError, match="^pillar cmha:corosync:authkey: should be"):
+    with pytest.raises(
+        CommandExecutionError, match="^pillar cmha:corosync:authkey: isn't valid base64"
+    ):
         keyed.keys.compared()
 
 

@@ -35,24 +35,33 @@ def faults(pure):
     [
         (WHOLE, IP, []),
         ({"ipaddr": "192.0.2.1", "plug": "1"}, IP, []),
-        ({"ip": "192.0.2.1"}, IP, [("plug", f"is missing: {IP} needs it")]),
-        ({}, FENCE, [("ip", f"is missing: {FENCE} needs it")]),  # the fencer gives the plug
+        ({"ip": "192.0.2.1"}, IP, [("plug", f"is missing, but {IP} requires it")]),
+        ({}, FENCE, [("ip", f"is missing, but {FENCE} requires it")]),  # the fencer gives the plug
         ({**WHOLE, "nicc": "e"}, IP, [("nicc", f"{IP} has no such parameter; did you mean nic?")]),
         ({**WHOLE, "qqqqq": "e"}, IP, [("qqqqq", f"{IP} has no such parameter")]),
-        ({**WHOLE, "ssl": "maybe"}, FENCE, [("ssl", f"{FENCE} takes it for true or false")]),
+        (
+            {**WHOLE, "ssl": "maybe"},
+            FENCE,
+            [("ssl", f"the agent {FENCE} expects true or false")],
+        ),
         ({**WHOLE, "power_wait": "5"}, FENCE, []),
         ({**WHOLE, "power_wait": "5s"}, IP, []),
-        ({**WHOLE, "cidr": "2x"}, FENCE, [("cidr", f"{FENCE} takes it for a number")]),
+        ({**WHOLE, "cidr": "2x"}, FENCE, [("cidr", f"the agent {FENCE} expects a number")]),
         ({**WHOLE, "ipaddr": "192.0.2.1"}, IP, []),
         (
             {**WHOLE, "ipaddr": "192.0.2.2"},
             IP,
-            [("ipaddr", "is an older name of ip, which has another value; leave it out")],
+            [
+                (
+                    "ipaddr",
+                    "is an older name for ip, which is set to a different value; remove this parameter",
+                )
+            ],
         ),
         (
             {**WHOLE, "power_wait": "5s"},
             FENCE,
-            [("power_wait", f"{FENCE} takes it for a number of seconds, without a unit")],
+            [("power_wait", f"the agent {FENCE} expects a number of seconds, without a unit")],
         ),
         ({**WHOLE, "ssl": "safe"}, IP, []),  # a third word, as Filesystem's force_unmount has
         ({**WHOLE, "ssl-insecure": "1"}, FENCE, []),
@@ -61,7 +70,7 @@ def faults(pure):
             IP,
             [("ssl-insecure", f"{IP} has no such parameter; did you mean ssl_insecure?")],
         ),
-        ({**WHOLE, "cidr": "wide"}, IP, [("cidr", f"{IP} takes it for a number")]),
+        ({**WHOLE, "cidr": "wide"}, IP, [("cidr", f"the agent {IP} expects a number")]),
         ({**WHOLE, "ssl": "ON", "cidr": "24", "bare": "x"}, IP, []),
         ({**WHOLE, "cidr": "30s", "ssl": None}, IP, []),
         ({**WHOLE, "trace_ra": "1"}, IP, []),
@@ -130,7 +139,7 @@ def new(what):
             (),
             [
                 f"primitives:vip:params:nicc: {IP} has no such parameter; did you mean nic?",
-                f"primitives:vip:params:ip: is missing: {IP} needs it",
+                f"primitives:vip:params:ip: is missing, but {IP} requires it",
             ],
         ),
         (
@@ -160,7 +169,11 @@ def test_what_a_change_makes(module, changes, allowed, lines):
     ("agent", "action", "faults"),
     [
         ("fence_x", "off", []),
-        ("fence_x", "rebot", ["stonith:fence_x has no action rebot; it has off, reboot, status"]),
+        (
+            "fence_x",
+            "rebot",
+            ["stonith:fence_x has no action rebot; its actions are off, reboot, status"],
+        ),
         ("fence_mute", "rebot", []),
     ],
 )

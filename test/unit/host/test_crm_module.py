@@ -335,7 +335,7 @@ def test_nothing_is_written_before_a_dc_is_elected(crm, cluster):
 def test_nothing_is_written_where_no_cluster_runs(crm, cluster):
     cluster.is_running = False
     with pytest.raises(
-        CommandExecutionError, match="^cms1: no cluster runs here; at the master: salt-run"
+        CommandExecutionError, match="^cms1: no cluster runs here; on the master, run salt-run"
     ):
         crm.apply(DECLARED)
 
@@ -474,8 +474,8 @@ def test_what_an_agent_would_not_understand_is_refused(crm, cluster):
 
 PENDING = {"properties": {"node-pending-timeout": "2h"}}
 SINCE = (
-    "properties:node-pending-timeout: Pacemaker 2.1.5 doesn't know node-pending-timeout, "
-    "which exists since 2.1.7"
+    "properties:node-pending-timeout: Pacemaker 2.1.5 doesn't support node-pending-timeout, which is "
+    "available since 2.1.7"
 )
 
 
@@ -499,7 +499,7 @@ def test_what_nobody_can_tell_is_a_warning(crm, cluster, caplog):
     cluster.options = ["no-quorum-policy"]
     (line,) = crm.plan(demote)["warnings"]
     assert line.startswith(
-        "properties:no-quorum-policy: Pacemaker 2.0.4 doesn't know no-quorum-policy=demote"
+        "properties:no-quorum-policy: Pacemaker 2.0.4 doesn't support no-quorum-policy=demote"
     )
     assert crm.apply(demote)["changes"]
     assert line in caplog.text

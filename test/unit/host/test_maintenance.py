@@ -357,8 +357,9 @@ NOT_WELL = [
 
 
 BY_HAND = (
-    "By hand, only when crm_mon -1 shows both nodes online, or the one that is missing has no power and "
-    "won't get it back soon: salt-run cmha.resume PAIR force=True confirm=True"
+    "To end maintenance mode manually, first check that crm_mon -1 shows both nodes online, or the missing "
+    "node is powered off and will stay off for now; then run salt-run cmha.resume PAIR force=True "
+    "confirm=True"
 )
 
 

@@ -282,10 +282,14 @@ def test_a_chain_that_drops_comes_after_the_rule(module, there, jump, last, is_i
     ("backend", "changes", "said"),
     [
         ("nft", {}, "backend should be iptables, nftables, firewalld, ufw, is 'nft'"),
-        ("ufw", {"chain": "input"}, "chain should be INPUT or OUTPUT, is 'input'"),
-        ("ufw", {"family": None}, "family should be ipv4 or ipv6, is None"),
-        ("ufw", {"match": {"proto": "udp"}}, "match needs proto, and dports as '5404,5405'"),
-        ("ufw", {"match": None}, "a rule is a mapping with chain, family and match"),
+        ("ufw", {"chain": "input"}, "chain is 'input', but must be INPUT or OUTPUT"),
+        ("ufw", {"family": None}, "family is None, but must be ipv4 or ipv6"),
+        (
+            "ufw",
+            {"match": {"proto": "udp"}},
+            "match requires proto and dports, such as dports '5404,5405'",
+        ),
+        ("ufw", {"match": None}, "a rule must be a mapping with chain, family and match"),
     ],
 )
 def test_a_rule_that_is_none(module, backend, changes, said):

@@ -63,14 +63,20 @@ def test_the_pillar_that_was_typed_for_an_orchestration(pure, opts, pillar):
         ({"cmha_only": {"sites": ["east"]}}, None),
         (
             {"cmha-only": {}},
-            "pillar cmha-only: isn't read; did you mean cmha_only. nothing was done",
+            "pillar cmha-only: unknown key; did you mean cmha_only. nothing was done",
         ),
         (
             {"cmha": {"site": "east"}},
-            "pillar cmha: isn't read there: it belongs under cmha_only, as",
+            "pillar cmha: isn't valid here: options of the orchestration belong under cmha_only, as",
         ),
-        ({"sites_only": "east"}, "pillar sites_only: isn't read there: it belongs under cmha_only"),
-        ({"fail-fast": 1}, "pillar fail-fast: isn't read there: it belongs under cmha_only"),
+        (
+            {"sites_only": "east"},
+            "pillar sites_only: isn't valid here: options of the orchestration belong under cmha_only",
+        ),
+        (
+            {"fail-fast": 1},
+            "pillar fail-fast: isn't valid here: options of the orchestration belong under cmha_only",
+        ),
     ],
 )
 def test_what_an_orchestration_does_not_read(pure, typed, line):

@@ -91,30 +91,30 @@ def test_a_wrong_site_does_not_stop_another(master_of):
     found = master_of({**of(with_("pairs:cms:role", "sever")), **west()}).sites()
     assert [site["site"] for site in found["sites"]] == ["west"]
     (error,) = found["errors"]
-    assert error.startswith("site east: pillar cmha:pairs:cms:role: should be server or agent")
+    assert error.startswith(
+        "site east: pillar cmha:pairs:cms:role: is 'sever', but must be server or agent"
+    )
 
 
 def test_hosts_that_disagree(master_of):
     pillars = of(SITE)
     pillars["mgmt2"]["timeouts"] = {"online": 1}
     (error,) = master_of(pillars).sites()["errors"]
-    assert error.startswith("site east: cms1 and mgmt2 have different pillars")
+    assert error.startswith("site east: cms1 and mgmt2 have different cmha pillars")
 
 
 def test_a_host_without_the_pillar(master_of):
     pillars = of(SITE)
     del pillars["cms2"]
     (error,) = master_of(pillars).sites()["errors"]
-    assert error.startswith("site east: cms2 is in the pair cms, but its own pillar has no cmha")
+    assert error.startswith("site east: cms2 is listed in pair cms, but its own pillar has no cmha")
 
 
 def test_a_minion_id_that_is_mistyped(master_of):
     site = copy.deepcopy(SITE)
     site["pairs"]["cms"]["nodes"]["csm2"] = site["pairs"]["cms"]["nodes"].pop("cms2")
     (error,) = master_of(dict.fromkeys(of(SITE), site)).sites()["errors"]
-    assert error.startswith(
-        "site east: csm2 is in the pair cms, and there is no minion of that name"
-    )
+    assert error.startswith("site east: csm2 is listed in pair cms, but no minion of that name")
     assert error.endswith("did you mean cms2?")
 
 
@@ -159,7 +159,7 @@ def test_a_site_is_seen_as_it_was_known(master_of, pillars, line):
     assert (report["retcode"], list(report["sites"]["east"])) == (1, ["cms", "mgmt"])
     (error,) = report["errors"]
     assert line in error
-    assert "as they were known at 1970-01-01" in error
+    assert "as last known, at 1970-01-01" in error
     assert "\n" not in error
 
 
@@ -184,7 +184,11 @@ def test_a_site_whose_hosts_are_another_sites_now_is_forgotten(master_of):
 @pytest.mark.parametrize(
     ("pillars", "said"),
     [
-        ({}, "site east: no minion's pillar names the site east any more; see cmha:site there"),
+        (
+            {},
+            "site east: no minion's pillar names the site east any more; check cmha:site in the hosts' "
+            "pillar",
+        ),
         (of({key: each for key, each in SITE.items() if key != "site"}), "site None: pillar cmha:"),
         (renamed(["east"]), "site ['east']: pillar cmha:site"),
     ],
@@ -323,7 +327,7 @@ def test_a_new_master_calls_a_host_that_is_down_silent(new_master):
 def test_a_new_master_sees_the_wrong_pillar_of_a_host_that_answers(new_master):
     site = {**of(SITE), "cms2": "it is broken"}
     (error,) = new_master(NEEDS_GRAINS, {"cms1"}, site).status()["errors"][:1]
-    assert "cms2 is in the pair cms, and its own pillar doesn't render: it is broken" in error
+    assert "cms2 is listed in pair cms, but its own pillar doesn't render: it is broken" in error
 
 
 def test_a_host_that_is_down_with_kept_grains_has_its_own_pillar(master_of):
@@ -432,7 +436,7 @@ def test_a_site_that_pillar_has_lost_is_named(master_of, both_fit):
     for report in (runner.orchestration(synced=True), runner.preflight()):
         (line,) = (each for each in report["warnings"] if "any more" in each)
         assert line.startswith(
-            "site west: no minion's pillar names the site west any more; see cmha:site"
+            "site west: no minion's pillar names the site west any more; check cmha:site"
         )
         assert report["errors"] == []
     named = runner.preflight("west")
@@ -640,7 +644,9 @@ def test_what_is_wrong_by_now_is_seen(master_of, pure):
         **{"cmha_host.fitness": lambda minion: {**sees(minion), "pillar": "another"}},
     )
     (error,) = runner.fit_sites()["errors"]
-    assert error.startswith("site east: pillar cmha:pairs:cms:role: should be server or agent")
+    assert error.startswith(
+        "site east: pillar cmha:pairs:cms:role: is 'sever', but must be server or agent"
+    )
 
 
 def test_a_site_that_says_nothing_is_compiled(master_of):
@@ -677,7 +683,7 @@ def test_the_minion_of_a_device_is_not_asked_what_it_sees(master_of, pure):
     looks = {"cmha_host.fitness": fit_host(pure, of(site))}
     runner = master_of(pillars, known={**of(site), "third": site}, **looks)
     (error,) = runner.preflight()["errors"]
-    assert error.startswith("site east: cms1 and third have different pillars")
+    assert error.startswith("site east: cms1 and third have different cmha pillars")
 
 
 @pytest.mark.parametrize("node", ["w-cms1", "w-cms2"])
@@ -775,7 +781,7 @@ def test_a_key_that_stands_there_twice_is_named_with_its_line(monkeypatch):
     Pillar.compile_pillar = lambda pillar: {"_errors": ["\n".join(said)]}
     (line,) = cmha_pillars.rendered({}, {}, "cms1", "base", None)["_errors"]
     assert line.startswith(
-        "pillar file east, line 12 after Jinja: the key cmha is there a second time; write"
+        "pillar file east, line 12 of the Jinja output: the key cmha appears twice; merge"
     )
 
 
@@ -911,7 +917,7 @@ def test_what_another_site_has_at_the_same_device_is_not_taken_from_what_is_old(
     looks = {"cmha_host.fitness": fit_host(pure, pillars)}
     runner = master_of(pillars, known={**pillars, **before}, **looks)
     cms, _ = runner.preflight("east")["errors"]
-    assert "site west, pair cms has the cluster_name cmf, too" in cms
+    assert "site west, pair cms also has the cluster_name cmf" in cms
 
 
 def test_a_host_that_two_sites_claim(master_of):
@@ -921,8 +927,8 @@ def test_a_host_that_two_sites_claim(master_of):
     pillars = {**of(SITE), **{f"w-{host}": other for host in HOSTS}}
     errors = master_of(pillars, utils=GOOD).sites()["errors"]
     assert errors == [
-        "site west: cms1 is in the pair cms, but its own pillar is that of site east; a host belongs to one "
-        "site"
+        "site west: cms1 is listed in pair cms, but its own pillar is for site east; a host can belong to "
+        "only one site"
     ]
 
 
@@ -975,7 +981,9 @@ def test_why_a_site_with_a_new_name_is_not_found(master_of, both_fit):
 def test_a_host_of_a_site_whose_own_pillar_does_not_render(master_of, both_fit):
     pillars = {**of(SITE), **west(), "w-mgmt2": BROKEN}
     errors = master_of(pillars, unrendered=["w-mgmt2"], **both_fit).preflight(site="west")["errors"]
-    assert f"w-mgmt2 is in the pair mgmt, and its own pillar doesn't render: {BROKEN}" in errors[0]
+    assert (
+        f"w-mgmt2 is listed in pair mgmt, but its own pillar doesn't render: {BROKEN}" in errors[0]
+    )
 
 
 def test_a_site_that_looks_like_a_number_has_no_such_pair(master_of, pure):

@@ -215,8 +215,8 @@ def test_a_site_that_nobody_knew_is_found(master_of):
 
 
 MISPLACED = (
-    "isn't read there: it belongs under cmha_only, as pillar='{cmha_only: {sites: [east]}}'; nothing "
-    "was done"
+    "isn't valid here: options of the orchestration belong under cmha_only, as in pillar='{cmha_only: "
+    "{sites: [east]}}'; nothing was done"
 )
 
 
@@ -255,7 +255,10 @@ def test_at_which_pace_it_goes(pure, pace):
 @pytest.mark.parametrize("key", ["pair", "cmha_only", "site"])
 def test_what_belongs_under_cmha_only_and_stands_under_cmha(pure, key):
     meant = pure("pillar.selection").meant
-    with pytest.raises(ValueError, match=f"^pillar {key}: isn't read there: it belongs under"):
+    with pytest.raises(
+        ValueError,
+        match=f"^pillar {key}: isn't valid here: options of the orchestration belong under",
+    ):
         meant(None, ["cmha"], [key])
     assert meant(None, ["cmha"], ["site", "pairs", "corosync"]) == (None, None, {})
 
@@ -267,7 +270,7 @@ def test_a_pace_that_is_off_is_none(pure):
 @pytest.mark.parametrize(
     ("said", "keys", "line"),
     [
-        ("", ["cmha_olny"], "cmha_olny: isn't read; did you mean cmha_only? nothing was done"),
+        ("", ["cmha_olny"], "cmha_olny: unknown key; did you mean cmha_only? nothing was done"),
         (None, ["x", "sites"], f"sites: {MISPLACED}"),
         (None, ["Pair"], f"Pair: {MISPLACED}"),
         (None, ["pairs"], f"pairs: {MISPLACED}"),
@@ -275,69 +278,69 @@ def test_a_pace_that_is_off_is_none(pure):
         (None, ["site:east"], f"site:east: {MISPLACED}"),
         (None, ["sites=east"], f"sites=east: {MISPLACED}"),
         ({"pair": "cms"}, ["cmha_only", "test"], f"test: {MISPLACED}"),
-        (None, ["CMHA_ONLY"], "CMHA_ONLY: isn't read; did you mean cmha_only? nothing was done"),
-        (None, ["cmha_site"], "cmha_site: isn't read; did you mean cmha_only? nothing was done"),
+        (None, ["CMHA_ONLY"], "CMHA_ONLY: unknown key; did you mean cmha_only? nothing was done"),
+        (None, ["cmha_site"], "cmha_site: unknown key; did you mean cmha_only? nothing was done"),
         (
             None,
             ["cmha_only"],
-            "cmha_only: should be a mapping with sites, pair, batch, fail_fast, canary, or some of these, is "
-            "None; nothing was done",
+            "cmha_only: is None, but must be a mapping with one or more of the keys sites, pair, batch, "
+            "fail_fast, canary; nothing was done",
         ),
         ({"pair": "cms"}, ["cmha_only", "site"], f"site: {MISPLACED}"),
         (
             {"site": ["east"]},
             (),
-            "cmha_only:site: isn't known; did you mean sites?; nothing was done",
+            "cmha_only:site: unknown key; did you mean sites?; nothing was done",
         ),
         (
             {"pairs": "cms"},
             (),
-            "cmha_only:pairs: isn't known; did you mean pair?; nothing was done",
+            "cmha_only:pairs: unknown key; did you mean pair?; nothing was done",
         ),
-        ({"x": "cms"}, (), "cmha_only:x: isn't known; nothing was done"),
+        ({"x": "cms"}, (), "cmha_only:x: unknown key; nothing was done"),
         (
             {},
             (),
-            "cmha_only: should be a mapping with sites, pair, batch, fail_fast, canary, or some of these, is "
-            "{}; nothing was done",
+            "cmha_only: is {}, but must be a mapping with one or more of the keys sites, pair, batch, "
+            "fail_fast, canary; nothing was done",
         ),
         (
             "east",
             (),
-            "cmha_only: should be a mapping with sites, pair, batch, fail_fast, canary, or some of these, is "
-            "'east'; nothing was done",
+            "cmha_only: is 'east', but must be a mapping with one or more of the keys sites, pair, batch, "
+            "fail_fast, canary; nothing was done",
         ),
         (
             {"sites": []},
             (),
-            "cmha_only:sites: should be a list of names of sites, is []; nothing was done",
+            "cmha_only:sites: is [], but must be a list of site names; nothing was done",
         ),
         (
             {"sites": None},
             (),
-            "cmha_only:sites: should be a list of names of sites, is None; nothing was done",
+            "cmha_only:sites: is None, but must be a list of site names; nothing was done",
         ),
         (
             {"sites": [""]},
             (),
-            "cmha_only:sites: should be a list of names of sites, is ['']; nothing was done",
+            "cmha_only:sites: is [''], but must be a list of site names; nothing was done",
         ),
         (
             {"pair": None},
             (),
-            "cmha_only:pair: should be the name of a pair, is None; nothing was done",
+            "cmha_only:pair: is None, but must be the name of a pair; nothing was done",
         ),
         (
             {"pair": ["cms"]},
             (),
-            "cmha_only:pair: should be the name of a pair, is ['cms']; nothing was done",
+            "cmha_only:pair: is ['cms'], but must be the name of a pair; nothing was done",
         ),
         *[
             (
                 {"batch": batch},
                 (),
-                "cmha_only:batch: should be a number of sites, as 5, or a percentage, as 10%, is "
-                f"{batch!r}; nothing was done",
+                f"cmha_only:batch: is {batch!r}, but must be a number of sites, such as 5, or a percentage, "
+                "such as 10%; nothing was done",
             )
             for batch in (0, -1, True, "0%", "101%", "10", "10 %", "half", None, 1.5, [1])
         ],
@@ -345,8 +348,8 @@ def test_a_pace_that_is_off_is_none(pure):
             (
                 {"fail_fast": fast},
                 (),
-                "cmha_only:fail_fast: should be a number of failures, as 1, or false, is "
-                f"{fast!r}; nothing was done",
+                f"cmha_only:fail_fast: is {fast!r}, but must be false or a number of failures, such as 1; "
+                "nothing was done",
             )
             for fast in (0, -1, True, "1", None)
         ],
@@ -354,7 +357,7 @@ def test_a_pace_that_is_off_is_none(pure):
             (
                 {"canary": canary},
                 (),
-                f"cmha_only:canary: should be the name of a site, is {canary!r}; nothing was done",
+                f"cmha_only:canary: is {canary!r}, but must be the name of a site; nothing was done",
             )
             for canary in ("", True, ["east"])
         ],
@@ -362,15 +365,15 @@ def test_a_pace_that_is_off_is_none(pure):
             (
                 {"fail_fast": 1, **all_at_once},
                 (),
-                "cmha_only:fail_fast: needs a batch of fewer than all, as 10%: else all sites are begun at "
-                "once; nothing was done",
+                "cmha_only:fail_fast: requires a batch smaller than 100%, such as 10%, because otherwise "
+                "all sites start at once; nothing was done",
             )
             for all_at_once in ({}, {"batch": "100%"})
         ],
         (
             {"bacth": 5},
             (),
-            "cmha_only:bacth: isn't known; did you mean batch?; nothing was done",
+            "cmha_only:bacth: unknown key; did you mean batch?; nothing was done",
         ),
     ],
 )
@@ -574,7 +577,9 @@ def test_a_site_whose_name_is_a_number_is_orchestrated(master_of, pure):
         ),
         (
             lambda cmha: cmha.status(site="east, west")["errors"],
-            ["no minion's pillar names the site east, west; several are a list: [east, west]"],
+            [
+                "no minion's pillar names the site east, west; write several sites as a list: [east, west]"
+            ],
         ),
         (
             lambda cmha: cmha.sites(["esat", "east"])["errors"],
@@ -651,7 +656,7 @@ def test_what_the_masters_own_pillar_says_is_not_meant_for_the_orchestration(
     monkeypatch.setitem(runner.__opts__, "id", "m_master")
     found = runner.orchestration(keys=["cmha", "sites"])
     assert [site["site"] for site in found["sites"]] == done
-    assert any("sites: isn't read there" in line for line in found["errors"]) == (not done)
+    assert any("sites: isn't valid here" in line for line in found["errors"]) == (not done)
 
 
 @pytest.mark.parametrize(("name", "typed"), [("cms1", "cms1"), ("n1", "n1"), ("n1.west", "n1")])
@@ -727,12 +732,12 @@ def test_a_key_is_for_the_terminal_only(master_of, capsys):
 
 def test_a_key_that_can_not_be_made_is_a_line(master_of, capsys):
     def refuse(*_):
-        raise ValueError("major should be one of 1, 2, 3, is 4")
+        raise ValueError("major is 4, but must be one of 1, 2, 3")
 
     runner = master_of(of(SITE), utils={"corosync.authkey.made": refuse})
     runner.__opts__["__cli"] = "salt-run"
     report = runner.keygen(4)
-    assert (report["retcode"], report["error"]) == (1, "major should be one of 1, 2, 3, is 4")
+    assert (report["retcode"], report["error"]) == (1, "major is 4, but must be one of 1, 2, 3")
     assert capsys.readouterr().out == ""
 
 
@@ -1092,7 +1097,9 @@ def test_drills_have_their_turns_as_they_were_typed(drilled, first):
 def test_an_end_of_drills_that_is_none(drilled, fail_fast):
     asked, report = drilled(of(SITE), "cms", site="*", drill=True, fail_fast=fail_fast)
     assert (asked, report["retcode"]) == ([], 1)
-    assert report["error"].startswith("fail_fast should be a number of failures")
+    assert report["error"].startswith(
+        f"fail_fast is {fail_fast!r}, but must be false or a number of failures"
+    )
 
 
 def test_a_drill_that_went_wrong_somewhere_is_the_exit_code(drilled):
@@ -1106,7 +1113,9 @@ def test_a_drill_that_went_wrong_somewhere_is_the_exit_code(drilled):
 def test_a_batch_of_drills_that_is_none(drilled, batch):
     asked, report = drilled(of(SITE), "cms", site="*", drill=True, batch=batch)
     assert (asked, report["retcode"]) == ([], 1)
-    assert report["error"].startswith("batch should be a number of sites, as 5, or a percentage")
+    assert report["error"].startswith(
+        f"batch is {batch!r}, but must be a number of sites, such as 5, or a percentage"
+    )
 
 
 @pytest.mark.parametrize("drill", [True, "fence"])

@@ -75,7 +75,7 @@ def test_bad_input_fails_in_a_prediction_too(state):
         state.opts["test"] = test
         result = state.configured("cms", properties={"x": [1]})
         assert result["result"] is False
-        assert result["comment"] == "cms1: properties:x: one value is wanted, not a list"
+        assert result["comment"] == "cms1: properties:x: is a list, but must be a single value"
 
 
 @pytest.mark.parametrize(
@@ -405,13 +405,13 @@ def test_a_section_that_there_is_not(state):
     ],
 )
 def test_a_name_of_ones_own_is_taken_with_a_warning(state, crm, cluster, declared):
-    assert "site-owner: Pacemaker doesn't know" in crm.plan(declared)["warnings"][0]
+    assert "site-owner: Pacemaker doesn't recognize" in crm.plan(declared)["warnings"][0]
     for test, result in ((True, None), (False, True)):
         state.opts["test"] = test
         done = state.configured("cms", **declared)
         assert done["result"] is result
         (warning,) = done["warnings"]
-        assert "site-owner: Pacemaker doesn't know" in warning
+        assert "site-owner: Pacemaker doesn't recognize" in warning
     assert 'name="site-owner"' in cluster.cib
     assert crm.apply(declared) == {"changes": {}}
     assert "warnings" not in state.configured("cms", **declared, allow_unknown=["site-owner"])
