@@ -97,8 +97,8 @@ def load(path, utils=None, **dunders):
         dunders["salt"].setdefault("guard_map.with_files", lambda cmha: cmha)
         dunders["salt"].setdefault("hold_map.with_setting", lambda pair, xml: pair)
         dunders["salt"].setdefault("hold_map.with_files", lambda cmha: cmha)
-        dunders["salt"].setdefault("hold_map.find_impossible", lambda cmha: {})
-        dunders["salt"].setdefault("cmha_life.find_stop_by_hand", dict)
+        dunders["salt"].setdefault("hold_map.is_asked_in_vain", lambda cmha: False)
+        dunders["salt"].setdefault("cmha_life.find_stop_by_hand", lambda: None)
         dunders["salt"].setdefault("start_guard.is_possible", lambda: True)
         dunders["salt"].setdefault("start_guard.inspect", lambda service, is_expected: None)
         for name in ("note", "take_back", "release"):

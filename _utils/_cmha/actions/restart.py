@@ -8,7 +8,7 @@ from typing import Any
 from _cmha.actions import proof
 from _cmha.actions.pair import in_maintenance
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import next_start, stop_by_hand
+from _cmha.checks import next_start
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.util.findings import ERROR, Finding
@@ -18,7 +18,7 @@ _CURABLE = (
     "service-not-answering",
     "service-dead",
     "service-frozen",
-    stop_by_hand.CODE,
+    "service-stopped-by-hand",
     "roles-missing",
     "host-not-heard",
 )

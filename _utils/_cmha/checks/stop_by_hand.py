@@ -13,8 +13,6 @@ from _cmha.util.host_facts import Fitness, Health
 Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
 
-CODE = "service-stopped-by-hand"
-
 
 def of_service(report: Report, facts: Mapping[str, Health]) -> dict[str, Any]:
     """The field ``stopped_by_hand`` of a report's service. ``facts`` are by node. A pause takes over from
@@ -62,7 +60,7 @@ def _to_finding(pair: Pair, node: str, since: str) -> Finding:
         f"{commands.on_pair('restart', pair)} confirm=True"
     )
     host = next((each["id"] for each in pair["nodes"] if each["name"] == node), None)
-    return Finding(CODE, ERROR, text, advice, host)
+    return Finding("service-stopped-by-hand", ERROR, text, advice, host)
 
 
 def _format_time(seconds: float) -> str:

@@ -253,7 +253,7 @@ class Fitness(ClouderaFacts):
     test_mode: Lately[Optional[str]]  # see site_salt.find_test_mode
     could_heal: Lately[bool]  # only its age keeps the pair from mending itself
     start_guard: Lately[GuardSetting]  # by pillar and the CIB
-    stopped_by_hand: Lately[Time]  # as in Service
+    stopped_by_hand: Lately[Optional[Time]]  # as in Service
     cannot_hold: Lately[bool]  # though pillar has stop_by_hand: hold
     rivals: Lately[list[str]]  # see site_salt.find_rival_states
     upgraders: Lately[list[str]]  # see site_salt.find_upgrading_states and automatic_reboots

@@ -81,6 +81,7 @@ CASES = {
     "a pause": (down(ONLINE, STOPPED, maintenance="somebody", paused=PAUSE), State.PAUSED, "", "paused by ann; to end that"),
     "maintenance mode by hand": (pair(ACTIVE, ONLINE, maintenance="somebody", known={"pause": PAUSE}), State.PAUSED, "", "somebody's maintenance mode; to end"),
     "the active host dies in a pause": (down({**SILENT, "is_listed_active": True}, ONLINE, maintenance="somebody"), State.PAUSED, "", "if a has no power: .* force=True"),
+    "a stop by hand": (pair({**ONLINE, "is_listed_active": True}, STOPPED, ["service-stopped-by-hand"], service={"stopped_by_hand_on": "a"}), State.STOPPED_BY_HAND, ""),
     "the standby dies in a pause": (pair(ACTIVE, SILENT, maintenance="somebody"), State.PAUSED, "", "to end that"),
     "both hosts have booted in a pause": (down(PAUSED, STOPPED), State.CLUSTER_STOPPED, "start a"),
     "the paused host boots, and its peer has left": (down(PAUSED, STOPPED, known={**LEFT_B, "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a", "took b out"),

@@ -1,15 +1,15 @@
-"""What status, recover, the metrics and the history make of a stop by hand."""
+"""What status, preflight, the metrics and the history make of a stop by hand."""
 
 import pytest
 from journals import line, operation
 from masters import PAIR as PAIR_OF_HISTORY
-from situations import ONLINE, STOPPED, pair, told
 from status_reports import NOW, PAIR, view
 
-from _cmha.checks import recovery, status, stop_by_hand
+from _cmha.checks import status, stop_by_hand
 from _cmha.reports import entries, pair_state, records
 from _cmha.reports.records import Action
 
+CODE = "service-stopped-by-hand"
 SITE_PAIR = {**PAIR, "site": "east"}
 STOP = {"running": False, "text": "", "every": 30, "owner": None, "stopped_by_hand": NOW}
 
@@ -25,7 +25,7 @@ def judge(on="cms1", **changes):
 def test_status_is_bad_and_says_since_when_and_what_to_type():
     report = judge()
     (finding,) = report["findings"]
-    assert (report["health"], finding.code) == ("bad", stop_by_hand.CODE)
+    assert (report["health"], finding.code) == ("bad", CODE)
     assert report["service"]["stopped_by_hand"] == {"node": "cms1", "since": "2026-12-26T19:06:58Z"}
     assert "19:06:58" in finding.text
     assert "systemctl start cloudera-scm-server" in finding.advice
@@ -41,14 +41,7 @@ def test_a_management_service_whose_agent_is_stopped_does_not_count_as_serving()
     "changes", [{"on": "cms2"}, {"maintenance": {"on": True, "ours": False, "before": None}}]
 )
 def test_a_failover_and_a_pause_take_over_from_the_stop(changes):
-    assert stop_by_hand.CODE not in [each.code for each in judge(**changes)["findings"]]
-
-
-def test_recover_takes_no_step():
-    holder = {**ONLINE, "is_listed_active": True}
-    held = pair(holder, STOPPED, [stop_by_hand.CODE], service={"stopped_by_hand_on": "a"})
-    assert told(recovery.plan(held)) == ""
-    assert told(recovery.plan(pair(holder, STOPPED, ["service-dead"]))) != ""
+    assert CODE not in [each.code for each in judge(**changes)["findings"]]
 
 
 @pytest.mark.parametrize(

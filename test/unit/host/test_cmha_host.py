@@ -125,6 +125,8 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
     found = host.fitness()
     assert found == {
         "could_heal": False,
+        "stopped_by_hand": None,
+        "cannot_hold": False,
         "start_guard": {"is_on": None, "is_possible": True},
         "pillar": pure("pillar.site").digest(PILLAR),
         "time": 1000.0,

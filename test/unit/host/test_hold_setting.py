@@ -40,5 +40,5 @@ def test_a_stop_holds_on_a_new_pair_and_on_an_existing_one_by_pillar(case, monke
         "tags": TAGS if tag == "declared" else {},
         "absent": {"tags": [hold_tag.ID]} if tag == "removed" else {},
     }
-    facts = {"cms1": hold_map.find_impossible(pair)}
+    facts = {"cms1": {"cannot_hold": hold_map.is_asked_in_vain(pair)}}
     assert bool(list(stop_by_hand.warn_if_impossible(facts))) is warns

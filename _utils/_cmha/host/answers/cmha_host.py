@@ -166,8 +166,8 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "test_mode": site_salt.find_test_mode(__opts__, __grains__, __pillar__),
         "could_heal": cmha["could_heal"],
         "start_guard": {"is_on": cmha.get("start_guard"), "is_possible": start_guard.is_possible()},
-        **cmha_life.find_stop_by_hand(),
-        **hold_map.find_impossible(cmha),
+        "stopped_by_hand": cmha_life.find_stop_by_hand(),
+        "cannot_hold": hold_map.is_asked_in_vain(cmha),
         "rivals": site_salt.find_rival_states(other_states, _controlled(cmha)),
         "upgraders": site_salt.find_upgrading_states(other_states)
         + automatic_reboots.find_settings(__grains__.get("os_family")),

@@ -124,13 +124,14 @@ def service(seen, resource, service, port, seconds):
     since = {node: cib_configuration.since(cib, resource, node) for node in here}
     started = min(filter(None, since.values()), default=None)
     is_starting = cluster and known and not here and is_being_started("/proc", resource)
+    stopped_by_hand = cmha_life.find_stop_by_hand()
     return {
         "since": since,
         "service": {
             **{key: agent_says[key] for key in ("running", "text", "left")},
             "unfit": agent_says["fault"] is not None,
             **({"is_starting": True} if is_starting else {}),
-            **cmha_life.find_stop_by_hand(),
+            **({"stopped_by_hand": stopped_by_hand} if stopped_by_hand else {}),
             "every": every,
             "owner": scm_active.owner(service, started) if port else None,
         },

@@ -43,10 +43,9 @@ def seen(role: str, is_running: bool, answers: bool | None) -> Life:
     }
 
 
-def find_stop_by_hand() -> dict[str, int]:
-    """The fact ``stopped_by_hand``, while such a stop holds."""
-    since = to_epoch(hold.find_beginning(_HOST) or 0)
-    return {"stopped_by_hand": since} if since else {}
+def find_stop_by_hand() -> int | None:
+    """Since when such a stop has held."""
+    return to_epoch(hold.find_beginning(_HOST) or 0)
 
 
 def count_deaths_of_roles(since: float) -> dict[str, int]:

@@ -24,10 +24,8 @@ def is_possible(pair: dict[str, Any]) -> bool:
     return agent == f"ocf:cm:{pair['role']}" and start_guard.is_possible()
 
 
-def find_impossible(cmha: dict[str, Any]) -> dict[str, bool]:
-    """The fact ``cannot_hold``, where it is so."""
-    is_in_vain = cmha.get("stop_by_hand") == HOLD and not is_possible(cmha)
-    return {"cannot_hold": True} if is_in_vain else {}
+def is_asked_in_vain(cmha: dict[str, Any]) -> bool:
+    return cmha.get("stop_by_hand") == HOLD and not is_possible(cmha)
 
 
 def with_setting(pair: dict[str, Any], xml: str) -> dict[str, Any]:
