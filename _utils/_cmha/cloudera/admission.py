@@ -139,7 +139,7 @@ def _log_in(
 def _judge_row(name: str, port: str | None, login: postgresql.Login, row: list[str]) -> Admission:
     started, read_only, may_update = row
     if read_only == "on":
-        return _outcome(name, port, "it is read-only")
+        return _outcome(name, port, "the database is read-only")
     if may_update == "f":
         return _outcome(name, port, f"{login.user} may not write to the table cm_version")
     return {**_outcome(name, port, None), "instance": f"{login.database} {started}"}
@@ -155,7 +155,9 @@ def try_handshake(host: HostFiles, seconds: float) -> Mapping[str, object] | Non
         with contextlib.ExitStack() as files:
             context = _agents_context(host, files)
     except (OSError, ValueError) as error:
-        return _outcome(name, port, f"its key and certificates don't load: {_reason(error)}")
+        return _outcome(
+            name, port, f"the agent's key and certificates can't be loaded: {_reason(error)}"
+        )
     with contextlib.suppress(OSError, ValueError, OverflowError):
         return _judge_handshake(context, name, port, seconds)
     return None

@@ -213,7 +213,9 @@ class Client:
         except ssl.SSLError as error:
             if tls_handshake.is_hang_up(error):
                 raise PassingFault(_HANGS_UP) from None
-            raise Fault(f"fails at TLS ({error.reason}); check api:url in pillar") from None
+            raise Fault(
+                f"fails the TLS handshake ({error.reason}); check api:url in pillar"
+            ) from None
         except OSError as error:
             raise PassingFault(
                 f"doesn't answer ({(error.strerror or 'no reply').lower()})"
@@ -233,14 +235,17 @@ class Client:
             )
         if status == http.HTTPStatus.FORBIDDEN:
             raise Fault(
-                f"answers 403; give {user} the role Read-Only, and use a name that it knows"
+                f"returns HTTP status 403; give {user} the role Read-Only, and use a host name in api:url "
+                "that Cloudera Manager accepts"
             )
         if status // 100 == 3:
             origin = _ORIGIN.match(response.getheader("Location", ""))
             where = f" to {origin[0]}" if origin else ""
-            raise Fault(f"redirects{where}, and cmha doesn't follow; correct api:url in pillar")
+            raise Fault(
+                f"redirects{where}, but cmha doesn't follow redirects; correct api:url in pillar"
+            )
         kind = NotFound if status == http.HTTPStatus.NOT_FOUND else PassingFault
-        raise kind(f"answers with the status {status}")
+        raise kind(f"returns HTTP status {status}")
 
 
 def _read(response: http.client.HTTPResponse, most_bytes: int) -> bytes:
@@ -261,6 +266,8 @@ def _tls_context(ca_file: str | None) -> ssl.SSLContext:
     try:
         context.load_verify_locations(ca_file)
     except OSError as error:
-        why = "no certificate in PEM" if isinstance(error, ssl.SSLError) else error.strerror
-        raise Fault(f"isn't asked: {ca_file}: {why}; check api:ca_file in pillar") from None
+        why = "no certificate in PEM format" if isinstance(error, ssl.SSLError) else error.strerror
+        raise Fault(
+            f"wasn't queried, because {ca_file} can't be loaded: {why}; check api:ca_file in pillar"
+        ) from None
     return context

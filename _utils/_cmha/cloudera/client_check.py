@@ -89,8 +89,8 @@ def _find_within(seconds: float, find: Callable[[], str | None]) -> str | None:
     try:
         return call_within(seconds, find, "no answer")
     except Exception as error:
-        log.warning("cmha can't ask as a client", exc_info=True)
-        return f"cmha's own check broke ({type(error).__name__})"
+        log.warning("cmha's check of the client address failed", exc_info=True)
+        return f"internal error in cmha's check ({type(error).__name__})"
 
 
 def refusal(address: Address) -> str | None:
@@ -145,7 +145,7 @@ class _Client:
         # cmha's own many questions may run into a balancer's rate limit
         is_refusal = status >= HTTPStatus.BAD_REQUEST and status != HTTPStatus.TOO_MANY_REQUESTS
         if is_refusal and self._address.must_admit:
-            return f"HTTP status {status} in place of the page"
+            return f"HTTP status {status} instead of the login page"
         return None
 
     def fault_of_agent_port(self) -> str | None:
@@ -169,7 +169,7 @@ class _Client:
             try:
                 status, location = self._ask(port, path)
             except _FaultError as error:
-                raise _FaultError(f"{error} on port {port}, to which it redirects") from None
+                raise _FaultError(f"{error} on port {port}, the target of a redirect") from None
         return status
 
     def _ask(self, port: int, path: str) -> tuple[int, str]:
@@ -201,7 +201,7 @@ def _get(host: str, port: int, path: str, seconds: float, is_encrypted: bool) ->
     except socket.timeout:
         raise _FaultError("no answer") from None
     except http_get.NoReplyError:
-        raise _NoReplyError("closed without an answer") from None
+        raise _NoReplyError("connection closed without an answer") from None
 
 
 def _connect(host: str, port: int, seconds: float) -> socket.socket:

@@ -110,8 +110,11 @@ def different(found):
         return []
     if first.get("unprepared") != second.get("unprepared"):
         bare, prepared = (one, other) if first.get("unprepared") else (other, one)
-        text = f"{_FILE} on {bare} is the package's own, and names no database: the server can't start there"
-        return [Finding("database-mismatch", ERROR, text, f"copy that of {prepared}", bare)]
+        text = (
+            f"{_FILE} on {bare} is still the package's default file and names no database, so the server "
+            "can't start there"
+        )
+        return [Finding("database-mismatch", ERROR, text, f"copy the file from {prepared}", bare)]
     if _may_be_same(_at_home(one, first), _at_home(other, second)):
         return []
     with_type = first.get("type") != second.get("type")
@@ -120,7 +123,7 @@ def different(found):
             "database-mismatch",
             ERROR,
             f"Cloudera Manager's database is {_said(first, with_type)} on {one}, and "
-            f"{_said(second, with_type)} on {other}: after a failover it would show another state",
+            f"{_said(second, with_type)} on {other}, so the server would use different data after a failover",
             f"see {_FILE}",
         )
     ]
@@ -148,9 +151,9 @@ def mortal(nodes, found):
                     "database-on-node",
                     ERROR,
                     f"Cloudera Manager's database is on {node['id']} itself ({_said(database)}, {_FILE}), "
-                    "and dies with it",
-                    "move it to a host of its own: stop the server first, then copy the database, change "
-                    f"{_FILE} on both hosts, and start the server",
+                    "so it is lost if that host fails",
+                    "move the database to a separate host: stop the server first, then copy the database, "
+                    f"change {_FILE} on both hosts, and start the server",
                     node["id"],
                 )
     return list(findings.values())

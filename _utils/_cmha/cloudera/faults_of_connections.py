@@ -24,27 +24,29 @@ def database_refuses(host: Host) -> Iterator[Fault]:
 
 def database_silent(host: Host) -> Iterator[Fault]:
     if to := host.late.get("login"):
-        text = f"the database at {to} takes the connection of {host.name}, and doesn't answer its login"
-        yield Fault(_ADMISSION, text, "check the database, and any proxy or firewall before it")
+        text = f"the database at {to} accepts connections from {host.name}, but doesn't answer the login"
+        yield Fault(
+            _ADMISSION, text, "check the database, and any proxy or firewall in front of it"
+        )
 
 
 def database_not_ready(host: Host) -> Iterator[Fault]:
     """That may pass at any moment, or with the server's own stop, so it is never certain."""
     if host.reach and (said := host.reach.get("not_ready")):
-        text = f'the database at {host.reach["to"]} takes no login from {host.name} now: "{said}"'
-        yield Fault(_ADMISSION, text, "check the database's log, and its limits on connections")
+        text = f'the database at {host.reach["to"]} currently accepts no login from {host.name}: "{said}"'
+        yield Fault(_ADMISSION, text, "check the database's log and its connection limits")
 
 
 def late_lookup(host: Host) -> Iterator[Fault]:
     if to := host.late.get("lookup"):
-        text = f"whether {host.name} reaches {to} isn't known: its name server is late"
+        text = f"can't check whether {host.name} reaches {to}: the DNS lookup timed out"
         yield Fault(REACH, text, "check /etc/resolv.conf there", is_guess=True)
 
 
 def late_own_name(host: Host) -> Iterator[Fault]:
     if name := host.late.get("own name"):
-        text = f"whether the agent of {host.name} can listen on {name} isn't known: its name server is late"
-        yield Fault("listening address", text, "map that name in /etc/hosts there")
+        text = f"can't check whether the agent on {host.name} can listen on {name}: the DNS lookup timed out"
+        yield Fault("listening address", text, "add that name to /etc/hosts there")
 
 
 def balancer_hangs_up(host: Host, peer: Host) -> Iterator[Fault]:
@@ -52,10 +54,15 @@ def balancer_hangs_up(host: Host, peer: Host) -> Iterator[Fault]:
     if not (to := host.late.get("server")):
         return
     if peer.admission and not peer.admission["refusal"]:
-        text = f"the balancer at {to} hangs up on {host.name}, while {peer.name} reaches the server"
-        yield Fault(_ADMISSION, text, f"check the balancer's rules, and server_host in {CONFIG}")
+        text = (
+            f"the load balancer at {to} closes connections from {host.name}, while {peer.name} reaches "
+            "the server"
+        )
+        yield Fault(
+            _ADMISSION, text, f"check the load balancer's rules, and server_host in {CONFIG}"
+        )
     else:
-        text = f"no Cloudera Manager Server answers behind {to}, as while the server starts"
+        text = f"no Cloudera Manager Server answers behind {to} (the server may still be starting)"
         yield Fault(_ADMISSION, text, host.where_server_is_told, is_guess=True)
 
 
@@ -70,14 +77,17 @@ def port_taken(host: Host, peer: Host) -> Iterator[Fault]:
             is_sure = taken in (wanted, own) or (taken == _ANY_IPV4 and (is_any or "." in wanted))
             if other not in beside and (is_sure or is_any or taken == _ANY):
                 text = f"another program listens on the service's port {port} of {host.name}, at {taken}"
-                advice = f"stop it, or give it another port; ss -ltnp sport = :{port} names it"
+                advice = (
+                    f"stop that program, or give it another port; ss -ltnp sport = :{port} shows which "
+                    "program it is"
+                )
                 yield Fault(f"port {port}", text, advice, not is_sure)
 
 
 def ports_filtered(host: Host, peer: Host) -> Iterator[Fault]:
     """The firewall may let clients in all the same."""
     if ports := ", ".join(map(str, host.needs.get("filtered", ()))):
-        text = f"the master gets through to port {ports} of {peer.name}, and not of {host.name}"
+        text = f"the master can connect to port {ports} on {peer.name}, but not on {host.name}"
         yield Fault("firewall", text, f"check that the firewall of {host.name} lets clients in")
 
 
@@ -87,7 +97,9 @@ def other_instance(host: Host, peer: Host) -> Iterator[Fault]:
             f"{each.admission and each.admission['to']} ({', '.join(each.needs['addresses'])})"
             for each in (host, peer)
         )
-        text = f"the database that {host.name} finds at {own} isn't that of {peer.name} at {other}"
+        text = (
+            f"the hosts reach different databases: {host.name} at {own}, and {peer.name} at {other}"
+        )
         yield Fault(PROPERTIES, text, f"check {PROPERTIES}, /etc/hosts and DNS")
 
 
@@ -113,7 +125,11 @@ def expired_and_refused(host: Host) -> Iterator[Fault]:
         which = "the certificate" if is_servers else "a certificate in the chain"
         when = f"expired on {faults_of_settings.day_of(end or 0)}" if is_servers else "has expired"
         text = f"{which} of Cloudera Manager Server at {to} {when}, and {host.name} refuses it"
-        yield Fault(SERVERS_CERTIFICATE, text, "renew it on both servers, then restart the server")
+        yield Fault(
+            SERVERS_CERTIFICATE,
+            text,
+            "renew the certificate on both server hosts, then restart the server",
+        )
     yield from own
 
 

@@ -20,9 +20,9 @@ _SETTLED_SECONDS = 300
 _WITH_STABLE_INODES = ("nfs", "fuse.glusterfs", "ceph", "gfs2", "ocfs2", "gpfs", "ext", "xfs")
 _OF_DISKS = ("ext", "xfs", "btrfs", "zfs", "jfs", "reiserfs", "f2fs", "fuseblk")
 _FOR_A_DISK = (
-    "never mount one disk on both hosts, which destroys its files. Let a Filesystem resource of "
+    "never mount one disk on both hosts, because that corrupts its file system. Let a Filesystem resource of "
     "Pacemaker mount the disk, with noauto in /etc/fstab, or share the directory by NFS. "
-    "Two separate disks share nothing"
+    "Two separate disks don't share their data"
 )
 
 
@@ -60,7 +60,9 @@ def hanging(host: Host) -> Iterator[Fault]:
         if each["error"]:
             text = f"{path} hangs or is broken on {host.name} ({each['error']})"
             yield Fault(
-                path, text, _unless_disk("check its file server, then mount it again", each)
+                path,
+                text,
+                _unless_disk("check the file server, then mount the directory again", each),
             )
 
 
@@ -82,7 +84,8 @@ def not_shared(host: Host, peer: Host) -> Iterator[Fault]:
             advice = f"add that mount to /etc/fstab on {host.name}, and mount it"
             if path in host.layout["local_data"]:
                 advice += (
-                    ". That hides the local data: to keep it, first stop the service, and copy it"
+                    ". The mount hides the local data: to keep the data, first stop the service and copy "
+                    "the data to the shared storage"
                 )
             advice = _unless_disk(advice, other)
             yield Fault(path, text, advice, bool(show_the_same(own, other, host.now)))
@@ -105,7 +108,7 @@ def other_source(host: Host, peer: Host) -> Iterator[Fault]:
             continue
         here, there = _source(one), _source(two)
         text = f"{path} is mounted from {here} on {host.name}, and from {there} on {peer.name}"
-        text += "" if is_same is None else ", and shows other files"
+        text += "" if is_same is None else ", and the two mounts hold different files"
         advice = _unless_disk("mount the same source on both", own, other)
         yield Fault(path, text, advice, not _are_two(own, other))
 
@@ -132,7 +135,7 @@ def _are_two(*directories: Directory) -> bool:
 def missing(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _on_both(host, peer):
         if own["exists"] is False and other["exists"] and path in host.usable_directories():
-            text = f"{path} is missing on {host.name}, and is there on {peer.name}"
+            text = f"{path} is missing on {host.name}, but exists on {peer.name}"
             advice = _unless_disk("create it, and mount the shared storage there", other)
             yield Fault(path, text, advice)
 
@@ -142,7 +145,7 @@ def missing_on_both(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _on_both(host, peer):
         is_nowhere = own["exists"] is False and other["exists"] is False
         if own.get("is_declared") and is_nowhere and path in host.usable_directories():
-            text = f"{path} of shared_directories is missing on {host.name} and on {peer.name}"
+            text = f"{path}, listed in shared_directories, is missing on {host.name} and on {peer.name}"
             yield Fault(path, text, "correct pillar, or create the directory on shared storage")
 
 
@@ -168,9 +171,7 @@ def forbidden(host: Host) -> Iterator[Fault]:
     for path, each in _written(host).items():
         is_owner_kept = path == needs_server.DIRECTORY or each["source"]
         if each["writable"] is False and is_users(path, each.get("is_declared")) and is_owner_kept:
-            text = (
-                f"{USER} can't write to {path} on {host.name}, whose owner is uid {each['owner']}"
-            )
+            text = f"{USER} can't write to {path} on {host.name}: its owner is uid {each['owner']}"
             yield Fault(path, text, f"make {USER} its owner, with write permission")
 
 
@@ -185,14 +186,14 @@ def forbidden_on_mount(host: Host) -> Iterator[Fault]:
 def full(host: Host) -> Iterator[Fault]:
     for path, each in _written(host).items():
         if each["free"] is not None and each["free"] < _FULL_BYTES:
-            yield Fault(path, f"{path} is full on {host.name}", "free space or inodes there")
+            yield Fault(path, f"{path} is full on {host.name}", "free up space or inodes there")
 
 
 def nearly_full(host: Host) -> Iterator[Fault]:
     for path, each in _written(host).items():
         if each["free"] is not None and each["free"] < _LOW_BYTES:
             text = f"{path} has only {each['free'] // _MIB} MiB free on {host.name}"
-            yield Fault(path, text, "free space there")
+            yield Fault(path, text, "free up space there")
 
 
 def _written(host: Host) -> dict[str, Directory]:

@@ -25,12 +25,12 @@ def cannot_listen(host: Host) -> Iterator[Fault]:
         return
     key = _find_listening_key(host.agent, seen)
     if is_address(seen["name"]):
-        why = "which is no address of its own"
+        why = "which isn't an address of that host"
     elif seen["address"]:
-        why = f"which there is {seen['address']}, no address of its own"
+        why = f"which resolves to {seen['address']} there, and that isn't an address of that host"
     else:
-        why = "which there doesn't resolve"
-    text = f"by {key}, the agent of {host.name} listens on {seen['name']}, {why}"
+        why = "which doesn't resolve on that host"
+    text = f"{key} makes the agent on {host.name} listen on {seen['name']}, {why}"
     yield Fault(_LISTENING, text, _advise_on_listening(host, key, seen["name"]))
 
 
@@ -38,8 +38,12 @@ def listens_on_loopback(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.listening, peer.listening
     if own and _is_loopback(own["address"]) and not (other and _is_loopback(other["address"])):
         key = _find_listening_key(host.agent, own)
-        why = "is loopback" if is_address(own["name"]) else f"there is loopback, {own['address']}"
-        text = f"by {key}, the agent of {host.name} listens on {own['name']}, which {why}"
+        why = (
+            "is a loopback address"
+            if is_address(own["name"])
+            else f"resolves to the loopback address {own['address']} there"
+        )
+        text = f"{key} makes the agent on {host.name} listen on {own['name']}, which {why}"
         yield Fault(_LISTENING, text, _advise_on_listening(host, key, own["name"]))
 
 
@@ -61,7 +65,7 @@ def would_get_peers_settings(host: Host, peer: Host) -> Iterator[Fault]:
         return
     address = peer.agent.get("listening_ip", "")
     if _is_only_peers(host, peer, address):
-        text = f"by listening_ip, the agent of {host.name} would listen on {peer.name}'s address {address}"
+        text = f"listening_ip would make the agent on {host.name} listen on {peer.name}'s address {address}"
         yield Fault(_LISTENING, text, _ADVICE["listening_ip"])
     # the peer maps the pair's name to its own address, so only the name itself tells
     seen = peer.needs.get("reported_name")
@@ -80,7 +84,7 @@ def _is_only_peers(host: Host, peer: Host, address: str) -> bool:
 def _reporting_as_peer(host: Host, agent: Agent, name: str) -> Fault:
     key = "reported_hostname" if agent.get("reported_hostname") else "listening_hostname"
     text = (
-        f"by {key}, the agent of {host.name} reports as {name}, so Cloudera Manager would look for its "
+        f"{key} makes the agent on {host.name} report as {name}, so Cloudera Manager would look for its "
         "roles on the other host"
     )
     return Fault(_LISTENING if key == "listening_hostname" else key, text, _ADVICE[key])

@@ -41,15 +41,18 @@ def _is_auto_tls(host: Host, path: str) -> bool:
 def unusable_likely_path(host: Host, peer: Host) -> Iterator[Fault]:
     for path, fault in host.likely.items():
         if fault and path in peer.likely and not peer.likely[path]:
-            text = f"{path} {fault} on {host.name}, and is fine on {peer.name}"
-            yield Fault(path, text, f"provide it as on {peer.name}, with the same owner and mode")
+            text = f"{path} {fault} on {host.name}, but is fine on {peer.name}"
+            yield Fault(path, text, f"restore it, with the same owner and mode as on {peer.name}")
 
 
 def other_descriptors(host: Host, peer: Host) -> Iterator[Fault]:
     paths = sorted(dict(host.descriptors.items() ^ peer.descriptors.items()))
     if paths and None not in (each.needs.get("descriptors") for each in (host, peer)):
-        text = f"descriptors of services differ on {host.name} and {peer.name}: {', '.join(paths)}"
-        yield Fault("descriptors", text, "install the same on both")
+        text = (
+            f"the custom service descriptors (CSDs) differ on {host.name} and {peer.name}: "
+            f"{', '.join(paths)}"
+        )
+        yield Fault("descriptors", text, "install the same CSDs on both hosts")
 
 
 def _unusable(host: Host, peer: Host) -> Iterator[Fault]:
@@ -59,11 +62,11 @@ def _unusable(host: Host, peer: Host) -> Iterator[Fault]:
         if not own["fault"]:
             continue
         if other and not other["fault"]:
-            text = f"{path} {own['fault']} on {host.name}, and is fine on {peer.name}"
-            yield Fault(path, text, f"provide it as on {peer.name}, with the same owner and mode")
+            text = f"{path} {own['fault']} on {host.name}, but is fine on {peer.name}"
+            yield Fault(path, text, f"restore it, with the same owner and mode as on {peer.name}")
         elif not other and _is_only_named_by(host, peer, path):
-            text = f"{path} {own['fault']} on {host.name}, whose settings name it"
-            yield Fault(path, text, f"provide it, or take the settings of {peer.name}")
+            text = f"{path} {own['fault']} on {host.name}, but that host's settings refer to it"
+            yield Fault(path, text, f"provide the file, or copy the settings from {peer.name}")
 
 
 def _is_only_named_by(host: Host, peer: Host, path: str) -> bool:
@@ -110,7 +113,7 @@ def lacks_client_name(host: Host, peer: Host) -> Iterator[Fault]:
         lacks_it = own.get("names") and fitting.isdisjoint(own["names"])
         if name and is_used and lacks_it and _is_auto_tls(host, path):
             text = f"the certificate {path} on {host.name} isn't valid for the name {name}, which clients use"
-            yield Fault(name, text, "have it issued with that name too")
+            yield Fault(name, text, "have the certificate reissued with that name included")
 
 
 def _is_refused(host: Host) -> bool:
@@ -124,7 +127,7 @@ def _is_admitted(host: Host) -> bool:
 def no_common_authority(host: Host, peer: Host) -> Iterator[Fault]:
     for path, own, other in _authorities(host, peer):
         if not own & other:
-            text = f"{path} on {host.name} has none of the certificates that it has on {peer.name}"
+            text = f"{path} on {host.name} has no certificate in common with the same file on {peer.name}"
             yield Fault(path, text, f"copy it from {peer.name}", not _is_refused(host))
 
 
@@ -152,10 +155,10 @@ def other_database(host: Host, peer: Host) -> Iterator[Fault]:
         return
     if not own and not other.get("unprepared"):
         theirs = f"{other['name']} at {other['host']}"
-        text = f"{PROPERTIES} names no database on {host.name}, and {theirs} on {peer.name}"
+        text = f"{PROPERTIES} names no database on {host.name}, but names {theirs} on {peer.name}"
         yield Fault(PROPERTIES, text, f"copy it from {peer.name}")
     if own and not own.get("unprepared") and "type" in other and "type" not in own:
-        text = f"{PROPERTIES} names no type of database on {host.name}, and {other['type']} on {peer.name}"
+        text = f"{PROPERTIES} names no database type on {host.name}, but names {other['type']} on {peer.name}"
         yield Fault(PROPERTIES, text, f"copy it from {peer.name}")
     for found in database.different({host.name: own, peer.name: other}):
         if found.host != peer.name:
@@ -173,7 +176,7 @@ def _reaches(host: Host) -> bool | None:
 
 
 def database_unreachable(host: Host) -> Iterator[Fault]:
-    advice = f"check that it runs, then {PROPERTIES}, DNS and the firewalls"
+    advice = f"check that the database is running, then check {PROPERTIES}, DNS and the firewalls"
     if host.reach and host.reach["fault"] == tcp.HANGS_UP:
         advice = "check the database behind that proxy"
     return _unreachable(host, "its database", advice)
@@ -200,7 +203,7 @@ def other_password(host: Host, peer: Host) -> Iterator[Fault]:
         return
     tags = ((each["password"], each.get("password_v2")) for each in (own, other))
     if any(map(secret_tags.differ, *tags)):
-        text = f"the database user {own['user']} has another password on {host.name} than on {peer.name}"
+        text = f"the database user {own['user']} has a different password on {host.name} than on {peer.name}"
         yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
 
 

@@ -24,8 +24,9 @@ def newer_server(host: Host, peer: Host) -> Iterator[Fault]:
     """A server upgrades the schema by itself when it starts, and the way back is a restore."""
     for fault in _versions(host, peer, operator.gt):
         yield fault._replace(
-            text=f"{fault.text}: the newer server would upgrade the database, and lock {peer.name} out",
-            advice=f"install the version of {peer.name}, or upgrade both as docs/operations.md says",
+            text=f"{fault.text}: the newer server would upgrade the database, and the server on "
+            f"{peer.name} could no longer use it",
+            advice=f"install the same version as on {peer.name}, or upgrade both as docs/operations.md says",
         )
 
 
@@ -172,7 +173,7 @@ def may_take_newer_java(host: Host) -> Iterator[Fault]:
         is_newer = major and _numbers(major) > _numbers(used)
         if is_newer and major not in passed_over and java_trial.SEARCHED.match(home):
             text = (
-                f"the server runs with Java {used}, and its next start on {host.name} may take "
+                f"the server runs with Java {used}, and its next start on {host.name} may use "
                 f"Java {major} in {home}"
             )
             yield Fault("java", text, f"set JAVA_HOME in {needs_server.DEFAULTS} on both hosts")
@@ -188,8 +189,8 @@ def no_java(host: Host, peer: Host) -> Iterator[Fault]:
         return
     if other and other["found"]:
         where = f"its JAVA_HOME, {own['home']}" if own["home"] else "/usr/java or /usr/lib/jvm"
-        text = f"{host.name} has no Java in {where}, and {peer.name} has one"
-        yield Fault("java", text, f"install the Java of {peer.name}")
+        text = f"{host.name} has no Java in {where}, but {peer.name} has Java"
+        yield Fault("java", text, f"install the same Java as on {peer.name}")
 
 
 def other_java(host: Host, peer: Host) -> Iterator[Fault]:
@@ -198,7 +199,7 @@ def other_java(host: Host, peer: Host) -> Iterator[Fault]:
         text = (
             f"Java is {' and '.join(own)} on {host.name}, and {' and '.join(other)} on {peer.name}"
         )
-        yield Fault("java", text, "install the same on both")
+        yield Fault("java", text, "install the same version on both hosts")
 
 
 def _majors(host: Host, running: str | None) -> list[str]:
@@ -211,7 +212,7 @@ def no_user(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["user"], peer.needs["user"]
     if own and other and own["uid"] is None and other["uid"] is not None:
         text = f"{host.name} has no user {USER}, which is {_ids(other)} on {peer.name}"
-        yield Fault(USER, text, "create it with these ids")
+        yield Fault(USER, text, "create the user with the same uid and gid")
 
 
 def other_owner(host: Host, peer: Host) -> Iterator[Fault]:
@@ -231,7 +232,12 @@ def other_ids(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = host.needs["user"], peer.needs["user"]
     if own and other and own != other and None not in (own["uid"], other["uid"]):
         text = f"{USER} is {_ids(own)} on {host.name}, and {_ids(other)} on {peer.name}"
-        yield Fault(USER, text, "give it the same ids on both, and its local files too")
+        yield Fault(
+            USER,
+            text,
+            "give the user the same uid and gid on both hosts, and change the owner of its local files to "
+            "match",
+        )
 
 
 def _ids(user: User) -> str:
@@ -243,10 +249,10 @@ def no_driver(host: Host, peer: Host) -> Iterator[Fault]:
     is_guess = bool(own and other and own["path"] != other["path"]) or host.reads_more
     if own and other and own["fault"] and not other["fault"]:
         text = (
-            f"the JDBC driver {own['path']} {own['fault']} on {host.name}, and {peer.name} has "
+            f"the JDBC driver {own['path']} {own['fault']} on {host.name}, while {peer.name} has "
             f"{other['path']}"
         )
-        yield Fault("driver", text, f"install it as on {peer.name}", is_guess)
+        yield Fault("driver", text, f"install the same driver as on {peer.name}", is_guess)
     elif own and other and own.get("loads") is False and other.get("loads") and not own["fault"]:
         text = f"{own['path']} on {host.name} is damaged, or isn't this database's JDBC driver"
         yield Fault("driver", text, f"copy {other['path']} from {peer.name}", is_guess)
@@ -254,7 +260,9 @@ def no_driver(host: Host, peer: Host) -> Iterator[Fault]:
 
 def unit_cannot_start(host: Host) -> Iterator[Fault]:
     for subject, why in host.unit.items():
-        advice = "provide that, or correct the unit; systemctl cat shows its files"
+        advice = (
+            "provide what the unit needs, or correct the unit; systemctl cat shows the unit's files"
+        )
         yield Fault(subject, f"{why} on {host.name}", advice)
 
 
@@ -272,6 +280,7 @@ def _dependencies(host: Host, is_certain: bool) -> Iterator[Fault]:
             name = each["resource"]
             text = f"the resource {name} fails its validation on {host.name}: {each['fault']}"
             advice = (
-                f"fix that, and check it on {host.name}: crm_resource --validate --resource {name}"
+                f"fix the cause, then validate the resource on {host.name}: crm_resource --validate "
+                f"--resource {name}"
             )
             yield Fault(name, text, advice)

@@ -18,7 +18,7 @@ PROGRAMS = {
     "server": ("/opt/cloudera/cm/lib/server-*.jar", "/usr/share/cmf/lib/server-*.jar"),
     "agent": ("/opt/cloudera/cm-agent/bin/cm", "/usr/sbin/cmf-agent"),
 }
-_ADVICE = "bring it back before the service stops"
+_ADVICE = "restore it before the service next stops"
 
 
 def unusable_file(host: Host) -> Iterator[Fault]:
@@ -46,7 +46,7 @@ def unloadable_keys(host: Host) -> Iterator[Fault]:
     if seen and is_refused and not any(each["fault"] for each in host.files.values()):
         proofs = tuple(path for path, each in host.files.items() if each["use"] != "settings")
         text = f"the agent on {host.name} can't use TLS: {seen['refusal']}"
-        yield Fault("admission", text, "bring back the files that config.ini names", proofs=proofs)
+        yield Fault("admission", text, "restore the files that config.ini names", proofs=proofs)
 
 
 def unusable_driver(host: Host) -> Iterator[Fault]:

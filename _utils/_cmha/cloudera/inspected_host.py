@@ -94,7 +94,7 @@ class Host:
     def where_server_is_told(self) -> str:
         """An advice for an agent's host."""
         pair = f"the pair {self.server_pair}" if self.server_pair else "the server's pair"
-        return f"see what salt-run cmha.status says of {pair}"
+        return f"check {pair} with salt-run cmha.status"
 
     def usable_directories(self) -> dict[str, Directory]:
         """Those that the service would get as they are now."""

@@ -14,8 +14,8 @@ def malformed_word(host: Host) -> Iterator[Fault]:
     """A row of ``fitness.ITEMS``."""
     words = [each for each in _list_new(host.needs, host.runner) if not each["has_form"]]
     if words:
-        text = f"{DEFAULTS} on {host.name} has text that isn't in the form of a Java option"
-        advice = "check the spelling, the blanks and the dashes there"
+        text = f"{DEFAULTS} on {host.name} contains text that doesn't look like a Java option"
+        advice = "check the spelling, spaces and dashes in that file"
         yield Fault("Java's options", f"{text}: {_name(words)}", advice)
 
 
@@ -28,7 +28,7 @@ def describe(needs: Needs, runner: Needs) -> list[str]:
     lines = []
     if untried := [each for each in new if not each["is_accepted"]]:
         lines.append(
-            f"{DEFAULTS} has options that the running server lacks, and that Java hasn't accepted: "
+            f"{DEFAULTS} has untested Java options that the running server doesn't use: "
             f"{_name(untried)}"
         )
     # Java was asked without what Cloudera's script adds

@@ -25,7 +25,7 @@ def await_login(host: HostFiles) -> Reach | None:
         return None
     if "not_ready" in seen:
         return {"to": str(seen["to"]), "fault": None, "not_ready": str(seen["not_ready"])}
-    silence = f"a login gets no answer within {_LOGIN_SECONDS} s"
+    silence = f"the login gets no answer within {_LOGIN_SECONDS} s"
     fault = silence if seen.get("is_silent") else seen["refusal"]
     return {"to": str(seen["to"]), "fault": str(fault) if fault else None}
 

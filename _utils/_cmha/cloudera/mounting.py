@@ -68,7 +68,7 @@ class Try:
             said = self._said.readline().strip().rstrip(".")
         if was_killed:
             return f"mount {self.point} got no answer within {SECONDS} s"
-        return said or f"mount {self.point} has mounted nothing"
+        return said or f"mount {self.point} ended, but nothing was mounted"
 
 
 def mount_all(host: HostFiles, points: Collection[str]) -> str | None:
@@ -105,7 +105,7 @@ def _find_next(host: HostFiles, point: str) -> mounts.Entry | None:
     if taken and not taken.is_shareable:
         raise NotMountedError(
             f"cmha doesn't mount the disk at {taken.point} ({taken.kind}), "
-            "which the other host may have mounted"
+            "because the other host may have it mounted"
         )
     return entry
 
@@ -121,7 +121,9 @@ def begin(host: HostFiles, point: str) -> Try | None:
         if not entry or entry.point != point:
             return None
         if entry.bound and not _has_files(host, entry.bound, lock):
-            raise NotMountedError(f"the source {entry.bound} is empty or away")
+            raise NotMountedError(
+                f"the source of the bind mount, {entry.bound}, is empty or unavailable"
+            )
         if _is_in_use(host, point):
             raise NotMountedError(f"files below {point} are in use, and a mount would hide them")
         return Try(host, point, lock)

@@ -119,7 +119,7 @@ def find_files(host: HostFiles) -> dict[str, File]:
     uses = {CONFIG: "settings", **{path: use for path, use in uses.items() if path.startswith("/")}}
     found = {path: host.file(path, use, by_root=True) for path, use in uses.items()}
     if not found[CONFIG]["fault"] and read_section(host, "General") is None:
-        found[CONFIG]["fault"] = "has a syntax error or no [General]"
+        found[CONFIG]["fault"] = "has a syntax error or no [General] section"
     return found
 
 

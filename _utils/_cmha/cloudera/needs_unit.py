@@ -38,7 +38,7 @@ def find_faults(host: HostFiles, shown: str) -> dict[str, str]:
                 found[path] = f"{setting} of {unit['Id']} needs {path}, which {how}"
         user = unit.get("User", "0")
         if not user.isdecimal() and not find_user(user):
-            found[user] = f"{unit['Id']} needs the user {user}, who is missing"
+            found[user] = f"{unit['Id']} needs the user {user}, which doesn't exist"
     return found
 
 

@@ -167,7 +167,7 @@ def test_haproxy_passes_tls_through(lab):
     assert who_is_served(lab, "cms") == ["the master"]
     with haproxy_with(lab, (",:7183", "")):
         asked = lab.salt(["cms1"], "cmha_clients.ask", "cms.example.com", "7180")["cms1"]
-    assert asked == {"fault": "connection refused on port 7183, to which it redirects"}
+    assert asked == {"fault": "connection refused on port 7183, the target of a redirect"}
     for host in CMS:
         lab.on(host, "sed", "-i", "/^TLS=yes/d", f"/etc/default/{SERVER}")
     # port 7183 has to close, or the next move fails: the standby wouldn't open it

@@ -7,7 +7,10 @@ from masters import PAIR
 from _cmha.actions.restart import restart
 
 NO_USER = {"user": {"uid": None, "gid": None}}
-WHY = "h2 has no user cloudera-scm, which is uid 497, gid 497 on h1; create it with these ids"
+WHY = (
+    "h2 has no user cloudera-scm, which is uid 497, gid 497 on h1; "
+    "create the user with the same uid and gid"
+)
 SKIP = "preflight:skip: [user] in pillar ends the check"
 FORCE = f"If cmha is wrong: force=True goes ahead in spite of that, and {SKIP}"
 

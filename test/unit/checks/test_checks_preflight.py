@@ -791,8 +791,8 @@ def test_a_database_that_is_not_that_of_the_other_host(judge, facts):
     facts["cms2"]["database"] = {"host": "localhost", "name": "test"}
     errors, _ = judge(facts, SITE)
     assert [line.partition(" (")[0] for line in errors] == [
-        "Cloudera Manager's database is scm at db1.example.com on cms1, and test at localhost on cms2: after "
-        "a failover it would show another state; see /etc/cloudera-scm-server/db.properties",
+        "Cloudera Manager's database is scm at db1.example.com on cms1, and test at localhost on cms2, so "
+        "the server would use different data after a failover; see /etc/cloudera-scm-server/db.properties",
         "Cloudera Manager's database is on cms2 itself",
     ]
     ignored = judge(facts, with_("preflight:ignore", ["database"]))

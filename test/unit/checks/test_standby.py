@@ -84,7 +84,7 @@ CERTAIN = {
     "no db.properties": ("server", [on("remove", PROPERTIES)], "file-unusable", PROPERTIES),
     "unreadable db.properties": ("server", [on("chmod", PROPERTIES, 0o200)], "file-unusable", "can't be read"),
     "db.properties without a host": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.type=mysql\n")], "database-mismatch", "names no database"),
-    "db.properties of the package": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\n")], "database-mismatch", "package's own"),
+    "db.properties of the package": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\n")], "database-mismatch", "package's default"),
     "no server of several answers": ("server", [both("add", PROPERTIES, SEVERAL), on("write", HOSTS, "")], "database-unreachable"),
     "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "reaches db:"),
     "database refuses": ("server", [on("edit", HOSTS, "127.0.0.1 db", "127.0.0.9 db")], "database-unreachable", "refused"),
@@ -109,13 +109,13 @@ CERTAIN = {
     "closed directory above a file": ("server", [on("chmod", "/usr/share/java", 0o655)], "jdbc-driver-missing"),
     "damaged driver": ("server", [on("write", DRIVER, "<html>404")], "jdbc-driver-missing", "damaged"),
     "driver of another database": ("server", [on("write_jar", DRIVER, "org/postgresql/Driver.class")], "jdbc-driver-missing", DRIVER),
-    "no type of database": ("server", [on("edit", PROPERTIES, "db.type", "db.typ")], "database-mismatch", "no type"),
+    "no type of database": ("server", [on("edit", PROPERTIES, "db.type", "db.typ")], "database-mismatch", "no database type"),
     "no defaults": ("server", [on("remove", DEFAULTS)], "file-unusable", DEFAULTS),
     "open quote": ("server", [on("edit", DEFAULTS, '2G"', "2G")], "file-unusable", "syntax error"),
     "damaged config.ini": ("agent", [on("edit", CONFIG, "[General]", "")], "file-unusable", "syntax error"),
     "name is loopback": ("agent", [on_active("edit", CONFIG, "=mgmt", "=")], "listening-address-foreign", "loopback"),
     "the Java that both name": ("server", [both("add", DEFAULTS, "JAVA_HOME=/srv/j/\n"), on_active("serve", "/srv/j")], "java-missing", "/srv/j,"),
-    "one name, two file systems": ("server", [on("show", "3")], "mount-source-mismatch", "shows other files"),
+    "one name, two file systems": ("server", [on("show", "3")], "mount-source-mismatch", "hold different files"),
     "two identities in lib_dir": ("agent", [both("edit", *LIB_DIR), on_active("write", "/srv/agent/uuid", "a"), on("write", "/srv/agent/uuid", "b")], "agent-identity-mismatch", "share /srv/agent,"),
     "lib_dir isn't mounted": ("agent", [both("edit", *LIB_DIR), on("add", FSTAB, "nas:/a /srv/agent nfs rw 0 0\n")], "directory-not-mounted", "/srv/agent"),
     "port taken": ("server", [on_active("listen", "::", 7182, True), on("listen", ANY, 7182)], "port-taken", "7182"),
@@ -169,10 +169,10 @@ POSSIBLE = {
     "a sourced file may name the driver": ("server", [on("add", DEFAULTS, SOURCED), on("remove", DRIVER)], "jdbc-driver-missing"),
     "Auto-TLS of release 6": ("server", [both("edit", DPKG, "7.4.4", "6.3.1"), on_active("write", KEYSTORE, "x")], "file-unusable"),
     "two names, and all has just changed": ("server", [on("edit", MOUNTS, "nas:/", "gfs2:/b/"), on("show", changed=JUST_NOW)], "mount-source-mismatch"),
-    "an old clone of the file system": ("server", [on_active("show", store=900), on("show", store=5)], "mount-source-mismatch", "other files"),
+    "an old clone of the file system": ("server", [on_active("show", store=900), on("show", store=5)], "mount-source-mismatch", "different files"),
     "two local disks of one name": ("server", [both("edit", MOUNTS, f"nfs4 nas:{SERVER_STATE}", "ext4 /dev/sdb1"), on("show", changed=5)], "mount-source-mismatch"),
     "inodes of each host's own": ("server", [both("edit", MOUNTS, "nfs4", "cifs"), on("edit", MOUNTS, "nas:/", "nas:/b/"), on("show", "3")], "mount-source-mismatch"),
-    "a late lookup": ("server", [on("set", hangs=True, is_lookup_late=True)], "database-unreachable", "name server is late"),
+    "a late lookup": ("server", [on("set", hangs=True, is_lookup_late=True)], "database-unreachable", "DNS lookup timed out"),
     "the port at one address, and the service takes all": ("server", [on_active("listen", ANY, 7180, True), on("listen", "192.0.2.9", 7180)], "port-taken"),
     "no log directory": ("server", [on_active("write", f"{LOGS}/log", "x")], "file-unusable", LOGS),
     "defaults for root alone": ("server", [on("chmod", DEFAULTS, 0o200)], "file-unusable", "can't be read"),
@@ -418,7 +418,7 @@ def test_a_port_that_is_silent_on_the_standby_alone(world, silent, is_told):
             stack.enter_context(socket.create_connection((f"127.0.0.{number}", port)))
         fixed = on_active("write", "/proc/sys/net/ipv4/ip_local_port_range", "1 2")
         report = world.status("server", [fixed, on_active("listen", ANY, port, True)], knocks=True)
-    told = f"gets through to port {port} of a, and not of b" in report["outlook"][-1]
+    told = f"can connect to port {port} on a, but not on b" in report["outlook"][-1]
     assert (report["health"], told) == ("good", is_told)
 
 

@@ -136,8 +136,8 @@ def status_with(world, database, of_standby, **settings):
         ("user=mistyped", "database-refuses", "password authentication failed"),
         ("user=replica", "database-refuses", "read-only"),
         ("user=reader", "database-refuses", "reader may not write"),
-        ("user=mute", "database-refuses", "doesn't answer its login"),
-        ("user=copy", "database-mismatch", "isn't that of a"),
+        ("user=mute", "database-refuses", "doesn't answer the login"),
+        ("user=copy", "database-mismatch", "reach different databases"),
     ],
 )
 def test_the_database_says_that_the_standby_would_fail(world, database, setting, code, words):

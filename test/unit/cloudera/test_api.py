@@ -249,7 +249,7 @@ def test_a_wrong_password_is_tried_once(serve):
 def test_a_port_that_only_redirects_gets_no_login(serve):
     elsewhere, logins_there = serve()
     url, logins = serve(lambda path: (302, "", {"Location": elsewhere + path}))
-    assert fault(url).startswith(f"redirects to {elsewhere}, and cmha doesn't follow; ")
+    assert fault(url).startswith(f"redirects to {elsewhere}, but cmha doesn't follow redirects; ")
     assert logins + logins_there == []
 
 
@@ -281,7 +281,7 @@ def test_with_tls_only_a_trusted_server_of_that_name_gets_the_login(serve, certi
 
 def test_https_to_a_port_without_tls_is_not_tried_in_the_clear(serve):
     url, logins = serve()
-    assert fault(url.replace("http:", "https:")).startswith("fails at TLS")
+    assert fault(url.replace("http:", "https:")).startswith("fails the TLS handshake")
     assert logins == []
 
 

@@ -12,7 +12,7 @@ from login_pages import closed, redirecting, serving
 
 from _cmha.cloudera.client_check import Address, fault
 
-CLOSED = "closed without an answer"
+CLOSED = "connection closed without an answer"
 
 
 @contextlib.contextmanager

@@ -172,7 +172,7 @@ def test_a_url_may_name_a_host_of_the_pair(rules, url, dying):
 def test_the_packages_own_file_on_the_standby(rules):
     bare = rules.named(PACKAGES_OWN)
     (finding,) = rules.different({"cms1": rules.named(text("db1")), "cms2": bare})
-    assert "on cms2 is the package's own" in finding.line
+    assert "on cms2 is still the package's default file" in finding.line
     assert rules.mortal(NODES, {"cms2": bare}) == []
 
 
