@@ -78,16 +78,19 @@ def validate(config):
             - interval: 2
     """
     if not isinstance(config, list) or not all(isinstance(each, dict) for each in config):
-        return False, "cmha_alerts: the configuration should be a list of mappings"
+        return False, "cmha_alerts: the configuration must be a list of mappings"
     settings = salt.utils.beacons.list_to_dict(config)
     for key in _SETTINGS:
         if not isinstance(settings.get(key), str) or not settings[key]:
-            return False, f"cmha_alerts: {key} should be text, is {settings.get(key)!r}"
+            return False, f"cmha_alerts: {key} is {settings.get(key)!r}, but must be text"
     for key in ("site", "pair"):
         if not _PLACE.fullmatch(settings[key]):
-            return False, f"cmha_alerts: {key} should be a name, is {settings[key]!r}"
+            return False, (
+                f"cmha_alerts: {key} is {settings[key]!r}, but must be a name of letters, digits, dots, "
+                "dashes and underscores"
+            )
     if not os.path.isabs(settings["spool"]):
-        return False, f"cmha_alerts: spool should be an absolute path, is {settings['spool']!r}"
+        return False, f"cmha_alerts: spool is {settings['spool']!r}, but must be an absolute path"
     return True, "cmha_alerts: valid"
 
 
@@ -103,7 +106,7 @@ def close(config):
 
 def beacon(config):
     """
-    Send the alerts that wait. Returns no events for the minion to send.
+    Send the queued alerts. Returns no events for the minion to send.
 
     config
         See ``validate``.
@@ -142,7 +145,7 @@ def _make_room(spool):
     try:
         alert_journal.thin_spool(spool)
     except OSError as error:
-        log.error("no room is made for further alerts in %s: %s", spool, error)
+        log.error("can't make room for more alerts in %s: %s", spool, error)
 
 
 def _send_journal(settings, opts):
@@ -159,10 +162,10 @@ def _send_journal(settings, opts):
     try:
         text = "\n".join(lines)
         if not salt_internals.send_to_mine(opts, alert_journal.MINE_FUNCTION, text, _PATIENCE):
-            log.warning("the master has refused the journal of alerts; its log says why")
+            log.warning("the master refused the alert journal; see the master's log")
         alert_journal.mark_sent(spool)
     except Exception as error:  # whatever it is, the journal stays due
-        log.info("the journal of alerts waits: %r", error)
+        log.info("sending the alert journal failed, and will be retried: %r", error)
 
 
 def _can_go(path):
@@ -170,7 +173,11 @@ def _can_go(path):
     try:
         os.utime(path, follow_symlinks=False)
     except OSError as error:
-        log.error("the alert %s isn't sent, for it couldn't be removed: %s", path, error)
+        log.error(
+            "the alert %s isn't sent, because its file couldn't be removed afterwards: %s",
+            path,
+            error,
+        )
         return False
     return True
 
@@ -184,7 +191,7 @@ def _event(path, settings, host):
             return None
         data = _data(alert)
     except (KeyError, ValueError, OverflowError, OSError) as error:
-        log.error("the alert %s is dropped, for it can't be read: %r", path, error)
+        log.error("the alert %s is dropped, because it can't be read: %r", path, error)
         return None
     place = {"host": host, "site": settings["site"], "pair": settings["pair"]}
     return f"cmha/{settings['site']}/{settings['pair']}/alert/{kind}", {**place, **data}
@@ -220,8 +227,8 @@ def _sent(event, opts):
     try:
         is_taken = salt_internals.send_event(opts, tag, data, _PATIENCE)
     except Exception as error:  # whatever it is, the alert stays and is tried again
-        log.info("alerts wait: the master doesn't take %s: %r", tag, error)
+        log.info("alerts stay queued: can't send %s to the master: %r", tag, error)
         return False
     if not is_taken:
-        log.warning("alerts wait: the master has refused %s; its log says why", tag)
+        log.warning("alerts stay queued: the master refused %s; see the master's log", tag)
     return is_taken

@@ -49,7 +49,7 @@ _REPORTED_AFTER = {"second": 15, "silent": 60}
 # For a configuration that doesn't say ``started``
 _START_SECONDS = 600
 _TEXTS = {
-    "second": "{resource} runs on {node} too, which Pacemaker doesn't know",
+    "second": "{resource} runs on {node} too, outside Pacemaker's control",
     "silent": "{resource} doesn't answer on port {port} of {node}",
 }
 _OF_LIFE = {
@@ -89,16 +89,16 @@ def validate(config):
             - interval: 20
     """
     if not isinstance(config, list) or not all(isinstance(each, dict) for each in config):
-        return False, "cmha_watch: the configuration should be a list of mappings"
+        return False, "cmha_watch: the configuration must be a list of mappings"
     settings = salt.utils.beacons.list_to_dict(config)
     for key in _SETTINGS:
         if not isinstance(settings.get(key), str) or not settings[key]:
-            return False, f"cmha_watch: {key} should be text, is {settings.get(key)!r}"
+            return False, f"cmha_watch: {key} is {settings.get(key)!r}, but must be text"
     if not os.path.isabs(settings["spool"]):
-        return False, f"cmha_watch: spool should be an absolute path, is {settings['spool']!r}"
+        return False, f"cmha_watch: spool is {settings['spool']!r}, but must be an absolute path"
     started = settings.get("started", _START_SECONDS)
     if not isinstance(started, (int, float)):
-        return False, f"cmha_watch: started should be a number of seconds, is {started!r}"
+        return False, f"cmha_watch: started is {started!r}, but must be a number of seconds"
     return True, "cmha_watch: valid"
 
 
@@ -114,7 +114,7 @@ def close(config):
 
 def beacon(config):
     """
-    Look. Returns no events for the minion to send.
+    Check the service. Returns no events for the minion to send.
 
     config
         See ``validate``.
@@ -139,7 +139,7 @@ def _look(settings):
                 return  # nobody says where it should run: what was so stays as it was
             seen = _seen(settings)
     except CommandExecutionError as error:
-        log.info("nobody can tell where %s runs: %s", settings["resource"], error)
+        log.info("can't determine where %s runs: %s", settings["resource"], error)
         return
     reports, notes = news(
         seen, before, time.monotonic(), seen.get("start_seconds", _started(settings))
@@ -315,7 +315,7 @@ def _note(notes):
             json.dump({kind: {**each, "version": 1} for kind, each in notes.items()}, file)
         os.replace(f"{_NOTES}.new", _NOTES)
     except OSError as error:
-        log.error("what is seen can't be noted, and isn't told: %s", error)
+        log.error("cmha_watch can't write its state file, so it sends no alerts: %s", error)
         return False
     return True
 

@@ -118,7 +118,7 @@ def test_a_second_server_is_told_and_that_it_is_over(lab, bus):
     with past_the_guard(lab, standby):
         lab.on(standby, f"/etc/init.d/{SERVICE}", "start")
     second = {"kind": "second", "host": standby, "node": standby, "resource": SERVICE}
-    text = f"{SERVICE} runs on {standby} too, which Pacemaker doesn't know"
+    text = f"{SERVICE} runs on {standby} too, outside Pacemaker's control"
     bus.wait_for({**second, "text": text})
     lab.on(standby, f"/etc/init.d/{SERVICE}", "stop")
     told = bus.wait_for({**second, "text": f"over: {text}"})

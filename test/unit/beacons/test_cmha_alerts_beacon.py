@@ -250,7 +250,7 @@ def test_an_alert_that_the_master_refuses_waits(run, spool, master, caplog, refu
     spool.put("1", LOST)
     run()
     assert (spool.names(), master.events) == (["1"], [])
-    assert "the master has refused cmha/east/cms/alert/node" in caplog.text
+    assert "the master refused cmha/east/cms/alert/node" in caplog.text
     run()
     assert (spool.names(), len(master.events)) == ([], 1)
 
@@ -342,13 +342,13 @@ def test_a_right_configuration(module, config):
 @pytest.mark.parametrize(
     ("wrong", "message"),
     [
-        ({"site": "east"}, "cmha_alerts: the configuration should be a list of mappings"),
-        (["site"], "cmha_alerts: the configuration should be a list of mappings"),
-        ([{"pair": "cms"}], "cmha_alerts: site should be text, is None"),
-        ([{"site": "east"}, {"pair": 7}], "cmha_alerts: pair should be text, is 7"),
+        ({"site": "east"}, "cmha_alerts: the configuration must be a list of mappings"),
+        (["site"], "cmha_alerts: the configuration must be a list of mappings"),
+        ([{"pair": "cms"}], "cmha_alerts: site is None, but must be text"),
+        ([{"site": "east"}, {"pair": 7}], "cmha_alerts: pair is 7, but must be text"),
         (
             [{"site": "east"}, {"pair": "cms"}, {"spool": "alerts"}],
-            "cmha_alerts: spool should be an absolute path, is 'alerts'",
+            "cmha_alerts: spool is 'alerts', but must be an absolute path",
         ),
     ],
 )
@@ -431,7 +431,11 @@ def test_a_file_that_becomes_a_link_is_not_followed(module, spool, tmp_path_fact
 def test_a_place_is_a_name(module, config, name):
     for key in ("site", "pair"):
         valid, said = module.validate([*config, {key: name}])
-        assert (valid, said) == (False, f"cmha_alerts: {key} should be a name, is {name!r}")
+        assert (valid, said) == (
+            False,
+            f"cmha_alerts: {key} is {name!r}, but must be a name of letters, digits, dots, dashes and "
+            "underscores",
+        )
 
 
 # --- the journal ------------------------------------------------------------------------------------

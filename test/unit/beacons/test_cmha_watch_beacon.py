@@ -267,7 +267,7 @@ def test_what_is_told_lies_in_the_spool_as_an_alert(
     watch._look(settings)
     ((kind, node, resource, text, seconds, micro),) = left(settings)
     assert (kind, node, resource) == ("kind second", "node cms1", "rsc cm")
-    assert text == "desc cm runs on cms1 too, which Pacemaker doesn't know"
+    assert text == "desc cm runs on cms1 too, outside Pacemaker's control"
     assert (seconds, micro) == ("timestamp_epoch 1795521283", "timestamp_usec 250000")
     assert json.loads(*alert_journal.read(settings["spool"], {}))["kind"] == "second"
     # and the other beacon takes it
@@ -325,7 +325,7 @@ def test_a_stopped_cluster_ends_nothing(watch, there, settings, clock):
     there["crm.running"] = True
     there["crm.status"] = {"resources": {"cm": {"started": ["cms1"]}}}
     watch._look(settings)
-    assert left(settings)[1][3] == "desc over: cm runs on cms1 too, which Pacemaker doesn't know"
+    assert left(settings)[1][3] == "desc over: cm runs on cms1 too, outside Pacemaker's control"
 
 
 def test_what_hangs_is_no_news(watch, there, settings):
@@ -365,8 +365,8 @@ def test_nothing_of_another_users_is_written_to(watch, settings, tmp_path, caplo
     [
         ({}, "valid"),
         ({"spool": "relative"}, "absolute"),
-        ({"resource": 7}, "resource should be text"),
-        ({"service": ""}, "service should be text"),
+        ({"resource": 7}, "resource is 7, but must be text"),
+        ({"service": ""}, "service is '', but must be text"),
         ({"port": None}, "valid"),
     ],
 )
