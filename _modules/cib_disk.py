@@ -1,5 +1,4 @@
-"""The CIB on this host's disk: the configuration with which the cluster starts when all its hosts were
-down."""
+"""The CIB on this host's disk: the configuration that the cluster starts with after all hosts were down."""
 
 import _cmha
 
@@ -12,9 +11,10 @@ from _cmha.released import doors
 
 def save():
     """
-    Have Pacemaker save its configuration on this host's disk again, see ``outdated``.
+    Make Pacemaker save its configuration on this host's disk again. Pacemaker stops saving it after one
+    failed write, for example on a full disk.
 
-    Raises ``CommandExecutionError`` when it doesn't.
+    Raises ``CommandExecutionError`` if the configuration still isn't saved.
 
     CLI Example: ``salt cms1 cib_disk.save``
     """
@@ -23,7 +23,7 @@ def save():
 
 def is_new() -> bool:
     """
-    Whether Pacemaker has never had a CIB on this host, not even an older copy to fall back on.
+    Return whether Pacemaker has never had a CIB on this host, including backup copies.
 
     CLI Example: ``salt cms1 cib_disk.is_new``
     """
@@ -32,9 +32,9 @@ def is_new() -> bool:
 
 def begin() -> bool:
     """
-    Put the CIB of a first start on a new host's disk, see ``first_start``. Returns whether it did.
+    Write the initial CIB to the disk of a new host. Returns whether it was written.
 
-    CLI Example: none; only for both hosts of a new cluster, which the orchestration sees to.
+    CLI Example: none; the orchestration calls it on both hosts of a new cluster.
     """
     cmha_served.begin()
     return cib_disk.begin()

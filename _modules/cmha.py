@@ -1,5 +1,5 @@
 """
-The formula's map: defaults, platform and pillar as one mapping, for state files.
+The settings that cmha's state files use: defaults, platform data and pillar, merged into one mapping.
 """
 
 import os
@@ -23,7 +23,7 @@ try:
 
     _LIBRARY_MISSING = None
 except ModuleNotFoundError as missing:
-    _LIBRARY_MISSING = f"{missing}; saltutil.sync_all brings cmha's library"
+    _LIBRARY_MISSING = f"{missing}; run saltutil.sync_all to install cmha's library"
 
 # The mapping of a run of states, in __context__
 _MADE = "cmha.mapping"
@@ -40,15 +40,16 @@ def __virtual__():
 
 def mapped(saltenv=None):
     """
-    What every state file begins with: the one mapping of defaults, platform and pillar, see ``mapping``.
+    Return this host's settings: defaults, platform data and pillar, merged as ``mapping`` describes.
 
-    Every state file asks for it, and one run of states reads them all before a state changes what is asked
-    here. So a run makes it once.
+    Every state file of cmha calls this function. The result is computed once per state run, since Salt
+    renders all state files before it changes anything.
 
     saltenv
         The environment of the formula; the default is this minion's.
 
-    Where salt-ssh renders a state file, nothing can be made: the mapping has ``error`` and ``by_ssh``.
+    While salt-ssh renders a state file, the settings aren't available, and the mapping has only ``error`` and
+    ``by_ssh``.
 
     CLI Example:
 
@@ -74,11 +75,11 @@ def mapped(saltenv=None):
 
 def refused(error):
     """
-    What a state file prints in place of its states where nothing can be made of pillar: one state that fails
-    and says why. An error raised there would come out of Salt with a traceback.
+    Return one failing state with an error message, as YAML. State files use it in place of their states if
+    pillar is invalid, because an exception would make Salt print a traceback.
 
     error
-        The line that says what is wrong.
+        The error message.
 
     CLI Example:
 
@@ -93,7 +94,7 @@ def refused(error):
 
 def by_ssh():
     """
-    Whether salt-ssh runs Salt on this host, and no minion or ``salt-call``.
+    Return whether this call runs under salt-ssh, rather than under a minion or ``salt-call``.
 
     CLI Example:
 
@@ -106,15 +107,15 @@ def by_ssh():
 
 def tables(saltenv=None, digest=None):
     """
-    What the formula knows by itself: the content of ``cmha/defaults.yaml`` and of ``cmha/platforms.yaml``.
-    Raises ``CommandExecutionError`` where the master hasn't got them, and where this is no host with a
-    pillar.
+    Return the formula's built-in data: the content of ``cmha/defaults.yaml`` and of ``cmha/platforms.yaml``.
+    Raises ``CommandExecutionError`` if the master doesn't have these files, or if the call doesn't run on a
+    host with pillar data.
 
     saltenv
         See ``mapped``.
     digest
-        Of those that the master has, see ``cmha_served.defaults``. Where this host has fetched the same
-        before, it doesn't ask for them.
+        The digest of the master's copies. If this host has already fetched files with that digest, it doesn't
+        fetch them again.
 
     CLI Example: ``salt '*' cmha.tables``
     """
@@ -124,32 +125,32 @@ def tables(saltenv=None, digest=None):
 
 def mapping(defaults, platforms, pillar=None):
     """
-    Make one mapping of defaults, platform and pillar: what the state files print.
+    Merge defaults, platform data and pillar into the mapping that the state files use.
 
     defaults
         The content of ``cmha/defaults.yaml``.
     platforms
         The content of ``cmha/platforms.yaml``.
     pillar
-        The value of the pillar key ``cmha``; the default is what this minion has. Where that has
-        ``cmha_only:pair``, as a rejoin gives it, only this host's pair has to be right.
+        The value of the pillar key ``cmha``; the default is this minion's. If pillar has ``cmha_only:pair``,
+        which a rejoin sets, only this host's pair is validated.
 
-    Returns the mapping of this minion's pair, see ``cmha_site.site`` and ``cmha_corosync.for_version``, with
-    ``saltenv`` (whose files were read), ``site``, ``node`` (this host), ``orchestrate`` (the command that
-    does it for this pair), ``rules`` (of the firewall, for the ``firewall:backend`` that this host has),
-    ``packages``, and apart from them ``sbd_packages``, ``daemons`` (of the cluster), ``idle_daemons`` (that
-    it could have, and hasn't), ``supervisors`` (the units of Cloudera's supervisor, in a pair of agents),
-    ``at_boot``, ``alert`` (the paths of its ``agent`` and ``spool``),
-    ``fence_devices`` and ``fence_delays`` (see ``cmha_fencing``), ``fence_passwords`` (the directory of their
-    passwords), ``agent_is_new`` (whether this host has chosen the resource agent, since neither pillar nor
-    its CIB has one), ``sbd_settings`` (SBD's file), ``device_port`` and ``wants_certificate`` (see
-    ``cmha_site``) and the keys of both platform files. It holds no key of Corosync. A Pacemaker that has no
-    alerts (before 1.1.15) makes ``alerts`` false, whatever pillar says.
+    Returns the settings of this minion's pair, with these additional keys: ``saltenv`` (the environment that
+    was read), ``site``, ``node`` (this host), ``orchestrate`` (the command that orchestrates this pair),
+    ``rules`` (the firewall rules for this host's ``firewall:backend``), ``packages``, ``sbd_packages``,
+    ``daemons`` (the cluster's daemons), ``idle_daemons`` (cluster daemons that this pair doesn't use),
+    ``supervisors`` (the units of Cloudera's supervisor, in a pair of agents), ``at_boot``, ``alert`` (the
+    paths of the alert ``agent`` and ``spool``), ``fence_devices``, ``fence_delays``, ``fence_passwords`` (the
+    directory of the devices' passwords), ``agent_is_new`` (whether cmha chose the resource agent, because
+    neither pillar nor the CIB names one), ``sbd_settings`` (SBD's configuration file), ``device_port`` and
+    ``wants_certificate`` (for the quorum device), and the keys of both platform files. Corosync's
+    authentication key is not included. ``alerts`` is always false with Pacemaker before 1.1.15, which has no
+    alerts.
 
     ``states`` has the names by which state files call cmha's state modules on this host.
 
-    A wrong pillar, or a platform that cmha doesn't know, gives a mapping with one key: ``error``, a line
-    that names the pillar path.
+    If pillar is invalid or the platform is unknown, the mapping has only the key ``error``, a message that
+    names the pillar path.
 
     CLI Example: ``salt '*' cmha.mapping "$(cat defaults.json)" "$(cat platforms.json)"``
     """
@@ -159,15 +160,15 @@ def mapping(defaults, platforms, pillar=None):
 
 def data(value, sort_keys=False):
     """
-    How data go into a state file: as YAML that is one line and stays what it was, a number or the text
-    ``007``, with control characters, of any length.
+    Serialize a value as one line of YAML, for use in a state file. Types are preserved, so the string ``007``
+    stays a string; so are control characters, at any length.
 
     value
-        Data as YAML has them.
+        Any value that YAML can represent.
     sort_keys
-        Keys in the order of the alphabet; the default is their own order.
+        Sort the keys alphabetically; by default they keep their order.
 
-    Returns a text.
+    Returns a string.
 
     CLI Example:
 
@@ -187,7 +188,7 @@ def data(value, sort_keys=False):
 
 def shows_secret(text):
     """
-    For state files: whether a diff would show a secret of this corosync.conf.
+    Return whether a corosync.conf contains a secret that a diff would show. For state files.
 
     text
         Its content.
@@ -199,13 +200,13 @@ def shows_secret(text):
 
 def declared(secrets=False):
     """
-    The configuration of Pacemaker that pillar, with the defaults, declares for this host's cluster.
+    Return the Pacemaker configuration that pillar and the defaults declare for this host's cluster.
 
     secrets
-        Show secrets, and don't mask them. Called from the command line, they go to the job cache.
+        Show secrets unmasked. In a call from the command line, they are then stored in the job cache.
 
-    Returns a mapping by section, and ``absent`` and ``purge``, as ``cib_declared.check_whole`` does. Raises
-    ``CommandExecutionError`` with a line that names the pillar path when the pillar is wrong.
+    Returns a mapping by section, plus ``absent`` and ``purge``. Raises ``CommandExecutionError`` with the
+    pillar path if pillar is invalid.
 
     CLI Example: ``salt '*' cmha.declared``
     """
@@ -215,10 +216,11 @@ def declared(secrets=False):
 
 def blind_spot(agent, service):
     """
-    What a resource agent of the server misses on this host: ``death``, ``crash loop`` or ``None``.
+    Return which failure of the server a resource agent can't detect on this host: ``death``, ``crash loop``
+    or ``None``.
 
     agent
-        As in a primitive.
+        The resource agent, as written in a primitive.
     service
         Name of the service.
 
@@ -239,6 +241,6 @@ def _is_rendered_by_ssh():
 
 def _not_by_ssh():
     return (
-        f"{__grains__['id']}: by salt-ssh only the state file cmha works, as a whole: salt-ssh "
+        f"{__grains__['id']}: with salt-ssh, only the whole state cmha can be applied: run salt-ssh "
         f"{__grains__['id']} state.apply cmha. See docs/salt-setups.md, Without a master"
     )

@@ -1,4 +1,4 @@
-"""Ask Cloudera Manager's API for the master, around a stop of the server."""
+"""Query Cloudera Manager's API on behalf of the master, before and after the server is stopped."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ def inventory(
     pillarenv: str | None = None,
 ) -> dict[str, Any]:
     """
-    The hosts that Cloudera Manager manages, by the login in pillar's ``api``. It only reads.
+    List the hosts that Cloudera Manager manages, using the login in pillar's ``api``. Changes nothing.
 
     seconds
-        How long the API may take for all of it.
+        Timeout for all API requests together.
     with_commands
         List the running commands too.
     saltenv, pillarenv
         The environments of the pillar.
 
     Returns a mapping: ``hosts``, by their ids; ``interval``, the seconds between two heartbeats;
-    ``commands``; and ``fault``, a line on why the hosts aren't known, or ``None``.
+    ``commands``; and ``fault``, the reason why the hosts couldn't be listed, or ``None``.
 
     CLI Example: ``salt mgmt1 cmha_api.inventory with_commands=True``
     """

@@ -1,4 +1,4 @@
-"""What a host knows about why it, or its cluster, went down."""
+"""Evidence of why a host or its cluster went down."""
 
 import _cmha
 
@@ -11,16 +11,17 @@ from _cmha.released import doors
 
 def causes(lines=10, saltenv=None, pillarenv=None):
     """
-    What this host knows about why it, or its cluster, went down.
+    Collect logs and other evidence of why this host or its cluster went down.
 
     lines
         How many lines of each log, at most.
     saltenv, pillarenv
         See ``cmha_host.fitness``.
 
-    Returns a mapping: ``booted`` (seconds of the epoch), ``logs`` (name to lines: the end of the boot before
-    this one, what the cluster's daemons said last), ``service`` (``running``, ``stopped``, or why nobody can
-    tell), ``cib_written`` (when Pacemaker last saved its CIB here, as it does at each start, or ``None``).
+    Returns a mapping: ``booted`` (seconds of the epoch), ``logs`` (lines by log name: the end of the previous
+    boot, and the last messages of the cluster's daemons), ``service`` (``running``, ``stopped``, or why the
+    state is unknown), ``cib_written`` (when Pacemaker last saved its CIB here, as it does at each start, or
+    ``None``).
 
     CLI Example: ``salt cms1 cmha_causes.causes``
     """
@@ -29,11 +30,11 @@ def causes(lines=10, saltenv=None, pillarenv=None):
 
 def why_fenced(node):
     """
-    Why this host's Pacemaker wanted to have another node fenced the last time, in Pacemaker's words; ``None``
-    where it says nothing of that. A fencing that a person wanted doesn't count.
+    Return the reason that Pacemaker on this host logged when it last scheduled the fencing of a node, or
+    ``None`` if it logged none. Manual fencing is ignored.
 
     node
-        Its name.
+        The node's name.
 
     CLI Example: ``salt cms2 cmha_causes.why_fenced cms1``
     """
@@ -42,8 +43,8 @@ def why_fenced(node):
 
 def up():
     """
-    For how many seconds this host has been up: since its first process began, since in a container the rest
-    is the machine's.
+    Return this host's uptime in seconds. It counts from the start of process 1, so that it is also correct in
+    a container.
 
     CLI Example: ``salt cms1 cmha_causes.up``
     """

@@ -1,4 +1,4 @@
-"""Ask at the address that clients use, for a master that gets no answer there itself."""
+"""Test the address that clients use, on behalf of a master that can't reach it."""
 
 from __future__ import annotations
 
@@ -20,21 +20,22 @@ def ask(  # noqa: PLR0917
     must_admit: bool = False,
 ) -> dict[str, Any] | None:
     """
-    Whether a client on this host is served at a load balancer, or at a floating IP.
+    Test from this host whether the service answers at a load balancer or floating IP.
 
     host, port
-        Its name or address, and its TCP port.
+        The name or address to test, and its TCP port.
     role
         ``server`` or ``agent``: which of them has to answer.
     agent_port
-        A port that has to take connections too.
+        A second port that must also accept connections.
     times
-        How often in a row it has to answer.
+        The number of consecutive requests that must succeed.
     must_admit
-        A refusal, such as the status 403, is a fault too.
+        Also count a refusal, such as HTTP status 403, as a fault.
 
-    Returns a mapping with ``fault``, a text or ``None``. Returns ``None`` where the address is this host's
-    own, as the name of the Management Service is on both its hosts: an answer would prove nothing.
+    Returns a mapping with ``fault``, a message or ``None``. Returns ``None`` if the address belongs to this
+    host, because the test would prove nothing. That is the case for the Management Service's name on both of
+    its hosts.
 
     CLI Example: ``salt cms2 cmha_clients.ask cms.example.com 7180``
     """

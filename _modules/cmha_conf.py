@@ -1,4 +1,4 @@
-"""corosync.conf and Corosync's key: as pillar declares them, and as they are here."""
+"""corosync.conf and Corosync's key, as declared in pillar and as installed on this host."""
 
 import _cmha
 
@@ -10,10 +10,10 @@ from _cmha.released import doors
 
 def text(cmha):
     """
-    The corosync.conf that this host gets.
+    Return the corosync.conf that cmha generates for this host.
 
     cmha
-        What the map gives this host, see ``cmha.mapping``.
+        This host's settings, as ``cmha.mapping`` returns them.
 
     CLI Example: ``salt cms1 cmha_conf.text "$(cat mapping.json)"``
     """
@@ -22,8 +22,8 @@ def text(cmha):
 
 def in_use():
     """
-    Whether a Corosync runs here, which goes on with the corosync.conf that it has read, whatever becomes of
-    the file. For the state file that writes it.
+    Return whether Corosync is running on this host. A running Corosync keeps its configuration when
+    corosync.conf changes. For the state file that writes corosync.conf.
 
     CLI Example: ``salt cms1 cmha_conf.in_use``
     """

@@ -1,4 +1,4 @@
-"""Corosync on this host: its version, its membership, and whose cluster it is."""
+"""Corosync on this host: its version, its membership, and its pending configuration changes."""
 
 import _cmha
 
@@ -20,19 +20,20 @@ def members():
 
 def pending(text=None, key=None, at_rest=False):
     """
-    What the running Corosync holds otherwise than corosync.conf and the key file say, so that it counts only
-    after a reload or a restart.
+    List the settings in which the running Corosync differs from corosync.conf and the key file. They take
+    effect only after a reload or a restart.
 
     text
-        Content of a corosync.conf; the default is that of the file on this host.
+        Content of a corosync.conf; by default, the file on this host is used.
     key
-        SHA-256 of a key, in hexadecimal; the default is that of the file on this host.
+        SHA-256 of a key, in hexadecimal; by default, the file on this host is used.
     at_rest
-        Where Corosync doesn't run, compare with what it would start with, the files on this host.
+        If Corosync isn't running, compare with the files on this host instead.
 
     Returns a mapping: ``changes`` (``{key: {'old': …, 'new': …}}``, keys as in cmap_keys(7);
-    ``totem.authkey`` stands for the key, which isn't shown) and ``way``, see ``corosync_conf.way``. Where
-    Corosync doesn't run, nothing is pending: the next start takes all in.
+    ``totem.authkey`` stands for the key, which isn't shown) and ``way`` (the kind of reload or restart that
+    the changes need). If Corosync isn't running, nothing is pending, because its next start applies all
+    changes.
 
     CLI Example: ``salt cms1 cmha_corosync.pending``
     """
@@ -41,7 +42,7 @@ def pending(text=None, key=None, at_rest=False):
 
 def shows_key():
     """
-    Whether this host's corosync.conf has Corosync's key in it, see ``corosync_conf.shows_key``.
+    Return whether this host's corosync.conf contains Corosync's authentication key.
 
     CLI Example: ``salt cms1 cmha_corosync.shows_key``
     """
@@ -50,8 +51,8 @@ def shows_key():
 
 def reload():
     """
-    Let the Corosync of every host of the cluster read its corosync.conf again, and wait until this host's
-    holds all that can be changed at run-time.
+    Make Corosync reload corosync.conf on every host of the cluster, and wait until this host has applied all
+    settings that can change at run time.
 
     Returns what is still pending, as ``pending`` does. Raises CommandExecutionError when Corosync refuses.
 
@@ -62,9 +63,9 @@ def reload():
 
 def stop():
     """
-    Stop Pacemaker and Corosync on this host, while the services that they manage run on.
+    Stop Pacemaker and Corosync on this host, and leave their resources running.
 
-    That is so in maintenance mode; without it this refuses, since Pacemaker would stop them.
+    The cluster must be in maintenance mode, because Pacemaker would otherwise stop the resources.
 
     Returns ``True``. Raises CommandExecutionError when the cluster isn't in maintenance mode, or a daemon
     doesn't stop.
@@ -76,10 +77,11 @@ def stop():
 
 def leave():
     """
-    Stop Pacemaker and Corosync on this host, and what they manage here: Pacemaker may start it on the peer.
+    Stop Pacemaker and Corosync on this host, together with the resources that run here. Pacemaker may then
+    start the resources on the peer.
 
-    Returns ``True``. Raises CommandExecutionError when the cluster is in maintenance mode, in which all would
-    run on without anybody's seeing it, or a daemon doesn't stop.
+    Returns ``True``. Raises CommandExecutionError when the cluster is in maintenance mode, where the
+    resources would keep running unmonitored, or when a daemon doesn't stop.
 
     CLI Example: ``salt cms1 cmha_corosync.leave``
     """

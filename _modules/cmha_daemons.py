@@ -1,5 +1,4 @@
-"""The packages of daemons: which versions are there, and which shall be; and that they start nothing
-meanwhile."""
+"""The versions of the cluster's packages."""
 
 import _cmha
 
@@ -11,8 +10,8 @@ from _cmha.released import doors
 
 def not_in_repositories(versions):
     """
-    The packages that no repository of this host has in the version that they shall have, after the package
-    index was read anew.
+    Refresh the package index, and list the packages whose required version is in none of this host's
+    repositories.
 
     versions
         Mapping of package name to version, as the package manager spells it.

@@ -1,4 +1,4 @@
-"""Fence agents, asked before a cluster counts on them; and the passwords that they read."""
+"""Fencing: whether it is enabled, fencing a node, and the passwords of fence devices."""
 
 import _cmha
 
@@ -10,11 +10,11 @@ from _cmha.released import doors
 
 def on(xml=None):
     """
-    Whether the cluster of this host fences, also while it is stopped: by a device, or by watchdogs. Where
-    nobody has said whether it does, it does.
+    Return whether this host's cluster uses fencing, with a fence device or with watchdogs. Also works while
+    the cluster is stopped. An unset ``stonith-enabled`` counts as true.
 
     xml
-        The CIB as text, for whoever has it already.
+        The CIB as text; by default it is read from this host.
 
     CLI Example: ``salt cms1 cmha_fencing.on``
     """
@@ -23,17 +23,17 @@ def on(xml=None):
 
 def fence(node, seconds=1200):
     """
-    Have Pacemaker fence a node: its power is taken away, without a shutdown, and given back. Each device has
-    as long for that as after a crash, and no longer.
+    Make Pacemaker fence a node: the node is powered off without a shutdown, and powered on again. Each device
+    has the same timeout as after a crash.
 
     node
-        Its name.
+        The node's name.
     seconds
-        The most that all of its devices together may take.
+        Timeout for all of the node's fence devices together.
 
-    Returns a mapping: ``seconds``, how long it took, and ``said``, what Pacemaker remembers of it.
+    Returns a mapping: ``seconds``, how long it took, and ``said``, the entry in Pacemaker's fencing history.
 
-    Raises ``CommandExecutionError`` when it wasn't fenced.
+    Raises ``CommandExecutionError`` if the node wasn't fenced.
 
     CLI Example: ``salt cms2 cmha_fencing.fence cms1``
     """
@@ -42,13 +42,13 @@ def fence(node, seconds=1200):
 
 def confirm_off(node):
     """
-    Tell Pacemaker that a node, whose end it waits for, has no power, as a person has seen; and Corosync, if
-    it waits for that node since both were down.
+    Confirm to Pacemaker that a node awaiting fencing is powered off. Check that yourself first. If Corosync
+    has been waiting for that node since both hosts were down, it stops waiting.
 
     node
-        Its name.
+        The node's name.
 
-    Raises ``CommandExecutionError`` when Pacemaker doesn't take that.
+    Raises ``CommandExecutionError`` if Pacemaker rejects the confirmation.
 
     CLI Example: ``salt cms2 cmha_fencing.confirm_off cms1``
     """
@@ -57,7 +57,7 @@ def confirm_off(node):
 
 def missing_passwords():
     """
-    The devices of which this host lacks a password, as after a new disk.
+    List the fence devices whose password is missing on this host, for example after a reinstallation.
 
     CLI Example: ``salt cms1 cmha_fencing.missing_passwords``
     """

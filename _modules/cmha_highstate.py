@@ -1,5 +1,5 @@
-"""What a highstate may do on this host, and what it leaves to the orchestration: a highstate runs at any
-time, on any host, on both at once or on one alone."""
+"""Which changes a highstate may make on this host, and which it leaves to the orchestration. A highstate can
+run at any time, on one host or on both at once."""
 
 import _cmha
 
@@ -11,16 +11,16 @@ from _cmha.released import doors
 
 def course(cmha):
     """
-    What a highstate does here with Corosync's files, and with the cluster's configuration.
+    Decide what a highstate does on this host with Corosync's files and the cluster's configuration.
 
     cmha
-        What the map gives this host, see ``cmha.mapping``.
+        This host's settings, as ``cmha.mapping`` returns them.
 
-    Returns a mapping: ``runs``, whether this pair's cluster does; ``another``, whether one does that isn't
-    this pair's, or has other addresses than pillar; ``corosync``, see ``corosync_files``;
-    ``waits``, a line on why the configuration of a cluster that runs stays as it is, or ``None``;
-    ``sbd_waits``, the same of SBD. Where the cluster hangs, ``hangs`` alone, a line: an error that came out
-    of a template would end the highstate of the whole host.
+    Returns a mapping: ``runs``, whether this pair's cluster is running; ``another``, whether a different
+    cluster is running, or one whose addresses differ from pillar; ``corosync``, see ``corosync_files``;
+    ``waits``, why the running cluster's configuration is left unchanged, or ``None``; ``sbd_waits``, the same
+    for SBD. If the cluster hangs, the mapping has only ``hangs``, a message, because an exception in a
+    template would abort the host's whole highstate.
 
     CLI Example: ``salt cms1 cmha_highstate.course "$(cat mapping.json)"``
     """
@@ -29,13 +29,14 @@ def course(cmha):
 
 def corosync_files(cmha):
     """
-    The state file for corosync.conf and the key, where nobody has stopped the pair's cluster for them.
+    Choose the state file for corosync.conf and the key, when the cluster hasn't been stopped to change them.
 
     cmha
-        What the map gives this host, see ``cmha.mapping``.
+        This host's settings, as ``cmha.mapping`` returns them.
 
-    Returns its name: ``cmha.corosync``, which writes them, or ``cmha.waiting``, see ``for_orchestration``
-    and ``cmha_takeover.refusal``. Where the cluster hangs, it is the one whose state says so, and fails.
+    Returns ``cmha.corosync``, which writes the files, or ``cmha.waiting``, which leaves them unchanged (see
+    ``for_orchestration`` and ``cmha_takeover.refusal``). If the cluster hangs, returns the state file that
+    reports the hang and fails.
 
     CLI Example: ``salt cms1 cmha_highstate.corosync_files "$(cat mapping.json)"``
     """
@@ -44,17 +45,18 @@ def corosync_files(cmha):
 
 def for_orchestration(cmha, text=None, key=None):
     """
-    Where pillar has other values than the pair's running Corosync, and only a restart applies them. A host
-    that boots with them alone may not find its peer, or go by another quorum, and start a second server. So
-    each host gets them while its cluster is stopped by the orchestration.
+    List the settings that differ between pillar and the running Corosync, and that need a restart. If only
+    one host booted with them, it might not find its peer, or count quorum differently, and start a second
+    server. The orchestration therefore writes them while the cluster is stopped.
 
     cmha
-        What the map gives this host, see ``cmha.mapping``.
+        This host's settings, as ``cmha.mapping`` returns them.
     text, key
-        What pillar declares, see ``corosync.pending``; the default is what the minion's own pillar does.
+        The declared corosync.conf and key, see ``cmha_corosync.pending``; by default from the minion's
+        pillar.
 
-    Returns a list of keys, as in cmap_keys(7); empty where there is nothing of that kind, or no pair yet.
-    Without a master nobody else would write what hosts may have one after the other: that isn't in it.
+    Returns a list of keys, as in cmap_keys(7); it is empty if there are none, or if the pair doesn't exist
+    yet. On a masterless minion, the list omits the settings that hosts can take one at a time.
 
     CLI Example: ``salt cms1 cmha_highstate.for_orchestration "$(cat mapping.json)"``
     """

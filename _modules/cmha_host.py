@@ -1,4 +1,4 @@
-"""What the runner asks of a host: facts for preflight, plan and status."""
+"""The facts that the runner collects from a host for preflight, plan and status."""
 
 import _cmha
 
@@ -10,8 +10,8 @@ from _cmha.released import doors
 
 def fitness(saltenv=None, pillarenv=None):
     """
-    What preflight has to know about this host. Touches nothing; sends a few packets to the peer, see
-    ``corosync_ports.reaches``, for which the peer has to be asked at the same time.
+    Collect the facts that preflight needs about this host. Changes nothing. It sends a few test packets to
+    the peer, so call it on both hosts at the same time.
 
     saltenv, pillarenv
         The environments of the formula and of pillar; the default is what this minion is set to.
@@ -26,7 +26,8 @@ def fitness(saltenv=None, pillarenv=None):
 
 def ports(saltenv=None, pillarenv=None):
     """
-    Try whether this host hears its peer. Returns a mapping with ``ports`` alone, see ``fitness``.
+    Test whether this host and its peer reach each other on Corosync's ports. Returns a mapping with only
+    ``ports``, see ``fitness``.
 
     saltenv, pillarenv
         See ``fitness``.
@@ -38,8 +39,8 @@ def ports(saltenv=None, pillarenv=None):
 
 def packets(saltenv=None, pillarenv=None):
     """
-    Try whether packets of Corosync's full size arrive from the peer, which has to be asked at the same time.
-    Returns a mapping with ``packets`` alone, see ``corosync_mtu.probe``.
+    Test whether packets of Corosync's maximum size arrive from the peer. Call it on both hosts at the same
+    time. Returns a mapping with only ``packets``, the result for each link.
 
     saltenv, pillarenv
         See ``fitness``.
@@ -51,7 +52,7 @@ def packets(saltenv=None, pillarenv=None):
 
 def digest(saltenv=None, pillarenv=None):
     """
-    A digest of the pillar that this host sees, see ``cmha_site.digest``.
+    Return a digest of this host's cmha pillar, so that the master can compare the pillar of several hosts.
 
     saltenv, pillarenv
         See ``fitness``.
@@ -63,17 +64,16 @@ def digest(saltenv=None, pillarenv=None):
 
 def health(known=None, saltenv=None, pillarenv=None):
     """
-    What status has to know about this host and its cluster. Changes no cluster, and takes at most 21
-    seconds, whatever hangs, and 4 more for the API; on a host that is busy, up to three times as long.
-    A mount that hangs costs 2 seconds more, and a fence device that doesn't answer up to 25.
+    Collect the facts that status needs about this host and its cluster. Changes no cluster. It takes at most
+    21 seconds even if something hangs, plus 4 for the API, and up to three times as long on a busy host. A
+    hung mount adds 2 seconds, and an unresponsive fence device up to 25.
 
-    What is seen doesn't depend on what is wanted: a wrong pillar, or a platform that cmha doesn't know, is
-    one line in the answer.
+    An invalid pillar or an unknown platform doesn't stop the checks; it is reported in the result.
 
     known
         What the master knows of this host's pair: a mapping with ``resource``, ``service`` and ``port``; the
-        default is what pillar says. It may have ``tables``, their digest, see ``cmha.tables``; and
-        ``backs_off``, so that a login that was refused lately isn't repeated.
+        default is what pillar says. It may also have ``tables``, the digest for ``cmha.tables``, and
+        ``backs_off``, which skips a login that was recently refused.
     saltenv, pillarenv
         See ``fitness``.
 
@@ -87,15 +87,15 @@ def health(known=None, saltenv=None, pillarenv=None):
 
 def pending(planned=False, saltenv=None, pillarenv=None):
     """
-    What only a reload or a restart applies to the running cluster of this host.
+    List the changes that take effect on this host only after a reload or a restart of the cluster.
 
     planned
-        Whether to compare with what pillar declares, and not with the corosync.conf that is there.
+        Compare with pillar instead of with the current corosync.conf.
     saltenv, pillarenv
         See ``fitness``.
 
-    Returns the waiting changes of corosync.conf, packages and SBD, and what stands against them.
-    ``Pending`` in ``_utils/_cmha/util/host_facts.py`` describes each field.
+    Returns the pending changes to corosync.conf, packages and SBD, and anything that blocks them. ``Pending``
+    in ``_utils/_cmha/util/host_facts.py`` describes each field.
 
     CLI Example: ``salt cms1 cmha_host.pending``
     """
@@ -104,7 +104,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
 
 def plan(saltenv=None, pillarenv=None):
     """
-    What pillar would change in this host's cluster, and what the cluster would do then; see ``crm.plan``.
+    Show what pillar would change in this host's cluster, and how the cluster would react; see ``crm.plan``.
 
     saltenv, pillarenv
         See ``fitness``.
@@ -116,8 +116,8 @@ def plan(saltenv=None, pillarenv=None):
 
 def service(saltenv=None, pillarenv=None):
     """
-    What the service's own agent says on this host, whatever the cluster believes: ``running``, ``stopped``,
-    or why nobody can tell.
+    Ask the service's resource agent on this host directly, bypassing Pacemaker. Returns ``running``,
+    ``stopped``, or why the state is unknown.
 
     saltenv, pillarenv
         See ``fitness``.

@@ -11,7 +11,7 @@ from _cmha.host.answers import cmha_journal
 
 def read() -> list[str]:
     """
-    The host's journal, with the alerts that still wait for the master.
+    Return this host's alert journal, including alerts that haven't been sent to the master yet.
 
     Returns a list of lines, each an alert in JSON, the oldest first.
 

@@ -12,7 +12,7 @@ from _cmha.released import doors
 
 def try_start(name: str) -> list[str]:
     """
-    Start a service. Returns what ``errors`` does where that fails, and else an empty list.
+    Start a service. Returns the errors that it logged if the start fails, and otherwise an empty list.
 
     name
         The service.

@@ -1,4 +1,4 @@
-"""What the orchestration has to see of a host before it begins: all of it at once, by one Salt job."""
+"""All facts that the orchestration needs from a host before it begins, collected in one Salt job."""
 
 import _cmha
 
@@ -9,8 +9,8 @@ from _cmha.host.answers import cmha_look
 
 def everything(sls, saltenv=None, pillarenv=None):
     """
-    Whether this host can be worked on; and, where Corosync runs, whether there is anything to do. Touches
-    nothing.
+    Run this host's preflight checks and, if Corosync is running, find out whether anything needs to change.
+    Changes nothing.
 
     sls
         The state files that the orchestration would apply here, separated by commas.
@@ -18,10 +18,9 @@ def everything(sls, saltenv=None, pillarenv=None):
         See ``cmha_host.fitness``.
 
     Returns a mapping: ``fitness`` (see ``cmha_host.fitness``), ``spent`` (seconds since its ``time``),
-    and, where Corosync runs, else ``None``: ``to_do`` (a list of the states that would do something, or
-    why nobody can tell), ``files`` (the state files that these are in, see
-    ``state_returns.files_to_do``), ``pending`` (see ``cmha_host.pending``, from pillar) and ``health``
-    (see ``cmha_host.health``).
+    and four keys that are ``None`` unless Corosync is running: ``to_do`` (the states that would change
+    something, or why that is unknown), ``files`` (the state files that contain them), ``pending`` (see
+    ``cmha_host.pending``, from pillar) and ``health`` (see ``cmha_host.health``).
 
     CLI Example: ``salt -L cms1,cms2 cmha_look.everything cmha.host,cmha.corosync``
     """

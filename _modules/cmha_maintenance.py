@@ -1,4 +1,4 @@
-"""Maintenance mode that cmha has entered: it is marked, and only cmha leaves it."""
+"""Maintenance mode for cmha's own work. cmha marks it in the CIB, and ends only a marked one."""
 
 import _cmha
 
@@ -12,7 +12,7 @@ def status():
     """
     Whether the cluster is in maintenance mode.
 
-    Returns a mapping, see ``cib.maintenance``.
+    Returns a mapping, in which ``on`` says whether the mode is on, and ``ours`` whether cmha turned it on.
 
     CLI Example: ``salt cms1 cmha_maintenance.status``
     """
@@ -21,12 +21,12 @@ def status():
 
 def enter():
     """
-    Put the cluster in maintenance mode, marked as ours, and wait until it has nothing left to do.
+    Put the cluster in maintenance mode, mark that as cmha's, and wait until the cluster is idle.
 
-    Where it is in maintenance mode already, nothing is changed: it is then somebody else's, or ours from a
-    run that didn't come to its end.
+    Changes nothing if the cluster is already in maintenance mode, whether an administrator or an interrupted
+    run of cmha turned it on.
 
-    Returns the status that it leaves, see ``status``. Raises CommandExecutionError.
+    Returns the resulting status, see ``status``. Raises CommandExecutionError.
 
     CLI Example: ``salt cms1 cmha_maintenance.enter``
     """
@@ -35,7 +35,7 @@ def enter():
 
 def leave():
     """
-    Leave maintenance mode if it is cmha's. Returns the changes to the configuration.
+    Leave maintenance mode if cmha turned it on. Returns the changes to the configuration.
 
     CLI Example: none; ``salt-run cmha.recover`` calls it.
     """
@@ -44,7 +44,7 @@ def leave():
 
 def ends(resource):
     """
-    Lines on how Pacemaker would interrupt that resource after ``leave``.
+    List the actions with which Pacemaker would interrupt a resource after ``leave``.
 
     CLI Example: ``salt cms1 cmha_maintenance.ends cloudera-scm-server``
     """

@@ -1,4 +1,4 @@
-"""The move of a service, watched by a client of the service."""
+"""Move a service, and measure the outage as a client sees it."""
 
 import _cmha
 
@@ -9,11 +9,11 @@ from _cmha.host.actions import cmha_move
 
 def move(resource, node, addresses, port=None, timeout=600, service=None, roles=None):  # noqa: PLR0917
     """
-    Move a resource and watch it as a client does: ten times a second it asks the service for its page, on all
-    the pair's addresses.
+    Move a resource, and measure the outage by requesting the service's login page ten times a second on all
+    of the pair's addresses.
 
-    Without a port there is no page; then Pacemaker is asked whether the resource is started, and this host
-    whether its ``roles`` run.
+    Without ``port``, it checks instead that Pacemaker has started the resource, and that the ``roles`` run on
+    this host.
 
     resource
         Id of a resource.
@@ -26,16 +26,17 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
     timeout
         Seconds to wait.
     service
-        Name of the service, whose log may say why nobody answers.
+        Name of the service, whose log may show why it doesn't answer.
     roles
-        List of the roles that have to run on this host before the move has ended, see ``cmha_roles.wait``.
+        List of the roles that have to run on this host before the move counts as complete, see
+        ``cmha_roles.wait``.
 
-    Returns a mapping: ``away``, the seconds for which nobody answered; ``seen_by``, what was asked;
-    ``started``, the nodes where the resource is started afterwards; ``overcome``, a list of lines: failures
-    on the node that the move brought, and that were over when somebody answered. They are cleaned up, since
-    each counts against the node. Raises CommandExecutionError, and leaves no constraint behind, see
-    ``crm_resource.move``; where nobody answers in time, though somebody did before, the resource is moved
-    back. ``refusal`` is there only if the node turns away this client, which got the page before.
+    Returns a mapping: ``away``, the outage in seconds; ``seen_by``, how it was measured; ``started``, the
+    nodes where the resource runs afterwards; ``overcome``, the failures on the target node that the resource
+    recovered from during the move (they are cleaned up, since each counts against the node); and ``refusal``,
+    only if the target node rejects a request that succeeded before the move. On failure it raises
+    CommandExecutionError and leaves no constraint behind, see ``crm_resource.move``. If the service answered
+    before the move but doesn't answer in time afterwards, it is moved back.
 
     CLI Example: ``salt cms2 cmha_move.move cloudera-scm-server cms2 '[192.0.2.11, 192.0.2.12]' 7180``
     """

@@ -1,4 +1,4 @@
-"""What this host has of all that Cloudera Manager needs there."""
+"""Checks of Cloudera Manager's prerequisites on this host."""
 
 from __future__ import annotations
 
@@ -14,12 +14,13 @@ from _cmha.released import doors
 
 def java(home: str) -> dict[str, str | None] | None:
     """
-    The Javas that Cloudera Manager's user can run in a directory, and in those beside it.
+    List the Java installations that Cloudera Manager's user can run in a directory and its sibling
+    directories.
 
     home
-        What ``JAVA_HOME`` would be.
+        The directory, as it would be written in ``JAVA_HOME``.
 
-    Returns the major version by each one's home, or ``None`` where a mount hangs.
+    Returns a mapping of directory to major version, or ``None`` if a mount hangs.
 
     CLI Example: ``salt cms2 cmha_needs.java /srv/jdk-11``
     """
@@ -28,13 +29,14 @@ def java(home: str) -> dict[str, str | None] | None:
 
 def database(login: bool = False) -> dict[str, Any] | None:
     """
-    Whether this host reaches the server's database, also behind a proxy that takes connections without one.
-    Where the database answers, further calls connect less and less often.
+    Test whether this host reaches the server's database. Also detects a proxy that accepts connections but
+    has no database behind it. While the database answers, repeated calls connect less and less often.
 
     login
         Log in to PostgreSQL instead, and wait up to 30 s for its answer.
 
-    Returns a mapping: ``to``, the address, and ``fault``, a line or ``None``. Without an address, ``None``.
+    Returns a mapping: ``to``, the address, and ``fault``, a message or ``None``. Returns ``None`` if no
+    database address is configured.
 
     CLI Example: ``salt cms2 cmha_needs.database``
     """
@@ -43,10 +45,10 @@ def database(login: bool = False) -> dict[str, Any] | None:
 
 def greeting() -> dict[str, Any] | None:
     """
-    Whether the server's MySQL or MariaDB turns this host away before any login. Don't repeat the call
-    in a loop: by default, the database blocks a host after 100 connections in a row without a login.
+    Test whether the server's MySQL or MariaDB database rejects this host before the login. Don't repeat the
+    call in a loop: by default, the database blocks a host after 100 connections in a row without a login.
 
-    Returns a mapping: ``to``, the address, and ``refusal``, the database's words. Otherwise ``None``.
+    Returns a mapping: ``to``, the address, and ``refusal``, the database's error message. Otherwise ``None``.
 
     CLI Example: ``salt cms2 cmha_needs.greeting``
     """
@@ -55,7 +57,8 @@ def greeting() -> dict[str, Any] | None:
 
 def names(role: str) -> dict[str, Any]:
     """
-    Whether the names resolve that the service needs here. Waits up to two minutes for silent name servers.
+    Test whether the host names that the service needs resolve on this host. Waits up to two minutes for
+    unresponsive name servers.
 
     role
         ``server`` or ``agent``.

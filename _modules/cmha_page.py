@@ -1,4 +1,4 @@
-"""Ask a service for its page, as a client does."""
+"""The HTTP check of Cloudera Manager Server."""
 
 import _cmha
 
@@ -10,10 +10,11 @@ from _cmha.released import doors
 
 def agent_port(port):
     """
-    The port on which the server has to take the agents' connections, or ``None``: pillar's ``agent_port``.
+    Return the port on which the server must accept the agents' connections (pillar's ``agent_port``), or
+    ``None``.
 
     port
-        That of the page.
+        The port of the server's login page.
 
     CLI Example: ``salt cms1 cmha_page.agent_port 7180``
     """

@@ -35,8 +35,9 @@ def waiting(pinned: list[str] | None = None) -> dict[str, str]:
 
 def survey(order: dict[str, Any]) -> dict[str, Any]:
     """
-    Refresh the package index. Returns the updates that are ``waiting``; those ``left``, with the reason; what
-    is ``unknown`` of the order's ``keep``; the homes of ``java``; and the ``roles`` that run here.
+    Refresh the package index, and report what a patch would do. Returns ``waiting``, the updates to install;
+    ``left``, the skipped updates, with reasons; ``unknown``, the patterns in ``keep`` that match no package;
+    ``java``, the Java directories; and ``roles``, the roles that run on this host.
 
     CLI Example: ``salt cms1 cmha_patch.survey '{pinned: [], keep: [java-*], salt: "3006.9", role: server}'``
     """
@@ -54,8 +55,9 @@ def roles() -> list[str]:
 
 def start(order: dict[str, Any]) -> None:
     """
-    Begin a patch in a process of its own. Refused while Pacemaker runs. ``order`` has ``run``, an id; ``sls``
-    and its ``environment``, or ``None`` for an upgrade; ``reboot``; ``service``; and what ``survey`` takes.
+    Start a patch in a separate process. Refused while Pacemaker runs. ``order`` has ``run``, an id; ``sls``
+    and its ``environment``, or ``None`` for an upgrade; ``reboot``; ``service``; and the keys that ``survey``
+    accepts.
 
     CLI Example: none; ``salt-run cmha.patch`` calls it.
     """
@@ -66,7 +68,7 @@ def start(order: dict[str, Any]) -> None:
 
 def work() -> None:
     """
-    Do the patch that ``start`` has recorded.
+    Run the patch that ``start`` has recorded.
 
     CLI Example: none; ``start`` calls it.
     """
@@ -75,10 +77,11 @@ def work() -> None:
 
 def outcome(run: str, seconds: float = 0) -> dict[str, Any] | None:
     """
-    How the patch with the id ``run`` has ended; ``None`` if any patch still runs after these ``seconds``.
+    Return the result of the patch with the id ``run``, or ``None`` if any patch still runs after these
+    ``seconds``.
 
-    Returns ``boot_id``; ``reboot_due``, or ``None`` if the host can't tell; and ``patch``: ``None`` if it was
-    never begun, else its ``sls``, ``boot_id`` and ``error``, the changed ``packages``, and ``has_changed``.
+    Returns ``boot_id``; ``reboot_due``, or ``None`` if the host can't tell; and ``patch``: ``None`` if it
+    never started, else its ``sls``, ``boot_id`` and ``error``, the changed ``packages``, and ``has_changed``.
     ``is_patched_since_boot`` counts the patches of all runs.
 
     CLI Example: ``salt cms1 cmha_patch.outcome ID``
@@ -98,7 +101,7 @@ def reboot(boot_id: str) -> bool:
 
 def boot() -> dict[str, Any]:
     """
-    The kernel's ``id`` of this boot, and whether the boot ``is_complete``.
+    Return the kernel's boot ``id``, and whether the boot ``is_complete``.
 
     CLI Example: ``salt cms1 cmha_patch.boot``
     """

@@ -1,4 +1,4 @@
-"""The quorum device of this node's cluster (corosync-qdevice), and the certificate by which it is known to
+"""The quorum device of this node's cluster (corosync-qdevice), and the node's certificate for
 corosync-qnetd."""
 
 import _cmha
@@ -14,9 +14,9 @@ def certified(cluster_name, authority=None):
     Whether this node has a certificate for its cluster.
 
     cluster_name
-        The cluster's name, which the certificate has to bear.
+        The cluster's name, which must be the certificate's common name.
     authority
-        The certificate of corosync-qnetd's authority, in base64; with it, whether this one issued it.
+        corosync-qnetd's CA certificate, in base64. If given, the node must also trust this CA.
 
     CLI Example: ``salt cms1 cmha_qdevice.certified cmf``
     """
@@ -25,7 +25,7 @@ def certified(cluster_name, authority=None):
 
 def trusted():
     """
-    The certificate of the authority that this node trusts, in base64; empty where it has none.
+    Return the CA certificate that this node trusts, in base64, or an empty string if there is none.
 
     CLI Example: ``salt cms1 cmha_qdevice.trusted``
     """
@@ -34,15 +34,15 @@ def trusted():
 
 def request(cluster_name, authority):
     """
-    Begin with a new database: trust an authority, make a key, and ask for a certificate. A database that was
-    there is set aside, beside the new one, if it has a certificate.
+    Create a new NSS database that trusts a CA, generate a key, and create a certificate request. An existing
+    database is kept next to the new one if it holds a certificate.
 
     cluster_name
         The cluster's name.
     authority
-        The certificate of corosync-qnetd's authority, in base64.
+        corosync-qnetd's CA certificate, in base64.
 
-    Returns the request, in base64. Raises CommandExecutionError when Corosync's tool makes none.
+    Returns the request, in base64. Raises CommandExecutionError if no request was created.
 
     CLI Example: ``salt cms1 cmha_qdevice.request cmf MIID…``
     """
@@ -51,19 +51,18 @@ def request(cluster_name, authority):
 
 def accept(certificate, cluster_name):
     """
-    Take the certificate that corosync-qnetd's authority made of this node's request.
+    Import the certificate that corosync-qnetd's CA issued for this node's request.
 
-    A corosync-qdevice that runs and doesn't vote is restarted, since it reads certificates only when it
-    starts. One that votes has its line already: it is left alone, for without its vote a node whose peer is
-    down would have no quorum.
+    If corosync-qdevice is running but doesn't vote, it is restarted, because it reads certificates only at
+    its start. If it votes, it is left running, because a node whose peer is down would lose quorum without
+    that vote.
 
     certificate
         In base64.
     cluster_name
-        The cluster's name, which the certificate has to bear.
+        The cluster's name, which must be the certificate's common name.
 
-    Returns ``True``. Raises CommandExecutionError when Corosync's tool takes it not, or the daemon doesn't
-    start again.
+    Returns ``True``. Raises CommandExecutionError if the import or the restart fails.
 
     CLI Example: ``salt cms1 cmha_qdevice.accept MIID… cmf``
     """
@@ -72,11 +71,11 @@ def accept(certificate, cluster_name):
 
 def status():
     """
-    How the quorum device is, as this node sees it.
+    Return the status of the quorum device, as this node sees it.
 
-    Returns a mapping: ``state`` (``Connected``, another word of corosync-qdevice-tool(8), or why there is
-    none), ``tls`` (whether the connection is encrypted) and ``votes`` (whether Corosync counts its vote for
-    this node).
+    Returns a mapping: ``state`` (``Connected``, another state from corosync-qdevice-tool(8), or why the state
+    is unknown), ``tls`` (whether the connection is encrypted) and ``votes`` (whether Corosync counts its vote
+    for this node).
 
     CLI Example: ``salt cms1 cmha_qdevice.status``
     """

@@ -1,5 +1,4 @@
-"""corosync-qnetd on this host, the third vote of other hosts' clusters: its authority, which certifies their
-nodes."""
+"""The certificate authority (CA) of corosync-qnetd, which issues certificates to cluster nodes."""
 
 import _cmha
 
@@ -11,7 +10,7 @@ from _cmha.released import doors
 
 def authority():
     """
-    The certificate of this host's authority, in base64, without the lines around it.
+    Return this host's CA certificate, in base64, without the BEGIN and END lines.
 
     Raises CommandExecutionError when there is none.
 
@@ -22,15 +21,15 @@ def authority():
 
 def sign(request, cluster_name):
     """
-    Make a certificate of a node's request.
+    Sign a node's certificate request.
 
     request
-        What ``qdevice.request`` returned on the node, in base64.
+        What ``cmha_qdevice.request`` returned on the node, in base64.
     cluster_name
         The name of the node's cluster.
 
-    Returns the certificate, in base64. Raises CommandExecutionError when the request asks for anything but
-    that name, or Corosync's tool makes none.
+    Returns the certificate, in base64. Raises CommandExecutionError if the request's subject isn't exactly
+    that name, or if signing fails.
 
     CLI Example: ``salt qnetd.example.com cmha_qnetd.sign MIIC… cmf``
     """

@@ -11,7 +11,7 @@ from _cmha.host.actions import cmha_restart
 
 def effects(resource: str) -> list[dict[str, str]]:
     """
-    What Pacemaker would do at ``restart``. Touches nothing.
+    Show the actions that Pacemaker would take for ``restart``. Changes nothing.
 
     resource
         Id of a primitive that runs here.
@@ -25,15 +25,17 @@ def effects(resource: str) -> list[dict[str, str]]:
 
 def restart(resource: str, timeout: int = 600) -> bool:
     """
-    Have Pacemaker restart a resource, and wait until it has begun. ``crm_resource.wait`` waits for the rest.
+    Make Pacemaker restart a resource, and wait until the restart has begun. ``crm_resource.wait`` waits for
+    the rest.
 
     resource
         Id of a primitive that runs here.
     timeout
         Seconds to wait.
 
-    Returns ``True``. Raises ``CommandExecutionError`` where Pacemaker doesn't begin; it won't later either.
+    Returns ``True``. Raises ``CommandExecutionError`` if the restart doesn't begin; it then won't happen
+    later either.
 
-    CLI Example: none; ``salt-run cmha.restart`` is what a person types.
+    CLI Example: none; use ``salt-run cmha.restart``.
     """
     return cmha_restart.restart(resource, timeout)

@@ -16,7 +16,7 @@ def wait(
     expected: list[str], timeout: float = 600, watch: Callable[[], object] | None = None
 ) -> list[str]:
     """
-    Wait until roles run here, each with a process that has lived for three seconds.
+    Wait until roles run here, each for at least three seconds.
 
     expected
         List of the roles' types.
@@ -25,7 +25,7 @@ def wait(
     watch
         For modules: called without arguments ten times a second.
 
-    Returns ``expected``. Raises ``CommandExecutionError``, which names those that didn't come.
+    Returns ``expected``. Raises ``CommandExecutionError``, which names the roles that didn't start.
 
     CLI Example: ``salt mgmt2 cmha_roles.wait '[HOSTMONITOR, SERVICEMONITOR]'``
     """
@@ -34,7 +34,7 @@ def wait(
 
 def expect(more: list[str]) -> list[str]:
     """
-    Note roles that run on the other host. Status does that.
+    Record roles that run on the other host, so that they are also expected here. Status calls this function.
 
     more
         List of the roles' types.

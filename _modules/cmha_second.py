@@ -1,4 +1,4 @@
-"""A second service, which ``cmha.recover`` stops."""
+"""A second instance of the service, running outside Pacemaker's control. ``cmha.recover`` stops it."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from _cmha.host.actions import cmha_second
 
 def age(role: str) -> float | None:
     """
-    For how many seconds the service of a pair with this ``role``, or one of its roles, has run on this host.
-    ``None`` where no process is found.
+    Return the age in seconds of the service's oldest process on this host, including the Management Service's
+    roles, or ``None`` if there is no process. ``role`` is ``server`` or ``agent``.
 
     CLI Example: ``salt mgmt2 cmha_second.age agent``
     """
@@ -21,16 +21,16 @@ def age(role: str) -> float | None:
 
 def stop(resource: str, service: str, role: str, peer: str) -> str | None:
     """
-    Stop a pair's service on this host, with its roles. Where a cluster runs here, Pacemaker must have the
-    service started on the other node, and the pair mustn't be paused.
+    Stop a pair's service on this host, with its roles. If the cluster is running on this host, Pacemaker must
+    have started the service on the other node, and the pair mustn't be paused.
 
     resource, service, role
-        The pair's.
+        The pair's resource id, service name and role.
     peer
         The name of the other node.
 
     Returns why nothing was stopped, or ``None``. Raises ``CommandExecutionError`` if the stop fails.
 
-    CLI Example: none; only ``salt-run cmha.recover`` knows whether the other host serves.
+    CLI Example: none; only ``salt-run cmha.recover`` knows whether the service works on the other host.
     """
     return cmha_second.stop(resource, service, role, str(peer))

@@ -1,4 +1,4 @@
-"""When the service last served on this host, and what has changed here since."""
+"""When the service last worked on this host, and what has changed on the host since."""
 
 from __future__ import annotations
 
@@ -14,16 +14,17 @@ from _cmha.host.cloudera import cmha_failed_start, cmha_served
 
 def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] | None:
     """
-    This host's note, compared with the host as it is now.
+    Report when the service last worked on this host, and what has changed on the host since.
 
     service
         The service's name.
     cluster_mounts
-        The mount points that come and go with the service.
+        The mount points that Pacemaker mounts together with the service.
 
-    Returns a mapping: ``last``, when the service last served here, or ``None``; whether it ``never`` has;
-    ``since`` when the host takes notes; ``changed``, names by kind, or ``None`` if that isn't known;
-    ``unchecked``, the kinds that couldn't be compared. Or ``None`` on a minion without a key.
+    Returns a mapping: ``last``, when the service last worked here, or ``None``; ``never``, whether it has
+    never worked here; ``since``, when recording began; ``changed``, the changed items by kind, or ``None`` if
+    unknown; ``unchecked``, the kinds that couldn't be compared. Returns ``None`` on a minion without a
+    private key.
 
     CLI Example: ``salt cms2 cmha_served.seen cloudera-scm-server``
     """
@@ -32,10 +33,11 @@ def seen(service: str, cluster_mounts: Collection[str] = ()) -> dict[str, Any] |
 
 def note_failure(reason: str) -> bool:
     """
-    Note that the service has not worked on this host. Its pair is then poor until it has.
+    Record that the service failed to work on this host. Status then rates the pair poor until the service has
+    worked here.
 
     reason
-        What status shows.
+        The reason that status shows.
 
     CLI Example: ``salt cms2 cmha_served.note_failure 'clients did not reach it'``
     """
@@ -45,11 +47,11 @@ def note_failure(reason: str) -> bool:
 
 def settle_failure(verdict: str) -> bool:
     """
-    Keep the master's verdict on the failure that this host has noted.
+    Store the master's verdict on the failed start that this host has recorded.
 
     verdict
-        ``counts``; or why it doesn't count against this host: ``named`` by a check, or ``shared`` with
-        the peer.
+        ``counts`` if the failure counts against this host; ``named`` if a check identified its cause;
+        ``shared`` if the peer failed too.
 
     CLI Example: ``salt cms2 cmha_served.settle_failure counts``
     """

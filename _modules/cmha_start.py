@@ -1,4 +1,4 @@
-"""The start of this host's cluster for ``cmha.recover``, and the way out after a start that failed."""
+"""Start the cluster on this host for ``cmha.recover``, and stop it again after a failed start."""
 
 from __future__ import annotations
 
@@ -18,16 +18,18 @@ if TYPE_CHECKING:
 
 def with_peer(timeout: int) -> None:
     """
-    Start Corosync as its file is, and Pacemaker once the peer has joined. Each wait may last ``timeout``.
+    Start Corosync with its current configuration, then Pacemaker once the peer has joined. Each wait lasts at
+    most ``timeout`` seconds.
 
-    CLI Example: none; ``salt-run cmha.recover`` looks first.
+    CLI Example: none; use ``salt-run cmha.recover``, which checks the pair first.
     """
     cold_start.with_peer(__grains__["init"], timeout)
 
 
 def alone(peer: str, is_down: bool, timeout: int) -> None:
     """
-    As ``with_peer``, but without the node ``peer``. Pacemaker is told that it ``is_down``, or fences it.
+    Start the cluster without the node ``peer``. With ``is_down``, Pacemaker is told that the peer is powered
+    off; otherwise Pacemaker fences the peer.
 
     CLI Example: none; without the master's checks this can start a second server.
     """
@@ -36,7 +38,7 @@ def alone(peer: str, is_down: bool, timeout: int) -> None:
 
 def mount(points: list[str]) -> str | None:
     """
-    Mount those of these ``points`` that fstab names, and that aren't mounted. Returns why that has failed.
+    Mount each of ``points`` that is in /etc/fstab and isn't mounted. Returns an error message, or ``None``.
 
     CLI Example: none; ``salt-run cmha.recover`` knows whether the pair is paused.
     """
@@ -45,8 +47,8 @@ def mount(points: list[str]) -> str | None:
 
 def sign_of_life(addresses: list[str], port: int, peer: str) -> str | None:
     """
-    How the other host answers, if at all: at its ``addresses``, on the service's ``port``, or by the fence
-    device of the node ``peer``.
+    Check whether the other host is up: by a ping and by TCP (SSH and ``port``) at its ``addresses``, and by
+    the fence device of the node ``peer``. Returns the evidence, or ``None``.
 
     CLI Example: ``salt cms1 cmha_start.sign_of_life '[10.1.0.12]' 7180 cms2``
     """
@@ -61,21 +63,23 @@ def take_out(
     pillarenv: str | None = None,
 ) -> dict[str, str | None]:
     """
-    Stop Pacemaker and Corosync on this host, and kill what doesn't stop.
+    Stop Pacemaker and Corosync on this host, and kill the daemons that don't stop.
 
-    Nothing is stopped where the service runs or may run, or where both nodes are online. Nothing is killed
-    where SBD runs or Pacemaker has resources, nor is Pacemaker in a cluster that fences.
+    Nothing is stopped if the service runs or may run here, or if both nodes are online. Nothing is killed if
+    SBD is running. Pacemaker isn't killed if it runs resources here, or if the cluster uses fencing.
 
     resource
         The service's name in Pacemaker.
     keep, spare
-        What the other host has against a stop, and against killing Pacemaker.
+        A reason not to stop the cluster, and a reason not to kill Pacemaker, from the master's check of the
+        peer.
     saltenv, pillarenv
         See ``cmha_host.fitness``.
 
     Returns a mapping: ``outcome``, which is ``out`` (nothing ran), ``stopped``, ``killed``, ``kept`` or
-    ``hangs``; ``daemons``, those that were killed, or the one that hangs; ``why`` it was kept, or not killed.
+    ``hangs``; ``daemons``, the daemons that were killed, or the one that hangs; ``why``, the reason for not
+    stopping or not killing them.
 
-    CLI Example: none; only the master knows what the other host has against it.
+    CLI Example: none; only the master can check that this is safe for the other host.
     """
     return cmha_start.take_out(resource, keep, spare, saltenv, pillarenv)

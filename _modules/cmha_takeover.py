@@ -1,4 +1,4 @@
-"""A pair that exists: what it is, and what pillar would change in it by accident."""
+"""Taking over an existing pair: its current settings, and what pillar would unintentionally change."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ from _cmha.released import doors
 
 def refusal(cmha: dict[str, Any]) -> str | None:
     """
-    Why a highstate leaves corosync.conf and the CIB alone, see ``changes``: a line, or ``None``.
+    Return why a highstate leaves corosync.conf and the CIB unchanged, or ``None``. It does so if pillar would
+    unintentionally change an existing cluster.
 
     cmha
-        What the map gives this host, see ``cmha.mapping``.
+        This host's settings, as ``cmha.mapping`` returns them.
 
     CLI Example: ``salt cms1 cmha_takeover.refusal "$(cat mapping.json)"``
     """
@@ -26,12 +27,13 @@ def refusal(cmha: dict[str, Any]) -> str | None:
 
 def survey() -> dict[str, Any]:
     """
-    What ``salt-run cmha.adopt`` has to know about this host. Needs no pillar, and touches nothing.
+    Collect the facts that ``salt-run cmha.adopt`` needs about this host. Needs no pillar, and changes
+    nothing.
 
     Returns a mapping, secrets masked: ``conf`` (the keys of corosync.conf), ``resolves`` (the addresses of
     each host that it names), ``corosync`` (its version, or ``None``), ``members`` (the address by node id),
     ``cib``, ``nodename``, ``addresses`` (this host's), ``at_boot`` (which of corosync, pacemaker and sbd
-    start at boot), and ``sbd`` (see ``cmha_sbd.settings``).
+    start at boot), and ``sbd`` (SBD's disks, watchdog and timeout).
 
     CLI Example: ``salt cms1 cmha_takeover.survey``
     """

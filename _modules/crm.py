@@ -30,8 +30,8 @@ def version():
 
 def feature_set():
     """
-    The feature set of the installed Pacemaker, as ``3.16.1``: by it a cluster decides who may join. ``None``
-    when it isn't installed or doesn't say.
+    The feature set of the installed Pacemaker, such as ``3.16.1``, which determines whether a node may join a
+    cluster. ``None`` if Pacemaker isn't installed or doesn't report one.
 
     CLI Example: ``salt '*' crm.feature_set``
     """
@@ -42,7 +42,7 @@ def running():
     """
     Whether a live cluster runs on this host, that is, whether its CIB manager answers.
 
-    Raises ``CommandExecutionError`` when it is there, and doesn't answer in time.
+    Raises ``CommandExecutionError`` if the CIB manager is running but doesn't answer in time.
 
     CLI Example: ``salt '*' crm.running``
     """
@@ -61,7 +61,7 @@ def dc():
 
 def node():
     """
-    Name of this host's own node, as Pacemaker has it.
+    Return this host's node name in Pacemaker.
 
     Raises ``CommandExecutionError`` when no cluster runs here.
 
@@ -72,7 +72,7 @@ def node():
 
 def agent(resource):
     """
-    The agent of a resource, as ``lsb:cloudera-scm-server``, or ``None`` when there is no such resource.
+    The agent of a resource, such as ``lsb:cloudera-scm-server``, or ``None`` when there is no such resource.
 
     resource
         Id of a primitive.
@@ -84,9 +84,9 @@ def agent(resource):
 
 def query():
     """
-    The CIB as XML text, secrets masked and without digests of parameters, since an answer goes to the
-    master's job cache: of the live cluster; where it is stopped, what Pacemaker left on the disk; where there
-    is nothing, an empty one.
+    Return the CIB as XML text. If the cluster is stopped, this is the copy on disk; if there is none, an
+    empty CIB. Secrets and parameter digests are masked, because the result is stored in the master's job
+    cache.
 
     CLI Example: ``salt 'cms1*' crm.query``
     """
@@ -107,10 +107,9 @@ def status(file=None):
     Status of the cluster as data: DC, quorum, nodes, resources and failures.
 
     file
-        Path of a CIB in a file, to say it of that; the default is the live cluster.
+        Path of a CIB file to report on; the default is the live cluster.
 
-    Returns the mapping that the ``cib`` utility's ``status`` describes. Raises
-    ``CommandExecutionError`` when no cluster runs on this host.
+    Returns a mapping. Raises ``CommandExecutionError`` when no cluster runs on this host.
 
     CLI Example: ``salt 'cms1*' crm.status``
     """
@@ -119,13 +118,13 @@ def status(file=None):
 
 def started(resource, seen=None):
     """
-    List of the nodes on which a resource has started, sorted by name. Starting or stopping isn't
-    started.
+    List of the nodes on which a resource has started, sorted by name. A resource that is still starting, or
+    is stopping, doesn't count.
 
     resource
         Id of a primitive. One inside a group or clone counts too.
     seen
-        What ``crm.status`` has returned; it is asked for by default.
+        A result of ``crm.status``; by default the status is read again.
 
     Raises ``CommandExecutionError`` when the cluster has no such resource, or no cluster runs on
     this host.
@@ -137,7 +136,7 @@ def started(resource, seen=None):
 
 def settled():
     """
-    Whether the cluster has nothing left to do: the controller on the DC is idle.
+    Return whether the cluster is idle, that is, whether the controller on the DC has no actions to run.
 
     CLI Example: ``salt 'cms1*' crm.settled``
     """
@@ -146,8 +145,8 @@ def settled():
 
 def given_up(resource):
     """
-    Whether the cluster has given a resource up: its start failed on every node that could run it, and
-    the cluster has settled. It then makes no further attempt until someone cleans these failures up.
+    Return whether the cluster has given up on a resource: its start failed on every node that could run it,
+    and the cluster has settled. It then makes no further attempt until someone cleans these failures up.
 
     resource
         Id of a primitive.
@@ -159,26 +158,26 @@ def given_up(resource):
 
 def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     """
-    What ``apply`` would change, and what the cluster would then do about it. Nothing is touched.
+    Show what ``apply`` would change, and how the cluster would react. Changes nothing.
 
     declared
         Mapping by section: ``properties``, ``rsc_defaults``, ``op_defaults`` (name to value),
-        ``primitives`` (id to agent, or to a mapping with agent, params, meta and operations), and the
-        others that the ``cib`` utility describes. The default is what pillar declares for this host.
+        ``primitives`` (id to agent, or to a mapping with agent, params, meta and operations), and the other
+        sections in docs/cib.md. The default is what pillar declares for this host.
     absent
-        What shall not be there: mapping of section to a list of names.
+        The objects to remove: mapping of section to a list of names.
     purge
-        ``True``, or a list of sections: what isn't declared there shall not be there.
+        ``True``, or a list of sections: remove everything in them that isn't declared.
     serves
-        Id of the resource for which the cluster is there. A change is refused by which it would not be
-        started any more, with all nodes or when one of them is gone.
+        Id of the cluster's main resource. A change is refused if this resource could no longer start, either
+        with all nodes up or with one node down.
     nodes
         See ``apply``.
 
     Returns a mapping, secrets masked:
 
     - ``summary``: list of lines for people; when a running resource would stop or move, the first says so
-    - ``warnings``: list of lines: what Pacemaker may ignore, and what it would say of it
+    - ``warnings``: list of lines: settings that Pacemaker may ignore, and the warnings of ``crm_verify``
     - ``changes``: ``{path: {'old': …, 'new': …}}``
     - ``effects``: list of what ``crm_simulate`` says: ``action``, ``what``, ``where``, ``why``
 
@@ -196,15 +195,16 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
 
 def disrupted(resource, declared=None, absent=None, purge=None):
     """
-    What a change would end of a resource that runs, of what belongs to it, as its address, or of another one
-    for the same service: now, or as soon as nobody works on the cluster any more.
+    List how a change would interrupt a running resource, the resources tied to it (such as its IP address),
+    or another resource for the same service. Includes interruptions that would happen only after maintenance
+    mode or standby ends.
 
     resource
         Id of the resource.
     declared, absent, purge
-        See ``plan``. What can't be declared ends nothing: ``apply`` refuses it.
+        See ``plan``. An invalid declaration interrupts nothing, because ``apply`` refuses it.
 
-    Returns a list of lines. Raises ``CommandExecutionError`` when nobody can tell.
+    Returns a list of lines. Raises ``CommandExecutionError`` if the effect can't be predicted.
 
     CLI Example: ``salt 'cms1*' crm.disrupted cloudera-scm-server``
     """
@@ -213,16 +213,15 @@ def disrupted(resource, declared=None, absent=None, purge=None):
 
 def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
     """
-    Make the live cluster's configuration what is declared, in one transaction.
+    Apply the declared configuration to the running cluster, in one transaction.
 
-    One read, and where something differs one write, which fails when anyone else changed the
-    configuration in between; then it is read again. Other people's objects and edits stay.
+    The CIB is read once, and written once if it differs. If someone else changes the configuration in
+    between, the write fails and the CIB is read again. Objects and edits of others are preserved.
 
-    Processes: one ``cibadmin`` when nothing differs; else ``cibadmin``, ``crmadmin`` (is there a DC?),
-    ``crm_verify``, ``crm_diff`` and ``cibadmin``, for any number of objects, one ``crm_simulate`` where
-    orders, groups or tags change, with ``serves`` one and another for each node, and one
-    ``crm_resource`` for each agent of a resource that is new or gets other parameters. A lost race costs two
-    more ``cibadmin``, and one to see the outcome.
+    If nothing differs, this runs ``cibadmin`` once. Otherwise, for any number of objects, it runs
+    ``cibadmin`` twice, ``crmadmin``, ``crm_verify`` and ``crm_diff``. It also runs ``crm_simulate`` once if
+    orders, groups or tags change, and with ``serves`` once more plus once per node; and ``crm_resource`` for
+    each agent of a new or changed resource. A concurrent change costs three more runs of ``cibadmin``.
 
     declared
         See ``plan``.
@@ -237,9 +236,9 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
         See ``plan``.
 
     Returns ``{'changes': {path: {'old': …, 'new': …}}}``, secrets masked. Raises
-    ``CommandExecutionError`` when no cluster runs here, no DC is elected, the nodes are others, an agent
-    isn't installed, resources would wait for each other, what the cluster serves would not be started, or
-    Pacemaker refuses the configuration.
+    ``CommandExecutionError`` when no cluster runs here, no DC is elected, the nodes differ from ``nodes``, an
+    agent isn't installed, the change creates an ordering loop, the resource in ``serves`` could no longer
+    start, or Pacemaker refuses the configuration.
 
     CLI Example:
 
@@ -253,14 +252,14 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
 
 def differences(declared=None, absent=None, purge=None, nodes=None):
     """
-    What ``apply`` would change in the live cluster's configuration. Nobody is asked what would come of it:
-    ``plan`` does that.
+    Show what ``apply`` would change in the running cluster's configuration. Unlike ``plan``, this doesn't
+    predict how the cluster would react.
 
     declared, absent, purge, nodes
         See ``apply``.
 
     Returns ``{path: {'old': …, 'new': …}}``, secrets masked. Raises ``CommandExecutionError`` when no cluster
-    runs here, or the nodes are others.
+    runs here, or the nodes differ from ``nodes``.
 
     CLI Example: ``salt 'cms1*' crm.differences``
     """
@@ -269,13 +268,13 @@ def differences(declared=None, absent=None, purge=None, nodes=None):
 
 def export(secrets=False):
     """
-    What the cluster's configuration holds, as data for pillar (``cmha:pairs:…:pacemaker``).
+    Export the cluster's configuration as data for pillar (``cmha:pairs:…:pacemaker``).
 
-    What Pacemaker itself and an administrator's move have put there isn't in it. To apply what was exported
-    on the same cluster changes nothing.
+    Settings that Pacemaker maintains itself, and constraints from manual moves, are left out. Applying the
+    export to the same cluster changes nothing.
 
     secrets
-        Show secrets, and don't mask them. They then go to the master's job cache.
+        Show secrets unmasked. They are then stored in the master's job cache.
 
     CLI Example: ``salt 'cms1*' crm.export --out=json``
     """

@@ -1,5 +1,4 @@
-"""What the cluster would do when a node dies: asked of Pacemaker's own scheduler, on the configuration and
-the state that there are now."""
+"""Predict what the cluster would do if a node failed, by running Pacemaker's scheduler on the current CIB."""
 
 import _cmha
 
@@ -11,7 +10,7 @@ from _cmha.released import doors
 
 def after_move(resource, node):
     """
-    Where a resource is when it has been moved to a node, and nothing holds it there any more.
+    Predict where a resource would run after a move to a node, once the move's constraint is removed.
 
     resource
         Id of a resource.
@@ -27,14 +26,14 @@ def after_move(resource, node):
 
 def after_return(resource, node, cleared=()):
     """
-    Where a resource is when a node is there again, and what failed on it doesn't count any more.
+    Predict where a resource would run after a node rejoins and the node's failures are cleaned up.
 
     resource
         Id of a resource.
     node
         Name of the node.
     cleared
-        Ids of constraints that are gone by then.
+        Ids of constraints to treat as removed.
 
     Returns a list of nodes. Raises ``CommandExecutionError`` when no cluster answers here.
 
@@ -45,8 +44,8 @@ def after_return(resource, node, cleared=()):
 
 def ended_alone():
     """
-    Whether this host ends itself when the other node's cluster is stopped, even in order, and in maintenance
-    mode: SBD without a disk goes by quorum alone.
+    Return whether SBD would reset this host when the cluster stops on the other node. Diskless SBD relies on
+    quorum alone, so this can happen even after a clean stop, and in maintenance mode.
 
     Raises ``CommandExecutionError`` when no cluster answers here.
 
@@ -57,13 +56,13 @@ def ended_alone():
 
 def unfenced(node):
     """
-    Why a node wouldn't be fenced from here.
+    List the reasons why this host couldn't fence a node.
 
     node
-        Its name.
+        The node's name.
 
-    Returns a list of lines; empty when a device that answers can. Raises ``CommandExecutionError`` when no
-    cluster answers here.
+    Returns a list of lines; it is empty if a responding device can fence the node. Raises
+    ``CommandExecutionError`` when no cluster answers here.
 
     CLI Example: ``salt cms1 crm_forecast.unfenced cms2``
     """

@@ -1,4 +1,4 @@
-"""What is done to a resource of Pacemaker's: move it, forget its failures, ask its monitor, wait."""
+"""Operations on a Pacemaker resource: move it, clean up its failures, run its monitor, and wait for it."""
 
 import _cmha
 
@@ -11,10 +11,10 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
     """
     Move a resource to a node, and wait until it has started there and nowhere else.
 
-    ``crm_resource --move`` makes a location constraint, which would pin the resource for good. It
-    is cleared afterwards, whether or not the move went well. A move that failed is taken back: the resource
-    is moved where it ran. What has failed of other resources on the node is cleaned up; the resource's own
-    failure too, when that is what keeps it from there.
+    ``crm_resource --move`` creates a location constraint that would pin the resource permanently, so the
+    constraint is cleared afterwards, whether or not the move succeeded. After a failed move, the resource is
+    moved back. Failures of other resources on the target node are then cleaned up, and so is the resource's
+    own failure if it blocks the move back.
 
     resource
         Id of a resource.
@@ -27,12 +27,12 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
     watch
         For modules: called without arguments ten times a second while the resource moves.
     until
-        For modules: called without arguments when the resource has started. The constraint holds it there
-        until that returns; where it raises ``CommandExecutionError``, the move has failed.
+        For modules: called without arguments when the resource has started. The constraint stays until this
+        function returns. If it raises ``CommandExecutionError``, the move has failed.
 
     Returns the list of the nodes where the resource is started, that is ``[node]``. Raises
-    ``CommandExecutionError`` when its stop or its start there fails, or the resource didn't arrive in time;
-    it says where the resource is then.
+    ``CommandExecutionError`` if the stop or the start fails or times out; the error says where the resource
+    runs now.
 
     CLI Example: ``salt 'cms1*' crm_resource.move cloudera-scm-server cms2``
     """
@@ -41,7 +41,7 @@ def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # no
 
 def begin_move(resource, node):
     """
-    Let a move begin, and wait for nothing. It leaves a location constraint, which ``clear`` removes.
+    Start a move without waiting for it. The move leaves a location constraint, which ``clear`` removes.
 
     resource
         Id of a resource.
@@ -62,7 +62,7 @@ def clear(resource, node=None):
     resource
         Id of a resource.
     node
-        Only those about this node; all of them by default.
+        Only the constraints for this node; all of them by default.
 
     Returns ``True``. Raises ``CommandExecutionError``.
 
@@ -73,7 +73,7 @@ def clear(resource, node=None):
 
 def cleanup(resource=None, node=None):
     """
-    Forget the failures of resources, so that the cluster tries again where it had given up.
+    Clean up the failures of resources, so that the cluster tries again where it had given up.
 
     resource
         Id of a resource; all of them by default.
@@ -89,7 +89,7 @@ def cleanup(resource=None, node=None):
 
 def wait(timeout=600):
     """
-    Wait until the cluster has nothing left to do.
+    Wait until the cluster is idle.
 
     timeout
         Seconds to wait.
@@ -103,8 +103,8 @@ def wait(timeout=600):
 
 def comes_up(resource, node, timeout=600):
     """
-    Wait until a resource has started on a node, and nowhere else. What the cluster does beside that keeps
-    nobody waiting: it may try for minutes to reach a fence device that died with its host.
+    Wait until a resource has started on a node, and nowhere else. Other actions of the cluster aren't
+    awaited, such as minutes of attempts to reach a fence device that failed with its host.
 
     resource
         Id of a primitive.
@@ -113,7 +113,7 @@ def comes_up(resource, node, timeout=600):
     timeout
         Seconds to wait.
 
-    Returns whether it has. It hasn't either when the cluster has nothing left to do.
+    Returns ``True`` once it has started, and ``False`` on a timeout, or if the cluster becomes idle first.
 
     CLI Example: ``salt 'cms2*' crm_resource.comes_up cloudera-scm-server cms2``
     """
@@ -122,14 +122,14 @@ def comes_up(resource, node, timeout=600):
 
 def check(resource):
     """
-    Run a resource's own monitor on this host, now, whatever the cluster believes.
+    Run a resource's monitor action on this host now, regardless of the state that Pacemaker has recorded.
 
     resource
         Id of a primitive.
 
-    Returns ``{'running': bool or None, 'rc': int, 'text': str}``. ``rc`` is the agent's in OCF's
-    terms, into which what an LSB script says is translated: 0 running, 8 running promoted,
-    7 not running; with any other ``running`` is ``None``, for nobody can tell.
+    Returns ``{'running': bool or None, 'rc': int, 'text': str}``. ``rc`` is the agent's OCF exit code (the
+    codes of LSB scripts are translated): 0 running, 8 running promoted, 7 not running; with any other code,
+    ``running`` is ``None``.
 
     CLI Example: ``salt 'cms1*' crm_resource.check cloudera-scm-server``
     """

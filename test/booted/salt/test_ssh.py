@@ -84,7 +84,9 @@ def test_what_would_restart_the_service_is_left_alone(lab, by_ssh):
 def test_another_state_file_says_what_to_use_instead(by_ssh):
     (only,) = by_ssh("cms1", "state.apply", "cmha.start").values()
     assert only["result"] is False
-    assert only["comment"].startswith("cms1: by salt-ssh only the state file cmha works")
+    assert only["comment"].startswith(
+        "cms1: with salt-ssh, only the whole state cmha can be applied"
+    )
 
 
 @pytest.mark.parametrize(

@@ -600,7 +600,7 @@ def test_salt_ssh_gives_no_pillar(cmha, root):
     minion.__pillar__.clear()
     minion.__opts__["root_dir"] = root
     found = minion.mapped()
-    assert ("by salt-ssh only" in found["error"]) is ("by_ssh" in found) is (root != "/")
+    assert ("with salt-ssh, only" in found["error"]) is ("by_ssh" in found) is (root != "/")
 
 
 # --- the tables ------------------------------------------------------------------------------------
@@ -638,5 +638,5 @@ def test_salt_ssh_is_told_what_works_though_it_brings_no_library(load_file, func
     opts = {"root_dir": "/var/tmp/salt/running_data"}
     door = load_file("_modules/cmha.py", opts=opts, pillar={}, grains={"id": "cms1"})
     del door.formula_map
-    with pytest.raises(CommandExecutionError, match="only the state file cmha works"):
+    with pytest.raises(CommandExecutionError, match="only the whole state cmha can be applied"):
         getattr(door, function)()
