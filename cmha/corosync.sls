@@ -104,7 +104,7 @@ cmha corosync.conf waits for the next start:
   test.show_notification:
     - text: >-
         Corosync on {{ cmha.node.name }} was not restarted: that would stop {{ cmha.resource }}. It
-        goes on with the configuration it started with; what is new counts from its next start.
+        keeps its old configuration; the changes take effect at its next start.
     - onchanges:
       - file: cmha corosync.conf
 {% if cmha.key_size %}

@@ -29,7 +29,7 @@ include:
 
 cmha cluster waits for the orchestration:
   test.show_notification:
-    - text: {{ data('The cluster stays as it is: ' ~ course.waits ~ '. This makes the change: ' ~ cmha.orchestrate) }}
+    - text: {{ data('The cluster stays as it is: ' ~ course.waits ~ '. To apply the change, run: ' ~ cmha.orchestrate) }}
 {% elif course.runs %}
   - cmha.cluster
 
@@ -50,7 +50,7 @@ exclude:
 
 cmha SBD waits for the orchestration:
   test.show_notification:
-    - text: {{ data('SBD stays as it is: ' ~ course.sbd_waits ~ '. This sets it up: ' ~ cmha.orchestrate) }}
+    - text: {{ data('SBD stays as it is: ' ~ course.sbd_waits ~ '. To set up SBD, run: ' ~ cmha.orchestrate) }}
 {% endif %}
 {% endif %}
 {% endif %}

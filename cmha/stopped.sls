@@ -8,7 +8,7 @@ cmha cluster is stopped:
   test.show_notification:
     - text: >-
         The cluster {{ cmha.cluster_name }} does not run on {{ cmha.node.name }}, and highstate does not
-        start it. At the master, "salt-run cmha.recover site={{ cmha.site }}" shows what is known about the
-        cause, and the way back. If the cluster has never run, this builds it:
+        start it. On the master, "salt-run cmha.recover site={{ cmha.site }}" shows what is known about the
+        cause, and how to recover. If the cluster has never run, build it with:
         {{ cmha.orchestrate }}
 {% endif %}

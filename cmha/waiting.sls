@@ -14,6 +14,6 @@ cmha corosync.conf waits for the orchestration:
     - text: >-
         Corosync's files stay as they are on {{ cmha.node.name }}. Pillar has new values for
         {{ keys | join(', ') or 'nothing' }}, and both hosts of the pair have to be restarted with them.
-        This does it, while {{ cmha.resource }} runs on: {{ cmha.orchestrate }}
+        To do that while {{ cmha.resource }} keeps running, run: {{ cmha.orchestrate }}
 {% endif %}
 {% endif %}

@@ -46,9 +46,9 @@ alert() {
     }'
 }
 
-[ -n "$SPOOL" ] || drop "it has no recipient, which would be the spool directory"
-[ -w "$SPOOL" ] || drop "$SPOOL is no directory that $(id -un) may write to"
-! full || drop "$MOST alerts wait in $SPOOL; does the Salt minion run?"
+[ -n "$SPOOL" ] || drop "the alert has no recipient; its recipient must be the spool directory"
+[ -w "$SPOOL" ] || drop "$SPOOL isn't a directory that $(id -un) may write to"
+! full || drop "$MOST alerts are already queued in $SPOOL; check that salt-minion is running"
 
 # An old Pacemaker says the time in words only.
 : "${CRM_alert_timestamp_epoch:=$(date +%s)}"

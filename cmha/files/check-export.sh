@@ -18,7 +18,7 @@ files_in() { # DIRECTORY [TEST...]. Empty files are no data, and neither are the
 }
 
 case $directory in
-    *[[:space:]]*) refuse "its path has a blank. Add it to not_mounted_here in the state, and mount it yourself" ;;
+    *[[:space:]]*) refuse "its path contains a space. Add it to not_mounted_here in the state, and mount it yourself" ;;
 esac
 
 if mountpoint -q "$directory"; then

@@ -93,7 +93,7 @@ need_old_server() {
 
 need_no_way_back() {
     case $(stage) in
-        fetching | fetched) refuse "the way back has begun. Run cmha-one-server fetch again to finish it" ;;
+        fetching | fetched) refuse "a rollback (the way back) has begun. Run cmha-one-server fetch again to finish it" ;;
     esac
 }
 
@@ -105,7 +105,7 @@ need_step_6() {
 
 need_no_cluster() {
     if grep -qs cloudera-scm- /var/lib/pacemaker/cib/cib.xml; then
-        refuse "this host is in a Pacemaker cluster. For the way back, remove the pair with salt-run cmha.clean first"
+        refuse "this host is in a Pacemaker cluster. To roll back, remove the pair with salt-run cmha.clean first"
     fi
 }
 
@@ -140,7 +140,7 @@ hold_server() {
     fi
     systemctl stop $SERVER
     if is_server_running; then
-        refuse "Cloudera Manager Server still runs, outside of systemd. End it, and run this command again"
+        refuse "Cloudera Manager Server still runs, outside of systemd. Stop its process, and run this command again"
     fi
 }
 
@@ -227,19 +227,19 @@ need_databases() { # OLD_HOST NEW_HOST
     local tables
     find_clients
     tables=$(count_tables "$1") ||
-        refuse "$db_user can't log in to the database $db_name on $1. Check that it runs, and the password"
+        refuse "$db_user can't log in to the database $db_name on $1. Check that the database is running, and check the password"
     [ "$tables" != 0 ] || refuse "the database $db_name on $1 has no tables, so there is nothing to copy. Check its name"
     tables=$(count_tables "$2") ||
-        refuse "$db_user can't log in to the database $db_name on $2. Create both, and grant access from this host"
+        refuse "$db_user can't log in to the database $db_name on $2. Create the database and the user, and grant access from this host"
     [ "$tables" = 0 ] ||
         refuse "the database $db_name on $2 is not empty, and was not changed." \
-            "Only if it is left from a trial or from a copy that failed, drop it and create it again"
+            "If it only holds data from a test or a failed copy, drop it and create it again"
 }
 
 dump_and_restore() { # OLD_HOST NEW_HOST
     local dump options=(--single-transaction --no-tablespaces --hex-blob)
     dump=$(mktemp "/root/$db_name-$(date +%Y%m%d-%H%M%S)-XXX.dump")
-    say "copying the database $db_name from $1 to $2, by way of $dump"
+    say "copying the database $db_name from $1 to $2, using the dump file $dump"
     if [ "$db_type" = postgresql ]; then
         run_client "$db_dump" "$1" --format=custom >"$dump"
         run_client pg_restore "$2" --schema=public --no-owner --no-privileges --single-transaction <"$dump"
@@ -276,7 +276,7 @@ need_own_export() {
 }
 
 need_note() { # NAME ADVICE
-    [ ! -e "$notes/way-back" ] || refuse "the way back has begun on the old server. Finish it there"
+    [ ! -e "$notes/way-back" ] || refuse "a rollback (the way back) has begun on the old server. Finish it there"
     [ -e "$notes/$1" ] || refuse "$export_name is not ready for this host. $2"
 }
 
@@ -336,7 +336,7 @@ is_default_store() {
 need_disk() {
     local path
     if [ -L "$1" ] && [ ! -d "$1" ]; then
-        refuse "$1 is a link that leads nowhere. Mount its disk, or remove the link"
+        refuse "$1 is a broken symbolic link. Mount its disk, or remove the link"
     fi
     path=$(realpath --canonicalize-missing "$1")
     while [ -n "$path" ]; do
@@ -385,7 +385,7 @@ copy_to_export() { # DIRECTORY
 mount_directories() { # DIRECTORY...
     local directory
     salt-call --retcode-passthrough state.apply cloudera_hosts test=False ||
-        refuse "the state cloudera_hosts failed. Fix what it names above, and run this command again"
+        refuse "the state cloudera_hosts failed. Fix the errors above, and run this command again"
     for directory in "$@"; do
         is_shared "$directory" ||
             refuse "$directory is not mounted from $export_name$directory. Check the export in cloudera_hosts.sls," \
@@ -398,7 +398,7 @@ unmount_directories() { # DIRECTORY...
     for directory in "$@"; do
         real=$(realpath --canonicalize-missing "$directory")
         if mountpoint -q "$real"; then
-            umount "$real" || refuse "$directory can't be unmounted. End what fuser -vm $directory shows, and run this command again"
+            umount "$real" || refuse "$directory can't be unmounted. Stop the processes that fuser -vm $directory lists, and run this command again"
         fi
         cp -a /etc/fstab /etc/fstab.cmha-new
         awk -v named="$directory" -v real="$real" '/^[ \t]*#/ || ($2 != named && $2 != real)' /etc/fstab >/etc/fstab.cmha-new
@@ -536,7 +536,7 @@ copy_stores() { # EXPORT DIRECTORY...
         ! grep -qxF "$directory" "$notes/server" || refuse "$directory is a directory of the server, not the store of a role"
         need_room_for_copy "$directory"
         if [ -e "$notes/stores-mounted" ] && is_copied "$directory" && ! is_copy_current "$directory"; then
-            refuse "$directory has changed since its copy, but step 8 has mounted that copy for the roles. Nothing was copied"
+            refuse "$directory has changed since it was copied, but step 8 has already mounted that copy for the roles. Nothing was copied"
         fi
     done
     for directory in "${directories[@]}"; do
@@ -585,7 +585,7 @@ need_new_host() { # PART ROLE
         fi
     fi
     role=$(salt-call --out=yaml cmha.mapped | sed -n 's/^  role: //p')
-    [ -n "$role" ] || refuse "this host has no valid pillar of the site. salt-call cmha.mapped shows why"
+    [ -n "$role" ] || refuse "this host has no valid cmha pillar. salt-call cmha.mapped shows why"
     [ "$role" = "$2" ] || refuse "in pillar, this host's pair has the role $role, so $1 is for another host"
     [ -d "/etc/cloudera-scm-$role" ] || refuse "cloudera-scm-$role is not installed. Install it first"
     need_no_cluster
@@ -701,7 +701,7 @@ unmount_all() {
 finish_if_not_begun() {
     [ "$(stage)" = none ] || return 0
     if findmnt --fstab --types nfs,nfs4 $SERVER_DIRECTORY >/dev/null; then
-        refuse "$SERVER_DIRECTORY was not shared by this script, which therefore can't undo that. Go back by hand"
+        refuse "$SERVER_DIRECTORY was not shared by this script, so this script can't undo the sharing. Roll back by hand"
     fi
     finish "this host is a single server, so there is nothing to undo. Nothing was changed"
 }
@@ -711,7 +711,7 @@ cancel() {
     need_no_way_back
     finish_if_not_begun
     [ "$(stage)" = stopped ] ||
-        refuse "step 6 is done, and the local directories are out of date. Take the way back from step 6 on"
+        refuse "step 6 is done, and the local directories are out of date. Follow the way back for step 6 or later in docs/one-server.md"
     need_no_cluster
     if ! is_server_masked && mountpoint -q $SERVER_DIRECTORY && [ -e $STATE/mounted ]; then
         refuse "the server may have run on the shared directories. Do steps 4 and 6 again, and take the way back from step 6 on"
@@ -730,8 +730,8 @@ cancel() {
 leave() { # EXPORT
     local part
     if ! is_new_host; then
-        [ "$(stage)" = none ] || refuse "leave is for the three new hosts. On this one, run fetch after they have left"
-        finish "this host has no part in the site. Nothing was changed"
+        [ "$(stage)" = none ] || refuse "leave is for the three new hosts. On this host, run fetch after you have run leave on them"
+        finish "this script has not set up this host. Nothing was changed"
     fi
     part=$(cat $STATE/part)
     need_no_cluster
@@ -803,7 +803,7 @@ fetch_directory() {
 # A directory that a list lacks would not be fetched, and its service would start on the original
 need_lists() {
     if [ "$(list server)" != "$(sort -u $STATE/mounted)" ] || { [ -e "$notes/stores-mounted" ] && [ -z "$(list stores)" ]; }; then
-        refuse "the lists of directories in $export_name/$NOTES are damaged. Restore them, or go back by hand"
+        refuse "the lists of directories in $export_name/$NOTES are damaged. Restore them, or roll back by hand"
     fi
 }
 

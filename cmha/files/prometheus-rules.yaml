@@ -11,7 +11,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.site }} {{ $labels.pair }}: no host serves"
+          summary: "{{ $labels.site }} {{ $labels.pair }}: the service is down on both hosts"
           command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
 
       - alert: CmhaTwoServers
@@ -28,7 +28,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.site }} {{ $labels.pair }}: no host reports on its cluster; both may be down"
+          summary: "{{ $labels.site }} {{ $labels.pair }}: neither host reports its status; both may be down"
           command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
 
       # Here and below, a fault is over only after 150 s without it: one lucky status ends no alert.
@@ -90,7 +90,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.site }} {{ $labels.pair }}: health hasn't been good for 30 minutes"
+          summary: "{{ $labels.site }} {{ $labels.pair }}: the pair has been unhealthy for 30 minutes"
           command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
 
       # A balancer without a server may answer anything.
@@ -103,7 +103,7 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.site }} {{ $labels.pair }}: Cloudera Manager's API doesn't let cmha in,
+            {{ $labels.site }} {{ $labels.pair }}: Cloudera Manager's API refuses cmha's requests,
             so the roles' health isn't known
           command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
 
@@ -134,7 +134,7 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "{{ $labels.site }} {{ $labels.pair }}: no drill went well in the last 90 days"
+          summary: "{{ $labels.site }} {{ $labels.pair }}: no successful failover drill in 90 days"
           command: salt-run cmha.failover {{ $labels.pair }} site={{ $labels.site }} drill=True
 
       - alert: CmhaStandbyUnproven
@@ -143,7 +143,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.site }} {{ $labels.pair }}: no start has proven {{ $labels.node }} for 90 days"
+          summary: "{{ $labels.site }} {{ $labels.pair }}: {{ $labels.node }} has been untested for 90 days"
           command: salt-run cmha.failover {{ $labels.pair }} site={{ $labels.site }} drill=True
 
       - alert: CmhaCertificateExpires
@@ -182,7 +182,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.site }} {{ $labels.pair }}: status has warned of {{ $labels.code }} for a day"
+          summary: "{{ $labels.site }} {{ $labels.pair }}: the warning {{ $labels.code }} has lasted a day"
           command: salt-run cmha.status site={{ $labels.site }} pair={{ $labels.pair }}
 
       - alert: CmhaSiteProblem

@@ -201,14 +201,19 @@ def test_each_alert_names_its_place_and_the_command(check):
     }
     series = scraped(report(sites, [BROKEN_PILLAR.at("west")]), clock=f"0+0x{MINUTES}")
     expected = {
-        "CmhaNotServing": ("critical", "down", "status site=down pair=cms", "no host serves"),
+        "CmhaNotServing": (
+            "critical",
+            "down",
+            "status site=down pair=cms",
+            "the service is down on both hosts",
+        ),
         "CmhaTwoServers": (
             *("critical", "twice", "status site=twice pair=cms"),
             "the service runs on both hosts; stop one at once",
         ),
         "CmhaPairUnknown": (
             *("critical", "gone", "status site=gone pair=cms"),
-            "no host reports on its cluster; both may be down",
+            "neither host reports its status; both may be down",
         ),
         "CmhaWouldNotSurvive": (
             *("warning", "east", "status site=east pair=cms"),
@@ -222,11 +227,11 @@ def test_each_alert_names_its_place_and_the_command(check):
         ),
         "CmhaPoor": (
             *("warning", "mute", "status site=mute pair=cms"),
-            "health hasn't been good for 30 minutes",
+            "the pair has been unhealthy for 30 minutes",
         ),
         "CmhaApiRefuses": (
             *("warning", "shut", "status site=shut pair=cms"),
-            "Cloudera Manager's API doesn't let cmha in, so the roles' health isn't known",
+            "Cloudera Manager's API refuses cmha's requests, so the roles' health isn't known",
         ),
         "CmhaFailedOver": (
             *("warning", "east", "history site=east pair=cms"),
@@ -238,11 +243,11 @@ def test_each_alert_names_its_place_and_the_command(check):
         ),
         "CmhaNoRecentDrill": (
             *("info", "east", "failover cms site=east drill=True"),
-            "no drill went well in the last 90 days",
+            "no successful failover drill in 90 days",
         ),
         "CmhaStandbyUnproven": (
             *("warning", "east", "failover cms site=east drill=True"),
-            "no start has proven cms1 for 90 days",
+            "cms1 has been untested for 90 days",
         ),
         "CmhaCertificateExpires": (
             *("warning", "old", "status site=old pair=cms"),
@@ -313,7 +318,7 @@ def test_a_warning_fires_after_a_day_with_its_code_and_the_command(check):
             "code": "start-guard-broken",
         },
         "exp_annotations": {
-            "summary": "east cms: status has warned of start-guard-broken for a day",
+            "summary": "east cms: the warning start-guard-broken has lasted a day",
             "command": "salt-run cmha.status site=east pair=cms",
         },
     }

@@ -680,8 +680,8 @@ cms1:
   cmha.stopped:
     cmha cluster is stopped:
       test.show_notification: {text: 'The cluster cmf does not run on cms1, and highstate does not start
-          it. At the master, "salt-run cmha.recover site=east" shows what is known about the cause, and
-          the way back. If the cluster has never run, this builds it: salt-run state.orch cmha.orchestrate
+          it. On the master, "salt-run cmha.recover site=east" shows what is known about the cause, and
+          how to recover. If the cluster has never run, build it with: salt-run state.orch cmha.orchestrate
           pillar=''{cmha_only: {sites: east, pair: cms}}'''}
   cmha.upgrades:
     cmha no unattended restart:
@@ -724,9 +724,9 @@ cms1:
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
       test.show_notification: {text: 'Corosync''s files stay as they are on cms1. Pillar has new values
-          for nothing, and both hosts of the pair have to be restarted with them. This does it, while
-          cloudera-scm-server runs on: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites:
-          east, pair: cms}}'''}
+          for nothing, and both hosts of the pair have to be restarted with them. To do that while cloudera-scm-server
+          keeps running, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east,
+          pair: cms}}'''}
 mgmt1:
   cmha.agent:
     cmha ocf agent:
@@ -1447,8 +1447,8 @@ mgmt1:
   cmha.stopped:
     cmha cluster is stopped:
       test.show_notification: {text: 'The cluster mgmt does not run on mgmt1, and highstate does not start
-          it. At the master, "salt-run cmha.recover site=east" shows what is known about the cause, and
-          the way back. If the cluster has never run, this builds it: salt-run state.orch cmha.orchestrate
+          it. On the master, "salt-run cmha.recover site=east" shows what is known about the cause, and
+          how to recover. If the cluster has never run, build it with: salt-run state.orch cmha.orchestrate
           pillar=''{cmha_only: {sites: east, pair: mgmt}}'''}
   cmha.upgrades:
     cmha no unattended restart:
@@ -1491,6 +1491,6 @@ mgmt1:
   cmha.waiting:
     cmha corosync.conf waits for the orchestration:
       test.show_notification: {text: 'Corosync''s files stay as they are on mgmt1. Pillar has new values
-          for nothing, and both hosts of the pair have to be restarted with them. This does it, while
-          cloudera-scm-agent runs on: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites:
-          east, pair: mgmt}}'''}
+          for nothing, and both hosts of the pair have to be restarted with them. To do that while cloudera-scm-agent
+          keeps running, run: salt-run state.orch cmha.orchestrate pillar=''{cmha_only: {sites: east,
+          pair: mgmt}}'''}

@@ -120,15 +120,15 @@ def test_when_too_many_wait_the_new_one_is_dropped(agent, spool):
     for number in range(1000):
         (spool / str(number)).touch()
     assert agent(NODE) == ""
-    assert "1000 alerts wait" in agent(NODE)
+    assert "1000 alerts are already queued" in agent(NODE)
     assert len(list(spool.iterdir())) == 1001
 
 
 @pytest.mark.parametrize(
     ("recipient", "message"),
     [
-        ("", "cmha: alert dropped: it has no recipient"),
-        ("/nonexistent/alerts", "cmha: alert dropped: /nonexistent/alerts is no directory"),
+        ("", "cmha: alert dropped: the alert has no recipient"),
+        ("/nonexistent/alerts", "cmha: alert dropped: /nonexistent/alerts isn't a directory"),
     ],
 )
 def test_without_a_spool_it_says_so(agent, recipient, message):
