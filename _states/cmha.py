@@ -22,20 +22,21 @@ def __virtual__():
 
 def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()):  # noqa: PLR0917
     """
-    Work at several sites side by side. The states of their steps come after it, and say what was done.
+    Orchestrate several sites in parallel. The states for their steps follow this one, and report the results.
 
     name
         Any.
     sites
         A list of sites, each with its ``steps``, as the runner ``cmha.fit_sites`` returns it; as JSON, too.
     batch
-        How many are begun at once, a number, or a percentage of them; the default is all.
+        How many sites run at once, as a number or a percentage; the default is all.
     fail_fast
-        After so many failures no other site is begun; the default is never.
+        Start no further site after this many failures; by default there is no limit.
     canary
-        The name of a site that goes first: the others are begun when all went well there.
+        The name of a site that goes first: the other sites start only if it succeeds.
     refused
-        The names of sites beside these that preflight has refused. Why, says a failed state for each fault.
+        The names of further sites that preflight has refused. Each of their faults is reported as a failed
+        state.
 
     .. code-block:: yaml
 
@@ -53,26 +54,26 @@ def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()): 
 
 def reported(name):
     """
-    What ``at_sites`` has done at a step.
+    Report the result of one step that ``at_sites`` has run.
 
     name
-        The step's.
+        The step's name.
 
     .. code-block:: yaml
 
         'east cms: prepare cms1 and cms2':
           cmha.reported: []
     """
-    wasnt = {"name": name, "result": False, "changes": {}, "comment": "wasn't begun"}
+    wasnt = {"name": name, "result": False, "changes": {}, "comment": "this step was not started"}
     return __context__.get(_DONE, {}).get(name, wasnt)
 
 
 def step(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     """
-    Apply state files on hosts, and say so while it goes on: events under ``cmha/``, lines on the terminal.
+    Apply state files on hosts, and report progress as events under ``cmha/`` and as lines on the terminal.
 
     name
-        What is done, with site, pair and hosts: by it a failed step is found.
+        The step's description, with site, pair and hosts. It identifies a failed step in the output.
     site
         The site's name.
     pair
@@ -98,8 +99,8 @@ def step(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
 
 def verified(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     """
-    As ``step``; and where that went well, warn when the pair would not survive its active node, or a host
-    couldn't fence the other.
+    Like ``step``. After a success, also warn if the pair would not survive the loss of its active host, or if
+    a host couldn't fence its peer.
 
     name, site, pair, hosts, sls, what
         See ``step``.
@@ -120,7 +121,7 @@ def verified(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
 
 def certified(name, site, pair):
     """
-    Each node of a pair has a certificate for the pair's quorum device; see ``cmha_qdevice.certify``.
+    Ensure that each node of a pair has a certificate for the pair's quorum device.
 
     name
         What is done, with site and pair.
@@ -141,8 +142,8 @@ def certified(name, site, pair):
 
 def reconfigured(name, site, pair):
     """
-    Apply to a running pair what Corosync reads only at a reload or a restart, and packages of another
-    version, while its service runs on; see ``cmha_reconfigure.reconfigure``.
+    Apply the changes that need a reload or a restart of Corosync, and new package versions, to a running
+    pair. The service keeps running.
 
     name
         What is done, with site and pair.
@@ -163,17 +164,17 @@ def reconfigured(name, site, pair):
 
 def idle(name, comment, warnings=(), verified=None):
     """
-    A step that has nothing to do, as the orchestration has seen at its begin.
+    Report a step that the orchestration skips, because its initial check found nothing to change.
 
     name
         What would be done, with site, pair and hosts.
     comment
-        What was seen.
+        What the check found.
     warnings
         A list of lines.
     verified
-        Of the step that would verify a pair, which is seen to be good: a mapping with ``site``, ``pair``
-        (its name), ``hosts`` and ``what``, see ``step``. Its events are sent as ever.
+        For the skipped verification of a healthy pair: a mapping with ``site``, ``pair`` (its name),
+        ``hosts`` and ``what``, see ``step``. The step's events are still sent.
 
     .. code-block:: yaml
 

@@ -1,6 +1,6 @@
 """
-Whose cluster a host has: leave another's alone, take the one away that the packages started. And the key of
-the cluster that it is to have.
+Corosync on a host: refuse to touch a foreign cluster, remove the packages' default cluster, and install the
+authentication key.
 """
 
 from pathlib import Path
@@ -50,7 +50,7 @@ def no_other_cluster(name, nodes):
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if not is_foreign:
-        return {**ret, "comment": f"no cluster but {name} here"}
+        return {**ret, "comment": f"this host has no cluster other than {name}"}
     line = takeover.foreign(__grains__["id"], found).line
     return {**ret, "result": False, "comment": f"{line}. Pillar has {_described(nodes)}"}
 
@@ -79,23 +79,23 @@ def packaged_cluster_absent(name, nodes):
         if found["is"] == "another":
             return no_other_cluster(name, nodes)
         if found["is"] != "packaged":
-            return {**ret, "comment": "no cluster of the packages' own here"}
+            return {**ret, "comment": "this host has no default cluster from the packages"}
         change = {"packaged cluster": {"old": found["seen"], "new": None}}
         if __opts__["test"]:
-            comment = "the packages' own cluster would be stopped, its CIB set aside"
+            comment = "the packages' default cluster would be stopped, and its CIB moved aside"
             return {**ret, "result": None, "changes": change, "comment": comment}
         aside = cmha_corosync.remove_packaged_cluster()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
-    comment = f"the packages' own cluster was stopped; its CIB is in {aside}"
+    comment = f"the packages' default cluster was stopped; its CIB is in {aside}"
     return {**ret, "changes": change, "comment": comment}
 
 
 def authkey(name, needed=False):
     """
-    Place Corosync's key that pillar has for this host (``cmha:corosync:authkey``), readable by root alone.
-    Neither the state's arguments nor its changes hold it. Without one in pillar, a key that is there is left
-    alone.
+    Install Corosync's key from pillar (``cmha:corosync:authkey``), readable only by root. The key appears in
+    neither the state's arguments nor its changes. If pillar has no key, an existing key file is left
+    unchanged.
 
     name
         The key file.
@@ -114,26 +114,26 @@ def authkey(name, needed=False):
         if not found["in_pillar"]:
             return {**ret, **_without_key_in_pillar(name, found["there"], needed)}
         if not found["changes"]:
-            return {**ret, "comment": f"{name} is the key that pillar has"}
+            return {**ret, "comment": f"{name} matches the key in pillar"}
         if __opts__["test"]:
             comment = f"{name} would be changed"
             return {**ret, "result": None, "changes": found["changes"], "comment": comment}
         changes = corosync_authkey.place(name)
     except (CommandExecutionError, OSError) as error:
         return {**ret, "result": False, "comment": str(error)}
-    return {**ret, "changes": changes, "comment": f"{name} is the key that pillar has now"}
+    return {**ret, "changes": changes, "comment": f"{name} now matches the key in pillar"}
 
 
 def _without_key_in_pillar(name, there, needed):
     if there:
-        return {"comment": f"{name} is this host's own: pillar has no key"}
+        return {"comment": f"{name} is left unchanged, because pillar has no key"}
     if not needed:
         return {"comment": "there is no key, and none is needed"}
     return {
         "result": False,
         "comment": (
-            f"traffic is to be authenticated, and {__grains__['id']} has no {name}: give pillar a key "
-            "(cmha:corosync:authkey; salt-run cmha.keygen makes one)"
+            f"Corosync's traffic must be authenticated, but {__grains__['id']} has no {name}: set "
+            "cmha:corosync:authkey in pillar (salt-run cmha.keygen generates a key)"
         ),
     }
 
@@ -162,7 +162,7 @@ def stopped(name):
 
 def forgotten(name, key_file):
     """
-    Set aside what makes this host a member of a cluster: corosync.conf, its key and Pacemaker's
+    Move aside the files that make this host a cluster member: corosync.conf, its key and Pacemaker's
     configuration.
 
     name
@@ -179,18 +179,23 @@ def forgotten(name, key_file):
     ret = {"name": name, "result": True, "changes": {}}
     present = cmha_corosync.remains(key_file)
     if not present:
-        return {**ret, "comment": "nothing of a cluster is here"}
+        return {**ret, "comment": "this host has no cluster configuration"}
     if __opts__["test"]:
         change = {path: {"old": "there", "new": "set aside"} for path in present}
-        return {**ret, "result": None, "changes": change, "comment": "would be set aside"}
+        return {
+            **ret,
+            "result": None,
+            "changes": change,
+            "comment": "the cluster's configuration files would be moved aside",
+        }
     change = cmha_corosync.set_aside(key_file)
-    return {**ret, "changes": change, "comment": f"set aside: {', '.join(change)}"}
+    return {**ret, "changes": change, "comment": f"moved aside: {', '.join(change)}"}
 
 
 def applied(name):
     """
-    Fail when Corosync, which has just been started, holds something else than corosync.conf says. That is
-    noted, so that nobody restarts it for that again.
+    Fail if Corosync, right after its start, runs with settings that differ from corosync.conf. The difference
+    is recorded, so that cmha doesn't restart Corosync for it again.
 
     name
         The cluster_name of the pair.
@@ -203,19 +208,19 @@ def applied(name):
     ret = {"name": name, "result": True, "changes": {}}
     try:
         if __opts__["test"]:
-            return {**ret, "comment": "is checked when it has started"}
+            return {**ret, "comment": "Corosync's settings would be checked after its start"}
         left = cmha_corosync.note_refused()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     if not left:
-        return {**ret, "comment": "Corosync holds what corosync.conf says"}
-    said = ", ".join(f"{key} {each['new']} (it holds {each['old']})" for key, each in left.items())
+        return {**ret, "comment": "Corosync runs with the settings in corosync.conf"}
+    said = ", ".join(f"{key} {each['new']} (it uses {each['old']})" for key, each in left.items())
     return {
         **ret,
         "result": False,
         "comment": (
-            f"Corosync on {__grains__['id']} was started with this, and doesn't apply it: {said}. Take it "
-            "out of pillar; no further restart is made for it"
+            f"Corosync on {__grains__['id']} ignores these settings of corosync.conf: {said}. Remove them "
+            "from pillar; cmha won't restart Corosync for them again"
         ),
     }
 
@@ -227,7 +232,7 @@ def rotated(name, logging):
     name
         The file for cmha's rule.
     logging
-        Corosync's section of that name.
+        The ``logging`` section of corosync.conf.
 
     .. code-block:: yaml
 

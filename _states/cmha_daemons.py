@@ -1,5 +1,5 @@
 """
-Install daemons without starting them, say which start at boot, start them when asked to.
+Install daemons without starting them, enable or disable them at boot, and start them on request.
 
 They wrap Salt's own states ``pkg.installed``, ``service.disabled``, ``service.enabled`` and
 ``service.running``, and add what
@@ -27,14 +27,14 @@ def __virtual__():
 
 def installed(name, pkgs, daemons, command=None, versions=None):
     """
-    Install packages; the daemons that they bring neither run nor start at boot afterwards.
+    Install packages; their daemons are left stopped, and disabled at boot.
 
     Debian's packages start and enable Corosync and Pacemaker at once, as a cluster of one node named
-    node1. A mask of systemd, or where there is none the policy that Debian's package scripts ask, prevents
-    the start, and lasts only as long as the installation. A daemon that was there before is left as it is.
+    node1. For the duration of the installation, a systemd mask prevents that start (policy-rc.d on hosts
+    without systemd). A daemon that was there before is left as it is.
 
-    While one of the daemons runs, an installed package keeps its version, whatever is declared: to change
-    it would restart the daemon, and stop what it manages.
+    While one of the daemons runs, an installed package keeps its version, whatever is declared: a change
+    would restart the daemon and stop its resources.
 
     name
         Any text.
@@ -45,7 +45,7 @@ def installed(name, pkgs, daemons, command=None, versions=None):
     command
         A command that must run once the packages are installed (it is called with ``--version``).
     versions
-        Mapping of package name to version, for those that shall have a certain one; they are installed too.
+        Mapping of package name to version, for packages with a pinned version; they are installed too.
 
     .. code-block:: yaml
 
@@ -97,8 +97,7 @@ def not_at_boot(name, from_package=False, may_be_missing=False):
     name
         The service.
     from_package
-        Whether an earlier state of the same run may have brought it: then a test run doesn't mind its
-        absence.
+        Whether an earlier state of the same run may install the service. A test run then accepts its absence.
     may_be_missing
         Whether it is all right that the host has no such service.
 
@@ -120,7 +119,7 @@ def at_boot(name, from_package=False):
     name
         The service.
     from_package
-        Whether an earlier state of the same run may have brought it.
+        Whether an earlier state of the same run may install the service.
 
     .. code-block:: yaml
 
@@ -132,16 +131,17 @@ def at_boot(name, from_package=False):
 
 def upgraded_by_people(name, option, packages, instead_of=None):
     """
-    What upgrades packages by itself leaves some of them alone. What else it shall leave alone stays.
+    Exclude packages from automatic upgrades. Existing exclusions are kept.
 
     name
-        Its file of settings, as ``/etc/dnf/automatic.conf``. Without one that program isn't there.
+        The updater's configuration file, such as ``/etc/dnf/automatic.conf``. If it is missing, nothing is
+        changed.
     option
         The option of its section ``base`` that names packages to leave alone.
     packages
         A list of names, with ``*``.
     instead_of
-        The file, as ``/etc/yum.conf``, whose own list counts no more where this option is set.
+        The file, such as ``/etc/yum.conf``, whose exclusions this option overrides.
 
     Source: dnf-automatic(8), dnf.conf(5), "excludepkgs"; yum-cron(8).
 
@@ -154,34 +154,34 @@ def upgraded_by_people(name, option, packages, instead_of=None):
     """
     ret = {"name": name, "result": True, "changes": {}}
     if not __salt__["file.file_exists"](name):
-        return {**ret, "comment": f"there is no {name} here"}
+        return {**ret, "comment": f"{name} doesn't exist on this host"}
     said = __salt__["ini.get_option"](name, "base", option) or ""
     if instead_of and not said:
         said = __salt__["ini.get_option"](instead_of, "main", option) or ""
     there = said.replace(",", " ").split()
     missing = [each for each in packages if each not in there]
     if not missing:
-        return {**ret, "comment": f"{name} leaves them alone"}
+        return {**ret, "comment": f"{name} already excludes these packages from automatic upgrades"}
     value = " ".join([*there, *missing])
     if not __opts__["test"]:
         try:
             with replaced_file.replaced(name) as new:
                 __salt__["ini.set_option"](new, {"base": {option: value}})
         except OSError as error:
-            comment = f"{name} on {__grains__['id']} stays as it was: {error}"
+            comment = f"{name} on {__grains__['id']} was not changed: {error}"
             return {**ret, "result": False, "comment": comment}
     return {
         **ret,
         "result": None if __opts__["test"] else True,
         "changes": {option: {"old": said or None, "new": value}},
-        "comment": f"{name} leaves {' '.join(missing)} alone, too",
+        "comment": f"{name} also excludes {' '.join(missing)} from automatic upgrades",
     }
 
 
 def known(name):
     """
-    The service manager knows a service as its files are on the disk; nothing is restarted for that. Only
-    systemd keeps them in memory.
+    Make systemd reload a service's unit files if they have changed on disk. Restarts nothing. Other service
+    managers need no reload.
 
     name
         The service.
@@ -193,7 +193,7 @@ def known(name):
         pacemaker:
           daemons.known
     """
-    comment = f"{name} is known as its files say"
+    comment = f"the service manager has the current definition of {name}"
     if not _is_out_of_date(name):
         return {"name": name, "result": True, "changes": {}, "comment": comment}
     if __opts__["test"]:
@@ -201,7 +201,7 @@ def known(name):
             "name": name,
             "result": None,
             "changes": {},
-            "comment": f"{name} would be reloaded",
+            "comment": f"systemd would reload the unit file of {name}",
         }
     __salt__["service.systemctl_reload"]()
     result = not _is_out_of_date(name)
@@ -217,8 +217,8 @@ def running(name):
     """
     Start a service that is stopped. Leaves the start at boot as it is.
 
-    ``service.running``, with a prediction that counts as a change. Where the start fails, the comment has the
-    errors that the service logged since, or a word of the mask that an installation leaves when it is killed.
+    Like ``service.running``, but a test run reports the start as a change. If the start fails, the comment
+    has the errors that the service logged, or says that an interrupted installation left it masked.
 
     name
         The service.
@@ -230,10 +230,15 @@ def running(name):
     """
     seen = cmha_services.seen(name)
     if __opts__["test"] and seen["active"] and seen.get("masked"):
-        comment = f"{name} is masked, and wouldn't start again; systemctl unmask {name}"
+        comment = f"{name} is masked, and wouldn't start again; run systemctl unmask {name}"
         return {"name": name, "result": False, "changes": {}, "comment": comment}
     if seen["active"]:
-        return {"name": name, "result": True, "changes": {}, "comment": f"{name} runs already"}
+        return {
+            "name": name,
+            "result": True,
+            "changes": {},
+            "comment": f"{name} is already running",
+        }
     if __opts__["test"]:
         change = {name: {"old": "stopped", "new": "running"}}
         comment = f"{name} would be started"
@@ -245,8 +250,9 @@ def running(name):
     ret = __states__["service.running"](name)
     if ret["result"] is False and _is_masked(name):
         comment = (
-            f"{name} is masked on {__grains__['id']} until the next boot, as a killed installation "
-            f"leaves it. If nobody else masked it: systemctl unmask --runtime {name}"
+            f"{name} is masked on {__grains__['id']} until the next boot, probably because a package "
+            "installation was interrupted. Unless it was masked on purpose, run systemctl unmask "
+            f"--runtime {name}"
         )
         return {**ret, "comment": comment}
     logged = cmha_logs.errors() if ret["result"] is False else []
@@ -263,7 +269,7 @@ def _switched(name, to, from_package, may_be_missing=False):
     if before is None and not (on and _may_come(from_package)):
         return _not_there(ret, from_package, may_be_missing)
     if __opts__["test"]:
-        comment = f"{name} would be switched {to} at boot"
+        comment = f"{name} would be {'enabled' if on else 'disabled'} at boot"
         return {**ret, "result": None, "changes": change, "comment": comment}
     reason = __states__["service.enabled" if on else "service.disabled"](name)["comment"]
     is_switched = cmha_services.at_boot(name) is on
@@ -295,7 +301,7 @@ def _not_there(ret, from_package, may_be_missing):
     if may_be_missing:
         return {**ret, "comment": f"{here} has no service {name}"}
     if _may_come(from_package):
-        return {**ret, "comment": f"{name} is not installed yet; cmha installs it switched off"}
+        return {**ret, "comment": f"{name} is not installed yet; cmha installs it disabled at boot"}
     return {**ret, "result": False, "comment": f"{here} has no service {name}; install it first"}
 
 
@@ -310,7 +316,8 @@ def _is_out_of_date(name):
 
 def _with_kept(ret, kept):
     said = [
-        f"{name} stays {change['old']} while the cluster runs; the orchestration makes it {change['new']}"
+        f"{name} stays {change['old']} while the cluster runs; the orchestration changes it to "
+        f"{change['new']}"
         for name, change in kept.items()
     ]
     return {**ret, "comment": "; ".join([ret["comment"], *said])}
@@ -362,7 +369,7 @@ def _at_boot_off(daemons):
 
 
 def _not_brought(daemon):
-    return f"the packages brought no service {daemon}"
+    return f"the installed packages provide no service {daemon}"
 
 
 def _started(daemons):

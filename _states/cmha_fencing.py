@@ -1,5 +1,5 @@
 """
-Fence devices that were seen to work from this host, before its cluster counts on them.
+Test fence devices from this host before the cluster relies on them.
 """
 
 from salt.exceptions import CommandExecutionError
@@ -24,22 +24,22 @@ def __virtual__():
 
 def proven(name, devices, nodes=(), absent=(), purged=False):
     """
-    Ask each device that is new, or that pillar changes, whether the other node is on, where it may run on
-    this host. Changes nothing.
+    Test each new or changed fence device that may run on this host, by asking it for the other node's power
+    status. Changes nothing.
 
     name
         The cluster_name.
     devices
-        Mapping by name, see ``cmha_fencing.devices``. Where it is empty, those that the cluster has.
+        Mapping of name to device, as in the example. If it is empty, the cluster's existing devices are used.
     nodes
         The names of the cluster's nodes.
     absent
-        The names of primitives that pillar takes away: whether these work doesn't matter.
+        The names of primitives that pillar removes; they aren't tested.
     purged
         Whether pillar purges primitives, so that a parameter that only the CIB has doesn't stay.
 
-    A device that the cluster has already, with the password that pillar has, is Pacemaker's to watch, and
-    isn't asked.
+    A device that the cluster already has, with pillar's password, isn't tested, because Pacemaker monitors
+    it.
 
     .. code-block:: yaml
 
@@ -83,7 +83,11 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
         return {**ret, "result": False, "comment": str(error)}
     if wrong:
         nothing = "nothing was configured: fencing that doesn't work would block the failover after a crash"
-        said = [*wrong, nothing, *(f"as the cluster is now: {line}" for line in unsafe)]
+        said = [
+            *wrong,
+            nothing,
+            *(f"in the cluster's current configuration: {line}" for line in unsafe),
+        ]
         return {**ret, "result": False, "comment": "; ".join(said)}
     if not new:
         return {
@@ -101,13 +105,14 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
 
 def delayed(name, delays, nodes):
     """
-    Before devices are tried, those that the cluster has wait as long as pillar says, if they would fence both
-    hosts at once: a quorum device decided who survives. If that is gone, a cut network would end both hosts.
+    Give the cluster's existing fence devices the delays from pillar, if they would otherwise fence both hosts
+    at once. This runs before devices are tested, because after the removal of a quorum device a network cut
+    would take down both hosts.
 
     name
         The cluster_name.
     delays
-        See ``cmha_fencing.delays``.
+        The delay parameters of each device, by section, as in the example.
     nodes
         The names of the cluster's nodes.
 
@@ -142,7 +147,7 @@ def delayed(name, delays, nodes):
 
 def passwords_kept(name):
     """
-    Keep the passwords of the fence devices, as pillar has them, on this host.
+    Store the fence devices' passwords from pillar on this host.
 
     name
         The cluster_name.
@@ -152,7 +157,12 @@ def passwords_kept(name):
         cmf:
           fencing.passwords_kept: []
     """
-    ret = {"name": name, "result": True, "changes": {}, "comment": "the passwords are kept here"}
+    ret = {
+        "name": name,
+        "result": True,
+        "changes": {},
+        "comment": "the fence devices' passwords are stored on this host",
+    }
     try:
         is_test = __opts__["test"]
         changed = cmha_fencing.unkept_passwords() if is_test else cmha_fencing.keep_passwords()
@@ -170,8 +180,9 @@ def passwords_kept(name):
 
 def passwords_present(name):
     """
-    Before Pacemaker starts, write the passwords that this host lacks, as on a new disk. Pacemaker starts the
-    cluster's fence devices as soon as the host has joined, and doesn't repeat a start that has failed.
+    Before Pacemaker starts, write the passwords that are missing on this host, for example after a
+    reinstallation. Pacemaker starts the cluster's fence devices as soon as the host has joined, and doesn't
+    repeat a start that has failed.
 
     name
         The cluster_name.
@@ -181,7 +192,12 @@ def passwords_present(name):
         cmf:
           cmha_fencing.passwords_present: []
     """
-    ret = {"name": name, "result": True, "changes": {}, "comment": "no start waits for a password"}
+    ret = {
+        "name": name,
+        "result": True,
+        "changes": {},
+        "comment": "no password needs to be written before Pacemaker starts",
+    }
     try:
         missing = cmha_fencing.missing_passwords()
         if not missing or crm.running():
@@ -193,7 +209,7 @@ def passwords_present(name):
     ret["changes"] = {each: {"password": "(secret)"} for each in missing}
     if __opts__["test"]:
         return {**ret, "result": None, "comment": "the missing passwords would be written"}
-    return {**ret, "comment": "the missing passwords are written"}
+    return {**ret, "comment": "the missing passwords were written"}
 
 
 def _had(there, delays):
@@ -236,11 +252,12 @@ def _why_useless(device, has_answered):
 
 def _left_lines(left):
     return [
-        f"pillar has no password for {device}, and the cluster has one; write it into pillar. Only if the "
-        f"device needs none any more: crm_resource --resource {device} --delete-parameter {param}"
+        f"pillar has no password for {device}, but the cluster has one; add the password to pillar. If "
+        f"the device no longer needs a password, run crm_resource --resource {device} --delete-parameter "
+        f"{param}"
         if is_password
-        else f"{device} has the parameter {param} in the cluster, which pillar doesn't have: "
-        f"crm_resource --resource {device} --delete-parameter {param}, or add it to pillar"
+        else f"{device} has the parameter {param} in the cluster, but not in pillar: run crm_resource "
+        f"--resource {device} --delete-parameter {param}, or add the parameter to pillar"
         for device, param, is_password in left
     ]
 

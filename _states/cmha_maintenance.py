@@ -1,5 +1,5 @@
 """
-How a cluster leaves the maintenance mode that cmha has entered, and what keeps it there.
+End the maintenance mode that cmha turned on, once that is safe.
 """
 
 import time
@@ -20,7 +20,7 @@ from _cmha.released import doors
 _PAUSE = 1
 # Looks in a row by which a cluster that rests has found out where the resource runs
 _SURE = 10
-_NOWHERE = "{} runs on no host, not on one"
+_NOWHERE = "{} isn't running on any host"
 
 
 def __virtual__():
@@ -29,11 +29,10 @@ def __virtual__():
 
 def left(name, nodes, timeout=120, with_sbd=False):
     """
-    Leave the maintenance mode that cmha has entered, when all is well: the nodes are online, and Pacemaker
-    has found the resource running on exactly one of them; or on none, since its host has crashed meanwhile:
-    then the cluster starts it. Nor may Pacemaker want to stop, move or restart it then. A resource that the
-    cluster doesn't have yet keeps it from nothing. Waits for that. Maintenance mode that somebody else has
-    entered stays.
+    Wait until it is safe, then end the maintenance mode that cmha turned on. All nodes must be online, and
+    Pacemaker must not plan to stop, move or restart the resource. The resource must run on exactly one node,
+    or on none if its host has crashed meanwhile; the cluster then starts it. A resource that doesn't exist
+    yet is no obstacle. Maintenance mode that someone else turned on is left on.
 
     name
         Id of the resource that has to run.
@@ -42,8 +41,8 @@ def left(name, nodes, timeout=120, with_sbd=False):
     timeout
         Seconds to wait.
     with_sbd
-        SBD may have been started with other settings. The cluster then stays in maintenance mode as long as
-        it would take a host for dead that SBD lets run on (``sbd_devices.missing``). That is no failure.
+        Set this if SBD may have been started with new settings. The cluster then stays in maintenance mode
+        for as long as it would consider a host fenced that SBD doesn't reset. The state still succeeds.
 
     .. code-block:: yaml
 
@@ -56,8 +55,9 @@ def left(name, nodes, timeout=120, with_sbd=False):
 
 def left_with_sbd(name):
     """
-    Leave the maintenance mode in which ``left`` has stayed because of SBD, if the cluster's fencing suits SBD
-    by now. That all is well was seen then; what has been configured since may move or restart the resource.
+    End the maintenance mode that ``left`` kept on because of SBD, if the fencing configuration now matches
+    SBD. The other checks of ``left`` aren't repeated, so changes made since then may move or restart the
+    resource.
 
     name
         See ``left``.
@@ -72,8 +72,8 @@ def left_with_sbd(name):
 
 def entered_for_sbd(name):
     """
-    Enter maintenance mode where the cluster would take a host for dead that SBD lets run on, as one that was
-    stopped when SBD got other disks. ``left_with_sbd`` leaves it.
+    Enter maintenance mode if the cluster would consider a host fenced that SBD doesn't reset, for example
+    because SBD's disks changed while the cluster was stopped. ``left_with_sbd`` ends the mode.
 
     name
         See ``left``.
@@ -106,7 +106,7 @@ def entered_for_sbd(name):
         **ret,
         "result": None if __opts__["test"] else True,
         "changes": {"maintenance mode": {"old": "off", "new": "on"}},
-        "comment": f"until fencing suits SBD: {'; '.join(unsafe)}",
+        "comment": f"maintenance mode is needed until fencing matches SBD's setup: {'; '.join(unsafe)}",
     }
 
 
@@ -121,7 +121,9 @@ def _left(name, why_not, with_sbd):
         seen = cmha_maintenance.status()
         if not seen["ours"]:
             whose = (
-                "somebody else's maintenance mode stays" if seen["on"] else "no maintenance mode"
+                "maintenance mode stays on, because cmha didn't turn it on"
+                if seen["on"]
+                else "the cluster isn't in maintenance mode"
             )
             return {**ret, "comment": whose}
         if __opts__["test"]:
@@ -130,14 +132,18 @@ def _left(name, why_not, with_sbd):
                 **ret,
                 "result": None,
                 "changes": change,
-                "comment": "would leave it when all is well",
+                "comment": "the cluster would leave maintenance mode once it is healthy",
             }
         fault = seen["on"] and why_not()
         if fault:
             return {**ret, "result": False, "comment": f"{fault}. {_way_back(name)}"}
         unsafe = seen["on"] and with_sbd and _unsafe()
         if unsafe:
-            return {**ret, "comment": f"it stays until fencing suits SBD: {'; '.join(unsafe)}"}
+            return {
+                **ret,
+                "comment": "maintenance mode stays on until fencing matches SBD's setup: "
+                f"{'; '.join(unsafe)}",
+            }
         changes = cmha_maintenance.leave()
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
@@ -163,9 +169,9 @@ def _fault(resource, nodes):
         return str(error)
     away = [node for node in nodes if not seen["nodes"].get(node, {}).get("online")]
     if away:
-        return f"{' and '.join(away)} not online"
+        return f"not online: {' and '.join(away)}"
     if where and len(where) > 1:
-        return f"{resource} runs on {' and '.join(where)}, not on one"
+        return f"{resource} runs on {' and '.join(where)}, but must run on exactly one host"
     if not settled:
         return "the cluster hasn't settled yet"
     if where == []:
@@ -179,13 +185,13 @@ def _why_it_would_end(resource):
         ends = cmha_maintenance.ends(resource)
     except CommandExecutionError as error:
         return str(error)
-    return f"out of maintenance mode Pacemaker would {ends[0]}" if ends else None
+    return f"after leaving maintenance mode, Pacemaker would {ends[0]}" if ends else None
 
 
 def _way_back(resource):
     return (
-        f"The cluster stays in maintenance mode: {resource} is left as it is, and nothing fails over. Fix "
-        "the host, then run the orchestration again: when it goes well, the cluster leaves maintenance mode. "
+        f"The cluster stays in maintenance mode: {resource} is unmanaged, and nothing fails over. Fix "
+        "the host, then run the orchestration again: if it succeeds, the cluster leaves maintenance mode. "
         + crm_commands.by_hand_out_of_maintenance()
     )
 

@@ -56,7 +56,7 @@ def present(name, settings):
 
 def absent(name):
     """
-    Take a beacon away, from its file and from the running minion.
+    Remove a beacon from its file and from the running minion.
 
     name
         The beacon's module.
@@ -73,7 +73,7 @@ def absent(name):
 
 
 def _without_minion(name):
-    comment = "beacons are a minion's, and salt-ssh has none"
+    comment = "skipped: beacons need a running minion, and salt-ssh has none"
     return {"name": name, "result": True, "changes": {}, "comment": comment}
 
 
@@ -128,7 +128,7 @@ def _applied_to_minion(ret, name, wanted, tell):
         answer = each()
         if not answer["result"]:
             return {**ret, "result": False, "comment": answer["comment"]}
-    return {**ret, "changes": changes, "comment": f"the running minion has {name} now"}
+    return {**ret, "changes": changes, "comment": f"the running minion's beacon {name} was updated"}
 
 
 def _running():

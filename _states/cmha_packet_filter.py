@@ -1,5 +1,5 @@
 """
-Rules of the host's packet filter, whichever it is: let traffic through, and after a boot too.
+Firewall rules for iptables, nftables, firewalld or ufw: allow traffic now, and after a reboot.
 
 Salt's own states fall short of it: ``iptables.insert`` predicts no change; ``firewalld.present`` of Salt 3006
 turns off a zone's masquerading, and reloads, which loses what others have set until the next boot only;
@@ -41,14 +41,14 @@ def __virtual__():
 
 def allowed(name, backend, rule):
     """
-    Have a rule that lets traffic through, before all others. Rules of others are left alone.
+    Ensure that a rule allows the traffic, ahead of all other rules. Other rules are left unchanged.
 
     name
         Any text.
     backend
         ``iptables``, ``nftables``, ``firewalld`` or ``ufw``.
     rule
-        See ``packet_filter.lines``.
+        Mapping with ``chain``, ``family`` and ``match``, as in the example.
 
     .. code-block:: yaml
 
@@ -62,7 +62,7 @@ def allowed(name, backend, rule):
 
 def absent(name, backend, rule):
     """
-    Have no such rule.
+    Ensure that a rule is absent.
 
     name, backend, rule
         See ``allowed``.
@@ -79,12 +79,12 @@ def absent(name, backend, rule):
 
 def kept(name, backend, rules, save, saved):
     """
-    Have rules, which are there now, after a boot too.
+    Make active rules persist across a reboot.
 
     firewalld and ufw keep them by themselves. For nftables a script of our own is run by ``nftables.service``
-    after the host's own ruleset, which is left alone. For iptables all that is there now is written to the
-    file that the host loads at boot, other people's rules for the moment too: only with ``save``, and only
-    when the file lacks one of the rules.
+    after the host's own ruleset, which is left alone. For iptables, all active rules, including those of
+    others, are saved to the file that the host loads at boot. That happens only with ``save``, and only if
+    the file lacks one of the rules.
 
     name
         Any text.
@@ -110,9 +110,12 @@ def kept(name, backend, rules, save, saved):
     if backend == "nftables":
         return _kept_by_nftables(ret, rules)
     if backend != "iptables":
-        return {**ret, "comment": f"{backend} keeps its rules by itself"}
+        return {**ret, "comment": f"{backend} keeps its rules across a reboot by itself"}
     if not save:
-        comment = "iptables' rules are gone after a boot; each run adds them again (firewall:save)"
+        comment = (
+            "the iptables rules are lost at a reboot, and each state run adds them again; to keep them, "
+            "set firewall:save in pillar"
+        )
         return {**ret, "comment": comment}
     ret = _saved(ret, rules, saved, _lacks)
     if not _loader(saved):
@@ -125,7 +128,7 @@ def kept(name, backend, rules, save, saved):
 
 def not_kept(name, backend, rules, save, saved):
     """
-    Have rules, which are not there any more, not after a boot either.
+    Ensure that removed rules don't return after a reboot.
 
     name, backend, rules, save, saved
         See ``kept``.
@@ -139,7 +142,12 @@ def not_kept(name, backend, rules, save, saved):
             - save: true
             - saved: {ipv4: /etc/iptables/rules.v4, loaded_by: [netfilter-persistent]}
     """
-    ret = {"name": name, "result": True, "changes": {}, "comment": "nothing of cmha's at boot"}
+    ret = {
+        "name": name,
+        "result": True,
+        "changes": {},
+        "comment": "no firewall rules of cmha are loaded at boot",
+    }
     for path in (_DROP_IN, _SCRIPT):
         ret = _both(ret, __states__["file.absent"](path))
     _have_systemd_read(ret)
@@ -158,8 +166,11 @@ def _converged(name, backend, rule, wanted):
             before = cmha_packet_filter.lines(backend, rule)
         other = _other(before, wanted)
         if not before:
-            way = "comes in" if rule["chain"] == "INPUT" else "goes out"
-            return {**ret, "comment": f"{backend} on {__grains__['id']} doesn't filter what {way}"}
+            way = "incoming" if rule["chain"] == "INPUT" else "outgoing"
+            return {
+                **ret,
+                "comment": f"{backend} on {__grains__['id']} doesn't filter {way} traffic",
+            }
         if not other:
             return {**ret, "comment": f"{_WORDS[wanted]}: {'; '.join(before)}"}
         changes = {line: {"old": _WORDS[not wanted], "new": _WORDS[wanted]} for line in other}
@@ -186,7 +197,10 @@ def _other(lines, wanted):
 
 def _kept_by_nftables(ret, rules):
     if not cmha_services.at_boot("nftables"):
-        comment = f"no nftables.service starts at boot on {__grains__['id']}: each run adds the rules again"
+        comment = (
+            f"nftables.service isn't enabled at boot on {__grains__['id']}, so each state run adds the "
+            "rules again"
+        )
         return {**ret, "comment": comment}
     try:
         script = cmha_packet_filter.nft_script(rules, _script_now())
@@ -251,9 +265,9 @@ def _saved(ret, rules, saved, is_outdated):
                 with replaced_file.replaced(path) as new:
                     __salt__["iptables.save"](new, family)
                     if is_outdated(new, own):
-                        raise OSError("it isn't as iptables-save should have written it")
+                        raise OSError("the output of iptables-save doesn't have the expected rules")
             except OSError as error:
-                comment = f"{path} on {__grains__['id']} stays as it was: {error}"
+                comment = f"{path} on {__grains__['id']} was not changed: {error}"
                 return {**ret, "result": False, "comment": comment}
     if not written:
         return {**ret, "comment": "the saved rules are up to date"}

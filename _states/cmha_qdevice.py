@@ -1,5 +1,5 @@
 """
-The quorum device of this node's cluster: it may start, and it votes.
+The quorum device of this node's cluster: check its certificate, its connection and its vote.
 """
 
 import time
@@ -18,13 +18,13 @@ def __virtual__():
 
 def certified(name, made=False):
     """
-    Fail when this node has no certificate for the quorum device. Changes nothing: the orchestration has it
-    made, see ``cmha_qdevice``.
+    Fail when this node has no certificate for the quorum device. Changes nothing: the orchestration issues
+    the certificate.
 
     name
         The cluster_name.
     made
-        Whether the orchestration makes it (``cmha:qnetd``).
+        Whether the orchestration issues the certificate (``cmha:qnetd``).
 
     .. code-block:: yaml
 
@@ -34,25 +34,28 @@ def certified(name, made=False):
     """
     ret = {"name": name, "result": True, "changes": {}}
     if cmha_qdevice.certified(name):
-        return {**ret, "comment": f"there is a certificate for {name}"}
+        return {**ret, "comment": f"this host has a quorum device certificate for {name}"}
     if __opts__["test"] and made:
         # in the orchestration it would be there by now
-        return {**ret, "comment": f"a certificate for {name} has to be made first"}
+        return {
+            **ret,
+            "comment": f"the orchestration would first issue a quorum device certificate for {name}",
+        }
     return {
         **ret,
         "result": False,
         "comment": (
-            f"{__grains__['id']} has no certificate for the quorum device of {name}. With cmha:qnetd the "
-            "orchestration gets one; else use corosync-qdevice-net-certutil, or set tls: 'off' in "
-            "corosync:quorum:device:net"
+            f"{__grains__['id']} has no certificate for the quorum device of {name}. Set cmha:qnetd in "
+            "pillar so that the orchestration issues one; otherwise use corosync-qdevice-net-certutil, or "
+            "set tls: 'off' in corosync:quorum:device:net"
         ),
     }
 
 
 def reached(name, port, timeout=10):
     """
-    Wait until corosync-qnetd answers this node. Changes nothing. One that the cluster has already is no
-    reason to stop: with the vote of both hosts it does without.
+    Wait until corosync-qnetd answers this node. Changes nothing. If the cluster already uses this device, no
+    answer isn't a failure, because the two hosts have quorum without it.
 
     name
         The host of corosync-qnetd.
@@ -73,18 +76,26 @@ def reached(name, port, timeout=10):
     if why is None:
         return {**ret, "comment": f"the quorum device {name} answers"}
     if __opts__["test"]:
-        return {**ret, "result": None, "comment": f"it would have to answer ({why})"}
-    line = f"{__grains__['id']} doesn't reach the quorum device {name} on TCP port {port} ({why}). "
-    then = "see the firewall there, and the network between them"
+        return {
+            **ret,
+            "result": None,
+            "comment": f"would wait for the quorum device to answer ({why})",
+        }
+    line = f"{__grains__['id']} can't reach the quorum device {name} on TCP port {port} ({why}). "
+    then = "check the quorum device's firewall, and the network between the two hosts"
     if not cmha_qdevice.is_new(name, port):
-        return {**ret, "comment": f"{line}Its cluster does without that vote; {then}"}
-    return {**ret, "result": False, "comment": f"{line}Its cluster goes on as it was; {then}"}
+        return {**ret, "comment": f"{line}The cluster continues without the device's vote; {then}"}
+    return {
+        **ret,
+        "result": False,
+        "comment": f"{line}The cluster keeps its current configuration; {then}",
+    }
 
 
 def votes(name, port=None, timeout=120):
     """
-    Wait until the quorum device is connected and votes. Changes nothing. For one that is dead nobody waits:
-    the pair does without, and status tells it.
+    Wait until the quorum device is connected and votes. Changes nothing. If the device is unreachable, the
+    state only warns: the pair continues without its vote, and status reports that.
 
     name
         The host of corosync-qnetd.
@@ -103,20 +114,24 @@ def votes(name, port=None, timeout=120):
     ret = {"name": name, "result": True, "changes": {}}
     why = port and cmha_qdevice.reaches(name, port)
     if why and not __opts__["test"]:
-        line = f"the quorum device {name} doesn't answer ({why}), and the cluster does without its vote"
+        line = f"the quorum device {name} doesn't answer ({why}), so the cluster continues without its vote"
         return {**ret, "comment": line, "warnings": [line]}
     timeout = 0 if __opts__["test"] else timeout
     status = _asked_until(lambda answer: answer["votes"], timeout, cmha_qdevice.status)
     if status["votes"]:
         return {**ret, "comment": f"the quorum device {name} votes"}
     if __opts__["test"]:
-        return {**ret, "result": None, "comment": f"it would have to vote ({status['state']})"}
+        return {
+            **ret,
+            "result": None,
+            "comment": f"would wait for the quorum device's vote ({status['state']})",
+        }
     return {
         **ret,
         "result": False,
         "comment": (
             f"after {timeout} s the quorum device {name} doesn't vote on {__grains__['id']}: "
-            f"{status['state']}; see corosync-qnetd there, and TCP between them"
+            f"{status['state']}; check corosync-qnetd on {name}, and the TCP connection to it"
         ),
     }
 

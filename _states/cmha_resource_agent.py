@@ -38,9 +38,13 @@ def answers(name, params=None):
     except CommandExecutionError as error:
         if __opts__["test"] and name.startswith("ocf:"):
             # Its file may come with this run.
-            return {**ret, "result": None, "comment": f"{name} would be asked; now: {error}"}
+            return {
+                **ret,
+                "result": None,
+                "comment": f"the resource agent {name} would be tested; at present: {error}",
+            }
         return {**ret, "result": False, "comment": str(error)}
-    return {**ret, "comment": f"{name} answers: {seen}"}
+    return {**ret, "comment": f"the resource agent {name} works, and reports: {seen}"}
 
 
 doors.add_old_names(globals())

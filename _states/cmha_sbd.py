@@ -19,12 +19,12 @@ def __virtual__():
 
 def can_run(name, wanted):
     """
-    SBD can run on this host as it shall be set up: its watchdog and its disks are there. Changes nothing.
+    Check that SBD's watchdog and disks are available on this host. Changes nothing.
 
     name
         The cluster_name.
     wanted
-        See ``cmha_sbd.set_up``.
+        SBD's settings, disks and timeout, as in the example.
 
     .. code-block:: yaml
 
@@ -37,15 +37,16 @@ def can_run(name, wanted):
         "name": name,
         "result": not wrong,
         "changes": {},
-        "comment": "; ".join(wrong) or "SBD finds its watchdog and its disks here",
+        "comment": "; ".join(wrong) or "SBD's watchdog and disks are available on this host",
     }
 
 
 def configured(name, settings):
     """
-    SBD's file of settings has these. What else stands there stays. An SBD that runs goes on with what it has
-    until the cluster of this host starts anew; see ``sbd.pending``. A cluster that counts on watchdogs is
-    told first to wait longer for them; one that doesn't run can't be, and keeps the settings that it has.
+    Write settings to SBD's configuration file, and keep its other lines. A running SBD keeps its old settings
+    until the cluster restarts on this host. If the cluster relies on watchdogs and needs a longer
+    ``stonith-watchdog-timeout``, that is raised first. If it can't be raised because the cluster is stopped,
+    the file is left unchanged.
 
     name
         The file.
@@ -84,17 +85,16 @@ def configured(name, settings):
 
 def disks_prepared(name, disks, watchdog=None, here=True):
     """
-    Disks are prepared for SBD. An empty one becomes so; one that holds anything else is left as it is, and
-    the state fails.
+    Initialize empty disks for SBD. If a disk holds other data, it is left unchanged and the state fails.
 
     name
         The cluster_name.
     disks
         A list of files, as ``/dev/disk/by-id/scsi-3600a0b80``.
     watchdog
-        Seconds after which a host without the disk ends itself; the default is SBD's.
+        Seconds after which the watchdog resets a host that has lost the disk; the default is SBD's.
     here
-        Whether this host prepares them; of a pair one does.
+        Whether this host initializes the disks; only one host of a pair does.
 
     .. code-block:: yaml
 
@@ -106,7 +106,7 @@ def disks_prepared(name, disks, watchdog=None, here=True):
         "name": name,
         "result": True,
         "changes": {},
-        "comment": f"{' and '.join(disks)}: prepared",
+        "comment": f"{' and '.join(disks)}: prepared for SBD",
     }
     try:
         wrong = [why for disk in disks if (why := sbd_disk.unfit(disk, watchdog))]

@@ -1,10 +1,9 @@
 """
-Pacemaker as it shall be: a pair that is online, a configuration in one transaction, a resource that
-runs.
+States for Pacemaker: wait for the cluster, configure it in one transaction, and verify that a resource runs.
 
 All states work on the module ``crm`` of this formula. ``test=True`` touches nothing and says
 exactly what would change; on a host where no cluster runs it compares with the configuration on the
-disk. No state starts a cluster: after a crash a person looks first.
+disk. No state starts a cluster: after a crash, an administrator should check the host first.
 """
 
 import time
@@ -31,7 +30,8 @@ _PAUSE, _SHORT_PAUSE = 1, 0.4
 _PATIENCE = 10
 
 _TRIES_NO_MORE = (
-    "the cluster has tried on every node and makes no further attempt; fix the service, then run:"
+    "the start has failed on every node, and the cluster makes no further attempt; "
+    "fix the service, then run:"
 )
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
@@ -47,8 +47,9 @@ def __virtual__():
 
 def joined(name, nodes, timeout=120):
     """
-    Wait until Corosync has all members, before Pacemaker is started: one that is alone might start what
-    another host runs. When they don't come, Corosync is stopped again. Reports no change.
+    Wait until all members have joined Corosync, before Pacemaker is started. On its own, Pacemaker might
+    start a service that runs on another host. If members are missing at the timeout, Corosync is stopped
+    again. Reports no change.
 
     name, nodes, timeout
         See ``online``.
@@ -65,9 +66,11 @@ def joined(name, nodes, timeout=120):
     end = time.monotonic() + timeout
     try:
         if crm.running():
-            return _result(name, True, "Pacemaker runs already")
+            return _result(name, True, "Pacemaker is already running")
         if __opts__["test"]:
-            return _result(name, None, "would wait for the members, and then start Pacemaker")
+            return _result(
+                name, None, "would wait for the Corosync members, and then start Pacemaker"
+            )
         while faults := _missing_members(nodes, cmha_corosync.members()):
             if time.monotonic() >= end:
                 # before the stop, which may log errors of its own
@@ -75,9 +78,10 @@ def joined(name, nodes, timeout=120):
                 return _result(
                     name,
                     False,
-                    f"Pacemaker wasn't started, since within {timeout} s {'; '.join(faults)}: alone it might "
-                    f"start what runs on the other host already. {_stop_corosync()}; "
-                    f"{logged or 'see the network and the firewalls between the hosts'}",
+                    f"Pacemaker wasn't started, because after {timeout} s {'; '.join(faults)}. On its "
+                    "own, Pacemaker might start a service that already runs on the other host. "
+                    f"{_stop_corosync()}; "
+                    f"{logged or 'check the network and the firewalls between the hosts'}",
                 )
             time.sleep(_SHORT_PAUSE)
     except CommandExecutionError as error:
@@ -90,13 +94,13 @@ def _stop_corosync():
         cmha_corosync.leave()
     except CommandExecutionError as error:
         return str(error)
-    return "Corosync is stopped again"
+    return "Corosync was stopped again"
 
 
 def online(name, nodes, timeout=120):
     """
-    Wait until all of the cluster is there: all its members joined, its nodes online, a designated
-    controller (DC) elected. Reports no change.
+    Wait until the cluster is complete: all its members joined, its nodes online, a designated controller (DC)
+    elected. Reports no change.
 
     name
         Any text; by custom the name of the pair.
@@ -165,11 +169,11 @@ def _missing_members(nodes, members):
     joined = {str(nodeid): each for nodeid, each in members.items() if each["status"] == "joined"}
     seen = f"corosync sees {_addresses(joined)}"
     absent = [
-        f"{node} ({each.get('address')}, nodeid {each['nodeid']}) hasn't joined, {seen}"
+        f"{node} ({each.get('address')}, nodeid {each['nodeid']}) hasn't joined ({seen})"
         for node, each in nodes.items()
         if "nodeid" in each and str(each["nodeid"]) not in joined
     ]
-    too_few = f"{len(joined)} of {len(nodes)} members have joined, {seen}"
+    too_few = f"{len(joined)} of {len(nodes)} members have joined ({seen})"
     return absent or ([too_few] if len(joined) < len(nodes) else [])
 
 
@@ -195,8 +199,8 @@ def _missing_nodes(nodes, seen):
 
 def configured(name, absent=None, purge=None, nodes=None, serves=None, **sections):
     """
-    Make the cluster's configuration what is declared, in one transaction. What isn't declared stays
-    as it is, unless its section is purged.
+    Apply the declared configuration to the cluster, in one transaction. What isn't declared stays as it is,
+    unless its section is purged.
 
     With ``test=True`` the comment says what would change, and what the cluster would then do about it.
 
@@ -207,7 +211,7 @@ def configured(name, absent=None, purge=None, nodes=None, serves=None, **section
     node_attributes, node_utilization
         Mapping of node to a mapping of name to value.
     properties_sets, rsc_defaults_sets, op_defaults_sets, node_attributes_sets, node_utilization_sets
-        The sets of them that a rule or a score sets apart: mapping of id to a mapping with ``rule``,
+        Additional sets of these, each with a rule or a score: mapping of id to a mapping with ``rule``,
         ``score`` and ``values``; for nodes, a mapping of node to such a mapping.
     node_descriptions, node_scores
         Mapping of node to text, or to a score.
@@ -246,19 +250,19 @@ def configured(name, absent=None, purge=None, nodes=None, serves=None, **section
         Mapping of id to the list of ids.
     allow_unknown
         List of names (properties, meta attributes, operations and their options) that Pacemaker doesn't know,
-        and that are meant: newer ones, or those of an agent of your own. Unlisted, a property or a meta
+        but that are intended: newer ones, or those of an agent of your own. Unlisted, a property or a meta
         attribute is a warning, or an error if it looks misspelt.
     absent
-        What shall not be there: mapping of section to a list of names.
+        The objects to remove: mapping of section to a list of names.
     purge
-        ``True``, or a list of sections: what isn't declared there is removed, but for what Pacemaker itself
-        or an administrator's ``crm resource`` has put there. A resource that runs isn't purged.
+        ``True``, or a list of sections: everything in them that isn't declared is removed, except what
+        Pacemaker itself or an administrator's ``crm resource`` has added. A resource that runs isn't purged.
     nodes
         List of node names, or a mapping by node name. If given, a cluster with other nodes is
         refused.
     serves
-        Id of the resource for which the cluster is there. A change is refused by which it would not be
-        started any more, with all nodes or when one of them is gone.
+        Id of the cluster's main resource. A change is refused if this resource could no longer start, either
+        with all nodes up or with one node down.
 
     Source: "Pacemaker Explained".
 
@@ -386,7 +390,7 @@ def op_default_absent(name):
 
 def primitive_present(name, agent, params=None, meta=None, operations=None):
     """
-    Make one primitive what is declared.
+    Create or update one primitive.
 
     name
         Id of the primitive.
@@ -456,18 +460,18 @@ def _predicted(name, plan):
 
 def started(name, nodes=None, port=None, timeout=600):
     """
-    Verify that a resource is started on exactly one node, and that this host agrees: where it is
-    started its port gives a page, elsewhere its own agent says that it isn't running. Waits for what is on
-    its way: a page that may yet come, a cluster that does something. It doesn't wait for a cluster that
-    rests, or has tried to start the resource on every node and makes no further attempt. Reports no change.
+    Verify that a resource is started on exactly one node, and check that on this host: on the active node the
+    service must answer on its port, and on any other node its resource agent must report it as stopped. The
+    state waits while the service is starting or the cluster is busy. It fails early if the cluster is idle,
+    or has given up on starting the resource. Reports no change.
 
     name
         Id of the resource.
     nodes
-        List of node names, or a mapping by node name, of which it has to be one.
+        List of node names, or a mapping by node name. The resource must run on one of them.
     port
-        TCP port that gives a page by HTTP or HTTPS, on this host's loopback address, where the resource is
-        started. Without it the agent's own monitor is asked.
+        TCP port to check by HTTP or HTTPS, on the loopback address of the active node. Without it, the
+        resource agent's monitor action is used.
     timeout
         Seconds to wait.
 
@@ -491,7 +495,7 @@ def started(name, nodes=None, port=None, timeout=600):
         if __opts__["test"]:
             return _result(name, None, f"would wait: {fault}")
         if time.monotonic() >= end:
-            return _result(name, False, f"not as it should be within {timeout} s: {fault}")
+            return _result(name, False, f"the resource isn't healthy after {timeout} s: {fault}")
         if why := _why_nothing_will_happen(name, is_first_look):
             return _result(name, False, f"{fault}; {why}")
         is_first_look = False
@@ -500,7 +504,7 @@ def started(name, nodes=None, port=None, timeout=600):
             return _result(
                 name,
                 False,
-                f"{fault}; the cluster has nothing left to do, and no waiting ends that: see salt-run "
+                f"{fault}; the cluster is idle, so waiting longer won't help: see salt-run "
                 "cmha.status",
             )
         time.sleep(_PAUSE)
@@ -508,14 +512,12 @@ def started(name, nodes=None, port=None, timeout=600):
 
 def _why_nothing_will_happen(name, is_first_look):
     if is_first_look and pause_mark.in_force(_says(crm.query) or ""):
-        return (
-            "the pair is paused, so Pacemaker changes nothing about that until salt-run cmha.resume"
-        )
+        return "the pair is paused, so Pacemaker does nothing until you run salt-run cmha.resume"
     if not _says(crm.given_up, name):
         return None
     cib = _says(crm.query)
     if cib and heal_constraint.read_seconds(cib) and heal_note.for_status()["runs"]:
-        return "the start has failed on every node; fix the service, and self-healing starts it"
+        return "the start has failed on every node; fix the service, and self-healing will start it again"
     return f"{_TRIES_NO_MORE} crm_resource --cleanup --resource {name}"
 
 
@@ -539,7 +541,10 @@ def _fault_of_the_resource(name, nodes, port):
         where = crm.started(name, seen)
         if len(where) != 1:
             somewhere = ", ".join(where) or "no host"
-            return None, f"{name} is started on {somewhere}, not on one{_failures(name, seen)}"
+            return None, (
+                f"{name} is started on {somewhere}, but must run on exactly one "
+                f"host{_failures(name, seen)}"
+            )
         if seen["resources"][name]["failed"]:
             # Until it has been stopped there, Pacemaker lists a start that failed as started.
             return None, f"{name} has failed on {where[0]}{_failures(name, seen)}"
@@ -565,7 +570,7 @@ def _fault_here(name, is_here, port):
         return None
     said = f"(rc {here['rc']}: {here['text']})"
     if is_here:
-        return f"{name} is started here, but its agent says that it isn't {said}"
+        return f"{name} is started here, but its resource agent doesn't report it as running {said}"
     return f"{name} {'runs here too' if here['running'] else 'may run here too'} {said}"
 
 

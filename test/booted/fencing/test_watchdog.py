@@ -90,7 +90,8 @@ def test_sbd_gets_a_disk_and_loses_it_again(lab):
         done = lab.orchestrate()
         assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
         assert has_facts(
-            done.printed, "as the cluster is now: … disk … stonith-watchdog-timeout: 0"
+            done.printed,
+            "in the cluster's current configuration: … disk … stonith-watchdog-timeout: 0",
         )
         assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
         for text in (f"fencing: {{{with_disk}}}", rf"\g<0>{absent}"):

@@ -265,7 +265,7 @@ def no_change(answers):
         (
             "secauth: 'on'",
             "cmha corosync key",
-            "cms1 has no /etc/corosync/authkey: give pillar a key",
+            "cms1 has no /etc/corosync/authkey: set cmha:corosync:authkey in pillar",
         ),
     ],
 )

@@ -177,7 +177,7 @@ def test_of_what_somebody_has_ended_by_hand_only_the_mark_goes(maintenance, clus
 
 
 def test_a_cluster_that_does_not_obey(maintenance, cluster):
-    with pytest.raises(CommandExecutionError, match="^cms1: the cluster didn't go into maint"):
+    with pytest.raises(CommandExecutionError, match="^cms1: the cluster didn't enter maint"):
         maintenance.enter()
 
 
@@ -260,7 +260,7 @@ def test_it_goes_on_while_pacemaker_would_move_what_runs(ended, there):
     ret = ended()
     assert (ret["result"], there.ends) == (False, 0)
     assert ret["comment"].startswith(
-        "out of maintenance mode Pacemaker would Move cm (cms1 -> cms2). The"
+        "after leaving maintenance mode, Pacemaker would Move cm (cms1 -> cms2). The"
     )
 
 
@@ -283,8 +283,8 @@ def test_what_pacemaker_would_do_then(load_file, pure):
 @pytest.mark.parametrize(
     ("mode", "comment"),
     [
-        ({"on": False, "ours": False}, "no maintenance mode"),
-        ({"on": True, "ours": False}, "somebody else's maintenance mode stays"),
+        ({"on": False, "ours": False}, "the cluster isn't in maintenance mode"),
+        ({"on": True, "ours": False}, "maintenance mode stays on, because cmha didn't turn it on"),
     ],
 )
 @pytest.mark.parametrize("test", [False, True])
@@ -348,9 +348,9 @@ def test_what_came_with_the_new_devices_may_restart_the_service(ended, there):
 
 
 NOT_WELL = [
-    ({"nodes": {"cms1": {"online": True}}}, "cms2 not online"),
-    ({"nodes": {"cms1": {"online": False}, "cms2": {}}}, "cms1 and cms2 not online"),
-    ({"where": ["cms1", "cms2"]}, "cm runs on cms1 and cms2, not on one"),
+    ({"nodes": {"cms1": {"online": True}}}, "not online: cms2"),
+    ({"nodes": {"cms1": {"online": False}, "cms2": {}}}, "not online: cms1 and cms2"),
+    ({"where": ["cms1", "cms2"]}, "cm runs on cms1 and cms2, but must run on exactly one host"),
     ({"settled": False}, "the cluster hasn't settled yet"),
     ({"error": "cms1: no cluster runs here"}, "cms1: no cluster runs here"),
 ]
@@ -368,7 +368,9 @@ def test_what_is_not_well_keeps_it_on(ended, there, clock, state, fault):
     vars(there).update(state)
     ret = ended(timeout=30)
     assert (ret["result"], ret["changes"], there.ends) == (False, {}, 0)
-    assert ret["comment"].startswith(f"{fault}. The cluster stays in maintenance mode: cm is left")
+    assert ret["comment"].startswith(
+        f"{fault}. The cluster stays in maintenance mode: cm is unmanaged"
+    )
     assert ret["comment"].endswith(BY_HAND)
     assert clock.monotonic() == 30
 

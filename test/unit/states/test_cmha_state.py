@@ -63,5 +63,5 @@ def test_what_was_done_side_by_side_is_reported(cmha, sites):
     }
     assert cmha.reported("x") == {"name": "x"}
     ret = cmha.reported("y")
-    assert (ret["result"], ret["comment"]) == (False, "wasn't begun")
+    assert (ret["result"], ret["comment"]) == (False, "this step was not started")
     assert cmha.asked == [([{"site": "east"}], "10%", 1, "east", ())]

@@ -173,7 +173,9 @@ def test_without_a_key_in_pillar(keyed, there, needed, result, test):
     ret = keyed(in_pillar=False, there=there, test=test).authkey(KEY, needed=needed)
     assert (ret["result"], ret["changes"]) == (result, {})
     if not result:
-        assert ret["comment"].startswith(f"traffic is to be authenticated, and cms1 has no {KEY}")
+        assert ret["comment"].startswith(
+            f"Corosync's traffic must be authenticated, but cms1 has no {KEY}"
+        )
 
 
 def test_a_wrong_key_is_a_line(keyed):
@@ -196,14 +198,14 @@ def test_a_full_disk_is_a_line(keyed):
 @pytest.mark.parametrize(
     ("left", "test", "result", "comment"),
     [
-        ({}, False, True, "Corosync holds what corosync.conf says"),
+        ({}, False, True, "Corosync runs with the settings in corosync.conf"),
         (
             {"totem.token": {"old": "1000", "new": "3000"}},
             False,
             False,
-            "Corosync on cms1 was started with this, and doesn't apply it: totem.token 3000 (it holds",
+            "Corosync on cms1 ignores these settings of corosync.conf: totem.token 3000 (it uses",
         ),
-        ({}, True, True, "is checked when it has started"),
+        ({}, True, True, "Corosync's settings would be checked after its start"),
         (CommandExecutionError("cms1: Corosync hangs"), False, False, "cms1: Corosync hangs"),
     ],
 )

@@ -122,7 +122,7 @@ def test_online(state, nodes):
 
 def test_pacemaker_starts_when_both_have_joined(state, cluster, members, monkeypatch):
     """One that is alone starts what the other host has, as the guide's settings want it."""
-    assert state.joined("cms", NODES)["comment"] == "Pacemaker runs already"
+    assert state.joined("cms", NODES)["comment"] == "Pacemaker is already running"
     cluster.is_running = False
     members[2]["status"] = "left"
     monkeypatch.setattr(
@@ -140,7 +140,7 @@ def test_a_host_that_hears_nobody_starts_nothing(state, cluster, members, left):
     result = state.joined("cms", NODES, timeout=5)
     assert (result["result"], result["changes"], left) == (False, {}, ["cmha_corosync.leave"])
     assert (
-        "wasn't started, since within 5 s cms2 (10.1.0.12, nodeid 2) hasn't joined"
+        "wasn't started, because after 5 s cms2 (10.1.0.12, nodeid 2) hasn't joined"
         in result["comment"]
     )
 
@@ -150,7 +150,7 @@ def test_a_member_that_left(state, members):
     result = state.online("cms", NODES, timeout=5)
     assert result["result"] is False
     assert (
-        "cms2 (10.1.0.12, nodeid 2) hasn't joined, corosync sees nodeid 1 at" in result["comment"]
+        "cms2 (10.1.0.12, nodeid 2) hasn't joined (corosync sees nodeid 1 at" in result["comment"]
     )
     assert "within 5 s" in result["comment"]
 
@@ -159,7 +159,7 @@ def test_a_list_of_names_counts_the_members(state, members):
     del members[2]
     result = state.online("cms", list(NODES), timeout=1)
     assert result["result"] is False
-    assert "1 of 2 members have joined, corosync sees nodeid 1" in result["comment"]
+    assert "1 of 2 members have joined (corosync sees nodeid 1" in result["comment"]
 
 
 @pytest.mark.parametrize(
@@ -247,7 +247,7 @@ def test_started_here_by_its_agents_word(state, cluster):
     cluster.check = (7, "dead")
     result = state.started("cm", NODES, timeout=3)
     assert result["result"] is False
-    assert "its agent says that it isn't (rc 7: dead)" in result["comment"]
+    assert "its resource agent doesn't report it as running (rc 7: dead)" in result["comment"]
 
 
 def test_started_elsewhere_and_stopped_here(state, cluster):
@@ -276,7 +276,7 @@ def test_started_on_both(state, cluster):
         '<node name="cms1" id="1"/>', '<node name="cms1"/><node name="cms2"/>'
     )
     result = state.started("cm", NODES, timeout=3)
-    assert "started on cms1, cms2, not on one" in result["comment"]
+    assert "started on cms1, cms2, but must run on exactly one host" in result["comment"]
 
 
 def test_what_failed_is_not_started_though_pacemaker_lists_it_so(state, cluster):
@@ -286,7 +286,7 @@ def test_what_failed_is_not_started_though_pacemaker_lists_it_so(state, cluster)
     cluster.mon = cluster.mon.replace('active="true"', 'active="true" failed="true"')
     result = state.started("cm", NODES, port=7180, timeout=3)
     assert result["result"] is False
-    assert "within 3 s: cm has failed on cms1" in result["comment"]
+    assert "after 3 s: cm has failed on cms1" in result["comment"]
 
 
 def stop_after_failed_starts(cluster, *nodes):
@@ -304,10 +304,10 @@ def test_started_nowhere_with_the_reason(state, cluster):
     stop_after_failed_starts(cluster, "cms1")
     result = state.started("cm", NODES, timeout=3)
     assert result["result"] is False
-    assert "within 3 s: cm is started on no host" in result["comment"]
+    assert "after 3 s: cm is started on no host" in result["comment"]
     assert (
-        "started on no host, not on one (start failed on cms1: no disk; see journalctl -u pacemaker)"
-        in result["comment"]
+        "started on no host, but must run on exactly one host (start failed on cms1: no disk; see "
+        "journalctl -u pacemaker)" in result["comment"]
     )
 
 
@@ -338,7 +338,7 @@ def test_no_waiting_for_what_the_cluster_has_given_up(state, cluster):
 def test_waiting_while_the_cluster_tries(state, cluster, still):
     stop_after_failed_starts(cluster, "cms1", "cms2")
     still(cluster)
-    assert "within 5 s" in state.started("cm", NODES, timeout=5)["comment"]
+    assert "after 5 s" in state.started("cm", NODES, timeout=5)["comment"]
     assert state.time.monotonic() == 5
 
 
@@ -356,18 +356,18 @@ def test_no_waiting_for_what_a_cluster_that_rests_will_not_end(state, cluster):
     result = state.started("cm", NODES, port=7180, timeout=600)
     assert result["result"] is False
     assert "cm runs here too" in result["comment"]
-    assert "no waiting ends that" in result["comment"]
+    assert "waiting longer won't help" in result["comment"]
     assert state.time.monotonic() < 20
 
 
 def test_a_cluster_that_is_busy_is_waited_for(state, cluster):
     cluster.node, cluster.controller = "cms2", "S_TRANSITION_ENGINE"
-    assert "within 100 s" in state.started("cm", NODES, port=7180, timeout=100)["comment"]
+    assert "after 100 s" in state.started("cm", NODES, port=7180, timeout=100)["comment"]
 
 
 def test_a_page_that_may_yet_come_is_waited_for(state):
     result = state.started("cm", NODES, port=7181, timeout=100)
-    assert "within 100 s: cm is started here, but nothing answers on port 7181" in result["comment"]
+    assert "after 100 s: cm is started here, but nothing answers on port 7181" in result["comment"]
 
 
 def test_nothing_is_waited_for_during_a_pause(state, crm):

@@ -202,7 +202,7 @@ def test_an_exception_leaves_no_mask(daemons):
 def test_packages_without_the_daemons_are_a_failure(daemons):
     ret = install(daemons(Host(brings=("corosync",))))
     assert ret["result"] is False
-    assert "brought no service pacemaker" in ret["comment"]
+    assert "provide no service pacemaker" in ret["comment"]
 
 
 def test_a_crm_that_does_not_run_is_a_failure(daemons):
@@ -362,7 +362,10 @@ def test_a_mask_that_a_killed_installation_left(daemons):
 def test_a_test_run_sees_a_service_that_is_gone(daemons):
     """Its package is there, so nothing would bring it again."""
     ret = install(daemons(Host(present=("corosync",), brings=()), test=True))
-    assert (ret["result"], ret["comment"]) == (False, "the packages brought no service pacemaker")
+    assert (ret["result"], ret["comment"]) == (
+        False,
+        "the installed packages provide no service pacemaker",
+    )
 
 
 def test_a_daemon_that_does_not_start_is_named_with_its_errors(daemons):
@@ -397,7 +400,7 @@ def test_an_installed_version_is_kept_while_a_daemon_runs(daemons, test):
     assert host.wanted == ["corosync", "pacemaker"]
     assert "corosync" not in host.masked_while_installing
     assert (
-        "corosync stays 3.1.7 while the cluster runs; the orchestration makes it 3.1.8"
+        "corosync stays 3.1.7 while the cluster runs; the orchestration changes it to 3.1.8"
         in (ret["comment"])
     )
 
@@ -510,7 +513,7 @@ def test_a_full_disk_takes_no_file_away(left_to_people):
     module.__salt__["ini.set_option"] = set_option
     done = state("sbd")
     assert (done["result"], file.read_text()) == (False, AUTOMATIC)
-    assert done["comment"].endswith("stays as it was: [Errno 28] No space left on device")
+    assert done["comment"].endswith("was not changed: [Errno 28] No space left on device")
 
 
 def test_where_nothing_upgrades_by_itself(left_to_people):

@@ -108,7 +108,7 @@ def test_what_the_cluster_would_go_on_using_is_told(state, test):
     ret = host.proven("cmf", DEVICES)
     assert ret["result"] is False
     assert ret["comment"].startswith(
-        "fence-cms1 has the parameter password in the cluster, which pillar doesn't have: crm_resource "
+        "fence-cms1 has the parameter password in the cluster, but not in pillar: run crm_resource "
         "--resource fence-cms1 --delete-parameter password"
     )
 
@@ -116,7 +116,7 @@ def test_what_the_cluster_would_go_on_using_is_told(state, test):
 def test_who_has_lost_a_password_is_not_told_to_take_it_away(state):
     host, _ = state(left=[("fence-cms1", "password_script", True)])
     assert host.proven("cmf", DEVICES)["comment"].startswith(
-        "pillar has no password for fence-cms1, and the cluster has one; write it into pillar. Only if"
+        "pillar has no password for fence-cms1, but the cluster has one; add the password to pillar. If"
     )
 
 
@@ -159,7 +159,7 @@ def test_what_pacemaker_would_pass_over_is_refused(state, test):
 def test_a_device_that_fails_the_proof_is_told_with_what_the_old_ones_would_do(state):
     host, _ = state(DEVICES, ANSWERS["fails"], unsafe=["old: it writes to /dev/a"])
     assert host.proven("cmf", DEVICES)["comment"].endswith(
-        "; as the cluster is now: old: it writes to /dev/a"
+        "; in the cluster's current configuration: old: it writes to /dev/a"
     )
 
 

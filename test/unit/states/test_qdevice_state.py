@@ -38,14 +38,14 @@ def test_no_certificate(state):
     ret = state(certified=False).certified("cmf")
     assert (ret["result"], ret["changes"]) == (False, {})
     assert ret["comment"].startswith(
-        "cms1 has no certificate for the quorum device of cmf. With cmha:qnetd"
+        "cms1 has no certificate for the quorum device of cmf. Set cmha:qnetd"
     )
 
 
 def test_no_certificate_in_a_test_run(state):
     ret = state(certified=False, test=True).certified("cmf", made=True)
     assert (ret["result"], ret["changes"]) == (True, {})
-    assert "has to be made first" in ret["comment"]
+    assert "would first issue" in ret["comment"]
     # nobody would make it
     assert state(certified=False, test=True).certified("cmf")["result"] is False
 
@@ -60,7 +60,7 @@ def test_a_device_that_never_answers(state, clock):
     ret = state(["timed out"]).reached("192.0.2.2", 5403)
     assert ret["result"] is False
     assert ret["comment"].startswith(
-        "cms1 doesn't reach the quorum device 192.0.2.2 on TCP port 5403 (timed out). Its cluster"
+        "cms1 can't reach the quorum device 192.0.2.2 on TCP port 5403 (timed out). The cluster"
     )
     assert clock.monotonic() == 10
 
@@ -70,7 +70,8 @@ def test_a_device_that_the_cluster_has_already_holds_nothing_up(state):
     ret = state(["timed out"], is_new=False).reached("192.0.2.2", 5403)
     assert ret["result"] is True
     assert (
-        "(timed out). Its cluster does without that vote; see the firewall there" in ret["comment"]
+        "(timed out). The cluster continues without the device's vote; check the quorum device's firewall"
+        in ret["comment"]
     )
 
 
@@ -85,7 +86,7 @@ def test_a_device_that_is_dead_is_waited_for_by_nobody(state, clock):
     ret = state([WAITS], dead="timed out").votes("192.0.2.2", 5403, timeout=10)
     assert (ret["result"], clock.monotonic()) == (True, 0)
     assert ret["warnings"] == [
-        "the quorum device 192.0.2.2 doesn't answer (timed out), and the cluster does without its vote"
+        "the quorum device 192.0.2.2 doesn't answer (timed out), so the cluster continues without its vote"
     ]
 
 
@@ -101,9 +102,15 @@ def test_a_device_that_never_votes(state, clock):
 def test_a_test_run_looks_and_waits_for_nothing(state, clock):
     """It calls nothing well that it hasn't seen: the orchestration would have nothing to do."""
     ret = state([WAITS], test=True).votes("192.0.2.2", 5403, timeout=10)
-    assert (ret["result"], ret["comment"]) == (None, "it would have to vote (Connect failed)")
+    assert (ret["result"], ret["comment"]) == (
+        None,
+        "would wait for the quorum device's vote (Connect failed)",
+    )
     assert state([VOTES], test=True).votes("192.0.2.2", 5403, timeout=10)["result"] is True
     ret = state(["timed out"], test=True).reached("192.0.2.2", 5403)
-    assert (ret["result"], ret["comment"]) == (None, "it would have to answer (timed out)")
+    assert (ret["result"], ret["comment"]) == (
+        None,
+        "would wait for the quorum device to answer (timed out)",
+    )
     assert state([None], test=True).reached("192.0.2.2", 5403)["result"] is True
     assert clock.monotonic() == 0
