@@ -522,10 +522,10 @@ def unfenced(load_file):
     [
         ([WORKS], []),
         ([FAILS, WORKS], []),
-        ([FAILS], ["no fence device that answers can fence cms1: fd: wrong password"]),
+        ([FAILS], ["no responding fence device can fence cms1: fd: wrong password"]),
         (
             [FAILS, FAILS],
-            ["no fence device that answers can fence cms1: fd: wrong password; fe: wrong password"],
+            ["no responding fence device can fence cms1: fd: wrong password; fe: wrong password"],
         ),
     ],
 )
@@ -537,17 +537,17 @@ def test_pacemakers_experience_decides_when_the_fencers_list_is_late(unfenced):
     """The fencer asks a device that has no pcmk_host_list for its nodes."""
     assert unfenced([WORKS], is_late=True) == []
     (line,) = unfenced([FAILS], is_late=True)
-    assert line.startswith("no fence device that answers can fence cms1")
+    assert line.startswith("no responding fence device can fence cms1")
 
 
 def test_an_agent_that_only_helps_another_one_fences_nobody(unfenced):
     (line,) = unfenced([WORKS], agent="fence_kdump")
-    assert line.endswith("fd: stonith:fence_kdump by itself switches no host off")
+    assert line.endswith("fd: stonith:fence_kdump can't power off a host by itself")
 
 
 def test_a_device_that_pacemaker_would_give_up_fences_nobody(unfenced):
     (line,) = unfenced([WORKS], slow="SBD waits 90 s")
-    assert line == "no fence device that answers can fence cms1: fd: SBD waits 90 s"
+    assert line == "no responding fence device can fence cms1: fd: SBD waits 90 s"
 
 
 @pytest.mark.parametrize("two_node", [True, False])
@@ -624,9 +624,7 @@ def test_an_older_pacemaker_does_not_wait_for_a_slow_watchdog(load_file, pure, v
         said = watchdog.format("stonith-watchdog-timeout", seconds)
         xml = CIB.replace("</cluster_property_set>", f"{said}</cluster_property_set>")
         why = module._unfenced("cms1", xml, ["cms2"])
-        assert [line.partition(" before")[0] for line in why] == [
-            "Pacemaker gives the fencing up"
-        ] * told
+        assert [line.partition(" before")[0] for line in why] == ["fencing times out"] * told
 
 
 def test_a_cluster_without_fencing_fences_nobody(cib_file, salt_modules):
@@ -849,7 +847,7 @@ def test_a_node_that_only_the_configuration_knows_has_to_be_fenced_first(load_fi
         for number, name in enumerate(("cms1", "cms2", "old"), 1)
     }
     assert module._not_fenced("cms1", nodes, "", ["cms2", "old"]) == [
-        "nobody fences old; if old is no node any more: crm_node --force --remove 3"
+        "nobody fences old; if old is no longer a node, run crm_node --force --remove 3"
     ]
     nodes["old"]["unclean"] = False
     assert module._not_fenced("cms1", nodes, "", ["cms2", "old"]) == []
@@ -875,7 +873,7 @@ def test_a_fencer_that_takes_its_time_is_waited_for(load_file):
         grains={"id": "cms2"},
     )
     (line,) = module._unfenced("cms1", cib(), ["cms2"])
-    assert line.startswith("no fence device that runs can fence cms1")
+    assert line.startswith("no running fence device can fence cms1")
     assert asked == [None, module._FOR_A_DEVICE]
 
 
@@ -906,7 +904,7 @@ def test_what_belongs_to_it_and_does_not_come_along(began_with):
     assert began_with(text, VIP) == {"takes_over": "cms2", "why": []}
     assert began_with(text, VIP, location("never", rsc="vip")) == {
         "takes_over": "cms2",
-        "why": ["vip starts nowhere"],
+        "why": ["vip can't start on any node"],
     }
 
 
@@ -914,7 +912,10 @@ def test_an_address_that_is_stopped_is_away_afterwards_too(began_with):
     stopped = {
         "primitives": {"vip": {"agent": "ocf:pacemaker:Dummy", "meta": {"target-role": "Stopped"}}}
     }
-    assert began_with(cib(), VIP, stopped) == {"takes_over": "cms2", "why": ["vip starts nowhere"]}
+    assert began_with(cib(), VIP, stopped) == {
+        "takes_over": "cms2",
+        "why": ["vip can't start on any node"],
+    }
 
 
 def test_what_has_nothing_to_do_with_it_is_no_loss(began_with):
@@ -983,7 +984,10 @@ ADDRESS = {
 @pytest.mark.parametrize("declared", [FILES, ADDRESS])
 def test_what_belongs_to_it_by_something_else_is_lost_too(began_with, declared):
     text = with_histories(cib(), runs("fs"), runs("vip"))
-    assert began_with(text, declared, BAN) == {"takes_over": "cms2", "why": ["vip starts nowhere"]}
+    assert began_with(text, declared, BAN) == {
+        "takes_over": "cms2",
+        "why": ["vip can't start on any node"],
+    }
 
 
 def test_another_resource_that_is_in_its_own_way_is_not_in_this_ones(began_with):
@@ -1062,7 +1066,7 @@ def test_a_node_that_is_only_in_the_configuration_takes_no_part(began_with, goes
     [
         ({}, "TWO_NODE", []),
         (properties(no_quorum_policy="stop"), "TWO_NODE", []),
-        (properties(no_quorum_policy="stop"), "MAJORITY", ["the cluster has no quorum then"]),
+        (properties(no_quorum_policy="stop"), "MAJORITY", ["the cluster would lose quorum"]),
         (properties(no_quorum_policy="Ignore"), "MAJORITY", []),
         (
             merged(
@@ -1071,7 +1075,7 @@ def test_a_node_that_is_only_in_the_configuration_takes_no_part(began_with, goes
                 location("never", rsc="db", node="cms1"),
             ),
             "TWO_NODE",
-            ["it needs what runs there"],
+            ["it depends on a resource that runs there"],
         ),
     ],
 )
@@ -1134,7 +1138,7 @@ def test_the_standby_may_take_the_services_place_when_it_dies(cib_file, of_cms1)
         ).replace(DB_RUNS, DB_STOPPED, 1)
     )
     assert of_cms1["crm_forecast.dependent"]("cm") == [
-        "if cms2 dies, cm stops on cms1, too: what runs there would take its place"
+        "if cms2 dies, cm stops on cms1, too: a resource from that node would displace it"
     ]
 
 
@@ -1248,7 +1252,7 @@ def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
         return run(command, *arguments, **named)
 
     replaced("cmha_bounded.run", hangs)
-    with pytest.raises(CommandExecutionError, match="crm_simulate says nothing: it hangs"):
+    with pytest.raises(CommandExecutionError, match="crm_simulate gave no result: it hangs"):
         salt_modules["crm.disrupted"]("cm", {"rsc_defaults": {"priority": 5}})
 
 

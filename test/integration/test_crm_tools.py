@@ -273,7 +273,7 @@ def test_what_makes_the_scheduler_end_itself_is_not_pushed(spied, cib_file):
         }
     )
     before, written = cib_file.text(), len(spied.writes())
-    with pytest.raises(CommandExecutionError, match="invalid: crm_verify ends itself; .*assertion"):
+    with pytest.raises(CommandExecutionError, match="invalid: crm_verify crashed; .*assertion"):
         spied.crm.apply({"orders": {"o": {"then": "a"}}})
     assert (cib_file.text(), len(spied.writes())) == (before, written)
 
@@ -332,7 +332,7 @@ def test_resources_that_would_wait_for_each_other_are_not_pushed(spied, cib_file
     last = list(orders)[-1]
     spied.crm.apply({**whole, "orders": {name: orders[name] for name in orders if name != last}})
     before, written = cib_file.text(), len(spied.writes())
-    said = f"cms1: resources would wait for each other, .*; see orders:{last}, and"
+    said = f"cms1: the change creates an ordering loop, .*; check orders:{last}, and"
     with pytest.raises(CommandExecutionError, match=said):
         spied.crm.apply({"orders": orders})
     with pytest.raises(CommandExecutionError, match=said):
@@ -354,34 +354,34 @@ UNSERVED = {
                 "cm": {"agent": "ocf:pacemaker:Dummy", "meta": {"target-role": "Stopped"}}
             }
         },
-        "started nowhere: cm has the meta attribute target-role=Stopped ",
+        "start on any node: cm has the meta attribute target-role=Stopped ",
     ),
     "stopped by default": (
         {"rsc_defaults": {"target-role": "Stopped"}},
-        "started nowhere: rsc_defaults say target-role=Stopped ",
+        "start on any node: rsc_defaults say target-role=Stopped ",
     ),
     "the whole cluster": (
         {"properties": {"stop-all-resources": True}},
-        "started nowhere: the cluster's property stop-all-resources is true ",
+        "start on any node: the cluster's property stop-all-resources is true ",
     ),
     "banned from both": (
         {"locations": {"a": {**BAN, "node": "cms1"}, "b": {**BAN, "node": "cms2"}}},
-        "started nowhere: the constraint a is in the way: location (cm cms1 -INFINITY) ",
+        "start on any node: the constraint a is in the way: location (cm cms1 -INFINITY) ",
     ),
     "banned from one": (
         {"locations": {"a": {**BAN, "node": "cms1"}}},
-        "started nowhere when cms2 is gone: the constraint a is in the way: location (cm cms1 -INFINITY) ",
+        "start on any node when cms2 is down: the constraint a is in the way: location (cm cms1 -INFINITY) ",
     ),
     "opt-in": (
         {
             "properties": {"symmetric-cluster": False},
             "locations": {"a": {"rsc": "cm", "node": "cms1", "score": 5}},
         },
-        "started nowhere when cms1 is gone: the cluster's property symmetric-cluster is false ",
+        "start on any node when cms1 is down: the cluster's property symmetric-cluster is false ",
     ),
     "standby": (
         {"node_attributes": {"cms2": {"standby": True}}},
-        "started nowhere when cms1 is gone: cms2 has the attribute standby=true ",
+        "start on any node when cms1 is down: cms2 has the attribute standby=true ",
     ),
     "with what is stopped": (
         {
@@ -390,7 +390,7 @@ UNSERVED = {
             },
             "colocations": {"c": {"rsc": "cm", "with-rsc": "vip", "score": "INFINITY"}},
         },
-        "started nowhere: vip has the meta attribute target-role=Stopped ",
+        "start on any node: vip has the meta attribute target-role=Stopped ",
     ),
     "a rule on a lasting attribute": (
         {
@@ -399,14 +399,14 @@ UNSERVED = {
                 "l": {"rsc": "cm", "rules": [{"score": "-INFINITY", "expressions": ["rack eq b"]}]}
             },
         },
-        "started nowhere when cms1 is gone: cms2 has the attribute rack=b ",
+        "start on any node when cms1 is down: cms2 has the attribute rack=b ",
     ),
     "after what is elsewhere": (
         {
             "orders": {"o": {"first": "vip", "then": "cm"}},
             "locations": {"a": {"rsc": "vip", "node": "cms1", "score": "-INFINITY"}},
         },
-        "started nowhere when cms2 is gone: the constraint a is in the way: location (vip cms1 -INFINITY) ",
+        "start on any node when cms2 is down: the constraint a is in the way: location (vip cms1 -INFINITY) ",
     ),
 }
 
@@ -424,7 +424,9 @@ def test_what_keeps_the_service_from_starting_is_not_pushed(spied, cib_file, par
         spied.crm.apply(CM, serves="cm")
     before, written = cib_file.text(), len(spied.writes())
     for function in (spied.crm.apply, spied.crm.plan):
-        with pytest.raises(CommandExecutionError, match="^cms1: with this cm would be ") as refused:
+        with pytest.raises(
+            CommandExecutionError, match="^cms1: after this change, cm could not "
+        ) as refused:
             function(declared, serves="cm")
         assert said in str(refused.value)
     assert (cib_file.text(), len(spied.writes())) == (before, written)
@@ -432,7 +434,7 @@ def test_what_keeps_the_service_from_starting_is_not_pushed(spied, cib_file, par
 
 def test_fencing_without_a_device_is_refused_for_what_is_new(spied):
     """Pacemaker's own tools call that invalid, also when nobody has turned fencing on."""
-    why = "started nowhere: no device that works can fence the other node, and stonith-enabled is true"
+    why = "start on any node: no device that works can fence the other node, and stonith-enabled is true"
     declared = {**CM, "properties": {"no-quorum-policy": "ignore", "stonith-enabled": True}}
     with pytest.raises(CommandExecutionError, match=why):
         spied.crm.apply(declared, serves="cm")
@@ -603,7 +605,7 @@ def test_what_others_run_may_be_one_service_on_several_hosts(spied):
     assert "changes" in spied.crm.plan(twice)
     first = {"primitives": {"a": "systemd:cloudera-scm-server", "b": "lsb:cloudera-scm-server"}}
     for declared, serves in ((first, None), (twice, "a")):
-        with pytest.raises(CommandExecutionError, match="for the same service"):
+        with pytest.raises(CommandExecutionError, match="a second resource for the service"):
             spied.crm.plan(declared, serves=serves)
 
 
@@ -635,7 +637,7 @@ def test_what_is_served_may_be_a_group_or_a_clone(spied):
         assert "changes" in spied.crm.apply({**CM, **more}, serves=served)
     ban = {"locations": {"a": {"rsc": "g", "node": "cms1", "score": "-INFINITY"}}}
     with pytest.raises(
-        CommandExecutionError, match="with this g would be started nowhere when cms2"
+        CommandExecutionError, match="after this change, g could not start on any node when cms2"
     ):
         spied.crm.apply(ban, serves="g")
 
@@ -643,7 +645,8 @@ def test_what_is_served_may_be_a_group_or_a_clone(spied):
 @pytest.mark.parametrize("served", ["cmm", "", 5])
 def test_what_is_served_has_to_be_there(spied, served):
     with pytest.raises(
-        CommandExecutionError, match=f"serves: there would be no resource {served}$"
+        CommandExecutionError,
+        match=f"after this change, the cluster's main resource {served} \\(serves\\) would not exist$",
     ):
         spied.crm.apply(CM, serves=served)
     assert spied.writes() == []
@@ -727,7 +730,7 @@ def test_a_refusal_tells_no_secrets(spied, cib_file, monkeypatch):
         "operations": {"start": bad},
     }
     with pytest.raises(
-        CommandExecutionError, match="invalid: it doesn't fit the schema"
+        CommandExecutionError, match="invalid: it doesn't match the CIB schema"
     ) as refused:
         spied.crm.apply({"primitives": {"f": fence}, "allow_unknown": ["on-fail"]})
     assert "hunter2" not in str(refused.value)
@@ -740,7 +743,7 @@ def test_a_refusal_tells_no_secrets(spied, cib_file, monkeypatch):
 
 def test_the_wrong_nodes(crm, cib_file):
     before = cib_file.text()
-    with pytest.raises(CommandExecutionError, match="mgmt1 is missing; cms2 doesn't belong"):
+    with pytest.raises(CommandExecutionError, match="mgmt1 is missing; cms2 is unexpected"):
         crm("apply", DECLARED, nodes=["cms1", "mgmt1"])
     assert cib_file.text() == before
 
@@ -810,7 +813,7 @@ def test_what_runs_isnt_purged(crm, simulated):
     del rest["primitives"]["solo"]
     before = simulated.text()
     with pytest.raises(
-        CommandExecutionError, match=r"the purge would remove what runs: solo \(on cms"
+        CommandExecutionError, match=r"the purge would remove running resources: solo \(on cms"
     ):
         crm("apply", rest, purge=True)
     assert simulated.text() == before

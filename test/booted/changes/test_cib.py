@@ -73,8 +73,11 @@ def test_orders_that_wait_for_each_other_are_refused(lab):
     waits = {"orders": {"before": {"first": "three", "then": "pair", "kind": "Optional"}}}
     for function in ("plan", "apply"):
         refused = lab.salt(["cms1"], f"crm.{function}", json.dumps(waits), check=False)["cms1"]
-        assert "cms1: resources would wait for each other, and never start again" in refused
-        assert "see orders:before, and the orders, groups and tags" in refused
+        assert (
+            "cms1: the change creates an ordering loop, so the resources could never start again"
+            in refused
+        )
+        assert "check orders:before, and the existing orders, groups and tags" in refused
     assert lab.on("cms1", "cibadmin", "--query", "--scope", "constraints") == before
     assert crm(lab, "started", "one") == ["cms2"]
 
@@ -91,7 +94,8 @@ def test_an_export_changes_nothing_where_it_came_from(lab):
 def test_what_runs_isnt_purged_and_can_be_removed_by_name(lab):
     refused = lab.salt(["cms1"], "crm.apply", "purge=[primitives, groups]", check=False)["cms1"]
     assert (
-        "the purge would remove what runs: three (on cms1), one (on cms2), two (on cms2)" in refused
+        "the purge would remove running resources: three (on cms1), one (on cms2), two (on cms2)"
+        in refused
     )
     assert crm(lab, "started", "one") == ["cms2"]
     assert crm(lab, "apply", {}, f"absent={json.dumps(GONE)}")["changes"]

@@ -130,7 +130,7 @@ def test_a_second_link_over_ipv6_carries_the_cluster_alone(lab):
         assert re.findall(r"nodeid: +2:\s+(\w+)", links) == ["disconnected", "connected"]
         assert [each["status"] for each in members.values()] == ["joined", "joined"]
         assert drift == [
-            "Corosync's link 0 reaches the other host no more; see that network, and the firewalls"
+            "Corosync's link 0 to the other host is down; check that link's network, and the firewalls"
         ]
         wait_for(lab, "cms1", "! corosync-cfgtool -s | grep -q 'disconnected'")
     with uninterrupted(lab):

@@ -105,7 +105,7 @@ def test_a_failover_waits_out_two_slow_deaths_and_the_slow_way_back(lab):
     ):
         code, printed = typed(lab, "cmha.failover cms confirm=True")
     assert (code, active_node(lab)) == (1, here)
-    assert f"doesn't start on {there}" in printed and f"it runs on {here} again" in printed
+    assert f"failed to start on {there}" in printed and f"it runs on {here} again" in printed
     assert len(printed.splitlines()) <= 15
     assert lab.code(here, "curl", "-sf", "http://127.0.0.1:7180/cmf/login") == 0
     assert "cli-" not in lab.cib(here)

@@ -68,7 +68,7 @@ def test_a_service_that_does_not_start_on_the_target_is_told_and_a_second_try_re
     lab.on(there, "sh", "-c", "echo FAIL_START=yes >> /etc/default/cloudera-scm-server")
     code, data = lab.runner("cmha.failover", "cms")
     assert (code, data["moves"]) == (1, [])
-    assert data["error"].startswith(f"{there}: {SERVER} doesn't start on {there}: ")
+    assert data["error"].startswith(f"{there}: {SERVER} failed to start on {there}: ")
     wait_for(lab, here, f"crm_mon -1 | grep -q 'Started {here}'")
     assert "cli-" not in lab.cib(here)
 
@@ -123,7 +123,7 @@ def test_what_has_to_be_where_it_is_does_not_start_there(lab):
     settled(lab, here)
     code, data = lab.runner("cmha.failover", "cms")
     assert (code, data["moves"]) == (1, [])
-    assert "since this failed: beside (start on" in data["error"], data["error"]
+    assert "because these resources failed: beside (start on" in data["error"], data["error"]
     assert data["error"].endswith(f"; it runs on {here} again")
     assert active_node(lab) == here
     assert "cli-" not in lab.cib(here)

@@ -84,7 +84,10 @@ def test_an_agent_that_is_not_there_is_one_line(lab, site):
     declare_fencing(lab, site, PASSWORD, packages="[]")
     done = lab.orchestrate()
     assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
-    assert "there is no fence_ipmilan; name its package in cmha:fencing:packages" in done.printed
+    assert (
+        "the fence agent fence_ipmilan isn't installed; name its package in cmha:fencing:packages"
+        in done.printed
+    )
     assert properties(lab) == GUIDES
 
 

@@ -105,7 +105,10 @@ def test_a_wrong_password_is_one_line_and_nothing_is_configured(lab, site):
     done = lab.orchestrate()
     assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
     for device, host in (("fence-cms1", "cms2"), ("fence-cms2", "cms1")):
-        said = f"{device} (stonith:external/ipmi) doesn't work from {host}: the device refuses, or "
+        said = (
+            f"{device} (stonith:external/ipmi) doesn't work from {host}: the device refused the request "
+            "or "
+        )
         assert said in done.printed
     assert "fence-cms1" not in lab.cib("cms1")
     for host in CMS:

@@ -44,7 +44,7 @@ def test_status_says_when_nobody_could_fence(lab):
         assert code == 1
         assert report["survival"][active]["takes_over"] is None
         (why,) = report["survival"][active]["why"]
-        assert why.startswith(f"no fence device that answers can fence {active}: fence-{active}: ")
+        assert why.startswith(f"no responding fence device can fence {active}: fence-{active}: ")
     code, data = lab.runner("cmha.fence", active, "confirm=True")
     assert (code, data["done"]) == (1, [])
     assert data["error"].startswith("refused, nothing was fenced: nobody would take")
@@ -60,7 +60,7 @@ def test_status_says_what_only_the_fencer_knows(lab):
     lab.on("cms1", "stonith_admin", "--register", "fence-old", "--agent", "fence_ipmilan",
            "--option", "pcmk_host_list=cms2", "--option", "ip=198.51.100.112")  # fmt: skip
     (line,) = (each for each in status(lab)[1]["problems"] if "fence-old" in each)
-    assert line.startswith("cms1: Pacemaker would fence with fence-old from here")
+    assert line.startswith("cms1: the fence device fence-old is no longer in the CIB")
     lab.on("cms1", *line.rpartition("on this host: ")[2].partition(" (")[0].split())
     it_is_good(lab)
 
@@ -71,9 +71,7 @@ def test_status_says_when_the_active_host_could_not_fence_the_other(lab):
     code, report = status(lab)
     done = lab.orchestrate()
     lab.on(active, "ip", "link", "set", "dev", "eth1", "up")
-    said = (
-        f"{active}: no fence device that answers can fence {peer(active)}: fence-{peer(active)}: "
-    )
+    said = f"{active}: no responding fence device can fence {peer(active)}: fence-{peer(active)}: "
     assert code == 1
     assert report["survival"][active]["takes_over"] == peer(active)
     assert any(line.startswith(said) for line in report["problems"])

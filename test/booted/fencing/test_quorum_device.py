@@ -143,7 +143,7 @@ def test_without_its_vote_the_service_runs_on_and_status_tells(lab, with_device)
     assert others == [
         f"if {active} dies, nobody takes {SERVER} over: the cluster has no quorum then, and no-quorum-policy "
         "is stop",
-        f"if {standby} dies, {SERVER} stops on {active}, too: the cluster has no quorum then",
+        f"if {standby} dies, {SERVER} stops on {active}, too: the cluster would lose quorum",
     ]
     wait_for_votes(lab)
 

@@ -262,7 +262,7 @@ def test_the_second_hosts_sbd_keeps_the_pair_in_maintenance_mode_too(lab):
     start_sbd_of_cms2_by_another_name(lab)
     done = lab.orchestrate()
     assert done.failed == ["lab cms: see that cms1 and cms2 can fence each other"]
-    assert "in maintenance mode: systemctl restart corosync, on cms2" in done.printed
+    assert "in maintenance mode, run systemctl restart corosync on cms2" in done.printed
     assert lab.salt(["cms1"], "cmha_maintenance.status")["cms1"]["on"]
     restart_on(lab, "cms2")
     orchestrated(lab)

@@ -52,7 +52,7 @@ def test_an_agent_that_hangs_is_restarted_and_its_roles_go_on(lab):
         AGENT,
         AGENT,
     ]
-    assert "has fallen silent" in last_entry(lab, "mgmt", "restart")["cause"]
+    assert "has stopped answering" in last_entry(lab, "mgmt", "restart")["cause"]
 
 
 def test_an_agent_that_ends_while_a_mount_is_away_on_both_hosts(lab):

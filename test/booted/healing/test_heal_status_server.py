@@ -37,7 +37,7 @@ def test_a_status_server_that_hangs_is_restarted_and_the_agent_and_its_roles_go_
     assert after != before
     services = [each.service for each in lab.active(began) if each.host in MGMT]
     assert sorted(services) == ["cloudera-mgmt-eventserver", "cloudera-mgmt-hostmonitor", AGENT]
-    assert "has fallen silent" in last_entry(lab, "mgmt", "restart")["cause"]
+    assert "has stopped answering" in last_entry(lab, "mgmt", "restart")["cause"]
 
 
 def test_the_status_server_moves_with_the_agent(lab):

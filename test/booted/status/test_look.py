@@ -137,8 +137,8 @@ def test_what_would_keep_the_service_from_starting_is_refused(lab):
     ban = f"{{rsc: {SERVER}, node: {there}, score: -INFINITY}}"
     change = f"cluster_name: cmf\n      pacemaker: {{locations: {{never: {ban}}}}}"
     said = (
-        f"with this {SERVER} would be started nowhere when {here} is gone: the constraint never is in the "
-        f"way: location ({SERVER} {there} -INFINITY)"
+        f"after this change, {SERVER} could not start on any node when {here} is down: the constraint "
+        f"never is in the way: location ({SERVER} {there} -INFINITY)"
     )
     with pillar(lab, "cluster_name: cmf", change):
         code, data = lab.runner("cmha.plan", "pair=cms")
@@ -189,9 +189,9 @@ def test_everything_that_is_not_as_it_should_be_is_said(lab):
     assert report["maintenance"] == "somebody"
     assert report["at_boot"] == {"cms2": ["pacemaker"]}
     assert report["drift"]["cms1"] == [
-        "corosync.conf says totem.token 7000, pillar says None",
-        "Corosync runs with totem.token None, its file says 7000",
-        "Pacemaker: rsc_defaults:resource-stickiness",
+        "corosync.conf says totem.token 7000, but pillar says to remove it",
+        "Corosync runs with totem.token unset, but corosync.conf says 7000",
+        "Pacemaker's configuration differs from pillar at rsc_defaults:resource-stickiness",
     ]
     assert any("nothing fails over" in line for line in report["problems"])
 

@@ -173,7 +173,9 @@ def test_pacemaker_saves_nothing_any_more_after_the_disk_was_full(lab, here):
     (line,) = report["problems"]
     assert line.startswith(f"{here}: Pacemaker has stopped saving its configuration on this host")
     # what the line says helps, does
-    assert line.endswith(f"; make space in /var/lib/pacemaker/cib, then salt {here} cib_disk.save")
+    assert line.endswith(
+        f"; free up space in /var/lib/pacemaker/cib, then run salt {here} cib_disk.save"
+    )
     lab.salt([here], "cib_disk.save")
     assert faults(lab) == []
     lab.on(here, "crm_attribute", "--type", "crm_config", "--name", "cluster-delay", "--delete")
@@ -196,8 +198,8 @@ def test_a_daemon_that_pacemaker_has_given_up(lab, here):
     lab.on(there, "timeout", "30", "sh", "-c", ENDS_TOO_OFTEN, "sh", program)
     code, report = asked(lab)
     assert (code, report["health"]) == (1, "poor")
-    (line,) = (each for each in report["problems"] if "doesn't run, and Pacemaker" in each)
-    assert f"{there}: pacemaker-attrd doesn't run" in line
+    (line,) = (each for each in report["problems"] if "isn't running, and Pacemaker" in each)
+    assert f"{there}: pacemaker-attrd isn't running" in line
     assert report["survival"][here]["takes_over"] is None
     code, data = lab.runner("cmha.failover", "cms")
     assert (code, data["moves"]) == (1, [])
@@ -317,9 +319,9 @@ def test_a_platform_that_nobody_knows_hides_nothing(lab, here, release, health, 
 @pytest.mark.parametrize(
     ("pair", "path", "says"),
     [
-        ("cms", f"/etc/init.d/{SERVER}", f"lsb:{SERVER} isn't there"),
-        ("mgmt", "/usr/lib/ocf/resource.d/cm/agent", "ocf:cm:agent isn't there"),
-        ("mgmt", f"/etc/init.d/{AGENT}", "ocf:cm:agent says that it can't run here"),
+        ("cms", f"/etc/init.d/{SERVER}", f"lsb:{SERVER} is missing"),
+        ("mgmt", "/usr/lib/ocf/resource.d/cm/agent", "ocf:cm:agent is missing"),
+        ("mgmt", f"/etc/init.d/{AGENT}", "ocf:cm:agent fails validation on this host"),
     ],
 )
 def test_a_host_that_could_not_start_it_gets_nothing(lab, pair, path, says):

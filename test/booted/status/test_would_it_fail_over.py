@@ -168,8 +168,8 @@ CHANGES = {
     "Salt is stopped there": on_both("S", "systemctl stop salt-minion", True, "S"),
     "the unit is masked there": on_both("S", "systemctl mask R", False, "R is masked"),
     "no init script there": [
-        Change("cms", "S", NO_SCRIPT, False, f"lsb:{SERVER} isn't there"),
-        Change("mgmt", "S", NO_SCRIPT, False, "ocf:cm:agent says that it can't run here"),
+        Change("cms", "S", NO_SCRIPT, False, f"lsb:{SERVER} is missing"),
+        Change("mgmt", "S", NO_SCRIPT, False, "ocf:cm:agent fails validation on this host"),
     ],
     "no right to the agent there": [
         Change("cms", "S", f"chmod a-x /etc/init.d/{SERVER}", False, "can't be executed"),
@@ -221,7 +221,7 @@ CHANGES = {
     "Pacemaker's first daemon hangs there": on_both("S", "pkill -STOP pacemakerd", True, "pacemakerd hangs"),
     "no agent there": [
         Change("cms", "S", NO_UNIT, False, "R is not installed on this host"),
-        Change("mgmt", "S", "rm /usr/lib/ocf/resource.d/cm/agent", False, "ocf:cm:agent isn't there"),
+        Change("mgmt", "S", "rm /usr/lib/ocf/resource.d/cm/agent", False, "ocf:cm:agent is missing"),
     ],
 }  # fmt: skip
 FEW = ("nothing", "given up there", "no agent there")

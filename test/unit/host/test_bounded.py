@@ -53,7 +53,7 @@ def test_its_own_exit_code_is_no_end(bounded, code):
 def test_a_limit_that_can_not_be_set(bounded, monkeypatch):
     monkeypatch.setenv("LC_ALL", "C")
     with pytest.raises(
-        CommandExecutionError, match="^cms1: true can't be started with a limit: timeout: "
+        CommandExecutionError, match="^cms1: true can't be started with a timeout: timeout: "
     ):
         bounded.run(["true"], seconds=-1)
     assert bounded.run(["sh", "-c", "echo x >&2; exit 125"])["retcode"] == 125

@@ -79,7 +79,7 @@ def test_it_is_saved_again(disk):
     ("codes", "message"),
     [
         ((), "^cms1: Pacemaker still can't save its configuration in /"),
-        ((0, 1), "^cms1: crm_attribute fails: no cluster$"),
+        ((0, 1), "^cms1: crm_attribute failed: no cluster$"),
     ],
 )
 def test_what_keeps_it_from_that_is_one_line(disk, codes, message):

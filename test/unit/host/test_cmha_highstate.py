@@ -328,7 +328,7 @@ def test_a_new_hosts_choice_of_an_agent_waits_until_it_has_joined(highstate, the
 
 
 def fails(*_):
-    raise CommandExecutionError("cms1: crm_simulate says nothing: it hangs")
+    raise CommandExecutionError("cms1: crm_simulate gave no result: it hangs")
 
 
 @pytest.mark.parametrize(
@@ -338,7 +338,7 @@ def fails(*_):
         ([], None),
         (
             fails,
-            "nobody can tell what pillar's changes would do to cloudera-scm-server: cms1: crm_simulate says",
+            "nobody can tell what pillar's changes would do to cloudera-scm-server: cms1: crm_simulate gave",
         ),
     ],
 )

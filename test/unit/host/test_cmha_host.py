@@ -476,10 +476,10 @@ def test_drift_of_the_file_of_memory_of_packages_and_of_the_cib(host, there):
         }
     )
     assert host.health()["drift"] == [
-        "corosync.conf says quorum.two_node 0, pillar says 1",
-        "Corosync runs with totem.token 1, its file says 2",
-        "package corosync is 1, pillar says 2",
-        "Pacemaker: properties:x",
+        "corosync.conf says quorum.two_node 0, but pillar says 1",
+        "Corosync runs with totem.token 1, but corosync.conf says 2",
+        "package corosync is 1, but pillar says 2",
+        "Pacemaker's configuration differs from pillar at properties:x",
     ]
 
 
@@ -509,7 +509,7 @@ def test_a_key_that_is_not_pillars_is_drift(host, there):
         "there": True,
         "changes": {"key": secret},
     }
-    assert host.health()["drift"] == ["/etc/corosync/authkey isn't what pillar says: key"]
+    assert host.health()["drift"] == ["/etc/corosync/authkey differs from pillar in: key"]
 
 
 # --- pending, plan, causes, service --------------------------------------------------------------
@@ -569,7 +569,7 @@ def test_what_both_hosts_must_get_is_tried_by_corosync_before(host, there, tmp_p
     host.__salt__["cmha_bounded.run"] = corosync
     found = host.pending(planned=True)
     assert found["unwritten"] == ["totem.transport"]
-    line = "cms1: Corosync refuses what pillar has for corosync.conf: "
+    line = "cms1: Corosync rejects the corosync.conf generated from pillar: "
     assert found["invalid"] == (line + said if said else None)
     assert seen == [(0o600, key)]
     assert host.pending()["unwritten"] == []
@@ -606,7 +606,9 @@ def test_before_pacemaker_says_whether_it_fences_the_cib_does(host, there, said)
 def test_a_configuration_that_is_saved_no_more_is_drift(host, there):
     there.says.update({"crm.query": CIB, "cib_disk.outdated": ["0.9", "0.12"]})
     (line,) = [each for each in host.health(KNOWN)["drift"] if "0.9 is saved" in each]
-    assert line.endswith("make space in /var/lib/pacemaker/cib, then salt cms1 cib_disk.save")
+    assert line.endswith(
+        "free up space in /var/lib/pacemaker/cib, then run salt cms1 cib_disk.save"
+    )
     there.pillar["pairs"]["cms"]["role"] = "sever"
     assert host.health(KNOWN)["drift"] == [line]
 
@@ -629,7 +631,7 @@ def test_a_password_that_differs_is_drift(host, there):
     there.pillar["pairs"]["cms"]["pacemaker"]["primitives"]["fence"] = FENCE
     there.says.update({"crm.query": CIB, "cmha_fencing.unkept_passwords": ["fence-cms2"]})
     assert any(
-        line.startswith("the password of fence-cms2 isn't as pillar says")
+        line.startswith("the password of fence-cms2 differs from pillar")
         for line in host.health(KNOWN)["drift"]
     )
 
@@ -640,8 +642,9 @@ def test_a_device_that_only_the_fencer_has_is_drift(host, there, on):
     there.says["crm.status"] = {**GOOD, "fencing": on}
     there.says["cmha_fencing.unconfigured"] = ["fence-old"]
     line = (
-        "Pacemaker would fence with fence-old from here, which its configuration doesn't have; on this host: "
-        "stonith_admin --deregister fence-old (if this line stays: pkill -KILL -x pacemaker-fence, which "
+        "the fence device fence-old is no longer in the CIB, but Pacemaker on this host would still use "
+        "it; on this host: stonith_admin --deregister fence-old (if this warning persists: pkill -KILL -x "
+        "pacemaker-fence; Pacemaker "
     )
     assert any(each.startswith(line) for each in host.health(KNOWN)["drift"]) is on
 
@@ -833,7 +836,7 @@ def test_a_daemon_that_pacemaker_has_given_up_is_told(host, there, monkeypatch, 
     there.says.update({"crm.query": CIB, "cmha_daemons.missing": ["pacemaker-attrd"]})
     found = host.health(KNOWN)
     (line,) = found["recovers"]
-    assert line.startswith("pacemaker-attrd doesn't run, and Pacemaker doesn't start it again")
+    assert line.startswith("pacemaker-attrd isn't running, and Pacemaker doesn't restart it")
     assert ("then service pacemaker start" in line) is not systemd
     assert (found["hangs"], found["cluster"]) == ([], {**GOOD, "goes_on": False})
 
@@ -1046,7 +1049,7 @@ def test_a_host_of_whose_pillar_a_part_does_not_render_gets_no_states(host, ther
         "_errors": ["Rendering SLS 'secrets' failed"],
     }
     with pytest.raises(
-        CommandExecutionError, match="^cms1: a part of its pillar doesn't render, so Salt"
+        CommandExecutionError, match="^cms1: part of this host's pillar fails to render, so Salt"
     ):
         host.fitness()
     assert host.health()["wrong"] is None
@@ -1062,7 +1065,9 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
     assert host._sbd_unfit(cmha, False, "") == ["SBD doesn't start"]
     # one that runs can be told otherwise, and can't be restarted before
     assert host._sbd_unfit(cmha, True, "") == []
-    assert host._no_restart(cmha).startswith("SBD doesn't start; orchestrate that first")
+    assert host._no_restart(cmha).startswith(
+        "SBD doesn't start; apply that fix with the orchestration first"
+    )
     host.__salt__["sbd_devices.foreseen"] = lambda *_: ["it has a disk"]
     assert host._sbd_unfit(cmha, True, "") == ["it has a disk"]
 

@@ -67,7 +67,9 @@ def test_it_waits_until_somebody_answers(host, clock):
 
 def test_it_does_not_wait_for_ever(host, clock):
     client = host._Client(lambda: False)
-    with pytest.raises(CommandExecutionError, match="^cms1: .* nobody answers within 20 s"):
+    with pytest.raises(
+        CommandExecutionError, match="^cms1: .* the service didn't answer within 20 s"
+    ):
         client.ask_until_answered(timeout=20)
     assert clock.monotonic() == pytest.approx(20, abs=0.3)
 
@@ -160,11 +162,16 @@ def test_what_only_failed_before_is_left_as_it_is(host, clock):
 
 @pytest.mark.parametrize(
     ("service", "says"),
-    [("cm-service", "; its log says: the database is owned by owner of cm-service"), (None, "")],
+    [
+        ("cm-service", "; the server's log says: the database is owned by owner of cm-service"),
+        (None, ""),
+    ],
 )
 def test_who_owns_the_database_when_nobody_answers(host, clock, service, says):
     moving(host, clock, 9_999)
-    with pytest.raises(CommandExecutionError, match=f"nobody answers within 60 s{says}$"):
+    with pytest.raises(
+        CommandExecutionError, match=f"the service didn't answer within 60 s{says}$"
+    ):
         host.move("cm", "cms2", ["a"], 7180, 60, service=service)
 
 
@@ -191,7 +198,9 @@ def test_where_nobody_answers_it_goes_back_to_where_somebody_did(host, clock, se
         }
     )
     says = "; it runs on cms1 again" if served else ""
-    with pytest.raises(CommandExecutionError, match=f"nobody answers within 60 s{says}$"):
+    with pytest.raises(
+        CommandExecutionError, match=f"the service didn't answer within 60 s{says}$"
+    ):
         host.move("cm", "cms2", ["a"], 7180, 60)
     assert ended == ([] if served else ["cms2"])
 

@@ -87,7 +87,7 @@ def test_what_hangs_is_killed_pacemakerd_first(host):
         (
             CommandExecutionError("no pillar"),
             {},
-            "nobody can tell whether cm runs there: no pillar",
+            "it is unknown whether cm runs there: no pillar",
         ),
         (
             "stopped",
@@ -112,7 +112,11 @@ def test_nothing_is_stopped_against_the_peer(host):
         ({}, "cms1 would fence cms2", "cms1 would fence cms2"),
         ({"sbd": True}, None, "SBD would reboot the host"),
         ({"service": ["stopped", "running"]}, None, "cm runs there"),
-        ({"cluster": {"resources": {"disk": {"nodes": ["cms2"]}}}}, None, "disk would run on"),
+        (
+            {"cluster": {"resources": {"disk": {"nodes": ["cms2"]}}}},
+            None,
+            "disk would keep running",
+        ),
     ],
 )
 def test_where_pacemaker_is_not_killed_nor_corosync_stopped_under_it(host, facts_, spare, why):

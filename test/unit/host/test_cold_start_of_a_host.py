@@ -159,7 +159,7 @@ def test_a_cluster_that_runs_is_only_told(host):
 @pytest.mark.parametrize("is_down", [True, False])
 def test_a_peer_that_corosync_hears_is_on_whatever_a_person_says(host, running, done, is_down):
     host.hears_peer, host.running = True, set(running)
-    with pytest.raises(CommandExecutionError, match="Corosync hears b"):
+    with pytest.raises(CommandExecutionError, match="Corosync still reaches b"):
         alone(is_down)
     assert host.done == done
 
@@ -194,9 +194,9 @@ def test_a_daemon_that_doesnt_start_is_named_with_its_log(host):
     ("signs", "said"),
     [
         (set(), None),
-        ({"tcp"}, "192.0.2.12 answers TCP"),
+        ({"tcp"}, "192.0.2.12 answers on a TCP port"),
         ({"ping"}, "192.0.2.12 answers a ping"),
-        ({"bmc-b"}, "the fence device fence-b says that it has power"),
+        ({"bmc-b"}, "the fence device fence-b reports that the host is powered on"),
         ({"bmc-a"}, None),
     ],
 )

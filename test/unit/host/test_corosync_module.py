@@ -90,7 +90,7 @@ def test_not_installed(corosync, monkeypatch):
 
 
 def test_a_version_that_cannot_be_read_is_not_guessed(corosync):
-    with pytest.raises(Exception, match="corosync -v on cms1 names no version"):
+    with pytest.raises(Exception, match="corosync -v on cms1 printed no version"):
         corosync("garbage").version()
 
 
@@ -500,7 +500,9 @@ def test_a_host_without_a_file(running, tmp_path):
 def test_a_directory_in_place_of_the_file_is_said(running, tmp_path):
     (tmp_path / "corosync.conf").unlink()
     (tmp_path / "corosync.conf").mkdir()
-    with pytest.raises(CommandExecutionError, match=r"/corosync\.conf is no file; move it away$"):
+    with pytest.raises(
+        CommandExecutionError, match=r"/corosync\.conf isn't a regular file; move it away$"
+    ):
         running(None).conf()
 
 
@@ -517,13 +519,13 @@ def test_a_reload_that_leaves_something_says_what(running, clock):
 
 
 def test_a_reload_that_is_refused(running):
-    with pytest.raises(CommandExecutionError, match="^cms1: Corosync doesn't .*: no such key$"):
+    with pytest.raises(CommandExecutionError, match="^cms1: Corosync failed to .*: no such key$"):
         running("", refuses="no such\n key").reload()
 
 
 def test_a_tool_that_knows_no_reload_and_exits_with_0(running):
     with pytest.raises(
-        CommandExecutionError, match="^cms1: Corosync doesn't reload .* option -- 'R'$"
+        CommandExecutionError, match="^cms1: Corosync failed to reload .* option -- 'R'$"
     ):
         running("", refuses="corosync-cfgtool: invalid option -- 'R'", code=0).reload()
 
@@ -558,7 +560,7 @@ def test_a_pacemaker_that_would_not_end_is_not_stopped(running):
     module = running("", missing=["pacemaker-attrd"])
     with pytest.raises(
         CommandExecutionError,
-        match="^cms1: Pacemaker can't be stopped while its pacemaker-attrd doesn't run: see",
+        match="^cms1: Pacemaker can't be stopped while pacemaker-attrd isn't running: see",
     ):
         module.stop()
     assert not any("stop" in each for each in module.called)

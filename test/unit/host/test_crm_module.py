@@ -241,7 +241,7 @@ def test_a_patch_that_nobody_answers_for(crm, cluster, takes_it):
     else:
         with pytest.raises(
             CommandExecutionError,
-            match="^cms1: the cluster hasn't taken the change yet: cibadmin doesn't answer within",
+            match="^cms1: the cluster hasn't confirmed the change: cibadmin doesn't answer within",
         ):
             crm.apply(DECLARED)
 
@@ -277,7 +277,7 @@ def test_what_is_newly_invalid_is_refused_whatever_was_before(crm, cluster, code
         crm.apply(DECLARED)
     assert new in str(error.value)
     assert "STONITH" not in str(error.value)
-    assert ("ends itself" in str(error.value)) == (code < 0)
+    assert ("crashed" in str(error.value)) == (code < 0)
     assert cluster.writes() == []
 
 
@@ -307,13 +307,13 @@ def test_the_right_nodes(crm, cluster, nodes):
 @pytest.mark.parametrize(
     ("nodes", "message"),
     [
-        (["cms1", "mgmt2"], "isn't cms1, mgmt2: mgmt2 is missing; cms2 doesn't belong; "),
-        (["cms1"], "cms2 doesn't belong"),
+        (["cms1", "mgmt2"], "should be cms1, mgmt2, but mgmt2 is missing; cms2 is unexpected; "),
+        (["cms1"], "cms2 is unexpected"),
         (["cms1", "cms2", "cms3"], "cms3 is missing"),
     ],
 )
 def test_the_wrong_nodes_are_refused(crm, cluster, nodes, message):
-    with pytest.raises(CommandExecutionError, match=f"^cms1: this cluster .*{message}"):
+    with pytest.raises(CommandExecutionError, match=f"^cms1: the cluster's nodes .*{message}"):
         crm.apply(DECLARED, nodes=nodes)
     assert cluster.writes() == []
 
@@ -528,7 +528,8 @@ def test_a_purge_of_what_runs_is_refused(crm, cluster):
     cluster.commands.clear()
     for purge in (crm.plan, crm.apply):
         with pytest.raises(
-            CommandExecutionError, match=r"purge would remove what runs: cm \(on cms1\); declare it"
+            CommandExecutionError,
+            match=r"purge would remove running resources: cm \(on cms1\); declare them",
         ):
             purge({}, purge=["primitives"])
     assert cluster.writes() == []
@@ -657,7 +658,7 @@ def test_status_of_an_old_pacemaker(crm, cluster, monkeypatch):
 def test_status_of_a_stopped_cluster(crm, cluster):
     cluster.is_running = False
     with pytest.raises(
-        CommandExecutionError, match="^cms1: no cluster status: .*salt-run cmha.rejoin"
+        CommandExecutionError, match="^cms1: can't read the cluster status: .*salt-run cmha.rejoin"
     ):
         crm.status()
 
@@ -736,7 +737,8 @@ def test_a_second_resource_for_the_same_service_is_refused(crm, cluster):
     wanted = {"primitives": {"cloudera-scm-server": server}}
     for act in (crm.apply, crm.plan):
         with pytest.raises(
-            CommandExecutionError, match=r"the cluster has the resource scm \(lsb:cloudera"
+            CommandExecutionError,
+            match=r"a second resource for the service that scm \(lsb:cloudera",
         ):
             act(wanted)
     crm.apply(wanted, {"primitives": ["scm"]})

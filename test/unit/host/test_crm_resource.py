@@ -17,7 +17,7 @@ def test_a_crm_resource_that_can_not_wait(crm_resource, cluster, monkeypatch, co
     cluster.controller = "S_TRANSITION_ENGINE"
     with pytest.raises(
         CommandExecutionError,
-        match="^cms1: waiting 0 s until the cluster has nothing left to do failed",
+        match="^cms1: waiting 0 s for the cluster to become idle failed",
     ):
         crm_resource.wait(timeout=0)
 
@@ -90,7 +90,8 @@ def test_whoever_waits_for_a_resource_does_not_wait_for_what_else_is_done(crm_re
 
 def test_a_move_that_fails_clears_its_constraint(crm_resource, cluster):
     with pytest.raises(
-        CommandExecutionError, match="didn't start on cms-that-never-starts within 5 s; .*: cms1"
+        CommandExecutionError,
+        match="didn't start on cms-that-never-starts within 5 s; .* started on cms1",
     ):
         crm_resource.move("cm", "cms-that-never-starts", timeout=5)
     assert resource_commands(cluster)[-1][0] == "--clear"
@@ -111,7 +112,7 @@ def failed(node, when):
     [
         (
             (None, failed("cms9", "now")),
-            "cm doesn't start on cms9: no database; .*--cleanup --resource cm",
+            "cm failed to start on cms9: no database; .*--cleanup --resource cm",
         ),
         ((failed("cms9", "then"), None), "didn't start on cms9 within 5 s"),
         ((None, failed("cms1", "now")), "didn't start on cms9 within 5 s"),
@@ -177,7 +178,7 @@ def test_cleanup(crm_resource, cluster, arguments, options):
 
 def test_cleanup_that_is_refused(crm_resource, cluster, monkeypatch):
     monkeypatch.setattr(cluster, "_crm_resource", lambda *_: (105, "No such resource"))
-    with pytest.raises(CommandExecutionError, match="^cms1: cleaning failures up .*No such"):
+    with pytest.raises(CommandExecutionError, match="^cms1: cleaning up failures .*No such"):
         crm_resource.cleanup("nosuch")
 
 
@@ -296,9 +297,9 @@ def test_why_a_move_failed_is_never_lost(crm_resource, cluster, verb):
 
     cluster._crm_resource = move
     said = {
-        "--clear": "no database.*; and the move's constraint is left: .*no DC; "
-        "crm_resource --clear --resource cm; it ",
-        "--move": "no database.*; it didn't come back to cms1 .*no DC",
+        "--clear": "no database.*; the move's location constraint couldn't be removed either: .*no DC; run "
+        "crm_resource --clear --resource cm; the resource ",
+        "--move": "no database.*; the resource didn't move back to cms1 .*no DC",
     }
     with pytest.raises(CommandExecutionError, match=said[verb]):
         crm_resource.move("cm", "cms2", timeout=60)
@@ -352,7 +353,7 @@ def test_a_start_that_nobody_sees_is_taken_back(crm_resource, cluster):
 def test_what_does_not_come_back_is_told_when_the_cluster_rests(crm_resource, cluster):
     Failing(cluster, comes_back=False)
     with pytest.raises(
-        CommandExecutionError, match="it didn't come back to cms1; salt-run cmha.status"
+        CommandExecutionError, match="the resource didn't move back to cms1; salt-run cmha.status"
     ):
         crm_resource.move("cm", "cms2", timeout=600)
     assert crm_resource.time.monotonic() < 60
@@ -371,7 +372,7 @@ def test_a_stop_that_fails_where_it_was_to_start_is_taken_back(crm_resource, clu
     cluster._crm_resource = move
     with pytest.raises(
         CommandExecutionError,
-        match="neither starts on cms2 nor stops there.*; it runs on cms1 again$",
+        match="failed to start on cms2, and then failed to stop there.*; it runs on cms1 again$",
     ):
         crm_resource.move("cm", "cms2", timeout=60)
     cleaned, cleared = resource_commands(cluster)[-2:]
@@ -401,9 +402,9 @@ def test_what_has_to_be_where_it_is_fails_and_is_held(crm_resource, cluster):
 
     cluster._crm_resource = move
     said = (
-        r"cm didn't start on cms2, since this failed: fs \(stop on cms2: no database, "
-        r"see journalctl -u pacemaker\); "
-        "the cluster has nothing left to do, and it is started on: nowhere; it runs on cms1 again$"
+        r"cm didn't start on cms2, because these resources failed: fs \(stop on cms2: no database, see "
+        r"journalctl -u pacemaker\); the cluster is idle, and the resource is started on no node; it runs "
+        r"on cms1 again$"
     )
     with pytest.raises(CommandExecutionError, match=said):
         crm_resource.move("cm", "cms2", timeout=600)
@@ -422,7 +423,7 @@ def test_a_failed_start_that_is_listed_as_started_is_no_arrival(crm_resource, cl
         return 0, ""
 
     monkeypatch.setattr(cluster, "_crm_resource", move)
-    with pytest.raises(CommandExecutionError, match="cm doesn't start on cms2: no database"):
+    with pytest.raises(CommandExecutionError, match="cm failed to start on cms2: no database"):
         crm_resource.move("cm", "cms2", timeout=60)
 
 
@@ -444,7 +445,7 @@ def test_a_stop_that_fails_is_waited_for_where_fencing_ends_it(
     monkeypatch.setattr(cluster, "_crm_resource", stop_fails(cluster, "false"))
     monkeypatch.setattr(crm, "settled", lambda: False)
     with pytest.raises(
-        CommandExecutionError, match="didn't start on cms2 within 60 s; it is started"
+        CommandExecutionError, match="didn't start on cms2 within 60 s; the resource is started"
     ):
         crm_resource.move("cm", "cms2", timeout=60)
 
@@ -454,7 +455,8 @@ def test_a_stop_that_fails_ends_the_move_at_once(crm_resource, cluster, monkeypa
 
     monkeypatch.setattr(cluster, "_crm_resource", move)
     with pytest.raises(
-        CommandExecutionError, match="doesn't stop on cms1: no database; Pacemaker leaves it"
+        CommandExecutionError,
+        match="failed to stop on cms1: no database; the resource is now blocked",
     ):
         crm_resource.move("cm", "cms2", timeout=600)
     assert crm_resource.time.monotonic() < 5

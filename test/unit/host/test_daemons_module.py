@@ -310,7 +310,8 @@ def test_one_that_does_not_end_is_a_line_in_time(stopping, first):
     """One that somebody else told to stop is stopping, and not stopped."""
     module = stopping(first, "deactivating")
     with pytest.raises(
-        CommandExecutionError, match="^cms1: pacemaker was told to stop 5 s ago and still runs"
+        CommandExecutionError,
+        match="^cms1: pacemaker was told to stop 5 s ago and is still running",
     ):
         module.stop("pacemaker", seconds=5)
 
@@ -318,7 +319,7 @@ def test_one_that_does_not_end_is_a_line_in_time(stopping, first):
 def test_without_systemd_the_init_script_is_waited_for(stopping):
     assert stopping("x", systemd=False).stop("pacemaker") is True
     assert stopping("x", systemd=False, runs=False).stop("pacemaker") is True
-    with pytest.raises(CommandExecutionError, match="^pacemaker doesn't stop on cms1"):
+    with pytest.raises(CommandExecutionError, match="^pacemaker failed to stop on cms1"):
         stopping("x", systemd=False, stops=False).stop("pacemaker")
 
 

@@ -158,7 +158,7 @@ def test_whether_a_cluster_fences(module, said, resources, on):
 def test_a_device_that_says_off_is_another_hosts(module):
     host = module(2, "DeprecationWarning: x", stdout="Status: OFF\n")
     assert ask(host)["why"] == (
-        "says that cms2 is off, but cms2 is online; this device belongs to another host"
+        "the device reports that cms2 is off, but cms2 is online, so the device controls a different host"
     )
 
 
@@ -220,12 +220,12 @@ def test_an_agent_that_takes_its_time(module):
         ("fence_mine", "; name its package in cmha:fencing:packages"),
         (
             "fence_ipmlan",
-            "; did you mean fence_ipmilan? Else name its package in cmha:fencing:packages",
+            "; did you mean fence_ipmilan? Otherwise, name its package in cmha:fencing:packages",
         ),
     ],
 )
 def test_an_agent_that_is_not_here(module, agent, then):
-    line = f"there is no {agent}{then}"
+    line = f"the fence agent {agent} isn't installed{then}"
     assert ask(module(0), f"stonith:{agent}")["why"] == line
     # an agent that cmha knows is installed by the orchestration
     told = [] if agent == "fence_virsh" else [f"fence-cms2: {line}"]
@@ -284,7 +284,8 @@ def test_an_agent_that_is_not_asked(module):
             1,
             "Performing: stonith -t external/ipmi -E -S\nfailed:  1\n",
             "",
-            "the device refuses, or doesn't answer; its agent says more in the system's log",
+            "the device refused the request or didn't answer; the fence agent's messages are in the "
+            "system log",
         ),
         (1, "failed:  1", "Invalid config info for external/x device.", "Invalid config info"),
     ],
@@ -354,7 +355,7 @@ def test_nobody_knows_of_a_fencing_that_goes_on(module):
         "retcode": 124, "stdout": "", "stderr": "x", "late": True
     }  # fmt: skip
     with pytest.raises(
-        host.CommandExecutionError, match="^cms1: nobody knows yet whether cms2 was"
+        host.CommandExecutionError, match="^cms1: the fencing of cms2 has no result yet"
     ):
         host.fence("cms2")
 
@@ -460,7 +461,7 @@ def test_pacemaker_is_told_that_a_node_is_off(module, code):
     if code:
         with pytest.raises(
             host.CommandExecutionError,
-            match="^cms1: Pacemaker didn't accept that cms2 is off: no such node$",
+            match="^cms1: Pacemaker didn't accept the confirmation that cms2 is off: no such node$",
         ):
             host.confirm_off("cms2")
     else:
@@ -517,7 +518,7 @@ def test_a_fencer_that_does_not_say_what_it_holds(module):
     host.__salt__["cmha_bounded.run"] = lambda command: answer
     with pytest.raises(
         host.CommandExecutionError,
-        match="^cms1: stonith_admin --list-registered fails: Could not connect to fencer$",
+        match="^cms1: stonith_admin --list-registered failed: Could not connect to fencer$",
     ):
         host.unconfigured()
 
@@ -574,7 +575,8 @@ def test_a_password_that_can_not_be_kept_is_one_line(module):
     host = module(0)
     host.place.write_text("no directory")
     with pytest.raises(
-        host.CommandExecutionError, match="^cms1: .*fencing: .*; the password can't be kept"
+        host.CommandExecutionError,
+        match="^cms1: .*fencing: .*; the fence device's password can't be stored",
     ):
         host.keep_passwords()
 

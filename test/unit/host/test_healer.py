@@ -402,7 +402,9 @@ def test_a_survey_is_sent_with_the_mounts_that_are_there(played):
 def test_an_agent_that_has_fallen_silent_is_reported_once(played):
     played.active.process = Process.HANGS
     live(played, LONG_ENOUGH)
-    assert played.reports == [("restart", "mgmt1", "the agent's port on mgmt1 has fallen silent")]
+    assert played.reports == [
+        ("restart", "mgmt1", "the agent's port on mgmt1 has stopped answering")
+    ]
     assert played.words == {played.active: "silent", played.standby: "whole"}
 
 
@@ -732,7 +734,7 @@ def test_one_failed_call_is_logged_and_delays_a_move_by_one_look(played, capsys,
     fail(played, played.standby, call, error)
     live(played, 25)
     assert (played.standby.has_points, len(played.reports)) == (True, 1)
-    assert capsys.readouterr().out.count("a look has failed") == 1
+    assert capsys.readouterr().out.count("a health check failed") == 1
 
 
 @pytest.mark.parametrize("name", ["mgmt"])
@@ -748,7 +750,7 @@ def test_a_tool_that_keeps_failing_is_logged_once_and_named_for_status(played, c
     live(played, 35)
     assert (played.notes[played.active]["trouble"], played.words[played.active]) == (None, "whole")
     live(played, 40)
-    assert played.notes[played.active]["trouble"] == "crm_mon exited with 127"
+    assert played.notes[played.active]["trouble"] == "crm_mon exited with code 127"
     assert played.words[played.active] == "off"
     live(played, 60)
     assert (played.notes[played.active]["trouble"], played.words[played.active]) == (None, "whole")
@@ -759,13 +761,13 @@ def test_a_failed_call_is_logged_without_its_arguments(played, capsys):
     error = subprocess.CalledProcessError(1, ["cibadmin", "--query"])
     fail(played, played.active, "cibadmin", error)
     live(played, 35)
-    assert ": cibadmin exited with 1\n" in capsys.readouterr().out
+    assert ": cibadmin exited with code 1\n" in capsys.readouterr().out
 
 
 def test_a_stopped_cluster_is_no_trouble(played, capsys):
     played.pair.leave(played.standby)
     live(played, 90)
-    assert capsys.readouterr().out.count("no cluster answers") == 1
+    assert capsys.readouterr().out.count("the cluster doesn't answer") == 1
     assert played.notes[played.standby]["trouble"] is None
 
 

@@ -161,7 +161,7 @@ def module(load_file, pure, there, monkeypatch):
 def test_a_table_that_iptables_can_not_read_gets_no_rule_again_and_again(module, there):
     """It would take a new rule, and not show it."""
     there.unreadable = True
-    with pytest.raises(CommandExecutionError, match="say firewall: {backend: nftables} in pillar"):
+    with pytest.raises(CommandExecutionError, match="set firewall: {backend: nftables} in pillar"):
         module.allow("iptables", IN)
     assert there.actions == []
 
@@ -281,7 +281,7 @@ def test_a_chain_that_drops_comes_after_the_rule(module, there, jump, last, is_i
 @pytest.mark.parametrize(
     ("backend", "changes", "said"),
     [
-        ("nft", {}, "backend should be iptables, nftables, firewalld, ufw, is 'nft'"),
+        ("nft", {}, "backend is 'nft', but must be one of iptables, nftables, firewalld, ufw"),
         ("ufw", {"chain": "input"}, "chain is 'input', but must be INPUT or OUTPUT"),
         ("ufw", {"family": None}, "family is None, but must be ipv4 or ipv6"),
         (
@@ -469,7 +469,7 @@ def test_a_rule_is_predicted_added_found_and_taken_away(states, module, there, b
 def test_what_is_not_filtered_needs_no_rule(states):
     done = states().allowed("x", "firewalld", OUT)
     assert (done["result"], done["changes"]) == (True, {})
-    assert done["comment"] == "firewalld on cms1 doesn't filter what goes out"
+    assert done["comment"] == "firewalld on cms1 doesn't filter outgoing traffic"
 
 
 def test_a_rule_that_is_refused_is_one_line(states):
@@ -560,7 +560,7 @@ def test_a_file_of_rules_stays_where_the_new_one_is_not_whole(states, there, sav
     host.__salt__["iptables.save"] = save
     done = host.kept("x", "iptables", [IN], True, saved)
     assert (done["result"], path.read_text()) == (False, "of the administrator")
-    assert done["comment"].endswith("stays as it was: [Errno 28] No space left on device")
+    assert done["comment"].endswith("was not changed: [Errno 28] No space left on device")
     assert [each.name for each in path.parent.iterdir()] == [path.name]
 
 
@@ -572,7 +572,7 @@ def test_nobody_reads_nftables_rules_at_boot(states, there, files, services):
     there.services = services
     done = states().kept("x", "nftables", [IN], False, SAVED)
     assert (done["result"], files.there) == (True, {})
-    assert "each run adds the rules again" in done["comment"]
+    assert "each state run adds the rules again" in done["comment"]
 
 
 @pytest.fixture
@@ -612,7 +612,7 @@ def test_what_was_saved_is_looked_at(states, saved):
     # the rule isn't there, so it can't have been saved
     done = states().kept("x", "iptables", [IN], True, saved)
     assert (done["result"], done["changes"]) == (False, {})
-    assert "isn't as iptables-save should have written it" in done["comment"]
+    assert "iptables-save doesn't have the expected rules" in done["comment"]
 
 
 def test_a_file_that_nobody_loads_is_told(states, saved):

@@ -127,7 +127,7 @@ def test_only_that_boot_ends_and_none_with_a_cluster(salt, monkeypatch):
     patch_job.reboot(salt, "earlier")
     patch_job.reboot(salt, now)
     monkeypatch.setattr(patch_job.crm, "running", lambda: True)
-    with pytest.raises(CommandExecutionError, match="Pacemaker runs"):
+    with pytest.raises(CommandExecutionError, match="Pacemaker is running"):
         patch_job.reboot(salt, now)
     assert reboots == [now]
 

@@ -213,24 +213,26 @@ def test_a_device_that_the_cluster_has_is_the_one_on_that_host(node, pure, cmap,
 def test_a_tool_that_fails_is_told(node):
     node.answers["corosync-qdevice-net-certutil"] = ["no\nentropy"]
     with pytest.raises(
-        CommandExecutionError, match="^cms1: corosync-qdevice-net-certutil -i fails: no entropy$"
+        CommandExecutionError, match="^cms1: corosync-qdevice-net-certutil -i failed: no entropy$"
     ):
         node.module.request("cmf", "QUJD")
-    with pytest.raises(CommandExecutionError, match="certutil -M fails: no entropy$"):
+    with pytest.raises(CommandExecutionError, match="certutil -M failed: no entropy$"):
         node.module.accept("QUJD", "cmf")
 
 
 @pytest.mark.parametrize("made", [None, b""])
 def test_a_tool_that_makes_nothing_and_says_nothing(node, made):
     node.answers["request"] = made
-    with pytest.raises(CommandExecutionError, match="^cms1: .*certutil -r made no request; see"):
+    with pytest.raises(
+        CommandExecutionError, match="^cms1: .*certutil -r created no certificate request; check"
+    ):
         node.module.request("cmf", "QUJD")
 
 
 def test_a_certificate_that_is_not_taken(node):
     certified(node, own=["certutil: Could not find cert: Cluster Cert"])
     with pytest.raises(
-        CommandExecutionError, match="^cms1: .*certutil -M took no certificate of cmf;"
+        CommandExecutionError, match="^cms1: .*certutil -M didn't import the certificate for cmf;"
     ):
         node.module.accept("QUJD", "cmf")
 
@@ -255,7 +257,7 @@ def test_a_daemon_that_does_not_start_again(node):
     certified(node)
     node.service.update(runs=True, restarts=False)
     with pytest.raises(
-        CommandExecutionError, match="corosync-qdevice.service doesn't start again on cms1"
+        CommandExecutionError, match="corosync-qdevice.service failed to restart on cms1"
     ):
         node.module.accept("QUJD", "cmf")
 

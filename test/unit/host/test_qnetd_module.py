@@ -65,7 +65,9 @@ def test_the_authority(qnetd, tmp_path):
 
 
 def test_no_authority(qnetd):
-    with pytest.raises(CommandExecutionError, match="^q: no authority of corosync-qnetd here"):
+    with pytest.raises(
+        CommandExecutionError, match="^q: corosync-qnetd has no certificate authority on this host"
+    ):
         qnetd.authority()
 
 
@@ -88,13 +90,14 @@ def test_a_host_without_the_authority_s_directory_says_what_its_tool_says(qnetd,
     qnetd.__salt__["cmd.run_all"] = lambda command, **_: {
         "retcode": 1, "stdout": "", "stderr": "no authority",
     }  # fmt: skip
-    with pytest.raises(CommandExecutionError, match="doesn't sign: no authority"):
+    with pytest.raises(CommandExecutionError, match="failed to sign the request: no authority"):
         qnetd.sign(request("/CN=cmf"), "cmf")
 
 
 def test_a_request_that_is_not_signed(qnetd):
     with pytest.raises(
-        CommandExecutionError, match="^q: corosync-qnetd-certutil doesn't sign: no such"
+        CommandExecutionError,
+        match="^q: corosync-qnetd-certutil failed to sign the request: no such",
     ):
         qnetd.sign(request("/CN=bad"), "bad")
 
@@ -102,13 +105,15 @@ def test_a_request_that_is_not_signed(qnetd):
 @pytest.mark.parametrize("name", ["nothing", "empty"])
 def test_a_tool_that_makes_nothing_and_says_nothing(qnetd, tmp_path, name):
     (tmp_path / f"cluster-{name}.crt").write_bytes(b"another node's")
-    with pytest.raises(CommandExecutionError, match="^q: corosync-qnetd-certutil doesn't sign: "):
+    with pytest.raises(
+        CommandExecutionError, match="^q: corosync-qnetd-certutil failed to sign the request: "
+    ):
         qnetd.sign(request(f"/CN={name}"), name)
 
 
 @pytest.mark.parametrize("name", ["../x", "", "a b"])
 def test_a_name_that_is_a_path_is_none(qnetd, ran, name):
-    with pytest.raises(CommandExecutionError, match="is no cluster_name"):
+    with pytest.raises(CommandExecutionError, match="isn't a valid cluster_name"):
         qnetd.sign("QUJD", name)
     assert ran == []
 
@@ -126,14 +131,17 @@ def test_a_name_that_is_a_path_is_none(qnetd, ran, name):
     ids=" ".join,
 )
 def test_a_request_for_another_cluster_is_refused(qnetd, ran, asked):
-    with pytest.raises(CommandExecutionError, match="^q: the request isn't for CN=cmf alone"):
+    with pytest.raises(
+        CommandExecutionError,
+        match="^q: the certificate request wasn't signed, because its subject isn't exactly CN=cmf",
+    ):
         qnetd.sign(request(*asked), "cmf")
     assert ran == []
 
 
 @pytest.mark.parametrize("text", ["", "QUJD", "no base64"])
 def test_what_is_no_request_is_refused(qnetd, text):
-    with pytest.raises(CommandExecutionError, match="isn't for CN=cmf"):
+    with pytest.raises(CommandExecutionError, match="isn't exactly CN=cmf"):
         qnetd.sign(text, "cmf")
 
 

@@ -58,7 +58,7 @@ def test_an_agent_that_fails_is_named_with_what_it_said(module, agent):
 
 
 def test_an_agent_that_is_not_there(module):
-    with pytest.raises(CommandExecutionError, match="ocf:cm:agent: .* not there .* on mgmt1"):
+    with pytest.raises(CommandExecutionError, match="ocf:cm:agent: .* is missing .* on mgmt1"):
         module.monitor("ocf:cm:agent")
 
 
@@ -68,7 +68,7 @@ def test_an_agent_gets_its_parameters(module, agent):
 
 
 def test_an_lsb_name_without_a_script_names_the_way_out(module):
-    with pytest.raises(CommandExecutionError, match="say agent: systemd:no-such-service"):
+    with pytest.raises(CommandExecutionError, match="set agent: systemd:no-such-service"):
         module.monitor("lsb:no-such-service")
 
 
@@ -80,7 +80,7 @@ def test_a_unit(module):
 
 
 def test_a_standard_that_cannot_be_asked(module):
-    with pytest.raises(CommandExecutionError, match="not nagios"):
+    with pytest.raises(CommandExecutionError, match="the class is nagios, but must be"):
         module.monitor("nagios:check")
 
 
@@ -96,7 +96,7 @@ def test_the_state_passes_the_error_on(load_file, module, name, test, result):
     )
     ret = state.answers(name)
     assert (ret["result"], ret["changes"]) == (result, {})
-    assert "is not there" in ret["comment"]
+    assert "is missing" in ret["comment"]
 
 
 def test_the_state_says_what_the_agent_answered(load_file, module, agent):
@@ -107,7 +107,10 @@ def test_the_state_says_what_the_agent_answered(load_file, module, agent):
         salt={"cmha_resource_agent.monitor": module.monitor},
     )
     ret = state.answers("ocf:cm:agent")
-    assert (ret["result"], ret["comment"]) == (True, "ocf:cm:agent answers: stopped")
+    assert (ret["result"], ret["comment"]) == (
+        True,
+        "the resource agent ocf:cm:agent works, and reports: stopped",
+    )
 
 
 # --- whether it runs, and whether it could -------------------------------------------------------
@@ -143,7 +146,7 @@ def test_a_dead_service_does_not_run(module, script, code, running):
 
 def test_what_is_not_there_runs_for_all_that_one_knows(module, script, agent):
     assert module.runs("lsb:other")["running"] is None
-    assert "not there" in module.runs("ocf:cm:agent")["text"]
+    assert "is missing" in module.runs("ocf:cm:agent")["text"]
     agent("exit 7")
     assert module.runs("ocf:cm:agent") == {"running": False, "text": "", "left": False}
     agent("echo roles are left >&2; exit 1")
@@ -162,7 +165,7 @@ def test_what_is_not_there_runs_for_all_that_one_knows(module, script, agent):
     [
         ("cm", 0o755, None),
         ("cm", 0o644, "lsb:cm can't be executed: "),
-        ("other", 0o755, "lsb:other isn't there: "),
+        ("other", 0o755, "lsb:other is missing: "),
     ],
 )
 def test_an_init_script_that_could_not_start(module, script, name, mode, line):
@@ -186,7 +189,7 @@ def test_an_init_script_that_can_not_be_run_to_its_end(module, script, tmp_path,
     found = module.runs("lsb:cm")
     assert found["running"] is None
     assert f"{tmp_path}/cm can't be run: " in found["text"]
-    with pytest.raises(CommandExecutionError, match="answers neither running nor stopped"):
+    with pytest.raises(CommandExecutionError, match="reports neither running nor stopped"):
         module.monitor("lsb:cm")
 
 
@@ -240,14 +243,22 @@ def systemd(module):
 def test_a_masked_unit(module, script, systemd):
     script(name="masked")
     for standard in ("lsb", "systemd", "service"):
-        assert fault(module, f"{standard}:masked") == "masked is masked; systemctl unmask masked"
-    assert fault(module, "systemd:missing") == "systemd:missing isn't there: no unit missing"
+        assert (
+            fault(module, f"{standard}:masked") == "masked is masked; run systemctl unmask masked"
+        )
+    assert (
+        fault(module, "systemd:missing")
+        == "systemd:missing is missing: systemd has no unit missing"
+    )
 
 
 def test_without_systemd_nothing_is_masked(module, script):
     script(name="masked")
     assert fault(module, "lsb:masked") is None
-    assert fault(module, "service:missing") == "service:missing isn't there: no unit missing"
+    assert (
+        fault(module, "service:missing")
+        == "service:missing is missing: systemd has no unit missing"
+    )
 
 
 def test_a_masked_service_whose_script_says_yes_to_everything(module, script, systemd):
@@ -262,7 +273,7 @@ def test_systemd_that_does_not_answer(module, script, systemd, agent_of):
     """Whatever it is asked to start waits too."""
     script("exit 3", name="late")
     found = module.seen(agent_of)
-    assert found["fault"] == "systemd doesn't tell of late: nothing"
+    assert found["fault"] == "can't get the state of late from systemd: nothing"
     assert found["running"] is (False if agent_of == "lsb:late" else None)
 
 
@@ -313,19 +324,19 @@ def test_without_systemd_a_script_is_asked_by_itself_alone(module, script):
         ("exit 3", None),
         (
             "echo no script >&2; exit 5",
-            "ocf:cm:agent says that it can't run here: exit code 5, no script",
+            "ocf:cm:agent fails validation on this host: exit code 5, no script",
         ),
     ],
 )
 def test_an_ocf_agent_says_itself(module, agent, text, line):
     agent(text)
     assert fault(module, "ocf:cm:agent") == line
-    assert fault(module, "ocf:cm:other").startswith("ocf:cm:other isn't there")
+    assert fault(module, "ocf:cm:other").startswith("ocf:cm:other is missing")
 
 
 def test_an_ocf_agent_whose_service_is_masked(module, agent, systemd):
     agent("exit 0")
-    masked = "masked is masked; systemctl unmask masked"
+    masked = "masked is masked; run systemctl unmask masked"
     assert fault(module, "ocf:cm:agent", None, "masked") == masked
     assert fault(module, "ocf:cm:agent", None, "runs") is None
 
@@ -347,7 +358,7 @@ def test_a_main_process_that_is_stopped(module, systemd, process, stopped):
     if stopped:
         process.send_signal(signal.SIGSTOP)
         os.waitpid(process.pid, os.WUNTRACED)
-    expected = f"its process {process.pid} is stopped" if stopped else None
+    expected = f"its process {process.pid} is suspended" if stopped else None
     assert module.seen("ocf:cm:agent", service="cm")["frozen"] == expected
     assert module.seen("ocf:cm:agent", service="cm")["frozen_pid"] == (
         process.pid if stopped else None

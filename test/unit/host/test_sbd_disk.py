@@ -99,7 +99,7 @@ def test_a_disk_that_sbd_cannot_prepare_is_one_line(sbd_disk, disk):
 
 def test_what_is_no_disk(sbd_disk, tmp_path):
     (tmp_path / "file").write_text("x")
-    assert sbd_disk.unfit(f"{tmp_path}/file") == f"{tmp_path}/file isn't a disk"
+    assert sbd_disk.unfit(f"{tmp_path}/file") == f"{tmp_path}/file isn't a block device"
     assert sbd_disk.unfit(f"{tmp_path}/none") == f"{tmp_path}/none: No such file or directory"
 
 

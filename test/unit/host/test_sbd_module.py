@@ -329,7 +329,7 @@ def test_the_cluster_waits_longer_before_its_watchdogs_do(  # noqa: PLR0917
 def test_devices_whose_disk_nobody_will_watch(devices, disks, declared, left):
     xml = CIB.format("0", ON_DISK.format("/dev/a"))
     lines = devices.left_behind(xml, {"disks": disks}, {"primitives": declared})
-    assert [line.partition(" that SBD")[0] for line in lines] == ["f fences by a disk"] * left
+    assert [line.partition(" that SBD")[0] for line in lines] == ["f fences through a disk"] * left
 
 
 @pytest.mark.parametrize(("watches", "told"), [("/dev/a", 0), ("/dev/b", 1)])

@@ -60,7 +60,7 @@ def test_a_service_that_runs_is_there_whatever_its_files_say(services, state):
 def test_a_systemd_that_tells_nothing(services):
     services.says["show"] = {"stderr": "Failed to connect to bus\n"}
     with pytest.raises(
-        CommandExecutionError, match="^systemd doesn't tell of x: Failed to connect"
+        CommandExecutionError, match="^can't get the state of x from systemd: Failed to connect"
     ):
         services.unit("x")
     assert services.seen("x") == {"there": True, "active": True}
@@ -70,7 +70,9 @@ def test_in_a_hurry_nobody_is_asked_without_a_limit(services):
     services.__salt__["cmha_bounded.hurried"] = lambda: True
     services.__salt__["service.available"] = services.__salt__["service.enabled"] = None
     for asked in (services.seen, services.at_boot):
-        with pytest.raises(CommandExecutionError, match="^systemd doesn't tell of x: nothing"):
+        with pytest.raises(
+            CommandExecutionError, match="^can't get the state of x from systemd: nothing"
+        ):
             asked("x")
 
 

@@ -74,7 +74,7 @@ def test_no_tools_output_ends_in_a_traceback_or_in_a_step_of_recover(replay, spo
 def test_a_corosync_that_names_no_version_gets_one_line(replay):
     host = replay("healthy")
     host.first = [{**host.answer(["corosync", "-v"]), "stdout": ""}]
-    with pytest.raises(CommandExecutionError, match="names no version"):
+    with pytest.raises(CommandExecutionError, match="printed no version"):
         host.status()
 
 

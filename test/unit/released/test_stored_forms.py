@@ -95,7 +95,7 @@ def test_the_note_on_a_running_corosyncs_key(key_of_corosync, more):
 )
 def test_a_note_of_another_form_is_a_warning(key_of_corosync, caplog, note):
     assert key_of_corosync(note) == "placed"
-    assert "cmha-authkey is no note that cmha can read" in caplog.text
+    assert "cmha-authkey is unreadable" in caplog.text
 
 
 @pytest.mark.parametrize(

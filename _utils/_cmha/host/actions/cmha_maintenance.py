@@ -38,7 +38,7 @@ def enter():
         seen = status()
         if not seen["on"] or not crm.status()["maintenance"]:
             raise CommandExecutionError(
-                f"{__grains__['id']}: the cluster didn't go into maintenance mode"
+                f"{__grains__['id']}: the cluster didn't enter maintenance mode"
             )
     if seen["ours"]:
         service_holder.note()

@@ -65,7 +65,7 @@ def move(resource, node, addresses, port=None, timeout=600, service=None, roles=
         owner = service and scm_active.owner(service, began)
         if owner and owner not in str(error):
             raise CommandExecutionError(
-                f"{error}; its log says: the database is owned by {owner}"
+                f"{error}; the server's log says: the database is owned by {owner}"
             ) from None
         raise
     if port or roles:  # else only Pacemaker's start was seen
@@ -137,6 +137,7 @@ class _Client:
         while not self.ask():
             if time.monotonic() > end:
                 raise CommandExecutionError(
-                    f"{__grains__['id']}: the resource is started, but nobody answers within {timeout} s"
+                    f"{__grains__['id']}: the resource is started, but the service didn't answer within "
+                    f"{timeout} s"
                 )
             time.sleep(_PAUSE)

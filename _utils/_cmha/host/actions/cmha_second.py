@@ -31,7 +31,7 @@ def stop(resource: str, service: str, role: str, peer: str) -> str | None:
     """The master's look is some seconds old, and the cluster may have sent the service here since."""
     if crm.running() and (objection := _why_not_stopped(resource, peer)):
         return objection
-    advice = "end its processes there, or power that host off"
+    advice = "kill the service's processes on that host, or power the host off"
     try:
         cmha_pause.stop(resource, service, role)
     except CommandExecutionError as error:
@@ -39,7 +39,8 @@ def stop(resource: str, service: str, role: str, peer: str) -> str | None:
     # without an agent of cmha's, only the service manager has been asked
     if left := _find_ages(role):
         raise CommandExecutionError(
-            f"{__grains__['id']}: {service} has outlived its stop (pid {', '.join(left)}); {advice}"
+            f"{__grains__['id']}: {service} is still running after it was stopped (pid "
+            f"{', '.join(left)}); {advice}"
         )
     return None
 

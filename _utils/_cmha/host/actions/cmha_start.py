@@ -53,7 +53,7 @@ def take_out(
             return _result("hangs", service, why)
         _kill(service)
         if not _stop(service):
-            return _result("hangs", service, "it outlives SIGKILL")
+            return _result("hangs", service, "it still runs after SIGKILL")
         killed.append(service)
     if killed:
         return _result("killed", " and ".join(killed))
@@ -83,7 +83,7 @@ def _why_serving(
         state = str(error)
     if state == "running" or resource in resources:
         return f"{resource} runs there"
-    return None if state == "stopped" else f"nobody can tell whether {resource} runs there: {state}"
+    return None if state == "stopped" else f"it is unknown whether {resource} runs there: {state}"
 
 
 def _why_spare(
@@ -97,7 +97,7 @@ def _why_spare(
     _, resources = _ask_pacemaker()
     why = _why_serving(resource, resources, environment)
     if not why and resources:
-        why = f"{' and '.join(resources)} would run on"
+        why = f"{' and '.join(resources)} would keep running"
     return why or spare
 
 

@@ -48,7 +48,9 @@ def alone(peer: str, is_down: bool, init: str, seconds: int) -> None:
     if _has_peer():
         if is_cold:
             cmha_corosync.leave()
-        raise CommandExecutionError(f"Corosync hears {peer}, so it is on; see to its salt-minion")
+        raise CommandExecutionError(
+            f"Corosync still reaches {peer}, so that host is up; check salt-minion on {peer}"
+        )
     if is_cold:
         cmha_journal.note_down(peer, time.time())
     _start("pacemaker", init)
@@ -74,7 +76,7 @@ def find_sign_of_life(peer: str, addresses: list[str], port: int) -> str | None:
     """How a host answers that the master doesn't hear."""
     for address in addresses:
         if tcp.answering_ports(address, (_SSH_PORT, port), 2):
-            return f"{address} answers TCP"
+            return f"{address} answers on a TCP port"
         if cmha_bounded.run(["ping", "-c", "1", "-W", "1", address])["retcode"] == 0:
             return f"{address} answers a ping"
     for name, device in in_cib.fence_devices(crm.query()).items():
@@ -82,7 +84,7 @@ def find_sign_of_life(peer: str, addresses: list[str], port: int) -> str | None:
         if fence_agents.is_for(params, peer) and cmha_fencing.has_power(
             device["agent"], params, peer
         ):
-            return f"the fence device {name} says that it has power"
+            return f"the fence device {name} reports that the host is powered on"
     return None
 
 
@@ -101,7 +103,7 @@ def _start(daemon: str, init: str) -> None:
 def _need(condition: Any, seconds: int, otherwise: str) -> None:
     if not polling.until(condition, seconds):
         raise CommandExecutionError(
-            f"after {seconds} s {otherwise}; see the network and the firewalls"
+            f"after {seconds} s {otherwise}; check the network and the firewalls"
         )
 
 

@@ -77,7 +77,10 @@ def _why_no_roles(needs: Any) -> str | None:
         return None
     name, _, port = needs["reach"]["to"].rpartition(":")
     if port.isdecimal() and tcp.hangs_up(name, int(port), _HANG_UP_SECONDS):
-        return f"Cloudera Manager Server at {name}:{port} hangs up, and no role starts without it"
+        return (
+            f"Cloudera Manager Server at {name}:{port} closes connections, and no role can start without "
+            "the server"
+        )
     return None
 
 

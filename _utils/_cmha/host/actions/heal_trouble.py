@@ -22,16 +22,20 @@ class Trouble:
         """A cause is logged once, however long it lasts."""
         code = error.returncode if isinstance(error, subprocess.CalledProcessError) else None
         self._unconnected_looks = self._unconnected_looks + 1 if code in NOT_CONNECTED else 0
-        text = "no cluster answers on this host" if self._unconnected_looks else _describe(error)
+        text = (
+            "the cluster doesn't answer on this host"
+            if self._unconnected_looks
+            else _describe(error)
+        )
         if self._text is None or self.is_cluster_stopped:
             self._since = heal_note.now()
         if text != self._text:
-            print(f"a look has failed, and is repeated: {text}", flush=True)
+            print(f"a health check failed, and will be retried: {text}", flush=True)
         self._text = text
 
     def end(self) -> None:
         if self._text:
-            print("looks succeed again", flush=True)
+            print("health checks succeed again", flush=True)
         self._text, self._unconnected_looks = None, 0
 
     @property
@@ -55,5 +59,5 @@ def _describe(error: Exception) -> str:
         tool = error.cmd if isinstance(error.cmd, str) else error.cmd[0]
         if isinstance(error, subprocess.TimeoutExpired):
             return f"{tool} gave no answer within {error.timeout:.0f} s"
-        return f"{tool} exited with {error.returncode}"
+        return f"{tool} exited with code {error.returncode}"
     return str(printable.line(f"{type(error).__name__}: {error}", _LONGEST_TEXT))

@@ -50,7 +50,7 @@ def main(settings: dict[str, Any]) -> None:
     python = _identify_python()
     while healer.is_alert or heal_note.now() < end:
         if _identify_python() != python:
-            print("Python has changed on disk, so cmha-heal starts anew", flush=True)
+            print("Python has changed on disk, so cmha-heal restarts", flush=True)
             return
         began = heal_note.now()
         healer.step()
@@ -226,7 +226,7 @@ class Healer:
         self._is_silent = self_heal.watch_agent(self._memory, cluster, self._prober.agent_answers)
         if self._is_silent and not was_silent:
             self._report(
-                "restart", cluster.here, f"the agent's port on {cluster.here} has fallen silent"
+                "restart", cluster.here, f"the agent's port on {cluster.here} has stopped answering"
             )
         if self._is_silent:
             return "silent"
@@ -362,7 +362,7 @@ class Healer:
         would pass the gate."""
         before, self._installed = self._installed, self._read_packages()
         if before.versions and not self._installed.versions:
-            raise OSError("the package manager names no version of the server")
+            raise OSError("the package manager reports no installed version of the server")
 
     def _read_packages(self) -> packages.Installed:
         if self._settings["role"] != "server":

@@ -29,7 +29,7 @@ _BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
 _UNITS = Path("/run/systemd/system")
 _DAEMONS = ("corosync", "corosync-qdevice", "pacemaker", "sbd")
 _MINIONS = ("salt-minion", "venv-salt-minion")
-_NO_RESULT = "its process ended without a result (see salt-minion's log)"
+_NO_RESULT = "the patch process ended without a result (see salt-minion's log)"
 
 
 def start(salt: Salt, order: dict[str, Any], command: list[str]) -> None:
@@ -152,7 +152,7 @@ def _why_state_failed(states: Any) -> str | None:
 def _need_stopped_cluster() -> None:
     if crm.running():
         raise CommandExecutionError(
-            "Pacemaker runs there, so the host is neither patched nor rebooted"
+            "Pacemaker is running on this host, so cmha doesn't patch or reboot it"
         )
 
 

@@ -19,7 +19,8 @@ _WARNINGS = 2000  # lines in which one is looked for
 _BOOT = "kernel: .*Linux version [0-9]"
 _UP_TO_THE_SECOND = re.compile(r".*?\d\d:\d\d:\d\d")
 _NOT_IN_THE_JOURNAL = (
-    "unknown: the journal has lost that boot; mkdir /var/log/journal keeps it on disk"
+    "unknown: the journal has no entries from the previous boot; to keep the journal on disk, run mkdir "
+    "/var/log/journal"
 )
 
 

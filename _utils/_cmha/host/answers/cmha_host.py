@@ -363,8 +363,8 @@ def _compared(seen, cmha):
                 Finding(
                     "pillar-drift",
                     WARNING,
-                    f"the password of {name} isn't as pillar says",
-                    "the orchestration tries it from both hosts",
+                    f"the password of {name} differs from pillar",
+                    "run the orchestration, which tests the password from both hosts",
                     subject=name,
                 )
                 for name in cmha_fencing.unkept_passwords()
@@ -385,8 +385,8 @@ def _compared(seen, cmha):
                 Finding(
                     "pillar-drift",
                     WARNING,
-                    f"SBD: {name} is {change['old']}, pillar says {change['new']}",
-                    "the orchestration restarts the cluster for that, and the service runs on",
+                    f"SBD: {name} is {change['old'] or 'unset'}, but pillar says {change['new']}",
+                    "run the orchestration, which restarts the cluster while the service keeps running",
                 )
                 for name, change in cmha_sbd.pending(cmha["fencing"]["sbd"]).items()
             ]
@@ -469,7 +469,8 @@ def _pillar(saltenv, pillarenv, whole=False):
     if whole and found.get("_errors"):
         why = " ".join(str(found["_errors"][0]).split())
         raise CommandExecutionError(
-            f"{__grains__['id']}: a part of its pillar doesn't render, so Salt applies no states there: {why}"
+            f"{__grains__['id']}: part of this host's pillar fails to render, so Salt applies no states "
+            f"on it: {why}"
         )
     return found.get("cmha")
 
@@ -633,7 +634,12 @@ def _no_restart(cmha):
         return None
     lines = cmha_sbd.problems(_properties(crm.query()), starts=True)
     return (
-        "; ".join([*lines, "orchestrate that first, without what needs a restart"])
+        "; ".join(
+            [
+                *lines,
+                "apply that fix with the orchestration first, before any change that needs a restart",
+            ]
+        )
         if lines
         else None
     )
@@ -707,10 +713,10 @@ def _unsaved(xml):
         Finding(
             "cib-not-saved",
             WARNING,
-            "Pacemaker has stopped saving its configuration on this host, as after the disk was full "
-            f"(version {versions[0]} is saved, the cluster has {versions[1]}), and would lose the changes "
-            "when both hosts go down",
-            f"make space in {os.path.dirname(cib_configuration.file())}, then salt {__grains__['id']} "
+            "Pacemaker has stopped saving its configuration on this host, perhaps because the disk was "
+            f"full (version {versions[0]} is saved, the cluster has {versions[1]}), so the changes would "
+            "be lost if both hosts go down",
+            f"free up space in {os.path.dirname(cib_configuration.file())}, then run salt {__grains__['id']} "
             "cib_disk.save",
         )
     ]
@@ -721,9 +727,9 @@ def _unconfigured_devices(xml):
         Finding(
             "fence-device-stale",
             WARNING,
-            f"Pacemaker would fence with {name} from here, which its configuration doesn't have",
-            f"on this host: stonith_admin --deregister {name} (if this line stays: pkill -KILL -x "
-            "pacemaker-fence, which Pacemaker starts again)",
+            f"the fence device {name} is no longer in the CIB, but Pacemaker on this host would still use it",
+            f"on this host: stonith_admin --deregister {name} (if this warning persists: pkill -KILL -x "
+            "pacemaker-fence; Pacemaker restarts that daemon)",
             subject=name,
         )
         for name in cmha_fencing.unconfigured(xml)
@@ -733,7 +739,9 @@ def _unconfigured_devices(xml):
 def _cib_drift(cmha):
     try:
         return [
-            Finding("pillar-drift", WARNING, f"Pacemaker: {path}")
+            Finding(
+                "pillar-drift", WARNING, f"Pacemaker's configuration differs from pillar at {path}"
+            )
             for path in _plan(cmha)["changes"]
         ]
     except CommandExecutionError as error:

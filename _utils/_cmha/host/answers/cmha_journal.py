@@ -19,7 +19,7 @@ def read() -> list[str]:
     try:
         return alert_journal.read(_SPOOL, {})
     except OSError as error:
-        raise CommandExecutionError(f"the journal can't be read: {error}") from None
+        raise CommandExecutionError(f"cmha's alert journal can't be read: {error}") from None
 
 
 def note_boot(last_served: float | None) -> None:

@@ -56,7 +56,7 @@ def cluster():
             "daemon-restarting",
             WARNING,
             f"{name} hangs: it is stopped",
-            "pacemakerd replaces it within a minute",
+            "pacemakerd restarts it within a minute",
             subject=name,
         )
         for name in replaced
@@ -211,10 +211,10 @@ def _given_up():
         Finding(
             "daemon-missing",
             WARNING,
-            f"{' and '.join(gone)} doesn't run, and Pacemaker doesn't start it again. Pacemaker itself then "
-            "needs 20 minutes or more to stop",
-            f"on this host: pkill -KILL pacemakerd{then} (its resources run on, and what is missing is "
-            "started)",
+            f"{' and '.join(gone)} isn't running, and Pacemaker doesn't restart it. In this state, "
+            "stopping Pacemaker takes 20 minutes or more",
+            f"on this host: pkill -KILL pacemakerd{then} (the resources keep running, and the missing "
+            "daemon is started)",
         )
     ]
 
@@ -254,8 +254,8 @@ def _deaf(*names):
         Finding(
             "daemon-unreachable",
             WARNING,
-            f"{name} hangs: it runs, and takes no connection",
-            "see whether /dev/shm is full (df /dev/shm)",
+            f"{name} hangs: it is running, but accepts no connections",
+            "check whether /dev/shm is full (df /dev/shm)",
             subject=name,
         )
         for name in names

@@ -31,12 +31,12 @@ _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
 _LEFT_ALONE = (
     "SBD runs without a disk: when one host dies, the watchdog also resets the other one, since SBD ignores "
-    "Corosync's two_node; give the pair a quorum device, or give SBD a disk, or end the use of SBD "
+    "Corosync's two_node; give the pair a quorum device, or give SBD a disk, or stop using SBD "
     "(docs/fencing.md)"
 )
 _WAITS_FOR_WATCHDOGS = "2.1.8"
 _GIVES_UP = (
-    "Pacemaker gives the fencing up before stonith-watchdog-timeout is over, so a lost host never counts as "
+    "fencing times out before stonith-watchdog-timeout has passed, so a lost host never counts as "
     "reset; set a longer stonith-timeout in pillar"
 )
 # The words have changed, the sense hasn't
@@ -106,13 +106,17 @@ def dependent(resource):
     belongs = cib_cases.belongs(xml, resource)
     if goes_on and not belongs and not _moves_here(seen["resources"], here):
         return []
-    by_place = "it needs what runs there" if belongs else "what runs there would take its place"
+    by_place = (
+        "it depends on a resource that runs there"
+        if belongs
+        else "a resource from that node would displace it"
+    )
     lines = []
     for name, node in nodes.items():
         if name == here or node["remote"] or not node["online"]:
             continue
         quorate = _quorate_without(node["id"])
-        why = by_place if quorate or goes_on else "the cluster has no quorum then"
+        why = by_place if quorate or goes_on else "the cluster would lose quorum"
         left = cib_cases.without_node(xml, node["id"], nodes[here]["id"], quorate)
         if not _started_after(left, resource):
             lines.append(f"if {name} dies, {resource} stops on {here}, too: {why}")
@@ -295,7 +299,12 @@ def _without(dead, xml, seen, resource):
         if why:
             return None, [from_line("cannot-fence", WARNING, line) for line in why]
         return found, [
-            Finding("dependency-starts-nowhere", WARNING, f"{each} starts nowhere", subject=each)
+            Finding(
+                "dependency-starts-nowhere",
+                WARNING,
+                f"{each} can't start on any node",
+                subject=each,
+            )
             for each in _lost(dead, xml, resource, seen["resources"], then)
         ]
     try:
@@ -303,7 +312,10 @@ def _without(dead, xml, seen, resource):
             cause for node in others for cause in _why_not(node, dead, nodes[node], xml, takes_over)
         ]
     except CommandExecutionError as error:  # that it goes nowhere is known all the same
-        text = f"Pacemaker wouldn't start it elsewhere, and why isn't found: {error}"
+        text = (
+            "Pacemaker wouldn't start the service on another node, and the search for the cause failed: "
+            f"{error}"
+        )
         why = [Finding("failover-blocked", WARNING, text)]
     return None, why or [Finding("failover-blocked", WARNING, "the cluster has no other node")]
 
@@ -343,7 +355,7 @@ def _not_fenced(dead, nodes, xml, others):
     for name, each in nodes.items():
         if name != dead and each["unclean"] and not each["remote"]:
             lines += [
-                f"{line}; if {name} is no node any more: crm_node --force --remove {each['id']}"
+                f"{line}; if {name} is no longer a node, run crm_node --force --remove {each['id']}"
                 for line in _unfenced(name, xml, others, online=False)
             ]
     return lines
@@ -371,15 +383,15 @@ def _unfenced(dead, xml, others, online=True):
             answer = cmha_bounded.run(["stonith_admin", "--list", dead], seconds=_FOR_A_DEVICE)
     said = answer["stdout"] + answer["stderr"]
     if answer.get("late"):
-        line = f"no fence device that answers can fence {dead}; see stonith_admin --list {dead}"
+        line = f"no responding fence device can fence {dead}; see stonith_admin --list {dead}"
         return [line] if device_check.are_all_down() else []
     if answer["retcode"] != 0 and not _NO_DEVICE.search(said):
         lines = " ".join(said.split())[:300]
         raise CommandExecutionError(
-            f"{__grains__['id']}: stonith_admin --list {dead} fails: {lines}"
+            f"{__grains__['id']}: stonith_admin --list {dead} failed: {lines}"
         )
     if _NO_DEVICE.search(said):
-        return [f"no fence device that runs can fence {dead}; see stonith_admin --list {dead}"]
+        return [f"no running fence device can fence {dead}; see stonith_admin --list {dead}"]
     devices = _devices(xml, answer["stdout"])
     silent = _silent(dead, devices, xml, online)
     levels = cib_fencing.fencing_levels(xml, dead)
@@ -387,7 +399,7 @@ def _unfenced(dead, xml, others, online=True):
     helps = {name for name, each in devices.items() if fence_agents.asks_the_network(each["agent"])}
     why = _lacking(dead, levels, works, helps)
     if not levels and silent and not works:
-        why = [f"no fence device that answers can fence {dead}: {'; '.join(silent.values())}"]
+        why = [f"no responding fence device can fence {dead}: {'; '.join(silent.values())}"]
     return why
 
 
@@ -405,7 +417,7 @@ def _silent(dead, devices, xml, online):
     properties = cib_configuration.model(xml, ["properties"])["properties"]
     for name, device in devices.items():
         if fence_agents.only_helps(device["agent"]):
-            silent[name] = f"{name}: {device['agent']} by itself switches no host off"
+            silent[name] = f"{name}: {device['agent']} can't power off a host by itself"
             continue
         if device.get("params_sets"):
             continue
@@ -452,7 +464,7 @@ def _why_not(node, dead, state, xml, takes_over):
             Finding(
                 "failover-blocked",
                 WARNING,
-                f"Pacemaker wouldn't start it on {node}, and nothing was found that keeps it from there",
+                f"Pacemaker wouldn't start the service on {node}, and cmha found no cause for that",
                 "see crm_simulate -L -s",
             )
         ]
@@ -497,7 +509,7 @@ def _simulated(directory, cib, *options):
     is_done = answer["retcode"] == 0 or _IN_PARTS.search(answer["stdout"] + answer["stderr"])
     if not is_done or not os.path.exists(after):
         said = crm_commands.said(answer)[:300]
-        raise CommandExecutionError(f"{__grains__['id']}: crm_simulate fails: {said}")
+        raise CommandExecutionError(f"{__grains__['id']}: crm_simulate failed: {said}")
     return answer["stdout"], after
 
 
@@ -539,6 +551,6 @@ def _cib():
     answer = cmha_bounded.run(["cibadmin", "--query"], rstrip=False)
     if answer["retcode"] != 0:
         raise CommandExecutionError(
-            f"{__grains__['id']}: no configuration: {answer['stderr'].strip()}"
+            f"{__grains__['id']}: can't read the CIB: {answer['stderr'].strip()}"
         )
     return answer["stdout"] if crm_commands.is_whole_cib(answer["stdout"]) else crm.query_live()

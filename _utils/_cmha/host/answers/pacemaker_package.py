@@ -30,7 +30,10 @@ def seek(salt: Salt, crmsh: Mapping[str, Any], other_states: list[Chunk]) -> str
             return AVAILABLE
     except (KeyError, OSError, CommandExecutionError) as error:
         # its text may have a repository's address, with a password
-        log.warning("cmha can't ask the package manager for Pacemaker (%s)", type(error).__name__)
+        log.warning(
+            "cmha can't query the package manager for the pacemaker package (%s)",
+            type(error).__name__,
+        )
         return DOUBTFUL
     pillar_adds_repository = crmsh["install"] and crmsh["repository"]
     if pillar_adds_repository or any(map(_may_add_repository, other_states)):

@@ -109,6 +109,9 @@ def find_idle_beacons(salt: Salt, host: str) -> list[Finding]:
         for name in _BEACONS
         if is_off or name not in beacons or {"enabled": False} in list(beacons[name] or ())
     ]
-    text = f"salt-minion doesn't run the beacon {' or '.join(idle)}, so alerts and history miss this host"
+    text = (
+        f"salt-minion doesn't run the beacon {' or '.join(idle)}, so this host's events are missing from "
+        "alerts and history"
+    )
     advice = f"salt {host} state.apply cmha.alerts"
     return [Finding("beacon-stopped", WARNING, text, advice)] if idle else []

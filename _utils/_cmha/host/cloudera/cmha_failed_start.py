@@ -58,7 +58,7 @@ def note_failures(resource: str, failures: Iterable[Failure]) -> None:
 
 
 def _note_if_new(resource: str, failure: Failure, cib: str) -> None:
-    name, reason = str(failure["resource"]), failure["reason"] or "Pacemaker names no reason"
+    name, reason = str(failure["resource"]), failure["reason"] or "Pacemaker gives no reason"
     if name != resource and name not in Dependencies(cib).needed_by(resource):
         return
     failed_at = last_operation.time_of_failure(cib, name, str(failure["node"])) or 0
@@ -71,7 +71,7 @@ def _note_if_new(resource: str, failure: Failure, cib: str) -> None:
         note(f"its start failed ({reason})", failed_at)
     elif failed_at - served > life.STEADY_SECONDS:
         # the start of a script or a unit succeeds before the service works
-        note("its process ended before it served", failed_at)
+        note("its process exited before the service was ready", failed_at)
 
 
 def note(reason: str, failed_at: float | None = None) -> None:

@@ -52,9 +52,9 @@ def fault(port, address="127.0.0.1", seconds=http_check.MOST_SECONDS):
     try:
         found = http_check.fault(*question)
     except Exception as error:
-        log.warning("cmha can't ask for the page on port %s", port, exc_info=True)
+        log.warning("cmha's HTTP check of port %s failed", port, exc_info=True)
         raise CommandExecutionError(
-            f"the HTTP check broke ({type(error).__name__}); see the minion's log"
+            f"internal error in cmha's HTTP check ({type(error).__name__}); see the minion's log"
         ) from None
     return found and dataclasses.asdict(found)
 

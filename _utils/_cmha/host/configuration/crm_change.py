@@ -79,12 +79,12 @@ def _require_nodes(xml, wanted):
         return
     found, wanted = set(cib_document.nodes(xml)), set(wanted)
     faults = [f"{node} is missing" for node in sorted(wanted - found)]
-    faults += [f"{node} doesn't belong" for node in sorted(found - wanted)]
+    faults += [f"{node} is unexpected" for node in sorted(found - wanted)]
     if faults:
         raise CommandExecutionError(
-            f"{__grains__['id']}: this cluster isn't {', '.join(sorted(wanted))}: {'; '.join(faults)}; "
-            "start corosync on a missing node; remove a foreign one, when Corosync has it no more, with "
-            "crm_node --force --remove ID"
+            f"{__grains__['id']}: the cluster's nodes should be {', '.join(sorted(wanted))}, but "
+            f"{'; '.join(faults)}; start corosync on a missing node; remove an unexpected node, after it "
+            "has left Corosync, with crm_node --force --remove ID"
         )
 
 

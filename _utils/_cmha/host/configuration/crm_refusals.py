@@ -22,7 +22,7 @@ log = logging.getLogger(__name__)
 
 # crm_verify(8), before Pacemaker 3 and since
 _MERE_WARNINGS = ("Warnings found", "(with warnings)")
-_NO_FIT = "it doesn't fit the schema"
+_NO_FIT = "it doesn't match the CIB schema"
 # The sections by which one resource may wait for another
 _WHAT_ORDERS = ("orders", "groups", "tags")
 # As Salt and a shell say it: of SIGABRT and SIGSEGV
@@ -84,8 +84,8 @@ def _refuse_purge_of_running(purged):
     if running:
         where = ", ".join(f"{each} (on {', '.join(seen[each]['nodes'])})" for each in running)
         raise CommandExecutionError(
-            f"{__grains__['id']}: the purge would remove what runs: {where}; "
-            "declare it, or name it in absent if it shall go"
+            f"{__grains__['id']}: the purge would remove running resources: {where}; declare them, or "
+            "list them under absent to remove them"
         )
 
 
@@ -104,9 +104,10 @@ def _refuse_second(before, wanted, serves):
             if not _is_served_once(serves, new, other, agent):
                 continue
             raise CommandExecutionError(
-                f"{__grains__['id']}: the cluster has the resource {other} ({agent}) for the same service, "
-                f"and {new} would be a second one; say in pillar resource: {other}, and below pacemaker "
-                f'primitives: {{{other}: "{agent}"}}; or take it out: absent: {{primitives: [{other}]}}'
+                f"{__grains__['id']}: {new} would be a second resource for the service that {other} "
+                f"({agent}) already manages; to keep the existing resource, set resource: {other} in "
+                f'pillar, and under pacemaker, primitives: {{{other}: "{agent}"}}; to remove it, set '
+                f"absent: {{primitives: [{other}]}}"
             )
     if made:
         _refuse_both_at_once(before, there, made, serves)
@@ -129,8 +130,9 @@ def _refuse_both_at_once(before, there, made, serves):
             if is_meant and seen.get(old, {}).get("active"):
                 raise CommandExecutionError(
                     f"{__grains__['id']}: {old} runs on {', '.join(seen[old]['nodes'])}, and {new} is for "
-                    "the same service: for a moment both would run. Stop it first: crm_resource --resource "
-                    f"{old} --meta --set-parameter target-role --parameter-value Stopped; then again"
+                    f"the same service, so both would run for a moment. Stop {old} first: crm_resource "
+                    f"--resource {old} --meta --set-parameter target-role --parameter-value Stopped; then "
+                    "try again"
                 )
 
 
@@ -175,7 +177,8 @@ def _not_understood(wanted, declared):
     lines = crm_agents.faults(wanted["xml"], wanted["changes"], allowed)
     if lines:
         raise CommandExecutionError(
-            f"{__grains__['id']}: {'; '.join(lines)} (allow_unknown: [NAME] in pillar lets a parameter pass)"
+            f"{__grains__['id']}: {'; '.join(lines)} (allow_unknown: [NAME] in pillar skips this check "
+            "for a parameter)"
         )
     return _strange(declared, wanted["changes"])
 
@@ -195,7 +198,7 @@ def _strange(declared, changes):
             lines.append(f"{path}: {fault}")
         elif fault and name not in known:
             raise CommandExecutionError(
-                f"{__grains__['id']}: {path}: {fault}; allow_unknown: [{name}] in pillar lets it pass"
+                f"{__grains__['id']}: {path}: {fault}; allow_unknown: [{name}] in pillar skips this check"
             )
     return lines
 
@@ -237,8 +240,8 @@ def _refuse_deadlock(before, wanted):
     waits = crm_scheduler.waits_for_itself
     if orders and waits(wanted["xml"]) and not waits(before):
         raise CommandExecutionError(
-            f"{__grains__['id']}: resources would wait for each other, and never start again once they have "
-            f"stopped; see {', '.join(orders)}, and the orders, groups and tags that are there already"
+            f"{__grains__['id']}: the change creates an ordering loop, so the resources could never start "
+            f"again after a stop; check {', '.join(orders)}, and the existing orders, groups and tags"
         )
 
 
@@ -253,7 +256,8 @@ def _refuse_unserved(before, wanted, resource):
     had, has = (cib_fresh.primitives(xml, resource) for xml in (now, then))
     if has == []:
         raise CommandExecutionError(
-            f"{__grains__['id']}: serves: there would be no resource {resource}"
+            f"{__grains__['id']}: after this change, the cluster's main resource {resource} (serves) would "
+            "not exist"
         )
     nodes = cib_fresh.nodes(then)
     if has is None or not nodes:
@@ -265,9 +269,10 @@ def _refuse_unserved(before, wanted, resource):
             left = next(node for node in nodes if node != gone)
             why = crm_scheduler.what_keeps(case, has, left, gone) or wanted["changes"]
             raise CommandExecutionError(
-                f"{__grains__['id']}: with this {resource} would be started nowhere"
-                f"{f' when {gone} is gone' if gone else ''}: {'; '.join(why)} "
-                "(to apply it anyway: preflight: {ignore: [failover]} in pillar, or a call without serves)"
+                f"{__grains__['id']}: after this change, {resource} could not start on any "
+                f"node{f' when {gone} is down' if gone else ''}: {'; '.join(why)} (to apply the change "
+                "anyway, set preflight: {ignore: [failover]} in pillar; in a direct call, omit the "
+                "argument serves)"
             )
 
 
@@ -279,7 +284,7 @@ def _faults(answer):
     said = [line.strip() for line in answer["stderr"].splitlines() if "<" not in line]
     errors = [line for line in said if re.search(r"\berror\b", line)] or [crm_commands.said(answer)]
     schema = [_NO_FIT] if "schema validation" in answer["stderr"] else []
-    crash = ["crm_verify ends itself"] if answer["retcode"] in _ENDED_BY_A_SIGNAL else []
+    crash = ["crm_verify crashed"] if answer["retcode"] in _ENDED_BY_A_SIGNAL else []
     return [*schema, *crash, *errors]
 
 

@@ -102,8 +102,8 @@ def _require_taken(look, said):
         taken, said = False, str(error)
     if not taken:
         raise CommandExecutionError(
-            f"{__grains__['id']}: the cluster hasn't taken the change yet: {said}; it may still take it. See "
-            "salt-run cmha.status, then try again"
+            f"{__grains__['id']}: the cluster hasn't confirmed the change: {said}; the change may still "
+            "be applied. Check with salt-run cmha.status, then try again"
         )
 
 

@@ -20,7 +20,7 @@ from _cmha.util.findings import WARNING, Finding
 _IN_MEMORY = "/run"
 
 # What both hosts have to start with, and an orchestration that was cut short has left in the file
-_ALONE = "a host that boots alone wouldn't find the other one: run the orchestration before one of them boots"
+_ALONE = "a host that boots alone wouldn't find its peer: run the orchestration before either host reboots"
 
 
 def whose(nodes):
@@ -80,11 +80,11 @@ def refused(cmha, pillar):
         with tempfile.TemporaryDirectory(prefix="cmha-", dir=_IN_MEMORY) as directory:
             answer = _tried(cmha, key, directory)
     except OSError as error:
-        return f"{__grains__['id']}: nobody can tell whether Corosync takes its new files: {error}"
+        return f"{__grains__['id']}: can't check whether Corosync accepts the new configuration: {error}"
     if answer["retcode"] == 0:
         return None
     said = " ".join(f"{answer['stdout']} {answer['stderr']}".split())
-    return f"{__grains__['id']}: Corosync refuses what pillar has for corosync.conf: {said}"
+    return f"{__grains__['id']}: Corosync rejects the corosync.conf generated from pillar: {said}"
 
 
 def _tried(cmha, key, directory):
@@ -120,7 +120,8 @@ def drift(cmha, as_findings=False):
         Finding(
             "pillar-drift",
             WARNING,
-            f"corosync.conf says {key} {change['old']}, pillar says {change['new']}",
+            f"corosync.conf says {key} {change['old'] or 'is unset'}, but pillar says "
+            f"{change['new'] or 'to remove it'}",
         )
         for key, change in corosync_conf.difference(file, wanted).items()
     ]
@@ -130,7 +131,7 @@ def drift(cmha, as_findings=False):
             Finding(
                 "pillar-drift",
                 WARNING,
-                f"{cmha['key_file']} isn't what pillar says: {', '.join(key['changes'])}",
+                f"{cmha['key_file']} differs from pillar in: {', '.join(key['changes'])}",
             )
         )
     held = cmha_corosync.pending()
@@ -139,7 +140,8 @@ def drift(cmha, as_findings=False):
         Finding(
             "pillar-drift",
             WARNING,
-            f"Corosync runs with {key} {change['old']}, its file says {change['new']}",
+            f"Corosync runs with {key} {change['old'] or 'unset'}, but corosync.conf says "
+            f"{change['new'] or 'nothing about it'}",
             then,
         )
         for key, change in held["changes"].items()
@@ -148,8 +150,8 @@ def drift(cmha, as_findings=False):
         Finding(
             "corosync-link-down",
             WARNING,
-            f"Corosync's link {number} reaches the other host no more",
-            "see that network, and the firewalls",
+            f"Corosync's link {number} to the other host is down",
+            "check that link's network, and the firewalls",
         )
         for number in cmha_corosync.broken_links()
     ]
@@ -158,7 +160,7 @@ def drift(cmha, as_findings=False):
         Finding(
             "pillar-drift",
             WARNING,
-            f"package {name} is {change['old']}, pillar says {change['new']}",
+            f"package {name} is {change['old']}, but pillar says {change['new']}",
         )
         for name, change in versions.items()
     ]

@@ -65,7 +65,9 @@ def version():
     seen = cmha_bounded.run(["corosync", "-v"])["stdout"]
     found = re.search(r"version '?(\d[^'\s]*)", seen)
     if not found:
-        raise CommandExecutionError(f"corosync -v on {__grains__['id']} names no version: {seen!r}")
+        raise CommandExecutionError(
+            f"corosync -v on {__grains__['id']} printed no version: {seen!r}"
+        )
     return found.group(1)
 
 
@@ -224,7 +226,7 @@ def conf():
     if not os.path.exists(CONF):
         return ""
     if not os.path.isfile(CONF):
-        raise CommandExecutionError(f"{CONF} is no file; move it away")
+        raise CommandExecutionError(f"{CONF} isn't a regular file; move it away")
     # a person's comments may be in any encoding
     with salt.utils.files.fopen(CONF, errors="replace") as file:
         return file.read()
@@ -263,7 +265,7 @@ def reload():
     if answer["retcode"] != 0 or "invalid option" in answer["stderr"]:
         said = " ".join((answer["stderr"] or answer["stdout"]).split())
         raise CommandExecutionError(
-            f"{__grains__['id']}: Corosync doesn't reload corosync.conf: {said}"
+            f"{__grains__['id']}: Corosync failed to reload corosync.conf: {said}"
         )
     end = time.monotonic() + _RELOAD_TIME
     while (left := pending())["changes"] and time.monotonic() < end:
@@ -275,8 +277,8 @@ def stop():
     """Stop Pacemaker and Corosync on this host, while the services that they manage run on."""
     if crm.running() and not crm.status()["maintenance"]:
         raise CommandExecutionError(
-            f"{__grains__['id']}: the cluster isn't in maintenance mode; "
-            "to stop it would stop what it manages"
+            f"{__grains__['id']}: the cluster isn't in maintenance mode, so stopping Pacemaker would also "
+            "stop its resources"
         )
     _stop_in_order()
     return True
@@ -287,7 +289,8 @@ def leave():
     peer."""
     if crm.running() and crm.status()["maintenance"]:
         raise CommandExecutionError(
-            f"{__grains__['id']}: the cluster is in maintenance mode; what it manages would run on"
+            f"{__grains__['id']}: the cluster is in maintenance mode, so its resources would keep running "
+            "after Pacemaker stops"
         )
     _stop_in_order()
     return True
@@ -411,7 +414,7 @@ def _stop_in_order():
     gone = cmha_daemons.missing()
     if gone:
         raise CommandExecutionError(
-            f"{__grains__['id']}: Pacemaker can't be stopped while its {' and '.join(gone)} doesn't run: see "
+            f"{__grains__['id']}: Pacemaker can't be stopped while {' and '.join(gone)} isn't running: see "
             "salt-run cmha.status; nothing was stopped"
         )
     _stop_daemons()

@@ -130,7 +130,7 @@ def saved(path, rules):
 def _places(backend, rule):
     fault = packet_rules.fault(rule)
     if backend not in _BACKENDS:
-        fault = f"backend should be {', '.join(_BACKENDS)}, is {backend!r}"
+        fault = f"backend is {backend!r}, but must be one of {', '.join(_BACKENDS)}"
     if fault:
         raise CommandExecutionError(f"{__grains__['id']}: {fault}")
     match = {**rule["match"], "dports": str(rule["match"]["dports"])}
@@ -186,8 +186,8 @@ def _iptables_save(command):
     answer = _answered(f"{command}-save", "-t", "filter")
     if _INCOMPATIBLE.search(answer["stdout"]):
         raise CommandExecutionError(
-            f"{command} on {__grains__['id']} can't read the host's rules, since nft has made some of them; "
-            "say firewall: {backend: nftables} in pillar"
+            f"{command} on {__grains__['id']} can't read the host's rules, because some were created with "
+            "nft; set firewall: {backend: nftables} in pillar"
         )
     return answer
 

@@ -58,7 +58,8 @@ def request(cluster_name, authority):
     # its exit code is 0 whatever becomes of it
     if not os.path.exists(_REQUEST) or not os.path.getsize(_REQUEST):
         raise CommandExecutionError(
-            f"{__grains__['id']}: {_CERTUTIL} -r made no request; see NSS's certutil"
+            f"{__grains__['id']}: {_CERTUTIL} -r created no certificate request; check that NSS's "
+            "certutil works"
         )
     with salt.utils.files.fopen(_REQUEST, "rb") as file:
         return base64.b64encode(file.read()).decode()
@@ -70,7 +71,8 @@ def accept(certificate, cluster_name):
         _need(_CERTUTIL, "-M", "-c", path)
     if not certified(cluster_name):
         raise CommandExecutionError(
-            f"{__grains__['id']}: {_CERTUTIL} -M took no certificate of {cluster_name}; see NSS's certutil"
+            f"{__grains__['id']}: {_CERTUTIL} -M didn't import the certificate for {cluster_name}; check "
+            "that NSS's certutil works"
         )
     daemon = cmha_platform.service("corosync-qdevice", __grains__.get("init"))
     silent = cmha_services.seen(daemon)["active"] and not status()["votes"]
@@ -79,7 +81,7 @@ def accept(certificate, cluster_name):
         if not __salt__["service.restart"](daemon):
             logged = "; ".join(cmha_logs.errors()) or "see its log"
             raise CommandExecutionError(
-                f"{daemon} doesn't start again on {__grains__['id']}; {logged}"
+                f"{daemon} failed to restart on {__grains__['id']}; {logged}"
             )
     return True
 
@@ -153,7 +155,9 @@ def _need(*command):
     said = _tool(*command)
     if said["retcode"] != 0:
         lines = " ".join((said["stderr"] or said["stdout"]).split())
-        raise CommandExecutionError(f"{__grains__['id']}: {command[0]} {command[1]} fails: {lines}")
+        raise CommandExecutionError(
+            f"{__grains__['id']}: {command[0]} {command[1]} failed: {lines}"
+        )
 
 
 def _tool(*command):

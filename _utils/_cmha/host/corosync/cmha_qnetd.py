@@ -29,12 +29,14 @@ def authority():
 def sign(request, cluster_name):
     """Make a certificate of a node's request."""
     if not _NAME.fullmatch(cluster_name):
-        raise CommandExecutionError(f"{__grains__['id']}: {cluster_name!r} is no cluster_name")
+        raise CommandExecutionError(
+            f"{__grains__['id']}: {cluster_name!r} isn't a valid cluster_name"
+        )
     # the tool signs whatever is asked for, and the name in a certificate says for which cluster it speaks
     if x509.requested_name(request) != cluster_name:
         raise CommandExecutionError(
-            f"{__grains__['id']}: the request isn't for CN={cluster_name} alone, so it isn't signed; "
-            "check the host that made it"
+            f"{__grains__['id']}: the certificate request wasn't signed, because its subject isn't "
+            f"exactly CN={cluster_name}; check the host that sent the request"
         )
     signed = f"{_DIRECTORY}/cluster-{cluster_name}.crt"
     with contextlib.suppress(FileNotFoundError):
@@ -45,7 +47,7 @@ def sign(request, cluster_name):
     if said["retcode"] != 0 or not os.path.exists(signed) or not os.path.getsize(signed):
         lines = " ".join((said["stderr"] or said["stdout"]).split())
         raise CommandExecutionError(
-            f"{__grains__['id']}: corosync-qnetd-certutil doesn't sign: {lines}"
+            f"{__grains__['id']}: corosync-qnetd-certutil failed to sign the request: {lines}"
         )
     return base64.b64encode(_read(signed)).decode()
 
@@ -70,6 +72,6 @@ def _read(path):
         return regular_file.read(path)
     except OSError as error:
         raise CommandExecutionError(
-            f"{__grains__['id']}: no authority of corosync-qnetd here ({path}: {error.strerror}); run "
-            "corosync-qnetd-certutil -i"
+            f"{__grains__['id']}: corosync-qnetd has no certificate authority on this host ({path}: "
+            f"{error.strerror}); run corosync-qnetd-certutil -i"
         ) from None

@@ -163,7 +163,7 @@ def unconfigured(xml=None):
     if answer["retcode"] != 0 and not _COUNTED.search(said):
         lines = " ".join(said.split())[:300]
         raise CommandExecutionError(
-            f"{__grains__['id']}: stonith_admin --list-registered fails: {lines}"
+            f"{__grains__['id']}: stonith_admin --list-registered failed: {lines}"
         )
     held = {line.strip() for line in answer["stdout"].splitlines()} - {"", _OF_A_WATCHDOG}
     there = _primitives(xml)
@@ -199,8 +199,8 @@ def unknown(devices):
     else:
         return []
     return [
-        f"{name} has {what}, which Pacemaker {version} doesn't know: when the network is cut, both hosts "
-        f"would be fenced; {instead}"
+        f"{name} has {what}, which Pacemaker {version} doesn't support, so both hosts would be fenced if "
+        f"the network is cut; {instead}"
         for name in said
     ]
 
@@ -239,12 +239,12 @@ def ask(  # noqa: PLR0917
         params = {**_params_in_cib(device, agent), **said}
     if fence_agents.has_secrets_of_pacemaker(params):
         return _answer(
-            None, f"{agent} isn't asked: its secrets are Pacemaker's (crm resource secret)"
+            None, f"{agent} wasn't tested: Pacemaker stores its secrets (crm resource secret)"
         )
     program = fence_agents.program(agent)
     plugin = fence_agents.plugin(agent)
     if not program and not plugin:
-        return _answer(None, f"{agent} isn't asked: cmha can't run that kind of agent")
+        return _answer(None, f"{agent} wasn't tested: cmha can't run that kind of agent")
     path = salt.utils.path.which(program or _CALLS_PLUGINS)
     if path is None:
         return _answer(False, _there_is_no(program or plugin))
@@ -303,8 +303,8 @@ def _unsupported_plugins(devices):
 
 def _there_is_no(agent):
     meant = cmha_fence_packages.meant(agent)
-    and_then = f"{meant} Else" if meant else ";"
-    return f"there is no {agent}{and_then} name its package in cmha:fencing:packages"
+    and_then = f"{meant} Otherwise," if meant else ";"
+    return f"the fence agent {agent} isn't installed{and_then} name its package in cmha:fencing:packages"
 
 
 def _judged(said, params, target, online):
@@ -313,12 +313,18 @@ def _judged(said, params, target, online):
     if said["retcode"] == _ON or (is_off and not online):
         return _answer(True)
     if is_off:
-        line = f"says that {target} is off, but {target} is online; this device belongs to another host"
+        line = (
+            f"the device reports that {target} is off, but {target} is online, so the device controls a "
+            "different host"
+        )
         return _answer(False, line)
     secrets = [kept["password"] for kept in _passwords()]
     line = fence_agents.answer(said["stderr"] or said["stdout"], params, secrets)
     if _SAYS_NO.match(line):
-        line = "the device refuses, or doesn't answer; its agent says more in the system's log"
+        line = (
+            "the device refused the request or didn't answer; the fence agent's messages are in the "
+            "system log"
+        )
     return _answer(False, line, late=bool(said.get("late")))
 
 
@@ -348,7 +354,7 @@ def fence(node, seconds=1200):
     took = time.monotonic() - began
     if done.get("late"):
         raise CommandExecutionError(
-            f"{__grains__['id']}: nobody knows yet whether {node} was fenced: Pacemaker is still at it after "
+            f"{__grains__['id']}: the fencing of {node} has no result yet: it is still in progress after "
             f"{took:.0f} s; see stonith_admin --history {node}"
         )
     if done["retcode"] != 0:
@@ -358,7 +364,7 @@ def fence(node, seconds=1200):
     lines = [line.strip() for line in history["stdout"].splitlines() if node in line]
     return {
         "seconds": took,
-        "said": lines[0] if lines else "Pacemaker's history has no such fencing",
+        "said": lines[0] if lines else "Pacemaker's fencing history has no entry for this node",
     }
 
 
@@ -378,7 +384,7 @@ def confirm_off(node, with_quorum=True):
     if answer["retcode"] != 0:
         said = fence_agents.answer(answer["stderr"] or answer["stdout"], {})
         raise CommandExecutionError(
-            f"{__grains__['id']}: Pacemaker didn't accept that {node} is off: {said}"
+            f"{__grains__['id']}: Pacemaker didn't accept the confirmation that {node} is off: {said}"
         )
     if with_quorum:
         stop_waiting_for_all()
@@ -403,7 +409,8 @@ def stop_waiting_for_all() -> None:
         if answer["retcode"] != 0:
             said = crm_commands.said(answer)
             raise CommandExecutionError(
-                f"{__grains__['id']}: Corosync still waits for the other host, and gives no quorum: {said}"
+                f"{__grains__['id']}: Corosync still waits for the other host, so the cluster has no "
+                f"quorum: {said}"
             )
 
 
@@ -440,7 +447,8 @@ def _writing_passwords():
         yield
     except OSError as error:
         raise CommandExecutionError(
-            f"{__grains__['id']}: {error.filename}: {error.strerror}; the password can't be kept there"
+            f"{__grains__['id']}: {error.filename}: {error.strerror}; the fence device's password can't "
+            "be stored there"
         ) from None
 
 

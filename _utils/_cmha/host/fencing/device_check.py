@@ -18,7 +18,9 @@ from _cmha.util import refused_logins
 
 # Agents report a refused login as they report any fault. One that fails later has waited for a silent device.
 _REFUSAL_SECONDS = 15
-_REPLACED = "Pacemaker can't run the device, and the host doesn't have pillar's password yet"
+_REPLACED = (
+    "the device doesn't work in Pacemaker, and the new password from pillar isn't on this host yet"
+)
 
 
 def find_fault(

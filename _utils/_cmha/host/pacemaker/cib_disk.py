@@ -55,12 +55,12 @@ def save():
         answer = cmha_bounded.run(list(command))
         if answer["retcode"] != 0:
             said = answer["stderr"].strip() or f"exit {answer['retcode']}"
-            raise CommandExecutionError(f"{__grains__['id']}: {command[0]} fails: {said}")
+            raise CommandExecutionError(f"{__grains__['id']}: {command[0]} failed: {said}")
     if outdated(crm.query()):
         place = os.path.dirname(cib_configuration.file())
         raise CommandExecutionError(
-            f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}; is there space? "
-            "Its log says why, see 'disk writes' there"
+            f"{__grains__['id']}: Pacemaker still can't save its configuration in {place}; check the free "
+            "space, and search Pacemaker's log for 'disk writes'"
         )
 
 

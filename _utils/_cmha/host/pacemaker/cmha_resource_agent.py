@@ -60,7 +60,7 @@ def monitor(agent, params=None):
     asking = {"ocf": _ocf, "lsb": _lsb, "systemd": _service, "service": _service}
     if standard not in asking:
         raise CommandExecutionError(
-            f"resource agent {agent}: can ask {', '.join(asking)}, not {standard}"
+            f"resource agent {agent}: the class is {standard}, but must be one of {', '.join(asking)}"
         )
     return asking[standard](rest, params or {})
 
@@ -129,7 +129,7 @@ def seen(agent, params=None, service=None):
     return {
         **_state_of(agent, params, unit, said),
         "fault": _fault(agent, params, unit, said),
-        "frozen": frozen and f"its process {frozen} is stopped",
+        "frozen": frozen and f"its process {frozen} is suspended",
         "frozen_pid": frozen,
     }
 
@@ -264,10 +264,10 @@ def _fault(agent, params, unit, said):
         if broken:
             return broken
     elif standard in ("systemd", "service") and unit["there"] is False:
-        return f"{agent} isn't there: no unit {name}"
+        return f"{agent} is missing: systemd has no unit {name}"
     # init scripts, too, pass on to systemd
     if unit["masked"]:
-        return f"{unit['name']} is masked; systemctl unmask {unit['name']}"
+        return f"{unit['name']} is masked; run systemctl unmask {unit['name']}"
     return unit.get("late")
 
 
@@ -285,7 +285,7 @@ def _broken_script(agent, params, said):
 
 def _why_no_script(path):
     if not os.path.exists(path):
-        return "isn't there"
+        return "is missing"
     if not os.path.isfile(path) or not os.access(path, os.X_OK):
         return "can't be executed"
     # it says with success that its service runs, whatever one asks
@@ -300,7 +300,7 @@ def _invalid(path, name, params):
     # IPaddr2's last line is only "[findif] failed"; the first error names the interface
     logged = re.search(r"\bERROR: (.+)", said["stderr"])
     why = logged[1] if logged else _last_line(said)
-    return f"ocf:{name} says that it can't run here: exit code {said['retcode']}, {why}"
+    return f"ocf:{name} fails validation on this host: exit code {said['retcode']}, {why}"
 
 
 def _is_broken(path, answer):
@@ -339,7 +339,11 @@ def _ocf_environment(name, params):
 
 def _lsb(name, _):
     path = os.path.join(_INIT_SCRIPTS, name)
-    _need(path, f"lsb:{name}", f"; if it is a unit of systemd, say agent: systemd:{name} in pillar")
+    _need(
+        path,
+        f"lsb:{name}",
+        f"; if the service is a systemd unit, set agent: systemd:{name} in pillar",
+    )
     return _answer([path, "status"], _LSB_ANSWERS)
 
 
@@ -353,7 +357,7 @@ def _service(name, _):
 def _need(path, agent, hint=""):
     if not os.access(path, os.X_OK):
         raise CommandExecutionError(
-            f"resource agent {agent}: {path} is not there or not executable on "
+            f"resource agent {agent}: {path} is missing or not executable on "
             f"{__grains__['id']}{hint}"
         )
 
@@ -362,7 +366,7 @@ def _answer(command, answers, environment=None):
     done = cmha_bounded.run(command, env=environment)
     if done["retcode"] not in answers or (answers is _LSB_ANSWERS and _is_broken(command[0], done)):
         raise _Neither(
-            f"{' '.join(command)} on {__grains__['id']} answers neither running nor stopped: "
+            f"{' '.join(command)} on {__grains__['id']} reports neither running nor stopped: "
             f"exit code {done['retcode']}, {_last_line(done)}",
             done["retcode"],
         )

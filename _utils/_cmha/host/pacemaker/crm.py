@@ -116,7 +116,7 @@ def without_pacemaker():
     """
     if not installed():
         raise CommandExecutionError(
-            f"{__grains__['id']}: Pacemaker isn't installed: cibadmin isn't there"
+            f"{__grains__['id']}: Pacemaker isn't installed: cibadmin was not found"
         )
 
 
@@ -178,7 +178,7 @@ def status(file=None):
     if answer["retcode"] != 0:
         how = crm_commands.how_to_start(__grains__["id"])
         raise CommandExecutionError(
-            f"{__grains__['id']}: no cluster status: {_said(answer)}; {how}"
+            f"{__grains__['id']}: can't read the cluster status: {_said(answer)}; {how}"
         )
     return crm_mon.status(answer["stdout"])
 
@@ -302,7 +302,7 @@ def _node_by_name():
     )
     if answer["retcode"] != 0:
         raise CommandExecutionError(
-            f"{__grains__['id']}: asking for this node's name failed: {_said(answer)}"
+            f"{__grains__['id']}: can't get this node's name: {_said(answer)}"
         )
     return answer["stdout"].strip()
 

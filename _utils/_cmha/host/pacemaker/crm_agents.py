@@ -160,7 +160,7 @@ def _described(agent):
         xml = answer["stdout"] if answer["retcode"] == 0 else ""
         known = agent_metadata.parameters(xml)
         if known is None:
-            log.info("%s says nothing of its parameters", agent)
+            log.info("the metadata of %s describes no parameters", agent)
         actions_ = agent_metadata.actions(xml)
         __context__[key] = {"parameters": known, "actions": actions_}
     return __context__[key]

@@ -90,7 +90,7 @@ def cleanup(resource=None, node=None):
     """
     crm.without_cluster()
     only = (["--resource", resource] if resource else []) + (["--node", node] if node else [])
-    _crm_resource("cleaning failures up", "--cleanup", *only)
+    _crm_resource("cleaning up failures", "--cleanup", *only)
     return True
 
 
@@ -101,7 +101,7 @@ def wait(timeout=600):
     """
     crm.without_cluster()
     end = time.monotonic() + int(timeout)
-    doing = f"waiting {timeout} s until the cluster has nothing left to do"
+    doing = f"waiting {timeout} s for the cluster to become idle"
     # it has its own limit, and says what it waited for
     answer = cmha_bounded.run(
         ["crm_resource", "--wait", f"--timeout={int(timeout)}s"], seconds=int(timeout) + _USUAL
@@ -110,7 +110,9 @@ def wait(timeout=600):
         # before Pacemaker 1.1.13
         while not crm.settled():
             if time.monotonic() > end:
-                raise CommandExecutionError(f"{__grains__['id']}: {doing} failed: it is still busy")
+                raise CommandExecutionError(
+                    f"{__grains__['id']}: {doing} failed: the cluster is still busy"
+                )
             time.sleep(0.5)
     elif answer["retcode"] != 0:
         _raise_failed(doing, answer)
@@ -185,7 +187,7 @@ def _cleared_afterwards(resource, nodes):
             _clear_each(resource, nodes)
         except CommandExecutionError as another:
             raise type(error)(
-                f"{error}; and the move's constraint is left: {another}; "
+                f"{error}; the move's location constraint couldn't be removed either: {another}; run "
                 f"crm_resource --clear --resource {resource}"
             ) from None
         raise
@@ -228,10 +230,10 @@ def _wait_for_start(resource, node, timeout, watch, failed_before):
         rests = rests + 1 if crm.settled() else 0
         if rests > _PATIENCE:
             others = [f"{each['resource']} ({_failure_line(each)})" for each in failures]
-            why = f", since this failed: {', '.join(others)}" if others else ""
+            why = f", because these resources failed: {', '.join(others)}" if others else ""
             line = (
-                f"{__grains__['id']}: {resource} didn't start on {node}{why}; the cluster has nothing "
-                f"left to do, and {_is_where(resource, seen)}"
+                f"{__grains__['id']}: {resource} didn't start on {node}{why}; the cluster is idle, and "
+                f"{_is_where(resource, seen)}"
             )
             for each in (each for each in failures if each["node"] == node):
                 raise StartFailed(line, f"{each['resource']}: {crm_mon.failure(each)}")
@@ -263,7 +265,7 @@ def _has_come_up(resource, node, seen):
 
 def _is_where(resource, seen):
     started = crm.started(resource, seen)
-    return f"it is started on: {', '.join(started) or 'nowhere'}"
+    return f"the resource is started on {', '.join(started) or 'no node'}"
 
 
 def _failure_line(failure):
@@ -280,19 +282,19 @@ def _raise_what_no_waiting_ends(resource, node, failure, found):
         return  # the node is fenced
     if (failure["task"], failure["node"]) == ("stop", node):
         raise StartFailed(  # whatever started there, has to be ended there, and not where it was
-            f"{__grains__['id']}: {resource} neither starts on {node} nor stops there: {failure['reason']}; "
-            f"{crm_mon.how_to_mend(failure)}",
-            f"it neither started nor stopped ({failure['reason']})",
+            f"{__grains__['id']}: {resource} failed to start on {node}, and then failed to stop there: "
+            f"{failure['reason']}; {crm_mon.how_to_mend(failure)}",
+            f"it failed to start, and then failed to stop ({failure['reason']})",
         )
     if failure["task"] == "stop":
         raise CommandExecutionError(
-            f"{__grains__['id']}: {resource} doesn't stop on {failure['node']}: {failure['reason']}; "
-            f"Pacemaker leaves it as it is. End it there, with all processes that it has started, "
-            f"see {crm_mon.logs(resource)}, then crm_resource --cleanup --resource {resource}"
+            f"{__grains__['id']}: {resource} failed to stop on {failure['node']}: {failure['reason']}; "
+            f"the resource is now blocked. Kill its processes on that node, see {crm_mon.logs(resource)} "
+            f"for the cause, then run crm_resource --cleanup --resource {resource}"
         )
     if (failure["task"], failure["node"]) == ("start", node):
         raise StartFailed(
-            f"{__grains__['id']}: {resource} doesn't start on {node}: {failure['reason']}; "
+            f"{__grains__['id']}: {resource} failed to start on {node}: {failure['reason']}; "
             f"{crm_mon.how_to_mend(failure)}",
             f"its start failed ({failure['reason']})",
         )
@@ -327,10 +329,10 @@ def _taken_back(resource, before, timeout, watch, brought):
                     refused = f" ({error})"
             came = _is_back(resource, before, timeout, watch, brought)
     except CommandExecutionError as error:
-        return f"it didn't come back to {there}: {error}"
+        return f"the resource didn't move back to {there}: {error}"
     if came:
         return f"it runs on {there} again"
-    return f"it didn't come back to {there}{refused}; salt-run cmha.status says what is in the way"
+    return f"the resource didn't move back to {there}{refused}; salt-run cmha.status shows why"
 
 
 def _is_back(resource, before, timeout, watch, brought):

@@ -58,7 +58,7 @@ def _ended(xml, resources):
     answer = _simulate(xml)
     if _SUMMARY not in answer["stdout"]:
         said = crm_commands.said(answer)[:300]
-        raise CommandExecutionError(f"{__grains__['id']}: crm_simulate says nothing: {said}")
+        raise CommandExecutionError(f"{__grains__['id']}: crm_simulate gave no result: {said}")
     effects_ = crm_simulate.effects(answer["stdout"])
     return [
         crm_simulate.described(each)
@@ -96,7 +96,7 @@ def starts(xml, primitives):
     answer = _simulate(xml)
     if answer["retcode"] != 0:
         log.warning(
-            "what a change does to %s isn't known: %s",
+            "can't predict the effect of the change on %s: %s",
             primitives,
             crm_commands.said(answer),
         )
@@ -143,7 +143,7 @@ def workspace():
             yield directory
     except OSError as error:
         raise CommandExecutionError(
-            f"{__grains__['id']}: there is no room for a simulation: {error}"
+            f"{__grains__['id']}: can't write temporary files for crm_simulate: {error}"
         ) from None
 
 

@@ -28,7 +28,8 @@ _INIT_SCRIPT, _BOOTED_BY_SYSTEMD = "/etc/init.d/sbd", "/run/systemd/system"
 _TIMEOUT = "stonith-watchdog-timeout"
 _DISK_OPTION, _NAME_OPTION = (re.compile(rf"(?:^|\s)-{each}\s*(\S+)") for each in "dn")
 _WITHOUT_IT = (
-    "to go on with the other disks, remove this disk from fencing:sbd:SBD_DEVICE, and orchestrate"
+    "to continue with the other disks, remove this disk from fencing:sbd:SBD_DEVICE, and run the "
+    "orchestration"
 )
 # For ``started_with``: of which file, and whose
 _READS = ("sbd-settings", "sbd")
@@ -91,9 +92,9 @@ def unfit(wanted):
         lines = [f"{line}; {_WITHOUT_IT}" for line in lines]
     if not _is_watchdog(watchdog) and not _loads_driver():
         lines.append(
-            f"SBD needs a watchdog, and {watchdog} is missing or isn't one; run modprobe with the "
-            "watchdog's driver, or modprobe softdog if the host has no hardware watchdog. To load the "
-            "driver at boot, see docs/fencing.md, SBD"
+            f"SBD needs a watchdog, and {watchdog} is missing or isn't a watchdog device; run modprobe "
+            "with the watchdog's driver, or modprobe softdog if the host has no hardware watchdog. To "
+            "load the driver at boot, see docs/fencing.md, SBD"
         )
     return lines
 

@@ -22,7 +22,7 @@ _NOT_BY_QUORUM = (
     "devices, and set pacemaker: {properties: {stonith-watchdog-timeout: 0}}"
 )
 _DOES_NOT_RUN = (
-    "SBD doesn't run on this host, so the host would ignore an order on the disk to reset, and both hosts "
+    "SBD doesn't run on this host, so the host would ignore a reset request on the SBD disk, and both hosts "
     "would run the service; see docs/fencing.md, SBD, for how to start SBD with Corosync"
 )
 
@@ -131,8 +131,8 @@ def left_behind(xml, wanted, pacemaker):
         *pacemaker.get("absent", {}).get("primitives", ()),
     ]
     return [
-        f"{name} fences by a disk that SBD would no longer watch, so a host would keep running when fenced; "
-        f"remove the device with pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
+        f"{name} fences through a disk that SBD would no longer watch, so a host would keep running when "
+        f"fenced; remove the device with pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
         for name, agent, params in _on_disks(xml)
         if name not in declared and _others(_disks_of(agent, params), disks)
     ]
@@ -162,8 +162,8 @@ def foreseen(xml, wanted, pacemaker, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
         return [
-            "SBD doesn't start with Corosync on this host, so the host would ignore an order on the disk "
-            "to reset, and both hosts would run the service; run systemctl enable sbd"
+            "SBD doesn't start with Corosync on this host, so the host would ignore a reset request on "
+            "the SBD disk, and both hosts would run the service; run systemctl enable sbd"
         ]
     found = {name: _for_another_name(params, node) for name, _, params in on_disks}
     return [f"{name}: {why}" for name, why in found.items() if why]
@@ -248,8 +248,8 @@ def _unread(agent, params):
 def _restart():
     node = crm.node()
     return (
-        f"salt-run cmha.leave {node}, then salt-run cmha.rejoin {node}; in maintenance mode: systemctl "
-        f"restart corosync, on {node}"
+        f"run salt-run cmha.leave {node}, then salt-run cmha.rejoin {node}; in maintenance mode, run "
+        f"systemctl restart corosync on {node} instead"
     )
 
 

@@ -101,7 +101,9 @@ def create(disk, watchdog=None):
         )
     answer = cmha_bounded.run(_create(disk, watchdog))
     if head(disk) is None:
-        said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["it says nothing"]
+        said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or [
+            "sbd printed no error"
+        ]
         raise CommandExecutionError(f"{disk} can't be prepared for SBD: {said[-1]}")
 
 
@@ -115,7 +117,7 @@ def _dump(disk, number):
     """The first bytes in hexadecimal. A disk that is lost may never answer: a process of its own reads it."""
     try:
         if not stat.S_ISBLK(os.stat(disk).st_mode):
-            raise CommandExecutionError(f"{disk} isn't a disk")
+            raise CommandExecutionError(f"{disk} isn't a block device")
     except OSError as error:
         raise CommandExecutionError(f"{disk}: {error.strerror}") from None
     # without -v it says once what repeats itself

@@ -150,7 +150,7 @@ def _answer(command, seconds, stdin=None, **options):
         )
     except CommandExecutionError as error:
         # Salt 3006 puts stdin and the environment into its text
-        why = getattr(error.__context__, "strerror", None) or "Salt can't make its process"
+        why = getattr(error.__context__, "strerror", None) or "Salt can't create the process"
         raise CommandExecutionError(
             f"{__grains__['id']}: {command[0]} can't be started: {why}"
         ) from None
@@ -162,7 +162,7 @@ def _answer(command, seconds, stdin=None, **options):
         return {**answer, "retcode": _ENDED, "stdout": "", "stderr": said, "late": True}
     if answer["retcode"] == _FAILED and answer["stderr"].startswith("timeout: "):
         raise CommandExecutionError(
-            f"{__grains__['id']}: {command[0]} can't be started with a limit: {answer['stderr'].strip()}"
+            f"{__grains__['id']}: {command[0]} can't be started with a timeout: {answer['stderr'].strip()}"
         )
     return answer
 

@@ -263,7 +263,7 @@ def stop(name, seconds=180):
     """
     if not salt.utils.systemd.booted():
         if __salt__["service.status"](name) and not __salt__["service.stop"](name):
-            raise CommandExecutionError(f"{name} doesn't stop on {__grains__['id']}; see its log")
+            raise CommandExecutionError(f"{name} failed to stop on {__grains__['id']}; see its log")
         return True
     if _has_ended(name):
         return True
@@ -272,8 +272,8 @@ def stop(name, seconds=180):
     while not _has_ended(name):
         if time.monotonic() > end:
             raise CommandExecutionError(
-                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and still runs; it may end "
-                f"by itself: systemctl status {name} there shows what it waits for"
+                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running; it "
+                f"may still stop, and systemctl status {name} on that host shows what it is waiting for"
             )
         time.sleep(0.2)
     return True

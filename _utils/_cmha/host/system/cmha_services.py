@@ -223,7 +223,7 @@ def unit(name):
     properties = dict(line.split("=", 1) for line in answer["stdout"].splitlines() if "=" in line)
     if not {"LoadState", "ActiveState"} <= set(properties):
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or ["nothing"]
-        raise CommandExecutionError(f"systemd doesn't tell of {name}: {said[-1]}")
+        raise CommandExecutionError(f"can't get the state of {name} from systemd: {said[-1]}")
     active = properties["ActiveState"] in _ACTIVE
     return {
         "there": active or properties["LoadState"] != "not-found",

@@ -56,7 +56,7 @@ def explain(family: str, names: list[str], kept: Versions) -> dict[str, str]:
         "Suse": ["zypper", "-n", "--no-refresh", "update", "--dry-run"],
         "RedHat": [updates.yum(), "upgrade", "--assumeno", *(f"--exclude={each}" for each in kept)],
     }[family]
-    found = dict.fromkeys(names, f"{command[0]} passes it over")
+    found = dict.fromkeys(names, f"{command[0]} skips this update")
     with updates.keeping(family, kept):
         for name in names[:_EXPLAINED]:
             said = _ask(*command, name)

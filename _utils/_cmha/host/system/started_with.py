@@ -69,8 +69,8 @@ def _noted(what):
         pass
     except (ValueError, KeyError, TypeError):
         log.warning(
-            "%s is no note that cmha can read, so the daemon that runs counts as started with today's %s; "
-            "restart the daemon if that has changed, and remove the note",
+            "%s is unreadable, so cmha assumes that the running daemon uses the current %s; restart the "
+            "daemon if that has changed since its start, and remove the unreadable file",
             *(_file(what), what),
         )
     return {"processes": set(), "digest": None}

@@ -41,7 +41,9 @@ def refresh(salt: Salt, family: str) -> None:
         refreshed = salt["pkg.refresh_db"](**strict)
     # after that failure, Salt's module for dnf would list no updates, and raise nothing
     if refreshed is False:
-        raise CommandExecutionError("a repository can't be read; yum check-update there says why")
+        raise CommandExecutionError(
+            "a repository can't be read; run yum check-update on that host to see why"
+        )
 
 
 def yum() -> str:
