@@ -102,7 +102,7 @@ def test_another_name_is_another_database(rules):
     both = {"cms1": rules.named(text("db1")), "cms2": rules.named(text("db1", "test"))}
     (line,) = map(str, rules.different(both))
     assert line.startswith(
-        "Cloudera Manager's database is scm at db1 on cms1, and test at db1 on cms2:"
+        "Cloudera Manager's database is scm at db1 on cms1, and test at db1 on cms2,"
     )
 
 

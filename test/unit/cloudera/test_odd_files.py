@@ -68,7 +68,7 @@ def test_properties_are_latin_1(world, other, differs):
             with open(f"{host.root}{PROPERTIES}", "ab") as file:
                 file.write(f"{DB}password=".encode() + letter)
 
-    assert ("another password" in world.status("server", [change])["outlook"][-1]) == differs
+    assert ("a different password" in world.status("server", [change])["outlook"][-1]) == differs
 
 
 @pytest.mark.parametrize(
