@@ -169,7 +169,7 @@ mount_alone() {
     ! is_in_use "$1" || { say "files below $1 are in use, and a mount would hide them" && return 1; }
     source=$(missing_mount "$2" "$1" source)
     if [ -n "$source" ] && [ -z "$(timeout -s KILL 5 ls -A "$source/.")" ]; then
-        say "the source $source is empty or away"
+        say "the source $source is empty or unavailable"
         return 1
     fi
     # a daemon of FUSE would else end with Pacemaker
