@@ -61,7 +61,7 @@ def find_members(host: str, survey: Survey) -> tuple[list[Member], list[str]]:
     """The pair's two nodes, the host's own first; and the names of other nodes of its CIB."""
     if not survey["corosync"] or not survey["conf"]:
         raise NotAdoptable(
-            f"{host} has no Corosync, or no corosync.conf", "name a host of the pair"
+            f"{host} has no Corosync, or no corosync.conf", "name a host that is in the cluster"
         )
     names = {nodeid: name for name, nodeid in document.nodes(survey["cib"]).items()}
     listed = nodelist.entries(survey["conf"]) or [
@@ -75,8 +75,8 @@ def find_members(host: str, survey: Survey) -> tuple[list[Member], list[str]]:
     if len(members) != 2 or len(own) != 1:
         listing = ", ".join(f"{each.name} ({each.addresses[0]})" for each in members) or "none"
         raise NotAdoptable(
-            f"{host} isn't one of two nodes; the nodes of its Corosync are: {listing}",
-            "name a host of a pair whose cluster runs",
+            f"{host} isn't a member of a two-node cluster; Corosync there lists these nodes: {listing}",
+            "name a host of a running two-node cluster",
         )
     own[0].minion = host
     others = {*names.values(), *(each.name for each in found)} - {each.name for each in members}
@@ -90,8 +90,8 @@ def _member(host: str, survey: Survey, entry: nodelist.Entry, names: Mapping[str
         known = [in_use] if in_use and number == 0 else survey["resolves"].get(said, [])
         if not known:
             raise NotAdoptable(
-                f"{host} finds no address for {said}, which its corosync.conf names",
-                "see DNS or /etc/hosts",
+                f"{host} can't resolve the name {said} from its corosync.conf",
+                "check DNS or /etc/hosts",
             )
         addresses.append(known[0])
     by_address = {address: nodeid for nodeid, address in survey["members"].items()}
@@ -165,7 +165,7 @@ def adopt(
     notes += _add_fence_delay(pair, fit())
     fitted = fit()
     doubts = fitted["fencing"]["doubts"]
-    notes += [f"Preflight will refuse this until you fix it: {line}" for line in doubts]
+    notes += [f"Preflight will fail until you fix this: {line}" for line in doubts]
     left = [str(each) for kind in find_changes(fitted).values() for each in kind]
     if left:
         notes.append(
@@ -174,8 +174,8 @@ def adopt(
         )
     if major > 1 and "totem.cluster_name" not in survey["conf"]:
         notes.append(
-            f"corosync.conf has no cluster_name. The orchestration sets {name}, and restarts Corosync for "
-            "it while the service keeps running."
+            f"corosync.conf has no cluster_name. The orchestration sets it to {name}, and restarts Corosync "
+            "while the service keeps running."
         )
     notes += _on_daemons(survey["at_boot"], survey.get("sbd", {}))
     pillar["pairs"] = {name: {key: each for key, each in pair.items() if each != {}}}
@@ -199,8 +199,8 @@ def _add_fence_delay(pair: Data, fitted: Data) -> Iterator[str]:
         device, delay = missing
         _put(pair, ("pacemaker", "primitives", device, "params", fence_device.DELAY), delay)
         yield (
-            f"{fence_device.DELAY} of {device} is new. Without it, a cut network has both hosts fenced at "
-            "the same time."
+            f"{fence_device.DELAY} was added to {device}. Without that delay, the hosts would fence each "
+            "other at the same time in a network partition."
         )
 
 
@@ -213,7 +213,7 @@ def _on_daemons(at_boot: Sequence[str], sbd: Mapping[str, str]) -> Iterator[str]
     if "sbd" in at_boot:
         # with them in pillar, the first orchestration would restart the cluster and add fence devices
         yield (
-            "SBD stays as it is, and cmha won't set it up on a reinstalled host. To have cmha manage it, "
+            "SBD is left unchanged, and cmha won't set it up on a reinstalled host. To have cmha manage it, "
             f"orchestrate first, then add fencing: {json.dumps({'sbd': sbd})} to the pair; see "
             "docs/fencing.md, Take over SBD."
         )
@@ -241,14 +241,14 @@ def _corosync(held: meaning.Keys, defaults: Data, major: int, notes: list[str]) 
         _put(found, path, int(value) if value and re.fullmatch(r"0|[1-9]\d{0,9}", value) else value)
     if "totem.key" in held:
         notes.append(
-            "Corosync's key is in corosync.conf (totem.key), and is left out. Add it as corosync:authkey; "
-            "see docs/corosync.md, Encryption."
+            "Corosync's key is in corosync.conf (totem.key), and is left out of this pillar. Add it as "
+            "corosync:authkey; see docs/corosync.md, Encryption."
         )
     elif meaning.encryption(held, major)[1] != "none":
         path_of_key = held.get("totem.keyfile", "/etc/corosync/authkey")
         notes.append(
-            "Corosync's key is left out, and both hosts keep theirs. So that a reinstalled host gets it, "
-            f"add the output of base64 -w0 {path_of_key} as corosync:authkey."
+            "Corosync's key is left out of this pillar, and both hosts keep their key files. To give the "
+            f"key to a reinstalled host, add the output of base64 -w0 {path_of_key} as corosync:authkey."
         )
     return found
 
@@ -279,7 +279,7 @@ def _find_service(cib: str, defaults: Data, said: str | None) -> tuple[str, str]
     raise NotAdoptable(
         f"the cluster has no primitive {said or 'that runs a service of Cloudera Manager'} (it has "
         f"{', '.join(agents) or 'none'})",
-        "name the one that runs it: resource=NAME",
+        "name the primitive that runs the service with resource=NAME",
     )
 
 
@@ -296,7 +296,7 @@ def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
     # export would leave out a whole resource for a mask; it masks these again, by their names
     found: Data = configuration.export(cib.replace(f'"{masking.MASK}"', '"secret"'))
     notes += [
-        f"Pillar can't say this, and it stays in the CIB: {each}"
+        f"This can't be expressed in pillar, and stays in the CIB unchanged: {each}"
         for each in found.pop("left_out", ())
     ]
     for name in _TEMPORARY_META:
@@ -308,8 +308,8 @@ def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
             if resource.get("meta") == {}:
                 del resource["meta"]
     notes += [
-        f"The secret {':'.join(path)} is left out, and stays in the CIB. To manage it, add it there; see "
-        "docs/fencing.md."
+        f"The secret {':'.join(path)} is left out of this pillar, and stays in the CIB. To have cmha manage "
+        "the secret, add it to pillar; see docs/fencing.md."
         for path in _drop_secrets(found, ("pacemaker",))
     ]
     # cmha's defaults aren't Pacemaker's
@@ -357,10 +357,10 @@ def _fit(pillar: Data, defaults: Data, version: str, notes: list[str]) -> Data:
             path = error.path.removeprefix(f"cmha:pairs:{name}:").split(":")
             if path[0] not in ("corosync", "pacemaker") or not _remove(pair, path):
                 raise NotAdoptable(
-                    f"cmha would refuse the pair's own settings ({error.line})",
-                    "change that in the cluster first, or write the pillar by hand",
+                    f"cmha doesn't support the cluster's current settings ({error.line})",
+                    "change that setting in the cluster first, or write the pillar by hand",
                 ) from None
-            notes.append(f"Left out, since cmha would refuse it: {error.line}")
+            notes.append(f"This setting is left out, because cmha would reject it: {error.line}")
 
 
 def _put(place: Data, path: Sequence[Any], value: object) -> None:

@@ -53,7 +53,7 @@ def judge(pair: Pair, node: Mapping[str, str], fact: Health, told: Sequence[Find
         return Verdict(news=[summary(node["id"], answer)])
     started, roles = fact["since"].get(node["name"]), fact.get("roles")
     if started and roles and (now := roles["time"]) and now - started < longest:
-        wait = f"a start may take {started + longest - now} s more"
+        wait = f"the roles may still be starting, so wait up to {started + longest - now} s"
         return Verdict(warnings=[replace(each, severity=WARNING, advice=wait) for each in found])
     return Verdict(faults=found)
 
@@ -69,7 +69,7 @@ def not_heard(host: str, answer: ApiAnswer) -> Finding:
         "host-not-heard",
         ERROR,
         f"Cloudera Manager has had no heartbeat from {host}{since}",
-        "see /var/log/cloudera-scm-agent there",
+        "see /var/log/cloudera-scm-agent on that host",
         host,
     )
 
@@ -77,13 +77,14 @@ def not_heard(host: str, answer: ApiAnswer) -> Finding:
 def find_faults_of_roles(host: str, answer: ApiAnswer) -> Iterator[Finding]:
     """Maintenance mode is how one tells Cloudera Manager that a role's state is meant."""
     advice = (
-        "see it there. If that is on purpose, put the role in Cloudera Manager's maintenance mode"
+        "check the role in Cloudera Manager. If its state is intended, put the role in Cloudera Manager's "
+        "maintenance mode"
     )
     for role in answer["roles"]:
         is_started = role["state"] in _STARTED
         if role["in_maintenance"] or (is_started and role["health"] in _WELL):
             continue
-        health = "bad" if role["health"] == "BAD" else "no known"
+        health = "bad" if role["health"] == "BAD" else "unknown"
         how = f"has {health} health{_checks(role)}" if is_started else f"is {role['state'].lower()}"
         text = f"Cloudera Manager says that {role['type']} {how}"
         yield Finding("role-unhealthy", WARNING, text, advice, host, subject=role["type"])
@@ -95,10 +96,14 @@ def fault_line(host: str, answer: ApiAnswer) -> str:
 
 def summary(host: str, answer: ApiAnswer) -> str:
     if not answer["roles"]:
-        return "Cloudera Manager knows no role of the Management Service"
+        return "Cloudera Manager lists no roles for the Management Service"
     roles = ", ".join(f"{role['type']} {_condition(role)}" for role in answer["roles"])
-    hears = "hears" if is_heard(answer, SILENT_SECONDS) else "doesn't hear"
-    return f"Cloudera Manager {hears} {host}, and says: {roles}"
+    hears = (
+        "receives heartbeats from"
+        if is_heard(answer, SILENT_SECONDS)
+        else "receives no heartbeats from"
+    )
+    return f"Cloudera Manager {hears} {host}, and reports: {roles}"
 
 
 def _condition(role: ApiRole) -> str:

@@ -31,6 +31,6 @@ class Awaited:
             return f"failed on {where}"
         if "Stopping" in states or self._leaving:
             return f"stopping on {where}"
-        what = "its page" if self._pair["role"] == "server" else "its roles"
+        what = "the login page" if self._pair["role"] == "server" else "the roles"
         state = "starting" if self._is_started_anew else "started"
         return f"{state} on {where}: waiting for {what}"

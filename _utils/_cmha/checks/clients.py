@@ -29,14 +29,17 @@ def find_unserved(
         askers.setdefault(fault, []).append(asker)
     met = ", ".join(f"{fault} (from {' and '.join(each)})" for fault, each in askers.items())
     address = Address(**pair["clients"])
-    advice = f"check that the firewall of {node} lets clients in, and that the load balancer or floating IP "
-    advice += "leads there; see docs/recipes.md"
+    advice = (
+        f"check that the firewall of {node} accepts client connections, and that the load balancer or "
+        "floating IP "
+    )
+    advice += "forwards to that host; see docs/recipes.md"
     if blocked:
         advice = f"{_ports(blocked)} of {node} can't be reached directly either: check the firewall of {node}"
     return Finding(
         "client-address-not-served",
         ERROR,
-        f"clients of {address} don't reach {pair['resource']} on {node}: {met}",
+        f"clients that connect to {address} can't reach {pair['resource']} on {node}: {met}",
         advice,
         path=f"cmha:pairs:{pair['pair']}:client_address",
         subject=str(address),
@@ -45,17 +48,20 @@ def find_unserved(
 
 def find_filtered(pair: Mapping[str, Any], node: str, origin: str, ports: Sequence[int]) -> Finding:
     """That the node serves some clients, and keeps out others whom the old one let in."""
-    text = f"clients don't reach {pair['resource']} on {_ports(ports)} of {node}, as they did on {origin}"
+    text = (
+        f"clients can't reach {pair['resource']} on {_ports(ports)} of {node}, although they could on "
+        f"{origin}"
+    )
     advice = f"check the firewall of {node}"
     return Finding("client-address-not-served", ERROR, text, advice, subject=node)
 
 
 def find_refused(pair: Mapping[str, Any], node: str, refusal: str) -> Finding:
     """That the node answers, and turns away clients who got the page before."""
-    text = f"{pair['resource']} on {node} refuses clients that were served before: {refusal}"
+    text = f"{pair['resource']} on {node} rejects client requests that succeeded before: {refusal}"
     advice = f"compare /etc/default/{pair['service']} on both hosts"
     if pair["role"] == "server":
-        advice += ", above all CMF_FF_PREVENT_HOST_HEADER_INJECTION"
+        advice += ", especially CMF_FF_PREVENT_HOST_HEADER_INJECTION"
     return Finding("client-address-not-served", ERROR, text, advice, subject=node)
 
 

@@ -44,10 +44,13 @@ def find(pair: Pair, facts: Facts, report: Report, told: Sequence[Finding]) -> I
         if name in (*service["nodes"], *service["seen"], *is_listed) or host in has_loop:
             continue
         age = ages.span(time.time() - failed["last"])
-        text = f"{resource} has not worked on {name} since a failure {age} ago: {failed['reason']}"
+        text = (
+            f"{resource} has not run successfully on {name} since it failed there {age} ago: "
+            f"{failed['reason']}"
+        )
         advice = (
-            f"fix the cause (see {crm_mon.logs(pair['service'])} there), then test {name}: "
-            f"{commands.on_pair('failover', pair)} drill=True"
+            f"fix the cause (see {crm_mon.logs(pair['service'])} on that host), then test {name} with a "
+            f"drill: {commands.on_pair('failover', pair)} drill=True"
         )
         finding = Finding("start-failed", WARNING, text, advice, host, subject=resource)
         yield finding.concerning(Concern.START)

@@ -60,7 +60,7 @@ class Node:
 
 def why_not_started(node: Node) -> str | None:
     if not node.suits_database:
-        return f"{node.name} has another version of the server, or a half installed one"
+        return f"the server on {node.name} doesn't match the database's version, or is only partly installed"
     if node.faults:
         return node.faults[0].text
     return None
@@ -77,7 +77,7 @@ def why_not_ended(node: Node) -> str | None:
         why = f"salt-master runs on {node.name}"
     else:
         return None
-    return f"only fencing ends a process on a mount that hangs, and {why}"
+    return f"a process on a hung mount can be stopped only by fencing, and {why}"
 
 
 def why_not_moved(origin: Node, target: Node) -> str | None:
@@ -87,9 +87,9 @@ def why_not_moved(origin: Node, target: Node) -> str | None:
 def why_not_fenced(silent: Node, survivor: Node) -> str | None:
     """A fencing is for nothing unless the survivor then serves."""
     if silent.carries_master:
-        return f"{silent.name} is on: salt-master runs there"
+        return f"{silent.name} is powered on (salt-master runs on it)"
     if silent.sign_of_life:
-        return f"{silent.name} is on: {silent.sign_of_life}"
+        return f"{silent.name} is powered on ({silent.sign_of_life})"
     return why_not_started(survivor)
 
 
@@ -122,9 +122,9 @@ def find_hangs(report: Report, host: str) -> list[Finding]:
 def warn_of_hang(report: Report, node: str, host: str) -> list[str]:
     """Lines before a move away from that node, which a person has asked for."""
     then = {
-        Fencing.WORKS: f"and {host} is then fenced",
-        Fencing.OFF: "and without fencing the service then runs nowhere until that mount is back",
-        Fencing.FAILS: f"and as {host} can't be fenced, the service then runs nowhere",
+        Fencing.WORKS: f"in which case {host} is fenced",
+        Fencing.OFF: "in which case, without fencing, the service stays down until the mount responds again",
+        Fencing.FAILS: f"in which case the service stays down, because {host} can't be fenced",
     }[read_fencing(report, node)]
     hangs = find_hangs(report, host)
     return [f"warning: {each.text}, so the stop may fail, {then}" for each in hangs[:1]]

@@ -87,7 +87,9 @@ def _has_no_failure(view: View) -> Decision | None:
     if view.cluster.has_failed("start", view.cluster.here):
         return None
     failure = view.memory.tries.last_failure
-    return Decision(State.NO_FAILURE, f"{failure}; it is being tried again" if failure else None)
+    return Decision(
+        State.NO_FAILURE, f"{failure}; self-healing is retrying the start" if failure else None
+    )
 
 
 def _is_held(view: View) -> Decision | None:
@@ -118,7 +120,10 @@ def _runs_unknown_to_pacemaker(view: View) -> Decision | None:
     if view.runs_unknown:
         return Decision(State.RUNS_HERE)
     if view.memory.hearing.message.runs_unknown:
-        line = f"self-healing tries no start on {cluster.here}, since the service runs on {cluster.peer}"
+        line = (
+            f"self-healing doesn't retry the start on {cluster.here}, because the service is already "
+            f"running on {cluster.peer}"
+        )
         return Decision(State.HELD, line)
     return None
 
@@ -131,11 +136,15 @@ def _is_pausing(view: View) -> Decision | None:
         return None
     if view.cluster.active:  # the peer has its try
         return Decision(State.PAUSING)
-    return Decision(State.PAUSING, f"{tries.last_failure}; the next try is in {left:.0f} s")
+    return Decision(
+        State.PAUSING, f"{tries.last_failure}; self-healing retries the start in {left:.0f} s"
+    )
 
 
 def _is_due(view: View) -> Decision:
-    return Decision(State.DUE, f"{view.memory.tries.last_failure}; it is being tried again")
+    return Decision(
+        State.DUE, f"{view.memory.tries.last_failure}; self-healing is retrying the start"
+    )
 
 
 RULES: tuple[Callable[[View], Decision | None], ...] = (

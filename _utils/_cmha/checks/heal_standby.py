@@ -38,7 +38,7 @@ def answer(view: View) -> Answer:
     is_asked = view.memory.hearing.message.deaths and view.is_peer_heard
     if not is_asked or cluster.here in cluster.active:
         return Answer()
-    lead = f"if the service fails again on {cluster.peer}, it stays, since"
+    lead = f"if the service fails again on {cluster.peer}, it won't fail over, because"
     if objection := self_heal.why_not_taken_over(replace(view, check=None)):
         return Answer(UNFIT, f"{lead} {objection}")
     if objection := self_heal.why_not_taken_over(view):

@@ -21,14 +21,14 @@ _FINDINGS = {
         "host-silent",
         findings.ERROR,
         "{host} doesn't answer this master",
-        "see that it and its salt-minion run",
+        "check that the host is up and that its salt-minion is running",
     ),
     SEEN: Finding(
         "minion-silent",
         findings.ERROR,
-        "{host} doesn't answer this master, but {peer} sees it online: its cluster runs",
-        "restart salt-minion there, and if that doesn't help, salt-master here; a full disk does that, too: "
-        "see df there",
+        "{host} doesn't answer this master, but {peer} sees it online in the cluster",
+        "check that host for a full disk (df), and restart its salt-minion. If that doesn't help, restart "
+        "salt-master",
     ),
     COPY: Finding(
         "minion-id-shared",
@@ -41,46 +41,49 @@ _FINDINGS = {
     OFF: Finding(
         "host-down",
         findings.ERROR,
-        "{host} doesn't answer this master, and {peer} sees it offline: it is down, or cut off",
-        "bring it back, then salt-run cmha.recover",
+        "{host} doesn't answer this master, and {peer} sees it offline: the host is down, or cut off from "
+        "the network",
+        "bring the host back up, then run salt-run cmha.recover",
     ),
     ALONE: Finding(
         "host-silent",
         findings.ERROR,
-        "{host} doesn't answer this master, and no cluster on {peer} says how {host} is",
-        "see that {host} and its salt-minion run",
+        "{host} doesn't answer this master, and {peer} can't report the state of {host} either",
+        "check that {host} is up and that its salt-minion is running",
     ),
     NO_KEY: Finding(
         "key-not-accepted",
         findings.ERROR,
-        "{host} has no accepted key at this master",
-        "if it is that host, run salt-key -a {host}; for a rejected key add --include-rejected, and start "
-        "salt-minion there again",
+        "{host} has no accepted key on this master",
+        "verify the key's fingerprint, then run salt-key -a {host}; for a rejected key, add "
+        "--include-rejected and restart salt-minion on that host",
     ),
     NO_MASTER: Finding(
         "master-down",
         findings.ERROR,
-        "{host} can't be asked: this master takes no job ({said})",
-        "see that salt-master runs, then run salt-run cmha.status; what has begun on {host} goes on",
+        "{host} can't be queried, because salt-master doesn't accept jobs ({said})",
+        "check that salt-master is running, then run salt-run cmha.status; jobs that have already started "
+        "on {host} keep running",
     ),
     LATE: Finding(
         "host-timeout",
         findings.ERROR,
-        "{host} still works at {function} after {minutes} minutes",
-        "salt {host} saltutil.running shows it: something hangs there, as a package manager whose mirror is "
-        "away",
+        "{host} is still running {function} after {minutes} minutes",
+        "find the job with salt {host} saltutil.running, and check what hangs, such as a package manager "
+        "with an unreachable mirror",
     ),
     ERROR: Finding("host-error", findings.ERROR, "{said}"),
     WITHOUT_MODULES: Finding(
         "modules-missing",
         findings.ERROR,
-        "{host} doesn't know {function} yet",
-        "run salt-run cmha.preflight, which gives it cmha's modules",
+        "{host} doesn't have the Salt function {function} yet",
+        "run salt-run cmha.preflight, which syncs cmha's modules to that host",
     ),
     ANOTHER_VERSION: Finding(
         "modules-outdated",
         findings.ERROR,
-        "{host} answers {function} as another version of cmha does: {said}",
+        "{host} seems to have modules of a different cmha version, because {function} returned an "
+        "unexpected result: {said}",
         "run salt {host} saltutil.sync_all, then try again",
     ),
     OLD_PYTHON: Finding(
@@ -132,10 +135,10 @@ def foreign_cluster(host, seen):
     return Finding(
         "foreign-cluster",
         findings.ERROR,
-        f"{host} belongs to another cluster ({seen}); nothing replaces it",
-        "If it is the same cluster, give its nodes those names in pillar (cmha:pairs:…:nodes:…:name); or, if "
-        "only their addresses are new in pillar, stop it on both hosts, the standby first, then orchestrate. "
-        "If it is an old one, remove it first",
+        f"{host} belongs to another cluster ({seen}), which cmha won't overwrite",
+        "If that is this pair's cluster, set its node names in pillar (cmha:pairs:…:nodes:…:name). If only "
+        "the addresses in pillar have changed, stop the cluster on both hosts, the standby first, then "
+        "orchestrate. If the cluster is obsolete, remove it first",
         host,
         separator=". ",
     )

@@ -20,7 +20,7 @@ Report = Mapping[str, Any]
 Versions = Mapping[str, str]  # by package
 
 CODE = "cloudera-version-mismatch"
-_LAST_SEEN = "when the server was last seen serving"
+_LAST_SEEN = "when the server was last seen working"
 
 
 def find_in_report(
@@ -101,20 +101,22 @@ def _expect(
 
 def _describe(host: str, own: Installed, expected: Versions, where: str) -> Finding:
     if own.unfinished:
-        fault = f"{own.unfinished[0]} is half installed on {host}"
-        risk = "nobody can tell which server would start there"
-        advice = "finish that installation, or undo it"
+        fault = f"{own.unfinished[0]} is only partly installed on {host}"
+        risk = "it is unknown which version of the server would start there"
+        advice = "complete or roll back that installation"
     else:
         name = next(each for each in sorted(expected) if own.versions[each] != expected[each])
         fault = f"{name} is {own.versions[name]} on {host}, and {expected[name]} {where}"
         risk = "a newer server would upgrade the database, and an older one can't use it"
         advice = (
-            "give both hosts the database's version, or upgrade both as docs/operations.md says"
+            "install the version that matches the database on both hosts, or upgrade both as described in "
+            "docs/operations.md"
         )
         if where == _LAST_SEEN:
             advice = (
-                f"install {expected[name]} on {host}; or, if the database has {own.versions[name]} by now, "
-                "set preflight:skip: [packages] in pillar until the server serves"
+                f"install {expected[name]} on {host}; or, if the database is now at version "
+                f"{own.versions[name]}, set preflight:skip: [packages] in pillar until the server is "
+                "running again"
             )
     text = f"{fault}, so Pacemaker must not use {host}: {risk}"
     return Finding(CODE, ERROR, text, advice, host, subject="packages")

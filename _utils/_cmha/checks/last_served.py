@@ -41,15 +41,15 @@ def _remark(served: Served) -> str:
     if served["state"] == "never":
         return ", where it has never run"
     if not served["last"]:
-        return "; whether it has ever run there is not known"
+        return "; it is unknown whether the service has ever run there"
     age = ages.age(served["last"])
     when = f"{age} ago" if age else f"at {served['last']}"
     verb = "it last worked" if served["state"] == "served" else "it last ran"
     parts = [f", where {verb} {when}"]
     if served["changed"] is None:
-        parts.append("what has changed there since is not known")
+        parts.append("changes on that host since then are unknown")
     elif served["changed"]:
-        parts.append(f"changed there since: {', '.join(served['changed'])}")
+        parts.append(f"changed on that host since then: {', '.join(served['changed'])}")
     if served["unchecked"]:
         parts.append(f"not compared: {', '.join(served['unchecked'])}")
     return "; ".join(parts)

@@ -26,7 +26,8 @@ from _cmha.util.mounts import is_within
 Pair = Mapping[str, Any]
 
 _LOSSES = {
-    needs_server.DIRECTORY: "the server's files, such as the results of commands and Auto-TLS's authority",
+    needs_server.DIRECTORY: "the server's files, such as command results and the "
+    "Auto-TLS certificate authority",
     "/var/lib/cloudera-host-monitor": "Host Monitor's history",
     "/var/lib/cloudera-service-monitor": "Service Monitor's history",
     "/var/lib/cloudera-scm-eventserver": "Event Server's events",
@@ -102,15 +103,15 @@ def _unwatched_stores(pair: Pair, host: Host) -> Iterator[Finding]:
         return
     places = ", ".join(f"{role} in {path}" for role, path in unwatched)
     text = (
-        f"roles on {host.name} keep data where cmha doesn't watch, and may begin empty after a "
-        f"failover: {places}"
+        f"roles on {host.name} store data in directories that cmha doesn't check, and may start without "
+        f"that data after a failover: {places}"
     )
     declared = [path for path, each in directories.items() if each.get("is_declared")]
     listed = ", ".join(map(_as_yaml, dict.fromkeys([*declared, *(path for _, path in unwatched)])))
     key = f"cmha:pairs:{pair['pair']}:shared_directories"
     advice = (
-        "check each path in the role's configuration, copy a local store to shared storage while the "
-        f"role is stopped, mount that on both hosts, and set {key}: [{listed}]"
+        "check each path in the role's configuration, copy any local data to shared storage while the role "
+        f"is stopped, mount that storage on both hosts, and set {key}: [{listed}]"
     )
     finding = Finding("store-not-watched", WARNING, text, advice, host.name, key, unwatched[0][1])
     yield finding.concerning(Concern.MOVE)
@@ -139,7 +140,10 @@ def _local_data(host: Host, peer: Host) -> Iterator[Finding]:
             f"{path} has data on {' and '.join(holders)}, and is local on both hosts, so a failover "
             f"loses {_name_loss(path, [host, peer])}"
         )
-        advice = "copy the data to shared storage while the service is stopped, and mount that on both hosts"
+        advice = (
+            "copy the data to shared storage while the service is stopped, and mount that storage on both "
+            "hosts"
+        )
         finding = Finding(
             "data-not-shared", WARNING, text, advice, only_host(holders), subject=path
         )
@@ -192,7 +196,7 @@ def _missing_parcels(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
         if missing := sorted(parcels[peer] - parcels[host]):
             more = f" and {len(missing) - _MOST_NAMED} more" if missing[_MOST_NAMED:] else ""
             text = (
-                f"{host} lacks parcels that {peer} has, so a server on {host} can't give them to a "
+                f"{host} lacks parcels that {peer} has, so a server on {host} can't distribute them to a "
                 f"new host: {', '.join(missing[:_MOST_NAMED])}{more}"
             )
             advice = f"copy {repository} from {peer}, or share it and list it in shared_directories"
@@ -215,14 +219,14 @@ def _group(ties: Mapping[str, Tie | None]) -> Iterator[tuple[Tie, list[str]]]:
 
 
 def _tied_agent(pair: Pair, tie: Tie, hosts: list[str]) -> Finding:
-    who = "the Management Service" if pair["role"] == "agent" else "the agent there"
+    who = "the Management Service" if pair["role"] == "agent" else "the local agent"
     text = f"server_host on {' and '.join(hosts)} {_describe(pair, tie, who)}"
     restart = "restart cloudera-scm-agent"
     if pair["role"] == "agent":
         restart = f"run {commands.on_pair('restart', pair)} confirm=True"
     advice = f"set server_host in {needs_agent.CONFIG} to {_name_instead(tie)}, then {restart}"
     if not tie["instead"]:
-        advice += f". If {tie['name']} is that name, make it the server's client_address in pillar"
+        advice += f". If {tie['name']} already is that name, set it as the server's client_address in pillar"
     finding = Finding(
         "agent-tied-to-host", WARNING, text, advice, only_host(hosts), subject=tie["host"]
     )
@@ -233,8 +237,8 @@ def _tied_roles(pair: Pair, host: Host) -> Iterator[Finding]:
     for tie, names in _group({role: its["tie"] for role, its in host.layout["roles"].items()}):
         text = f"scm.server.url of {' and '.join(names)} on {host.name} {_describe(pair, tie, 'the role')}"
         advice = (
-            f"set Cloudera Manager's Hostname Override to {_name_instead(tie)}, then restart the "
-            "server, and the roles in Cloudera Manager"
+            f"set Cloudera Manager's Hostname Override to {_name_instead(tie)}, then restart the server, "
+            "and restart the roles in Cloudera Manager"
         )
         if _has_server_left(pair, tie):
             advice += f". Until then, you can move the server back to {tie['host']}"
@@ -254,13 +258,16 @@ def _has_server_left(pair: Pair, tie: Tie) -> bool:
 
 
 def _describe(pair: Pair, tie: Tie, who: str) -> str:
-    leads = "" if tie["name"] == tie["host"] else f", which leads to {tie['host']}"
+    leads = "" if tie["name"] == tie["host"] else f", which resolves to {tie['host']}"
     if _has_server_left(pair, tie):
         return (
-            f"names {tie['name']}{leads}, but the server runs on {pair['server_host']}, so {who} cannot "
+            f"points to {tie['name']}{leads}, but the server runs on {pair['server_host']}, so {who} cannot "
             "reach the server"
         )
-    return f"names {tie['name']}{leads}, so {who} loses the server when that leaves {tie['host']}"
+    return (
+        f"points to {tie['name']}{leads}, so {who} loses its connection when the server moves away from "
+        f"{tie['host']}"
+    )
 
 
 def _name_instead(tie: Tie) -> str:
@@ -270,7 +277,8 @@ def _name_instead(tie: Tie) -> str:
 def _stray_roles(host: Host) -> Iterator[Finding]:
     if names := ", ".join(sorted(host.layout["roles"])):
         text = (
-            f"roles of the Management Service run on {host.name}, and die with that host: {names}"
+            f"roles of the Management Service run on the server host {host.name}, and won't fail over if "
+            f"that host goes down: {names}"
         )
         advice = "move them to the Management Service's pair in Cloudera Manager"
         finding = Finding("role-on-server-host", WARNING, text, advice, host.name)

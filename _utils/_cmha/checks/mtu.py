@@ -42,9 +42,12 @@ def _finding(ends: Mapping[str, Probe], losing: list[str], on_link: str) -> Find
         repair = f"set the MTU to {size} on {' and '.join(small)}"
     else:
         cause = f"the network between the hosts has an MTU of {largest}"
-        repair = f"make the network carry {size} bytes"
+        repair = f"raise the network's MTU to {size}"
     if largest < LEAST:
-        cause, repair = f"not even those of {LEAST} do", f"fix the network's MTU, whatever {key} is"
+        cause, repair = (
+            f"even packets of {LEAST} bytes are dropped",
+            f"fix the network's MTU, because lowering {key} won't help",
+        )
     else:
         repair += f", or set corosync:totem:{key}: {fits} in pillar and orchestrate"
     return Finding(

@@ -92,7 +92,7 @@ def describe_outage(pair: Mapping[str, Any], report: Report, node: str) -> str:
     """What a stop costs after which the service starts on that node."""
     start = start_times.expected(report, node)
     if start:
-        return f"an outage of {start} for the start, plus the stop"
+        return f"an outage of {start} for the start, plus the time to stop"
     if pair["role"] == "agent":
         return "an outage until the roles run again"
-    return "an outage of one stop and one start; no start has been timed yet"
+    return "an outage of unknown length (no start has been timed yet)"

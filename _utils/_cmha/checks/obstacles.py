@@ -27,8 +27,8 @@ _HARMLESS = {
     "shutdown-lock": "false",
 }
 _WHY = {
-    "no-quorum-policy": "the cluster has no quorum then",
-    "stonith-enabled": "no device that works can fence the other node",
+    "no-quorum-policy": "the surviving node would have no quorum",
+    "stonith-enabled": "no working fence device can fence the other node",
 }
 # Of those, Pacemaker's defaults that aren't harmless
 _UNSET = {"no-quorum-policy": "stop", "stonith-enabled": "true"}
@@ -233,7 +233,7 @@ def _failures(root, node):
     for resource, elements in by_resource.items():
         yield (
             f"{resource} has failed on {node}{_count(elements)}{_end(declared, resource, elements)}",
-            f"when that is fixed: crm_resource --cleanup --resource {resource}",
+            f"fix the cause, then run crm_resource --cleanup --resource {resource}",
             elements,
             None,
         )
@@ -249,7 +249,7 @@ def _end(declared, resource, elements):
     if not after or not times:
         return ""
     end = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(max(times) + after))
-    return f", which counts until {end} (failure-timeout)"
+    return f", and that failure expires at {end} (failure-timeout)"
 
 
 def _is_failure(operation):
@@ -275,7 +275,7 @@ def _of_resources(root):
             name, value = pair.get("name"), pair.get("value")
             remedy = f"crm_attribute --type rsc_defaults --name {name} --delete"
             remedy = _removal(pair, root.iterfind("configuration/rsc_defaults//nvpair"), remedy)
-            yield f"rsc_defaults say {name}={value}", remedy, [pair], None
+            yield f"rsc_defaults has {name}={value}", remedy, [pair], None
 
 
 def _said_of(owner, pair):
@@ -310,7 +310,7 @@ def measured(root):
 def _mends_itself(name, agents_own):
     """What to do about such an attribute; ``None`` of one that a person has set."""
     if name.startswith("#health") or name in agents_own:
-        return f"fix what {name} measures there"
+        return f"fix the condition that {name} reports on that node"
     return None
 
 
@@ -344,7 +344,7 @@ def _of_the_cluster(root):
         meant = cib_values.property_name(name)
         harmless = _HARMLESS.get(meant)
         if harmless is not None:
-            why = f"{_WHY[meant]}, and" if meant in _WHY else "the cluster's property"
+            why = f"{_WHY[meant]}, and" if meant in _WHY else "the cluster property"
             yield (
                 meant,
                 (
@@ -371,7 +371,7 @@ def _defaults():
     """
     return [
         Obstacle(
-            f"{_WHY[name]}, and {name} isn't set, which means {value}",
+            f"{_WHY[name]}, and {name} isn't set, so it defaults to {value}",
             None,
             [],
             unset=(name, _HARMLESS[name]),
@@ -404,7 +404,7 @@ def _constraints(root):
         reads = (part.get("attribute", "") for part in each.iter("expression"))
         mend = next(filter(None, (_mends_itself(name, agents_own) for name in reads)), None)
         yield (
-            f"the constraint {each.get('id')} is in the way: {kind}{about}",
+            f"the constraint {each.get('id')} prevents the start: {kind}{about}",
             mend or remedy,
             [each],
             None,
@@ -414,8 +414,8 @@ def _constraints(root):
 def _remedy_of_ticket(root, ticket):
     state = root.find(f"status/tickets/ticket_state[@id='{_quoted(ticket or '')}']")
     if state is not None and cib_values.is_true(state.get("standby", "")):
-        return f"crm_ticket --ticket {ticket} --activate, when this site may have it"
-    return f"crm_ticket --ticket {ticket} --grant --force, when this site may have it"
+        return f"crm_ticket --ticket {ticket} --activate, if this site may hold the ticket"
+    return f"crm_ticket --ticket {ticket} --grant --force, if this site may hold the ticket"
 
 
 def _quoted(name):

@@ -90,8 +90,8 @@ def _pillars(case):
         Finding(
             "pillar-differs",
             ERROR,
-            f"{host} sees another pillar than this master",
-            f"see its pillarenv, saltenv and grains, and run salt {host} saltutil.refresh_pillar",
+            f"the pillar on {host} differs from the pillar that this master compiles for it",
+            f"check the minion's pillarenv, saltenv and grains, and run salt {host} saltutil.refresh_pillar",
             host,
         )
         for host, each in case.facts.items()
@@ -144,8 +144,9 @@ def _nodenames(case):
         Finding(
             "node-name-mismatch",
             ERROR,
-            f"{host} calls itself {each['nodename']} (uname -n), pillar calls it {nodes[host]['name']}",
-            f"set {_of_node(pair, host, 'name')}, or the host's name",
+            f"{host} has the host name {each['nodename']} (uname -n), but its node name in pillar is "
+            f"{nodes[host]['name']}",
+            f"set {_of_node(pair, host, 'name')}, or change the host name",
             host,
             _of_node(pair, host, "name"),
         )
@@ -174,7 +175,8 @@ def _addresses(case):
             Finding(
                 "address-missing",
                 ERROR,
-                f"{host} has no address {address} (it has {', '.join(each['addresses'])})",
+                f"{host} doesn't have the address {address} (its addresses are "
+                f"{', '.join(each['addresses'])})",
                 f"set {path}",
                 host,
                 path,
@@ -195,15 +197,15 @@ def _names(case):
                 "peer-unresolved",
                 ERROR,
                 f"{host} can't resolve the name of its peer, {name}",
-                "see DNS or /etc/hosts",
+                "check DNS or /etc/hosts",
                 host,
             )
         elif any(address == "::1" or address.startswith("127.") for address in found):
             yield Finding(
                 "peer-resolves-to-loopback",
                 ERROR,
-                f"{host} resolves {name}, its peer's name, to itself ({', '.join(found)})",
-                "see its /etc/hosts",
+                f"{host} resolves {name}, its peer's name, to a loopback address ({', '.join(found)})",
+                "correct /etc/hosts on that host",
                 host,
             )
 
@@ -218,11 +220,11 @@ def _ports(case):
                 yield Finding(
                     "split-brain",
                     ERROR,
-                    f"Corosync runs on {host} and {peer['id']}, and they are no cluster: {host} has "
-                    f"{', '.join(each['members']) or 'no member'} only",
-                    f"see the network between them, and {pair['corosync']['logging']['logfile']}. If that is "
-                    "so since a change of pillar, give pillar the old values, and preflight: "
-                    "{ignore: [reach]} for this run",
+                    f"Corosync runs on {host} and {peer['id']}, but they haven't formed one cluster: the "
+                    f"membership on {host} is {', '.join(each['members']) or 'empty'}",
+                    f"check the network between the hosts, and {pair['corosync']['logging']['logfile']}. If "
+                    "a pillar change caused this, restore the old values, and set preflight: {ignore: "
+                    "[reach]} for this run",
                     host,
                 )
             continue
@@ -231,8 +233,8 @@ def _ports(case):
                 yield Finding(
                     "port-blocked",
                     ERROR,
-                    f"{host} doesn't hear {peer['id']} on UDP port {port} ({outcome})",
-                    "see the network and the firewalls between them",
+                    f"{host} receives no packets from {peer['id']} on UDP port {port} ({outcome})",
+                    "check the network and the firewalls between the hosts",
                     host,
                 )
 
@@ -257,8 +259,9 @@ def _of_silent_device(case, is_meant):
         Finding(
             "qdevice-unreachable",
             ERROR,
-            f"{host} doesn't reach the quorum device {net['host']} ({each['device_silent']})",
-            "see that corosync-qnetd runs there, and the network and the firewalls between them",
+            f"{host} can't reach the quorum device {net['host']} ({each['device_silent']})",
+            "check that corosync-qnetd is running on the quorum device, and check the network and the "
+            "firewalls",
             host,
         )
         for host, each in facts.items()
@@ -277,7 +280,7 @@ def _second_servers(case):
             yield Finding(
                 "service-runs-twice",
                 ERROR,
-                f"{case.pair['resource']} runs on {node['id']}, outside the cluster, while it runs on "
+                f"{case.pair['resource']} runs on {node['id']} outside the cluster, and also runs on "
                 f"{' and '.join(others)}",
                 f"stop it on {node['id']} first: {stop}",
                 node["id"],
@@ -291,9 +294,10 @@ def _own_failovers(case):
         Finding(
             "builtin-failover-on",
             ERROR,
-            f"{host} has Cloudera Manager's own failover switched on (-Dcom.cloudera.cmf.haMode=true in "
-            "CMF_JAVA_OPTS), in which both servers run, and Pacemaker would keep one stopped",
-            "choose one of the two: set it to false, or take this pair out of pillar",
+            f"{host} has Cloudera Manager's built-in high availability enabled "
+            "(-Dcom.cloudera.cmf.haMode=true in CMF_JAVA_OPTS), which needs both servers to run, but "
+            "Pacemaker would keep one stopped",
+            "either set that option to false, or remove this pair from pillar",
             host,
         )
         for host, each in facts.items()
@@ -310,9 +314,9 @@ def _uncertified(case):
         Finding(
             "qdevice-no-certificate",
             ERROR,
-            f"{host} has no certificate of {pair['cluster_name']} for the quorum device",
-            f"make one with corosync-qdevice-net-certutil (salt {host} state.apply cmha.packages installs "
-            "it), or set tls: 'off' in corosync:quorum:device:net",
+            f"{host} has no quorum device certificate for the cluster {pair['cluster_name']}",
+            f"create one with corosync-qdevice-net-certutil (salt {host} state.apply cmha.packages installs "
+            "that tool), or set tls: 'off' in corosync:quorum:device:net",
             host,
         )
         for host, each in facts.items()
@@ -358,15 +362,15 @@ def _untried_ports(case):
         Finding(
             "ports-untested",
             WARNING,
-            f"its hosts don't hear each other on UDP {' and '.join(sorted(silent))} yet; cmha hasn't opened "
-            "their firewalls so far",
+            f"the hosts can't reach each other on UDP {' and '.join(sorted(silent))} yet; cmha hasn't "
+            "opened these ports in their firewalls so far",
         )
     ]
 
 
 # What two versions of it mean for a pair
 _MEANS = {
-    "pacemaker": ". A host whose Pacemaker is older may not come back when it has left the cluster"
+    "pacemaker": ". A host with an older Pacemaker may be unable to rejoin after it leaves the cluster"
 }
 
 
@@ -384,8 +388,9 @@ def _versions(case):
             yield Finding(
                 "version-mismatch",
                 ERROR,
-                f"{name} is {there}",
-                f"upgrade the older one, or say in cmha:versions which is wanted{_MEANS.get(name, '')}",
+                f"the hosts have different versions of {name}: {there}",
+                "upgrade the older one, or set the version that you want in "
+                f"cmha:versions{_MEANS.get(name, '')}",
                 path="cmha:versions",
                 subject=name,
             )
@@ -396,8 +401,8 @@ def _versions(case):
             yield Finding(
                 "pacemaker-unsupported",
                 ERROR,
-                f"{host} {has} pacemaker {version}; {_OLDEST_PACEMAKER} is the oldest for cmha",
-                "upgrade it",
+                f"{host} {has} pacemaker {version}, but cmha needs {_OLDEST_PACEMAKER} or later",
+                "upgrade Pacemaker",
                 host,
             )
 
@@ -424,21 +429,21 @@ def _services(case):
                 Finding(
                     "service-not-installed",
                     ERROR,
-                    f"{host} has no service {service}",
+                    f"the service {service} isn't installed on {host}",
                     "install it first",
                     host,
                 )
             )
         elif not each["has_agent"]:
             hint = (
-                f"if it is a unit of systemd, say agent: ocf:cm:server ({_of_agent(pair)}), which "
-                "restarts it where it runs"
+                f"if the service is a systemd unit, set {_of_agent(pair)} to ocf:cm:server; that change "
+                "restarts a running service"
             )
             found.append(
                 Finding(
                     "resource-agent-missing",
                     ERROR,
-                    f"{host} has no {agent}",
+                    f"{host} doesn't have the resource agent {agent}",
                     hint if agent.startswith("lsb:") else None,
                     host,
                 )
@@ -456,8 +461,8 @@ def _agents(pair, facts):
         Finding(
             "resource-agent-mismatch",
             ERROR,
-            f"{pair['resource']} would be {there}",
-            f"install the same package on both, or say which it is: {_of_agent(pair)}",
+            f"the hosts would use different resource agents for {pair['resource']}: {there}",
+            f"install the same package on both hosts, or set {_of_agent(pair)}",
             path=_of_agent(pair),
         )
     ]
@@ -489,9 +494,9 @@ def _clocks(case):
             yield Finding(
                 "clock-skew",
                 ERROR,
-                f"{host}'s clock is {off:.0f} s {way} this master's; a pair's clocks may differ by {bound} s "
+                f"{host}'s clock is {off:.0f} s {way} this master's; the allowed difference is {bound} s "
                 "(cmha:preflight:clock_difference)",
-                "see NTP there",
+                "check NTP on that host",
                 host,
             )
 
@@ -512,8 +517,9 @@ def _unknown_platforms(case):
         Finding(
             "platform-unknown",
             WARNING,
-            f"{' and '.join(hosts)}: cmha doesn't know {platform} yet, and treats it as {known}",
-            "if it is like another one, name that in pillar, cmha:platform",
+            f"{' and '.join(hosts)}: cmha has no data for the platform {platform} yet, and treats it as "
+            f"{known}",
+            "if another platform is a closer match, set cmha:platform in pillar",
             only_host(hosts),
             "cmha:platform",
         )
@@ -524,7 +530,7 @@ def _unknown_platforms(case):
 def _missing_crmsh(case):
     hosts = [host for host, each in case.facts.items() if each.get("lacks_crmsh")]
     text = f"{' and '.join(hosts)}: crm isn't installed, and cmha doesn't need it"
-    advice = "to get crm, set cmha:crmsh:repository; to do without, set cmha:crmsh:install to false"
+    advice = "to get crm, set cmha:crmsh:repository; to silence this warning, set cmha:crmsh:install to false"
     finding = Finding("crmsh-missing", WARNING, text, advice, only_host(hosts), "cmha:crmsh")
     return [finding] if hosts else []
 
@@ -536,8 +542,9 @@ def _open_traffic(case):
         Finding(
             "no-authentication",
             WARNING,
-            "cluster traffic isn't authenticated: whoever reaches its UDP ports can disturb the cluster",
-            "salt-run cmha.keygen makes a key",
+            "cluster traffic isn't authenticated: anyone who can reach Corosync's UDP ports can disrupt the "
+            "cluster",
+            "create a key with salt-run cmha.keygen",
         )
     ]
 
@@ -563,7 +570,8 @@ def _misunderstood(case):
         Finding(
             "unknown-parameter",
             ERROR,
-            f"{line} (on {' and '.join(of)}; allow_unknown: [NAME] in pillar lets a parameter pass)",
+            f"{line} (on {' and '.join(of)}; to use the parameter anyway, set allow_unknown: [NAME] in "
+            "pillar)",
             host=only_host(of),
         )
         for line, of in hosts.items()
@@ -581,8 +589,8 @@ def _left_in_maintenance(case):
         Finding(
             "cmha-maintenance",
             WARNING,
-            "cmha's maintenance mode is on, from an orchestration that didn't end: nothing fails over until "
-            "one does",
+            "an unfinished orchestration left the cluster in maintenance mode: nothing fails over until an "
+            "orchestration completes",
             crm_commands.by_hand_out_of_maintenance(commands.on_pair("resume", case.pair)),
             separator=". ",
         )
@@ -615,8 +623,9 @@ def _rules_that_a_boot_forgets(case):
         Finding(
             "firewall-not-saved",
             WARNING,
-            f"start_on_boot is {boot}, and the firewall's rules don't survive a boot of "
-            f"{' and '.join(forgets)}: a host that then doesn't hear its peer may start a second server",
+            f"start_on_boot is {boot}, but the firewall rules don't survive a reboot of "
+            f"{' and '.join(forgets)}: a host that can't reach its peer after a reboot may start a second "
+            "server",
             "set firewall:save",
             only_host(forgets),
         )
@@ -632,8 +641,9 @@ def _other_keys(case):
         Finding(
             "authkey-mismatch",
             ERROR,
-            f"{' and '.join(keys)} have different keys of Corosync, so neither would hear the other",
-            "copy the key file of one to the other, or set corosync:authkey in pillar (salt-run cmha.keygen)",
+            f"{' and '.join(keys)} have different Corosync keys, so they can't form a cluster",
+            "copy the key file from one host to the other, or set corosync:authkey in pillar (salt-run "
+            "cmha.keygen)",
         )
     ]
 

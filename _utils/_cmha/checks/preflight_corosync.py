@@ -13,8 +13,8 @@ from _cmha.util.host_facts import Fitness
 
 _USE_KNET = "set corosync:totem:transport: knet"
 _ENCRYPT = (
-    "set corosync:authkey (salt-run cmha.keygen makes one), and remove transport, secauth, crypto_cipher and "
-    "crypto_hash from corosync:totem if pillar has them"
+    "set corosync:authkey (salt-run cmha.keygen creates a key), and remove transport, secauth, "
+    "crypto_cipher and crypto_hash from corosync:totem if pillar has them"
 )
 
 

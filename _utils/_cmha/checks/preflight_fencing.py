@@ -22,16 +22,16 @@ def off(case):
                 "no-fencing",
                 WARNING,
                 "fencing is off (stonith-enabled): if a host is cut off and can't stop its service, the "
-                "service runs on both hosts; the quorum device decides which host goes on, and switches no "
-                "host off",
+                "service runs on both hosts; the quorum device decides which host keeps quorum, but can't "
+                "power a host off",
             )
         ]
     return [
         Finding(
             "no-fencing",
             WARNING,
-            "fencing is off (stonith-enabled): a cut network gives two active servers, since each host "
-            "takes the other for dead",
+            "fencing is off (stonith-enabled): in a network partition, both hosts would run the service "
+            "(split brain)",
             "set up fencing, see docs/fencing.md",
         )
     ]
@@ -51,8 +51,8 @@ def weak(case):
                 "no-watchdog",
                 WARNING,
                 f"{watchdog} isn't a watchdog (fencing:sbd:SBD_WATCHDOG_DEV): nothing resets a host that "
-                "hangs, so its service may run on after the other host has taken over",
-                "load a watchdog's driver, see docs/fencing.md, SBD",
+                "hangs, so its service may keep running after the other host has taken over",
+                "load a watchdog driver, see docs/fencing.md, SBD",
             )
         )
     return found
@@ -65,9 +65,9 @@ def open_passwords(case):
         Finding(
             "fence-password-in-cib",
             WARNING,
-            f"the password of {name} is in the CIB, which everybody in the group haclient can read",
-            "set the password in the device's own params in pillar, not in a template, and without "
-            "password_script or passwd_method: cmha then keeps it in a file",
+            f"the password of {name} is in the CIB, which every member of the group haclient can read",
+            "to have cmha keep the password in a file, set it in the device's own params in pillar, not in "
+            "a template, and don't set password_script or passwd_method",
             subject=name,
         )
         for name in cmha_fencing.open_passwords(case.pair)
@@ -97,8 +97,8 @@ def others(case):
             "fence-device-not-in-pillar",
             WARNING,
             f"the cluster also has the fence device{'s' * (len(left) > 1)} {' and '.join(left)}, which "
-            "pillar doesn't have: Pacemaker still uses a device that was only taken out of pillar",
-            "docs/fencing.md says how to take a device away",
+            "pillar doesn't list: removing a device from pillar doesn't remove it from Pacemaker",
+            "to remove a device, see docs/fencing.md",
         )
     ]
 
@@ -115,10 +115,10 @@ def forgotten(case):
         Finding(
             "fencing-not-in-pillar",
             ERROR,
-            f"fencing is on in the cluster of {' and '.join(fenced)}, and pillar doesn't mention it, so cmha "
-            "would turn it off",
-            "add its devices to pillar (salt-run cmha.export shows them), or set stonith-enabled: false in "
-            "pillar",
+            f"fencing is on in the cluster of {' and '.join(fenced)}, but isn't configured in pillar, so "
+            "cmha would turn it off",
+            "add the fence devices to pillar (salt-run cmha.export shows them), or set stonith-enabled: "
+            "false in pillar",
             only_host(fenced),
         )
     ]

@@ -21,7 +21,7 @@ def find_unavailable_pacemaker(facts: Mapping[str, Fitness]) -> Iterator[Finding
             text = f"no repository of {host} has the package pacemaker"
             yield Finding("pacemaker-unavailable", ERROR, text, _advise(each["platform"]), host)
         elif package == DOUBTFUL:
-            text = f"{host} finds no package pacemaker so far, so its installation may fail"
+            text = f"{host} can't find the package pacemaker yet, so installing it may fail"
             advice = f"apply your state that adds the repository, or {_advise(each['platform'])}"
             yield Finding("pacemaker-unavailable", WARNING, text, advice, host)
 
@@ -39,7 +39,7 @@ def _advise(platform: str) -> str:
     if number.isdecimal() and (command := _command_to_enable(name, int(number))):
         return f"run on that host: {command}"
     if name == "SUSE":
-        return "register the extension sle-ha on that host, as SUSEConnect --list-extensions shows"
+        return "register the extension sle-ha on that host (SUSEConnect --list-extensions prints the command)"
     return (
         "enable the distribution's repositories on that host, and check that the host reaches them"
     )

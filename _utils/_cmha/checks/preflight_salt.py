@@ -12,7 +12,7 @@ def find_test_mode(facts: Mapping[str, Fitness], test: bool | None) -> Iterator[
     """``test``: the run's own argument."""
     for host, each in facts.items():
         if test is not False and (place := each.get("test_mode")):
-            text = f"{host} only tests states, since {place} has test: True"
+            text = f"{host} runs states in test mode only, because {place} has test: True"
             advice = "add test=False to the orchestration, or remove that setting"
             yield Finding("minion-test-mode", WARNING if test else ERROR, text, advice, host)
 
@@ -20,8 +20,11 @@ def find_test_mode(facts: Mapping[str, Fitness], test: bool | None) -> Iterator[
 def find_rivals(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         for line in each.get("rivals", ()):
-            text = f"{line}, so a highstate can start a second service, or stop the only one"
-            advice = "take that state out for the pair's hosts"
+            text = (
+                f"{line}, so a highstate can start a second instance of the "
+                "service, or stop the active one"
+            )
+            advice = "exclude the pair's hosts from that state"
             yield Finding("rival-state", WARNING, text, advice).on(host)
 
 
@@ -29,5 +32,5 @@ def find_upgrades(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         for line in each.get("upgraders", ()):
             text = f"{line}, so both hosts can stop the service at once"
-            advice = "take that out for the pair's hosts, and patch them with salt-run cmha.patch"
+            advice = "disable that on the pair's hosts, and patch them with salt-run cmha.patch"
             yield Finding("uncoordinated-upgrade", WARNING, text, advice).on(host)

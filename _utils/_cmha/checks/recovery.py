@@ -184,13 +184,13 @@ def _why_kept_out(pair: Situation, node: Node) -> str | None:
     """Of a node that can't get the service until a person has done something."""
     if node.state in ("stopped", "online", "standby") and not node.suits_database:
         return (
-            f"{node.host} has another Cloudera Manager than the database, or a half installed one; "
-            "install the database's version"
+            f"Cloudera Manager on {node.host} doesn't match the database's version, or is only partly "
+            "installed; install the version that matches the database"
         )
     if node.state in ("standby", "in maintenance") and pair.maintenance == "off":
         mode = node.state.removeprefix("in ")
         command = f"crm_attribute -N {node.name} -n {mode} -D"
-        return f"{node.name} is in {mode}; to end that, run there: {command}"
+        return f"{node.name} is in {mode} mode; to end that mode, run on that host: {command}"
     if not node.is_stopped or node.name == pair.known.patching:
         return pair.known.held.get(node.name)
     why = pair.known.held.get(node.name)
@@ -235,9 +235,9 @@ def _join(nodes: Iterable[Node]) -> tuple[Step, ...]:
 
 
 def _wait(pair: Situation) -> Decision:
-    line = f"wait until Pacemaker has {pair.service.resource} started"
+    line = f"wait until Pacemaker has started {pair.service.resource}"
     if pair.service.lacks_roles:
-        line = f"wait until {pair.service.resource} has its roles"
+        line = f"wait until {pair.service.resource} has started its roles"
     wait = Step(Kind.WAIT, pair.members[0].name, line)
     is_down = pair.active is None or "service-in-transition" in pair.codes
     # healing or systemd may be trying the same host again
@@ -289,7 +289,7 @@ def _end_maintenance(pair: Situation) -> tuple[Step, ...]:
         return ()
     if any(each.is_unclean and each.carries_master for each in pair.nodes):
         return ()  # Pacemaker would fence that host at once
-    line = "end the maintenance mode that an orchestration has left"
+    line = "end the maintenance mode left by an unfinished orchestration"
     return tuple(Step(Kind.MANAGE, each.name, line) for each in pair.members[:1])
 
 
@@ -322,15 +322,23 @@ def _do_devices_answer(pair: Situation) -> bool:
 def _go_on_alone(pair: Situation, node: Node, can_fence: bool) -> Decision:
     """Without the peer. Silence isn't "off"."""
     peer = pair.peer_of(node)
-    does = "start the cluster" if node.is_stopped else "let Pacemaker go on"
+    does = "start the cluster" if node.is_stopped else "let Pacemaker continue"
     lead = f"{does} on {node.name} alone"
     if peer.is_stopped:
-        line = f"{lead}: nothing of it runs on {peer.name}"
+        line = f"{lead}: the cluster is stopped on {peer.name}"
         return Decision((Step(Kind.ALONE, node.name, line),))
     if not peer.may_be_off:
         return Decision()
     if peer.name in pair.known.off:
-        return Decision((Step(Kind.ALONE, node.name, f"{lead}: {peer.name} is off, as you say"),))
+        return Decision(
+            (
+                Step(
+                    Kind.ALONE,
+                    node.name,
+                    f"{lead}: you have confirmed that {peer.name} is powered off",
+                ),
+            )
+        )
     return _fence_or_ask(pair, node, lead, can_fence)
 
 
@@ -341,10 +349,12 @@ def _fence_or_ask(pair: Situation, node: Node, lead: str, can_fence: bool) -> De
     if peer.is_unclean and not can_fence and not is_on:
         return Decision(needs_off=peer.host)
     if objection := gate.why_not_fenced(peer, node):
-        advice = "; get its salt-minion to answer, or power it off" if peer.sign_of_life else ""
+        advice = (
+            "; fix salt-minion on that host, or power the host off" if peer.sign_of_life else ""
+        )
         if peer.carries_master:
             advice = "; start salt-minion on this machine"
-        line = f"{node.name} doesn't go on alone, since {objection}{advice}"
+        line = f"{node.name} can't continue alone, because {objection}{advice}"
         return Decision(notes=(Note(line),))
     # Pacemaker fences nobody in maintenance mode, so such a try says nothing
     is_in_vain = pair.known.has_tried_fencing and pair.maintenance == "off"
@@ -358,7 +368,10 @@ def _if_it_is_out(pair: Situation, node: Node) -> tuple[Note, ...]:
     """Status plans without asking for signs of life."""
     if node.name not in pair.known.left and node.name != pair.known.patching:
         return ()
-    line = f"{node.name} was taken out, and is fenced only if it is off; if it is on, start its salt-minion"
+    line = (
+        f"{node.name} was taken out of the cluster on purpose, and is fenced only if it shows no sign of "
+        "life; if the host is up, start its salt-minion"
+    )
     return (Note(line),)
 
 
@@ -375,12 +388,12 @@ def _name_the_pause(pair: Situation) -> Decision:
 
 def _note_on_pause(pair: Situation) -> Note:
     mark = pair.paused if _is_paused(pair) else pair.known.pause
-    why = pause.describe(mark) if mark else "in somebody's maintenance mode"
+    why = pause.describe(mark) if mark else "in maintenance mode, which was set outside cmha"
     resume = commands.on_pair("resume", {"site": pair.site, "pair": pair.pair})
-    when = f"to end that: {resume}"
+    when = f"to resume it: {resume}"
     for node in pair.nodes:
         if node.may_be_off and (node.is_listed_active or not pair.members):
-            when = f"if {node.name} has no power: {resume} force=True"
+            when = f"if {node.name} is powered off: {resume} force=True"
     return Note(f"the pair is {why}; {when} confirm=True")
 
 
@@ -400,7 +413,7 @@ def _stop_second(pair: Situation) -> Decision:
     second = _second_nodes(pair)[0]
     what = f"the second {pair.service.resource} on {second.name}"
     if objection := pair.known.spared or _why_not_stopped(pair, second):
-        return Decision(notes=(Note(f"recover doesn't stop {what}, since {objection}"),))
+        return Decision(notes=(Note(f"cmha.recover won't stop {what}, because {objection}"),))
     line = f"stop {what}, with its roles" if pair.service.is_agent else f"stop {what}"
     return Decision((Step(Kind.STOP, second.name, line),))
 
@@ -413,7 +426,7 @@ def _why_still_needed(pair: Situation, second: Node) -> str | None:
     has_error = bool(pair.errors - TWICE - {"roles-missing"})
     has_no_role = pair.service.lacks_roles and not first.roles
     if not first.runs_service or has_error or has_no_role:
-        return f"Pacemaker's own on {first.name} isn't known to serve"
+        return f"the instance that Pacemaker runs on {first.name} isn't known to be working"
     if only_there := sorted(second.roles - first.roles):
         return f"{first.name} doesn't run {', '.join(only_there)}"
     return None
@@ -425,9 +438,9 @@ def _why_not_stopped(pair: Situation, second: Node) -> str | None:
     if second.state == "in maintenance":
         return f"{second.name} is in maintenance"
     if pair.service.is_unmanaged:
-        return "somebody has told Pacemaker not to manage the resource"
+        return "the resource is unmanaged"
     if second.may_stick:  # Pacemaker fences for no stop but its own
-        return f"no signal ends a process on a mount that hangs; power {second.name} off"
+        return f"a process on a hung mount can't be killed; power {second.name} off"
     return None
 
 
@@ -458,7 +471,9 @@ def _is_unfinished(pair: Situation) -> bool:
 
 def _name_the_orchestration(pair: Situation) -> Decision:
     command = commands.orchestrate(pair.site, pair.pair)
-    line = f"the pair has no {pair.service.resource} in its cluster yet; to finish it: {command}"
+    line = (
+        f"the cluster has no resource {pair.service.resource} yet; to finish the setup: {command}"
+    )
     return Decision(notes=(Note(line),))
 
 
@@ -486,8 +501,8 @@ def _unsuitable_candidates(pair: Situation) -> list[Node]:
 def _name_the_standby_mode(pair: Situation) -> Decision:
     node = _unsuitable_candidates(pair)[0].name
     line = (
-        f"after any step, Pacemaker might start the server of {node} on the database; to go on without "
-        f"{node}, run there: crm_attribute -N {node} -n standby -v on; "
+        f"any recovery step could let Pacemaker start the wrong server version on {node} against the "
+        f"database; to continue without {node}, run on that host: crm_attribute -N {node} -n standby -v on; "
         f"then: {commands.recover(pair.site)} confirm=True"
     )
     return Decision(notes=(Note(line),))
@@ -510,9 +525,7 @@ def _unblock(pair: Situation) -> Decision:
     if any(each.has_remains for each in pair.nodes) or not node.suits_database:
         return Decision()
     resources = sorted({each.resource for each in node.failures if each.task == "stop"})
-    line = (
-        f"clean up the failed stop on {node.name}: nothing of {pair.service.resource} is left there"
-    )
+    line = f"clean up the failed stop on {node.name}: no process of {pair.service.resource} is left there"
     return Decision((Step(Kind.CLEANUP, node.name, line, tuple(resources)),))
 
 
@@ -630,7 +643,7 @@ def _move_if_at_fault(pair: Situation, active: Node) -> Decision:
     if not _is_at_fault(pair, active):
         return Decision() if objection else _name_the_failover(pair, active)
     if objection:
-        return Decision(notes=(Note(f"{resource} stays on {active.name}, since {objection}"),))
+        return Decision(notes=(Note(f"{resource} stays on {active.name}, because {objection}"),))
     first = _join(_free_nodes(pair)) + _cures(pair)
     if not first and not standby.would_take_over:
         return Decision()
@@ -655,8 +668,8 @@ def _hangs(pair: Situation) -> bool:
 def _name_the_failover(pair: Situation, active: Node) -> Decision:
     command = commands.on_pair("failover", {"site": pair.site, "pair": pair.pair})
     line = (
-        f"status finds no fault on {active.name}, so {pair.service.resource} stays there; "
-        f"{command} would try {pair.peer_of(active).name}"
+        f"no fault was found on {active.name}, so {pair.service.resource} stays there; to try "
+        f"{pair.peer_of(active).name} anyway, run {command}"
     )
     return Decision(notes=(Note(line),))
 

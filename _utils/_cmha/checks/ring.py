@@ -10,8 +10,9 @@ from _cmha.util.host_facts import Health
 STALLED = Finding(
     "ring-stalled",
     WARNING,
-    "both nodes are online, but no message of Pacemaker gets through, and the cluster may split",
-    "check the firewalls and the MTU between them",
+    "both nodes are online, but Corosync delivers no Pacemaker messages between them, and the cluster may "
+    "split",
+    "check the firewalls and the MTU between the hosts",
 )
 
 
@@ -31,5 +32,8 @@ def find_missing_rules(facts: Mapping[str, Health]) -> Iterator[Finding]:
     for host, its in deaf.items():
         if len(deaf) > 1 and its["missing_rules"]:
             text = f"cmha's rules are missing from the firewall ({', '.join(its['missing_rules'])})"
-            advice = f"salt {host} state.apply cmha.firewall, and add them to the tool that has removed them"
+            advice = (
+                f"run salt {host} state.apply cmha.firewall, and add the "
+                "rules to the tool that removed them"
+            )
             yield Finding("firewall-rules-missing", WARNING, text, advice).on(host)

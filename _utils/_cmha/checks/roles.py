@@ -14,7 +14,7 @@ Facts = Mapping[str, Health]  # by minion id
 
 # How long a role may be gone that has run since its agent's start
 _RESTART_SECONDS = 120
-_SEE_THERE = "see Cloudera Manager, and /var/log/cloudera-scm-agent there"
+_SEE_THERE = "check Cloudera Manager, and /var/log/cloudera-scm-agent on that host"
 _SKIP = f"add {ITEM} to preflight:skip in pillar"
 
 
@@ -67,8 +67,8 @@ def _find_faults(
             if are_expected(pair):
                 yield from _missing(pair, facts, host, name, seen)
         elif seen["running"]:
-            text = f"roles run on {name}, the standby: {', '.join(seen['running'])}"
-            advice = "end them there: /usr/lib/ocf/resource.d/cm/agent stop"
+            text = f"Management Service roles are running on the standby {name}: {', '.join(seen['running'])}"
+            advice = "stop them on that host: /usr/lib/ocf/resource.d/cm/agent stop"
             yield Finding("stray-process", ERROR, text, advice, host)
 
 
@@ -93,15 +93,21 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Ite
     if left > 0 and gone and set(gone) <= set(seen["running"]):
         return
     if steady:
-        text = f"roles that ran are gone on {name}: {', '.join(gone)}"
+        text = f"roles that ran before are no longer running on {name}: {', '.join(gone)}"
         hosts = ",".join(node["id"] for node in pair["nodes"])
         on_purpose = f"salt -L {hosts} cmha_roles.forget"
     else:
         text, on_purpose = f"no role of the Management Service runs on {name}", _SKIP
     if left > 0:
-        yield Finding("roles-missing", WARNING, text, f"a start may take {left} s more", host)
+        yield Finding(
+            "roles-missing",
+            WARNING,
+            text,
+            f"the roles may still be starting, so wait up to {left} s",
+            host,
+        )
     else:
-        advice = f"{_SEE_THERE}. If that is on purpose: {on_purpose}"
+        advice = f"{_SEE_THERE}. If that is intended: {on_purpose}"
         yield Finding("roles-missing", ERROR, text, advice, host)
 
 

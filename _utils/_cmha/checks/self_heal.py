@@ -118,7 +118,9 @@ def _goes_on_taking_over(view: View) -> Decision | None:
         return None
     if not _has_active_peer_a_lack(view):
         return Decision(State.TAKING_OVER)
-    line = f"{_lead(view)} moves to {view.cluster.here}, unless a constraint keeps it"
+    line = (
+        f"{_lead(view)} is failing over to {view.cluster.here}, unless a constraint prevents that"
+    )
     return Decision(State.TAKING_OVER, line)
 
 
@@ -128,7 +130,11 @@ def _is_idle(view: View) -> Decision | None:
 
 def _is_held(view: View) -> Decision | None:
     obstacle = _own_lack(view) or _of_cluster(view.cluster) or _of_gate(replace(view, check=None))
-    return Decision(State.HELD, f"{_lead(view)} stays, since {obstacle}") if obstacle else None
+    return (
+        Decision(State.HELD, f"{_lead(view)} won't fail over, because {obstacle}")
+        if obstacle
+        else None
+    )
 
 
 def _is_counting(view: View) -> Decision | None:
@@ -140,7 +146,11 @@ def _is_counting(view: View) -> Decision | None:
 
 def _is_refused(view: View) -> Decision | None:
     objection = _of_gate(view)
-    return Decision(State.REFUSED, f"{_lead(view)} stays, since {objection}") if objection else None
+    return (
+        Decision(State.REFUSED, f"{_lead(view)} won't fail over, because {objection}")
+        if objection
+        else None
+    )
 
 
 def _is_nearly_due(view: View) -> Decision | None:
@@ -154,14 +164,19 @@ def _is_checking(view: View) -> Decision | None:
         return None
     asked_at = view.memory.moves.asked_at
     if asked_at and view.now - asked_at > _LATE_CHECK_SECONDS:
-        why = "a host's checks give no result; see journalctl -u cmha-heal on both hosts"
-        return Decision(State.CHECKING, f"{_lead(view)} stays, since {why}")
-    line = f"{_lead(view)} moves to {view.cluster.here} once the checks of both hosts have passed"
+        why = (
+            "the checks on one of the hosts haven't returned a result; see journalctl -u cmha-heal on both "
+            "hosts"
+        )
+        return Decision(State.CHECKING, f"{_lead(view)} won't fail over, because {why}")
+    line = (
+        f"{_lead(view)} fails over to {view.cluster.here} once the checks on both hosts have passed"
+    )
     return Decision(State.CHECKING, line)
 
 
 def _is_due(view: View) -> Decision:
-    line = f"{_lead(view)} moves to {view.cluster.here} now"
+    line = f"{_lead(view)} fails over to {view.cluster.here} now"
     return Decision(State.DUE, line, f"{_lack(view)} for {view.cluster.seconds} s")
 
 
@@ -204,7 +219,7 @@ def _own_lack(view: View) -> str | None:
     for need in {**message.states, **own}:
         state = own.get(need, lacks.UNKNOWN)
         if state == lacks.UNKNOWN:
-            return f"{here} isn't known to have {need}"
+            return f"it is unknown whether {here} can access {need}"
         if lacks.is_lack(state):
             return (
                 f"{here} {lacks.describe(state, need)}{' too' if need in message.seconds else ''}"
@@ -216,7 +231,7 @@ def _of_cluster(cluster: Cluster) -> str | None:
     if not cluster.is_settled:
         return "the pair is paused, a move is under way, or a node isn't online"
     if cluster.has_failed("start", cluster.here):
-        return f"its start has failed on {cluster.here}"
+        return f"the service has failed to start on {cluster.here}"
     return None
 
 
@@ -263,8 +278,8 @@ def _lead(view: View) -> str:
 
 def _countdown(view: View) -> str:
     to_count, to_wait = _left_to_count(view), _left_to_wait(view)
-    why = ", half an hour after its last such move" if to_wait > to_count else ""
-    return f"{_lead(view)} moves to {view.cluster.here} in {max(to_count, to_wait):.0f} s{why}"
+    why = ", 30 minutes after the last failover by self-healing" if to_wait > to_count else ""
+    return f"{_lead(view)} fails over to {view.cluster.here} in {max(to_count, to_wait):.0f} s{why}"
 
 
 # --- an agent that hangs -------------------------------------------------------------------------

@@ -26,13 +26,13 @@ def find_unprotected(facts: Mapping[str, ClouderaFacts]) -> Iterator[Finding]:
         protection = each.get("protection")
         if not protection:
             continue
-        off = f"Cloudera Manager's own protection against a second server is off on {host}"
+        off = f"Cloudera Manager's built-in protection against a second server is off on {host}"
         if protection["loopback"]:
             yield Finding(
                 "own-name-is-loopback",
                 WARNING,
-                f"{off}: its own name resolves to {protection['loopback']}",
-                "map that name to the host's real address in /etc/hosts, before the server's next start",
+                f"{off}: the host's name resolves to {protection['loopback']}",
+                "map that name to the host's real address in /etc/hosts before the server's next start",
                 host,
             )
         if protection["disabled_in"]:
@@ -40,7 +40,7 @@ def find_unprotected(facts: Mapping[str, ClouderaFacts]) -> Iterator[Finding]:
                 "kill-on-error-off",
                 WARNING,
                 f"{off}: {protection['disabled_in']} sets scmActive.killOnError to false",
-                "remove that option, before the server's next start",
+                "remove that option before the server's next start",
                 host,
             )
 
@@ -51,8 +51,8 @@ def find_unseen_death(pair: Pair, facts: Mapping[str, Health]) -> Iterator[Findi
         yield Finding(
             "resource-agent-blind",
             WARNING,
-            f"on {' and '.join(hosts)}, {agent} can't tell a dead server from one that runs: the init script "
-            "asks systemd, and names no pid file",
+            f"on {' and '.join(hosts)}, {agent} can't tell a dead server from a running one: the init "
+            "script relies on systemd, and declares no pid file",
             _how_to_change(pair),
             only_host(hosts),
             _path(pair),

@@ -42,9 +42,9 @@ def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
     if not servers or not all(_is_down(*each) for each in servers):
         return []
     pair, report = servers[0]
-    advice = f"{commands.on_pair('resume', pair)} first"
+    advice = f"run {commands.on_pair('resume', pair)} first"
     if report["maintenance"] == "off":
-        advice = f"salt-run cmha.status says why, for the pair {pair['pair']}"
+        advice = f"for the cause, see the pair {pair['pair']} in salt-run cmha.status"
     text = f"Cloudera Manager Server ({pair['resource']}) is down, and no role starts without it"
     return [Finding("server-down", ERROR, text, advice, subject=pair["resource"])]
 

@@ -312,7 +312,7 @@ def _read_faults(pair: Outline, report: Report, host: str) -> tuple[Finding, ...
     faults = gate.select_faults(standby.why_unfit(report, host))
     if not report["hosts"].get(host, {}).get("cannot_start"):
         return faults
-    untold = Finding("service-cannot-start", ERROR, f"{pair['service']} is masked, or missing")
+    untold = Finding("service-cannot-start", ERROR, f"{pair['service']} is masked or not installed")
     said = report["unable"].get(host, [untold])[0]
     return (said.on(host), *faults)
 
@@ -337,7 +337,7 @@ def _read_ban(report: Report, node: str) -> str | None:
     for each in report["leftovers"]:
         is_here = (each["resource"], each["node"]) == (report["service"]["resource"], node)
         if is_here and each["id"].startswith("cli-ban"):
-            return f"somebody has banned it from {node} ({each['id']})"
+            return f"a constraint bans the service from {node} ({each['id']})"
     return None
 
 

@@ -56,9 +56,9 @@ def why_not_started(report: Report, host: str) -> list[Finding]:
 def ways_around(doubts: Iterable[Finding], takes_force: bool) -> str:
     """The end of a refusal that rests on a forecast."""
     items = ", ".join(dict.fromkeys(_ITEMS[each.code] for each in doubts if each.code in _ITEMS))
-    ways = ["force=True goes ahead in spite of that"] if takes_force else []
-    ways += [f"preflight:skip: [{items}] in pillar ends the check"] if items else []
-    return f". If cmha is wrong: {', and '.join(ways)}" if ways else ""
+    ways = ["add force=True to continue anyway"] if takes_force else []
+    ways += [f"set preflight:skip: [{items}] in pillar to skip the check"] if items else []
+    return f". If this is a false alarm, {', or '.join(ways)}" if ways else ""
 
 
 def correct_survival(pair: Pair, report: Report) -> dict[str, Any]:
@@ -102,8 +102,8 @@ def find_last_start(
         if (own.code, own.subject) == (its.code, its.subject)
     ]
     own, its = alike[0] if alike else (of_active[0], of_standby[0])
-    causes = f"{own.text}; the same on {other}" if alike else f"{own.text}; {its.text}"
-    text = f"{pair['resource']} runs, and wouldn't start again on either host: {causes}"
+    causes = f"{own.text}; {other} has the same fault" if alike else f"{own.text}; {its.text}"
+    text = f"{pair['resource']} is running, but wouldn't start again on either host: {causes}"
     return replace(own, severity=WARNING, text=text, host=None), _as_warnings([own, its])
 
 

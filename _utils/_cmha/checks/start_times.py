@@ -45,8 +45,8 @@ def warn_of_timeout(pair: Pair, report: Report) -> list[Finding]:
     if seconds < _NEAR_A_TIMEOUT * limit:
         return []
     text = (
-        f"the last start on {node} took {seconds} s, and cmha's commands may give a start up "
-        f"after {limit} s"
+        f"the last start on {node} took {seconds} s, and cmha's commands may time out after waiting {limit} "
+        "s for a start"
     )
     advice = f"raise timeouts:started in pillar to {2 * seconds}"
     return [Finding("start-timeout-short", WARNING, text, advice).concerning(Concern.STOP)]

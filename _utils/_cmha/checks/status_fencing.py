@@ -87,7 +87,7 @@ def problems(fencing, nodes, host_of, maintenance=False):
             "fencing-failed",
             WARNING,
             line(node, event),
-            f"when that is fixed: stonith_admin --cleanup --history {node}",
+            f"fix the cause, then run stonith_admin --cleanup --history {node}",
             host_of.get(node),
         )
         for node, event in fencing["last"].items()
@@ -104,8 +104,8 @@ def problems(fencing, nodes, host_of, maintenance=False):
             Finding(
                 "node-unclean",
                 WARNING,
-                f"Pacemaker doesn't know yet that {node} is off, so the resources of {node} start nowhere "
-                "else",
+                f"Pacemaker has no confirmation yet that {node} is powered off, so the resources of {node} "
+                "can't fail over",
                 _how_it_learns(node, nodes.get(node), host_of.get(node, node)),
                 host_of.get(node),
             )
@@ -116,8 +116,8 @@ def problems(fencing, nodes, host_of, maintenance=False):
             Finding(
                 "fencing-pending",
                 WARNING,
-                f"Pacemaker waits until {node} is fenced, since a resource has failed to stop there; until "
-                f"then the resources of {node} start nowhere else",
+                f"Pacemaker is waiting for {node} to be fenced, because a resource failed to stop there; "
+                f"until then, the resources of {node} can't fail over",
                 host=host_of.get(node),
             )
             for node in fencing["to_be_ended"]
@@ -133,7 +133,7 @@ def problems(fencing, nodes, host_of, maintenance=False):
 
 
 def _not_running(device, is_stopped):
-    text = f"the fence device {device} runs on no node: Pacemaker doesn't monitor it"
+    text = f"the fence device {device} isn't started on any node, so Pacemaker doesn't monitor it"
     if is_stopped:
         start = f"crm_resource --resource {device} --meta --delete-parameter target-role"
         return Finding("fence-device-stopped", WARNING, text, start, subject=device)
@@ -144,9 +144,10 @@ def _not_running(device, is_stopped):
 def _how_it_learns(node, state, host):
     if state == "stopped":  # it answers: it has booted again
         return (
-            f"salt-run cmha.rejoin node={host} says why, and with confirm=True starts its cluster"
+            f"run salt-run cmha.rejoin node={host} to see why the host went down, and add confirm=True to "
+            "start the cluster on it"
         )
-    return f"if you see that {node} has no power: salt-run cmha.fence node={host} is_off=True"
+    return f"if you have verified that {node} is powered off: salt-run cmha.fence node={host} is_off=True"
 
 
 def unable(fencing):
@@ -186,10 +187,10 @@ def line(node, event):
     """
     when = f" at {event['when']}" if event["when"] else ""
     by = f" by {event['by']}" if event["by"] else ""
-    asked = f", as {event['asked_by']} asked" if event["asked_by"] else ""
+    asked = f", requested by {event['asked_by']}" if event["asked_by"] else ""
     why = f": {event['reason']}" if event["reason"] else "; see journalctl -u pacemaker"
     if event["status"] == "pending":
         return f"{node} is being fenced ({event['action']}){asked}"
     if event["status"] == "failed":
-        return f"{node} was to be fenced ({event['action']}){when}{by}{asked}, which failed{why}"
+        return f"{node} could not be fenced ({event['action']}){when}{by}{asked}{why}"
     return f"{node} was fenced ({event['action']}){when}{by}{asked}"

@@ -12,8 +12,8 @@ from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
 
 _BLIND = (
-    "self-healing can't see whether a host reaches the database, as db.properties names no address and port "
-    "of it: a host that loses the database keeps the server"
+    "self-healing can't check the database connection, because db.properties has no database address and "
+    "port: the server won't fail over if its host loses the database"
 )
 
 
@@ -71,10 +71,16 @@ def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:
     if not report["service"].get("is_tried_again"):
         return finding
     if (finding.code, finding.subject) == ("resource-failed", resource):
-        advice = f"see {crm_mon.logs(resource)} there, and fix the cause: self-healing tries again"
+        advice = (
+            f"see {crm_mon.logs(resource)} on that host, and fix the "
+            "cause: self-healing retries the start"
+        )
         return replace(finding, advice=advice)
     if (finding.code, finding.subject) == ("service-cannot-start", FAILURES):
-        text = f"{resource} isn't started on {finding.host or 'either host'} until self-healing's next try"
+        text = (
+            f"{resource} isn't started on {finding.host or 'either host'} until self-healing retries the "
+            "start"
+        )
         return replace(finding, text=text, advice=None)
     return finding
 
@@ -82,21 +88,28 @@ def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:
 def find_stopped(facts: Mapping[str, Health]) -> Iterator[Finding]:
     for host, each in facts.items():
         if (its := each.get("self_heal")) and not its["runs"]:
-            text = "the service cmha-heal doesn't work, so there is no self-healing"
-            advice = f"salt {host} state.apply cmha; if this line stays, see journalctl -u cmha-heal there"
+            text = (
+                "self-healing is unavailable, because the service cmha-heal isn't running or hangs"
+            )
+            advice = (
+                f"run salt {host} state.apply cmha; if the warning persists, see journalctl -u cmha-heal on "
+                "that host"
+            )
             yield Finding("self-heal-stopped", WARNING, text, advice).on(host)
         elif its and "trouble" in its:
             text = (
-                f"the service cmha-heal can't work, so there is no self-healing: {its['trouble']}"
+                "self-healing is unavailable, because the service cmha-heal reports an error: "
+                f"{its['trouble']}"
             )
-            advice = "see journalctl -u cmha-heal there"
+            advice = "see journalctl -u cmha-heal on that host"
             yield Finding("self-heal-stopped", WARNING, text, advice).on(host)
 
 
 def find_unasked(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     if any(each.get("could_heal") for each in facts.values()):
-        text = "the service stays on a host that has lost its database or a mount"
+        text = "self-healing is off, so the service won't fail over if its host loses the database or a mount"
         advice = (
-            "add self_heal: true below cmha in pillar, which restarts nothing; or self_heal: false"
+            "set self_heal: true under cmha in pillar, which restarts nothing, or set self_heal: false to "
+            "silence this warning"
         )
         yield Finding("self-heal-off", WARNING, text, advice, path="cmha:self_heal")

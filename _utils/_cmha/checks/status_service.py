@@ -70,8 +70,10 @@ def bad(pair, service, found, facts, survival):
         Finding(
             "stray-process",
             ERROR,
-            f"something of {pair['resource']} is left on {node}: {fact['service']['text']}",
-            f"end it there: {how_to_stop(pair)}" if pair["role"] == "agent" else "end it there",
+            f"processes of {pair['resource']} are still running on {node}: {fact['service']['text']}",
+            f"stop them on that host: {how_to_stop(pair)}"
+            if pair["role"] == "agent"
+            else "stop the leftover processes on that host",
             host_of(pair, node),
         )
         for node, fact in facts.items()
@@ -158,14 +160,14 @@ def warn_of_pages(pair, facts):
     resource = pair["resource"]
     for node, seconds in _slow_pages(facts).items():
         text = (
-            f"{resource} is slow on {node}: its page took {seconds:g} s, and a request fails after "
-            f"{http_check.PATIENCE_SECONDS} s"
+            f"{resource} is slow on {node}: its login page took {seconds:g} s, and the check times out "
+            f"after {http_check.PATIENCE_SECONDS} s"
         )
         advice = f"see {crm_mon.logs(pair['service'])} there"
         yield Finding("service-slow", WARNING, text, advice, host_of(pair, node))
     for node, fact in facts.items():
         if fact.get("unasked_page"):
-            text = f"nobody can tell whether {resource} answers on {node}: {fact['unasked_page']}"
+            text = f"cmha can't check whether {resource} answers on {node}: {fact['unasked_page']}"
             yield Finding("check-failed", WARNING, text, host=host_of(pair, node))
 
 
@@ -182,7 +184,7 @@ def untold(pair, facts):
         Finding(
             "service-state-unknown",
             WARNING,
-            f"nobody can tell whether {pair['resource']} runs on {node}: {fact['service']['text']}",
+            f"cmha can't determine whether {pair['resource']} runs on {node}: {fact['service']['text']}",
             host=host_of(pair, node),
         )
         for node, fact in facts.items()
@@ -209,8 +211,9 @@ def unwatched(pair, service, maintenance, facts):
         Finding(
             "no-monitor",
             WARNING,
-            f"if {resource} dies, Pacemaker won't restart it: no enabled monitor does that (on-fail)",
-            f"see its operations: crm_resource --resource {resource} --query-xml",
+            f"if {resource} dies, Pacemaker won't restart it: no enabled monitor operation is set to "
+            "recover it (on-fail)",
+            f"check the resource's operations: crm_resource --resource {resource} --query-xml",
         )
     ]
 
@@ -249,7 +252,9 @@ def _elsewhere(pair, where, running, found, to_tell):
         if fact["hangs"] or fact["recovers"]:
             # it may be the one that runs it, as long as nobody else's Pacemaker has it elsewhere
             if found:
-                text = f"{resource} runs on {node}{too}, whose cluster doesn't answer"
+                text = (
+                    f"{resource} runs on {node}{too}, and the cluster on that host doesn't respond"
+                )
                 yield Finding(code, ERROR, text, stop, host)
         elif fact["cluster"] is None:
             also = f", and on {' and '.join(where)}" if where else ""
@@ -265,16 +270,16 @@ def _elsewhere(pair, where, running, found, to_tell):
                     f"stop it on {node}: service pacemaker stop{then}. Then fix the network, and rejoin "
                     f"{node}"
                 )
-            text = f"{resource} runs on {node}{too}, in a cluster of its own"
+            text = f"{resource} runs on {node}{too}, in a separate cluster partition (split brain)"
             yield Finding("split-brain", ERROR, text, ends, host)
         else:
-            text = f"{resource} runs on {node}{too}, which Pacemaker doesn't know"
+            text = f"{resource} runs on {node}{too}, but Pacemaker isn't aware of that"
             if where:
                 yield Finding("service-runs-twice", ERROR, text, stop, host)
             elif found:
                 yield to_tell(text, host=host)
             else:
-                text += f": its cluster has no resource {resource}"
+                text += f": the cluster has no resource {resource}"
                 yield Finding("resource-missing", ERROR, text, "see salt-run cmha.plan", host)
 
 
@@ -290,29 +295,29 @@ def _to_tell(pair, lost, facts):
     if lost:
         host = host_of(pair, lost[0]) or lost[0]
         advice = (
-            f"If {lost[0]} has no power, say that: salt-run cmha.fence node={host} is_off=True; if it has, "
-            "stop one of them"
+            f"If {lost[0]} is powered off, confirm that with salt-run cmha.fence node={host} is_off=True; "
+            f"if {lost[0]} is up, stop the service on one of the two hosts"
         )
         return partial(Finding, "node-unclean", ERROR, advice=advice, separator=". ")
     seen = [fact for fact in facts.values() if fact["cluster"]]
     if any(fact["maintenance"] and fact["maintenance"]["on"] for fact in seen):
         advice = (
-            f"{refresh} tells it, before maintenance mode ends: else it is started a second time"
+            f"run {refresh} before maintenance mode ends, or Pacemaker starts a second instance"
         )
         return partial(Finding, "started-by-hand", ERROR, advice=advice)
     hindered = list(dict.fromkeys(line for fact in seen for line in fact["unable"]))
     if not hindered and not any(fact["unsure"] for fact in seen):
         advice = (
-            f"{refresh} tells it. Pacemaker then counts it, and moves it if a constraint keeps it from "
-            "there"
+            f"run {refresh}. Pacemaker then manages the running service, and moves it if a constraint bans "
+            "it from that host"
         )
         return partial(Finding, "started-by-hand", ERROR, advice=advice)
     managed = f"crm_resource --resource {resource} --meta"
     advice = (
-        f"Pacemaker would stop {resource} once it learns of it. To keep the service running: (1) {managed} "
-        f"--set-parameter is-managed --parameter-value false; (2) {refresh}; (3) fix what keeps Pacemaker "
-        f"from starting the service{' (' + '; '.join(hindered) + ')' if hindered else ''}; "
-        f"(4) {managed} --delete-parameter is-managed"
+        f"Pacemaker would stop {resource} as soon as a probe detects it. To keep the service running: (1) "
+        f"{managed} --set-parameter is-managed --parameter-value false; (2) {refresh}; (3) fix what keeps "
+        f"Pacemaker from starting the service{' (' + '; '.join(hindered) + ')' if hindered else ''}; (4) "
+        f"{managed} --delete-parameter is-managed"
     )
     return partial(Finding, "started-by-hand-blocked", ERROR, advice=advice, separator=". ")
 
@@ -324,17 +329,17 @@ def _unseen(pair, node, fact):
         yield Finding(
             "stray-process",
             ERROR,
-            f"{resource} hangs on {node}, where it shouldn't be: {fact['frozen']}",
-            "end it there",
+            f"{resource} hangs on {node}, where it shouldn't be running: {fact['frozen']}",
+            "stop the leftover processes on that host",
             host,
         )
     if fact["answers"]:
         yield Finding(
             "stray-process",
             ERROR,
-            f"port {pair['port']} of {node} answers HTTP, where {resource} shouldn't run and its own script "
-            "says that it doesn't",
-            "see what listens there (ss -ltnp), and end a second server",
+            f"port {pair['port']} of {node} answers HTTP requests, although {resource} shouldn't run there "
+            "and its status check reports it as stopped",
+            "check which process listens on that port (ss -ltnp), and stop it if it is a second server",
             host,
         )
 
@@ -351,24 +356,24 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
         mend = f"salt-run cmha.failover {pair['pair']}{where}"
     every = here["every"]
     looks = (
-        f"Pacemaker notices within {every:g} s"
+        f"Pacemaker will detect the failure within {every:g} s"
         if every
-        else "Pacemaker won't restart it: no enabled monitor does that"
+        else "Pacemaker won't restart it: no enabled monitor operation is set to recover it"
     )
     if not is_managed:
         looks = (
-            "Pacemaker doesn't manage it now, and leaves it as it is; before it does again, crm_resource "
-            f"--refresh --resource {resource} tells it"
+            f"the resource is unmanaged; run crm_resource --refresh --resource {resource} before Pacemaker "
+            "manages it again"
         )
     if fact["cluster"] is None and not fact["hangs"]:
-        looks = f"the cluster of {node} is stopped"
+        looks = f"the cluster is stopped on {node}"
     starts_again = bool(every) and is_managed
     host = host_of(pair, node)
     look_there = f"{looks}; see {crm_mon.logs(pair['service'])} there"
     if here["running"] is False:
         text = f"{resource} doesn't run on {node}, though Pacemaker lists it as started"
         if here["owner"]:
-            why = f"{looks}; its log says: the database is owned by {here['owner']}"
+            why = f"{looks}; the server's log says: the database is owned by {here['owner']}"
             return [Finding("database-owned", ERROR, text, why, host)]
         return [Finding("service-dead", ERROR, text, look_there, host)]
     if fact["frozen"]:
@@ -394,16 +399,16 @@ def _why_silent(pair, node, fact, since, mend):
         return f"{silent}: {fact['broken']}", mend
     if life and life["has_served"]:
         return (
-            f"{silent}, though this process has served before",
+            f"{silent}, though the same process answered earlier",
             f"see {logs} there; if it hangs: {mend}",
         )
     if (fact.get("maintenance") or {}).get("on"):
-        advice = f"wait: a first start upgrades the database, see {logs} there"
+        advice = f"wait, because the first start of a new version upgrades the database; see {logs} there"
         return f"{silent}, and may still be starting", advice
     if life and start_times.is_starting(life, pair["timeouts"]["started"]):
-        return status_life.tell_start(resource, node, life), f"wait, and see {logs} there"
+        return status_life.tell_start(resource, node, life), f"wait, and watch {logs} on that host"
     began = f" since {since}" if since else ""
-    text = f"{silent}, where it has run{began} and may still be starting"
+    text = f"{silent}; it has been running{began} and may still be starting"
     return text, f"see {logs} there; if it hangs: {mend}"
 
 
@@ -412,8 +417,12 @@ def _wake(pair, node, fact, mend, starts_again):
     process = fact.get("frozen_pid") or lines_without_code.stopped_process(fact["frozen"])
     if not process:
         return mend
-    then = "Pacemaker starts it again" if starts_again else f"then service {pair['service']} start"
-    return f"on {node}: kill -CONT {process}; if it still hangs, kill -KILL {process}, and {then}"
+    then = (
+        "Pacemaker restarts the service"
+        if starts_again
+        else f"then run service {pair['service']} start"
+    )
+    return f"on {node}: kill -CONT {process}; if the process still hangs, kill -KILL {process}, and {then}"
 
 
 def _failed(pair, found, facts):
@@ -423,19 +432,26 @@ def _failed(pair, found, facts):
     clean_up = f"crm_resource --cleanup --resource {resource}"
     # as after a stop that failed; Pacemaker then says, too, that it doesn't manage it
     if found["blocked"]:
-        text = f"{failed} and is blocked, so Pacemaker leaves it as it is"
+        text = f"{failed} and is blocked, so Pacemaker won't recover it"
         return Finding(
-            "service-blocked", ERROR, text, f"see that it is stopped there, then {clean_up}", host
+            "service-blocked",
+            ERROR,
+            text,
+            f"make sure that the service is stopped on that host, then run {clean_up}",
+            host,
         )
     if not found["managed"]:  # a node or a cluster in maintenance, too
-        text = f"{failed}, and Pacemaker doesn't manage it: it leaves it as it is"
+        text = f"{failed} and is unmanaged, so Pacemaker won't recover it"
         return Finding("service-unmanaged", ERROR, text, host=host)
     if any(_waits_for_fencing(node, facts) for node in nodes):
-        text = f"{failed}, and Pacemaker waits until that is fenced"
+        text = f"{failed}, and Pacemaker is waiting for that host to be fenced"
         return Finding("fencing-pending", ERROR, text, host=host)
     if any(node in facts and facts[node]["service"]["every"] is None for node in nodes):
-        text = f"{failed}, and Pacemaker won't restart it: no enabled monitor does that (on-fail)"
-        return Finding("no-monitor", ERROR, text, f"when that is fixed: {clean_up}", host)
+        text = (
+            f"{failed}, and Pacemaker won't restart it: no enabled monitor operation is set to recover it "
+            "(on-fail)"
+        )
+        return Finding("no-monitor", ERROR, text, f"fix the cause, then run {clean_up}", host)
     text, logs = f"{failed}; Pacemaker is recovering it", crm_mon.logs(pair["service"])
     return Finding("service-in-transition", ERROR, text, f"see {logs} there", host)
 

@@ -79,11 +79,11 @@ def _warn_of_stop_timeouts(pair: Pair, facts: Facts) -> Iterator[Finding]:
         return
     key = f"cmha:pairs:{pair['pair']}:pacemaker:primitives"
     text = (
-        f"no stop timeout is set for the fence device{'s' if devices[1:] else ''} {', '.join(devices)}, "
-        "so a host that loses power together with its BMC can get the surviving host fenced"
+        f"no stop timeout is set for the fence device{'s' if devices[1:] else ''} {', '.join(devices)}, so "
+        "if a host loses power together with its BMC, the surviving host may be fenced"
     )
     advice = (
-        f"set operations: {{stop: {{timeout: 300s}}}} for each device below {key}, and orchestrate, which "
+        f"set operations: {{stop: {{timeout: 300s}}}} for each device under {key}, and orchestrate, which "
         "restarts nothing"
     )
     finding = Finding("fence-stop-timeout-missing", WARNING, text, advice, path=key)

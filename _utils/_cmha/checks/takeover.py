@@ -107,48 +107,51 @@ def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -
     names = " and ".join(hosts)
     where = f"cmha hasn't taken over {names} yet"
     adopt = (
-        f"salt-run cmha.adopt {commands.argument(hosts[0])} prints the pair's own values as pillar"
+        f"salt-run cmha.adopt {commands.argument(hosts[0])} prints the "
+        "cluster's current settings as pillar"
     )
     if changes.get(SILENT):
         yield Finding(
             "setting-not-in-pillar",
             ERROR,
-            f"{where}, and would change what pillar doesn't mention: {_listed(changes[SILENT])}",
-            f"set each in pillar to the value that you mean, or add {CHECK} to preflight:ignore. {adopt}",
+            f"{where}, and would change settings that aren't in pillar: {_listed(changes[SILENT])}",
+            f"set each of them in pillar to the value that you want, or add {CHECK} to preflight:ignore. "
+            f"{adopt}",
             only_host(hosts),
         )
     if changes.get(IDENTITY):
         yield Finding(
             "identity-mismatch",
             ERROR,
-            f"{where}, and pillar describes the pair differently: {_listed(changes[IDENTITY])}",
-            f"correct pillar, or add {CHECK} to preflight:ignore if you mean the change. {adopt}",
+            f"{where}, and pillar doesn't match the existing cluster: {_listed(changes[IDENTITY])}",
+            f"correct pillar, or add {CHECK} to preflight:ignore if the change is intended. {adopt}",
             only_host(hosts),
         )
     if changes.get(ENCRYPTION):
         yield Finding(
             "encryption-not-in-pillar",
             ERROR,
-            f"Corosync on {names} uses a key, and pillar doesn't mention it, so cmha would "
-            f"turn encryption off: {_listed(changes[ENCRYPTION])}",
-            "put corosync:authkey back (see pillar's top file), or set corosync:totem:secauth: 'off'",
+            f"Corosync on {names} uses a key, but pillar has none, so cmha would turn encryption off: "
+            f"{_listed(changes[ENCRYPTION])}",
+            "restore corosync:authkey (check the pillar top file), or set corosync:totem:secauth: 'off'",
             only_host(hosts),
         )
     if changes.get(QUORUM):
         yield Finding(
             "quorum-not-in-pillar",
             ERROR,
-            f"pillar doesn't mention what decides the quorum of {names}, so cmha would remove it: "
+            f"the quorum device or tie breaker of {names} is missing from pillar, so cmha would remove it: "
             f"{_listed(changes[QUORUM])}",
-            "put that back into pillar, or set corosync:quorum:two_node: 1 to do without it",
+            "restore that setting in pillar, or set corosync:quorum:two_node: 1 to run without it",
             only_host(hosts),
         )
     if changes.get(NODES):
         yield Finding(
             "identity-mismatch",
             ERROR,
-            f"pillar would change who is who in the cluster of {names}: {_listed(changes[NODES])}",
-            "correct pillar. If you mean the change, first run salt-run cmha.clean with the old pillar",
+            f"pillar would change node names or node ids in the cluster of {names}: "
+            f"{_listed(changes[NODES])}",
+            "correct pillar. If the change is intended, first run salt-run cmha.clean with the old pillar",
             only_host(hosts),
         )
 
@@ -178,7 +181,7 @@ def foreign(host: str, cluster: Owner) -> Finding:
         "foreign-corosync-conf",
         ERROR,
         f"{host} has a corosync.conf of another cluster, which would be replaced",
-        "if it is old, remove /etc/corosync/corosync.conf",
+        "if that file is obsolete, remove /etc/corosync/corosync.conf",
         host,
     )
 
@@ -190,9 +193,9 @@ def extra_nodes(names: Sequence[str], host: str | None = None) -> Finding:
         "extra-node",
         ERROR if host else WARNING,
         f"the cluster{f' on {host}' if host else ''} also has the node{'s' * (len(names) > 1)} "
-        f"{' and '.join(names)}, and a pair has two",
-        "if that is left over, remove it from the nodelist of corosync.conf on both hosts, run "
-        f"corosync-cfgtool -R, then {remove}",
+        f"{' and '.join(names)}, but cmha supports only two nodes",
+        "remove each obsolete node from the nodelist of corosync.conf on both hosts, run corosync-cfgtool "
+        f"-R, then {remove}",
         host,
         subject=names[0],
     )

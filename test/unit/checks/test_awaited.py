@@ -24,7 +24,7 @@ def test_a_move_that_fails_is_followed_back():
         "stopping on cms1",
         "starting on cms2",
         "failed on cms2",
-        "starting on cms1: waiting for its page",
+        "starting on cms1: waiting for the login page",
     ]
 
 
@@ -33,7 +33,7 @@ def test_a_move_is_followed_without_pending_operations():
     assert follow(cluster("cms1"), cluster(None, "Stopped"), cluster("cms2"), pair=agent) == [
         "stopping on cms1",
         "starting",
-        "starting on cms2: waiting for its roles",
+        "starting on cms2: waiting for the roles",
     ]
 
 
@@ -42,4 +42,4 @@ def test_a_host_that_dies_meanwhile_is_named():
 
 
 def test_a_service_that_is_only_verified_is_not_called_starting():
-    assert Awaited(PAIR).describe(cluster("cms1")) == "started on cms1: waiting for its page"
+    assert Awaited(PAIR).describe(cluster("cms1")) == "started on cms1: waiting for the login page"

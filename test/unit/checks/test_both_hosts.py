@@ -89,8 +89,8 @@ def test_the_pair_is_poor_and_says_so_in_one_line(world, name):
     report = world.status(role, changes)
     assert (report["health"], [each["code"] for each in report["findings"]]) == ("poor", [code])
     (line,) = report["problems"]
-    assert line.startswith("cm runs, and wouldn't start again on either host: ")
-    assert (words in line, "the same on b" in line) == (True, True)
+    assert line.startswith("cm is running, but wouldn't start again on either host: ")
+    assert (words in line, "b has the same fault" in line) == (True, True)
     assert [each["fit"] for each in report["fitness"].values()] == [False, False]
 
 

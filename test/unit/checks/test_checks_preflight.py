@@ -1,6 +1,7 @@
 """What stands against working on a pair: each fault is one line that names its host and what to do."""
 
 import copy
+import re
 
 import pytest
 from facts import NEEDS, answer
@@ -84,7 +85,7 @@ FAULTS = [
     (
         "foreign",
         {"cluster": {"is": "another", "runs": "none", "seen": "nodes in the CIB: db1"}},
-        "cms2 belongs to another cluster (nodes in the CIB: db1); nothing replaces it.",
+        "cms2 belongs to another cluster (nodes in the CIB: db1), which cmha won't overwrite.",
         "cmha:pairs:…:nodes:…:name",
     ),
     (
@@ -102,49 +103,49 @@ FAULTS = [
     (
         "takeover",
         {"takeover": {"silent": ["corosync:totem:token 9000 -> none"]}},
-        "cmha hasn't taken over cms2 yet, and would change what pillar doesn't mention",
+        "cmha hasn't taken over cms2 yet, and would change settings that aren't in pillar",
         "salt-run cmha.adopt cms2",
     ),
     (
         "nodename",
         {"nodename": "beta"},
-        "cms2 calls itself beta (uname -n), pillar calls it cms2;",
-        "set cmha:pairs:cms:nodes:cms2:name, or the host's name",
+        "cms2 has the host name beta (uname -n), but its node name in pillar is cms2;",
+        "set cmha:pairs:cms:nodes:cms2:name, or change the host name",
     ),
     (
         "address",
         {"addresses": ["127.0.0.1", "192.0.2.99"]},
-        "cms2 has no address 192.0.2.12 (it has 127.0.0.1, 192.0.2.99);",
+        "cms2 doesn't have the address 192.0.2.12 (its addresses are 127.0.0.1, 192.0.2.99);",
         "set cmha:pairs:cms:nodes:cms2:address",
     ),
     (
         "resolve",
         {"resolves": {"cms1": [], "cms2": ["192.0.2.12"]}},
         "cms2 can't resolve the name of its peer, cms1;",
-        "see DNS or /etc/hosts",
+        "check DNS or /etc/hosts",
     ),
     (
         "resolve",
         {"resolves": {"cms1": ["127.0.1.1"], "cms2": ["192.0.2.12"]}},
-        "cms2 resolves cms1, its peer's name, to itself (127.0.1.1);",
-        "see its /etc/hosts",
+        "cms2 resolves cms1, its peer's name, to a loopback address (127.0.1.1);",
+        "correct /etc/hosts on that host",
     ),
     (
         "resolve",
         {"resolves": {"cms1": ["192.0.2.11", "::1"], "cms2": []}},
-        "cms2 resolves cms1, its peer's name, to itself",
-        "see its /etc/hosts",
+        "cms2 resolves cms1, its peer's name, to a loopback address",
+        "correct /etc/hosts on that host",
     ),
     (
         "reach",
         {"ports": {"5404": "heard", "5405": "one way"}},
-        "cms2 doesn't hear cms1 on UDP port 5405 (one way);",
-        "see the network and the firewalls",
+        "cms2 receives no packets from cms1 on UDP port 5405 (one way);",
+        "check the network and the firewalls",
     ),
     (
         "reach",
         {"ports": {"5404": "silent", "5405": "heard"}},
-        "cms2 doesn't hear cms1",
+        "cms2 receives no packets from cms1",
         "5404 (silent)",
     ),
     (
@@ -156,30 +157,46 @@ FAULTS = [
     (
         "versions",
         {"corosync": "3.1.6"},
-        "corosync is 3.1.7 on cms1, 3.1.6 on cms2;",
+        "the hosts have different versions of corosync: 3.1.7 on cms1, 3.1.6 on cms2;",
         "cmha:versions",
     ),
-    ("versions", {"pacemaker": "2.1.4"}, "pacemaker is 2.1.5 on cms1, 2.1.4 on cms2;", "upgrade"),
+    (
+        "versions",
+        {"pacemaker": "2.1.4"},
+        "the hosts have different versions of pacemaker: 2.1.5 on cms1, 2.1.4 on cms2;",
+        "upgrade",
+    ),
     (
         "service",
         {"has_service": False, "has_agent": False},
-        "cms2 has no service cloudera-scm-server;",
+        "the service cloudera-scm-server isn't installed on cms2;",
         "install it first",
     ),
     (
         "service",
         {"has_agent": False},
-        "cms2 has no lsb:cloudera-scm-server;",
-        "say agent: ocf:cm:server",
+        "cms2 doesn't have the resource agent lsb:cloudera-scm-server;",
+        ":agent to ocf:cm:server",
     ),
     (
         "service",
         {"agent": "systemd:cloudera-scm-server"},
-        "cloudera-scm-server would be lsb:cloudera-scm-server on cms1, systemd:cloudera-scm-server on cms2;",
+        "the hosts would use different resource agents for cloudera-scm-server: lsb:cloudera-scm-server on "
+        "cms1, systemd:cloudera-scm-server on cms2;",
         "cmha:pairs:cms:pacemaker:primitives:cloudera-scm-server:agent",
     ),
-    ("service", {"has_agent": False, "agent": "ocf:x:y"}, "cms2 has no ocf:x:y", ""),
-    ("clock", {"time": NOW - 60}, "cms2's clock is 60 s behind this master's;", "see NTP there"),
+    (
+        "service",
+        {"has_agent": False, "agent": "ocf:x:y"},
+        "cms2 doesn't have the resource agent ocf:x:y",
+        "",
+    ),
+    (
+        "clock",
+        {"time": NOW - 60},
+        "cms2's clock is 60 s behind this master's;",
+        "check NTP on that host",
+    ),
     (
         "clock",
         {"time": NOW + 61},
@@ -189,7 +206,7 @@ FAULTS = [
     (
         "pillar",
         {"pillar": "another"},
-        "cms2 sees another pillar than this master;",
+        "the pillar on cms2 differs from the pillar that this master compiles for it;",
         "run salt cms2 saltutil.refresh_pillar",
     ),
 ]
@@ -250,13 +267,13 @@ def test_every_check_that_pillar_may_ignore_is_tried_here(pure):
 
 def test_only_an_init_script_may_be_a_unit_instead(judge, facts):
     facts["cms2"].update(has_agent=False, agent="ocf:x:y")
-    assert judge(facts)[0] == ["cms2 has no ocf:x:y"]
+    assert judge(facts)[0] == ["cms2 doesn't have the resource agent ocf:x:y"]
 
 
 def test_all_faults_are_told_at_once(judge, facts):
     facts["cms1"].update(has_service=False)
     facts["cms2"].update(nodename="beta", addresses=[])
-    assert [line.split()[0] for line in judge(facts)[0]] == ["cms2", "cms2", "cms1"]
+    assert [re.search(r"cms\d", line)[0] for line in judge(facts)[0]] == ["cms2", "cms2", "cms1"]
 
 
 # --- names ---------------------------------------------------------------------------------------
@@ -313,7 +330,7 @@ def test_silence_means_nothing_before_cmha_opened_the_firewalls(judge, facts, cl
     errors, (warning,) = judge(facts)
     assert errors == []
     assert warning.startswith(
-        "its hosts don't hear each other on UDP 5405 yet; cmha hasn't opened their"
+        "the hosts can't reach each other on UDP 5405 yet; cmha hasn't opened these ports in their"
     )
 
 
@@ -327,8 +344,10 @@ def test_two_that_run_and_are_no_cluster(judge, facts):
         facts[host].update(RUNNING, members=[address])
     errors, _ = judge(facts)
     assert [line.partition(";")[0] for line in errors] == [
-        "Corosync runs on cms1 and cms2, and they are no cluster: cms1 has 192.0.2.11 only",
-        "Corosync runs on cms2 and cms1, and they are no cluster: cms2 has 192.0.2.12 only",
+        "Corosync runs on cms1 and cms2, but they haven't formed one cluster: the membership on cms1 is "
+        "192.0.2.11",
+        "Corosync runs on cms2 and cms1, but they haven't formed one cluster: the membership on cms2 is "
+        "192.0.2.12",
     ]
 
 
@@ -364,7 +383,9 @@ def test_a_pacemaker_older_than_the_guides(judge, facts, version, lines):
         each["pacemaker"] = version
     errors, _ = judge(facts)
     assert len(errors) == lines
-    assert all(f"has pacemaker {version}; 1.1.10 is the oldest for cmha" in line for line in errors)
+    assert all(
+        f"has pacemaker {version}, but cmha needs 1.1.10 or later" in line for line in errors
+    )
 
 
 def test_versions_that_an_installation_would_bring(judge, facts):
@@ -373,12 +394,15 @@ def test_versions_that_an_installation_would_bring(judge, facts):
     facts["cms2"].update(pacemaker=None, to_come={"pacemaker": "3.0.0"})
     ((line,), _) = judge(facts)
     assert (
-        "pacemaker is 2.1.5 on cms1 (to be installed), 3.0.0 on cms2 (to be installed); upgrade the older one"
-        in line
+        "the hosts have different versions of pacemaker: 2.1.5 on cms1 (to be installed), 3.0.0 on cms2 (to "
+        "be installed); upgrade the older one" in line
     )
     facts["cms1"].update(pacemaker="2.1.5")
     ((line,), _) = judge(facts)
-    assert "pacemaker is 2.1.5 on cms1, 3.0.0 on cms2 (to be installed);" in line
+    assert (
+        "the hosts have different versions of pacemaker: 2.1.5 on cms1, 3.0.0 on cms2 (to be installed);"
+        in line
+    )
     facts["cms1"].update(pacemaker="2.1.5-9.el9_2")
     facts["cms2"]["to_come"] = {"pacemaker": "2.1.5"}
     assert judge(facts)[0] == []
@@ -465,8 +489,8 @@ def test_traffic_is_authenticated_on_both_hosts_or_open(judge_all, facts, authen
     ("policy", "said"),
     [
         ("stop", "if a host is cut off and can't stop its service"),
-        ("ignore", "a cut network gives two active servers"),
-        ("freeze", "a cut network gives two active servers"),
+        ("ignore", "in a network partition, both hosts would run the service"),
+        ("freeze", "in a network partition, both hosts would run the service"),
     ],
 )
 def test_what_it_means_to_have_a_quorum_device_and_no_fencing(
@@ -523,7 +547,7 @@ def test_hosts_with_different_keys_would_not_hear_each_other(judge, facts, keys,
         each["own_key"] = key
     errors, _ = judge(facts)
     assert [each.partition(",")[0] for each in errors] == (
-        [] if same else ["cms1 and cms2 have different keys of Corosync"]
+        [] if same else ["cms1 and cms2 have different Corosync keys"]
     )
 
 
@@ -610,7 +634,7 @@ def test_a_second_server_is_stopped_by_a_person(judge, facts, started, refused):
     facts["cms2"]["outside"] = True
     errors, _ = judge(facts)
     line = (
-        "cloudera-scm-server runs on cms2, outside the cluster, while it runs on cms1; stop it on cms2 "
+        "cloudera-scm-server runs on cms2 outside the cluster, and also runs on cms1; stop it on cms2 "
         "first: service cloudera-scm-server stop"
     )
     assert errors == ([line] if refused else [])
@@ -642,7 +666,7 @@ def test_a_parameter_that_no_agent_knows_is_told_once(judge, facts):
     assert line.startswith(
         "primitives:fence-cms1:params:lanpls: fence_ipmilan doesn't know it (on cms1 and"
     )
-    assert line.endswith("allow_unknown: [NAME] in pillar lets a parameter pass)")
+    assert line.endswith("to use the parameter anyway, set allow_unknown: [NAME] in pillar)")
 
 
 def test_a_host_that_crashed_does_not_know_that_fencing_was_turned_off_since(judge, facts):
@@ -662,7 +686,9 @@ def test_pacemakers_own_default_is_fencing(pure, site_model, facts):
 def test_a_host_whose_other_pillar_has_other_names(judge, facts):
     facts["cms2"].update(pillar="another", resolves={"alpha": [], "cms2": ["192.0.2.12"]})
     (line,), _ = judge(facts)
-    assert line.startswith("cms2 sees another pillar than this master")
+    assert line.startswith(
+        "the pillar on cms2 differs from the pillar that this master compiles for it"
+    )
 
 
 @pytest.mark.parametrize(
@@ -690,8 +716,8 @@ def test_a_release_that_cmha_does_not_know_yet(judge, facts):
     errors, (warning,) = judge(facts)
     assert (errors, warning) == (
         [],
-        "cms1 and cms2: cmha doesn't know Ubuntu 28 yet, and treats it as Ubuntu 26; if it is like another "
-        "one, name that in pillar, cmha:platform",
+        "cms1 and cms2: cmha has no data for the platform Ubuntu 28 yet, and treats it as Ubuntu 26; if "
+        "another platform is a closer match, set cmha:platform in pillar",
     )
 
 
@@ -718,7 +744,7 @@ def silent(facts):
 
 def test_a_device_that_is_not_reached(judge, facts):
     (line,), warnings = judge(silent(facts), pillar=WITH_DEVICE)
-    assert line.startswith("cms2 doesn't reach the quorum device 192.0.2.2 (Connection refused);")
+    assert line.startswith("cms2 can't reach the quorum device 192.0.2.2 (Connection refused);")
     assert "corosync-qnetd" in line
     assert warnings == []
 
@@ -728,9 +754,7 @@ def test_a_device_that_the_pair_has_already_keeps_nothing_from_being_done(judge,
         fact["device_is_new"] = False
     errors, (warning,) = judge(silent(facts), pillar=WITH_DEVICE)
     assert errors == []
-    assert warning.startswith(
-        "cms2 doesn't reach the quorum device 192.0.2.2 (Connection refused);"
-    )
+    assert warning.startswith("cms2 can't reach the quorum device 192.0.2.2 (Connection refused);")
 
 
 def test_a_device_that_cmha_sets_up_need_not_answer_yet(judge, facts):
@@ -742,7 +766,7 @@ def test_a_device_of_others_that_has_not_certified_a_node(judge, facts, ignored)
     facts["cms2"]["certified"] = False
     (line,), warnings = judge(facts, pillar={**WITH_DEVICE, "preflight": {"ignore": ignored}})
     assert line.startswith(
-        "cms2 has no certificate of cmf for the quorum device; make one with corosync-"
+        "cms2 has no quorum device certificate for the cluster cmf; create one with corosync-"
     )
     assert warnings == []
 
@@ -783,7 +807,7 @@ def test_cloudera_managers_own_failover_is_on(judge, facts):
     for each in (SITE, pillar):
         (line,), _ = judge(facts, each)
         assert line.startswith(
-            "cms2 has Cloudera Manager's own failover switched on (-Dcom.cloudera"
+            "cms2 has Cloudera Manager's built-in high availability enabled (-Dcom.cloudera"
         )
 
 
@@ -825,9 +849,7 @@ def test_a_refusal_tells_that_the_pair_was_left_in_maintenance_mode(judge, facts
     assert judge(facts)[1] == []
     facts["cms2"]["in_our_maintenance"] = True
     (warning,) = judge(facts)[1]
-    assert warning.startswith(
-        "cmha's maintenance mode is on, from an orchestration that didn't end: "
-    )
+    assert warning.startswith("an unfinished orchestration left the cluster in maintenance mode: ")
     assert "salt-run cmha.resume cms force=True" in warning
 
 

@@ -10,7 +10,7 @@ from _cmha.checks import preflight, server, status
 LSB, SYSTEMD, OCF = "lsb:cloudera-scm-server", "systemd:cloudera-scm-server", "ocf:cm:server"
 LOOPBACK = {"loopback": "127.0.1.1", "disabled_in": None}
 DISABLED = {"loopback": None, "disabled_in": "/etc/default/cloudera-scm-server"}
-OFF = "Cloudera Manager's own protection against a second server is off on cms2"
+OFF = "Cloudera Manager's built-in protection against a second server is off on cms2"
 CHANGE = (
     "set cmha:pairs:cms:resource to ocf:cm:server and orchestrate, which restarts the server once"
 )
@@ -55,7 +55,7 @@ def test_the_hosts_have_to_come_to_one_agent(preflight_finds, first, second, agr
 @pytest.mark.parametrize(
     ("protection", "code", "why"),
     [
-        (LOOPBACK, "own-name-is-loopback", "its own name resolves to 127.0.1.1"),
+        (LOOPBACK, "own-name-is-loopback", "the host's name resolves to 127.0.1.1"),
         (DISABLED, "kill-on-error-off", "sets scmActive.killOnError to false"),
     ],
 )

@@ -20,7 +20,7 @@ SERVER, DAEMONS = "cloudera-manager-server", "cloudera-manager-daemons"
         ({"faults": (HANG,), "may_stick": True, "fencing": Fencing.WORKS}, {}, None),
         ({"fencing": Fencing.FAILS}, {"fencing": Fencing.FAILS}, None),
         ({}, {"faults": (NO_DRIVER,)}, "b has no driver"),
-        ({}, {"suits_database": False}, "b has another version"),
+        ({}, {"suits_database": False}, "the server on b doesn't match the database's version"),
         ({}, {"choice": "it is banned"}, "it is banned"),
         ({"may_stick": True}, {}, "and fencing is off"),
         ({"may_stick": True, "fencing": Fencing.FAILS}, {"fencing": Fencing.WORKS}, "a can't be"),
@@ -35,7 +35,7 @@ def test_what_speaks_against_a_move(origin, target, why):
     ("silent", "survivor", "why"),
     [
         ({}, {}, None),
-        ({"sign_of_life": "it answers a ping"}, {}, "a is on: it answers a ping"),
+        ({"sign_of_life": "it answers a ping"}, {}, "a is powered on (it answers a ping)"),
         ({}, {"faults": (NO_DRIVER,)}, "b has no driver"),
     ],
 )
@@ -66,7 +66,7 @@ def test_the_peers_version_is_no_fault_of_a_node():
 @pytest.mark.parametrize(
     ("fencing", "cause", "then"),
     [
-        ({"on": True}, "failover-blocked", "h1 is then fenced"),
+        ({"on": True}, "failover-blocked", "in which case h1 is fenced"),
         ({"on": False}, None, "without fencing"),
         ({"on": True}, "cannot-fence", "h1 can't be fenced"),
         ({"on": True, "in_vain": ["a"]}, None, "h1 can't be fenced"),
@@ -84,6 +84,6 @@ def test_a_failover_warns_of_a_hang_by_the_device_of_that_host(fencing, cause, t
 
 def test_nothing_leads_to_a_fencing_of_the_host_that_carries_the_master():
     master = Node("a", fencing=Fencing.WORKS, carries_master=True)
-    assert "salt-master runs there" in gate.why_not_fenced(master, Node("b"))
+    assert "salt-master runs on it" in gate.why_not_fenced(master, Node("b"))
     assert gate.why_not_ended(master) is None
     assert "salt-master runs on a" in gate.why_not_ended(replace(master, may_stick=True))

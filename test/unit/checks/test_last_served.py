@@ -37,15 +37,19 @@ def report(monkeypatch, tmp_path):
     ("note", "past", "end"),
     [
         (SERVED, [], ", where it last worked 12 d ago"),
-        (CHANGED, [], ", where it last worked 12 d ago; changed there since: unit, firewall"),
+        (
+            CHANGED,
+            [],
+            ", where it last worked 12 d ago; changed on that host since then: unit, firewall",
+        ),
         (
             {**SERVED, "unchecked": ["user"]},
             [],
             ", where it last worked 12 d ago; not compared: user",
         ),
         (NEVER, MOVES, f", where it has never run: {DRILL}"),
-        (UNKNOWN, [], f"; whether it has ever run there is not known: {DRILL}"),
-        (None, MOVES, ", where it last ran 12 d ago; what has changed there since is not known"),
+        (UNKNOWN, [], f"; it is unknown whether the service has ever run there: {DRILL}"),
+        (None, MOVES, ", where it last ran 12 d ago; changes on that host since then are unknown"),
     ],
 )
 def test_one_line_says_it_and_the_pair_stays_good(report, note, past, end):

@@ -98,7 +98,7 @@ def test_no_role_is_bad_after_the_time_of_a_start(look):
     report = look(599, [])
     assert (report["health"], report["outlook"][-1]) == (
         "good",
-        "no role of the Management Service runs on a; a start may take 1 s more",
+        "no role of the Management Service runs on a; the roles may still be starting, so wait up to 1 s",
     )
     report = look(600, [])
     assert report["health"] == "bad"
@@ -116,7 +116,7 @@ def test_a_role_that_is_gone_has_two_minutes_to_come_back(look, left):
 def test_a_role_that_ran_on_the_other_host_is_expected_until_it_is_forgotten(look, hosts):
     look(-50, [], BOTH)
     (line,) = look(600, BOTH[:1])["problems"]
-    assert line.startswith("roles that ran are gone on a: HOSTMONITOR; ")
+    assert line.startswith("roles that ran before are no longer running on a: HOSTMONITOR; ")
     assert line.endswith("salt -L a,b cmha_roles.forget")
     assert [hosts[name].forget() for name in "ab"] == [BOTH[:1], BOTH]
     assert look(601, BOTH[:1])["health"] == "good"
@@ -127,7 +127,7 @@ def test_roles_on_the_standby_are_bad_at_once(look):
     assert (report["health"], report["problems"]) == (
         "bad",
         [
-            "roles run on b, the standby: EVENTSERVER; end them there: "
+            "Management Service roles are running on the standby b: EVENTSERVER; stop them on that host: "
             "/usr/lib/ocf/resource.d/cm/agent stop"
         ],
     )

@@ -49,8 +49,8 @@ FAILED = '<lrm_resource id="vip"><lrm_rsc_op id="o" operation="start" rc-code="{
 CASES = {
     "a failure": (
         with_status(xml(), state(2, pair("fail-count-vip#start_0", "INFINITY"), FAILED.format(1))),
-        "vip has failed on cms2 (fail count INFINITY); "
-        "when that is fixed: crm_resource --cleanup --resource vip",
+        "vip has failed on cms2 (fail count INFINITY); fix the cause, then run crm_resource --cleanup "
+        "--resource vip",
     ),
     "a meta attribute": (
         xml(resources=primitive(content=meta("m", target_role="Stopped"))),
@@ -71,7 +71,7 @@ CASES = {
     ),
     "one until it boots": (
         with_status(xml(), state(2, pair("#health-disk", "red"))),
-        "cms2 has the attribute #health-disk=red; fix what #health-disk measures there",
+        "cms2 has the attribute #health-disk=red; fix the condition that #health-disk reports on that node",
     ),
     "maintenance of the one that dies": (
         xml(nodes=node(1, pair("maintenance", "true") + pair("rack", "7")) + node(2)),
@@ -80,17 +80,17 @@ CASES = {
     ),
     "a property of the cluster": (
         xml(property_set("p", stop_all_resources="true")),
-        "the cluster's property stop-all-resources is true; "
-        "crm_attribute --name stop-all-resources --update false",
+        "the cluster property stop-all-resources is true; crm_attribute --name stop-all-resources --update "
+        "false",
     ),
     "quorum": (
         xml(property_set("p", no_quorum_policy="freeze")),
-        "the cluster has no quorum then, and no-quorum-policy is freeze",
+        "the surviving node would have no quorum, and no-quorum-policy is freeze",
     ),
     "a constraint": (
         xml(constraints='<rsc_location id="l" rsc="vip" node="cms2" score="-INFINITY"/>'),
-        "the constraint l is in the way: location (vip cms2 -INFINITY); "
-        "cibadmin --delete --xml-text '<rsc_location id=\"l\"/>'",
+        "the constraint l prevents the start: location (vip cms2 -INFINITY); cibadmin --delete --xml-text "
+        "'<rsc_location id=\"l\"/>'",
     ),
 }
 
@@ -214,5 +214,6 @@ def test_a_failure_that_ends_by_itself_says_when(rooms):
     end = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(1_700_000_000 + 900))
     (line,) = lines(rooms, text)
     assert line.startswith(
-        f"vip has failed on cms2 (fail count 2), which counts until {end} (failure-timeout); when that is"
+        f"vip has failed on cms2 (fail count 2), and that failure expires at {end} (failure-timeout); fix "
+        "the cause"
     )

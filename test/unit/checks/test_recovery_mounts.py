@@ -97,11 +97,14 @@ def test_whether_the_pair_goes_on_by_itself(name):
 )
 def test_a_planned_fencing_of_a_host_that_is_out_says_when_it_happens(known, is_told):
     plan = recovery.plan(down(STOPPED, SILENT, known=known))
-    assert (told(plan), "only if it is off" in str(plan.notes)) == ("fence a", is_told)
+    assert (told(plan), "only if it shows no sign of life" in str(plan.notes)) == (
+        "fence a",
+        is_told,
+    )
 
 
 @pytest.mark.parametrize(
-    ("service", "words"), [(NO_ROLES, "has its roles"), ({}, "has cm started")]
+    ("service", "words"), [(NO_ROLES, "has started its roles"), ({}, "has started cm")]
 )
 def test_a_wait_says_what_it_is_for(service, words):
     seen = pair(ACTIVE, STANDBY, service=service) if service else down(ONLINE, ONLINE)

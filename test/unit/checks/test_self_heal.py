@@ -87,7 +87,7 @@ def decided(pair):
 
 def test_it_moves_after_90_s_and_not_back(pair):
     pair.live(65, a=UNREACHED)
-    assert pair.lines["b"] == "a didn't reach db:5432 for 60 s; the service moves to b in 30 s"
+    assert pair.lines["b"] == "a didn't reach db:5432 for 60 s; the service fails over to b in 30 s"
     pair.live(100, a=UNREACHED)
     assert (pair.states["b"], pair.lines["b"]) == (State.TAKING_OVER, None)
     pair.live(2000)
@@ -104,7 +104,7 @@ def test_the_costly_checks_are_made_only_when_a_move_is_nearly_due(pair):
 def test_a_fault_of_both_moves_nothing_and_costs_no_check(pair, first, last):
     pair.live(30, **{first: UNREACHED})
     pair.live(240, UNREACHED, UNREACHED)
-    assert pair.lines["b"].endswith("stays, since b didn't reach db:5432 too")
+    assert pair.lines["b"].endswith("won't fail over, because b didn't reach db:5432 too")
     pair.live(30, **{last: UNREACHED})
     assert (pair.moves, pair.checked) == ([], [])
 
@@ -113,7 +113,7 @@ def test_a_fault_of_both_moves_nothing_and_costs_no_check(pair, first, last):
     ("standby", "why"),
     [
         ({DATABASE: THERE, "/mount": HANGS}, "b got no answer from /mount"),
-        ({"/mount": THERE}, "b isn't known to have db:5432"),
+        ({"/mount": THERE}, "it is unknown whether b can access db:5432"),
     ],
 )
 def test_a_standby_has_to_have_all_that_either_host_needs(pair, standby, why):
@@ -150,7 +150,7 @@ def test_the_last_message_of_a_host_that_had_the_service_moves_nothing(pair):
 def test_faults_that_alternate_move_it_once_in_half_an_hour(pair):
     pair.live(100, a=UNREACHED)
     pair.live(200, b=UNREACHED)
-    assert pair.lines["a"].endswith("half an hour after its last such move")
+    assert pair.lines["a"].endswith("30 minutes after the last failover by self-healing")
     pair.live(1800, b=UNREACHED)
     assert pair.times_of_moves == [95, 1900]
 
@@ -161,9 +161,14 @@ def test_faults_that_alternate_move_it_once_in_half_an_hour(pair):
         (HANGS, {"has_fencing": False}, Check(), "fencing is off"),
         (HANGS, {}, Check(can_fence=False), "a can't be fenced"),
         (UNREACHED, {"is_settled": False}, Check(), "is paused"),
-        (UNREACHED, {"failures": {"b": Failure("start", "")}}, Check(), "start has failed on b"),
+        (UNREACHED, {"failures": {"b": Failure("start", "")}}, Check(), "has failed to start on b"),
         (UNREACHED, {}, NO_DRIVER, "b has no driver"),
-        (UNREACHED, {}, None, "stays, since a host's checks give no result"),
+        (
+            UNREACHED,
+            {},
+            None,
+            "won't fail over, because the checks on one of the hosts haven't returned a result",
+        ),
     ],
 )
 def test_what_keeps_the_service_is_said(pair, state, cluster, check, why):
@@ -184,7 +189,7 @@ def test_a_move_that_cant_be_made_is_never_announced_and_costs_no_check(pair):
 def test_slow_checks_are_waited_for(pair):
     pair.check = None
     pair.live(200, a=UNREACHED)
-    assert pair.lines["b"].endswith("once the checks of both hosts have passed")
+    assert pair.lines["b"].endswith("once the checks on both hosts have passed")
     pair.check = Check()
     pair.live(5, a=UNREACHED)
     assert pair.times_of_moves == [205]
@@ -223,7 +228,7 @@ def test_a_standby_that_has_just_joined_waits_the_whole_time(pair):
 def test_another_server_takes_nothing_over(pair, installed):
     pair.installed["b"] = installed
     pair.live(300, a=UNREACHED)
-    assert (pair.moves, "another version" in pair.lines["b"]) == ([], True)
+    assert (pair.moves, "doesn't match the database's version" in pair.lines["b"]) == ([], True)
 
 
 # --- a move that has begun -----------------------------------------------------------------------
@@ -261,7 +266,7 @@ def test_a_move_outlives_the_healers_memory(decided):
 
 def test_a_decision_that_a_ban_has_kept_from_working_is_made_anew(decided):
     decided.live(5, a=UNREACHED)
-    assert decided.lines["b"].endswith("moves to b, unless a constraint keeps it")
+    assert decided.lines["b"].endswith("is failing over to b, unless a constraint prevents that")
     decided.live(1820, a=UNREACHED)
     assert decided.times_of_moves == [95, 1905]
 
@@ -274,7 +279,7 @@ def test_tries_slow_down_until_what_was_lacking_is_back(pair):
     pair.live(2500, UNREACHED, UNREACHED)
     pauses = [later - earlier for earlier, later in itertools.pairwise(pair.tries)]
     assert (pair.tries[0], pauses) == (35, [60, 120, 240, 480, 600, 600])
-    assert pair.lines["a"] == "start failed; the next try is in 235 s"
+    assert pair.lines["a"] == "start failed; self-healing retries the start in 235 s"
     pair.live(5)
     assert pair.tries[-1] == pair.now
     pair.live(60)
@@ -311,7 +316,7 @@ def test_status_keeps_the_cause_while_a_try_is_under_way(pair):
     pair.live(35)
     pair.fail()
     pair.live(5)
-    assert pair.lines["a"] == "start failed; it is being tried again"
+    assert pair.lines["a"] == "start failed; self-healing is retrying the start"
     assert pair.told["a"]["packages"] == {SERVER: "7.4.4"}
 
 

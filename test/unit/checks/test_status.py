@@ -131,7 +131,7 @@ def test_each_field_of_a_field_is_documented(judge, formula):
 @pytest.mark.parametrize("has_failed_there", [True, False])
 def test_no_cleanup_is_advised_between_a_failed_try_and_its_stop(judge, has_failed_there):
     """Pacemaker lists the service as started on that node until it has stopped it."""
-    obstacle = "cm has failed on cms1; when that is fixed: crm_resource --cleanup --resource cm"
+    obstacle = "cm has failed on cms1; fix the cause, then run crm_resource --cleanup --resource cm"
     said = {
         "self_heal": {"runs": True, "line": None},
         "survival": {"cms2": {"takes_over": None, "why": [obstacle]}},
@@ -386,7 +386,7 @@ def test_a_copy_of_a_host_is_not_told_to_rejoin(judge, facts, host, runs, health
     ("host", "there", "said"),
     [
         (CMS1, service(True), "runs on cms1, outside the cluster"),
-        (CMS2, service(None, "roles run", left=True), "is left on cms2: roles run"),
+        (CMS2, service(None, "roles run", left=True), "are still running on cms2: roles run"),
     ],
 )
 def test_whatever_runs_on_a_copy_is_bad(judge, facts, host, there, said):
@@ -516,14 +516,15 @@ def test_a_service_on_a_third_node(judge, facts):
 @pytest.mark.parametrize(
     ("fact", "says"),
     [
-        ({"answers": True}, "port 7180 of cms2 answers HTTP, where cm shouldn't run"),
+        ({"answers": True}, "port 7180 of cms2 answers HTTP requests, although cm shouldn't run"),
         (
             {"answers": True, "service": None, "unable": ["no /etc/init.d/cm"]},
             "port 7180 of cms2 answers HTTP",
         ),
         (
             {"frozen": "its process 5 is stopped", "service": None},
-            "cm hangs on cms2, where it shouldn't be: its process 5 is stopped; end it there",
+            "cm hangs on cms2, where it shouldn't be running: its process 5 is stopped; stop the leftover "
+            "processes on that host",
         ),
     ],
 )
@@ -701,7 +702,7 @@ def test_the_worst_comes_first(judge, facts):
     order = (
         "cm runs on no host",
         "the cluster has no quorum",
-        "cm runs on cms1, which Pacemaker doesn't know",
+        "cm runs on cms1, but Pacemaker isn't aware of that",
         "cms2 is offline",
         "cm: monitor failed",
         "a move left",
@@ -737,7 +738,8 @@ def test_a_silent_host_is_told_beside_a_cluster_without_a_dc(judge, facts):
         (
             {},
             {"service": service(True)},
-            "cm runs on cms2 too, which Pacemaker doesn't know; stop it on cms2: service cm-service stop",
+            "cm runs on cms2 too, but Pacemaker isn't aware of that; stop it on cms2: service cm-service "
+            "stop",
         ),
         (
             {},
@@ -747,7 +749,8 @@ def test_a_silent_host_is_told_beside_a_cluster_without_a_dc(judge, facts):
         (
             {"service": service(False)},
             {},
-            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker notices within 30 s",
+            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker will detect the "
+            "failure within 30 s",
         ),
         (
             {"service": service(False, every=None)},
@@ -757,18 +760,19 @@ def test_a_silent_host_is_told_beside_a_cluster_without_a_dc(judge, facts):
         (
             {"service": service(False, owner="cms9")},
             {},
-            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker notices within 30 s; "
-            "its log says: the database is owned by cms9",
+            "cm doesn't run on cms1, though Pacemaker lists it as started; Pacemaker will detect the "
+            "failure within 30 s; the server's log says: the database is owned by cms9",
         ),
         (
             {"answers": False},
             {},
-            "cm doesn't answer on port 7180 of cms1, where it has run since 2023-11-14T22:13:20Z and",
+            "cm doesn't answer on port 7180 of cms1; it has been running since 2023-11-14T22:13:20Z and",
         ),
         (
             {"frozen": "its process 7 is stopped"},
             {},
-            "cm hangs on cms1: its process 7 is stopped; on cms1: kill -CONT 7; if it still hangs, kill",
+            "cm hangs on cms1: its process 7 is stopped; on cms1: kill -CONT 7; if the process still hangs, "
+            "kill",
         ),
     ],
 )
@@ -787,8 +791,8 @@ def test_on_each_side_of_a_cut_network_one_runs(judge, facts):
     problems = judge(facts)["problems"]
     assert "Is the network between them cut?" in problems[0]
     assert problems[1] == (
-        "cm runs on cms2 too, in a cluster of its own; stop it on cms2: service pacemaker stop. Then fix "
-        "the network, and rejoin cms2"
+        "cm runs on cms2 too, in a separate cluster partition (split brain); stop it on cms2: service "
+        "pacemaker stop. Then fix the network, and rejoin cms2"
     )
     assert not any("--refresh" in line for line in problems)
 
@@ -810,7 +814,7 @@ def test_cloudera_agents_script_would_leave_the_roles_running(judge, facts):
 def test_roles_that_are_left_end_by_the_resource_agent(judge, facts):
     facts[CMS2].update(service=service(None, LEFT, left=True))
     (line,) = judge(facts, role="agent")["problems"]
-    assert "; end it there: /usr/lib/ocf/resource.d/cm/agent stop" in line
+    assert "; stop them on that host: /usr/lib/ocf/resource.d/cm/agent stop" in line
 
 
 HANGING = {**STOPPED, "hangs": ["pacemakerd hangs: it is stopped"], "service": service(True)}
@@ -821,7 +825,8 @@ def test_who_runs_it_while_its_cluster_hangs(judge, facts):
     report = judge(facts)
     assert report["health"] == "bad"
     assert report["problems"][0] == (
-        "cm runs on cms2 too, whose cluster doesn't answer; stop it on cms2: service cm-service stop"
+        "cm runs on cms2 too, and the cluster on that host doesn't respond; stop it on cms2: service "
+        "cm-service stop"
     )
 
 
@@ -858,7 +863,7 @@ def test_a_service_without_a_port_answers_nobody(judge, facts):
     [
         ({"blocked": True}, "is blocked"),
         ({}, "Pacemaker is recovering it"),
-        ({"managed": False}, "Pacemaker doesn't manage it: it leaves it as it is"),
+        ({"managed": False}, "is unmanaged, so Pacemaker won't recover it"),
         # so it is after a stop that failed
         ({"managed": False, "blocked": True}, "is blocked"),
     ],
@@ -925,7 +930,9 @@ def test_something_of_the_service_is_left_on_the_other_host(judge, facts):
     facts[CMS2].update(service=service(None, LEFT, left=True))
     report = judge(facts)
     assert report["health"] == "bad"
-    assert report["problems"] == [f"something of cm is left on cms2: {LEFT}; end it there"]
+    assert report["problems"] == [
+        f"processes of cm are still running on cms2: {LEFT}; stop the leftover processes on that host"
+    ]
 
 
 def test_it_has_failed_and_pacemaker_has_not_looked(judge, facts):
@@ -933,8 +940,8 @@ def test_it_has_failed_and_pacemaker_has_not_looked(judge, facts):
     report = judge(facts)
     assert report["health"] == "bad"
     assert report["problems"] == [
-        f"cm has failed on cms1, though Pacemaker lists it as started: {LEFT}; Pacemaker notices within "
-        "30 s; see journalctl -u pacemaker there"
+        f"cm has failed on cms1, though Pacemaker lists it as started: {LEFT}; Pacemaker will detect the "
+        "failure within 30 s; see journalctl -u pacemaker there"
     ]
 
 
@@ -945,7 +952,7 @@ def test_a_host_that_can_not_tell_whether_it_runs(judge, facts, host):
     assert report["health"] == "poor"
     name = {CMS1: "cms1", CMS2: "cms2"}[host]
     assert report["problems"] == [
-        f"nobody can tell whether cm runs on {name}: exit code 4, unknown"
+        f"cmha can't determine whether cm runs on {name}: exit code 4, unknown"
     ]
 
 
@@ -963,8 +970,8 @@ def test_of_one_that_hangs_it_is_said_that_it_hangs(judge, facts):
         service=service(None, LEFT, left=True), answers=None, frozen="its process 7 is stopped"
     )
     assert judge(facts)["problems"] == [
-        "cm hangs on cms1: its process 7 is stopped; on cms1: kill -CONT 7; if it still hangs, kill -KILL 7, "
-        "and Pacemaker starts it again"
+        "cm hangs on cms1: its process 7 is stopped; on cms1: kill -CONT 7; if the process still hangs, "
+        "kill -KILL 7, and Pacemaker restarts the service"
     ]
 
 
@@ -1061,8 +1068,8 @@ def test_a_silent_host_that_its_peer_knows(judge, facts, online, says):
 def test_a_silent_host_whose_peer_is_silent_too(judge):
     report = judge({}, {CMS1: Silence("mute"), CMS2: Silence("mute")})
     assert report["problems"][1] == (
-        f"{CMS2} doesn't answer this master, and no cluster on {CMS1} says how {CMS2} is; see that {CMS2} "
-        "and its salt-minion run"
+        f"{CMS2} doesn't answer this master, and {CMS1} can't report the state of {CMS2} either; check that "
+        f"{CMS2} is up and that its salt-minion is running"
     )
 
 
@@ -1144,12 +1151,12 @@ def test_devices_and_who_was_fenced_last(judge, facts):
     [
         (
             {"status": "failed", "reason": "no route"},
-            "cms1 was to be fenced (reboot) at noon by cms2, as pacemaker-controld.1 on cms2 asked, which "
-            "failed: no route; when that is fixed: stonith_admin --cleanup --history cms1",
+            "cms1 could not be fenced (reboot) at noon by cms2, requested by pacemaker-controld.1 on cms2: "
+            "no route; fix the cause, then run stonith_admin --cleanup --history cms1",
         ),
         (
             {"status": "pending", "by": None, "when": None},
-            "cms1 is being fenced (reboot), as pacemaker-controld.1 on cms2 asked",
+            "cms1 is being fenced (reboot), requested by pacemaker-controld.1 on cms2",
         ),
     ],
 )
@@ -1163,19 +1170,19 @@ def test_a_device_that_runs_nowhere(judge, facts):
     see(facts, resources={"cm": run_by("cms1"), "fence-cms1": fenced_by()}, fencing=True)
     (problem,) = judge(facts)["problems"]
     assert problem.startswith(
-        "the fence device fence-cms1 runs on no node: Pacemaker doesn't monitor"
+        "the fence device fence-cms1 isn't started on any node, so Pacemaker doesn't monitor"
     )
     see(facts, fencing=False)
     assert judge(facts)["problems"] == []
     # in maintenance mode it can't be started
     facts[CMS1]["maintenance"] = {"on": True, "ours": True}
     see(facts, resources={"cm": run_by("cms1"), "fence-cms1": fenced_by()}, fencing=True)
-    assert not [line for line in judge(facts)["problems"] if "runs on no node" in line]
+    assert not [line for line in judge(facts)["problems"] if "isn't started on any node" in line]
     facts[CMS1]["maintenance"] = {"on": False, "ours": False}
     # it may not run on the node that it fences, and the other one is off
     alone = {name: {**NODE, "online": name == "cms1"} for name in ("cms1", "cms2")}
     see(facts, fencing=True, nodes=alone)
-    assert not [line for line in judge(facts)["problems"] if "runs on no node" in line]
+    assert not [line for line in judge(facts)["problems"] if "isn't started on any node" in line]
 
 
 def test_an_active_host_that_could_not_fence_the_other(judge, facts, pure):
@@ -1253,7 +1260,7 @@ def test_the_only_one_that_runs_is_not_to_be_stopped(judge, facts):
     facts[CMS1]["service"], facts[CMS2]["service"] = service(False), service(True)
     problems = judge(facts)["problems"]
     assert problems[0].startswith(
-        "cm runs on cms2, which Pacemaker doesn't know; crm_resource --refresh"
+        "cm runs on cms2, but Pacemaker isn't aware of that; run crm_resource --refresh"
     )
     assert not any("stop it on" in line for line in problems)
 
@@ -1262,15 +1269,18 @@ def test_on_one_side_of_a_cut_network_it_has_ended_itself(judge, facts):
     facts[CMS1]["service"], facts[CMS2]["service"] = service(False), service(True)
     facts[CMS2]["cluster"].update(dc="cms2", resources={"cm": run_by("cms2")})
     problems = judge(facts)["problems"]
-    assert "cm runs on cms2, in a cluster of its own; fix the network" in problems
+    assert (
+        "cm runs on cms2, in a separate cluster partition (split brain); fix the network"
+        in problems
+    )
 
 
 def test_a_service_that_nobody_manages_is_not_recovered(judge, facts):
     see(facts, resources={"cm": run_by("cms1", managed=False)})
     facts[CMS1]["service"] = service(False)
     assert judge(facts)["problems"][0].endswith(
-        "Pacemaker doesn't manage it now, and leaves it as it is; before it does again, crm_resource "
-        "--refresh --resource cm tells it; see journalctl -u pacemaker there"
+        "the resource is unmanaged; run crm_resource --refresh --resource cm before Pacemaker manages it "
+        "again; see journalctl -u pacemaker there"
     )
 
 
@@ -1287,7 +1297,7 @@ def test_nobody_is_told_to_stop_a_server_that_starts_during_a_pause(judge, facts
     see(facts, resources={"cm": run_by("cms1", managed=False)})
     facts[CMS1].update(answers=False, maintenance={"on": True, "ours": False})
     (line,) = (line for line in judge(facts)["problems"] if "doesn't answer on port" in line)
-    assert ("; wait: " in line, "stop" in line, "since" in line) == (True, False, False)
+    assert ("; wait, because " in line, "stop" in line, "since" in line) == (True, False, False)
 
 
 def test_what_nobody_manages_is_restarted_by_hand(judge, facts):
@@ -1324,8 +1334,10 @@ HINDERED = "Pacemaker starts cm nowhere: the cluster has no quorum"
 def test_a_service_that_pacemaker_would_stop_is_left_alone(judge, facts):
     """Somebody has started it by hand, since Pacemaker starts it nowhere."""
     see(facts, resources={"cm": run_by()})
-    (line,) = (line for line in judge(facts)["problems"] if "which Pacemaker doesn't know" in line)
-    assert "; crm_resource --refresh --resource cm tells it" in line
+    (line,) = (
+        line for line in judge(facts)["problems"] if "but Pacemaker isn't aware of that" in line
+    )
+    assert "; run crm_resource --refresh --resource cm. Pacemaker then manages" in line
     for each in facts.values():
         each.update(unable=[HINDERED], survival={})
     (line,) = (line for line in judge(facts)["problems"] if HINDERED in line)
@@ -1361,13 +1373,18 @@ def test_roles_that_are_left_are_told_though_pacemaker_starts_nothing(judge, fac
     for each in facts.values():
         each.update(service=service(False), unable=[HINDERED], survival={}, answers=None)
     facts[CMS2].update(service=service(None, LEFT, left=True))
-    assert f"something of cm is left on cms2: {LEFT}; end it there" in judge(facts)["problems"]
+    assert (
+        f"processes of cm are still running on cms2: {LEFT}; stop the leftover processes on that host"
+        in judge(facts)["problems"]
+    )
 
 
 def test_nobody_can_tell_whether_pacemaker_would_stop_it(judge, facts):
     see(facts, resources={"cm": run_by()})
     facts[CMS2]["unsure"] = "crm_simulate fails"
-    (line,) = (line for line in judge(facts)["problems"] if "which Pacemaker doesn't know" in line)
+    (line,) = (
+        line for line in judge(facts)["problems"] if "but Pacemaker isn't aware of that" in line
+    )
     assert "is-managed --parameter-value false; (2) crm_resource --refresh" in line
 
 
@@ -1375,8 +1392,10 @@ def test_what_was_started_by_hand_in_maintenance_mode_is_told_before_that_ends(j
     see(facts, resources={"cm": run_by()})
     for each in facts.values():
         each["maintenance"] = {"on": True, "ours": False, "before": None}
-    (line,) = (line for line in judge(facts)["problems"] if "which Pacemaker doesn't know" in line)
-    assert "--refresh --resource cm tells it, before maintenance mode ends" in line
+    (line,) = (
+        line for line in judge(facts)["problems"] if "but Pacemaker isn't aware of that" in line
+    )
+    assert "--refresh --resource cm before maintenance mode ends" in line
 
 
 def test_the_active_host_is_lost_and_a_person_has_started_it_on_the_other(judge, facts):
@@ -1389,10 +1408,11 @@ def test_the_active_host_is_lost_and_a_person_has_started_it_on_the_other(judge,
     problems = judge(facts, silent={CMS1: "no answer"})["problems"]
     assert problems[0].startswith("cms1, where cm ran, is lost: ")
     assert problems[1].startswith(
-        "cm runs on cms2, which Pacemaker doesn't know. If cms1 has no power"
+        "cm runs on cms2, but Pacemaker isn't aware of that. If cms1 is powered off"
     )
     assert (
-        f"salt-run cmha.fence node={CMS1} is_off=True; if it has, stop one of them" in problems[1]
+        f"salt-run cmha.fence node={CMS1} is_off=True; if cms1 is up, stop the service on one of the two "
+        "hosts" in problems[1]
     )
 
 
@@ -1400,7 +1420,9 @@ def test_a_side_that_pacemaker_does_not_manage_is_stopped_by_hand_too(judge, fac
     facts[CMS2].update(service=service(True), answers=True)
     for managed, then in ((True, ""), (False, ", then service cm-service stop")):
         facts[CMS2]["cluster"]["resources"] = {"cm": run_by("cms2", managed=managed)}
-        (line,) = (line for line in judge(facts)["problems"] if "in a cluster of its own" in line)
+        (line,) = (
+            line for line in judge(facts)["problems"] if "in a separate cluster partition" in line
+        )
         assert f"service pacemaker stop{then}. Then fix the network" in line
 
 
@@ -1413,7 +1435,7 @@ def test_a_node_where_a_stop_has_failed_is_not_lost(judge, facts):
     report = judge(facts)
     assert (report["service"]["lost"], report["fencing"]["to_be_ended"]) == ([], ["cms1"])
     said = " ".join(report["problems"])
-    assert "cm has failed on cms1, and Pacemaker waits until that is fenced" in said
+    assert "cm has failed on cms1, and Pacemaker is waiting for that host to be fenced" in said
     assert (
         "on that host, make sure that cm is stopped, then run crm_resource --cleanup --resource cm"
         in said
@@ -1442,7 +1464,7 @@ def test_a_host_that_was_lost_and_has_booted_is_no_host_without_power(judge, fac
     said = " ".join(report["problems"])
     assert report["service"]["lost"] == ["cms2"]
     assert "cms2, where cm ran, is lost, and the service is down" in said
-    assert "the cluster of cms2 is stopped" in said
+    assert "the cluster is stopped on cms2" in said
     assert f"salt-run cmha.rejoin node={CMS2} says why" in said
     assert "is_off" not in said
 
@@ -1457,9 +1479,9 @@ def test_a_hanging_server_goes_elsewhere_only_if_it_can(judge, facts):
 
 def test_who_ends_a_server_by_hand_is_told_who_starts_it(judge, facts):
     facts[CMS1].update(answers=False, frozen="its process 812 is stopped")
-    assert "kill -KILL 812, and Pacemaker starts it again" in judge(facts)["problems"][0]
+    assert "kill -KILL 812, and Pacemaker restarts the service" in judge(facts)["problems"][0]
     facts[CMS1]["service"] = service(True, every=None)
-    assert "kill -KILL 812, and then service cm-service start" in judge(facts)["problems"][0]
+    assert "kill -KILL 812, and then run service cm-service start" in judge(facts)["problems"][0]
 
 
 def test_a_failure_that_leads_to_no_start(judge, facts):

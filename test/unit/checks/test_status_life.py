@@ -55,7 +55,7 @@ def test_recover_gives_no_start_up_before_the_resource_agent_does(judged_after):
 
 def test_a_young_server_that_has_served_and_is_silent_hangs(judged_after):
     report = judged_after(200, Habits(190), answers=False)
-    assert "has served before" in report["findings"][0].text
+    assert "the same process answered earlier" in report["findings"][0].text
     assert steps(report) == [recovery.Kind.MOVE]
 
 

@@ -302,7 +302,7 @@ def tied(site, pair):
 
 def test_each_move_of_the_server_warns_of_a_role_that_names_its_host(tied):
     finding = Finding(
-        "role-tied-to-host", WARNING, "scm.server.url of HOSTMONITOR on m1 names cms1"
+        "role-tied-to-host", WARNING, "scm.server.url of HOSTMONITOR on m1 points to cms1"
     )
     assert list_plans_with(tied, finding) == MOVES
 

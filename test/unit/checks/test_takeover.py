@@ -191,7 +191,7 @@ def test_a_cipher_that_is_none_stays_so(changes):
 
 def test_a_highstate_is_told_unless_pillar_ignores_it(on_cms1):
     module, cmha, _ = on_cms1(KNET)
-    assert "would change what pillar doesn't mention: corosync:totem:" in module.refusal(cmha)
+    assert "would change settings that aren't in pillar: corosync:totem:" in module.refusal(cmha)
     module, cmha, _ = on_cms1(KNET, preflight={"ignore": ["takeover"]})
     assert module.refusal(cmha) is None
 
@@ -222,7 +222,9 @@ def test_preflight_says_it_once_for_both_hosts(errors):
     said = {"takeover": {"silent": ["a 1 -> 2"], "identity": ["b 1 -> 2"]}}
     found = errors(**said)
     assert found["setting-not-in-pillar"].startswith("cmha hasn't taken over cms1 and cms2 yet")
-    assert "differently: b 1 -> 2; correct pillar" in found["identity-mismatch"]
+    assert (
+        "doesn't match the existing cluster: b 1 -> 2; correct pillar" in found["identity-mismatch"]
+    )
     assert found.keys() - errors(with_("preflight:ignore", ["takeover"]), **said).keys() == {
         "setting-not-in-pillar",
         "identity-mismatch",
