@@ -45,7 +45,11 @@ def _find_formula(opts: Opts) -> tuple[str, dict[str, Any]]:
         if len(found) == 1:
             return found[0]
     raise HostError.of(
-        Finding("bad-argument", ERROR, "name the environment that has the formula: saltenv=NAME")
+        Finding(
+            "bad-argument",
+            ERROR,
+            "the formula's Salt environment can't be determined; name it with saltenv=NAME",
+        )
     )
 
 
@@ -93,20 +97,25 @@ def _find_peer(
         except HostError as error:
             if is_named or error.code == "interrupted":
                 raise
-            yield f"Not asked: {error}"
+            yield f"A possible peer couldn't be queried: {error}"
             continue
         if peer.addresses[0] in answer["addresses"]:
             peer.minion = minion
             differs = conf.difference(survey["conf"], answer["conf"])
             if differs:
-                yield f"The corosync.conf of {minion} differs, and is replaced too: {', '.join(differs)}."
+                yield (
+                    f"The corosync.conf of {minion} will be replaced too, and differs in these settings: "
+                    f"{', '.join(differs)}."
+                )
             return
     if is_named:
         text = f"peer={candidates[0]} doesn't have {peer.addresses[0]}, the address of the node {peer.name}"
-        raise HostError.of(Finding("bad-argument", ERROR, text, "name that node's minion"))
+        raise HostError.of(
+            Finding("bad-argument", ERROR, text, "set peer= to the minion id of that node")
+        )
     yield (
-        f"No minion was found that has {peer.addresses[0]}, so the node's name {peer.name} stands for its "
-        "minion id. If that is wrong, run this again with peer=MINION."
+        f"No minion with the address {peer.addresses[0]} was found, so the node name {peer.name} is used as "
+        "its minion id. If that is wrong, run this again with peer=MINION."
     )
 
 

@@ -36,7 +36,7 @@ def find_shut_out(action: Pair, admitted: Container[str], origin: str, node: str
     if not faults or not all(faults.values()):
         return []
     met = ", ".join(f"{fault} (from {host})" for host, fault in faults.items())
-    text = f"agents don't reach {action.resource} on {node}, as they did on {origin}: {met}"
+    text = f"agents can't reach {action.resource} on {node}, although they could on {origin}: {met}"
     advice = (
         f"compare the firewall, the keystore and the truststore of {node} with those of {origin}"
     )

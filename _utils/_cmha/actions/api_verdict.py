@@ -29,7 +29,7 @@ def wait(action: Any, before: Mapping[str, Any], node: str, lines: list[str]) ->
         lines += [api.fault_line(host, first)] if before["service"]["nodes"] == [node] else []
         return []
     began = time.monotonic()
-    with action.step(f"wait until Cloudera Manager finds the roles well on {node}", [host]):
+    with action.step(f"wait until Cloudera Manager reports healthy roles on {node}", [host]):
         while True:
             answer = action.health()["service"].get("api")
             waited = time.monotonic() - began

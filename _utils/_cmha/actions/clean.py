@@ -45,14 +45,14 @@ class _Clean(Pair):
                 raise refusal(
                     "node-not-online",
                     seen,
-                    "both hosts have to be online in their cluster, or both stopped",
+                    "the cluster must be either online on both hosts or stopped on both",
                 )
             active = self.active_node(report) if states == {"online"} else None
             seen = report["service"]["seen"]
             if active and seen != [active]:
                 raise refusal(
                     "service-misplaced",
-                    f"Pacemaker has {self.resource} on {active}, and it runs on "
+                    f"Pacemaker lists {self.resource} as started on {active}, but it runs on "
                     f"{' and '.join(seen) or 'no host'}",
                     "see salt-run cmha.status",
                 )
@@ -73,9 +73,9 @@ class _Clean(Pair):
                     take()
                     done["steps"] += lines
                 done["next"] = (
-                    f"take the pair {self.pair['pair']} out of the site's pillar now, and cmha out of the "
-                    "pillar's and the states' top.sls for these hosts: a highstate would switch the start at "
-                    "boot off again. The packages are still there"
+                    f"now remove the pair {self.pair['pair']} from the site's pillar, and remove cmha from "
+                    "the pillar and state top files for these hosts; otherwise a highstate disables the "
+                    "service at boot again. The cluster packages are still installed"
                 )
         except HostError as error:
             done.update(error.retold(f"{error}{self._way_back() if confirm else ''}").to_report())
@@ -90,7 +90,7 @@ class _Clean(Pair):
                     "service-outside-cluster",
                     ERROR,
                     f"{self.pair['service']} runs on {' and '.join(others)}, outside the cluster",
-                    f"Keep it there, with keep={others[0]}, or stop it there first: "
+                    f"Either keep the service on that host with keep={others[0]}, or stop it there first: "
                     f"{cmha_service.how_to_stop(self.pair)}",
                     self.host_of[others[0]],
                     separator=". ",
@@ -102,9 +102,9 @@ class _Clean(Pair):
         if not in_our_maintenance(self.master, self.hosts):
             return ""
         return (
-            f". The cluster stays in maintenance mode: {self.resource} is left as it is, and nothing fails "
-            "over. Fix what is wrong, and clean again; or run the orchestration: the pair stays, and its "
-            "cluster leaves that mode"
+            f". The cluster stays in maintenance mode: {self.resource} is unmanaged, and nothing fails "
+            "over. Fix the fault and run cmha.clean again, or run the orchestration to keep the pair and "
+            "end maintenance mode"
         )
 
     def _steps(self, report, keep, active, runs):
@@ -121,24 +121,24 @@ class _Clean(Pair):
         if active:
             steps.append(
                 (
-                    [f"maintenance mode, so that {self.resource} runs on"],
+                    [f"enter maintenance mode, so that {self.resource} keeps running"],
                     lambda: self._enter_maintenance(keep),
                 )
             )
         steps.append(([f"stop Pacemaker and Corosync on {both}"], self._stop_cluster))
         gone = [
-            "take cmha's files, firewall rules and the cluster's configuration away (set aside as *.removed)",
+            "remove cmha's files, its firewall rules and the cluster's configuration (kept as *.removed)",
             f"{self.pair['service']} starts at boot on {self.host_of[keep]}, and on no other host",
         ]
         if not runs:
             gone.append(
-                f"nobody starts {self.pair['service']}; when you want it, on {self.host_of[keep]}: service "
+                f"{self.pair['service']} stays stopped; to start it, run on {self.host_of[keep]}: service "
                 f"{self.pair['service']} start"
             )
         if report["others"]:
             gone.append(
-                f"nobody looks after {' and '.join(report['others'])} any more, or starts it at boot, as the "
-                "cluster did"
+                f"without the cluster, {' and '.join(report['others'])} will no longer be monitored or "
+                "started at boot"
             )
         steps.append((gone, lambda: self._take_apart(keep, runs)))
         return steps
@@ -156,8 +156,8 @@ class _Clean(Pair):
                 Finding(
                     "service-misplaced",
                     ERROR,
-                    f"{self.resource} runs on {' and '.join(where) or 'no host'}, and not on {keep}; nothing "
-                    "was taken apart",
+                    f"{self.resource} runs on {' and '.join(where) or 'no host'}, and not on {keep}; the "
+                    "cluster wasn't removed",
                 )
             )
 
@@ -167,7 +167,7 @@ class _Clean(Pair):
             self.master.need(self.hosts, "cmha_corosync.stop")
 
     def _take_apart(self, keep, runs):
-        with self.step(f"take the pair apart, {self.resource} stays on {keep}", self.hosts):
+        with self.step(f"remove the cluster, and keep {self.resource} on {keep}", self.hosts):
             self.apply(self.hosts, "cmha.clean", cmha_clean={"keep": self.host_of[keep]})
             if runs:
                 self._verify_alone(keep)

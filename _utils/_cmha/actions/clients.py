@@ -196,7 +196,10 @@ class Watch:
         action, pair, began = self._action, self._action.pair, time.monotonic()
         if not self._address:
             return []
-        line = f"{action.site} {pair['pair']}: wait until the balancer at {self._address} leads to {node}"
+        line = (
+            f"{action.site} {pair['pair']}: wait until the load balancer at {self._address} forwards to "
+            f"{node}"
+        )
         with action.master.printed(line):
             while (found := self._look(node, silent)) and time.monotonic() < began + _lag(pair):
                 time.sleep(_RETRY_SECONDS)
@@ -243,7 +246,9 @@ class Watch:
                 return [checks.find_refused(pair, node, f"{refusal} at {address}")]
             blocked = _blocked(pair, node, self._ports)
             unserved = checks.find_unserved(pair, node, faults, blocked)
-            if_slow = f". If the balancer needs more than {_lag(pair):g} s, raise timeouts:clients"
+            if_slow = (
+                f". If the load balancer needs more than {_lag(pair):g} s, raise timeouts:clients"
+            )
             return [unserved if blocked else unserved.followed_by(if_slow)]
         if node == self._origin:
             return []

@@ -82,10 +82,12 @@ class _Fence(Pair):
         host, peer = self.host_of[active], self.peer_of(active)
         start = start_times.expected(report, peer)
         outage = (
-            f"{start} for the start, plus the fencing" if start else "the fencing and one start"
+            f"{start} for the start, plus the time to fence"
+            if start
+            else "the time that the fencing and the start take"
         )
         return [
-            f"fence {active}: {host} loses its power without a shutdown",
+            f"fence {active}: {host} is powered off without a clean shutdown",
             f"wait for {self.resource} on {peer}: an outage of {outage}",
             proof.describe(self, report),
             f"afterwards, {self._way_back(host, active)}",
@@ -107,15 +109,15 @@ class _Fence(Pair):
             if name in report["fencing"]["to_be_ended"]:
                 raise refusal(
                     "host-is-on",
-                    f"{peer} still hears {name} in the cluster, so it is on",
+                    f"{peer} still sees {name} as a cluster member, so {name} is powered on",
                     "power it off first",
                     host,
                 )
             if report["quorum"] is False and self.pair["device"]:
                 raise refusal(
                     "qdevice-no-vote",
-                    f"{peer} has no quorum, as the quorum device doesn't vote",
-                    "fix that first",
+                    f"{peer} has no quorum, because the quorum device isn't voting",
+                    "fix the quorum device first",
                 )
             # without quorum it may wait for the node, and not say so
             if name not in report["fencing"]["unclean"] and report["quorum"] is not False:
@@ -128,15 +130,15 @@ class _Fence(Pair):
             Joining(self).refuse_wrong_servers(report, [peer])
             if not confirm:
                 done["next"] = (
-                    f"first make sure that {host} has no power, and can't get it back (its plugs are out). "
+                    f"first make sure that {host} is powered off and can't be powered on again (unplug it). "
                     f"Then salt-run cmha.fence node={host} is_off=True confirm=True tells Pacemaker that "
-                    f"{host} is off, and {self.resource} starts on {peer}. If {host} is on after all, "
+                    f"{host} is off, and {self.resource} starts on {peer}. If {host} is in fact still up, "
                     f"{self.resource} then runs on both hosts"
                 )
                 return done
             peer_host = self.host_of[peer]
             with proof.watching(self, report) as proven:
-                with self.step(f"tell {peer} that {name} is off", [peer_host]):
+                with self.step(f"tell Pacemaker on {peer} that {name} is off", [peer_host]):
                     self.master.need([peer_host], "cmha_fencing.confirm_off", name)
                 line = f"Pacemaker was told that {name} is off"
                 done["done"].append(line)
@@ -153,13 +155,18 @@ class _Fence(Pair):
         """What it says of its cluster may be an error: that it says anything counts. And nobody may take one
         for silent that couldn't be asked."""
         if host == own_host.find(self.master.opts, self.pair):
-            raise refusal("host-is-on", f"this command runs on {host}, so {host} is on", host=host)
+            raise refusal(
+                "host-is-on", f"this command runs on {host}, so {host} is powered on", host=host
+            )
         answer = self.master.ask([host], "test.ping")[host]
         if not is_silent(answer):
-            raise refusal("host-is-on", f"{host} answers this master, so it is on", host=host)
+            raise refusal(
+                "host-is-on", f"{host} answers this master, so it is powered on", host=host
+            )
         if answer.state != SILENT:
             raise HostError.of(
-                *answer.findings, lead=f"refused, since nobody can tell whether {host} is on: "
+                *answer.findings,
+                lead=f"refused, because cmha can't determine whether {host} is powered on: ",
             )
 
     def _run(self, report, host, confirm):
@@ -175,7 +182,7 @@ class _Fence(Pair):
                     then = f". {self.resource} runs on no host now, and may not start afterwards"
                 does = "powers off" if name in self.pair["leaves_off"] else "power-cycles"
                 command = f"salt-run cmha.fence node={host} confirm=True"
-                done["next"] = f"{command} {does} {host} without a shutdown{then}"
+                done["next"] = f"{command} {does} {host} without a clean shutdown{then}"
                 return done
             if runs_here:
                 self.refuse_if_database_refuses(name, peer)
@@ -201,26 +208,26 @@ class _Fence(Pair):
         if host == own_host.find(self.master.opts, self.pair):
             is_left_off = name in self.pair["leaves_off"]
             when = (
-                f"Switch {host} on by hand, and then"
+                f"Power {host} on manually, and then"
                 if is_left_off
                 else f"When {host} is up again,"
             )
             self.warn(
                 [
-                    f"warning: salt-master runs on {host}, so this command cuts its own power, and ends "
-                    f"without a report. {when} run: {commands.recover(self.site)} confirm=True"
+                    f"warning: salt-master runs on {host}, so this command powers off its own host, and "
+                    f"ends without a report. {when} run: {commands.recover(self.site)} confirm=True"
                 ]
             )
         return {"notes": self.overridden} if self.overridden else {}
 
     def _way_back(self, host, name):
         first = (
-            f"switch {host} on by hand (pillar leaves a fenced host off). "
+            f"power {host} on manually (pillar is set to leave a fenced host off). "
             if name in self.pair["leaves_off"]
             else ""
         )
         if self.pair["start_on_boot"] == "always":
-            return f"{first}{host} boots, and joins its cluster by itself (start_on_boot: always)"
+            return f"{first}{host} boots, and rejoins its cluster automatically (start_on_boot: always)"
         return (
             f"{first}when {host} has booted and you have checked it, run: salt-run cmha.rejoin node={host} "
             "confirm=True"
@@ -235,9 +242,9 @@ class _Fence(Pair):
                 Finding(
                     "fence-wrong-target",
                     ERROR,
-                    f"{host} was never off, though Pacemaker counts it as fenced: its fence device switches "
-                    f"another host, or nothing. {self.resource} may run on both hosts now, see salt-run "
-                    "cmha.status",
+                    f"{host} never lost power, although Pacemaker considers it fenced: its fence device "
+                    f"controls another host, or none. {self.resource} may run on both hosts now, see "
+                    "salt-run cmha.status",
                     "correct the device in pillar, and run the orchestration",
                     host,
                 )
@@ -252,7 +259,7 @@ class _Fence(Pair):
         if report["nodes"][peer] != _ONLINE:
             state = report["nodes"][peer]
             raise HostError.of(
-                not_online(f"{peer} has to be online, and is {state}", state, peer_host),
+                not_online(f"{peer} is {state}, but must be online", state, peer_host),
                 lead=_NOT_FENCED,
             )
 
@@ -264,7 +271,7 @@ class _Fence(Pair):
             if survival.get("takes_over") != peer:
                 why = map(cmha_outlook.as_standby, survival.get("why") or report["findings"])
                 error = HostError.of(
-                    *why, lead=f"{_NOT_FENCED}nobody would take {self.resource} over: "
+                    *why, lead=f"{_NOT_FENCED}{self.resource} would not fail over: "
                 )
                 raise error.retold(f"{error}{standby.ways_around(error.findings, False)}")
         Joining(self).refuse_wrong_servers(report, [peer])
@@ -284,10 +291,10 @@ class _Fence(Pair):
                 if not is_silent(error):
                     raise
                 raise error.retold(
-                    f"{error}. It was to fence {name}. Perhaps the fence device for {name} has switched "
-                    f"{peer} off: first of all compare the addresses of both devices in pillar with "
-                    "the hosts' own. Then both may be off, and stay off: switch them on by hand, correct "
-                    "pillar, and run the orchestration"
+                    f"{error}. That host was fencing {name}. The fence device for {name} may have powered "
+                    f"off {peer} instead: first check that each device's address in pillar belongs to the "
+                    "right host. If the addresses are wrong, both hosts may be off and stay off: power them "
+                    "on manually, correct pillar, and run the orchestration"
                 ) from None
         done.append(f"{name} was fenced in {seen['seconds']:.1f} s: {seen['said']}")
 

@@ -30,7 +30,7 @@ class Joining:
         if str(event["asked_by"]).startswith("stonith_admin"):
             return str(line)
         why = self._action.master.ask([host], "cmha_causes.why_fenced", name)[host]
-        return f"{line}; why: {why}" if isinstance(why, str) else str(line)
+        return f"{line}; reason: {why}" if isinstance(why, str) else str(line)
 
     def drawn_back(self, report: Report, name: str) -> list[str]:
         """What a move to that node has left behind, when the node died: it would be done after all."""
@@ -62,7 +62,7 @@ class Joining:
 
     def clear(self, name: str, peer: str, left: list[str], done: list[str]) -> None:
         host = self._action.host_of[peer]
-        with self._action.step(f"clear what a move to {name} has left", [host]):
+        with self._action.step(f"clear the constraint left by a move to {name}", [host]):
             self._action.master.need([host], "crm_resource.clear", self._action.resource, node=name)
         done.append(f"{' and '.join(left)} is cleared, so {self._action.resource} stays on {peer}")
 
@@ -75,13 +75,13 @@ class Joining:
         self._refuse_if_being_fenced(report, name)
         if report["nodes"][peer] == "stopped":
             then = feature_sets.apart(report["pacemaker"])
-            start = f"{commands.recover(self._action.site)} confirm=True starts both"
+            start = f"{commands.recover(self._action.site)} confirm=True starts the cluster on both hosts"
             raise HostError.of(
                 Finding(
                     "cluster-stopped",
                     ERROR,
-                    f"the cluster doesn't run on {peer} either, so nothing has failed over",
-                    f"Once you know why both went down: {then or start}",
+                    f"the cluster doesn't run on {peer} either, so there is no cluster to rejoin",
+                    f"Once you know why both hosts went down: {then or start}",
                     separator=". ",
                 )
             )
@@ -90,9 +90,9 @@ class Joining:
                 Finding(
                     "peer-state-unknown",
                     ERROR,
-                    f"nobody knows whether {self._action.resource} runs on {peer_host}: "
+                    f"cmha can't determine whether {self._action.resource} runs on {peer_host}: "
                     f"{report['silent'][peer_host]}",
-                    f"{commands.recover(self._action.site)} says how {host} can run the service alone",
+                    f"Run {commands.recover(self._action.site)} to see how {host} can run the service alone",
                     peer_host,
                     separator=". ",
                 )
@@ -102,7 +102,7 @@ class Joining:
                 Finding(
                     "service-state-unknown",
                     ERROR,
-                    f"nobody can tell whether {self._action.resource} is stopped on {host}: {service}",
+                    f"cmha can't determine whether {self._action.resource} is stopped on {host}: {service}",
                     "fix that first",
                     host,
                 )
@@ -112,9 +112,10 @@ class Joining:
                 Finding(
                     "service-runs-twice",
                     ERROR,
-                    f"{self._action.resource} on {host} is {service}, outside the cluster, while it runs on "
+                    f"{self._action.resource} is {service} on {host} outside the cluster, and also runs on "
                     f"{' and '.join(elsewhere)}",
-                    f"stop it there first: {status_service.how_to_stop(self._action.pair)}",
+                    "stop the instance outside the cluster first: "
+                    f"{status_service.how_to_stop(self._action.pair)}",
                     host,
                 )
             )
@@ -149,14 +150,14 @@ class Joining:
         for daemon, risk in risks.items():
             if keys := ", ".join(planned.get(daemon.lower()) or ()):
                 text = f"{daemon} on {peer} differs from pillar in {keys}, so {risk}"
-                advice = f"run the orchestration, which starts {name} and changes both hosts"
+                advice = f"run the orchestration, which starts the cluster on {name} and updates both hosts"
                 raise HostError.of(Finding("pillar-drift", ERROR, text, advice, peer_host))
 
     def _refuse_if_being_fenced(self, report: Report, name: str) -> None:
         """A fence agent that has timed out is run again, though the host has booted."""
         event, host = report["fencing"]["last"].get(name), self._action.host_of[name]
         if event and event["status"] == "pending":
-            advice = f"rejoin when that has ended, and {host} has booted"
+            advice = f"rejoin after the fencing has finished and {host} has booted"
             raise refusal("fencing-pending", status_fencing.line(name, event), advice, host)
 
     def _refuse_older(self, host: str, peer_host: str) -> None:
@@ -169,8 +170,9 @@ class Joining:
             Finding(
                 "pacemaker-too-old-to-join",
                 ERROR,
-                f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), too old for its cluster: "
-                f"{peer_host} has gone on alone, with {versions[peer_host]} (feature set {sets[peer_host]})",
+                f"{host} has Pacemaker {versions[host]} (feature set {sets[host]}), which is too old to "
+                f"join the cluster: {peer_host} is already running with {versions[peer_host]} (feature set "
+                f"{sets[peer_host]})",
                 f"Upgrade Pacemaker on {host} to at least {versions[peer_host]}, then rejoin",
                 host,
                 separator=". ",
@@ -186,7 +188,7 @@ class Joining:
                 )  # the formula may have been updated while it was away
                 self._action.apply([host], "cmha.host", "cmha.corosync")
             if self._lacks_passwords(host):
-                with self._action.step(f"keep the passwords of fence devices on {host}", [host]):
+                with self._action.step(f"store the fence device passwords on {host}", [host]):
                     self._action.apply([host], "cmha.fence_passwords")
             if self._action.pair.get("has_fence_devices"):
                 self._refuse_if_being_fenced(self._action.health(), name)

@@ -63,7 +63,7 @@ class _Leave(Pair):
                 then = self._what_now(host, peer, way_back)
             elif active != peer:
                 outage = next_start.describe_outage(self.pair, report, peer)
-                then = f"the move would cost {outage}; {then}"
+                then = f"the move would cause {outage}; {then}"
             done["next"] = join([*pacemaker_versions.mixed(report["pacemaker"], staying), then])
         except HostError as error:
             done.update(error.to_report())
@@ -71,13 +71,13 @@ class _Leave(Pair):
 
     def _what_now(self, host, peer, way_back):
         by_itself = (
-            ". It comes back by itself when it boots (start_on_boot: always)"
+            ". The host also rejoins automatically when it boots (start_on_boot: always)"
             if self.pair["start_on_boot"] == "always"
             else ""
         )
         return (
-            f"{host} can be patched, repaired and booted now. Nobody takes over from {peer} until it is "
-            f"back: {way_back}{by_itself}"
+            f"{host} can now be patched, repaired or rebooted. {peer} has no standby until {host} rejoins: "
+            f"{way_back}{by_itself}"
         )
 
     def _see_that_it_is_out(self, report, host, confirm):
@@ -86,7 +86,7 @@ class _Leave(Pair):
             raise refusal(
                 "service-outside-cluster",
                 f"{self.resource} runs on {host}, outside the cluster",
-                "the orchestration puts it under Pacemaker's control",
+                "run the orchestration to put the service under Pacemaker's control",
                 host,
             )
         if confirm:
@@ -138,14 +138,16 @@ class _Leave(Pair):
             yield Finding(
                 "service-not-answering",
                 ERROR,
-                f"{self.resource} fails its HTTP check on {peer}, and may need {self.peer_of(peer)} soon",
+                f"{self.resource} fails its HTTP check on {peer}, and may soon need to fail over to "
+                f"{self.peer_of(peer)}",
                 host=host,
             )
         if host in report["unsure"]:
             yield Finding(
                 "forecast-failed",
                 ERROR,
-                f"nobody can tell whether {self.resource} goes on alone: {report['unsure'][host]}",
+                f"cmha can't determine whether {self.resource} would keep running with only one node: "
+                f"{report['unsure'][host]}",
                 host=host,
             )
 
@@ -156,8 +158,8 @@ class _Leave(Pair):
             yield Finding(
                 "sbd-needs-qdevice",
                 ERROR,
-                f"the watchdog of {host} resets it as soon as it is alone (SBD without a disk)",
-                "a working quorum device prevents that",
+                f"the watchdog would reset {host} as soon as its peer leaves (diskless SBD)",
+                "set up or repair the quorum device first",
                 host,
             )
 

@@ -22,7 +22,7 @@ def find(action: Pair, report: Report, node: str, is_thorough: bool) -> str | No
     if why.code not in ("host-silent", "host-down"):
         return str(why.text)
     if action.takes_connections(host):
-        return f"its port {port} takes connections"
+        return f"its port {port} accepts connections"
     if not report["service"]["seen"] and are_clients_served(action.pair):
         return f"the service answers at {clients.address_of(action.pair)}"
     if not is_thorough or peer_host in report["silent"]:
@@ -37,11 +37,14 @@ def refuse_if_any(action: Pair, report: Report, node: str, is_thorough: bool) ->
     host = action.host_of[node]
     if host == own_host.find(action.master.opts, action.pair):
         raise refusal(
-            "host-is-on", f"{host} is on: salt-master runs there", "leave it out of is_off=", host
+            "host-is-on",
+            f"{host} is powered on (salt-master runs on it)",
+            "remove that host from is_off=",
+            host,
         )
     if sign := find(action, report, node, is_thorough):
-        advice = "get its salt-minion to answer, or power it off"
-        raise refusal("host-is-on", f"{host} may be on: {sign}", advice, host)
+        advice = "fix salt-minion on that host, or power the host off"
+        raise refusal("host-is-on", f"{host} may still be powered on: {sign}", advice, host)
 
 
 def are_clients_served(pair: dict[str, Any]) -> bool:

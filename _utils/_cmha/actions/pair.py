@@ -153,8 +153,8 @@ def _judged(site, pair, answers):
         place.update({"server_host": site_server.find_host(servers)} if servers else {})
         return cmha_status.judge(place, _answered(here), silent, site_server.find_down(servers))
     except Exception as error:
-        log.exception("site %s, pair %s: its hosts' answers can't be judged", site, pair["pair"])
-        text = f"cmha can't judge what the hosts of this pair say ({type(error).__name__})"
+        log.exception("site %s, pair %s: the hosts' answers can't be evaluated", site, pair["pair"])
+        text = f"cmha failed to evaluate the answers of this pair's hosts ({type(error).__name__})"
         defect = Finding("internal-error", ERROR, text, "see the master's log")
         return cmha_status.judge(place, {}, {host: HostError.of(defect.on(host)) for host in here})
 
@@ -280,7 +280,7 @@ class Pair:
                     "name-unknown",
                     ERROR,
                     f"the pair {self.pair['pair']} has no node {said}",
-                    f"it has {known}",
+                    f"its nodes are {known}",
                 )
             )
         return meant[0]["name"]
@@ -397,7 +397,7 @@ class Pair:
         if where[0] not in self.host_of:
             raise refusal(
                 "service-on-foreign-node",
-                f"{self.resource} runs on {where[0]}, which is no node of this pair",
+                f"{self.resource} runs on {where[0]}, which isn't a node of this pair",
             )
         return where[0]
 
@@ -428,7 +428,7 @@ class Pair:
 
     def refuse_if_unfit(self, report, target, lead):
         why = self._why_unfit_there(report, target)
-        self.refuse_unless_forced(why, f"{lead}it would not work on {target}: ")
+        self.refuse_unless_forced(why, f"{lead}the service would not work on {target}: ")
 
     def _why_unfit_there(self, report, node):
         why = standby.why_not_started(report, self.host_of[node])
@@ -440,7 +440,7 @@ class Pair:
         if doubts and not self.force:
             error = HostError.of(*doubts, lead=lead)
             raise error.retold(f"{error}{standby.ways_around(doubts, self.force is not None)}")
-        self.overridden += [f"in spite of this: {each.text}" for each in doubts]
+        self.overridden += [f"overridden by force=True: {each.text}" for each in doubts]
 
     def _refuse_unless_foreseen(self, report, active, target):
         """What Pacemaker says that it would do, before it is asked to, without what earlier moves have left
@@ -451,11 +451,11 @@ class Pair:
         plan = self.master.need([host], "crm.plan", {"locations": trial}, gone)[host]
         moves = [each for each in plan["effects"] if each["what"] == self.resource]
         if not any(each["where"].endswith(f"-> {target}") for each in moves):
-            said = "; ".join(f"{each['action']} ({each['where']})" for each in moves) or "nothing"
+            said = "; ".join(f"{each['action']} ({each['where']})" for each in moves) or "none"
             why = report["survival"].get(active, {}).get("why") or [
-                Finding("failover-blocked", ERROR, "see its constraints")
+                Finding("failover-blocked", ERROR, "check the resource's constraints")
             ]
-            instead = f"Pacemaker would not move it to {target}. It would do this instead: {said}; "
+            instead = f"Pacemaker would not move the service to {target}. Its planned actions are: {said}; "
             raise HostError.of(summarize(instead, why), lead=self._stays_on(active))
 
     def refuse_unless_it_stays(self, active, target):
@@ -464,17 +464,23 @@ class Pair:
         after = self.master.need([host], "crm_forecast.after_move", self.resource, target)[host]
         if after != [target]:
             there = " and ".join(after) or "no node"
-            why = f"a move to {target} wouldn't last. Pacemaker would then start it on {there}"
+            why = (
+                f"the service wouldn't stay on {target} after the move: Pacemaker would then start it on "
+                f"{there}"
+            )
             if active == target:
-                why = f"without an earlier move's constraint, Pacemaker would move it to {there}"
+                why = (
+                    "without the constraint left by an earlier move, Pacemaker would move the service to "
+                    f"{there}"
+                )
             raise HostError.of(
                 Finding(
                     "move-would-not-last",
                     ERROR,
                     why,
-                    "See crm_simulate -L -s for the cause: a preference for a node, with a higher score "
-                    "than resource-stickiness; or the points of self-healing, which sh /usr/lib/cmha/heal "
-                    "release takes back on the active host",
+                    "Check the scores with crm_simulate -L -s. Either a location preference is higher than "
+                    "resource-stickiness, or self-healing has raised a node's score; to reset that score, "
+                    "run sh /usr/lib/cmha/heal release on the active host",
                     separator=". ",
                 ),
                 lead=self._stays_on(active),
@@ -500,7 +506,8 @@ class Pair:
         if not live:
             raise refusal(
                 "cluster-stopped",
-                "an earlier move's constraint can't be cleared: no host is in its cluster",
+                "the constraint left by an earlier move can't be cleared: the cluster isn't running on "
+                "either host",
             )
         return live[0]
 

@@ -50,11 +50,11 @@ def page(opts: dict[str, Any], only: list[str] | None, path: object) -> reports.
 def _check_path(path: object) -> Finding | None:
     """Before the hosts are asked, which may take a minute."""
     if not isinstance(path, str) or not path.isprintable():
-        return Finding("bad-argument", ERROR, f"path should name a file, is {path!r}")
+        return Finding("bad-argument", ERROR, f"path is {path!r}, but must be a file name")
     path = path_walk.follow_own_links(os.path.expanduser(path))
     # a device, such as /dev/null, would be replaced by a file
     if path.endswith(os.sep) or (os.path.exists(path) and not os.path.isfile(path)):
-        return _not_written(path, "it is no regular file", "name a file")
+        return _not_written(path, "it isn't a regular file", "name a file")
     if os.path.islink(path):
         return _not_written(
             path,

@@ -45,9 +45,10 @@ _NOT_CONFIGURED = 6
 _ON_ITS_WAY = {
     "pending": (
         "is joining its cluster",
-        "try again in a minute. If it is still joining then, run there: journalctl --unit=pacemaker",
+        "try again in a minute. If the host is still joining then, run on that host: journalctl "
+        "--unit=pacemaker",
     ),
-    "shutting down": ("is leaving its cluster", "try again when that has ended"),
+    "shutting down": ("is leaving its cluster", "try again after it has left"),
 }
 
 
@@ -78,8 +79,9 @@ class Rejoin(Pair):
                     Finding(
                         "split-brain",
                         ERROR,
-                        f"{host}: its cluster runs, and is {state} for {peer}: they don't hear each other",
-                        "check the network and the firewalls between them",
+                        f"the cluster is running on {host}, but {peer} sees {host} as {state}: the hosts "
+                        "can't reach each other",
+                        "check the network and the firewalls between the hosts",
                         host,
                     )
                 )
@@ -127,7 +129,9 @@ class Rejoin(Pair):
         place = (self.opts, self.site, self.pair["pair"])
         if "cachedir" not in self.opts or patch_runs.load(*place).node != name:
             return {}
-        return {"patch": f"{patch_runs.describe(*place)[0]}. Its packages may be half installed"}
+        return {
+            "patch": f"{patch_runs.describe(*place)[0]}. Packages on that host may be only partly installed"
+        }
 
     def _nothing(self, report, name):
         state = report["nodes"][name]
@@ -150,7 +154,7 @@ class Rejoin(Pair):
         if left:
             line += (
                 f", which first clears {' and '.join(left)}: an earlier move left that constraint, and it "
-                f"would take {self.resource} away from {peer}"
+                f"would move {self.resource} away from {peer}"
             )
         return f"{line}. {moves}" if moves else line
 
@@ -202,7 +206,7 @@ class Rejoin(Pair):
         with self.step(f"clean up the failures of {self.resource} on {peer}", [host]):
             self.joining.clean_up(host, self.resource, node=peer)
         done += [
-            f"{self.resource}: {crm_mon.failure(each)}; that is over, and cleaned up"
+            f"{self.resource}: {crm_mon.failure(each)}; that failure is resolved and was cleaned up"
             for each in failures
         ]
 
@@ -233,5 +237,5 @@ def _hanging(host, hangs):
         else each
         for each in hangs
     ]
-    line = f"{host}: {join(findings)}. If that doesn't help, boot {host}. Then try again"
+    line = f"{host}: {join(findings)}. If that doesn't help, reboot {host}. Then try again"
     return HostError(line, findings=[each.on(host) for each in findings])

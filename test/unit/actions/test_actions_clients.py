@@ -72,9 +72,9 @@ def test_a_pair_that_nobody_reaches_is_bad(balancer, pair, clock):
     report = status()
     assert (report["health"], report["clients"]["answers"]) == ("bad", False)
     assert report["problems"] == [
-        "clients of cm.example.com:7180 don't reach cm on cms1: connection refused (from the master and "
-        "h2), no connection (from h1); check that the firewall of cms1 lets clients in, and that the load "
-        "balancer or floating IP leads there; see docs/recipes.md"
+        "clients that connect to cm.example.com:7180 can't reach cm on cms1: connection refused (from the "
+        "master and h2), no connection (from h1); check that the firewall of cms1 accepts client "
+        "connections, and that the load balancer or floating IP forwards to that host; see docs/recipes.md"
     ]
     assert clock.monotonic() == 10_000, "long after a start, no balancer lags"
 
@@ -141,10 +141,12 @@ def test_a_move_comes_back_from_where_clients_do_not_follow(cut_off, pair, drill
     done = cmha_failover.failover({}, "east", BEHIND, drill=drill, force=True)
     assert [move["clients"]["answers"] for move in done["moves"]] == [False, True]
     assert pair.where == ["cms1"]
-    assert done["error"].startswith("clients of cm.example.com:7180 don't reach cm on cms2: ")
+    assert done["error"].startswith(
+        "clients that connect to cm.example.com:7180 can't reach cm on cms2: "
+    )
     assert done["error"].endswith(
-        "If the balancer needs more than 30 s, raise timeouts:clients. cm runs on cms1 again, and clients "
-        "reach it"
+        "If the load balancer needs more than 30 s, raise timeouts:clients. cm runs on cms1 again, and "
+        "clients reach it"
     )
 
 
@@ -199,7 +201,9 @@ def test_a_host_stays_in_whose_clients_do_not_follow(cut_off, pair, monkeypatch)
     noted = []
     monkeypatch.setattr(recording, "note_move", lambda *move: noted.append(move))
     done = cmha_leave.leave({}, "east", BEHIND, "h1", confirm=True)
-    assert done["error"].startswith("h1 stays in its cluster: clients of cm.example.com:7180 don't")
+    assert done["error"].startswith(
+        "h1 stays in its cluster: clients that connect to cm.example.com:7180 can't"
+    )
     assert (pair.where, pair.running, done["next"]) == (["cms1"], {"h1", "h2"}, None)
     ((source, target, away),) = noted
     assert (source, target, away >= 30) == ("cms1", "cms2", True)
@@ -210,7 +214,7 @@ def test_the_standby_stays_in_while_clients_may_need_it(balancer, pair):
     assert "force=True" in cmha_leave.leave({}, "east", BEHIND, "h2", confirm=True)["error"]
     assert pair.running == {"h1", "h2"}
     error = cmha_leave.leave({}, "east", BEHIND, "h2", confirm=True, force=True)["error"]
-    assert error.startswith("h2 has left its cluster, but clients of ")
+    assert error.startswith("h2 has left its cluster, but clients that connect to ")
 
 
 def test_a_pair_is_not_taken_apart_where_clients_do_not_follow(cut_off, pair, actions):
@@ -261,7 +265,7 @@ def test_a_resume_that_starts_it_away_from_its_clients_moves_it_back(cut_off, pa
     pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, "stopped"
     pair.answers.update({"cmha_pause.end": end, "crm.plan": {"effects": []}})
     done = cmha_pause.resume({}, "east", BEHIND, force=False, confirm=True)
-    assert done["error"].startswith("the pause has ended, but clients of ")
+    assert done["error"].startswith("the pause has ended, but clients that connect to ")
     assert pair.where == ["cms1"]
 
 
@@ -287,7 +291,7 @@ def test_a_fencing_that_clients_do_not_follow(cut_off, pair, drill):
         if drill
         else cmha_fence.fence({}, "east", BEHIND, "h1", True)
     )
-    assert "don't reach cm on cms2: connection refused (from the master)" in done["error"]
+    assert "can't reach cm on cms2: connection refused (from the master)" in done["error"]
     assert ("cmha.rejoin" in done["next"], done["clients"]["answers"]) == (True, False)
 
 

@@ -155,13 +155,13 @@ def test_unconfirmed(patch, tmp_path, monkeypatch):
         [],
     )
     assert done.steps[5:] == [
-        "move cm from cms1 to cms2: an outage of about 3 min for the start, plus the stop",
+        "move cm from cms1 to cms2: an outage of about 3 min for the start, plus the time to stop",
         "stop Pacemaker and Corosync on h1",
         "upgrade the packages on h1",
         "apply cmha on h1",
         "reboot h1, if needed",
         "rejoin h1",
-        "move cm from cms2 to cms1: an outage of about 1 min for the start, plus the stop",
+        "move cm from cms2 to cms1: an outage of about 1 min for the start, plus the time to stop",
     ]
 
 

@@ -96,7 +96,7 @@ def test_a_silent_device_that_has_certified_nobody_is_an_error(master_of, pure):
     fitness = facts(pure, site)
     uncertified = {"cmha_host.fitness": lambda minion: fitness(minion, certified=minion != "cms1")}
     (error,) = master_of(of(site), HOSTS, **uncertified).fit_sites()["errors"]
-    assert error.startswith("site east, pair cms: cms1 has no certificate of")
+    assert error.startswith("site east, pair cms: cms1 has no quorum device certificate for")
 
 
 @pytest.mark.parametrize(
@@ -104,9 +104,9 @@ def test_a_silent_device_that_has_certified_nobody_is_an_error(master_of, pure):
     [
         (
             "e5cms11",
-            "there are 40, among them e5cms1, e9cms1, e8cms1; salt-run cmha.sites lists them",
+            "there are 40 known names, among them e5cms1, e9cms1, e8cms1; salt-run cmha.sites lists them",
         ),
-        ("x", "there are 40; salt-run cmha.sites lists them"),
+        ("x", "there are 40 known names; salt-run cmha.sites lists them"),
     ],
 )
 def test_of_many_nodes_those_are_named_that_may_be_meant(master_of, noted, node, said):
@@ -116,7 +116,7 @@ def test_of_many_nodes_those_are_named_that_may_be_meant(master_of, noted, node,
     seen, utils = noted
     report = master_of(pillars, utils=utils).rejoin(node)
     assert seen == []
-    assert report["error"] == f"no site has a node {node}; {said}"
+    assert report["error"] == f"no site has a node named {node}; {said}"
 
 
 def test_one_pair_is_looked_at(master_of, fitness):
@@ -131,7 +131,7 @@ def test_one_pair_is_looked_at(master_of, fitness):
 
 def test_a_pair_that_no_site_has(master_of, fitness):
     report = master_of(of(SITE), **{"cmha_host.fitness": fitness}).preflight(pair="csm")
-    assert report["errors"] == ["no site has a pair csm; there is cms, mgmt"]
+    assert report["errors"] == ["no site has a pair named csm; known names: cms, mgmt"]
     assert report["retcode"] == 1
 
 
@@ -140,7 +140,9 @@ def test_a_fault_names_site_pair_and_host(master_of, fitness):
         return fitness(minion, has_service=minion != "mgmt2")
 
     report = master_of(of(SITE), **{"cmha_host.fitness": one_without_a_service}).preflight()
-    assert report["errors"] == ["site east, pair mgmt: mgmt2 has no service x; install it first"]
+    assert report["errors"] == [
+        "site east, pair mgmt: the service x isn't installed on mgmt2; install it first"
+    ]
     assert report["retcode"] == 1
 
 
@@ -282,7 +284,7 @@ def test_the_orchestration_of_one_pair(master_of, fitness):
     (site,) = runner.fit_sites("", "")["sites"]
     assert [pair["pair"] for pair in site["pairs"]] == ["cms", "mgmt"]
     found = runner.fit_sites(None, "nosuch")
-    assert found["errors"] == ["no site has a pair nosuch; there is cms, mgmt"]
+    assert found["errors"] == ["no site has a pair named nosuch; known names: cms, mgmt"]
     assert [site["pairs"] for site in found["sites"]] == [[]]
 
 
@@ -304,7 +306,7 @@ def test_preflight_says_what_it_can_of_the_others(master_of, fitness):
     )
     errors = runner.preflight()["errors"]
     assert errors[0].startswith("site east, pair cms: cms2 doesn't answer this master")
-    assert [line.split(" sees ")[0].rpartition(" ")[2] for line in errors[1:]] == [
+    assert [line.split(" differs ")[0].rpartition(" ")[2] for line in errors[1:]] == [
         "cms1",
         "mgmt1",
         "mgmt2",
@@ -401,7 +403,7 @@ def one_pair_unheard(both_fit):
     ("again", "said"),
     [
         ({"ports": {"5405": "heard"}}, None),
-        ({"ports": {"5405": "silent"}}, "w-cms1 doesn't hear w-cms2 on UDP port 5405"),
+        ({"ports": {"5405": "silent"}}, "w-cms1 receives no packets from w-cms2 on UDP port 5405"),
         ("ERROR: no pillar", "w-cms1: no pillar"),
     ],
 )

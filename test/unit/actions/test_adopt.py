@@ -131,7 +131,7 @@ def test_devices_that_would_fence_each_other_at_once_get_a_delay(adopt, devices,
     primitives = pair_of(report)["pacemaker"]["primitives"]
     assert [primitives[name]["params"].get("pcmk_delay_base") for name in devices] == delays
     assert [note.split(".")[0] for note in report["notes"]] == [
-        "pcmk_delay_base of a is new" for delay in delays if delay
+        "pcmk_delay_base was added to a" for delay in delays if delay
     ]
 
 
@@ -140,7 +140,7 @@ def test_what_preflight_will_refuse_of_the_fencing_is_named(adopt):
         a={"pcmk_host_list": "cms1", "delay": 9}, b={"pcmk_host_list": "cms2", "method": "cycle"}
     )
     (note,) = adopt(xml=xml)["notes"]
-    assert note.startswith("Preflight will refuse this until you fix it: ")
+    assert note.startswith("Preflight will fail until you fix this: ")
     assert "primitives:b:params:method: with cycle" in note
 
 
@@ -200,7 +200,7 @@ def test_corosync_1_has_no_node_list(adopt):
     ("host", "conf", "line"),
     [
         ("cms1", "", "cms1.example.com has no Corosync, or no corosync.conf"),
-        ("cms2.other.org", GUIDE, "cms2.other.org isn't one of two nodes"),
+        ("cms2.other.org", GUIDE, "cms2.other.org isn't a member of a two-node cluster"),
         ("db1", GUIDE, "db1 has no accepted key"),
     ],
 )

@@ -67,7 +67,7 @@ def status(api, said, **of_pair):
 @pytest.mark.parametrize(
     ("said", "line"),
     [
-        (answer(), "Cloudera Manager hears h1, and says: A good"),
+        (answer(), "Cloudera Manager receives heartbeats from h1, and reports: A good"),
         (answer(health="CONCERNING", failed_checks=["A_SWAP"]), "A concerning (A_SWAP)"),
         (answer(health="DISABLED"), "A disabled"),
         (answer(state="STOPPED", in_maintenance=True), "A stopped"),
@@ -95,7 +95,10 @@ def test_what_counts_after_the_time_of_a_start(api, said, health, code):
     assert status(api, said)[:2] == (health, [code])
     api.age -= 1
     early, _, last = status(api, said)
-    assert (early, last.rpartition("; ")[2]) == ("good", "a start may take 1 s more")
+    assert (early, last.rpartition("; ")[2]) == (
+        "good",
+        "the roles may still be starting, so wait up to 1 s",
+    )
 
 
 def test_an_agent_that_is_not_heard_can_be_restarted(api, pair):
@@ -124,7 +127,8 @@ def test_a_drill_waits_until_the_roles_are_well(api, failover):
     done = failover(drill=True)
     assert (done["error"], api.now) == (None, 20)
     assert done["outlook"][:2] == [
-        f"Cloudera Manager hears {host}, and says: A good" for host in ("h2", "h1")
+        f"Cloudera Manager receives heartbeats from {host}, and reports: A good"
+        for host in ("h2", "h1")
     ]
 
 
@@ -132,7 +136,7 @@ def test_a_drill_waits_until_the_roles_are_well(api, failover):
     ("on_target", "said"),
     [
         (lambda _: answer(health="BAD"), "says that A has bad health"),
-        (lambda _: answer(health="NOT_AVAILABLE"), "says that A has no known health"),
+        (lambda _: answer(health="NOT_AVAILABLE"), "says that A has unknown health"),
         (lambda now: answer(now + 10), "has had no heartbeat from h2 for "),
     ],
 )

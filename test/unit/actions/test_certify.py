@@ -30,7 +30,11 @@ class Device:
         }
 
     def authority(self, _):
-        return "AUTHORITY" if self.modules else HostError("third doesn't know qnetd.authority yet")
+        return (
+            "AUTHORITY"
+            if self.modules
+            else HostError("third doesn't have the Salt function qnetd.authority yet")
+        )
 
     def sync(self, hosts):
         assert hosts == ["third"]

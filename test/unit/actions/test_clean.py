@@ -10,9 +10,9 @@ def test_clean_unconfirmed_lists_the_steps_and_touches_nothing(clean, actions):
     done = clean("cms2")
     assert [step.partition(",")[0] for step in done["steps"]] == [
         "move cm from cms1 to cms2",
-        "maintenance mode",
+        "enter maintenance mode",
         STOP,
-        "take cmha's files",
+        "remove cmha's files",
         "cm-service starts at boot on h2",
     ]
     assert done["next"] == "nothing was touched; confirm=True does it"
@@ -25,7 +25,9 @@ def test_clean_where_it_is(clean, master, actions):
     assert master.synced == [(["h1", "h2"], [])]
     assert actions == ["cmha_maintenance.enter h1", "cmha_corosync.stop h1+h2", "cmha.clean h1+h2"]
     assert (done["steps"], done["error"]) == (promised, None)
-    assert done["next"].startswith("take the pair cms out of the site's pillar now, and cmha out")
+    assert done["next"].startswith(
+        "now remove the pair cms from the site's pillar, and remove cmha from"
+    )
     assert master.asked[-1] == ("service.status", "cm-service")
 
 
@@ -50,14 +52,14 @@ def test_a_stopped_pair_is_taken_apart_as_it_is(clean, pair, actions):
     pair.running, pair.services = set(), {"h1": "stopped", "h2": "stopped"}
     steps = clean("cms2")["steps"]
     assert steps[0] == STOP
-    assert steps[-1].endswith("when you want it, on h2: service cm-service start")
+    assert steps[-1].endswith("to start it, run on h2: service cm-service start")
     assert clean("cms2", confirm=True)["error"] is None
     assert actions == ["cmha_corosync.stop h1+h2", "cmha.clean h1+h2"]
 
 
 def test_of_a_stopped_pair_whose_service_runs_on_it_goes_on(clean, pair, master):
     pair.running = set()
-    assert not any("nobody starts" in step for step in clean("cms1")["steps"])
+    assert not any("stays stopped" in step for step in clean("cms1")["steps"])
     assert clean("cms1", confirm=True)["error"] is None
     assert master.asked[-1] == ("service.status", "cm-service")
 
@@ -65,22 +67,24 @@ def test_of_a_stopped_pair_whose_service_runs_on_it_goes_on(clean, pair, master)
 def test_of_a_stopped_pair_no_second_service_is_started(clean, pair, actions):
     pair.running = set()
     assert clean("cms2", confirm=True)["error"] == (
-        "refused: cm-service runs on cms1, outside the cluster. Keep it there, with keep=cms1, or stop it "
-        "there first: service cm-service stop"
+        "refused: cm-service runs on cms1, outside the cluster. Either keep the service on that host with "
+        "keep=cms1, or stop it there first: service cm-service stop"
     )
     assert actions == []
 
 
 def test_a_service_that_would_not_stay_is_not_moved(clean, pair, actions):
     pair.drawn_to = "cms1"
-    assert clean("cms2", confirm=True)["error"].startswith(f"{STAYS}a move to cms2 wouldn't last")
+    assert clean("cms2", confirm=True)["error"].startswith(
+        f"{STAYS}the service wouldn't stay on cms2 after the move"
+    )
     assert actions == []
 
 
 def test_a_service_that_went_elsewhere_meanwhile_ends_it(clean, pair, actions):
     pair.answers["cmha_maintenance.enter"] = lambda host: pair.where.clear()
     error = clean(confirm=True)["error"]
-    assert error == "cm runs on no host, and not on cms1; nothing was taken apart"
+    assert error == "cm runs on no host, and not on cms1; the cluster wasn't removed"
     assert actions == ["cmha_maintenance.enter h1"]
 
 
@@ -90,18 +94,18 @@ def test_maintenance_mode_that_is_left_on_is_told(clean, pair):
 
     pair.answers.update({"cmha_maintenance.enter": enter, "cmha_corosync.stop": fails("h2: no")})
     error = clean(confirm=True)["error"]
-    assert error.startswith("h2: no. The cluster stays in maintenance mode: cm is left as it is")
+    assert error.startswith("h2: no. The cluster stays in maintenance mode: cm is unmanaged")
 
 
 @pytest.mark.parametrize("confirm", [False, True])
 @pytest.mark.parametrize(
     "case",
     [
-        ({}, "cms3", "the pair cms has no node cms3; it has cms1 and cms2"),
+        ({}, "cms3", "the pair cms has no node cms3; its nodes are cms1 and cms2"),
         (
             {"running": {"h1"}},
             "cms1",
-            "refused: cms1 is online, cms2 is stopped; both hosts have to",
+            "refused: cms1 is online, cms2 is stopped; the cluster must be either online on both hosts",
         ),
         ({"silent": {"h2": "x"}}, "cms1", "refused: cms1 is online, cms2 is silent;"),
         (
@@ -166,7 +170,9 @@ def test_a_service_that_is_not_where_pacemaker_has_it_keeps_its_cluster(
 ):
     pair.services = services
     error = clean(confirm=True)["error"]
-    assert error.startswith(f"refused: Pacemaker has cm on cms1, and it runs on {where}; ")
+    assert error.startswith(
+        f"refused: Pacemaker lists cm as started on cms1, but it runs on {where}; "
+    )
     assert actions == []
 
 
@@ -195,4 +201,7 @@ def test_what_else_the_cluster_ran_is_named(clean, pair):
         return said
 
     pair.answers["cmha_host.health"] = with_address
-    assert any(step.startswith("nobody looks after vip any more") for step in clean()["steps"])
+    assert any(
+        step.startswith("without the cluster, vip will no longer be monitored")
+        for step in clean()["steps"]
+    )

@@ -40,8 +40,8 @@ def test_a_service_that_is_there_already(failover, actions):
 def test_a_drill_looks_in_both_directions_first(failover, pair, actions, broken):
     pair.unable[broken] = ["cm-service is masked"]
     assert failover(drill=True)["error"] == (
-        f"{STAYS}it would not work on cms{broken[1]}: {broken}: cm-service is masked. If cmha is wrong: "
-        "force=True goes ahead in spite of that"
+        f"{STAYS}the service would not work on cms{broken[1]}: {broken}: cm-service is masked. If this is a "
+        "false alarm, add force=True to continue anyway"
     )
     assert actions == []
 
@@ -49,7 +49,7 @@ def test_a_drill_looks_in_both_directions_first(failover, pair, actions, broken)
 def test_a_service_on_a_node_that_is_not_the_pairs(failover, pair, actions):
     pair.where = ["cms3"]
     assert (
-        failover(drill=True)["error"] == "refused: cm runs on cms3, which is no node of this pair"
+        failover(drill=True)["error"] == "refused: cm runs on cms3, which isn't a node of this pair"
     )
     assert actions == []
 
@@ -58,7 +58,8 @@ def test_a_constraint_that_no_host_can_clear(failover, pair, actions):
     pair.leftovers = [LEFTOVER]
     pair.unfit = {name: {"pending": True} for name in ("cms1", "cms2")}
     assert failover(to="cms1")["error"].startswith(
-        "refused: an earlier move's constraint can't be cleared: no host is in its cluster"
+        "refused: the constraint left by an earlier move can't be cleared: the cluster isn't running on "
+        "either host"
     )
     assert actions == []
 
@@ -75,7 +76,7 @@ def test_a_move_that_pacemaker_would_not_make_says_why(failover, pair, monkeypat
     health = pair.answers["cmha_host.health"]
     why = {"cms1": {"takes_over": None, "why": ["cm has is-managed=false"]}}
     pair.answers["cmha_host.health"] = lambda *asked: {**health(*asked), "survival": why}
-    assert failover()["error"].endswith("instead: nothing; cm has is-managed=false")
+    assert failover()["error"].endswith("Its planned actions are: none; cm has is-managed=false")
 
 
 def test_a_drill_moves_back(failover, actions):
@@ -101,7 +102,7 @@ def test_nothing_is_cleared_for_a_move_that_pacemaker_would_not_make(failover, p
     pair.foreseen = []
     done = failover()
     assert done["error"].startswith(
-        "refused, cm stays on cms1: Pacemaker would not move it to cms2"
+        "refused, cm stays on cms1: Pacemaker would not move the service to cms2"
     )
     assert (done["cleared"], actions) == ([], [])
     assert pair.planned_without == ["cli-prefer-cm"]
@@ -136,7 +137,7 @@ def test_what_is_left_of_another_resources_move_stays(failover, pair, actions, t
         ({"unfit": {"cms2": {"standby": True}}}, f"{STAYS}cms2 is standby"),
         (
             {"unable": {"h2": ["lsb:cm isn't there"]}},
-            f"{STAYS}it would not work on cms2: h2: lsb:cm isn't there",
+            f"{STAYS}the service would not work on cms2: h2: lsb:cm isn't there",
         ),
         ({"unfit": {"cms2": {"online": False}}}, f"{STAYS}cms2 is offline"),
         (
@@ -154,19 +155,21 @@ def test_what_is_left_of_another_resources_move_stays(failover, pair, actions, t
         ),
         (
             {"foreseen": []},
-            f"{STAYS}Pacemaker would not move it to cms2. It would do this instead: nothing; see its",
+            f"{STAYS}Pacemaker would not move the service to cms2. Its planned actions are: none; check the "
+            "resource's",
         ),
         (
             {"foreseen": [{"action": "Restart", "what": "cm", "where": "cms1"}]},
-            f"{STAYS}Pacemaker would not move it to cms2. It would do this instead: Restart (cms1)",
+            f"{STAYS}Pacemaker would not move the service to cms2. Its planned actions are: Restart (cms1)",
         ),
         (
             {"foreseen": [{"action": "Move", "what": "x", "where": "cms1 -> cms2"}]},
-            f"{STAYS}Pacemaker would not move it to cms2. It would do this instead: nothing",
+            f"{STAYS}Pacemaker would not move the service to cms2. Its planned actions are: none",
         ),
         (
             {"drawn_to": "cms1"},
-            f"{STAYS}a move to cms2 wouldn't last. Pacemaker would then start it on cms1.",
+            f"{STAYS}the service wouldn't stay on cms2 after the move: Pacemaker would then start it on "
+            "cms1.",
         ),
     ],
 )
@@ -192,7 +195,9 @@ def test_a_failure_elsewhere_is_no_hindrance(failover, pair, failure):
 
 
 def test_a_node_of_another_pair(failover, actions):
-    assert failover(to="mgmt1")["error"] == ("the pair cms has no node mgmt1; it has cms1 and cms2")
+    assert failover(to="mgmt1")["error"] == (
+        "the pair cms has no node mgmt1; its nodes are cms1 and cms2"
+    )
     assert actions == []
 
 
@@ -205,8 +210,11 @@ def test_a_move_that_fails_is_reported(failover, pair):
 @pytest.mark.parametrize(
     ("running", "error"),
     [
-        (True, "cm runs on cms1 too, which Pacemaker doesn't know; stop it on cms1"),
-        (None, "cm runs on cms2; that it runs there alone isn't verified: nobody can tell whether"),
+        (True, "cm runs on cms1 too, but Pacemaker isn't aware of that; stop it on cms1"),
+        (
+            None,
+            "cm runs on cms2; that it runs there alone isn't verified: cmha can't determine whether",
+        ),
     ],
 )
 def test_a_move_whose_outcome_is_another_is_reported(failover, pair, running, error):
@@ -254,7 +262,7 @@ def test_a_move_that_nobody_can_verify_is_in_the_report(failover, pair):
 def test_what_alone_holds_it_there_is_not_cleared(failover, pair, actions):
     pair.leftovers, pair.drawn_to = [LEFTOVER], "cms2"
     assert failover(to="cms1")["error"].startswith(
-        f"{STAYS}without an earlier move's constraint, Pacemaker would move it to cms2"
+        f"{STAYS}without the constraint left by an earlier move, Pacemaker would move the service to cms2"
     )
     assert actions == []
 

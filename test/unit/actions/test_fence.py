@@ -13,17 +13,18 @@ def test_fence_unconfirmed_says_what_it_means(fence, actions):
     done = fence()
     assert (done["error"], done["done"], actions) == (None, [], [])
     assert done["next"] == (
-        "salt-run cmha.fence node=h1 confirm=True power-cycles h1 without a shutdown, and cm starts on cms2"
+        "salt-run cmha.fence node=h1 confirm=True power-cycles h1 without a clean shutdown, and cm starts "
+        "on cms2"
     )
 
 
 def test_a_host_that_stays_off_is_switched_on_by_somebody(fence, monkeypatch):
     """As with pcmk_reboot_action: 'off'."""
     monkeypatch.setitem(PAIR, "leaves_off", ["cms1"])
-    assert "powers off h1 without a shutdown, and cm starts on cms2" in fence()["next"]
-    assert "power-cycles h2 without a shutdown" in fence("h2")["next"]
+    assert "powers off h1 without a clean shutdown, and cm starts on cms2" in fence()["next"]
+    assert "power-cycles h2 without a clean shutdown" in fence("h2")["next"]
     assert fence(confirm=True)["next"].startswith(
-        "switch h1 on by hand (pillar leaves a fenced host off)"
+        "power h1 on manually (pillar is set to leave a fenced host off)"
     )
 
 
@@ -43,7 +44,9 @@ def test_a_device_that_switches_another_host_off_is_told(fence, pair, host):
     """It says that it has done what it was told, and Pacemaker believes it."""
     pair.boots_when_fenced = False
     done = fence(host, confirm=True)
-    assert done["error"].startswith(f"{host} was never off, though Pacemaker counts it as fenced")
+    assert done["error"].startswith(
+        f"{host} never lost power, although Pacemaker considers it fenced"
+    )
     assert done["done"][0].startswith("cms")
 
 
@@ -60,7 +63,7 @@ def test_who_fences_and_goes_off_itself_has_the_wrong_device(fence, pair):
     pair.answers["cmha_fencing.fence"] = goes_off
     done = fence(confirm=True)
     assert done["error"].startswith(
-        "h2 doesn't answer this master. It was to fence cms1. Perhaps the fence"
+        "h2 doesn't answer this master. That host was fencing cms1. The fence"
     )
     pair.answers["cmha_fencing.fence"] = fails("no device")
     assert fence(confirm=True)["error"] == "no device"
@@ -102,8 +105,8 @@ def test_a_service_that_does_not_follow_is_told(fence, pair):
     ("change", "why"),
     [
         ({"unfenced": ["no device"]}, "no device"),
-        ({"unfit": {"cms2": {"standby": True}}}, "cms2 has to be online, and is standby"),
-        ({"running": {"h1"}}, "cms2 has to be online, and is "),
+        ({"unfit": {"cms2": {"standby": True}}}, "cms2 is standby, but must be online"),
+        ({"running": {"h1"}}, "cms2 is stopped, but must be online"),
         ({"silent": {"h2": "h2 doesn't answer"}}, "h2 doesn't answer"),
     ],
 )
@@ -124,7 +127,7 @@ def test_a_service_that_nobody_would_take_over_keeps_its_host(fence, pair, actio
         "survival": {"cms1": {"takes_over": None, "why": ["for a reason"]}},
     }
     error = fence(confirm=True)["error"]
-    assert error == "refused, nothing was fenced: nobody would take cm over: for a reason"
+    assert error == "refused, nothing was fenced: cm would not fail over: for a reason"
     assert actions == []
 
 
@@ -139,7 +142,7 @@ def lost(pair):
 def test_a_person_may_say_that_a_host_has_no_power(fence, lost, actions):
     asked = fence(is_off=True)
     assert (asked["error"], asked["done"], actions) == (None, [], [])
-    assert asked["next"].startswith("first make sure that h1 has no power")
+    assert asked["next"].startswith("first make sure that h1 is powered off")
     assert "salt-run cmha.fence node=h1 is_off=True confirm=True" in asked["next"]
     done = fence(is_off=True, confirm=True)
     assert (done["error"], done["by"], actions[0]) == (None, "cms2", "cmha_fencing.confirm_off h2")
@@ -151,7 +154,9 @@ def test_a_host_that_its_peer_hears_is_not_off(fence, lost, actions):
     """A stop has failed there, and only its minion is dead."""
     lost.unfit = {"cms1": {"online": True, "unclean": True}}
     error = fence(is_off=True, confirm=True)["error"]
-    assert error.startswith("refused: cms2 still hears cms1 in the cluster, so it is on; ")
+    assert error.startswith(
+        "refused: cms2 still sees cms1 as a cluster member, so cms1 is powered on; "
+    )
     assert actions == []
 
 
@@ -165,9 +170,9 @@ def test_a_service_that_does_not_start_then_is_told(fence, lost):
 @pytest.mark.parametrize(
     ("change", "why"),
     [
-        ({"silent": {}}, "refused: h1 answers this master, so it is on"),
+        ({"silent": {}}, "refused: h1 answers this master, so it is powered on"),
         # its disk is full, and all that it says is an error
-        ({"only_faulty": {"h1"}}, "refused: h1 answers this master, so it is on"),
+        ({"only_faulty": {"h1"}}, "refused: h1 answers this master, so it is powered on"),
         (
             {"unfit": {}},
             "refused: Pacemaker isn't waiting for cms1 to be fenced; see salt-run cmha.status",
@@ -178,7 +183,7 @@ def test_a_service_that_does_not_start_then_is_told(fence, lost):
         ),
         (
             {"unfit": {"cms1": {"unclean": True}, "cms2": {"standby": True}}},
-            "refused, nothing was fenced: cms2 has to be online, and is standby",
+            "refused, nothing was fenced: cms2 is standby, but must be online",
         ),
     ],
 )
@@ -198,7 +203,7 @@ def test_where_the_service_ran_nowhere_that_is_told(fence, pair):
     done = fence(confirm=True)
     assert (done["error"], done["done"][-1]) == (None, "cm runs on no host, as before")
     pair.boots_when_fenced, pair.up = False, {"h1": 99}
-    assert "was never off" in fence(confirm=True)["error"]
+    assert "never lost power" in fence(confirm=True)["error"]
 
 
 @pytest.mark.parametrize("state", [cmha_presence.NO_MASTER, cmha_presence.NO_KEY])
@@ -210,7 +215,7 @@ def test_who_could_not_be_asked_is_not_taken_for_silent(pair, fence, actions, st
 
     pair.answers["test.ping"] = ping
     error = fence(is_off=True, confirm=True)["error"]
-    assert error.startswith("refused, since nobody can tell whether h1 is on: h1 ")
+    assert error.startswith("refused, because cmha can't determine whether h1 is powered on: h1 ")
     assert actions == []
 
 
@@ -229,7 +234,7 @@ def test_a_host_alone_without_quorum(fence, pair, actions):
     assert actions[0] == "cmha_fencing.confirm_off h2"
     PAIR["device"] = {"model": "net"}
     try:
-        assert "the quorum device doesn't vote" in fence(is_off=True)["error"]
+        assert "the quorum device isn't voting" in fence(is_off=True)["error"]
     finally:
         PAIR["device"] = None
 
@@ -237,7 +242,7 @@ def test_a_host_alone_without_quorum(fence, pair, actions):
 def test_a_host_that_was_never_off_is_told_before_anybody_waits_for_the_service(fence, pair):
     """A server that runs on keeps the database from the other one."""
     pair.boots_when_fenced, pair.follows = False, False
-    assert fence(confirm=True)["error"].startswith("h1 was never off")
+    assert fence(confirm=True)["error"].startswith("h1 never lost power")
 
 
 def with_roles(pair, roles):

@@ -24,7 +24,7 @@ def test_the_standby_leaves(leave, actions):
     done = leave("h2", confirm=True)
     assert (actions, done["error"]) == (["cmha_corosync.leave h2"], None)
     assert done["next"].endswith(
-        "from cms1 until it is back: salt-run cmha.rejoin node=h2 confirm=True"
+        "cms1 has no standby until h2 rejoins: salt-run cmha.rejoin node=h2 confirm=True"
     )
 
 
@@ -32,7 +32,7 @@ def test_a_host_that_would_be_ended_alone_is_not_left_alone(leave, pair, actions
     pair.answers["crm_forecast.ended_alone"] = lambda host: host == "h1"
     for confirm in (False, True):
         assert (
-            "the watchdog of h1 resets it as soon as it is alone"
+            "the watchdog would reset h1 as soon as its peer leaves"
             in leave("h2", confirm=confirm)["error"]
         )
     assert leave("h1")["error"] is None  # h2 has another watchdog
@@ -44,7 +44,7 @@ def test_a_host_that_would_be_ended_alone_is_not_left_alone(leave, pair, actions
     [
         (
             {"unsure": "corosync-quorumtool doesn't answer"},
-            "nobody can tell whether cm goes on alone",
+            "cmha can't determine whether cm would keep running with only one node",
         ),
         ({"answers": False}, "cm fails its HTTP check on cms1"),
     ],
@@ -121,8 +121,12 @@ def test_a_host_that_starts_by_itself_is_told_so(leave, monkeypatch):
             "refused: the cluster is in maintenance mode: cm would keep running, unmonitored",
         ),
         ({"failures": [FAILURE]}, "h1", STAYS),
-        ({"drawn_to": "cms1"}, "h1", f"{STAYS}a move to cms2 wouldn't last"),
-        ({"foreseen": [], "leftovers": [LEFTOVER]}, "h1", f"{STAYS}Pacemaker would not move it"),
+        ({"drawn_to": "cms1"}, "h1", f"{STAYS}the service wouldn't stay on cms2 after the move"),
+        (
+            {"foreseen": [], "leftovers": [LEFTOVER]},
+            "h1",
+            f"{STAYS}Pacemaker would not move the service",
+        ),
     ],
 )
 @pytest.mark.parametrize("confirm", [False, True])

@@ -269,9 +269,14 @@ def test_hosts_that_wait_for_each_other_begin_together(orchestration, sls, waits
 
 
 def test_who_interrupts_a_step_has_it_fail(orchestration):
-    orchestration.answers = [orchestration.HostError("interrupted; state.apply goes on on h1")]
+    orchestration.answers = [
+        orchestration.HostError("interrupted; state.apply keeps running on h1")
+    ]
     ret = applied(orchestration)
-    assert (ret["result"], ret["comment"]) == (False, "interrupted; state.apply goes on on h1")
+    assert (ret["result"], ret["comment"]) == (
+        False,
+        "interrupted; state.apply keeps running on h1",
+    )
 
 
 DIES = "if cms1 dies, nobody takes cm over: x"
@@ -648,7 +653,9 @@ def test_a_site_where_somebody_else_is_at_work_when_its_turn_comes(orchestration
     done, order = at_sites("a", "b")
     os.close(file)
     assert done["comment"] == "1 failed: b; 1 of 2 sites went well"
-    assert done["steps"]["b cms: 0"]["comment"].startswith("site b: failover is at work there")
+    assert done["steps"]["b cms: 0"]["comment"].startswith(
+        "site b: failover is already running on this site"
+    )
     assert not [name for name in order if name.startswith("b ")]
 
 

@@ -129,7 +129,10 @@ def test_a_busy_master_loses_no_answer_that_has_come(master_of):
         cms = runner.status(**only)["sites"]["east"]["cms"]
         assert (cms["health"], cms["service"]["nodes"]) == ("poor", ["cms1"])
         assert list(cms["silent"]) == ["cms2"]
-        assert "cms2 can't be asked: this master takes no job" in cms["silent"]["cms2"]
+        assert (
+            "cms2 can't be queried, because salt-master doesn't accept jobs"
+            in cms["silent"]["cms2"]
+        )
 
 
 def with_more_fields(value, field):

@@ -147,7 +147,9 @@ def test_the_orchestrations_mode_ends_only_by_force(pair, pause, resume, actions
     pair.maintenance = {"on": True, "ours": True}
     assert codes(pause()) == codes(resume()) == ["cmha-maintenance"]
     assert actions == []
-    assert resume(force=True)["steps"][0].startswith("in spite of this: cmha's maintenance mode")
+    assert resume(force=True)["steps"][0].startswith(
+        "overridden by force=True: cmha's maintenance mode"
+    )
     assert actions == ["cmha_pause.end h1", "cmha.verify h1+h2"]
 
 
@@ -265,10 +267,10 @@ def test_force_ends_a_pause_whatever_fails_before(paused, resume, step):
     paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
     paused.answers[step] = fails("h1: no")
     assert resume()["error"].endswith(
-        "h1: no. If cmha is wrong: force=True goes ahead in spite of that"
+        "h1: no. If this is a false alarm, add force=True to continue anyway"
     )
     assert paused.pause
-    assert "in spite of this: h1: no" in resume(force=True)["steps"]
+    assert "overridden by force=True: h1: no" in resume(force=True)["steps"]
     assert paused.pause is None
 
 
@@ -391,7 +393,9 @@ def test_the_reason_is_what_was_typed(master_of, words, reason):
 
 
 def test_a_reason_that_is_too_long(master_of):
-    assert "at most 10000 characters" in master_of(of(SITE)).pause("cms", "x" * 10_001)["error"]
+    assert (
+        "the limit is 10000 characters" in master_of(of(SITE)).pause("cms", "x" * 10_001)["error"]
+    )
 
 
 @pytest.mark.parametrize("more", [{}, LEFT])

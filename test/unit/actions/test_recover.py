@@ -91,7 +91,7 @@ def test_a_host_that_answers_in_any_way_is_not_off(recover, pair, sign):
     lose_h1(pair)
     {"minion": pair.silent, "port": pair.closed}.get(sign, {}).clear()
     pair.answers["cmha_start.sign_of_life"] = "it answers a ping" if sign == "ping" else None
-    with pytest.raises(HostError, match="h1 may be on"):
+    with pytest.raises(HostError, match="h1 may still be powered on"):
         recover(is_off=["h1"])
     assert pair.running == set()
 

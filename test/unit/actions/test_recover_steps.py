@@ -52,7 +52,9 @@ def test_the_mark_of_a_patch_on_the_serving_node_holds_nothing_up(played):
     run = patch_runs.Run(saved=time.time(), node="cms1")
     patch_runs.save(patch_runs.path_of(played.opts, stage.SITE, "cms"), run)
     done = played.after(standby=DARK).recover(is_off=["cms2"])
-    assert done.steps == ["let Pacemaker go on on cms1 alone: cms2 is off, as you say"]
+    assert done.steps == [
+        "let Pacemaker continue on cms1 alone: you have confirmed that cms2 is powered off"
+    ]
     assert (done.code, played.pair.unclean) == (0, set())
 
 
@@ -139,7 +141,7 @@ def test_a_host_that_comes_to_life_before_its_fencing_keeps_its_power(played):
     played.choose("left")
     played.master.answers["cmha_start.sign_of_life"] = lambda *_: next(signs)
     done = played.after(active=CRASH, standby=OFF).recover()
-    assert (done.steps, played.pair.fencings, "cms2 is on" in done.told) == ([], [], True)
+    assert (done.steps, played.pair.fencings, "cms2 is powered on" in done.told) == ([], [], True)
 
 
 @pytest.mark.parametrize(("master", "is_fenced"), [("cms2", False), ("cms1", True), (None, True)])
@@ -154,7 +156,7 @@ def test_the_masters_own_host_is_never_taken_for_off(played):
     played.master.runs_on = "cms2"
     played.master.answers["cmha_start.sign_of_life"] = None
     done = played.after(both=CRASH, standby=NO_MINION).recover(is_off=["cms2"])
-    assert ("salt-master runs there" in done.told, played.pair.members) == (True, [])
+    assert ("salt-master runs on it" in done.told, played.pair.members) == (True, [])
 
 
 @pytest.mark.parametrize("has_minion", [True, False])

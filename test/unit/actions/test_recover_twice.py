@@ -121,7 +121,7 @@ def test_nothing_is_stopped_of_a_resource_that_somebody_has_unmanaged(servers):
 
     servers.master.answers["cmha_host.health"] = health
     done = servers.after(standby=BY_HAND).recover()
-    assert (done.code, stops(servers), "not to manage" in done.told) == (1, [], True)
+    assert (done.code, stops(servers), "the resource is unmanaged" in done.told) == (1, [], True)
 
 
 def test_the_maintenance_mode_of_an_interrupted_change_spares_no_second_server(servers):

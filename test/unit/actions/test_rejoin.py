@@ -16,7 +16,7 @@ def test_a_rejoin_of_a_host_that_its_peer_does_not_hear(rejoin, pair, actions):
     pair.unfit = {"cms1": {"online": False}}
     done = rejoin("h1", confirm=True)
     assert done["error"].startswith(
-        "h1: its cluster runs, and is offline for cms2: they don't hear each"
+        "the cluster is running on h1, but cms2 sees h1 as offline: the hosts can't reach each"
     )
     assert actions == []
 
@@ -45,8 +45,8 @@ def test_a_patch_that_has_stopped_on_that_host_is_named(out, master, tmp_path, p
     run = patch_runs.Run(saved=1_800_000_000, node=patched, by="ann")
     patch_runs.save(patch_runs.path_of(opts, "east", PAIR["pair"]), run)
     line = (
-        "cmha.patch of ann stopped at 2027-01-15T08:00:00Z with cms2 out. "
-        "Its packages may be half installed"
+        "cmha.patch of ann stopped at 2027-01-15T08:00:00Z with cms2 out. Packages on that host may be only "
+        "partly installed"
     )
     done = cmha_rejoin.rejoin(opts, "east", PAIR, "h2")
     assert done.get("patch") == (line if is_told else None)
@@ -94,7 +94,7 @@ def test_what_it_failed_in_on_the_peer_before_it_ran_there_is_over(
     said = rejoin(confirm=True)
     assert (done[::2], set(done[1::2])) == ([("h2", None, "cms2"), *cleaned], {"waited"})
     assert done[-1] == "waited"
-    line = f"cm: monitor failed on cms1: {FAILURE['reason']}; that is over, and cleaned up"
+    line = f"cm: monitor failed on cms1: {FAILURE['reason']}; that failure is resolved and was cleaned up"
     assert (line in said["done"]) == bool(cleaned)
 
 
@@ -119,7 +119,7 @@ def test_a_host_whose_daemon_hangs_joins_nothing(rejoin, out, actions):
     out.hangs = ["pacemakerd hangs: it is stopped"]
     assert rejoin(confirm=True)["error"] == (
         "h2: pacemakerd hangs: it is stopped; on h2: pkill -CONT -x pacemakerd. If that doesn't help, "
-        "boot h2. Then try again"
+        "reboot h2. Then try again"
     )
     out.hangs = ["crm_mon doesn't answer within 4 s"]
     assert "pkill" not in rejoin(confirm=True)["error"]
@@ -190,19 +190,20 @@ def test_only_the_hosts_own_failures_are_cleaned_up(rejoin, out):
         ({"silent": {"h2": "h2 is mute"}}, "h2 is mute"),
         (
             {"running": set()},
-            "the cluster doesn't run on cms1 either, so nothing has failed over. Once",
+            "the cluster doesn't run on cms1 either, so there is no cluster to rejoin. Once",
         ),
         (
             {"running": {"h1"}, "silent": {"h1": "h1 is mute"}},
-            "nobody knows whether cm runs on h1: h1 is mute",
+            "cmha can't determine whether cm runs on h1: h1 is mute",
         ),
         (
             {"running": {"h1"}, "services": {"h1": "running", "h2": "running"}},
-            "cm on h2 is running, outside the cluster, while it runs on cms1; stop it there first: service",
+            "cm is running on h2 outside the cluster, and also runs on cms1; stop the instance outside the "
+            "cluster first: service",
         ),
         (
             {"running": {"h1"}, "services": {"h1": "running", "h2": "cm: exit code 4"}},
-            "nobody can tell whether cm is stopped on h2: cm: exit code 4; fix that first",
+            "cmha can't determine whether cm is stopped on h2: cm: exit code 4; fix that first",
         ),
         (
             {"running": {"h1"}, "planned": {"totem.transport": {}, "totem.secauth": {}}},
@@ -228,8 +229,8 @@ def test_an_older_pacemaker_is_told_before_it_is_started(rejoin, out, actions, c
     out.answers["crm.version"] = lambda host: {"h1": "3.0.0", "h2": "2.1.5"}[host]
     done = rejoin(confirm=confirm)
     assert done["error"] == (
-        "h2 has Pacemaker 2.1.5 (feature set 3.16.1), too old for its cluster: h1 has gone on alone, with "
-        "3.0.0 (feature set 3.20.0). Upgrade Pacemaker on h2 to at least 3.0.0, then rejoin"
+        "h2 has Pacemaker 2.1.5 (feature set 3.16.1), which is too old to join the cluster: h1 is already "
+        "running with 3.0.0 (feature set 3.20.0). Upgrade Pacemaker on h2 to at least 3.0.0, then rejoin"
     )
     assert (done["done"], actions) == ([], [])
 
@@ -251,7 +252,7 @@ def test_what_runs_there_and_nowhere_else_goes_on(rejoin, out, actions):
 
 def test_a_second_service_is_stopped_before_anything_else(rejoin, out):
     out.services, out.planned = {"h1": "running", "h2": "running"}, {"totem.token": {}}
-    assert "stop it there first" in rejoin(confirm=True)["error"]
+    assert "stop the instance outside the cluster first" in rejoin(confirm=True)["error"]
 
 
 @pytest.mark.parametrize(
@@ -275,7 +276,8 @@ def test_a_move_to_the_host_that_died_is_not_done_after_all(rejoin, out, actions
 def test_the_way_out_when_the_other_host_is_dead_for_good(rejoin, pair):
     pair.silent, pair.running = {"h1": "h1 is mute"}, set()
     assert (
-        "salt-run cmha.recover site=east says how h2 can run the service alone" in rejoin()["error"]
+        "Run salt-run cmha.recover site=east to see how h2 can run the service alone"
+        in rejoin()["error"]
     )
 
 
@@ -347,7 +349,7 @@ def test_the_reason_of_an_earlier_fencing_is_not_a_persons(rejoin, out, asked_by
 
     out.answers["cmha_host.health"] = health
     out.answers["cmha_causes.why_fenced"] = lambda host, node: "it is lost"
-    assert rejoin("h2")["fenced"].endswith("; why: it is lost") is has_reason
+    assert rejoin("h2")["fenced"].endswith("; reason: it is lost") is has_reason
 
 
 @pytest.mark.parametrize("when", ["1970-01-01 00:10:00.123456Z", "1970-01-01 01:10:00 +01:00"])

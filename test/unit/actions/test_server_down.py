@@ -24,7 +24,7 @@ MGMT = {**PAIR, "pair": "mgmt", "role": "agent"}
 PAUSED = {"maintenance": {"on": True, "ours": False}}
 STOPPED = {"services": {"h1": "stopped", "h2": "stopped"}}
 BANNED = {"where": [], **STOPPED, "unable": dict.fromkeys(("h1", "h2"), ("it is banned",))}
-DOWN = "Server (cm) is down, and no role starts without it; salt-run cmha.resume cms site=east"
+DOWN = "Server (cm) is down, and no role starts without it; run salt-run cmha.resume cms site=east"
 
 
 @pytest.fixture

@@ -11,8 +11,8 @@ WHY = (
     "h2 has no user cloudera-scm, which is uid 497, gid 497 on h1; "
     "create the user with the same uid and gid"
 )
-SKIP = "preflight:skip: [user] in pillar ends the check"
-FORCE = f"If cmha is wrong: force=True goes ahead in spite of that, and {SKIP}"
+SKIP = "set preflight:skip: [user] in pillar to skip the check"
+FORCE = f"If this is a false alarm, add force=True to continue anyway, or {SKIP}"
 
 
 @pytest.fixture
@@ -29,13 +29,16 @@ def lacks(pair):
 @pytest.mark.parametrize("drill", [False, True])
 def test_a_failover_is_refused(lacks, failover, actions, drill):
     done = failover(drill=drill)
-    assert done["error"] == f"refused, cm stays on cms1: it would not work on cms2: {WHY}. {FORCE}"
+    assert (
+        done["error"]
+        == f"refused, cm stays on cms1: the service would not work on cms2: {WHY}. {FORCE}"
+    )
     assert actions == []
 
 
 def test_a_drill_has_to_come_back_and_a_failover_has_not(lacks, failover, actions):
     lacks.update(h1=NO_USER, h2={})
-    assert "it would not work on cms1" in failover(drill=True)["error"]
+    assert "the service would not work on cms1" in failover(drill=True)["error"]
     assert actions == []
     assert failover()["error"] is None
 
@@ -48,7 +51,7 @@ def test_what_only_may_fail_is_moved(lacks, failover):
 
 def test_the_active_host_neither_leaves_nor_is_fenced(lacks, leave, fence, actions):
     assert leave("h1", confirm=True)["error"].endswith(f"{WHY}. {FORCE}")
-    assert fence("h1", confirm=True)["error"].endswith(f"{WHY}. If cmha is wrong: {SKIP}")
+    assert fence("h1", confirm=True)["error"].endswith(f"{WHY}. If this is a false alarm, {SKIP}")
     assert actions == []
 
 
@@ -59,12 +62,14 @@ def test_the_standby_leaves_and_rejoins_with_a_word(lacks, leave, rejoin):
 
 def test_no_rejoin_that_would_draw_the_service_there(lacks, pair, rejoin, actions):
     pair.running, pair.then = {"h1"}, ["cms2"]
-    assert rejoin(confirm=True)["error"].endswith(f"work on cms2: {WHY}. If cmha is wrong: {SKIP}")
+    assert rejoin(confirm=True)["error"].endswith(
+        f"work on cms2: {WHY}. If this is a false alarm, {SKIP}"
+    )
     assert actions == []
 
 
 def test_force_moves_and_says_what_it_overrides(lacks, failover, leave, pair):
-    said = f"in spite of this: {WHY.partition(';')[0]}"
+    said = f"overridden by force=True: {WHY.partition(';')[0]}"
     assert leave("h1", force=True)["steps"][0] == said
     done = failover(force=True)
     assert (done["error"], done["overridden"], pair.where) == (None, [said], ["cms2"])
