@@ -216,7 +216,7 @@ def _problem_of_fields(value, shape, place):
         if field not in value and not isinstance(each, Lately)
     ]
     if missing:
-        return f"{place} has no {missing[0]}"
+        return f"{place} has no field {missing[0]}"
     found = (_problem(value[field], each, field) for field, each in shape.items() if field in value)
     return next(filter(None, found), None)
 
@@ -231,13 +231,13 @@ def _problem_of_each(value, shape, place):
 def _problem_of_seconds(value, shape, place):
     if type(value) not in (int, float):
         return f"{place} is {_kind(value)}"
-    return None if 0 <= value <= shape.MOST else f"{place} is no time"
+    return None if 0 <= value <= shape.MOST else f"{place} isn't a valid time"
 
 
 def _problem_of_text(value, shape, place):
     if not isinstance(value, str):
         return f"{place} is {_kind(value)}"
-    return None if shape.form.fullmatch(value) else f"{place} is another text"
+    return None if shape.form.fullmatch(value) else f"{place} has an unexpected format"
 
 
 def _problem_of_what_may_be_missing(value, shape, place):
@@ -258,10 +258,10 @@ def _kind(value):
     names = {
         dict: "a mapping",
         list: "a list",
-        str: "a text",
-        bool: "a flag",
-        type(None): "nothing",
+        str: "a string",
+        bool: "a boolean",
+        type(None): "null",
     }
     return names.get(
-        type(value), "a number" if isinstance(value, (int, float)) else "something else"
+        type(value), "a number" if isinstance(value, (int, float)) else "of an unexpected type"
     )

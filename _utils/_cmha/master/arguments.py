@@ -145,7 +145,7 @@ def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None
     hasn't found. Left out, each of these means all."""
     for option, word in _typed_texts(opts, function, first):
         if option in (*first, "keep") and salt.utils.args.yamlify_arg(word) is None:
-            return f"{option} is {word}; say what it should be, or leave it out; nothing was done"
+            return f"{option} is {word}; give it a value, or omit it; nothing was done"
     return None
 
 
@@ -233,22 +233,22 @@ def mistyped(options, texts=()):
     # test is a likely name for a site
     if isinstance(site, bool) or str(site) in _WORDS.keys() - {"test"}:
         meant = f"did you mean {site if site in _WORDS else 'confirm'}=True?"
-        return f"site is the name of a site, not {site} ({meant}); nothing was done"
+        return f"site is {site}, but must be the name of a site ({meant}); nothing was done"
     empty = [option for option, said in options.items() if said in ("", [])]
     if empty:
-        return f"{empty[0]} is empty; say what it should be, or leave it out; nothing was done"
+        return f"{empty[0]} is empty; give it a value, or omit it; nothing was done"
     if len(str(options.get("reason"))) > _LONGEST_REASON:
-        return f"reason should have at most {_LONGEST_REASON} characters; nothing was done"
+        return f"reason is too long: the limit is {_LONGEST_REASON} characters; nothing was done"
     for option in _NAMES:
         said = options.get(option)
         if any(isinstance(each, float) for each in (said if isinstance(said, list) else [said])):
             return (
-                f"Salt takes {option} for the number {said}, which may have been 1.1 or 1.10; write it in "
-                f"quotes that Salt sees: {option}='\"1.10\"'; nothing was done"
+                f"Salt parsed {option} as the number {said}, and can't tell a name such as 1.10 from 1.1; "
+                f"quote the name twice, as in {option}='\"1.10\"'; nothing was done"
             )
     return next(
         (
-            f"{option} should be {words}, is {options[option]!r}; nothing was done"
+            f"{option} is {options[option]!r}, but must be {words}; nothing was done"
             for option, words in _WORDS.items()
             if option not in texts
             and not isinstance(options.get(option, False), bool)
@@ -262,12 +262,15 @@ def misplaced(unnamed: dict, known: list[str], sites: Callable[[], Container[str
     """A line on an argument without a name that was meant for another one, and would be taken as it is."""
     site = str(unnamed.get("site"))
     if "path" in known and ("/" in site or site.endswith((".prom", ".html", ".txt"))):
-        return f"{site} would be the name of a site (did you mean path={site}?); nothing was done"
+        return f"{site} would be read as the name of a site (did you mean path={site}?); nothing was done"
     if (word := str(unnamed.get("reason"))).lower() in ("stop", "confirm"):
-        return f"{word} would be the reason (did you mean {word.lower()}=True?); nothing was done"
+        return f"{word} would be read as the reason (did you mean {word.lower()}=True?); nothing was done"
     for option in unnamed.keys() & {"reason", "path"}:
         if "site" not in unnamed and (word := str(unnamed[option])) in sites():
-            return f"{word} is a site: write site={word}, or {option}={word}; nothing was done"
+            return (
+                f"{word} is the name of a site, so its meaning is ambiguous: write site={word}, or "
+                f"{option}={word}; nothing was done"
+            )
     return None
 
 
@@ -287,7 +290,7 @@ def misunderstood(function, known, needed, positional, named):
     if unknown:
         near = difflib.get_close_matches(unknown[0].replace("-", "_"), known, 1)
         meant = f"; did you mean {near[0]}?" if near else f"; it takes {', '.join(known)}."
-        return f"{unknown[0]} is no argument of {command}{meant} Nothing was done"
+        return f"{unknown[0]} isn't an argument of {command}{meant} Nothing was done"
     twice = [name for name in known[: len(positional)] if name in named]
     if twice:
         return _given_twice(twice[0], function)
@@ -313,10 +316,13 @@ def ambiguous(node, found):
     """
     said = " and ".join(f"{host} in the pair {pair['pair']}" for _, pair, host in found)
     hosts = [host for _, _, host in found]
-    remedy = f"say the minion id, node={hosts[0]}"
+    remedy = f"use the minion id, as in node={hosts[0]}"
     if node in hosts:
-        remedy = "it is the name of one and the minion id of the other; name the nodes otherwise in pillar"
-    return f"the site {found[0][0]} has two nodes {node}: {said}; {remedy}"
+        remedy = (
+            "that is the node name of one and the minion id of the other; "
+            "rename one of the nodes in pillar"
+        )
+    return f"the site {found[0][0]} has two nodes named {node}: {said}; {remedy}"
 
 
 def not_one(kind, said, sites, others):
@@ -333,10 +339,10 @@ def not_one(kind, said, sites, others):
         Names of that kind that there are.
     """
     if not sites:
-        return f"no site has a {kind} {said}; {_what_there_is(said, others)}"
-    which = f"a {kind} {said}; say which, by site=NAME"
+        return f"no site has a {kind} named {said}; {_what_there_is(said, others)}"
+    which = f"a {kind} named {said}; choose one with site=NAME"
     if len(sites) > 3:
-        which = f"a {kind} {said} ({', '.join(sites[:3])}, …); say which, by site=NAME"
+        which = f"a {kind} named {said} ({', '.join(sites[:3])}, …); choose one with site=NAME"
         return f"{len(sites)} sites have {which}"
     return f"the sites {' and '.join(sites)} have {which}"
 
@@ -345,7 +351,7 @@ def _what_there_is(said, others):
     """Of many names only those that are like the one that was typed."""
     there = sorted(set(others))
     if len(there) <= _NAMED:
-        return f"there is {', '.join(there) or 'nothing'}"
+        return f"known names: {', '.join(there) or 'none'}"
     near = difflib.get_close_matches(said, there, 3)
     among = f", among them {', '.join(near)}" if near else ""
-    return f"there are {len(there)}{among}; salt-run cmha.sites lists them"
+    return f"there are {len(there)} known names{among}; salt-run cmha.sites lists them"

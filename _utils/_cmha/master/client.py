@@ -141,7 +141,7 @@ class Master:
     def wait_for_rest(self, occupied, end):
         """Until hosts have done the states that they are busy with, or the end; those that still do them, as
         ``busy`` returns them."""
-        waits = f"waiting for other states to end: {_each(occupied)}"
+        waits = f"waiting for another state run to finish: {_each(occupied)}"
         with cmha_progress.printed(self.opts, waits):
             while occupied and time.monotonic() <= end:
                 try:
@@ -149,8 +149,8 @@ class Master:
                     occupied = busy(self.ask_once(list(occupied), "state.running"))
                 except (Interrupted, *_BY_PERSON):
                     raise Interrupted(
-                        f"interrupted while waiting for other states on {' and '.join(occupied)}; nothing "
-                        "was begun there"
+                        f"interrupted while waiting for another state run on {' and '.join(occupied)}; "
+                        "nothing was started there"
                     ) from None
         return occupied
 
@@ -175,12 +175,12 @@ class Master:
             returned = older_hosts.completed(function, job(hosts, function), job)
         except cmha_together.NotBegun:
             raise Interrupted(
-                f"interrupted; {function} wasn't begun on {' and '.join(hosts)}"
+                f"interrupted; {function} wasn't started on {' and '.join(hosts)}"
             ) from None
         except _BY_PERSON:
             raise Interrupted(
-                f"interrupted; {function} goes on on {' and '.join(hosts)} by itself, salt-run cmha.status "
-                "shows the outcome"
+                f"interrupted; {function} keeps running on {' and '.join(hosts)}; check the outcome with "
+                "salt-run cmha.status"
             ) from None
         except SaltException as error:
             return {host: _not_asked(host, error) for host in hosts}
@@ -239,7 +239,7 @@ class Master:
         end = time.monotonic() + _RESTARTS
         while all(where) and _refuses(*where):
             if time.monotonic() > end:
-                return f"nobody listens on {where[0]}, port {where[1]}"
+                return f"nothing is listening on {where[0]}, port {where[1]}"
             time.sleep(0.5)
         return None
 
@@ -374,8 +374,8 @@ def _still_busy(occupied):
         Finding(
             "host-busy",
             ERROR,
-            f"other states still run after {_LONGEST // 60} minutes ({_each(occupied)})",
-            "wait until they have ended, or end them (salt HOST saltutil.kill_job JID)",
+            f"another state run is still in progress after {_LONGEST // 60} minutes ({_each(occupied)})",
+            "wait until it has finished, or kill it (salt HOST saltutil.kill_job JID)",
             only_host(list(occupied)),
         )
     )
@@ -482,7 +482,7 @@ def _answer(host, function, returned):
     )
     if not excess:
         return _checked_answer(host, function, returned)
-    text = f"its answer to {function} {excess.text}, which is beyond cmha's limits"
+    text = f"its answer to {function} {excess.text}, which exceeds cmha's limits"
     return HostError.of(Finding("host-error", ERROR, text, "see docs/pillar.md, Limits").on(host))
 
 
@@ -512,8 +512,10 @@ def _complaint(host, function, said):
     if any(words in said for words in _OTHER_ARGUMENTS):
         first = said.splitlines()[0]
         if function.startswith(_SALTS_OWN):
-            text = f'Salt itself has failed, with "{first}"'
-            advice = "if that recurs, salt-minion logs the traceback with log_level_logfile: debug"
+            text = f'Salt itself failed with "{first}"'
+            advice = (
+                "if that recurs, set log_level_logfile: debug on the minion to log the traceback"
+            )
             return HostError.of(Finding("host-error", ERROR, text, advice).on(host))
         return _error(cmha_presence.ANOTHER_VERSION, host, function=function, said=first)
     if _TRACEBACK in said:
@@ -521,8 +523,8 @@ def _complaint(host, function, said):
         crash = Finding(
             "internal-error",
             ERROR,
-            f"{function} ended with {last}",
-            "salt-minion's log there has more",
+            f"{function} failed with {last}",
+            "see the salt-minion log on that host",
         )
         return HostError.of(crash.on(host))
     # for who calls them directly, cmha's modules begin an error with the minion id

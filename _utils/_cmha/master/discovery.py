@@ -55,14 +55,14 @@ def _none_here(opts):
         return Finding(
             "no-sites",
             ERROR,
-            "no minion of this master has cmha:pairs in its pillar; this master orders others "
-            "(order_masters): run cmha at the one whose minions the hosts are",
+            "no minion of this master has cmha:pairs in its pillar; this is a master of masters "
+            "(order_masters): run cmha on the master that the hosts connect to",
         )
     return Finding(
         "no-sites",
         ERROR,
         "no minion's pillar has cmha:pairs",
-        "assign it in the pillar's top.sls, then salt '*' saltutil.refresh_pillar",
+        "assign the site's pillar in the pillar top file, then run salt '*' saltutil.refresh_pillar",
     )
 
 

@@ -124,7 +124,10 @@ def _lock(opts, site, action):
         holder = _holder(opts, file)
         os.close(file)
         return None, Finding(
-            "site-locked", ERROR, holder, "nothing was done: wait until that has ended"
+            "site-locked",
+            ERROR,
+            holder,
+            "nothing was done: try again when that command has finished",
         ).at(site)
     except OSError as error:
         os.close(file)
@@ -139,7 +142,7 @@ def _cant(site, path, error):
     return Finding(
         "lock-failed",
         ERROR,
-        f"nobody can tell whether somebody else is at work there: {path} can't be locked "
+        f"cmha can't check whether another command is running on this site: {path} can't be locked "
         f"({error.strerror}); nothing was done",
     ).at(site)
 
@@ -153,11 +156,11 @@ def _holder(opts, file):
     try:
         who = json.loads(os.pread(file, 4096, 0))
         return (
-            f"{who['action']} is at work there, started by {who['user']} at {who['since']} (process "
-            f"{who['pid']} on this master{_job(opts, who['pid'])})"
+            f"{who['action']} is already running on this site, started by {who['user']} at {who['since']} "
+            f"(process {who['pid']} on this master{_job(opts, who['pid'])})"
         )
     except (ValueError, TypeError, KeyError):  # it is about to write it
-        return "somebody else is at work there, on this master"
+        return "another cmha command on this master is already running on this site"
 
 
 def _job(opts, pid):

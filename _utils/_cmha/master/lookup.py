@@ -218,7 +218,10 @@ def nowhere(pair, models, only=None):
     if pair not in known:
         return [
             Finding(
-                "name-unknown", ERROR, f"no site has a pair {pair}", f"there is {', '.join(known)}"
+                "name-unknown",
+                ERROR,
+                f"no site has a pair named {pair}",
+                f"known names: {', '.join(known)}",
             )
         ]
     named = [each for each in only or () if not cmha_sites.is_glob(each)]
@@ -439,9 +442,9 @@ def _defaults(opts):
         (opts["saltenv"],) = others
         defaults, opts["cmha_tables"] = known[others[0]]
         return defaults, None
-    there = "nor in another"
+    there = "no other environment has it either"
     if others:
-        there = f"it is in {' and '.join(others)}; say which: saltenv={others[0]}"
+        there = f"the formula is in {' and '.join(others)}; choose the environment with saltenv={others[0]}"
     where = (
         f"this master has no salt://{cmha_code.tables()[0]} in the environment {opts['saltenv']}"
     )

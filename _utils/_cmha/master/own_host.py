@@ -32,8 +32,8 @@ def find_for_preflight(opts: Opts, pair: Pair) -> list[Finding]:
         return []
     text = (
         f"salt-master runs on {host}. The pair fails over without the master, but while {host} is down, no "
-        f"cmha command works and no alert is passed on. Fencing {host} cuts the master's power, "
-        f"and cmha.patch leaves the reboot of {host} to you"
+        f"cmha command works and no alerts are forwarded. Fencing {host} cuts the master's power, and "
+        f"cmha.patch leaves the reboot of {host} to you"
     )
     advice = "move salt-master to a machine outside the pairs, or at least have it start at boot"
     return [Finding("master-on-pair", WARNING, text, advice, host)]

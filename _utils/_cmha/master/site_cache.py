@@ -62,8 +62,8 @@ def recall(opts):
                 found[kept["site"]["site"]] = _completed(kept)
             else:
                 log.warning(
-                    "the master's cache of the site %s can't be read, so cmha knows that site only while "
-                    "its pillar is right; salt-run cache.flush %s key=%s removes the entry",
+                    "the master's cache of the site %s can't be read, so cmha can show that site only while "
+                    "its pillar is valid; salt-run cache.flush %s key=%s removes the entry",
                     *(urllib.parse.unquote(key), _BANK, key),
                 )
     return found

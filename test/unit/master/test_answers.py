@@ -59,9 +59,9 @@ def test_of_other_functions_nothing_is_known(answers):
     ("wrong", "says"),
     [
         (7, "pacemaker is a number"),
-        ({"version": "2.1.5"}, "pacemaker has no feature_set"),
-        ({"version": "2.1.5", "feature_set": "3"}, "feature_set is another text"),
-        ({"version": "2.1.5", "feature_set": None}, "feature_set is nothing"),
+        ({"version": "2.1.5"}, "pacemaker has no field feature_set"),
+        ({"version": "2.1.5", "feature_set": "3"}, "feature_set has an unexpected format"),
+        ({"version": "2.1.5", "feature_set": None}, "feature_set is null"),
         (None, None),
     ],
 )
@@ -77,7 +77,7 @@ def test_each_field_that_is_missing_is_named(answers, function):
         if field in answers.SHAPES[function]:
             less = {key: value for key, value in good.items() if key != field}
             may_be = isinstance(answers.SHAPES[function][field], answers.Lately)
-            says = None if may_be else f"the answer has no {field}"
+            says = None if may_be else f"the answer has no field {field}"
             assert answers.problem(function, less) == says
 
 
@@ -85,19 +85,19 @@ def test_each_field_that_is_missing_is_named(answers, function):
     ("function", "changes", "says"),
     [
         ("cmha_host.fitness", {"has_agent": 1}, "has_agent is a number"),
-        ("cmha_host.fitness", {"members": ["a", None]}, "members[1] is nothing"),
+        ("cmha_host.fitness", {"members": ["a", None]}, "members[1] is null"),
         (
             "cmha_host.fitness",
             {"resolves": {"cms1": "192.0.2.1"}},
-            "an entry of resolves is a text",
+            "an entry of resolves is a string",
         ),
-        ("cmha_host.fitness", {"time": float("nan")}, "time is no time"),
-        ("cmha_host.fitness", {"time": True}, "time is a flag"),
-        ("cmha_host.health", {"cluster": {"dc": None}}, "cluster has no with_quorum"),
-        ("cmha_host.health", {"cluster": "none"}, "cluster is a text"),
-        ("cmha_host.health", {"since": {"cms1": 1e300}}, "an entry of since is no time"),
+        ("cmha_host.fitness", {"time": float("nan")}, "time isn't a valid time"),
+        ("cmha_host.fitness", {"time": True}, "time is a boolean"),
+        ("cmha_host.health", {"cluster": {"dc": None}}, "cluster has no field with_quorum"),
+        ("cmha_host.health", {"cluster": "none"}, "cluster is a string"),
+        ("cmha_host.health", {"since": {"cms1": 1e300}}, "an entry of since isn't a valid time"),
         ("cmha_host.health", {"device": []}, "device is a list"),
-        ("cmha_host.health", {"leftovers": [{"id": "x"}]}, "leftovers[0] has no resource"),
+        ("cmha_host.health", {"leftovers": [{"id": "x"}]}, "leftovers[0] has no field resource"),
     ],
 )
 def test_another_shape(answers, function, changes, says):

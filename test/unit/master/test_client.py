@@ -137,7 +137,9 @@ def test_an_answer_is_an_answer(master, value):
     ]
 
 
-SILENT = "h1 doesn't answer this master; see that it and its salt-minion run"
+SILENT = (
+    "h1 doesn't answer this master; check that the host is up and that its salt-minion is running"
+)
 
 
 @pytest.mark.parametrize(
@@ -151,12 +153,13 @@ SILENT = "h1 doesn't answer this master; see that it and its salt-minion run"
         (returned("Minion did not return. [Not connected]"), SILENT),
         (
             returned("'m.f' is not available.", 254),
-            "h1 doesn't know m.f yet; run salt-run cmha.preflight, which gives it cmha's modules",
+            "h1 doesn't have the Salt function m.f yet; run salt-run cmha.preflight, which syncs cmha's "
+            "modules to that host",
         ),
         (
             returned("Passed invalid arguments to m.f: f() got 2 arguments\n\n    Its text.\n", 1),
-            "h1 answers m.f as another version of cmha does: Passed invalid arguments to m.f: f() got 2 "
-            "arguments; run salt h1 saltutil.sync_all",
+            "h1 seems to have modules of a different cmha version, because m.f returned an unexpected "
+            "result: Passed invalid arguments to m.f: f() got 2 arguments; run salt h1 saltutil.sync_all",
         ),
         (returned("ERROR: no memory", 1), "h1: no memory"),
         (returned("ERROR: h1: no memory", 1), "h1: no memory"),
@@ -172,7 +175,7 @@ SILENT = "h1 doesn't answer this master; see that it and its salt-minion run"
                 "  File \"x\"\nIsADirectoryError: [Errno 21] Is a directory: '/x'\n",
                 1,
             ),
-            "h1: m.f ended with IsADirectoryError: [Errno 21] Is a directory: '/x'; salt-minion's log",
+            "h1: m.f failed with IsADirectoryError: [Errno 21] Is a directory: '/x'; see the salt-minion log",
         ),
         # of another function
         (returned("'pkg.version' is not available.", 1), "h1: 'pkg.version' is not available."),
@@ -200,8 +203,8 @@ def test_a_host_whose_key_is_not_accepted(master, accepted):
     master.hear({})
     answers = master.ask({}, ["h1", "h2"], "m.f")
     assert str(answers["h1"]) == SILENT
-    assert str(answers["h2"]).startswith("h2 has no accepted key at this master")
-    assert "for a rejected key add --include-rejected, and start salt-minion there" in str(
+    assert str(answers["h2"]).startswith("h2 has no accepted key on this master")
+    assert "for a rejected key, add --include-rejected and restart salt-minion on that host" in str(
         answers["h2"]
     )
     assert [each.state for each in answers.values()] == ["silent", "no key"]
@@ -216,8 +219,9 @@ def test_a_master_that_takes_no_job(master):
     answers = master.ask({}, ["h1", "h2"], "m.f")
     assert {host: (str(each), each.state) for host, each in answers.items()} == {
         host: (
-            f"{host} can't be asked: this master takes no job (Salt request timed out); see that "
-            f"salt-master runs, then run salt-run cmha.status; what has begun on {host} goes on",
+            f"{host} can't be queried, because salt-master doesn't accept jobs (Salt request timed out); "
+            "check that salt-master is running, then run salt-run cmha.status; jobs that have already "
+            f"started on {host} keep running",
             "no master",
         )
         for host in ("h1", "h2")
@@ -237,7 +241,10 @@ def test_a_master_on_which_nobody_listens_is_told_at_once(master, port, clock):
     client = master.hear({"h1": {"ret": 1, "retcode": 0}})
     opts = {"interface": "127.0.0.1", "ret_port": port.getsockname()[1]}
     line = str(master.ask(opts, ["h1"], "m.f")["h1"])
-    assert f"takes no job (nobody listens on 127.0.0.1, port {opts['ret_port']}); see that" in line
+    assert (
+        f"doesn't accept jobs (nothing is listening on 127.0.0.1, port {opts['ret_port']}); check that"
+        in line
+    )
     assert client.jobs == []
     assert 30 < clock.monotonic() < 32
     port.listen()
@@ -365,7 +372,7 @@ def test_who_acts_gives_a_host_the_function_that_it_lacks(master):
     assert master.Master(OPTS).need(["h1", "h2"], "m.f", 7) == {"h1": 1, "h2": 2}
     assert [job[0] for job in client.jobs] == [["h1", "h2"], ["h2"], ["h2"]]
     master.hear({"h1": lacks}, {}, {"h1": lacks})
-    with pytest.raises(master.HostError, match="^h1 doesn't know m.f yet"):
+    with pytest.raises(master.HostError, match="^h1 doesn't have the Salt function m.f yet"):
         master.Master(OPTS).need(["h1"], "m.f")
 
 
@@ -383,8 +390,8 @@ def test_an_answer_of_another_shape_is_one_line_of_that_host(master):
     assert answers["h1"] == fitness("ours")
     assert isinstance(answers["h2"], master.HostError)
     assert str(answers["h2"]) == (
-        "h2 answers cmha_host.fitness as another version of cmha does: the answer has no pillar; run salt h2 "
-        "saltutil.sync_all, then try again"
+        "h2 seems to have modules of a different cmha version, because cmha_host.fitness returned an "
+        "unexpected result: the answer has no field pillar; run salt h2 saltutil.sync_all, then try again"
     )
 
 
@@ -503,7 +510,9 @@ def test_other_states_that_do_not_end_are_told(master, hosts):
     answers = master.ask({}, ["h1", "h2"], "state.apply", "cmha.host")
     assert answers["h1"] == {"a": {}}
     line = str(answers["h2"])
-    assert line.startswith("other states still run after 15 minutes (h2: The function ")
+    assert line.startswith(
+        "another state run is still in progress after 15 minutes (h2: The function "
+    )
     assert "jid 23)" in line
     assert line.endswith("(salt HOST saltutil.kill_job JID)")
 
@@ -511,7 +520,7 @@ def test_other_states_that_do_not_end_are_told(master, hosts):
 def test_the_waiting_ends_also_where_one_follows_the_other(master, hosts, clock):
     hosts(h1=[each for n in range(5000) for each in (other(str(n)), None)])
     (error,) = master.ask({}, ["h1"], "state.apply", "cmha.host").values()
-    assert "still run after 15 minutes" in str(error)
+    assert "still in progress after 15 minutes" in str(error)
     assert clock.monotonic() < 1000
 
 
@@ -519,7 +528,7 @@ def test_the_waiting_ends_also_where_one_follows_the_other(master, hosts, clock)
 def test_who_interrupts_the_waiting_ends_it(master, hosts, stop):
     hosts(h1=[other("1"), stop])
     with pytest.raises(
-        master.HostError, match="interrupted while waiting for other states on h1; noth"
+        master.HostError, match="interrupted while waiting for another state run on h1; noth"
     ):
         master.ask({}, ["h1"], "state.apply", "cmha.host")
     hosts(h1=[other("1"), stop])
@@ -534,7 +543,9 @@ def test_who_interrupts_between_two_looks_ends_the_waiting_as_well(master, hosts
 
     hosts(h1=[other("1")])
     master.time.sleep = sleep
-    with pytest.raises(master.HostError, match="interrupted while waiting for other states on h1"):
+    with pytest.raises(
+        master.HostError, match="interrupted while waiting for another state run on h1"
+    ):
         master.Master({}).need_rest(["h1"])
 
 
@@ -546,7 +557,9 @@ def test_a_host_that_hangs_in_preflight_is_named(master, monkeypatch):
     monkeypatch.setattr(master.Master, "_without_key", lambda *_: {})
     (answer,) = master.ask({}, ["h1"], "cmha_host.fitness").values()
     assert master.is_silent(answer)
-    assert str(answer).startswith("h1 still works at cmha_host.fitness after 5 minutes; salt h1 ")
+    assert str(answer).startswith(
+        "h1 is still running cmha_host.fitness after 5 minutes; find the job with salt h1 "
+    )
 
 
 def test_a_look_that_does_not_end_is_not_waited_for(master, monkeypatch):
@@ -565,7 +578,7 @@ def test_a_look_that_does_not_end_is_not_waited_for(master, monkeypatch):
     monkeypatch.setattr(master.Master, "_without_key", lambda *_: {})
     answers = master.ask({}, ["h1", "h2"], "cmha_host.digest")
     over.set()
-    assert str(answers["h1"]).startswith("h1 still works at cmha_host.digest after")
+    assert str(answers["h1"]).startswith("h1 is still running cmha_host.digest after")
     assert answers["h2"] == "well"
 
 
@@ -603,7 +616,9 @@ def test_hosts_at_rest(master, hosts):
     assert master.Master({}).need_rest(["h1", "h2"]) is None
     assert found.asked == [("state.running", "h1", "h2"), ("state.running", "h2")]
     hosts(h1=[other("1")])
-    with pytest.raises(master.HostError, match=r"^other states still run after 15 minutes \(h1: "):
+    with pytest.raises(
+        master.HostError, match="^another state run is still in progress after 15 minutes \\(h1: "
+    ):
         master.Master({}).need_rest(["h1"])
 
 

@@ -68,7 +68,7 @@ def test_a_glob_that_means_nobody(master_of):
 
 def test_who_does_something_names_one_site(master_of):
     error = master_of({**of(SITE), **west()}).failover("cms", site="*st")["error"]
-    assert error == "the sites east and west have a pair cms; say which, by site=NAME"
+    assert error == "the sites east and west have a pair named cms; choose one with site=NAME"
 
 
 def test_a_site_that_nobody_has(master_of):
@@ -79,12 +79,12 @@ def test_a_site_that_nobody_has(master_of):
 
 def test_no_site_at_all(master_of):
     (error,) = master_of({}).sites()["errors"]
-    assert error.startswith("no minion's pillar has cmha:pairs; assign it")
+    assert error.startswith("no minion's pillar has cmha:pairs; assign the site's pillar")
 
 
 def test_a_master_of_masters_is_the_wrong_one(master_of):
     (error,) = master_of({}, configured={"order_masters": True}).sites()["errors"]
-    assert error.endswith("run cmha at the one whose minions the hosts are")
+    assert error.endswith("run cmha on the master that the hosts connect to")
 
 
 def test_a_wrong_site_does_not_stop_another(master_of):
@@ -130,7 +130,7 @@ def test_a_site_with_silent_hosts_is_not_begun(master_of, silent):
     assert [site["site"] for site in found["sites"]] == ["west"]
     (error,) = found["errors"]
     each = (
-        f"{host} doesn't answer this master; see that it and its salt-minion run"
+        f"{host} doesn't answer this master; check that the host is up and that its salt-minion is running"
         for host in sorted(silent)
     )
     assert error == f"site east: nothing was done there: {'; '.join(each)}"
@@ -212,7 +212,7 @@ def test_a_verbose_status(master_of):
     assert "verbose" not in master_of(of(SITE), utils=GOOD).status()
     assert master_of(of(SITE), utils=GOOD).status(verbose=True)["verbose"] is True
     report = master_of(of(SITE), utils=GOOD).status(verbose="ture")
-    assert report["errors"] == ["verbose should be True or False, is 'ture'; nothing was done"]
+    assert report["errors"] == ["verbose is 'ture', but must be True or False; nothing was done"]
 
 
 def test_what_is_wrong_about_all_pairs_is_about_each(master_of):
@@ -539,9 +539,17 @@ def test_all_goes_to_the_environment_that_is_meant(  # noqa: PLR0917
 @pytest.mark.parametrize(
     ("environments", "said", "line"),
     [
-        (["dev", "prod"], {}, "environment base; it is in dev and prod; say which: saltenv=dev"),
-        (["prod"], {"saltenv": "dev"}, "environment dev; it is in prod; say which: saltenv=prod"),
-        ([], {}, "environment base; nor in another"),
+        (
+            ["dev", "prod"],
+            {},
+            "environment base; the formula is in dev and prod; choose the environment with saltenv=dev",
+        ),
+        (
+            ["prod"],
+            {"saltenv": "dev"},
+            "environment dev; the formula is in prod; choose the environment with saltenv=prod",
+        ),
+        ([], {}, "environment base; no other environment has it either"),
     ],
 )
 def test_an_environment_without_the_formula_is_named(master_of, environments, said, line):
@@ -714,7 +722,7 @@ def test_a_node_that_this_master_has_not_heard_of(master_of):
     )
     assert (runner.rejoin("cms3")["error"], done) == (None, ["cms3"])
     error = runner.rejoin("cms2")["error"]
-    assert error.startswith("no site has a node cms2; there is cms1, cms3, mgmt1, mgmt2")
+    assert error.startswith("no site has a node named cms2; known names: cms1, cms3, mgmt1, mgmt2")
 
 
 def test_a_name_that_another_site_has_got_meanwhile_is_nobodys(master_of):
@@ -730,7 +738,7 @@ def test_a_name_that_another_site_has_got_meanwhile_is_nobodys(master_of):
     fenced = {"actions.fence.fence": lambda *_, **__: pytest.fail("it fenced one of them")}
     runner = master_of(pillars, known=known, utils=fenced)
     error = runner.fence("n2", confirm=True)["error"]
-    assert error == "the sites east and west have a node n2; say which, by site=NAME"
+    assert error == "the sites east and west have a node named n2; choose one with site=NAME"
 
 
 RENDERED = """Rendering SLS 'sites.east' failed, render error:
@@ -870,7 +878,7 @@ def test_of_many_sites_a_few_are_named(master_of):
     for number in range(1, 7):
         sites.update(of(site_like(f"s{number}", f"{number}-"), f"{number}-"))
     runner = master_of(sites, known=sites)
-    said = "6 sites have a pair cms (s1, s2, s3, …); say which, by site=NAME"
+    said = "6 sites have a pair named cms (s1, s2, s3, …); choose one with site=NAME"
     assert runner.failover("cms")["error"] == said
     assert runner.read == []
 
@@ -885,8 +893,8 @@ def test_a_name_that_two_pairs_of_a_site_have_for_a_node_is_nobodys(master_of, k
     runner = master_of(of(site), known=of(site) if known else {}, utils=fenced)
     error = runner.fence("node1", confirm=True)["error"]
     assert error == (
-        "the site east has two nodes node1: cms1 in the pair cms and mgmt1 in the pair mgmt; "
-        "say the minion id, node=cms1"
+        "the site east has two nodes named node1: cms1 in the pair cms and mgmt1 in the pair mgmt; use the "
+        "minion id, as in node=cms1"
     )
 
 
@@ -897,7 +905,7 @@ def test_a_name_that_is_another_nodes_minion_id_is_nobodys(master_of):
     nodes["cms1"]["name"], nodes["cms2"]["name"] = "cms2", "cms1"
     fenced = {"actions.fence.fence": lambda *_, **__: pytest.fail("it fenced one of them")}
     error = master_of(of(site), utils=fenced).fence("cms2", confirm=True)["error"]
-    assert error.endswith("minion id of the other; name the nodes otherwise in pillar")
+    assert error.endswith("minion id of the other; rename one of the nodes in pillar")
 
 
 @pytest.mark.parametrize("empty", [{"gpg": ""}, {"gpg": "somebody", "gnupghome": ""}])

@@ -68,9 +68,9 @@ def test_who_works_there_is_said(lock, opts, another):
     holder = another("east")
     assert holder.said == "None"
     line = tried(lock, opts)
-    assert line.startswith("site east: orchestrate is at work there, started by ")
+    assert line.startswith("site east: orchestrate is already running on this site, started by ")
     assert f"(process {holder.pid} on this master)" in line
-    assert line.endswith("nothing was done: wait until that has ended")
+    assert line.endswith("nothing was done: try again when that command has finished")
     assert lock.take(opts, "east", "orchestrate").line == line
     assert tried(lock, opts, "west") is None
 
@@ -97,7 +97,7 @@ def test_what_was_taken_is_kept_until_the_end(lock, opts, another):
     assert lock.take(opts, "east", "orchestrate") is None
     assert lock.take(opts, "east", "orchestrate") is None  # it is one's own
     assert tried(lock, opts) is None  # a failover of this orchestration's own
-    assert "orchestrate is at work there" in another("east").said
+    assert "orchestrate is already running on this site" in another("east").said
 
 
 def test_what_is_held_is_given_back_after_an_error(lock, opts):
@@ -111,7 +111,9 @@ def test_a_holder_that_has_not_said_yet_who_it_is(lock, opts, another, tmp_path,
     another("east")
     (path,) = (tmp_path / "cmha_locks").iterdir()
     path.write_bytes(written.encode("utf-8", "surrogateescape"))
-    assert tried(lock, opts).startswith("site east: somebody else is at work there, on this master")
+    assert tried(lock, opts).startswith(
+        "site east: another cmha command on this master is already running on this site"
+    )
 
 
 @pytest.mark.parametrize("site", ["007", "a.b-c", "../../etc/passwd", "a/b", "é"])
@@ -154,7 +156,7 @@ def test_a_process_that_goes_on_for_ever_keeps_nothing(lock, opts, another):
     thread = threading.Thread(target=orchestrate)
     thread.start()
     thread.join()
-    assert "orchestrate is at work there" in said[-1].line
+    assert "orchestrate is already running on this site" in said[-1].line
 
 
 def test_a_file_system_without_locks(lock, opts, monkeypatch):
@@ -163,7 +165,9 @@ def test_a_file_system_without_locks(lock, opts, monkeypatch):
 
     monkeypatch.setattr(lock.fcntl, "flock", flock)
     line = lock.take(opts, "east", "orchestrate").line
-    assert line.startswith("site east: nobody can tell whether somebody else is at work there: ")
+    assert line.startswith(
+        "site east: cmha can't check whether another command is running on this site: "
+    )
     assert "can't be locked (No locks available)" in line
 
 
@@ -182,4 +186,7 @@ def test_a_full_disk_takes_no_lock_away(lock, opts, another, monkeypatch):
     monkeypatch.setattr(lock.os, "pwrite", pwrite)
     assert lock.take(opts, "east", "orchestrate") is None
     monkeypatch.undo()
-    assert "somebody else is at work there" in another("east").said
+    assert (
+        "another cmha command on this master is already running on this site"
+        in another("east").said
+    )
