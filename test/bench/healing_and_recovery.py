@@ -77,7 +77,7 @@ def after_late_filer(lab: Any) -> dict[str, Any]:
     lab.salt(HOSTS, "state.apply", "cmha")
     with boots_before_filer_and_database(lab):
         for host in HOSTS:
-            says(lab, host, "the next try is in", 600)
+            says(lab, host, "retries the start in", 600)
     began = time.monotonic()
     for pair in whole_site.SERVICES:
         whole_site.wait_until_served(lab, pair, 900)

@@ -132,15 +132,16 @@ def test_what_is_in_nobodys_way(survival, declare, declared):
     assert survival() == {"takes_over": "cms2", "why": []}
 
 
-PROPERTY = "the cluster's property "
-NO_QUORUM = "the cluster has no quorum then"
-NO_DEVICE = "no device that works can fence the other node"
+PROPERTY = "the cluster property "
+NO_QUORUM = "the surviving node would have no quorum"
+NO_DEVICE = "no working fence device can fence the other node"
 IN_THE_WAY = [
     ([meta(is_managed=False)], ["cm has the meta attribute is-managed=false; crm_resource --resource cm"]),
     ([meta(maintenance=True)], ["cm has the meta attribute maintenance=true; crm_resource --resource cm"]),
-    ([{"rsc_defaults": {"is-managed": False}}], ["rsc_defaults say is-managed=false; crm_attribute"]),
+    ([{"rsc_defaults": {"is-managed": False}}], ["rsc_defaults has is-managed=false; crm_attribute"]),
     ([properties(maintenance_mode=True)], [f"{PROPERTY}maintenance-mode is true; crm_attribute --name"]),
-    ([location("never")], ["the constraint never is in the way: location (cm cms2 -INFINITY); cibadmin"]),
+    ([location("never")], ["the constraint never prevents the start: location "
+"(cm cms2 -INFINITY); cibadmin"]),
     ([attribute(standby="on")], ["cms2 has the attribute standby=on; crm_attribute --node cms2"]),
     ([attribute(maintenance="true")], ["cms2 has the attribute maintenance=true; crm_attribute --node cms2"]),
     (
@@ -153,15 +154,15 @@ IN_THE_WAY = [
     ),
     ([properties(no_quorum_policy="stop")], [f"{NO_QUORUM}, and no-quorum-policy is stop"]),
     ([properties(no_quorum_policy="freeze")], [f"{NO_QUORUM}, and no-quorum-policy is freeze"]),
-    ([OTHER, location("never", rsc="other"), WITH_OTHER], ["the constraint never is in the way"]),
+    ([OTHER, location("never", rsc="other"), WITH_OTHER], ["the constraint never prevents the start"]),
     (
         [{"tickets": {"tk": {"ticket": "site", "rsc": "cm", "loss-policy": "freeze"}}}],
-        ["the constraint tk is in the way: ticket (cm site); crm_ticket --ticket site --grant"],
+        ["the constraint tk prevents the start: ticket (cm site); crm_ticket --ticket site --grant"],
     ),
     # two at once, each of which would do
     (
         [location("never"), meta(is_managed=False)],
-        ["cm has the meta attribute is-managed=false", "the constraint never is in the way"],
+        ["cm has the meta attribute is-managed=false", "the constraint never prevents the start"],
     ),
 ]  # fmt: skip
 
@@ -217,7 +218,8 @@ NVPAIR = '<nvpair id="status-2-{0}" name="{0}" value="{1}"/>'
 @pytest.mark.parametrize(
     ("name", "value", "declared", "line"),
     [
-        ("fail-count-cm#start_0", "INFINITY", {}, "cm has failed on cms2 (fail count INFINITY); when"),
+        ("fail-count-cm#start_0", "INFINITY", {}, "cm has failed on cms2 (fail count "
+"INFINITY); fix the cause"),
         (
             *("fail-count-cm#monitor_30000", "3", meta(migration_threshold=2)),
             "cm has failed on cms2 (fail count 3)",
@@ -264,8 +266,11 @@ def test_fencing_without_a_device(began_with):
 @pytest.mark.parametrize(
     ("name", "line"),
     [
-        ("no-quorum-policy", f"{NO_QUORUM}, and no-quorum-policy isn't set, which means stop"),
-        ("stonith-enabled", f"{NO_DEVICE}, and stonith-enabled isn't set, which means true"),
+        (
+            "no-quorum-policy",
+            f"{NO_QUORUM}, and no-quorum-policy isn't set, so it defaults to stop",
+        ),
+        ("stonith-enabled", f"{NO_DEVICE}, and stonith-enabled isn't set, so it defaults to true"),
     ],
 )
 def test_a_property_that_nobody_has_set(began_with, name, line):
@@ -352,7 +357,7 @@ def test_what_a_node_in_maintenance_runs_dies_with_it(began_with):
 def test_an_agent_that_wasnt_there_at_the_probe(survival, cib_file):
     cib_file.path.write_text(cib(there=("monitor", 5)))
     assert survival()["why"][0].startswith(
-        "cm has failed on cms2; when that is fixed: crm_resource --cleanup --resource cm"
+        "cm has failed on cms2; fix the cause, then run crm_resource --cleanup --resource cm"
     )
 
 
@@ -664,7 +669,7 @@ PAIR_M = (
             "<constraints/>",
             f'<constraints>{of_cms2(RULE_A)}<rsc_location id="b" rsc="cm"><rule id-ref="r1"/></rsc_location>'
             "</constraints>",
-            ["the constraint a is in the way", "the constraint b is in the way"],
+            ["the constraint a prevents the start", "the constraint b prevents the start"],
         ),
         # a set of resources that another constraint has too, and a tag that names the rule's own id
         (
@@ -673,14 +678,14 @@ PAIR_M = (
             '<resource_ref id="cm"/></resource_set></rsc_colocation><rsc_colocation id="c2" score="INFINITY">'
             '<resource_set id-ref="s1"/></rsc_colocation></constraints><tags><tag id="t"><obj_ref id="r1"/>'
             "</tag></tags>",
-            ["the constraint a is in the way"],
+            ["the constraint a prevents the start"],
         ),
         # a constraint that a permission names
         (
             "<constraints/>",
             f'<constraints>{of_cms2(RULE_A)}</constraints><acls><acl_role id="o"><acl_permission id="o1" '
             'kind="read" reference="a"/></acl_role></acls>',
-            ["the constraint a is in the way"],
+            ["the constraint a prevents the start"],
         ),
         # values that stand elsewhere
         (
@@ -934,7 +939,7 @@ def test_what_has_nothing_to_do_with_it_is_no_loss(began_with):
         ),
         (
             properties(stop_all_resources=True),
-            ["the cluster's property stop-all-resources is true;"],
+            ["the cluster property stop-all-resources is true;"],
         ),
         ({}, []),
     ],
@@ -1014,7 +1019,7 @@ def test_what_had_died_is_a_failure(began_with):
     watched = {"monitor": {"interval": "10s", "on-fail": "standby"}}
     declared = {"primitives": {"vip": {"agent": "ocf:pacemaker:Dummy", "operations": watched}}}
     (line,) = began_with(text, declared)["why"]
-    assert line.startswith("vip has failed on cms2; when that is fixed")
+    assert line.startswith("vip has failed on cms2; fix the cause")
 
 
 def test_what_a_copy_refers_to_is_found(began_with):
@@ -1034,7 +1039,7 @@ def test_a_ticket_that_is_in_standby_is_activated(began_with):
     state = '<status><tickets><ticket_state id="site" granted="true" standby="true"/></tickets>'
     tickets = {"tickets": {"tk": {"ticket": "site", "rsc": "cm", "loss-policy": "freeze"}}}
     (line,) = began_with(cib().replace("<status>", state), tickets)["why"]
-    assert "; crm_ticket --ticket site --activate, when" in line
+    assert "; crm_ticket --ticket site --activate, if" in line
 
 
 OF_ADDRESSES = (

@@ -358,26 +358,27 @@ UNSERVED = {
     ),
     "stopped by default": (
         {"rsc_defaults": {"target-role": "Stopped"}},
-        "start on any node: rsc_defaults say target-role=Stopped ",
+        "start on any node: rsc_defaults has target-role=Stopped ",
     ),
     "the whole cluster": (
         {"properties": {"stop-all-resources": True}},
-        "start on any node: the cluster's property stop-all-resources is true ",
+        "start on any node: the cluster property stop-all-resources is true ",
     ),
     "banned from both": (
         {"locations": {"a": {**BAN, "node": "cms1"}, "b": {**BAN, "node": "cms2"}}},
-        "start on any node: the constraint a is in the way: location (cm cms1 -INFINITY) ",
+        "start on any node: the constraint a prevents the start: location (cm cms1 -INFINITY) ",
     ),
     "banned from one": (
         {"locations": {"a": {**BAN, "node": "cms1"}}},
-        "start on any node when cms2 is down: the constraint a is in the way: location (cm cms1 -INFINITY) ",
+        "start on any node when cms2 is down: the constraint a prevents the start: location (cm cms1 "
+        "-INFINITY) ",
     ),
     "opt-in": (
         {
             "properties": {"symmetric-cluster": False},
             "locations": {"a": {"rsc": "cm", "node": "cms1", "score": 5}},
         },
-        "start on any node when cms1 is down: the cluster's property symmetric-cluster is false ",
+        "start on any node when cms1 is down: the cluster property symmetric-cluster is false ",
     ),
     "standby": (
         {"node_attributes": {"cms2": {"standby": True}}},
@@ -406,7 +407,8 @@ UNSERVED = {
             "orders": {"o": {"first": "vip", "then": "cm"}},
             "locations": {"a": {"rsc": "vip", "node": "cms1", "score": "-INFINITY"}},
         },
-        "start on any node when cms2 is down: the constraint a is in the way: location (vip cms1 -INFINITY) ",
+        "start on any node when cms2 is down: the constraint a prevents the start: location (vip cms1 "
+        "-INFINITY) ",
     ),
 }
 
@@ -434,7 +436,7 @@ def test_what_keeps_the_service_from_starting_is_not_pushed(spied, cib_file, par
 
 def test_fencing_without_a_device_is_refused_for_what_is_new(spied):
     """Pacemaker's own tools call that invalid, also when nobody has turned fencing on."""
-    why = "start on any node: no device that works can fence the other node, and stonith-enabled is true"
+    why = "start on any node: no working fence device can fence the other node, and stonith-enabled is true"
     declared = {**CM, "properties": {"no-quorum-policy": "ignore", "stonith-enabled": True}}
     with pytest.raises(CommandExecutionError, match=why):
         spied.crm.apply(declared, serves="cm")
@@ -564,10 +566,10 @@ def test_what_keeps_it_already_hinders_nothing_else(spied, cib_file, line):
     ("line", "part", "said"),
     [
         ("configure property maintenance-mode=true", "stopped", "target-role=Stopped"),
-        ("resource maintenance cm on", "banned from both", "constraint a is in the way"),
+        ("resource maintenance cm on", "banned from both", "constraint a prevents the start"),
         ("resource unmanage cm", "stopped", "target-role=Stopped"),
-        ("node standby cms2", "banned from one", "constraint a is in the way"),
-        ("resource stop cm", "banned from both", "constraint a is in the way"),
+        ("node standby cms2", "banned from one", "constraint a prevents the start"),
+        ("resource stop cm", "banned from both", "constraint a prevents the start"),
     ],
 )
 def test_what_somebody_does_meanwhile_hides_nothing(spied, cib_file, line, part, said):

@@ -91,8 +91,8 @@ def test_nobody_says_where_and_it_is_in_one(sites):
 def test_an_environment_without_it(sites):
     (line,) = sites("saltenv=dev")["errors"]
     assert line == (
-        "this master has no salt://cmha/defaults.yaml in the environment dev; it is in prod; say which: "
-        "saltenv=prod"
+        "this master has no salt://cmha/defaults.yaml in the environment dev; the formula is in prod; "
+        "choose the environment with saltenv=prod"
     )
 
 
@@ -125,8 +125,8 @@ def tagged(master, repository):
 def test_two_environments_have_it(sites):
     (line,) = sites()["errors"]
     assert line == (
-        "this master has no salt://cmha/defaults.yaml in the environment base; it is in prod and v1; say "
-        "which: saltenv=prod"
+        "this master has no salt://cmha/defaults.yaml in the environment base; the formula is in prod and "
+        "v1; choose the environment with saltenv=prod"
     )
     report = sites("saltenv=v1", "pillarenv=prod")
     assert report["errors"] == []

@@ -118,7 +118,7 @@ def test_a_test_run_reads_the_site_that_was_typed(orchestrate):
 def test_no_site_at_all(master, orchestrate):
     code, failed, _ = orchestrate({})
     assert code != 0
-    assert failed[0].startswith("no minion's pillar has cmha:pairs; assign it")
+    assert failed[0].startswith("no minion's pillar has cmha:pairs; assign the site's pillar")
 
 
 def test_the_orchestration_needs_no_sync_before(master, orchestrate):

@@ -44,13 +44,13 @@ def test_after_a_crash_status_says_who_owns_it_and_rejoin_cleans_up(lab, here):
     with unwatched(lab, left):
         report = status(lab)[1]
     assert report["health"] == "bad"
-    assert f"its log says: the database is owned by {dead}" in report["problems"][0]
+    assert f"the server's log says: the database is owned by {dead}" in report["problems"][0]
     served(lab, left)
     assert time.monotonic() - began <= CLAIM_AGE + MONITOR + 90
     assert [each["node"] for each in status(lab)[1]["failures"]] == [left]
     lab.run("boot", dead)
     code, data = lab.runner("cmha.rejoin", dead, "confirm=True")
     assert (code, data["error"]) == (0, None)
-    assert any("that is over, and cleaned up" in line for line in data["done"])
+    assert any("that failure is resolved and was cleaned up" in line for line in data["done"])
     code, report = status(lab)
     assert (code, report["failures"]) == (0, [])

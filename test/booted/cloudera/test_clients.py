@@ -71,7 +71,9 @@ def why_unserved(lab, pair):
     code, report = status(lab, pair)
     assert (code, report["health"]) == (2, "bad")
     assert [each["code"] for each in report["findings"]] == ["client-address-not-served"]
-    assert report["problems"][0].startswith(f"clients of {pair}.example.com:{PORTS[pair]} ")
+    assert report["problems"][0].startswith(
+        f"clients that connect to {pair}.example.com:{PORTS[pair]} "
+    )
     return report["clients"]["faults"]
 
 

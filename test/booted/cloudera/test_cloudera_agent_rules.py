@@ -27,7 +27,7 @@ def test_only_the_directory_of_a_role_in_use_stops_a_start(pair):
     pair.salt(MGMT, "cmha_roles.expect", "[NAVIGATORMETASERVER]")
     (said,) = faults(pair, "mgmt")
     assert f"{NAVIGATOR} isn't mounted on {here}" in said
-    assert f"the same on {peer(here)}" in said
+    assert f"{peer(here)} has the same fault" in said
     assert call_agent(pair, peer(here), "start") == INSTALLED
 
     pair.salt(MGMT, "cmha_roles.forget")

@@ -116,7 +116,9 @@ def test_after_a_crash_the_roles_are_expected_on_a_host_that_never_ran_them(lab)
         lab.run("crash", here)
         wait_for(lab, there, f"pgrep -f '{ROLE} cloudera-mgmt-eventserver'")
         report = status_when(lab, "bad", ["HOSTMONITOR"])
-    assert report["problems"][0].startswith(f"roles that ran are gone on {there}: HOSTMONITOR; ")
+    assert report["problems"][0].startswith(
+        f"roles that ran before are no longer running on {there}: HOSTMONITOR; "
+    )
     lab.run("boot", here)
     assert lab.runner("cmha.rejoin", here, "confirm=True")[1]["error"] is None
     is_poor_until_restarted(lab, there, ["HOSTMONITOR"])
@@ -177,7 +179,9 @@ def test_a_role_that_is_gone_is_bad_until_it_is_forgotten(lab):
         signal(lab, here, HOST_MONITOR, "KILL")
         report = status_when(lab, "bad", ["HOSTMONITOR"])
         assert codes(report) == ["roles-missing", "role-crash-loop"]
-        assert report["problems"][0].startswith(f"roles that ran are gone on {here}: HOSTMONITOR; ")
+        assert report["problems"][0].startswith(
+            f"roles that ran before are no longer running on {here}: HOSTMONITOR; "
+        )
         assert lab.salt(MGMT, "cmha_roles.forget") == dict.fromkeys(MGMT, BOTH)
         assert codes(status(lab, "mgmt")[1]) == ["role-crash-loop"]
     is_poor_until_restarted(lab, here, ["HOSTMONITOR"])
@@ -185,7 +189,7 @@ def test_a_role_that_is_gone_is_bad_until_it_is_forgotten(lab):
 
 def test_the_api_knows_of_a_role_that_hangs_and_is_asked_by_a_drill(lab):
     here = active_node(lab, "mgmt")
-    well = "Cloudera Manager hears {}, and says: EVENTSERVER good, HOSTMONITOR good"
+    well = "Cloudera Manager receives heartbeats from {}, and reports: EVENTSERVER good, HOSTMONITOR good"
     with with_api(lab):
         orchestrated(lab)  # its jobs must not keep the password either
         assert well.format(here) in status_when(lab, "good")["outlook"]

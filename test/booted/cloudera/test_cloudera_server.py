@@ -133,4 +133,4 @@ def test_a_protection_that_is_off_is_a_warning(lab):
         "cms1",
         "cms2",
     )
-    assert len([line for line in outlook if "own protection" in line]) == 2
+    assert len([line for line in outlook if "built-in protection" in line]) == 2

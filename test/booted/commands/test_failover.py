@@ -144,7 +144,7 @@ def test_where_it_would_not_stay_is_refused(lab):
     lab.salt(["cms1"], "crm.apply", json.dumps(before), "absent={locations: [rather]}")
     assert (code, data["moves"]) == (1, [])
     assert (
-        f"a move to {peer(here)} wouldn't last. Pacemaker would then start it on {here}"
+        f"the service wouldn't stay on {peer(here)} after the move: Pacemaker would then start it on {here}"
         in data["error"]
     )
 
@@ -156,7 +156,7 @@ def test_what_pacemaker_would_not_do_is_refused_before_it_is_tried(lab):
     code, data = lab.runner("cmha.failover", "cms")
     lab.salt(["cms1"], "crm.apply", "{}", "absent={locations: [never]}")
     assert (code, data["moves"]) == (1, [])
-    assert f"Pacemaker would not move it to {peer(here)}" in data["error"]
+    assert f"Pacemaker would not move the service to {peer(here)}" in data["error"]
 
 
 SLOW = "sed -i 's/^START_DELAY=.*/START_DELAY={}/' /etc/default/cloudera-scm-server"

@@ -176,7 +176,7 @@ def test_the_site_is_good_when_the_master_is_back(lab, follow):
     lab.on("master", "systemctl", "start", "salt-master")
     lab.wait_for_minions()
     # its last line is status, which exits with 1: the start has failed on the standby meanwhile
-    with pytest.raises(pytest.fail.Exception, match="has not worked on"):
+    with pytest.raises(pytest.fail.Exception, match="has not run successfully on"):
         follow("When the master is back", "cms1")
     is_poor_until_a_drill(lab, peer(active_node(lab)))
     assert lab.faults() == []

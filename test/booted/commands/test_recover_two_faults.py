@@ -105,7 +105,9 @@ def test_a_host_that_has_left_and_is_on_keeps_its_power_while_its_minion_is_down
         lose_power(lab, "cms1")
         shown = recover_takes_no_step(lab)
         assert hosts_of.boots(lab.touched(), "cms2") == boots
-        assert [word for word in ("cms2", "is on", "salt-minion") if word not in shown] == []
+        assert [
+            word for word in ("cms2", "is powered on", "salt-minion") if word not in shown
+        ] == []
     lab.wait_for_minions("cms2")
     recover(lab, "confirm=True")
     assert (active_node(lab), is_served(lab, "cms")) == ("cms1", True)

@@ -40,7 +40,7 @@ def assert_serves_alone_and_takes_its_peer_in(lab, host, then=it_is_good):
 def test_one_host_comes_back_and_silence_is_not_taken_for_off(lab):
     lose_power(lab, *CMS)
     lab.on("cms1", "systemctl", "stop", "salt-minion")
-    assert "cms1 may be on" in recover(lab, "is_off=cms1", "confirm=True", code=1)
+    assert "cms1 may still be powered on" in recover(lab, "is_off=cms1", "confirm=True", code=1)
     lab.run("crash", "cms1")
     advised = advice(lab)
     assert "is_off=cms1" in recover(lab, "confirm=True", code=1)

@@ -45,7 +45,7 @@ def test_what_runs_outside_the_cluster_is_refused(lab, crashed):
     done = lab.orchestrate()
     lab.on(here, "systemctl", "stop", SERVER)
     assert done.code != 0
-    assert f"{SERVER} runs on {here}, outside the cluster, while it runs on" in done.printed
+    assert f"{SERVER} runs on {here} outside the cluster, and also runs on" in done.printed
     assert code == 1
     assert data["error"].startswith(f"{SERVER} on {here} is running, outside the cluster")
     assert lab.code(here, "systemctl", "is-active", "--quiet", "corosync") != 0

@@ -48,7 +48,7 @@ GUIDES = {"stonith-enabled": "false", "no-quorum-policy": "ignore"}
 
 def test_without_fencing_everybody_is_told(lab, site):
     done = orchestrated(lab)
-    assert any("two active servers" in line for line in done.warnings)
+    assert any("both hosts would run the service" in line for line in done.warnings)
     assert properties(lab) == GUIDES
     assert status(lab)[1]["twice"] == CMS
     assert f"if the network between cms1 and cms2 is cut, {SERVER} runs on both" in shown(lab)
@@ -119,7 +119,7 @@ def test_the_orchestration_turns_fencing_on(lab, site):
     assert seen["missed"] == []
     assert "see that cms1 and cms2 can fence each other" in done.printed
     assert properties(lab) == {"stonith-enabled": "true", "no-quorum-policy": "stop"}
-    assert not [line for line in done.warnings if "two active servers" in line]
+    assert not [line for line in done.warnings if "both hosts would run the service" in line]
     assert orchestrated(lab).changed == {}
     for states in lab.state(CMS).values():
         assert not any(each["changes"] for each in states.values()), states

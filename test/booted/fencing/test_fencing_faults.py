@@ -69,7 +69,7 @@ def test_a_cut_network_leaves_one_server(lab):
     never_twice(lab)
     lab.run("heal", cut)
     lab.wait_for_minions(survivor)
-    assert "; why: " in lab.runner("cmha.rejoin", fenced)[1]["fenced"]
+    assert "; reason: " in lab.runner("cmha.rejoin", fenced)[1]["fenced"]
     # nothing starts its cluster again: no fencing loop
     assert lab.code(fenced, "pidof", "corosync") != 0
     back(lab, fenced)

@@ -238,7 +238,7 @@ def test_a_host_whose_bmcs_died_with_it_is_off_on_a_persons_word(lab):
     change_bmc(lab, victim, answer=[])
     code, data = lab.runner("cmha.fence", victim, "is_off=True", "confirm=True")
     assert (code, data["done"]) == (1, [])
-    assert data["error"] == f"refused: {victim} answers this master, so it is on"
+    assert data["error"] == f"refused: {victim} answers this master, so it is powered on"
     lab.run("crash", victim)
     hint = f"salt-run cmha.recover site=lab is_off={victim} confirm=True"
     waiting.wait_until(

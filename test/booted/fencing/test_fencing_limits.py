@@ -6,6 +6,7 @@ import pytest
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
 from day_two import (
     DEVICE_REMOVED,
+    SERVER,
     WITH_DEVICE,
     WITHOUT_DEVICE,
     active_node,
@@ -47,7 +48,7 @@ def test_status_says_when_nobody_could_fence(lab):
         assert why.startswith(f"no responding fence device can fence {active}: fence-{active}: ")
     code, data = lab.runner("cmha.fence", active, "confirm=True")
     assert (code, data["done"]) == (1, [])
-    assert data["error"].startswith("refused, nothing was fenced: nobody would take")
+    assert data["error"].startswith(f"refused, nothing was fenced: {SERVER} would not fail over: ")
     lab.on(peer(active), "ip", "link", "set", "dev", "eth1", "up")
     lab.on(peer(active), "crm_resource", "--cleanup", "--resource", f"fence-{active}")
     wait_for(lab, peer(active), running)

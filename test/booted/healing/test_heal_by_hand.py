@@ -25,13 +25,13 @@ def test_healing_starts_no_second_server_beside_a_persons(lab):
     with settings(lab, CMS, "FAIL_START=yes"):
         lab.on(active_node(lab), "/usr/lib/ocf/resource.d/cm/server", "stop")
         for host in CMS:
-            says(lab, host, "the next try is in", 300)
+            says(lab, host, "retries the start in", 300)
         # On an idle machine the hosts' tries coincide. This puts cms2's far behind, as load does.
         lab.on("cms2", "systemctl", "stop", "cmha-heal")
         lab.on("cms2", "sed", "-i", 's/"tries": [0-9]*/"tries": 9/', "/run/cmha-heal/note.json")
         lab.on("cms2", "systemctl", "start", "cmha-heal")
-        says(lab, "cms2", "the next try is in [0-9]{3} s", 300)
-        says(lab, "cms1", "the next try is in [3-9][0-9] s", 300)
+        says(lab, "cms2", "self-healing retries the start in [0-9]{3} s", 300)
+        says(lab, "cms1", "self-healing retries the start in [3-9][0-9] s", 300)
     began = time.monotonic()
     with past_the_guard(lab, "cms2"):
         lab.on("cms2", "systemctl", "start", SERVER)

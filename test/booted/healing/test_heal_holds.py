@@ -52,7 +52,7 @@ def test_a_standby_with_a_newer_server(lab):
     here, there = begin(lab, "cms")
     older = Fault("dpkg --install /root/7.4.2.deb", "dpkg --install /root/7.4.4.deb")
     with holding_still(lab, "cms"), during(lab, older, here), during(lab, faults.NO_DATABASE, here):
-        says(lab, there, "for [3-9][0-9] s.*another version")
+        says(lab, there, "for [3-9][0-9] s.*doesn't match the database's version")
 
 
 def test_a_pause(lab):
@@ -71,7 +71,7 @@ def test_a_standby_that_has_just_joined_has_to_prove_itself(lab):
         lab.on(there, "systemctl", "stop", "pacemaker")
         looks_for(lab, here)
         lab.on(there, "systemctl", "start", "pacemaker")
-        says(lab, there, f"moves to {there} in")
+        says(lab, there, f"fails over to {there} in")
 
 
 def test_a_drill_of_the_server_moves_nothing_else(lab):

@@ -36,8 +36,8 @@ def test_a_store_that_turns_read_only_and_then_a_fault_of_the_other_host(lab):
         f"{here} couldn't write to {faults.STORE}" in last_entry(lab, "mgmt", "failover")["cause"]
     )
     with holding_still(lab, "mgmt"), during(lab, faults.NO_SERVER, there):
-        says(lab, here, "for [3-9][0-9] s.*half an hour")
-        assert f"moves to {here} in 1" in str(status(lab, "mgmt")[1]["outlook"])
+        says(lab, here, "for [3-9][0-9] s.*30 minutes after")
+        assert f"fails over to {here} in 1" in str(status(lab, "mgmt")[1]["outlook"])
 
 
 def test_an_agent_that_hangs_is_restarted_and_its_roles_go_on(lab):
@@ -81,8 +81,8 @@ def test_the_tries_slow_down_and_status_keeps_the_cause(lab):
     unit = "cloudera-scm-supervisord"
     with during(lab, Fault(f"systemctl mask {unit}", f"systemctl unmask {unit}"), *MGMT):
         lab.on(here, "systemctl", "kill", "--signal=KILL", AGENT)
-        says(lab, here, "next try is in [12][0-9] s", 180)
-        says(lab, here, "next try is in [45][0-9] s")
+        says(lab, here, "retries the start in [12][0-9] s", 180)
+        says(lab, here, "retries the start in [45][0-9] s")
         assert f"{unit} is masked" in str(status(lab, "mgmt")[1]["outlook"])
     whole_site.wait_until_served(lab, "mgmt", 240)
 

@@ -40,7 +40,9 @@ def test_nothing_moves_while_both_hosts_lose_the_database_one_after_the_other(la
         finds(lab, here, "lacking")
         with during(lab, faults.NO_DATABASE, there):
             looks_for(lab, there)
-            assert f"stays, since {there} didn't reach" in str(status(lab)[1]["outlook"])
+            assert f"won't fail over, because {there} didn't reach" in str(
+                status(lab)[1]["outlook"]
+            )
         finds(lab, there, "whole")
 
 

@@ -53,7 +53,7 @@ def test_with_start_on_boot_clients_are_served_with_nobody_typing(lab):
     with boots_before_filer_and_database(lab):
         lab.wait_for_minions()
         for host in HOSTS:
-            healing.says(lab, host, "the next try is in", 240)
+            healing.says(lab, host, "retries the start in", 240)
         shown = lab.shown("cmha.status")[0]
         print(shown)
         *of_pairs, advice = shown.splitlines()

@@ -69,7 +69,8 @@ def test_hosts_of_two_kinds_are_no_pair(lab, pillar):
     done = lab.orchestrate(ONLY_CMS)
     (line,) = done.failed
     assert line.startswith(
-        f"site lab, pair cms: {SERVER} would be {LSB} on cms1, ocf:cm:server on cms2; install the same"
+        f"site lab, pair cms: the hosts would use different resource agents for {SERVER}: {LSB} on cms1, "
+        "ocf:cm:server on cms2; install the same"
     )
     assert list(done.steps) == [line]
 

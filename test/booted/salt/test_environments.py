@@ -35,8 +35,8 @@ def test_an_environment_without_it_is_one_line(lab):
     code, data = lab.runner("cmha.preflight", "saltenv=dev")
     assert code == 1
     assert data["errors"] == [
-        "this master has no salt://cmha/defaults.yaml in the environment dev; it is in prod; say which: "
-        "saltenv=prod"
+        "this master has no salt://cmha/defaults.yaml in the environment dev; the formula is in prod; "
+        "choose the environment with saltenv=prod"
     ]
 
 

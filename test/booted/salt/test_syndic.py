@@ -103,4 +103,4 @@ def test_a_master_above_that_has_the_formula_says_where_to_run_it(lab):
     code, data = lab.runner(ABOVE, "cmha.status")
     assert code != 0
     (line,) = data["errors"]
-    assert line.endswith("run cmha at the one whose minions the hosts are")
+    assert line.endswith("run cmha on the master that the hosts connect to")

@@ -12,7 +12,7 @@ from labs import HERE
 pytestmark = pytest.mark.lab(begins="converged cms")
 
 ORCHESTRATE = ("salt-run", "--no-color", "state.orch", "cmha.orchestrate")
-AT_WORK = "site lab: orchestrate is at work there, started by root at "
+AT_WORK = "site lab: orchestrate is already running on this site, started by root at "
 
 
 @contextlib.contextmanager
@@ -43,7 +43,7 @@ def orchestrating(lab):
 def wait_until_it_waits(process):
     """Until it says that it waits for other states; what it says."""
     for line in process.stderr:
-        if "waiting for other states to end" in line:
+        if "waiting for another state run to finish" in line:
             return line
     return pytest.fail(f"it ended: {process.communicate()}")
 

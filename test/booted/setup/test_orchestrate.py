@@ -83,7 +83,7 @@ def test_a_wrong_pillar_touches_nothing(lab, wrong_pillar):
     assert called.returncode != 0
 
 
-NOT_HEARD = "its hosts don't hear each other on UDP 5404 and 5405 yet"
+NOT_HEARD = "the hosts can't reach each other on UDP 5404 and 5405 yet"
 
 
 def test_preflight_tries_whether_bare_hosts_hear_each_other(lab, other_rules):

@@ -23,7 +23,7 @@ TLS, AUTO_TLS = "/mnt/cm-shared/tls", "/var/lib/cloudera-scm-agent/agent-cert"
 OLD_JAVA, NEW_JAVA, LINK = "/usr/java/jdk-11.0.2", "/usr/java/jdk-11.0.3", "/usr/java/latest"
 PROPERTIES = "/etc/cloudera-scm-server/db.properties"
 DRIVER = "/usr/share/java/postgresql-connector-java.jar"
-EITHER_HOST = "runs, and wouldn't start again on either host"
+EITHER_HOST = "is running, but wouldn't start again on either host"
 
 JAVA = Fault(
     f"cp -a /usr/java/default/. {OLD_JAVA}; ln -s {OLD_JAVA} {LINK}", f"rm -r {OLD_JAVA} {LINK}"

@@ -77,7 +77,9 @@ def test_changes_are_named_until_they_are_undone(lab):
         "user": ["cloudera-scm"],
         "firewall": [CHAIN],
     }
-    assert re.fullmatch(f"{AGO}; changed there since: packages, unit, mounts, user, firewall", line)
+    assert re.fullmatch(
+        f"{AGO}; changed on that host since then: packages, unit, mounts, user, firewall", line
+    )
     shown, _ = lab.shown("cmha.status", "pair=cms", "verbose=True")
     assert f"changed on {standby}, unit: {DROP_IN}" in shown
     assert lab.code(standby, "grep", "-r", "hunter2", NOTE) == 1
@@ -143,5 +145,5 @@ def test_without_notes_the_history_tells(lab):
     line, changed = standby_of(lab)
     assert changed is None
     assert re.fullmatch(
-        r", where it last ran .+ ago; what has changed there since is not known", line
+        ", where it last ran .+ ago; changes on that host since then are unknown", line
     )

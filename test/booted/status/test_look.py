@@ -93,7 +93,7 @@ def test_the_orchestration_begins_no_site_that_preflight_refuses(lab):
     assert done.code != 0
     (line,) = done.failed
     assert line.startswith(
-        "site lab, pair mgmt: mgmt2 resolves mgmt1, its peer's name, to itself (127.0.1.1)"
+        "site lab, pair mgmt: mgmt2 resolves mgmt1, its peer's name, to a loopback address (127.0.1.1)"
     )
     assert list(done.steps) == [line]
 
@@ -138,7 +138,7 @@ def test_what_would_keep_the_service_from_starting_is_refused(lab):
     change = f"cluster_name: cmf\n      pacemaker: {{locations: {{never: {ban}}}}}"
     said = (
         f"after this change, {SERVER} could not start on any node when {here} is down: the constraint "
-        f"never is in the way: location ({SERVER} {there} -INFINITY)"
+        f"never prevents the start: location ({SERVER} {there} -INFINITY)"
     )
     with pillar(lab, "cluster_name: cmf", change):
         code, data = lab.runner("cmha.plan", "pair=cms")

@@ -77,7 +77,7 @@ def test_a_second_one_that_somebody_started(lab, pair, service):
     assert report["service"]["nodes"] == [active]
     assert report["service"]["seen"] == sorted([active, peer(active)])
     line, _, command = report["problems"][0].partition(f"; stop it on {peer(active)}: ")
-    assert line == f"{service} runs on {peer(active)} too, which Pacemaker doesn't know"
+    assert line == f"{service} runs on {peer(active)} too, but Pacemaker isn't aware of that"
     # what the line says helps, does; and the one that counts runs on
     lab.on(peer(active), *command.split())
     wait_for(lab, "master", f"warm salt-run cmha.status pair={pair} | grep -q '^good'")
@@ -114,9 +114,9 @@ def test_one_that_was_killed_a_moment_ago(lab, here):
         code, report = asked(lab)
     assert (code, report["health"], report["service"]["seen"]) == (2, "bad", [])
     assert report["problems"][0] == (
-        f"{SERVER} doesn't run on {here}, though Pacemaker lists it as started; Pacemaker doesn't manage it "
-        f"now, and leaves it as it is; before it does again, crm_resource --refresh --resource {SERVER} "
-        f"tells it; see /var/log/{SERVER}/ and journalctl -u {SERVER} there"
+        f"{SERVER} doesn't run on {here}, though Pacemaker lists it as started; the resource is unmanaged; "
+        f"run crm_resource --refresh --resource {SERVER} before Pacemaker manages it again; see "
+        f"/var/log/{SERVER}/ and journalctl -u {SERVER} there"
     )
     # where Pacemaker starts it again is its own choice: the failure is noted between its stop and its start,
     # and what is stopped sticks to no node
@@ -238,7 +238,7 @@ def test_a_master_that_takes_no_job(lab, here):
         said = each.stdout + each.stderr
         assert each.returncode, function
         assert "Traceback" not in said, said
-        assert "can't be asked: this master takes no job" in said, said
+        assert "can't be queried, because salt-master doesn't accept jobs" in said, said
     lab.wait_for_minions()
     assert active_node(lab) == here
 
@@ -257,7 +257,7 @@ def test_a_key_that_is_gone_hides_no_pair(lab, here):
     assert set(data["sites"]["lab"]) == {"cms", "mgmt"}
     assert data["sites"]["lab"]["mgmt"]["problems"] == []
     problems = data["sites"]["lab"]["cms"]["problems"]
-    assert problems[0].startswith(f"{peer(here)} has no accepted key at this master")
+    assert problems[0].startswith(f"{peer(here)} has no accepted key on this master")
     lab.wait_for_minions(peer(here))
 
 

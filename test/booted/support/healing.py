@@ -61,7 +61,7 @@ def _has_line(pattern):
 
 def stays(lab, pair, host, why):
     """Until the standby has said why the service stays on that host, and has gone on looking after that."""
-    standby, pattern = peer(host), f'stays, since [^"]*{why}'
+    standby, pattern = peer(host), f"won't fail over, because [^\"]*{why}"
     is_there = f"crm_mon -1 | grep -q '{whole_site.SERVICES[pair]}.*Started {host}'"
     wait_for(lab, standby, f"{_has_line(pattern)} || ! {is_there}")
     assert lab.code(standby, "sh", "-c", is_there) == 0, lab.on(standby, "cat", NOTE)

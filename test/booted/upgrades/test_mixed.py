@@ -27,9 +27,10 @@ def test_preflight_says_what_a_mixed_pair_is(lab):
     lines = [line for line in done.failed if "pacemaker is" in line]
     assert done.code != 0
     assert lines == [
-        "site lab, pair cms: pacemaker is 2.1.5 on cms1 (to be installed), 3.0.0 on cms2 (to be installed); "
-        "upgrade the older one, or say in cmha:versions which is wanted. "
-        "A host whose Pacemaker is older may not come back when it has left the cluster"
+        "site lab, pair cms: the hosts have different versions of pacemaker: 2.1.5 on cms1 (to be "
+        "installed), 3.0.0 on cms2 (to be installed); upgrade the older one, or set the version that you "
+        "want in cmha:versions. A host with an older Pacemaker may be unable to rejoin after it leaves the "
+        "cluster"
     ]
 
 
@@ -95,6 +96,6 @@ def test_the_older_one_crashes_and_can_not_come_back(lab):
     code, data = lab.runner("cmha.rejoin", OLD, "confirm=True")
     assert (code, data["done"]) == (1, [])
     assert data["error"].startswith(
-        "cms1 has Pacemaker 2.1.5 (feature set 3.16.1), too old for its cluster"
+        "cms1 has Pacemaker 2.1.5 (feature set 3.16.1), which is too old to join the cluster"
     )
     assert lab.code(OLD, "systemctl", "is-active", "--quiet", "corosync") != 0

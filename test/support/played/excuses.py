@@ -92,7 +92,7 @@ def _only_tries_again(pair, done):
         line
         for each in _failing_without_sign(pair)
         for line in (
-            f"let Pacemaker go on on {each.name} alone: nothing",
+            f"let Pacemaker continue on {each.name} alone: the cluster is stopped",
             f"clean up the failures on {each.name}",
             f"move {pair.resource} from {pair.peer(each).name} to {each.name}",
         )

@@ -89,7 +89,7 @@ class Master(FakeMaster):
             return HostError(f"{host}: {function} has failed")
         answer = self._run(host, function, arguments, options)
         if mishap is mishaps.Kind.INTERRUPTED:
-            raise Interrupted(f"interrupted; {function} goes on on {host} by itself")
+            raise Interrupted(f"interrupted; {function} keeps running on {host}")
         return _silence(host) if mishap else answer
 
     def _run(self, host, function, arguments, options):

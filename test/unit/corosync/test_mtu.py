@@ -64,9 +64,9 @@ def test_an_address_that_is_not_this_hosts():
         (None, None),
         (
             1371,
-            "has an MTU of 1371; make the network carry 1500 bytes, or set corosync:totem:netmtu: 1371",
+            "has an MTU of 1371; raise the network's MTU to 1500, or set corosync:totem:netmtu: 1371",
         ),
-        (44, "not even those of 576 do"),
+        (44, "even packets of 576 bytes are dropped"),
     ],
 )
 def test_what_is_said_of_a_path(largest, said):

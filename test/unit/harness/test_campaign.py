@@ -435,7 +435,7 @@ def test_the_excuse_for_a_failed_move_doesnt_excuse_that_nobody_serves():
 
 
 def test_recover_with_is_off_counts_as_the_first():
-    told = recovery(is_off=["cms2"], steps=["let Pacemaker go on"])
+    told = recovery(is_off=["cms2"], steps=["let Pacemaker continue"])
     assert judged(recoveries=[UNSERVED, told, recovery()]) == []
 
 

@@ -194,7 +194,7 @@ def test_a_failed_start_is_tried_again_by_its_own_host(played):
         host.flaws.add(Flaw.START_FAILS)
     played.active.process = Process.NONE
     live(played, 40)
-    assert "the next try is in" in played.healers.lines["cms1"]
+    assert "retries the start in" in played.healers.lines["cms1"]
     for host in played.pair.hosts:
         host.flaws.clear()
     live(played, 60)
@@ -778,7 +778,7 @@ def test_a_failed_query_for_packages_lets_no_newer_standby_pass(played):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(packages, "read_dpkg", lambda *_: packages.Installed({}, []))
         live(played, 5)
-    assert "another version" in played.healers.lines["cms2"]
+    assert "doesn't match the database's version" in played.healers.lines["cms2"]
 
 
 # --- the standby's check after a death -----------------------------------------------------------
@@ -815,7 +815,7 @@ def test_after_a_death_the_agent_learns_whether_the_standby_passes_the_gate(
         live(played, 5)
         words.add(played.notes[played.active]["standby"])
     assert (words, played.healers.surveys > 0) == ({"unknown", word}, is_surveyed)
-    assert ("it stays, since" in str(played.healers.lines["cms2"])) == (word == "unfit")
+    assert ("it won't fail over, because" in str(played.healers.lines["cms2"])) == (word == "unfit")
     assert (played.pair.where, played.reports) == (played.active, [])
 
 

@@ -29,7 +29,7 @@ def test_a_state_that_controls_the_service(host, there, *, sls, function, name, 
         {"__sls__": sls, "__id__": "x", "state": state, "fun": fun, "name": name}
     ]
     found = [each.advice for each in preflight_salt.find_rivals({"cms1": host.fitness()})]
-    assert found == ["take that state out for the pair's hosts"] * is_rival
+    assert found == ["exclude the pair's hosts from that state"] * is_rival
 
 
 @pytest.mark.parametrize(
@@ -96,7 +96,7 @@ def test_a_host_that_only_tests(host, dunder, test, severities):
     getattr(host, dunder)["test"] = True
     found = list(preflight_salt.find_test_mode({"cms1": host.fitness()}, test))
     assert [
-        each.severity for each in found if "only tests states, since" in each.text
+        each.severity for each in found if "runs states in test mode only, because" in each.text
     ] == severities
 
 

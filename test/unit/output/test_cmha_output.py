@@ -380,8 +380,8 @@ def test_a_service_whose_host_is_lost_serves_nobody(cmha, kind):
 
 @pytest.mark.parametrize("kind", ["failover", "leave", "rejoin", "fence", "clean"])
 def test_an_action_that_was_never_begun(cmha, kind):
-    assert cmha.lines(report(kind, error="no site has a pair csm")) == [
-        ("no site has a pair csm", "bad")
+    assert cmha.lines(report(kind, error="no site has a pair named csm")) == [
+        ("no site has a pair named csm", "bad")
     ]
 
 

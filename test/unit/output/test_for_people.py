@@ -113,7 +113,7 @@ def test_sites_has_a_line_for_each_pair(master_of, printed):
         "east mgmt  cloudera-scm-agent   cluster mgmt  mgmt1 (192.0.2.21), mgmt2 (192.0.2.22)",
     ]
     (line,) = printed(master_of(of(SITE), **typed("cmha.sites")).sites(xy=1))
-    assert line.startswith("xy is no argument")
+    assert line.startswith("xy isn't an argument")
 
 
 EXPORTED = {

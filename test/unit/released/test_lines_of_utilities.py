@@ -23,7 +23,7 @@ def test_preflight(site_model):
     errors, warnings = old("cmha_preflight").judge(
         site_model(SITE)["pairs"][0], facts, "0f", 1e6, 1e6
     )
-    assert errors[0].startswith("cms2 calls itself cms1")
+    assert errors[0].startswith("cms2 has the host name cms1")
     assert warnings[1].startswith("fencing is off")
 
 
@@ -51,4 +51,4 @@ def test_a_lock(tmp_path):
     held, opts = old("cmha_lock").held, {"cachedir": str(tmp_path)}
     with held(opts, "east", "clean") as first, held(opts, "east", "leave") as second:
         assert first is None
-        assert second.startswith("site east: clean is at work there")
+        assert second.startswith("site east: clean is already running on this site")

@@ -56,9 +56,10 @@ def test_a_site_is_cached_with_a_version_and_with_the_old_keys(opts, cached):
     [
         (
             '{"action": "orchestrate", "user": "sudo_ann", "pid": 7, "since": "2026-12-01T03:00:00Z"}',
-            "orchestrate is at work there, started by sudo_ann at 2026-12-01T03:00:00Z (process 7",
+            "orchestrate is already running on this site, started by sudo_ann at 2026-12-01T03:00:00Z "
+            "(process 7",
         ),
-        ('{"version": 99}', "somebody else is at work there"),
+        ('{"version": 99}', "another cmha command on this master is already running on this site"),
     ],
 )
 def test_a_lock_keeps_todays_actions_out(opts, tmp_path, monkeypatch, text, holder):

@@ -77,7 +77,9 @@ def test_sites_takes_site(runner):
 
 def test_export_takes_pair(runner):
     assert runner.export(pair="cms") == {"east": {"cms": {"pacemaker": {}}}}
-    assert runner.export(pair="cmx")["errors"] == ["no site has a pair cmx; there is cms, mgmt"]
+    assert runner.export(pair="cmx")["errors"] == [
+        "no site has a pair named cmx; known names: cms, mgmt"
+    ]
 
 
 def test_rejoin_takes_verbose(runner, monkeypatch):

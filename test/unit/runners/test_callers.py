@@ -41,7 +41,7 @@ def test_a_typed_null_widens_no_patch(runner, monkeypatch, word):
     runner.__opts__.update(
         {"__cli": "salt-run", "fun": "cmha.patch", "arg": [word, "confirm=True"]}
     )
-    assert "leave it out" in runner.patch(confirm=True)["error"]
+    assert "or omit it" in runner.patch(confirm=True)["error"]
 
 
 @pytest.fixture

@@ -120,7 +120,10 @@ def test_a_site_that_is_left_out_is_free_for_others(master_of, pure, tmp_path):
     del smaller["pairs"]["mgmt"]
     answers = {"cmha_host.fitness": facts(pure, smaller)}
     runner = master_of(dict.fromkeys(smaller["pairs"]["cms"]["nodes"], smaller), **answers)
-    for pair, error in (("mgmt", None), ("cms", "site west: orchestrate is at work there")):
+    for pair, error in (
+        ("mgmt", None),
+        ("cms", "site west: orchestrate is already running on this site"),
+    ):
         runner.orchestration(said={"pair": pair}, synced=True, alone=True)
         other = [sys.executable, "-c", TAKE, str(tmp_path)]
         path = {**os.environ, "PYTHONPATH": str(Path(cmha_master.__file__).parents[2])}
@@ -424,7 +427,7 @@ def test_status_of_one_pair_asks_no_other(master_of):
     ("arguments", "error"),
     [
         ({"site": "north"}, "no minion's pillar names the site north"),
-        ({"pair": "csm"}, "no site has a pair csm; there is cms, mgmt"),
+        ({"pair": "csm"}, "no site has a pair named csm; known names: cms, mgmt"),
     ],
 )
 def test_status_of_what_is_not_there_is_no_success(master_of, arguments, error):
@@ -494,14 +497,14 @@ def test_a_host_is_found_by_the_name_of_its_node(master_of, noted):
 @pytest.mark.parametrize(
     ("call", "error"),
     [
-        (lambda cmha: cmha.failover("csm"), "no site has a pair csm; there is cms, mgmt"),
+        (lambda cmha: cmha.failover("csm"), "no site has a pair named csm; known names: cms, mgmt"),
         (
             lambda cmha: cmha.failover("cms"),
-            "the sites east and west have a pair cms; say which, by site=NAME",
+            "the sites east and west have a pair named cms; choose one with site=NAME",
         ),
         (
             lambda cmha: cmha.clean("cms", "cms1"),
-            "the sites east and west have a pair cms; say which, by site=NAME",
+            "the sites east and west have a pair named cms; choose one with site=NAME",
         ),
         (
             lambda cmha: cmha.failover("cms", site="north"),
@@ -509,7 +512,7 @@ def test_a_host_is_found_by_the_name_of_its_node(master_of, noted):
         ),
         (
             lambda cmha: cmha.rejoin("cms3"),
-            "no site has a node cms3; there is cms1, cms2, mgmt1, mgmt2, ",
+            "no site has a node named cms3; known names: cms1, cms2, mgmt1, mgmt2, ",
         ),
     ],
 )
@@ -567,7 +570,9 @@ def test_a_site_whose_name_is_a_number_is_orchestrated(master_of, pure):
         (lambda cmha: cmha.status(site=7)["errors"], ["no minion's pillar names the site 7"]),
         (
             lambda cmha: cmha.status(site=True)["errors"],
-            ["site is the name of a site, not True (did you mean confirm=True?); nothing was done"],
+            [
+                "site is True, but must be the name of a site (did you mean confirm=True?); nothing was done"
+            ],
         ),
         (lambda cmha: cmha.sites([None])["errors"], ["no minion's pillar names the site None"]),
         (lambda cmha: cmha.sites(7)["errors"], ["no minion's pillar names the site 7"]),
@@ -592,7 +597,7 @@ def test_a_site_whose_name_is_a_number_is_orchestrated(master_of, pure):
             "say the name of one site; ['n', 's'] is none",
         ),
         *(
-            (said, "site is empty; say what it should be, or leave it out; nothing was done")
+            (said, "site is empty; give it a value, or omit it; nothing was done")
             for said in (
                 lambda cmha: cmha.forget("")["error"],
                 lambda cmha: cmha.export(site="", secrets=True)["errors"][0],
@@ -601,7 +606,7 @@ def test_a_site_whose_name_is_a_number_is_orchestrated(master_of, pure):
         ),
         (
             lambda cmha: cmha.export(secrets="maybe")["errors"],
-            ["secrets should be True or False, is 'maybe'; nothing was done"],
+            ["secrets is 'maybe', but must be True or False; nothing was done"],
         ),
     ],
 )
@@ -628,7 +633,7 @@ def test_an_empty_word_is_no_choice(master_of, noted, name):
     runner = master_of(of(SITE), utils=utils)
     action = runner.clean if name == "keep" else runner.failover
     report = action("cms", **{name: ""})
-    said = f"{name} is empty; say what it should be, or leave it out; nothing was done"
+    said = f"{name} is empty; give it a value, or omit it; nothing was done"
     assert (report["error"], seen) == (said, [])
 
 
@@ -670,7 +675,8 @@ def test_a_node_of_the_same_name_at_two_sites(master_of, noted, name, typed):
         pillar["pairs"]["cms"]["nodes"]["w-cms1"]["name"] = name
     report = master_of({**of(here), **there}, utils=utils).rejoin(typed)
     assert (
-        report["error"] == f"the sites east and west have a node {typed}; say which, by site=NAME"
+        report["error"]
+        == f"the sites east and west have a node named {typed}; choose one with site=NAME"
     )
     assert seen == []
 
@@ -762,7 +768,7 @@ def test_an_orchestration_touches_no_site_that_another_works_on(master_of, pure,
     found = runner.orchestration(alone=True)
     assert [site["site"] for site in found["sites"]] == ["west"]
     (line,) = found["errors"]
-    assert line.startswith("site east: orchestrate is at work there")
+    assert line.startswith("site east: orchestrate is already running on this site")
     assert set(asked) == set(west())
 
 
@@ -777,7 +783,7 @@ def test_an_orchestration_keeps_its_sites_until_it_ends(master_of, fitness, pure
     of_another_process = pure("master.lock")
     of_another_process._kept = {}
     with of_another_process.held({"cachedir": str(tmp_path)}, "east", "failover") as busy:
-        assert "orchestrate is at work there" in busy.line
+        assert "orchestrate is already running on this site" in busy.line
 
 
 @pytest.mark.parametrize(
@@ -804,7 +810,7 @@ def test_nothing_is_done_where_somebody_else_is_at_work(master_of, somebody_else
     )
     report = call(master_of(of(SITE), utils=works))
     assert report["retcode"] == 1
-    assert report["error"].startswith("site east: orchestrate is at work there")
+    assert report["error"].startswith("site east: orchestrate is already running on this site")
 
 
 @pytest.mark.parametrize(
@@ -843,7 +849,7 @@ def test_a_node_is_fenced_by_its_id_or_name(master_of):
     }
     runner = master_of(of(SITE), utils={"actions.fence.fence": fence})
     assert runner.fence("cms2", is_off=True)["confirm"] == (False, True)
-    assert runner.fence("cms3")["error"].startswith("no site has a node cms3")
+    assert runner.fence("cms3")["error"].startswith("no site has a node named cms3")
 
 
 def test_of_several_sites_each_is_locked_when_its_turn_comes(master_of, pure, tmp_path):
@@ -887,31 +893,31 @@ def test_a_drill_by_fencing(master_of):
     [
         (
             lambda cmha: cmha.rejoin("cms2", confirm="flase"),
-            "confirm should be True or False, is 'flase'",
+            "confirm is 'flase', but must be True or False",
         ),
         (
             lambda cmha: cmha.fence("cms2", confirm="ture"),
-            "confirm should be True or False, is 'ture'",
+            "confirm is 'ture', but must be True or False",
         ),
         (
             lambda cmha: cmha.fence("cms2", is_off="yes"),
-            "is_off should be True or False, is 'yes'",
+            "is_off is 'yes', but must be True or False",
         ),
         (
             lambda cmha: cmha.clean("cms", "cms1", confirm=1),
-            "confirm should be True or False, is 1",
+            "confirm is 1, but must be True or False",
         ),
         (
             lambda cmha: cmha.rejoin("cms2", True),
-            "site is the name of a site, not True (did you mean confirm=True?)",
+            "site is True, but must be the name of a site (did you mean confirm=True?)",
         ),
         (
             lambda cmha: cmha.leave("cms2", "confirm"),
-            "site is the name of a site, not confirm (did you mean confirm=True?)",
+            "site is confirm, but must be the name of a site (did you mean confirm=True?)",
         ),
         (
             lambda cmha: cmha.failover("cms", drill="fense"),
-            "drill should be True, False or fence, is 'fense'",
+            "drill is 'fense', but must be True, False or fence",
         ),
     ],
 )
@@ -933,16 +939,16 @@ def test_what_somebody_has_mistyped_is_no_yes(master_of, action, line):
     [
         (
             lambda cmha: cmha.status(sites="east"),
-            "sites is no argument of salt-run cmha.status; did you mean site? Nothing was done",
+            "sites isn't an argument of salt-run cmha.status; did you mean site? Nothing was done",
         ),
         (
             lambda cmha: cmha.fence("cms1", confirm=True, **{"is-off": True}),
-            "is-off is no argument of salt-run cmha.fence; did you mean is_off? Nothing was done",
+            "is-off isn't an argument of salt-run cmha.fence; did you mean is_off? Nothing was done",
         ),
         (
             lambda cmha: cmha.sites(xy=1),
-            "xy is no argument of salt-run cmha.sites; it takes only, saltenv, pillarenv, site. "
-            "Nothing was done",
+            "xy isn't an argument of salt-run cmha.sites; it takes only, saltenv, pillarenv, site. Nothing "
+            "was done",
         ),
         (
             lambda cmha: cmha.failover(),
@@ -982,7 +988,7 @@ def test_a_slip_at_another_client_is_one(master_of, noted):
     """It would be a failover, and no drill."""
     done, utils = noted
     error = master_of(of(SITE), utils=utils).failover("cms", dril=True)["error"]
-    assert error.startswith("dril is no argument of salt-run cmha.failover; did you mean drill?")
+    assert error.startswith("dril isn't an argument of salt-run cmha.failover; did you mean drill?")
     assert done == []
 
 
@@ -992,7 +998,7 @@ def test_a_name_that_looks_like_a_number_is_taken_as_it_was_typed(master_of, not
     sites = {**of(site_like("1.1", "a-"), "a-"), **of(site_like("7", "b-"), "b-")}
     runner = master_of({**sites, **of(site_like(typed, "c-"), "c-")}, utils=utils)
     read = salt.utils.args.yamlify_arg(typed)
-    assert "write it in quotes" in runner.failover("cms", site=1.1)["error"]
+    assert "quote the name twice" in runner.failover("cms", site=1.1)["error"]
     runner.__opts__.update(
         {"__cli": "salt-run", "fun": "cmha.failover", "arg": ["cms", f"site={typed}"]}
     )
@@ -1010,7 +1016,7 @@ def test_of_two_sites_the_one_of_that_very_name_is_meant(master_of):
 
 def test_drills_have_one_shape_whatever_is_wrong(master_of):
     report = master_of({**of(SITE), **west()}).failover("csm", site="*", drill=True)
-    assert report["errors"] == ["no site has a pair csm; there is cms, mgmt"]
+    assert report["errors"] == ["no site has a pair named csm; known names: cms, mgmt"]
     assert (report["sites"], report["not_begun"]) == ({}, [])
 
 
@@ -1123,7 +1129,7 @@ def test_no_site_is_not_all_of_them(drilled, drill):
     """As site="[$SITES]", where the shell knows no SITES."""
     asked, report = drilled(of(SITE), "cms", site=[], drill=drill)
     assert (asked, report["retcode"]) == ([], 1)
-    assert report["error"].startswith("site is empty; say what it should be")
+    assert report["error"].startswith("site is empty; give it a value")
 
 
 def test_no_drill_where_a_pillar_is_wrong(drilled):
@@ -1139,7 +1145,10 @@ def test_no_drill_where_a_pillar_is_wrong(drilled):
 def test_a_failover_that_is_no_drill_takes_no_glob(drilled):
     asked, report = drilled({**of(SITE), **west()}, "cms", site="*")
     assert asked == []
-    assert report["error"] == "the sites east and west have a pair cms; say which, by site=NAME"
+    assert (
+        report["error"]
+        == "the sites east and west have a pair named cms; choose one with site=NAME"
+    )
 
 
 def test_who_interrupts_the_first_look_of_an_action_gets_one_line(master_of):

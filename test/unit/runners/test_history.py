@@ -290,7 +290,7 @@ def test_since(ask, file, since, number):
         ),
         ({"since": "2999-01-01"}, "in the future"),
         ({"site": "north"}, "no history of a site north"),
-        ({"pair": "cm"}, "no site has a pair cm; there is cms"),
+        ({"pair": "cm"}, "no site has a pair named cm; known names: cms"),
     ],
 )
 def test_wrong_input_gets_one_line(ask, typed, words):

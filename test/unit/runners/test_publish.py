@@ -79,12 +79,12 @@ def test_a_path_that_is_no_file_is_refused_before_anybody_is_asked(master_of, pa
     os.mkfifo(path)
     runner = master_of(of(SITE), utils={"actions.status.report": lambda *_: pytest.fail("asked")})
     for wrong, line in {
-        str(path): "it is no regular file",
-        str(path.parent): "it is no regular file",
-        f"{path.parent}/new/": "it is no regular file",
+        str(path): "it isn't a regular file",
+        str(path.parent): "it isn't a regular file",
+        f"{path.parent}/new/": "it isn't a regular file",
         f"{path.parent}/new/x": f"there is no directory {path.parent}/new; create it",
-        True: "path should name a file, is True",
-        "a\0b": "path should name a file",
+        True: "path is True, but must be a file name",
+        "a\0b": "but must be a file name",
         "": "path is empty",
     }.items():
         done = getattr(runner, command)(path=wrong)

@@ -102,7 +102,7 @@ def test_status_names_each_cause_once_and_no_cleanup(played):
         "self-healing starts cloudera-scm-server by itself once that is fixed",
     ]
     assert all("the same on cms2" in line for line in servers[:2])
-    assert (len(agents), "for the pair cms" in agents[0]) == (3, True)
+    assert (len(agents), "see the pair cms" in agents[0]) == (3, True)
     assert "--cleanup" not in str([each["problems"] for each in played.reports()])
 
 

@@ -93,7 +93,7 @@ def test_use_doesnt_let_a_live_host_that_has_left_be_fenced():
         played.make(faults.BY_NAME["salt-minion is down"], "standby")
         played.make(faults.BY_NAME[CRASH], "active")
         done = played.recover(use=["cms2"])
-    assert (done.steps, "cms2 is on" in done.told) == ([], True)
+    assert (done.steps, "cms2 is powered on" in done.told) == ([], True)
 
 
 def test_a_host_that_has_left_stays_out_after_it_was_fenced():
