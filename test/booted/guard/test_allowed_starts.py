@@ -136,7 +136,7 @@ def test_after_failed_starts_on_both_hosts_only_pacemaker_starts(lab):
         (GUARD, None, "is broken"),
         (GUARD, "if then", "is broken"),
         (GUARD, "sleep 9999", "is broken"),
-        ("/usr/sbin/cibadmin", "#!/bin/sh\nsleep 9999", "cibadmin gives no answer"),
+        ("/usr/sbin/cibadmin", "#!/bin/sh\nsleep 9999", "cibadmin didn't answer"),
         ("/etc/systemd/system/cmha-guard.service", None, None),
     ],
 )
@@ -155,7 +155,9 @@ def test_a_broken_guard_allows_a_start_even_after_a_refusal(lab, path, text, log
         lab.on(standby, "systemctl", "stop", SERVER)
     lab.on(standby, "systemctl", "daemon-reload")
     if logged:
-        wait_for(lab, standby, f"journalctl -t cmha-guard --since {since} | grep -q '{logged}'", 30)
+        wait_for(
+            lab, standby, f'journalctl -t cmha-guard --since {since} | grep -qF "{logged}"', 30
+        )
 
 
 def test_root_starts_the_service_without_salt_and_without_a_cluster(lab):
