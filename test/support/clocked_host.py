@@ -39,7 +39,8 @@ def _rendered(formula, role):
 
 class Host:
     """``attributes`` are its private node attributes. ``healer_says`` changes with its healer's words.
-    ``jobs`` and ``properties`` are what systemd lists, and by unit what it shows. ``terminals`` has their lines."""
+    ``jobs`` and ``properties`` are what systemd lists, and by unit what it shows. ``terminals`` has
+    their lines."""
 
     def __init__(self, pair, name, habits):
         self.pair, self.name, self.habits, self.unit = pair, name, habits, Unit(habits)

@@ -212,8 +212,10 @@ def judge(pair, facts, silent, lacks=()):
     if left := cmha_service.half_there(of_node):
         report["service"]["left"] = left
     report["service"].update(cmha_service.of_pages(of_node))
-    report["service"].update(_flags_of_resource(cluster, found, report["maintenance"]))
-    report["service"].update(stop_by_hand.of_service(report, of_node))
+    report["service"].update(
+        _flags_of_resource(cluster, found, report["maintenance"]),
+        **stop_by_hand.of_service(report, of_node),
+    )
     if status_heal.is_at_work(facts, report):
         report["service"]["is_tried_again"] = True
         report["survival"] = {}  # no node has the service, so no crash can move it

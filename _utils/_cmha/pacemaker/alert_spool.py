@@ -17,7 +17,7 @@ log = logging.getLogger(__name__)
 MOST = 1000  # files that may wait
 LARGEST = 65536  # bytes of an alert
 
-# Pacemaker's, and those of the beacon cmha_watch, of the service cmha-heal, of the start guard and of a stop by hand
+# Pacemaker's, and those of the beacon cmha_watch, the service cmha-heal, the start guard and a stop by hand
 _KINDS = ("node", "fencing", "resource", "second", "silent", "death", "heal", "refusal", "hold")
 _CANCELLED = "1"  # the status of a monitor that Pacemaker has ended; it repeats its last result
 

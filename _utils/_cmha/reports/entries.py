@@ -70,13 +70,12 @@ def _began_earlier(action: Action, happening: Happening) -> bool:
 def _has_caused(action: Action, happening: Happening, end: float) -> bool:
     """Of a happening during the action. A crash at that time keeps its own entry."""
     absence = happening.absence
-    if happening.by == holds.BY:
-        return False
     if happening.kind == "rejoin" or action.kind == "clean":
         return True
     if absence is None:
         tells_failures = action.kind in _MOVING or (action.kind == "patch" and action.ok is False)
         has_own_entry = happening.kind in ("duplicate", "death", "refusal")
+        has_own_entry = has_own_entry or happening.by == holds.BY
         return not has_own_entry and (tells_failures or not happening.has_failures)
     if absence.fenced is not None or absence.has_failed_fencing:
         return action.fences and action.node == absence.node

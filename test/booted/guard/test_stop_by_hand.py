@@ -198,6 +198,7 @@ def test_no_stop_holds_that_systemd_passes_on(lab, active, case):
         lab.on(active, "systemctl", "stop", SERVER)
         was_held = is_held(lab, active)
         lab.on(active, "systemctl", "start", SERVER)
+        wait_for(lab, active, f"systemctl is-active cmha-hold@{SERVER}")
         process = show(lab, active, "InvocationID")
         lab.on(active, "sh", "-ec", command)
         wait_for(lab, active, f"journalctl -n 20 -u {SERVER} | grep -q Stopped")

@@ -2,8 +2,10 @@
 Pacemaker restarts a resource on this host, as it does after a change of its parameters.
 
 Only the CIB's status is touched, once, and Pacemaker does the rest by itself. So nothing is left to clean up
-if this job or this host dies, and the resource can fail over at every moment. A newer Pacemaker undoes that change,
-so there the resource agent restarts its service, see ``cmha/files/ocf-restart.sh``.
+if this job or this host dies, and the resource can fail over at every moment.
+
+A newer Pacemaker undoes that change. There the resource agent restarts its service, see
+``cmha/files/ocf-restart.sh``.
 """
 
 from __future__ import annotations

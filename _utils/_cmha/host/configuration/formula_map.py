@@ -222,7 +222,8 @@ def _need_pillar():
     has typed ``salt-run state.orch cmha``."""
     if __opts__.get("__role") == "master":
         raise CommandExecutionError(
-            "this state is for the pair's hosts, not for the master; did you mean salt-run state.orch cmha.orchestrate?"
+            "this state is for the pair's hosts, not for the master; did you mean "
+            "salt-run state.orch cmha.orchestrate?"
         )
     if _is_rendered_by_ssh():
         raise CommandExecutionError(_not_by_ssh())
