@@ -39,6 +39,8 @@ _FOR_PEOPLE = (None, "nested", "highstate", "cmha")
 _mine = contextvars.ContextVar("cmha_progress", default=None)
 # The step that is printed
 _step = contextvars.ContextVar("cmha_step", default=None)
+# Whether the steps within that one print nothing
+_is_whole = contextvars.ContextVar("cmha_is_whole", default=False)
 # Among the hosts that a step waits for, while a step within it prints its own line
 _INNER_STEP = object()
 
@@ -150,6 +152,9 @@ def printed(opts, line, at_once=True):
     at_once
         Whether to say it when it begins, and not only when it takes long.
     """
+    if _is_whole.get():
+        yield
+        return
     if _mine.get():
         many, name = _mine.get()
         with many.at(name, line):
@@ -171,6 +176,17 @@ def printed(opts, line, at_once=True):
             _step.reset(before)
             over.set()
             clock.join()
+
+
+@contextlib.contextmanager
+def as_one_step(opts: dict, line: str, at_once: bool = True) -> Iterator[None]:
+    """As ``printed``, but the steps within it print nothing, and the line names no host that is asked."""
+    with printed(opts, line, at_once), explained_by(lambda: None):
+        before = _is_whole.set(True)
+        try:
+            yield
+        finally:
+            _is_whole.reset(before)
 
 
 @contextlib.contextmanager
