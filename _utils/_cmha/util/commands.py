@@ -19,6 +19,12 @@ def orchestrate(site, pair):
     return f"salt-run state.orch cmha.orchestrate pillar='{{cmha_only: {only}}}'"
 
 
+def orchestrate_site(site: str) -> str:
+    """The command that orchestrates the pairs of one site."""
+    only = f"{{sites: {_in_yaml(site)}}}"
+    return f"salt-run state.orch cmha.orchestrate pillar='{{cmha_only: {only}}}'"
+
+
 def on_pair(function, pair):
     """
     The command of an action on a pair.
