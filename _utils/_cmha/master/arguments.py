@@ -300,7 +300,7 @@ def misunderstood(function, known, needed, positional, named):
     if missing:
         example = " ".join(
             name.upper() if name == needed[0] else f"{name}={name.upper()}" for name in needed
-        )
+        ).replace("keep=KEEP", "keep=NODE")
         return f"{missing[0]} is missing: {command} {example}; nothing was done"
     return None
 
