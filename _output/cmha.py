@@ -20,12 +20,16 @@ _cmha.refresh()
 
 from _cmha.master import terminal
 from _cmha.pacemaker import crm_mon
-from _cmha.reports import time_away
-from _cmha.util import ages, printable, repeated_lines
+from _cmha.reports import incidents, time_away
+from _cmha.util import ages, enumeration, printable, repeated_lines
 from _cmha.util.findings import to_plain
 
 _COLORS = {"bad": "LIGHT_RED", "unknown": "LIGHT_RED", "poor": "YELLOW", "good": "GREEN"}
 _ORDER = ("bad", "unknown", "poor", "good")
+# Reports that quote files, logs or examples, whose times stay as they are
+_QUOTING = ("plan", "rejoin", "help")
+# With one of these findings, preflight hasn't judged anything
+_UNCHECKED = ("bad-argument", "interrupted")
 _PACKAGES = 8  # that patch names without verbose
 _LOG_LINES = 10  # that rejoin shows without verbose
 
@@ -60,13 +64,20 @@ def lines(data):
     if not isinstance(data, dict) or data.get("report") not in _REPORTS:
         return [(str(data), "bad")]
     first = [(line, "bad") for line in [*data.get("errors", []), data.get("error")] if line]
+    if data["report"] == "preflight":
+        first = [(f"error: {line}", health) for line, health in first]
     warnings = repeated_lines.merge(data.get("warnings", []))
     first += [(f"warning: {line}", "poor") for line in warnings]
-    first = [(ages.shorten_since(line), health) for line, health in first]
-    found = first + _REPORTS[data["report"]](data) + _managed_hosts(data)
+    first = _with_times([(ages.shorten_since(line), health) for line, health in first])
+    body = _REPORTS[data["report"]](data) + _managed_hosts(data) + _verdict_of_drill(data)
+    found = first + (body if data["report"] in _QUOTING else _with_times(body))
     if data.get("test") is True and not data.get("error") and not data.get("errors"):
         found.append(("this was a dry run; to act, leave out test=True", None))
     return found
+
+
+def _with_times(found):
+    return [(ages.for_people(line), health) for line, health in found]
 
 
 def _notes(done, indent=""):
@@ -128,21 +139,26 @@ def _columns(rows):
 
 
 def _preflight(data):
-    if data["errors"]:
+    if any(each["code"] in _UNCHECKED for each in data.get("findings", ())):
         return []
-    return [
+    errors = enumeration.count(len(data["errors"]), "error")
+    warnings = enumeration.count(len(repeated_lines.merge(data.get("warnings", []))), "warning")
+    if data["errors"]:
+        return [(f"not ready for the orchestration: {errors}, {warnings}", "bad")]
+    passed = [
         (f"{site}: {' and '.join(pairs)} passed preflight", "good")
         for site, pairs in data["sites"].items()
         if pairs
     ]
+    return [*passed, (f"ready for the orchestration: {errors}, {warnings}", "good")]
 
 
 def _status(data):
     pairs = sorted(_pairs(data), key=lambda each: _ORDER.index(each[2]["health"]))
-    rows = [_status_row(*each) for each in pairs]
     found = []
-    for (site, _, report), row in zip(pairs, _columns(rows) if rows else []):
+    for (site, _, report), row in zip(pairs, _status_rows(pairs)):
         found.append((row, report["health"]))
+        found += [(f"      {line}", None) for line in _incident(report)]
         roles = report["service"].get("roles", {}).items()
         found += [
             (f"      roles on {node}: {', '.join(each)}", None) for node, each in roles if each
@@ -167,43 +183,76 @@ def _status(data):
 
 
 def _next(data):
-    return [(f"{site}: {line}", None) for site, line in data.get("next", {}).items()]
+    is_one_site = len(data.get("sites", ())) == 1
+    return [
+        (f"next: {line}" if is_one_site else f"next for {site}: {line}", None)
+        for site, line in data.get("next", {}).items()
+    ]
+
+
+def _incident(report):
+    if "incident" not in report:
+        return []
+    return [incidents.describe(report["incident"], report["service"]["resource"])]
 
 
 def _recover(data):
-    """A plan begins with how the pair is. After steps were taken, that comes last."""
+    """What happened comes first, and how the pair is comes last. With no past to tell, that is the heading."""
     found = []
     for site, pair, done in _pairs(data):
-        story = [(f"  found: {line}", None) for line in done["happened"]] + _notes(done, "  ")
-        story += [(f"  {number}. {step}", None) for number, step in enumerate(done["steps"], 1)]
-        story += [(f"  {done['error']}", "bad")] if done["error"] else []
-        state = f"{done['health']}: {_how_it_serves(done)}"
-        if data.get("confirmed") and story:
-            found += [
-                (f"{site} {pair}:", None),
-                *story,
-                (f"{site} {pair} is {state}", done["health"]),
-            ]
+        past = [*_incident(done), *done["causes"]]
+        story = _story_of_recovery(done, data.get("confirmed"))
+        verdict = (f"{site} {pair} is {done['health']}: {_how_it_serves(done)}", done["health"])
+        if past or done["results"]:
+            found.append((" ".join([f"{site} {pair}:", *past[:1]]), None))
+            found += [*((f"  {line}", None) for line in past[1:]), *story, verdict]
         else:
-            found += [(f"{site} {pair} is {state}", done["health"]), *story]
-        found += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
+            found += [verdict, *story]
         found += _managed_hosts(done, "  ")
     return found + _next(data)
+
+
+def _story_of_recovery(done, is_confirmed):
+    """What is wrong, and then the steps."""
+    label = "before" if is_confirmed else "found"
+    story = [
+        (f"  {label}: {line}", None) for line in done["happened"] if line not in done["causes"]
+    ]
+    story += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
+    story += _notes(done, "  ")
+    if is_confirmed:
+        story += [
+            (f"  done: {each['line']}", None)
+            if each["ok"]
+            else (f"  failed: {each['line']}", "bad")
+            for each in done["results"]
+        ]
+    else:
+        story += [(f"  {number}. {step}", None) for number, step in enumerate(done["steps"], 1)]
+    return story + ([(f"  error: {done['error']}", "bad")] if done["error"] else [])
 
 
 def _how_it_serves(done):
     service = done["service"]
     if done["health"] == "unknown" and not done["is_served"]:
-        return f"nobody can tell whether {service['resource']} works"
-    where = " and ".join(service["seen"] or service["nodes"])
-    works = f"works on {where}" if where else "works"
-    how = works if done["is_served"] else "doesn't work"
+        return f"cmha can't tell whether {service['resource']} works"
+    active = service["seen"] or service["nodes"]
+    where = " and ".join(active)
+    runs = f"runs on {where}" if where else "serves clients"
+    how = runs if done["is_served"] else "doesn't work"
     if len({*service["seen"], *service.get("left", ())}) > 1:
         how = "runs on both hosts"
     elif not done["is_served"] and service["seen"] and _lacks_roles(service):
-        how = f"runs on {where}, and has no role yet"
-    idle = "; nothing to do" if done["is_done"] and not done["steps"] else ""
-    return f"{service['resource']} {how}{idle}"
+        how = f"runs on {where}, but none of its roles does yet"
+    is_idle = done["is_done"] and not done["steps"]
+    if done["health"] == "good":
+        standby = " and ".join(node for node in done["nodes"] if node not in active)
+        return (
+            f"{service['resource']} {how}, standby {standby}{'; nothing to do' if is_idle else ''}"
+        )
+    return (
+        f"{service['resource']} {how}{'; recover has no step for what is wrong' if is_idle else ''}"
+    )
 
 
 def _lacks_roles(service):
@@ -229,15 +278,30 @@ def _changed(served):
 
 def _fencing(seen):
     for device, nodes in seen["devices"].items():
-        yield f"{device}: watched from {' and '.join(nodes) or 'no node'}"
+        yield f"{device}: monitored from {' and '.join(nodes) or 'no node'}"
     for node, last in seen["last"].items():
         by = f" by {last['by']}" if last["by"] else ""
-        yield f"{node}: last fenced {last['when'] or 'at some time'}{by} ({last['action']}, {last['status']})"
+        yield f"{node}: last fenced {last['when'] or 'at an unknown time'}{by} ({last['action']}, {last['status']})"
 
 
-def _status_row(site, pair, report):
+def _status_rows(pairs):
+    """A pair that isn't built has only the first two columns of the others."""
+    built = [report for _, _, report in pairs if report.get("is_built", True)]
+    rests = iter(_columns([_status_columns(report) for report in built]))
+    return _columns(
+        [
+            (
+                report["health"],
+                f"{site} {pair}",
+                next(rests) if report.get("is_built", True) else _not_built(report),
+            )
+            for site, pair, report in pairs
+        ]
+    )
+
+
+def _status_columns(report):
     service = report["service"]
-    where = " and ".join(service["nodes"]) or "no host"
     findings = to_plain(report).get("findings", ())
     half_started = {each["subject"] for each in findings if each["code"] == "node-half-started"}
     nodes = ", ".join(
@@ -246,14 +310,30 @@ def _status_row(site, pair, report):
     )
     quorum = {True: "quorum", False: "no quorum", None: "no cluster"}[report["quorum"]]
     since = _since(service["since"]) if service["since"] else ""
-    return (
-        report["health"],
-        f"{site} {pair}",
-        f"{service['resource']} on {where}",
-        since,
-        nodes,
-        quorum,
-    )
+    return _location(report), since, nodes, quorum
+
+
+def _location(report):
+    """A service may run where Pacemaker hasn't started it, or hasn't finished starting it."""
+    service = report["service"]
+    nodes = service["nodes"] or service.get("seen")
+    if nodes:
+        return f"{service['resource']} on {' and '.join(nodes)}"
+    if report["health"] == "unknown":
+        return f"{service['resource']}: state unknown"
+    return f"{service['resource']} on no host"
+
+
+def _not_built(report):
+    resource, seen = report["service"]["resource"], report["service"]["seen"]
+    how = "is stopped"
+    if len(seen) > 1:
+        how = f"runs on both {' and '.join(seen)}; stop it on one of them"
+    elif seen:
+        how = f"runs on {seen[0]}, without failover"
+    elif any(each["code"] == "service-state-unknown" for each in to_plain(report)["findings"]):
+        how = "is in an unknown state"
+    return f"not built yet  {resource} {how}"
 
 
 def _history(data):
@@ -272,7 +352,9 @@ def _history_row(entry):
     kind, source, target = (entry[key] for key in ("kind", "from", "to"))
     where = entry["node"] or source or target or ""
     if source and target and source != target:
-        where = f"{source} -> {target}"
+        where = " -> ".join(
+            [source, target, source] if entry.get("came_back") else [source, target]
+        )
     if entry["ok"] is None:
         kind += " (not ended)"
     elif not entry["ok"] and kind not in ("death", "loss", "outage", "duplicate"):
@@ -341,7 +423,10 @@ def _plan_of_hosts(plan):
 def _failover(data):
     if "moves" not in data:
         return []
-    found = [(f"cleared {each}, which an earlier move had left", None) for each in data["cleared"]]
+    found = [
+        (f"cleared {each}, a constraint that an earlier move left behind", None)
+        for each in data["cleared"]
+    ]
     found += [(line, "poor") for line in data.get("overridden", ())]
     if data.get("steps"):
         return found + _dry_run(data)
@@ -355,14 +440,29 @@ def _failover(data):
         for move in data["moves"]
     ]
     found += [
-        (f"during the move {line}; that is over, and cleaned up", "poor")
+        (f"during the move, {line}; the failure was temporary, and is cleaned up", "poor")
         for move in data["moves"]
         for line in move["overcome"]
     ]
     found += [(line, None) for line in data["outlook"]]
     if not data["moves"] and not data["error"]:
-        found.append((f"{data['resource']} is there already; nothing was moved", "good"))
+        found.append((f"{data['resource']} already runs on that node; nothing was moved", "good"))
     return found
+
+
+def _verdict_of_drill(done):
+    if "drill" not in done:
+        return []
+    result, nodes = done["drill"]["result"], done["drill"]["nodes"]
+    resource = done.get("resource") or done["service"]["resource"]
+    if result == "refused":
+        return [(f"drill not started: {resource} was not moved", "bad")]
+    if nodes is None:
+        return [(f"drill {result}: salt-run cmha.status shows where {resource} runs now", "bad")]
+    where = " and ".join(nodes) or "no host"
+    if result == "failed":
+        return [(f"drill failed: {resource} now runs on {where}", "bad")]
+    return [(f"drill passed: {resource} now runs on {where}", "good")]
 
 
 def _dry_run(data):
@@ -376,7 +476,7 @@ def _for_clients(seen):
     if not seen["answers"]:
         return ", and clients didn't reach it there"
     if seen["away"] is None:
-        return f"; not measured at {seen['address']}, where the master had no answer"
+        return f"; not measured at {seen['address']}, which didn't answer the master"
     return f"; {seen['away']} s at {seen['address']}"
 
 
@@ -386,10 +486,10 @@ def _drills(data):
     for site, done in sorted(sites.items(), key=lambda each: (not each[1]["error"], each[0])):
         lines_ = [(done["error"], "bad")] if done["error"] else []
         lines_ += _failover(done) if "moves" in done else _fence(done)
-        lines_ += _managed_hosts(done)
+        lines_ += _managed_hosts(done) + _verdict_of_drill(done)
         found += [(f"{site} {data['pair']}: {line}", health) for line, health in lines_]
     left = data.get("not_begun", [])
-    return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
+    return found + ([(f"not started: {', '.join(left)}", "poor")] if left else [])
 
 
 def _patch(data):
@@ -401,17 +501,22 @@ def _patch(data):
         found += _notes(done, "  ")
         for host, each in done["hosts"].items():
             found += _patch_of_host(host, each, data.get("verbose"))
-        found += [(f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)]
+        if "done" in done:
+            found += [(f"  done: {line}", None) for line in done["done"]]
+        else:
+            found += [
+                (f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)
+            ]
         found += _managed_hosts(done, "  ")
     left = data.get("not_begun")
-    return found + ([(f"not begun: {', '.join(left)}", "poor")] if left else [])
+    return found + ([(f"not started: {', '.join(left)}", "poor")] if left else [])
 
 
 def _patch_of_host(host, seen, is_verbose):
     def listed(word, names):
         if is_verbose or len(names) <= _PACKAGES:
             return f"{len(names)} {word}: {', '.join(names)}" if names else f"no package {word}"
-        return f"{len(names)} {word}: {', '.join(names[:_PACKAGES])}, … (verbose=True names all)"
+        return f"{len(names)} {word}: {', '.join(names[:_PACKAGES])}, … (verbose=True lists all)"
 
     left, is_owed = seen.get("left", {}), seen["reboot_due"] and not seen["rebooted"]
     word, key = ("waiting", "waiting") if seen["packages"] is None else ("changed", "packages")
@@ -432,6 +537,7 @@ def _rejoin(data):
         found.append((f"{each['resource']}: {crm_mon.failure(each)}; see {logs} there", "poor"))
     found += [(data["fenced"], "poor")] if data["fenced"] else []
     found += [(data["patch"], "poor")] if data.get("patch") else []
+    found = _with_times(found)
     logs = data["causes"]["logs"] if data["causes"] and not data["done"] else {}
     shown = logs if data.get("verbose") else _ends(logs)
     for name in filter(shown.get, shown):
@@ -499,11 +605,15 @@ def _help(data):
     if "text" in data:
         more = f"cmha {data['version']}; docs/commands.md has more"
         return [(line, None) for line in [*data["text"].splitlines(), "", more]]
-    if "commands" not in data:
+    if "tasks" not in data:
         return []
-    rows = _columns([(f"salt-run {usage}", does) for usage, does in data["commands"].items()])
+    commands = [each for task in data["tasks"] for each in task["commands"]]
+    rows = iter(_columns([(f"  salt-run {each['usage']}", each["summary"]) for each in commands]))
+    found = []
+    for task in data["tasks"]:
+        found += [f"{task['task']}:", *(next(rows) for _ in task["commands"]), ""]
     more = f"cmha {data['version']}; salt-run cmha.help NAME explains a command"
-    return [(line, None) for line in [*rows, "", more]]
+    return [(line, None) for line in [*found, more]]
 
 
 def _published(data):

@@ -65,7 +65,7 @@ _REBOOTS = {
     **dict.fromkeys(("never", "false", "no"), "never"),
 }
 
-# What people type, in the order of this file: ``help`` lists it
+# What people type. ``help`` lists it by the tasks of ``command_help``.
 _COMMANDS = []
 
 
@@ -169,7 +169,7 @@ def _run(function, arguments):
             raise
         # Salt would print the traceback, which may quote a host, in place of the data
         log.exception("cmha.%s has failed", name)
-        text = f"cmha.{name} ended with {type(error).__name__}"
+        text = f"cmha.{name} failed with {type(error).__name__}"
         return _refused(name, Finding("internal-error", ERROR, text, "see the master's log"))
 
 
@@ -179,7 +179,7 @@ def _run(function, arguments):
 @_typed
 def sites(only=None, saltenv=None, pillarenv=None, site=None):
     """
-    List the sites, check their pillars, and see whether their hosts answer.
+    List the sites, check their pillar, and check that their hosts answer.
 
     only
         An older name for site.
@@ -260,8 +260,8 @@ def orchestration(  # noqa: PLR0917
 
 def orchestrate(*_, **__):
     """
-    Set sites up, and apply changes. The orchestration checks the hosts, builds or changes each
-    pair as pillar describes it, and verifies the service. It is typed with state.orch.
+    Build the pairs, and apply changes of pillar. The orchestration checks the hosts, builds or
+    changes each pair as pillar describes it, and verifies the service. Run it with state.orch.
 
     This command acts at once. With test=True it only shows what it would do, as cmha.plan does.
 
@@ -282,7 +282,7 @@ def orchestrate(*_, **__):
 def preflight(site=None, pair=None, saltenv=None, pillarenv=None):
     """
     Check that the hosts are ready for the orchestration. The orchestration begins with the same
-    checks. Hosts that have other versions of cmha's modules get the master's.
+    checks. If a host has another version of cmha's modules, preflight syncs the modules to it.
 
     CLI Example:
 
@@ -301,7 +301,7 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None, pair=None):
     Print the configuration of the running clusters as pillar data.
 
     secrets
-        True prints passwords unmasked. They then stay in the master's job cache.
+        True prints passwords unmasked. The passwords are then stored in the master's job cache.
 
     CLI Example:
 
@@ -339,7 +339,7 @@ def adopt(  # noqa: PLR0917
 ):
     """
     Print the pillar of a pair that was set up without cmha. Secrets are left out. The hosts need no
-    pillar, and only get cmha's modules.
+    pillar. cmha syncs its modules to them, and changes nothing else.
 
     node
         The minion id of one of the pair's hosts.
@@ -368,7 +368,8 @@ def adopt(  # noqa: PLR0917
 def status(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
     """
     Show whether each pair would survive a crash. The exit code is 0 if all pairs are good, 1 if a
-    service runs but something is wrong, and 2 if a service is down, runs twice, or can't be asked.
+    service runs but something is wrong, and 2 if a service is down, runs on both hosts, or can't be
+    checked. For a day after a fault, status also says what happened.
 
     verbose
         True shows every finding, the fence devices, each host's boot time and versions, and cmha's
@@ -387,7 +388,7 @@ def status(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
 @_typed
 def history(site=None, pair=None, since="7d"):
     """
-    List what has happened: failovers, drills, fencings, and changes.
+    List past failovers, drills, fencings, and changes.
 
     since
         A duration (12h, 7d, 1y), a date in UTC (2026-03-01), or all. The default is 7d.
@@ -409,7 +410,7 @@ def metrics(site=None, path=None, saltenv=None, pillarenv=None):
     pair is bad.
 
     path
-        A file on the master, for node_exporter's textfile collector. It is replaced in one step.
+        A file on the master, for node_exporter's textfile collector. It is replaced atomically.
 
     CLI Example:
 
@@ -422,7 +423,7 @@ def metrics(site=None, path=None, saltenv=None, pillarenv=None):
 @_typed
 def report(path=None, site=None, saltenv=None, pillarenv=None):
     """
-    Write status and history as one page of HTML.
+    Write status and history as one HTML page.
 
     path
         A file on the master. The default is cmha-report.html in the master's cachedir.
@@ -457,14 +458,14 @@ def recover(  # noqa: PLR0917
     site=None, pair=None, is_off=None, use=None, confirm=False, saltenv=None, pillarenv=None
 ):
     """
-    Bring the service back, and then the standby, by the shortest safe way. Run it after any outage:
-    it says what has happened, and does nothing at a good site.
+    Restore the service after an outage, and then the standby. Run this command after any outage. It
+    says what happened, and changes nothing at a site whose pairs are good.
 
     is_off
-        A host that you have seen to be without power, or several with commas between them. If such
-        a host is on after all, the service may run twice.
+        A host that you have verified to be powered off, or a comma-separated list of such hosts. If
+        one of them is still running, the service may run on both hosts.
     use
-        A host that should come back, though somebody took it out with cmha.leave or its patch has
+        A host that should rejoin its cluster, although it was taken out with cmha.leave or its patch
         failed.
 
     CLI Example:
@@ -475,7 +476,7 @@ def recover(  # noqa: PLR0917
     """
     wrong = confirm and cmha_typed.typed_null(__opts__, "recover", ("site", "pair"))
     if isinstance(is_off, bool) or isinstance(use, bool):
-        wrong = "is_off and use take the name of a node, as is_off=cms2; nothing was done"
+        wrong = "is_off and use take the name of a node, as in is_off=cms2; nothing was done"
     if wrong:
         return _bad_argument("recover", wrong)
     words = {"is_off": cmha_typed.split(is_off), "use": cmha_typed.split(use)}
@@ -498,19 +499,19 @@ def failover(  # noqa: PLR0917
     confirm=True,
 ):
     """
-    Move a pair's service to its other node, or run a drill. The service is down for one stop and
-    one start. cmha refuses if the other node couldn't take over, and moves the service back if it
-    doesn't work there.
+    Move a pair's service to the standby, or run a drill. The service is down for one stop and one
+    start. cmha refuses if the standby can't take over, and moves the service back if it doesn't
+    work on the standby.
 
     to
         The node to move to. The default is the standby.
     site
         The site's name, if several sites have that pair. A drill also takes a glob or a list.
     drill
-        True moves the service there and back. fence cuts the power of the active host, so that the
-        standby takes over as after a crash.
+        drill=True moves the service to the standby and back. drill=fence cuts the power of the
+        active host, so that the standby takes over as after a crash.
     force
-        True moves the service even if cmha's checks say that it won't work on the other node.
+        True moves the service even if cmha's checks say that it won't work on the standby.
     confirm
         Not needed. False is the same as test=True.
 
@@ -533,7 +534,9 @@ def failover(  # noqa: PLR0917
     )
     at_several = isinstance(site, list) or cmha_sites.is_glob(site)
     if drill == "fence" and force:
-        return _bad_argument("failover", "drill=fence takes no force: a fencing has no way back")
+        return _bad_argument(
+            "failover", "force=True can't be used with drill=fence, since fencing can't be undone"
+        )
     if drill in (True, "fence") and not to and at_several:
         return dispatch.run_drills(
             opts, site, pair, drill == "fence", {**pace, "force": force}, confirm=confirm
@@ -541,7 +544,7 @@ def failover(  # noqa: PLR0917
     dry_run = {} if confirm else {"confirm": False}
     if drill == "fence":
         if to:
-            error = "drill=fence takes no to: the node is fenced where the service runs"
+            error = "to= can't be used with drill=fence, which always fences the active host"
             return _bad_argument("failover", error)
         return dispatch.run_on_pair(opts, "fence", cmha_fence.drill, site, pair, **dry_run)
     work = cmha_failover.failover
@@ -628,21 +631,21 @@ def patch(  # noqa: PLR0917
 ):
     """
     Patch and reboot the hosts of each pair, the standby first. The service moves once. After a
-    failure or an interruption, the same command continues. A dry run refreshes the hosts' package
-    index.
+    failure or an interruption, run the same command again to continue. A dry run refreshes the
+    hosts' package index.
 
     state
         A state file to apply. By default all packages are upgraded, except Cloudera's and pinned
         ones.
     reboot
-        Whether a patched host reboots: always, never, or auto. The default, auto, asks the
-        distribution.
+        Whether a patched host reboots: always, never, or auto. With auto, the default, a host
+        reboots if its distribution reports that a reboot is needed.
     keep
         More packages to hold back: names or globs.
     verbose
-        True names all packages, not only the first few.
+        True lists all packages, not only the first few.
     back
-        True moves the service back at the end, which is a second outage.
+        True moves the service back at the end, which causes a second outage.
 
     CLI Example:
 
@@ -653,11 +656,13 @@ def patch(  # noqa: PLR0917
     wrong = cmha_only.wrong_pace(pace)
     reboot = _REBOOTS.get(str(reboot).lower(), reboot)
     if keep and state:
-        wrong = ["keep has no effect on a state; hold the packages there. Nothing was done"]
+        wrong = [
+            "keep= can't be used with state=; hold the packages in the state file. Nothing was done"
+        ]
     if reboot not in ("auto", "always", "never"):
-        wrong = [f"reboot should be auto, always or never, is {reboot!r}; nothing was done"]
+        wrong = [f"reboot is {reboot!r}, but must be auto, always or never; nothing was done"]
     if state is not None and not isinstance(state, str):
-        wrong = [f"state should name a state file, is {state!r}; nothing was done"]
+        wrong = [f"state is {state!r}, but must be the name of a state file; nothing was done"]
     null = confirm and cmha_typed.typed_null(__opts__, "patch", ("site", "pair", "state"))
     if null:
         wrong = [null]
@@ -674,12 +679,12 @@ def patch(  # noqa: PLR0917
 def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None, force=False):  # noqa: PLR0917
     """
     Take a host out of its cluster, to patch, repair or reboot it. If the service runs on that host,
-    it first moves to the other one. cmha refuses if the other host couldn't serve alone.
+    cmha first moves the service to the peer. cmha refuses if the peer can't run the service alone.
     cmha.rejoin brings the host back.
 
     force
-        True goes ahead even if cmha's checks say that the service won't work on the other host. If
-        the service then fails there, it moves back and the host stays in.
+        True goes ahead even if cmha's checks say that the service won't work on the peer. If the
+        service then fails on the peer, it moves back, and the host stays in its cluster.
 
     CLI Example:
 
@@ -695,7 +700,7 @@ def leave(node, site=None, confirm=False, saltenv=None, pillarenv=None, force=Fa
 @_typed
 def rejoin(node, site=None, confirm=False, saltenv=None, pillarenv=None, verbose=False):  # noqa: PLR0917
     """
-    Bring a host back into its cluster. cmha shows what is known of why the host was lost, starts
+    Bring a host back into its cluster. cmha shows why the host was lost, if that is known, starts
     Corosync and Pacemaker there, waits until both nodes are online, and cleans up old failures.
 
     verbose
@@ -721,9 +726,9 @@ def fence(  # noqa: PLR0917
     working device can fence the node, or if the other node wouldn't take over.
 
     is_off
-        True fences nothing. It tells Pacemaker that a host which can't be fenced has no power, so
-        that the service starts on the other one. Check that first: if the host is on after all, the
-        service runs on both.
+        True fences nothing. It tells Pacemaker that a host which can't be fenced is powered off, so
+        that the service starts on the peer. Verify this first: if the host is still running, the
+        service will run on both hosts.
 
     CLI Example:
 
@@ -741,11 +746,11 @@ def clean(  # noqa: PLR0917
     pair, keep, site=None, confirm=False, saltenv=None, pillarenv=None
 ):
     """
-    Remove a pair's cluster. The service goes on running on one host, and starts at boot there.
-    Nothing fails over afterwards.
+    Remove a pair's cluster. The service keeps running on one host, and is enabled at boot on that
+    host. The service can't fail over afterwards.
 
     keep
-        The node where the service goes on.
+        The node that keeps the service.
 
     CLI Example:
 
@@ -773,17 +778,17 @@ def forget(site, saltenv=None, pillarenv=None):
     """
     names = cmha_typed.names(site) or []
     if len(names) != 1 or cmha_sites.is_glob(names[0]):
-        return _bad_argument("forget", f"say the name of one site; {site!r} is none")
+        return _bad_argument("forget", f"site is {site!r}, but must be the name of one site")
     (site,) = names
     found = cmha_known.now(_opts(saltenv, pillarenv), None)
     if site in {str(each.get("site")) for each in found.minions.values()}:
         named = f"pillar still names the site {site}"
         return _refused(
             "forget",
-            Finding("site-still-in-pillar", ERROR, named, "remove it there, then run this again"),
+            Finding("site-still-in-pillar", ERROR, named, "remove it from pillar, then try again"),
         )
     if (saltenv or pillarenv) and not found.minions:
-        lead = "nothing was forgotten, since no site at all is found there: "
+        lead = "nothing was forgotten, since that environment has no sites: "
         return _refused("forget", summarize(lead, found.errors[:1]))
     if site not in cmha_memory.recall(__opts__):
         return _refused(
@@ -796,7 +801,7 @@ def forget(site, saltenv=None, pillarenv=None):
 @_typed
 def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
     """
-    Make a key for Corosync and print it as pillar data. With that key in its pillar, a site's
+    Generate a Corosync key and print it as pillar data. With that key in its pillar, a site's
     cluster traffic is encrypted. Only salt-run can print the key, which stays out of the job cache.
 
     major
@@ -816,10 +821,11 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
     """
     if __opts__.get("__cli") != "salt-run":
         return _bad_argument(
-            "keygen", "keygen prints a secret, which no other client may have; run it by salt-run"
+            "keygen",
+            "keygen prints a secret, so only salt-run may call it; run salt-run cmha.keygen",
         )
     if generation is not None:
-        log.warning("generation=%s: this is called major=%s now", generation, generation)
+        log.warning("generation=%s is an older name; use major=%s", generation, generation)
         major = generation
     try:
         print(cmha_key.made(major, gpg, gnupghome), end="", flush=True)
@@ -843,11 +849,9 @@ def help(command=None):
     """
     if command is not None:
         return _explain(str(command).removeprefix("cmha."))
-    commands = {
-        "state.orch cmha.orchestrate": "Set sites up, and apply changes",
-        **command_help.summarize(_COMMANDS),
-    }
-    return reports.make("help", 0, version=release.VERSION, commands=commands)
+    commands = dict([command_help.ORCHESTRATE], **command_help.summarize(_COMMANDS))
+    tasks = command_help.group_by_task(_COMMANDS)
+    return reports.make("help", 0, version=release.VERSION, commands=commands, tasks=tasks)
 
 
 def _explain(name):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from _cmha.checks import brief, cures, pause, recovery, situation, standby
+from _cmha.checks import brief, cures, pause, recovery, situation, standby, unbuilt
 from _cmha.checks.recovery import Kind, Plan, State
 from _cmha.checks.situation import Known
 from _cmha.master import lock, own_host
@@ -37,7 +37,7 @@ def recall(opts: Opts, site: str, pair: dict[str, Any]) -> Known:
 def ask_for_word(site: str, hosts: list[str]) -> str:
     have = f"{' and '.join(hosts)} {'have' if len(hosts) > 1 else 'has'}"
     command = f"{commands.recover(site)} is_off={','.join(hosts)} confirm=True"
-    return f"if you have seen that {have} no power: {command}"
+    return f"if you have verified that {have} no power, run: {command}"
 
 
 def list_unclean_and_silent(report: Report) -> list[str]:
@@ -46,8 +46,14 @@ def list_unclean_and_silent(report: Report) -> list[str]:
     return [host for host in dict.fromkeys(unclean) if host in report["silent"]]
 
 
-def advise(opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]]) -> str | None:
-    """Returns the site's advice, and puts it into the reports in place of what it supersedes."""
+def advise(
+    opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]], is_everything: bool = False
+) -> str | None:
+    """
+    Returns the site's advice, and puts it into the reports in place of what it supersedes.
+
+    ``is_everything``: this master has no other pairs, so a command needs no argument that limits it.
+    """
     with_findings = [(pair, report) for pair, report in pairs if report.get("findings")]
     if holder := lock.find_holder(opts, site):
         for _, report in with_findings:
@@ -66,7 +72,23 @@ def advise(opts: Opts, site: str, pairs: list[tuple[dict[str, Any], Report]]) ->
         word = ask_for_word(site, _list_lost(troubled))
         _put(report, [_advised(each, report, plan, advice, word) for each in report["findings"]])
         report["brief"] = brief.summarize(pair, report, notes)
-    return advice
+    return advice or _how_to_build(site, pairs, is_everything)
+
+
+def _how_to_build(
+    site: str, pairs: list[tuple[dict[str, Any], Report]], is_everything: bool
+) -> str | None:
+    """An orchestration of more than the new pairs would also apply what pillar has changed for others."""
+    new = [pair["pair"] for pair, report in pairs if unbuilt.is_new_pair(report)]
+    if not new:
+        return None
+    if is_everything and len(new) == len(pairs):
+        return "salt-run cmha.preflight, then salt-run state.orch cmha.orchestrate"
+    preflight = f"salt-run cmha.preflight site={commands.argument(site)}"
+    if len(new) < len(pairs) or len(new) == 1:
+        preflight += f" pair={commands.argument(new[0])}"
+        return f"{preflight}, then {commands.orchestrate(site, new[0])}"
+    return f"{preflight}, then {commands.orchestrate_site(site)}"
 
 
 def _of_site(site: str, troubled: list[_Troubled]) -> str | None:
@@ -81,7 +103,7 @@ def _of_site(site: str, troubled: list[_Troubled]) -> str | None:
         for host, why in each.report["silent"].items()
         if why.code == "host-down"
     ]
-    return f"bring {' and '.join(down)} back, then: {command}" if down else None
+    return f"bring {' and '.join(down)} back, then run: {command}" if down else None
 
 
 def _list_lost(troubled: list[_Troubled]) -> list[str]:

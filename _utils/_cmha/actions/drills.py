@@ -86,8 +86,8 @@ def in_turns(opts, sites, work, batch, fail_fast, *, last=()):
     still = Finding(
         "interrupted",
         ERROR,
-        "interrupted, and still under way",
-        "salt-run cmha.status says where it ends",
+        "interrupted, but the work on the hosts continues",
+        "salt-run cmha.status shows the outcome",
     )
     return {**dict.fromkeys(begun, HostError.of(still).to_report()), **done}
 

@@ -3,7 +3,8 @@ The guide's test of the failover: the service moves to the other node, watched a
 """
 
 from _cmha.actions import api_verdict, proof
-from _cmha.actions.pair import Pair, refusal
+from _cmha.actions.drill_verdict import Drilling
+from _cmha.actions.pair import refusal
 from _cmha.checks import next_start
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
@@ -28,12 +29,17 @@ def failover(opts, site, pair, to=None, drill=False, force=False, confirm=True):
     for which a client had no answer), ``seen_by`` and ``overcome`` (see ``cmha_move.move``), and perhaps
     ``clients`` (see ``clients.Watch``); ``cleared``, the constraints that an earlier move had left behind;
     ``outlook``, what happens when the active node dies now (see ``cmha_outlook.outlook``); perhaps
-    ``overridden``, lines on what ``force`` has; ``error``, a line, or ``None``, and with it ``findings``.
+    ``overridden``, lines on what ``force`` has; ``error``, a line, or ``None``, and with it ``findings``;
+    after a drill, ``drill`` (see ``drill_verdict``).
     """
-    return _Failover(opts, site, pair, force).run(to, drill, confirm)
+    action = _Failover(opts, site, pair, force)
+    done = action.run(to, drill, confirm)
+    if not drill or not confirm:
+        return done
+    return action.with_verdict(done, done["moves"][-1]["to"] if done["moves"] else None)
 
 
-class _Failover(Pair):
+class _Failover(Drilling):
     action = "failover"
 
     def run(self, to, drill, confirm):
@@ -58,7 +64,7 @@ class _Failover(Pair):
         if active == target and drill:
             raise refusal(
                 "bad-argument",
-                f"{self.resource} is on {target} already, and a drill moves it elsewhere first",
+                f"{self.resource} already runs on {target}, and a drill must move it to the other node",
                 "leave out to=, or name the other node",
             )
         if active != target:
@@ -72,7 +78,9 @@ class _Failover(Pair):
 
     def _list_steps(self, report: dict, moves: list[tuple[str, str]]) -> list[str]:
         left = self.move_constraints(report)
-        steps = [f"clear {each['id']}, which an earlier move has left" for each in left]
+        steps = [
+            f"clear {each['id']}, a constraint that an earlier move left behind" for each in left
+        ]
         for source, target in moves:
             steps += [self.describe_move(report, source, target), proof.describe(self, report)]
         return steps

@@ -64,7 +64,7 @@ def parse_since(since: object) -> float | None:
         if duration := re.fullmatch(rf"([0-9]{{1,9}}) ?(?:{unit})(?: ago)?", text.lower()):
             return max(0.0, now - int(duration[1]) * length)
     wrong = ValueError(
-        f"since is {text[:60]!r}; write a duration (30m, 12h, 7d, 4w, 1y), a date in UTC "
+        f"since is {text[:60]!r}, but must be a duration (30m, 12h, 7d, 4w, 1y), a date in UTC "
         "(2026-03-01, 2026-03-01T14:30), or all"
     )
     if not _DATE.fullmatch(text):
@@ -75,7 +75,9 @@ def parse_since(since: object) -> float | None:
     except (ValueError, OverflowError):
         raise wrong from None
     if seconds > now:
-        raise ValueError(f"since is {text}, in the future; now it is {entries.format_time(now)}")
+        raise ValueError(
+            f"since is {text}, which is in the future; the time is now {entries.format_time(now)}"
+        )
     return max(0.0, seconds)
 
 

@@ -193,7 +193,7 @@ class Watch:
                 self._askers = [host, *(each for each in self._askers if each != host)]
                 return seen
             failed.append({**seen, "fault": f"{host}: {seen['fault']}"})
-        nobody = api_inventory.unknown("no host is left that could ask the API")
+        nobody = api_inventory.unknown("no host is available to query the API")
         return max(failed, key=lambda each: each["may_pass"], default=nobody)
 
     def _list_askers(self, gone: Collection[str]) -> list[str]:

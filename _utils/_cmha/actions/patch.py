@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import shlex
 import time
 from collections.abc import Callable, Container, Iterable
@@ -10,7 +11,16 @@ from typing import Any
 
 import salt.version
 
-from _cmha.actions import api_verdict, clients, failover, leave, managed_hosts, recording, rejoin
+from _cmha.actions import (
+    api_verdict,
+    clients,
+    failover,
+    leave,
+    managed_hosts,
+    patch_progress,
+    recording,
+    rejoin,
+)
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
 from _cmha.checks import host_state, next_start, patch_plan
 from _cmha.master import caller, own_host, progress
@@ -24,6 +34,8 @@ _TIMEOUTS = {"patch": 3600, "reboot": 1800}
 _POLL_SECONDS = 5
 # Salt waits 15 s for a host that is down. One of so many unanswered questions leaves a slow host that time.
 _PATIENT_EVERY = 10
+# It leaves, gets cmha's states, and rejoins
+_STEPS_OF_EACH_HOST = 3
 _NO_JAVA: dict[str, Any] = {"named": None, "running": None, "renamed": {}}
 _NO_SURVEY = {"waiting": {}, "left": {}, "unknown": [], "roles": [], "java": _NO_JAVA}
 
@@ -38,7 +50,7 @@ class Options:
 
 
 def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Options) -> Outcome:
-    """Returns what ``Stepwise`` does, ``hosts``, ``notes`` and ``away_seconds``: see docs/commands.md."""
+    """Returns what ``Stepwise`` does, and the other keys that docs/commands.md describes."""
     action = _Patch(opts, site, pair, options)
     with recording.of_action(opts, (site, pair["pair"]), "patch", "cmha.patch") as entry:
         outcome = action.attempt()
@@ -54,6 +66,7 @@ def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Option
         **outcome,
         "hosts": action.results,
         "notes": action.notes,
+        **({"done": action.told.list_done()} if options.confirm else {}),
         "away_seconds": entry.away_seconds,
         **action.managed.summary(),
     }
@@ -71,6 +84,7 @@ class _Patch(Stepwise):
         # By host, its last answer to cmha_patch.outcome
         self.seen: dict[str, Any] = {}
         self.notes: list[str] = []
+        self.told = patch_progress.Steps(opts, site, pair["pair"])
         # By host and update, why it is left if the patch doesn't change it
         self.offered: dict[str, dict[str, str]] = {}
         self._watched = 0.0
@@ -116,18 +130,24 @@ class _Patch(Stepwise):
         self._survey([self.host_of[self.peer_of(active)], self.host_of[active]])
         due = [host for host in self.results if host == out or self._is_due(host)]
         if not out:
-            self._refuse_beforehand(report, due)
+            with self.told.checking("check that the hosts can be patched"):
+                self._refuse_beforehand(report, due)
         origin = self.progress.origin = self.progress.origin or active
         self._warn_beforehand(report, due, origin)
+        self.told.total = self._count_steps(due, out, active, origin)
         for number, host in enumerate(due, 1):
+            is_moved_by_leave = self.name_of[host] == active
             if host != out:
                 self._wait_for_roles(self.host_of[self.peer_of(self.name_of[host])])
             if self.name_of[host] == active:
                 self._list_move(report, active, self.peer_of(active))
                 if self.confirm and (report["service"].get("api") or self.managed.is_on):
-                    self._move_and_ask_api(report, active)
+                    with self._numbered(self._name_move(active)):
+                        self._move_and_ask_api(report, active)
+                    is_moved_by_leave = False
                 active = self.peer_of(active)
-            self._patch_host(host, is_half_done=bool(out))
+            self._take_out(host, is_half_done=bool(out), has_service=is_moved_by_leave)
+            self._patch_host(host)
             if self.confirm:
                 report, lead = self._status(), f"{host} is back, but the pair isn't good: "
                 self._need_good(report, lead, self._getting_pacemaker(due[number:]))
@@ -137,13 +157,42 @@ class _Patch(Stepwise):
         if self.options.back and active != origin:
             self._list_move(report, active, origin)
             if self.confirm:
-                self._move(report, active, origin)
+                with self._numbered(self._name_move(active)):
+                    self._move(report, active, origin)
                 active = origin
         if is_continued and not self.managed.summary():  # an earlier run has moved the server
             self.managed.count(active, gone=())
         if self.confirm:
             self.path.unlink(missing_ok=True)
         return self._sum_up(active)
+
+    def _count_steps(self, due: list[str], out: str | None, active: str, origin: str) -> int:
+        """As many as ``_patch_pair`` takes or skips, and lists in a plan."""
+        count, roles = 0, dict(self.progress.roles)
+        for host in due:
+            peer = self.peer_of(self.name_of[host])
+            awaits_roles = host != out and bool(roles.get(self.host_of[peer]))
+            has_service = self.name_of[host] == active
+            may_reboot = self.options.reboot != "never"
+            optional = [awaits_roles, has_service, self._needs_patch(host), may_reboot]
+            count += _STEPS_OF_EACH_HOST + optional.count(True)
+            active = peer if has_service else active
+            roles.setdefault(host, self.results[host]["roles"])
+        count += len([host for host in due[-1:] or self.hosts if roles.get(host)])
+        return count + 1 if self.options.back and active != origin else count
+
+    def take(self, line: str, hosts: list[str], step: Callable[[], object]) -> None:
+        with self._numbered(line.partition(": ")[0]):
+            super().take(line, hosts, step)
+
+    def _numbered(self, *steps: str) -> contextlib.AbstractContextManager[None]:
+        return self.told.numbered(*steps) if self.confirm else contextlib.nullcontext()
+
+    def _name_move(self, source: str) -> str:
+        return f"move {self.resource} from {source} to {self.peer_of(source)}"
+
+    def _note_move(self, source: str) -> None:
+        self.told.note_done(self.resource, f"moved from {source} to {self.peer_of(source)}")
 
     def _sum_up(self, active: str) -> str:
         hosts = self.results.values()
@@ -153,7 +202,7 @@ class _Patch(Stepwise):
         is_owed = any(each["reboot_due"] and not each["rebooted"] for each in hosts)
         rest = "; some updates can't be installed" * is_stuck + "; a reboot is still due" * is_owed
         if not self.steps:
-            return f"nothing that this command can do{rest}" if rest else "nothing to do"
+            return f"cmha.patch has nothing to install{rest}" if rest else "nothing to do"
         if not self.confirm:
             return "nothing was touched; confirm=True does it"
         health = "the pair still has its crash loop" if self._old_loops else "the pair is good"
@@ -193,7 +242,7 @@ class _Patch(Stepwise):
         """A reboot would end this command without its report, and all else that the master does."""
         if self.confirm and host == self._masters_host:
             text = (
-                f"{host} needs a reboot now, which cmha leaves to you, since salt-master runs there"
+                f"{host} needs a reboot, but cmha doesn't reboot the host on which salt-master runs"
             )
             advice = f"reboot {host}, and wait until it is up"
             finding = Finding("master-on-pair", ERROR, text, advice, host)
@@ -205,7 +254,8 @@ class _Patch(Stepwise):
     def _move(self, before: Report, source: str, target: str) -> None:
         self._look_before_stop(before)  # the last look may be an hour old
         self._do(failover.failover, to=target)
-        self.steps.append(f"move {self.resource} from {source} to {target}")
+        self.steps.append(self._name_move(source))
+        self._note_move(source)
         self.managed.follow(target, gone=())
 
     def _move_and_ask_api(self, before: Report, origin: str) -> None:
@@ -217,25 +267,38 @@ class _Patch(Stepwise):
             raise HostError.of(*self.managed.losses, lead=lead)
         if worse := api_verdict.wait(self, before, target, self.steps):
             self._do(failover.failover, to=origin)
+            self._note_move(target)
             self.note_failure(target, worse)
             raise HostError.of(*worse, lead=f"{self.resource} runs on {origin} again: ")
 
-    def _patch_host(self, host: str, is_half_done: bool) -> None:
+    def _take_out(self, host: str, is_half_done: bool, has_service: bool) -> None:
         self.progress.roles.setdefault(host, self.results[host]["roles"])
         if self.confirm:
             self._note("started", node=self.name_of[host])
-            left = self._do(leave.leave, host, confirm=True)["steps"]
+            move = [self._name_move(self.name_of[host])] if has_service else []
+            with self._numbered(*move, f"stop Pacemaker and Corosync on {host}"):
+                left = self._do(leave.leave, host, confirm=True)["steps"]
             self.steps += [line for line in left if line not in self.notes]
+            if has_service:
+                self._note_move(self.name_of[host])
+            if left:  # else an earlier run has taken it out
+                self.told.note_done(host, "left its cluster")
         elif is_half_done:  # leave would refuse as long as the other host is out
-            self.steps.append(f"take {host} out of its cluster, unless it is out")
+            self.steps.append(f"take {host} out of its cluster, unless it is already out")
         else:
-            self.steps += self._do(leave.leave, host)["steps"][-1:]
-        if self._needs_patch(host):
+            with self.told.checking(f"check that {host} can leave its cluster"):
+                self.steps += self._do(leave.leave, host)["steps"][-1:]
+
+    def _patch_host(self, host: str) -> None:
+        needs_patch = self._needs_patch(host)
+        if needs_patch:
             how = f"apply {self.options.state}" if self.options.state else "upgrade the packages"
             self.take(f"{how} on {host}", [host], lambda: self._install(host))
-        self.take(f"apply cmha on {host}", [host], lambda: self._apply_cmha(host))
+        self.take(f"apply the state cmha on {host}", [host], lambda: self._apply_cmha(host))
+        if needs_patch:  # only that step shows whether the patch has failed
+            self.told.note_done(host, "was patched")
         roles = self.results[host]["roles"]
-        hit = f": an interruption of {', '.join(roles)}" if roles else ""
+        hit = f": this interrupts {', '.join(roles)}" if roles else ""
         reboot = f"reboot {host} yourself" if host == self._masters_host else f"reboot {host}"
         if self._needs_reboot(host):
             self._stop_before_own_reboot(host)
@@ -245,18 +308,23 @@ class _Patch(Stepwise):
                 lambda: self._reboot(host, self.seen[host]["boot_id"]),
             )
             self.results[host]["rebooted"] = self.confirm
-        elif not self.confirm and self.options.reboot != "never":
+            self.told.note_done(host, "rebooted")
+        elif self.confirm and self.options.reboot != "never":
+            self.told.skip(f"skip the reboot, which {host} doesn't need")
+        elif self.options.reboot != "never":
             self.steps.append(f"{reboot}{', if needed' * (self.options.reboot == 'auto')}{hit}")
         if self.confirm:
             self._note("started")
-            self._do(rejoin.rejoin, host, confirm=True)
+            with self._numbered(f"rejoin {host}"):
+                self._do(rejoin.rejoin, host, confirm=True)
+            self.told.note_done(host, "rejoined")
             self._note(None, node=None, done=[*self.progress.done, host])
         self.steps.append(f"rejoin {host}")
 
     def _catch_up(self) -> Report:
         """Waits for what an interrupted run has left going on: a reboot, a patch, a start, a stop, a move."""
         if host := self._out(self.health()):
-            with self.master.printed(f"{self.site} {self.pair['pair']}: wait for {host}"):
+            with self.told.checking(f"wait for the step that the last run began on {host}"):
                 if self.progress.boot_id:
                     self._reboot(host, self.progress.boot_id)
                 self._wait_for_patch(host)
@@ -276,17 +344,19 @@ class _Patch(Stepwise):
             jobs = self.master.ask(self.hosts, "saltutil.is_running", "cmha_move.move")
             return any(isinstance(each, list) and each for each in jobs.values())
 
-        with self.master.printed(f"{self.site} {self.pair['pair']}: wait for the move under way"):
+        with self.told.checking("wait for the move that the last run began"):
             while is_moving():
                 time.sleep(_POLL_SECONDS)
 
     def _survey(self, hosts: list[str]) -> None:
         sls = self.options.state
-        with self.master.printed(f"{self.site} {self.pair['pair']}: look for updates"):
+        with self.told.checking("check for updates"):
             self.seen = self.master.need(hosts, "cmha_patch.outcome", self.progress.id)
             for host in hosts:
                 if not self.seen[host]:
-                    busy = Finding("host-busy", ERROR, "a patch is running", "wait for its end")
+                    busy = Finding(
+                        "host-busy", ERROR, "a patch is running", "wait until it has finished"
+                    )
                     raise HostError.of(busy.on(host))
             surveys = self._ask_for_surveys(hosts)
             tested = self.master.need(hosts, "state.apply", sls, test=True) if sls else {}
@@ -300,7 +370,7 @@ class _Patch(Stepwise):
                 **survey["left"],
             }
             self._say(
-                f"keep={each} fits no package on {host}"
+                f"keep={each} matches no package on {host}"
                 for each in survey["unknown"]
                 if each in self.options.keep
             )
@@ -329,7 +399,7 @@ class _Patch(Stepwise):
             if isinstance(surveys[host], HostError):
                 if not self.options.state:  # a state may mend the repository
                     raise surveys[host]
-                self._say([f"which updates are left isn't known: {surveys[host]}"])
+                self._say([f"cmha can't list the remaining updates: {surveys[host]}"])
                 surveys[host] = dict(_NO_SURVEY)
         return {host: surveys[host] for host in hosts}
 
@@ -354,10 +424,12 @@ class _Patch(Stepwise):
     def _tell_of_other_run(self) -> None:
         if (earlier := self.progress.command) and earlier != self._command():
             undone = " and ".join(host for host in self.hosts if host not in self.progress.done)
-            rest = f"It isn't done on {undone}" if undone else "It has patched both hosts"
+            rest = (
+                f"That run didn't finish on {undone}" if undone else "That run patched both hosts"
+            )
             self.progress.replaced[earlier], self.progress.done = rest, []
         self.progress.replaced.pop(self._command(), None)
-        lead = "this run replaces an unfinished one with other arguments"
+        lead = "this run replaces an unfinished run that had other arguments"
         self._say(f"{lead}: {command}. {rest}" for command, rest in self.progress.replaced.items())
 
     def _wait_for_roles(self, host: str) -> None:
@@ -369,8 +441,8 @@ class _Patch(Stepwise):
 
             def wait() -> None:
                 if not self._poll("started", ask, set(roles).issubset):
-                    text = f"{host} doesn't run all of {', '.join(roles)} again"
-                    advice = f"start them in Cloudera Manager; if one is to stay down, remove {self.path}"
+                    text = f"not all of these roles are running again on {host}: {', '.join(roles)}"
+                    advice = f"start them in Cloudera Manager; to leave a role stopped, remove {self.path}"
                     raise HostError.of(Finding("patch-timed-out", ERROR, text, advice, host))
 
             self.take(f"wait until {', '.join(roles)} run on {host} again", [host], wait)
@@ -427,7 +499,7 @@ class _Patch(Stepwise):
             "patch", lambda: self.master.ask([host], *question)[host], bool
         )
         if not self.seen[host]:
-            raise self._late(host, "patch", "hasn't told the end of its patch")
+            raise self._late(host, "patch", "hasn't finished its patch")
 
     def _apply_cmha(self, host: str) -> None:
         """Also after a patch that has failed: what its packages have enabled mustn't start at a boot."""
@@ -524,19 +596,20 @@ class _Patch(Stepwise):
 
     def _late(self, host: str, timeout: str, what: str) -> HostError:
         text = f"{host} {what} after {self.timeouts[timeout]:g} s (timeouts:{timeout})"
-        finding = Finding("patch-timed-out", ERROR, text, "look at the host's console", host)
+        finding = Finding("patch-timed-out", ERROR, text, "check the host's console", host)
         error: HostError = HostError.of(finding, lead=self._stays_out(host))
         return error
 
     def _stays_out(self, host: str) -> str:
-        return f"{host} stays out of its cluster, and {self.resource} on {self.peer_of(self.name_of[host])}: "
+        return f"{host} stays out of its cluster, and {self.resource} stays on {self.peer_of(self.name_of[host])}: "
 
     def _list_move(self, report: Report, source: str, target: str) -> None:
         if not self.confirm:
             self.steps.append(self.describe_move(report, source, target))
 
     def _status(self) -> Report:
-        return clients.seen(self.opts, [(self.site, self.pair)])[0][0]
+        with self.told.checking("check the pair"):
+            return clients.seen(self.opts, [(self.site, self.pair)])[0][0]
 
     def _do(self, action: Callable[..., Outcome], *arguments: Any, **options: Any) -> Outcome:
         done = action(

@@ -227,9 +227,9 @@ def lost(opts, models, answers):
 
 
 def _lost(site, unheard):
-    return summarize("nothing was done there: ", [unheard[host] for host in sorted(unheard)]).at(
-        site
-    )
+    return summarize(
+        "nothing was done at this site: ", [unheard[host] for host in sorted(unheard)]
+    ).at(site)
 
 
 def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noqa: PLR0917
@@ -267,7 +267,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
         except HostError:  # it was interrupted
             raise
         except Exception as error:  # a defect is no other site's concern
-            text = f"preflight ended with {error!r}, a defect of cmha; nothing was done"
+            text = f"preflight failed with {error!r}, which is a bug in cmha; nothing was done"
             wrong = [Finding("internal-error", ERROR, text).at(name)]
             return {
                 **_nothing_seen(),
@@ -327,8 +327,8 @@ def _with_devices_that_answer(opts, site, pairs):
         Finding(
             "host-silent",
             WARNING,
-            f"{pair['qnetd']}, the minion of its quorum device, doesn't answer this master; the device is "
-            "left as it is",
+            f"{pair['qnetd']}, the minion of its quorum device, doesn't answer this master, so cmha "
+            "doesn't manage the device in this run",
             host=pair["qnetd"],
         ).at(site, pair["pair"])
         for pair in pairs
@@ -345,9 +345,9 @@ def _beside_others(site, pair, processors):
         Finding(
             "fence-device-shared",
             ERROR,
-            f"{device} is at {address}, as the device of {node} of site {other}: fencing would switch that "
-            "host off instead",
-            "set the right address, or, where each site has its own management network, preflight: "
+            f"{device} has the same address {address} as the fence device of {node} at site {other}, so "
+            "fencing would power off the wrong host",
+            "set the right address; if each site has its own management network, set preflight: "
             "{ignore: [other sites]}",
             subject=device,
         )
@@ -426,7 +426,7 @@ def _tried_among_few(opts, pair, answers, longest):
     if not cmha_preflight.is_unheard(pair, here):
         return {}
     if not _FEW_PAIRS.acquire(timeout=longest):
-        said = "has had no turn yet to try once more whether it hears its peer"
+        said = "timed out before the link to its peer could be tested again"
         return {
             host: HostError.of(
                 Finding("host-timeout", ERROR, f"{host} {said}", host=host),

@@ -46,10 +46,10 @@ def describe(action: Pair, before: Report) -> str:
     """The step, for a list of steps."""
     pair, roles = action.pair, _roles_before(action, before) or action.known_roles
     parts = [
-        "runs once",
+        "runs on exactly one host",
         f"answers on port {pair['port']}" if pair["port"] else "",
         f"has its roles ({', '.join(roles)})" if roles else "",
-        f"is reached at {clients.address_of(pair)}" if pair.get("clients") else "",
+        f"is reachable at {clients.address_of(pair)}" if pair.get("clients") else "",
     ]
     *first, last = filter(None, parts)
     return f"verify that {action.resource} {' and '.join(filter(None, [', '.join(first), last]))}"
@@ -173,8 +173,8 @@ class Proof:
         error = HostError.of(find_refused(action.pair, node, refusal))
         outcome = self._go_back(node, self.move_back, error)
         raise error.retold(
-            f"{error}. {outcome}. If cmha is wrong: set client_address in pillar, so that cmha asks "
-            "as clients do"
+            f"{error}. {outcome}. If clients aren't affected, set client_address in pillar, so that "
+            "cmha checks the address that they use"
         )
 
     def _go_back(self, node: str, way_back: Callable[[str], None], why: HostError) -> str:
@@ -186,7 +186,7 @@ class Proof:
         except Interrupted:
             raise
         except HostError as error:
-            return f"The way back to {origin} failed too: {error}"
+            return f"The move back to {origin} also failed: {error}"
         return f"{resource} runs on {origin} again, and clients reach it"
 
     def _after_a_failed_move(self) -> str:
@@ -198,7 +198,9 @@ class Proof:
             service = action.health()["service"] if served else None
             if not service or service["nodes"] != [origin]:
                 return ""
-            with action.master.printed(f"{action.site} {action.pair['pair']}: go back to {origin}"):
+            with action.master.printed(
+                f"{action.site} {action.pair['pair']}: move back to {origin}"
+            ):
                 node = self.wait([host])
             if node == origin:
                 self.demand(origin, gone=action.host_of[action.peer_of(origin)])
@@ -221,7 +223,7 @@ class Proof:
             if error.findings[0].code != "host-error":
                 raise
             hosts = ",".join(action.hosts)
-            advice = f"if that is on purpose: salt -L {hosts} cmha_roles.forget"
+            advice = f"if the roles were removed or stopped on purpose, run: salt -L {hosts} cmha_roles.forget"
             missing = Finding("roles-missing", ERROR, f"on {error}", None if down else advice, host)
             if not down and node != self._origin:
                 action.note_failure(node, [replace(missing, advice=None)])
@@ -240,15 +242,13 @@ class Proof:
             if each.code == "service-state-unknown" and each.host not in self._silent
         ]
         if doubts:
-            lead = (
-                f"{self._action.resource} runs on {node}; that it runs there alone isn't verified: "
-            )
+            lead = f"{self._action.resource} runs on {node}, but cmha can't verify that it runs on no other host: "
             raise HostError.of(*doubts, lead=lead)
 
     def _not_proven(self, report: Report, node: str | None) -> HostError:
         """In the words of status, where that has any."""
         where = " and ".join(report["service"]["nodes"]) or "no host"
-        text = f"{self._action.resource} should run on {node or 'one host'}, and Pacemaker has it on {where}"
+        text = f"{self._action.resource} should run on {node or 'one host'}, but Pacemaker reports it on {where}"
         causes = [each for each in report["findings"] if each.severity == ERROR]
         causes = causes or list(report["silent"].values())
         error: HostError = HostError.of(

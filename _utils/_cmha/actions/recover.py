@@ -23,6 +23,7 @@ from _cmha.checks.recovery import Kind, Plan, State, Step
 from _cmha.master import lock
 from _cmha.master.client import HostError, Interrupted
 from _cmha.pacemaker import crm_mon
+from _cmha.reports import history, incidents
 
 # Which of a plan's steps are meant
 Aim = Callable[[Plan], tuple[Step, ...]]
@@ -38,7 +39,7 @@ def recover(
 ) -> dict[str, Outcome]:
     """By pair, what docs/commands.md describes. ``words``: the nodes of ``is_off`` and ``use``."""
     if not confirm and (holder := lock.find_holder(opts, site)):
-        raise refusal("site-locked", holder, "wait until that has ended")
+        raise refusal("site-locked", holder, "wait until that command has ended")
     pairs = sorted(pairs, key=lambda each: each["role"] != "server")
     reports = clients.seen(opts, [(site, pair) for pair in pairs])[0]
     actions = [_Recover(opts, site, pair, report) for pair, report in zip(pairs, reports)]
@@ -107,13 +108,16 @@ class _Recover(Recovering):
         self._hadoop.note_times(report)
         self._was_served = self.seen.is_served
         self._api_warnings: list[str] = []
+        self.was_wrong: list[str] = []
         self.happened: list[str] = []
+        self.results: list[dict[str, Any]] = []
         self.doubts: list[str] = []
         self.taken: list[Step] = []
         self.error: HostError | None = None
 
     def prepare(self, is_off: Collection[str], use: Collection[str]) -> None:
         super().prepare(is_off, use)
+        self.was_wrong = recover_lines.tell_what_is_wrong(self)
         self.happened = recover_lines.tell_what_happened(self)
 
     def go(self, aim: Aim) -> None:
@@ -165,18 +169,24 @@ class _Recover(Recovering):
         left = [each.line for each in plan.notes]
         if uncured:
             left = recover_lines.tell_what_is_left(self, has_failed=bool(self.error))
-        happened = [
-            line for line in self.happened if not any(each.startswith(line) for each in left)
+        was_wrong = [
+            line for line in self.was_wrong if not any(each.startswith(line) for each in left)
         ]
+        # only now, since a failover may have ended while this run has waited
+        faults = history.list_recent_faults(self.opts, self.site, self.pair)
         doubts = self.doubts if confirm else recover_lines.tell_doubts(self, steps)
         return {
             "health": self.report["health"],
             "service": self.report["service"],
             "is_served": seen.is_served,
             "is_done": seen.is_served and not is_open and not self.error,
-            "happened": happened if steps else [],
+            "nodes": self.report["nodes"],
+            **incidents.choose(faults, self.report["nodes"]),
+            "happened": was_wrong + self.happened if steps else [],
+            "causes": self.happened if steps else [],
             "notes": [*self._api_warnings, *doubts],
             "steps": [each.line for each in steps],
+            "results": self.results,
             "left": left,
             "needs_off": plan.needs_off,
             "error": self.error and str(self.error),
@@ -215,7 +225,7 @@ class _Recover(Recovering):
 
     def _take(self, step: Step) -> None:
         if step.kind is Kind.WAIT:  # the proof does that
-            self.taken.append(step)
+            self._note_taken([step])
             self.learn(is_server_new=False)
             return
         if step.kind in _STOPS:
@@ -223,17 +233,22 @@ class _Recover(Recovering):
         earlier = self.doubts
         self.doubts = list(dict.fromkeys(earlier + recover_lines.tell_doubts(self, [step])))
         try:
-            self.taken += recover_steps.take(self, step)
+            self._note_taken(recover_steps.take(self, step))
         except HostError:
             self.taken.append(step)  # the report shows the error below its step
+            self.results.append(recover_lines.tell_failure(step))
             raise
         if step.kind in _STOPS and not step.is_among(self.taken) and self.seen.is_whole:
             self.doubts = [
                 *earlier,
-                f"{self.resource} works at a second look, so it wasn't stopped",
+                f"{self.resource} passed a second check, so it wasn't stopped",
             ]
         else:
             self.look_at_hosts()
+
+    def _note_taken(self, steps: list[Step]) -> None:
+        self.taken += steps
+        self.results += [recover_lines.tell_result(self, each) for each in steps]
 
     def _next(self, aim: Aim, tried: Collection[Step] = ()) -> Step | None:
         plan, past = self.plan, [*self.taken, *tried]

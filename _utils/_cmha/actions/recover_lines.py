@@ -1,4 +1,4 @@
-"""What cmha.recover tells beside its steps: what was wrong, and what is left."""
+"""What cmha.recover tells beside its steps: what was wrong, what it has done, and what is left."""
 
 from __future__ import annotations
 
@@ -19,14 +19,50 @@ _SHOWN = 3
 _ENDS = {
     "shutdown": "a clean shutdown",
     "fencing": "a fencing",
-    "abrupt": "an end without a shutdown or a fencing, as after a crash or a loss of power",
+    "abrupt": "no shutdown and no fencing, which points to a crash or a loss of power",
+}
+_DONE = {
+    Kind.STOP: "stopped the second {resource} on {node}",
+    Kind.MOUNT: "mounted {points} on {node}",
+    Kind.START: "started Corosync and Pacemaker on {node} and {peer}",
+    Kind.ALONE: "told Pacemaker to continue on {node} without {peer}",
+    Kind.FENCE: "told Pacemaker to fence {peer}, and to continue on {node} alone",
+    Kind.JOIN: "{node} rejoined its cluster",
+    Kind.MANAGE: "ended the maintenance mode that an orchestration had left on",
+    Kind.CLEANUP: "cleaned up the failures on {node}",
+    Kind.MOVE: "moved {resource} from {peer} to {node}",
+    Kind.RESTART: "restarted {resource} on {node}",
+    Kind.WAIT: "waited for {resource} to start",
 }
 
 
+def tell_what_is_wrong(action: Recovering) -> list[str]:
+    return [each.text for each in brief.select(action.pair, action.report)[:_SHOWN]]
+
+
 def tell_what_happened(action: Recovering) -> list[str]:
-    found = [each.text for each in brief.select(action.pair, action.report)[:_SHOWN]]
+    """To the hosts whose cluster is stopped. These lines stay true after the repair."""
     stopped = [node for node, state in action.report["nodes"].items() if state == "stopped"]
-    return found + _why_down(action, [each for each in stopped if not action.is_taken_out(each)])
+    return _why_down(action, [each for each in stopped if not action.is_taken_out(each)])
+
+
+def tell_result(action: Recovering, step: Step) -> dict[str, Any]:
+    """Of a step that has just ended without an error. A move and a restart can end so, and be in vain."""
+    is_taken_back = step.kind is Kind.MOVE and step.node in action.known.held
+    has_not_started = step.kind is Kind.RESTART and action.seen.active is None
+    if is_taken_back or has_not_started:
+        return tell_failure(step)
+    line = _DONE[step.kind].format(
+        node=step.node,
+        peer=action.peer_of(step.node),
+        resource=action.resource,
+        points=", ".join(step.resources),
+    )
+    return {"ok": True, "line": line}
+
+
+def tell_failure(step: Step) -> dict[str, Any]:
+    return {"ok": False, "line": step.line}
 
 
 def tell_doubts(action: Recovering, steps: Sequence[Step]) -> list[str]:
@@ -55,14 +91,14 @@ def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:
             told.append(each.text if is_replaced else each.line)
     told += [each.line for each in plan.notes]
     if recovery.goes_on_by_itself(action.seen):
-        told.append("once that is fixed, the pair goes on by itself")
+        told.append("once the cause is fixed, the pair recovers by itself")
     return told
 
 
 def _tell_overlap(action: Recovering) -> list[str]:
     seconds, ran = _ask_for_overlap(action), f"{action.resource} has run on both hosts"
     if seconds is None:
-        told = [f"nobody can tell for how long {ran}; see salt-run cmha.history"]
+        told = [f"it is unknown for how long {ran}; see salt-run cmha.history"]
     else:
         told = [f"{ran} for at least {ages.duration(seconds)}"]
     if action.pair["role"] == "agent":
@@ -101,7 +137,7 @@ def _why_down(action: Recovering, nodes: list[str]) -> list[str]:
     """One line for what the logs of both hosts show."""
     fencings = action.report["fencing"]["last"]
     told = [
-        Joining(action).how_fenced(node, action.peer_of(node), fencings[node])
+        Joining(action).how_fenced(node, action.peer_of(node), _without_daemon(fencings[node]))
         for node in nodes
         if fencings.get(node)
     ]
@@ -111,6 +147,12 @@ def _why_down(action: Recovering, nodes: list[str]) -> list[str]:
         if not isinstance(causes, HostError) and (end := _tell_end(causes)):
             by_end.setdefault(end, []).append(host)
     return told + [f"{' and '.join(each)}: {end}" for end, each in by_end.items()]
+
+
+def _without_daemon(fencing: dict[str, Any]) -> dict[str, Any]:
+    """Who has asked for a fencing is news only if that wasn't Pacemaker itself."""
+    is_own = str(fencing["asked_by"]).startswith(("pacemaker-controld", "crmd"))
+    return {**fencing, "asked_by": None} if is_own else fencing
 
 
 def _tell_end(causes: dict[str, Any]) -> str | None:
@@ -126,4 +168,4 @@ def _tell_end(causes: dict[str, Any]) -> str | None:
         if ends["cluster"] == "abrupt"
         else _ENDS.get(ends["cluster"])
     )
-    return f"the host has stayed up, and its cluster's log shows {shown}" if shown else None
+    return f"the host stayed up, and the cluster's log shows {shown}" if shown else None

@@ -37,7 +37,9 @@ def take(action: Recovering, step: Step) -> Taken:
 def _stop_second(action: Recovering, step: Step) -> Taken:
     pair, host, first = action.pair, action.host_of[step.node], action.peer_of(step.node)
     if clients.shuts_clients_out(pair, first):
-        action.learn(spared=f"the firewall of {first} keeps clients from Pacemaker's own")
+        action.learn(
+            spared=f"the firewall of {first} blocks clients from the service that Pacemaker started"
+        )
     if not action.is_still_due(step, action.health()):
         return []
     arguments = (action.resource, pair["service"], pair["role"], first)
@@ -186,7 +188,7 @@ def _restart(action: Recovering, step: Step) -> Taken:
         raise Interrupted(done["error"], findings=done["findings"])
     action.look()
     if action.seen.active is None and action.plan.to_service:
-        return [step._replace(line=f"{step.line}: in vain ({done['error']})")]
+        return [step._replace(line=f"{step.line}: the service didn't start ({done['error']})")]
     raise HostError(done["error"], findings=done["findings"])
 
 
@@ -235,7 +237,7 @@ def _why_it_would_move(action: Recovering, step: Step, cleared: list[str]) -> st
     moves = Joining(action).moves_back(action.report, step.node, action.peer_of(step.node), cleared)
     if moves and is_for_service and action.is_still_due(step, action.health()):
         return None
-    return moves and f"{step.node} is left as it is. {moves}"
+    return moves and f"recover doesn't change {step.node}. {moves}"
 
 
 # --- a host that a patch has out -----------------------------------------------------------------
@@ -253,7 +255,10 @@ def _wait_for_patch(action: Recovering, node: str) -> None:
     host = action.host_of[node]
     if not _ask_for_patch(action, host, action.pair["timeouts"].get("patch", _PATCH_SECONDS)):
         raise refusal(
-            "host-busy", f"{host} still installs its packages", "wait for their end", host
+            "host-busy",
+            f"{host} is still installing its packages",
+            "wait until it has finished",
+            host,
         )
     action.look_at_hosts()
 
@@ -266,7 +271,7 @@ def _why_its_patch_keeps_it(action: Recovering, node: str) -> str | None:
         return None
     how = "has failed" if outcome else "is still running"
     command = patch_runs.load(action.opts, action.site, action.pair["pair"]).command
-    return f"the patch of {node} {how}; to continue: {command or 'repeat it'}"
+    return f"the patch of {node} {how}; to continue: {command or 'repeat cmha.patch'}"
 
 
 def _ask_for_patch(action: Recovering, host: str, seconds: int) -> dict[str, Any] | None:

@@ -7,10 +7,10 @@ from typing import Any
 
 from _cmha.actions import advice, clients, reports
 from _cmha.actions import pair as pair_actions
-from _cmha.checks import certificates, last_served, next_start, status_warnings
+from _cmha.checks import certificates, last_served, next_start, status_warnings, unbuilt
 from _cmha.master import lookup
 from _cmha.pillar import site_list
-from _cmha.reports import history, patch_runs
+from _cmha.reports import history, incidents, patch_runs
 from _cmha.util import commands, refused_logins, release
 from _cmha.util.findings import UNKNOWN, WARNING, Concern, Finding, lines
 
@@ -46,6 +46,7 @@ def report(
     }
     for (site, name), times in history.last_times(opts, outlines).items():
         last_ran = times.pop("last_ran")
+        times.update(_tell_past(sites[site][name], times.pop("faults", [])))
         sites[site][name].update(times, **patch_runs.for_status(opts, site, name))
         place = {"site": site} if only or len(known["sites"]) > 1 else {}
         drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
@@ -66,7 +67,8 @@ def report(
                 may_ask = certificates.has_expired_one(each)
                 of_agents = _of_agents(opts, known["sites"][site], of_site, may_ask)
                 _add(each, certificates.blame_server(of_agents))
-        if line := advice.advise(opts, site, pairs):
+        is_everything = not only and not pair and len(known["sites"]) == 1
+        if line := advice.advise(opts, site, pairs, is_everything):
             then[site] = f"fix pillar first; {line}" if site in known["seen_anyway"] else line
         for name, of_pair in of_site.items():
             if of_pair.get("findings"):
@@ -80,6 +82,13 @@ def report(
         **({"next": then} if then else {}),
     }
     return reports.make("status", retcode, findings, sites=sites, errors=errors, **more)
+
+
+def _tell_past(report: dict[str, Any], faults: list[dict[str, Any]]) -> dict[str, Any]:
+    """The keys ``is_built`` and ``incident`` of a pair's report, where they apply."""
+    if unbuilt.is_new_pair(report):
+        return {"is_built": False}
+    return incidents.choose(faults, report["nodes"]) if faults else {}
 
 
 def _may_fail_to_start(report: dict[str, Any], of_site: Iterable[dict[str, Any]]) -> bool:

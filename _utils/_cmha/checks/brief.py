@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from _cmha.checks import standby
+from _cmha.checks import standby, unbuilt
 from _cmha.checks.outlook import FAILURES
 from _cmha.util.findings import Finding, lines
 
@@ -29,6 +29,8 @@ _AT_RUN_TIME = frozenset((
 _URGENT = frozenset((
     "split-brain", "service-runs-twice", "stray-process", "service-outside-cluster", "service-blocked",
 ))  # fmt: skip
+# What matters of a pair that isn't built yet. The orchestration sees to all else.
+_BEFORE_THE_BUILD = frozenset(("pillar-invalid", "service-state-unknown"))
 # That nobody is served
 _OUTAGE = frozenset(("service-stopped", "client-address-not-served"))
 
@@ -37,12 +39,16 @@ def summarize(pair: Pair, report: Report, notes: Sequence[str] = ()) -> dict[str
     """The field ``brief`` of a report. ``notes`` are the lines of its outlook that ask for a person."""
     findings = select(pair, report)
     outlook = report["outlook"]
-    if _is_down_for_known_causes(report):
+    if unbuilt.is_new_pair(report):
+        outlook = []
+    elif _is_down_for_known_causes(report):
         outlook = [*notes, *_of_healing(report)]
     return {"findings": findings, "problems": lines(findings), "outlook": outlook}
 
 
 def select(pair: Pair, report: Report) -> list[Finding]:
+    if unbuilt.is_new_pair(report):
+        return _merge([each for each in report["findings"] if each.code in _BEFORE_THE_BUILD])
     faults = _list_faults(report)
     told = [each for each in report["findings"] if not _follows(each, pair, report)]
     urgent = [each for each in told if each.code in _URGENT]
@@ -94,7 +100,18 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
         )
     if finding.code == "resource-failed" and finding.subject == pair["resource"]:
         return has_cause and not _has_failed(report, hosts, "stop")
+    if finding.code == "node-not-online":
+        return _is_only_stopped(report, finding.host)
+    if finding.code == "pillar-drift":  # a new host differs in everything
+        return unbuilt.is_new_host(report, finding.host)
     return (finding.code, finding.subject) == ("service-cannot-start", FAILURES)
+
+
+def _is_only_stopped(report: Report, host: str | None) -> bool:
+    """Whether that host's stopped cluster, which has a finding, is all that prevents a failover."""
+    codes = {each.code for each in report["findings"] if each.host == host}
+    causes = {cause.code for each in report["survival"].values() for cause in each["why"]}
+    return "node-stopped" in codes and causes == {"node-not-online"}
 
 
 def _has_cause(report: Report, host: str) -> bool:
@@ -118,7 +135,7 @@ def _of_healing(report: Report) -> list[str]:
     if not report["service"].get("is_tried_again"):
         return []
     resource = report["service"]["resource"]
-    return [f"self-healing starts {resource} by itself once that is fixed"]
+    return [f"self-healing starts {resource} by itself once the cause is fixed"]
 
 
 # --- one line for what is alike ------------------------------------------------------------------

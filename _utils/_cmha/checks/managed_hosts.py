@@ -62,6 +62,8 @@ class Count:
     # Counted apart: they were silent anyway, or are in Cloudera Manager's maintenance mode
     silent: Sequence[Host] = ()
     in_maintenance: Sequence[Host] = ()
+    # The server has been started again since, perhaps elsewhere
+    is_past: bool = False
 
     @property
     def is_loss(self) -> bool:
@@ -91,7 +93,7 @@ class Count:
         why = "none is expected to report" if self.in_maintenance else "none has reported before"
         line = f"cmha hasn't checked the Hadoop hosts: {self.fault or why}"
         if self.missing:
-            line += f". The last look found: {self._tell_numbers()}"
+            line += f". At the last check, {self._tell_numbers()}"
         return line + self._tell_uncounted()
 
     def _tell_uncounted(self) -> str:
@@ -102,25 +104,32 @@ class Count:
         return f". Not counted: {_list_some(hosts)}" if hosts else ""
 
     def _tell_numbers(self) -> str:
-        text = f"{self.expected - len(self.missing)} of {self.expected} hosts report to {self.node}"
-        return f"{text}; not: {_list_some(self.missing)}" if self.missing else text
+        hosts = f"{self.expected - len(self.missing)} of {self.expected} hosts"
+        verb = "reported" if self.is_past else "report"
+        if self.expected == 1:
+            hosts = "no host" if self.missing else "the only host"
+            verb = "reported" if self.is_past else "reports"
+        text = f"{hosts} {verb} to {self.node}"
+        text += " while the server ran there" if self.is_past else ""
+        return f"{text}; missing: {_list_some(self.missing)}" if self.missing else text
 
     def _tell_cause(self) -> str:
         if self.is_own_fault:
-            return "Likely their agents have stopped or hang: see /var/log/cloudera-scm-agent there"
+            return "Their agents have probably stopped or hang; see /var/log/cloudera-scm-agent on those hosts"
         doubt = "" if self.is_sure else "They may have been silent before. "
         other = self.origin if self.origin not in (None, self.node) else "the other CMS host"
         obstacle = "a firewall"
         if len(self.missing) == self.expected:
             obstacle = "the balancer, a firewall or the server's certificate"
         return (
-            f"{doubt}Likely server_host in their /etc/cloudera-scm-agent/config.ini names {other} instead "
-            f"of the balancer, or {obstacle} keeps them from port 7182 of {self.node}"
+            f"{doubt}Check whether server_host in their /etc/cloudera-scm-agent/config.ini names {other} "
+            f"instead of the balancer, and whether {obstacle} blocks their access to port 7182 of {self.node}"
         )
 
 
 def with_next(counts: list[Count], new: Count) -> list[Count]:
     """Who is missing at both servers isn't tied to either."""
+    counts = [replace(each, is_past=True) for each in counts]
     if not counts or not new.is_loss or not set(new.missing) <= set(counts[-1].missing):
         return [*counts, new]
     last = replace(counts[-1], is_own_fault=new.missing == counts[-1].missing)
@@ -205,7 +214,7 @@ def warn_before_stop(seen: Inventory) -> list[str]:
         )
     if seen["fault"]:
         lines.append(
-            f"warning: cmha can't see the Hadoop hosts and running commands before the stop: {seen['fault']}"
+            f"warning: cmha can't list the Hadoop hosts and running commands before the stop: {seen['fault']}"
         )
     elif seen["commands_fault"]:
         lines.append(f"warning: cmha can't list all running commands: {seen['commands_fault']}")

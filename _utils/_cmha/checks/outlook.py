@@ -15,7 +15,7 @@ MAINTENANCE = {
         "cmha-maintenance",
         WARNING,
         "cmha's maintenance mode is on: nothing fails over",
-        "run the orchestration, and the cluster leaves that mode",
+        "run the orchestration, which ends that mode",
     ),
     "somebody": Finding(
         "maintenance-mode",
@@ -71,9 +71,9 @@ def _of_a_cut(report):
         )
     elif report["device"] and report["fencing"]["on"] is False:
         lines += [
-            f"if the network between {node} and {each['takes_over']} is cut, the one without the vote of the "
-            f"quorum device stops {report['service']['resource']}; until it has, both run it, as fencing "
-            "is off"
+            f"if the network between {node} and {each['takes_over']} is cut, the host that loses the quorum "
+            f"device's vote stops {report['service']['resource']}; fencing is off, so both hosts run it "
+            "until that stop has finished"
             for node, each in _alive(report).items()
             if each["takes_over"]
         ]
@@ -137,7 +137,7 @@ def _lead(report, node):
     if each.get("unfit"):
         return f"if {node} dies, {resource} would not work on {each['unfit']}: "
     if each["takes_over"] is None:
-        return f"if {node} dies, nobody takes {resource} over: "
+        return f"if {node} dies, {resource} can't fail over: "
     starts = f"if {node} dies, {resource} starts on {each['takes_over']}"
     if each["why"]:
         return f"{starts}, but "
@@ -170,8 +170,8 @@ def after_fencing(report, node):
     """
     others = causes_beside_fencing(report, node)
     if others:
-        return f"Pacemaker starts it nowhere, also when {node} is fenced: {join(others)}"
-    return f"Pacemaker starts it elsewhere when {node} is fenced"
+        return f"Pacemaker can't start the service on any node, even after {node} is fenced: {join(others)}"
+    return f"Pacemaker starts the service on the peer once {node} is fenced"
 
 
 def causes_beside_fencing(report, node):

@@ -18,7 +18,7 @@ HELD, STUCK, PAST_MASTER = (
 )
 # The one obstacle that a state may overcome. Each release's hosts begin that reason so.
 NEEDS_REMOVAL = "it needs the removal of "
-_UPGRADE = 'for that, follow "Upgrade Cloudera Manager" in docs/operations.md'
+_UPGRADE = 'to upgrade it, follow "Upgrade Cloudera Manager" in docs/operations.md'
 # Salt's words for failures that no earlier state can cure
 _MISTAKES = re.compile(
     r"Reason: '\S+' is not available|invalid keyword|Missing parameter|requisites were not found|in saltenv"
@@ -45,9 +45,12 @@ def judge_state(host: str, states: Any, left: dict[str, str]) -> Iterator[Findin
         if each.get("result") is False and not said.startswith("One or more requisite failed"):
             text = f"{key.split('_|-')[1]} fails in a test run: {said}"
             if may_be_cured and not _MISTAKES.search(said):
-                yield Finding("state-failed", WARNING, text, "an earlier state may cure that").on(
-                    host
-                )
+                yield Finding(
+                    "state-failed",
+                    WARNING,
+                    text,
+                    "an earlier state may fix the cause in the real run",
+                ).on(host)
             else:
                 yield Finding("state-failed", ERROR, text, "fix the state").on(host)
         may_be_cured |= each.get("result") is None
@@ -59,12 +62,12 @@ def judge_state(host: str, states: Any, left: dict[str, str]) -> Iterator[Findin
         if why.startswith(PAST_MASTER) and not _stays_behind(states, name, why):
             text, advice = (
                 f"the state would make {name} on {host} {why}",
-                "upgrade the master first, or hold it",
+                "upgrade the master first, or hold the package",
             )
             yield Finding("patch-passes-master", ERROR, text, advice, host)
         elif why in ("kept", "pinned by pillar"):
-            text = f"the state would change {name} on {host}, which pillar keeps"
-            yield Finding("pillar-drift", WARNING, text, "hold it in the state", host)
+            text = f"the state would change {name} on {host}, which pillar holds back"
+            yield Finding("pillar-drift", WARNING, text, "hold the package in the state", host)
 
 
 def _stays_behind(states: Any, name: str, masters: str) -> bool:
@@ -105,9 +108,7 @@ def judge_java(surveys: dict[str, Any]) -> Iterator[Finding]:
         named, renamed = survey["java"]["named"], survey["java"]["renamed"]
         for home in [named] if named else used:
             if (package := renamed.get(home)) in survey["waiting"]:
-                which = (
-                    "JAVA_HOME names" if named else "the service uses, and its settings may name"
-                )
+                which = "JAVA_HOME names" if named else "the service uses and its settings may name"
                 text = f"the update of {package} removes {home} on {host}, which {which}"
-                advice = f"name the package's link without the version, or hold it back, as by keep={package}"
+                advice = f"use a path without the version number, or hold the package back with keep={package}"
                 yield Finding("patch-removes-java", ERROR if named else WARNING, text, advice, host)

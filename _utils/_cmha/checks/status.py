@@ -430,7 +430,7 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
         Finding(
             "service-on-foreign-node",
             ERROR,
-            f"{resource} runs on {node}, which is no node of this pair; cmha can't check it there",
+            f"{resource} runs on {node}, which isn't a node of this pair, so cmha can't check it",
             subject=node,
         )
         for node in where
@@ -510,7 +510,7 @@ def _apart(views):
     if len(set(seen.values())) < 2 or any(dc is None for dc, _ in seen.values()):
         return []
     said = "; ".join(
-        f"{host} has the DC {dc} and {'quorum' if quorum else 'no quorum'}"
+        f"{host} sees {dc} as the DC and has {'quorum' if quorum else 'no quorum'}"
         for host, (dc, quorum) in seen.items()
     )
     return [_disagree(WARNING, said)]
@@ -560,9 +560,9 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
         Finding(
             "move-constraint-left",
             WARNING,
-            f"a move left the constraint {each['id']} behind, which keeps {each['resource']} on, or away "
-            f"from, {each['node']}",
-            f"crm_resource --clear --resource {each['resource']}, after which it may move at once",
+            f"a move left the constraint {each['id']} behind, which pins {each['resource']} to "
+            f"{each['node']} or bans it from that node",
+            f"crm_resource --clear --resource {each['resource']} removes it; the resource may then move",
             subject=each["id"],
         )
         for each in report["leftovers"]
@@ -574,7 +574,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
             Finding(
                 "cmha-maintenance-alone",
                 WARNING,
-                "an orchestration needs both hosts, and maintenance mode keeps the one that is left from "
+                "an orchestration needs both hosts, and maintenance mode prevents the remaining host from "
                 f"starting {pair['resource']}",
                 crm_commands.by_hand_out_of_maintenance(cmha_advice.on_pair("resume", pair)),
                 separator=". ",
@@ -586,7 +586,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
             "qdevice-no-vote",
             WARNING,
             f"the quorum device doesn't vote ({device['state']})",
-            "see corosync-qdevice there, and corosync-qnetd on the device",
+            "check corosync-qdevice on that host, and corosync-qnetd on the quorum device",
         ).on(host)
         for host, device in report["device"].items()
         if not device["votes"]
@@ -619,7 +619,7 @@ def _nodes_that_are_out(report, host_of, of_node):
                 "node-half-started",
                 WARNING,
                 f"Corosync runs on {node} and Pacemaker doesn't answer there: the node hasn't joined, "
-                "nothing can fail over to it, and it may block Pacemaker on the other host",
+                "the service can't fail over to it, and it may block Pacemaker on the other host",
                 f"salt-run cmha.rejoin node={host} confirm=True completes the start, or says why it can't "
                 "and stops Corosync there",
                 host,
@@ -627,12 +627,12 @@ def _nodes_that_are_out(report, host_of, of_node):
             )
         elif state == "stopped" and is_running and host not in report["silent"]:
             booted = report["hosts"][host]["booted"]
-            since = f", which has booted at {booted}" if booted else ""
+            since = f" (last boot: {booted})" if booted else ""
             yield Finding(
                 "node-stopped",
                 WARNING,
-                f"the cluster doesn't run on {node}{since}, so nothing can fail over to it",
-                f"salt-run cmha.rejoin node={host} says why, and with confirm=True starts it",
+                f"the cluster is stopped on {node}{since}, so the service can't fail over to {node}",
+                f"salt-run cmha.rejoin node={host} shows why, and with confirm=True starts the cluster",
                 host,
             )
         elif state not in ("online", "silent", "stopped"):
@@ -673,7 +673,7 @@ def _drift(report, names):
             yield (replace(each, advice=_BY_PLAN) if each in last else each).on(host)
 
 
-_BY_PLAN = "salt-run cmha.plan says what an orchestration would change"
+_BY_PLAN = "salt-run cmha.plan shows what an orchestration would change"
 
 
 def _may_move(report, failure):
@@ -681,9 +681,7 @@ def _may_move(report, failure):
     service = report["service"]
     if failure["resource"] != service["resource"] or failure["node"] in (None, *service["nodes"]):
         return ""
-    return (
-        f", after which it may move back to {failure['node']} at once" if service["nodes"] else ""
-    )
+    return f"; the service may then move back to {failure['node']}" if service["nodes"] else ""
 
 
 def _is_in(report, node):
@@ -703,7 +701,7 @@ def _unsure(report, view, of_node):
         Finding(
             "forecast-failed",
             WARNING,
-            f"nobody can tell what would fail over: {said or 'no host says'}",
+            f"cmha can't predict a failover: {said or 'no host sent a forecast'}",
         )
     ]
 
@@ -721,18 +719,20 @@ def _wrong_at_boot(pair, report, names, of_node):
                 "enabled-at-boot",
                 WARNING,
                 f"{' and '.join(wrong)} {verb} at boot",
-                f"salt {host} state.apply cmha switches that off; if it comes back, salt-run cmha.preflight "
-                "names the state that does it",
+                f"salt {host} state.apply cmha disables the start at boot; if it is enabled again, salt-run "
+                "cmha.preflight names the state that enables it",
             ).on(host)
         missing = [each for each in shall if each not in does]
         if missing:
             verb = "doesn't" if len(missing) == 1 else "don't"
             text = f"{' and '.join(missing)} {verb} start at boot (start_on_boot: {pair['start_on_boot']})"
-            yield Finding("disabled-at-boot", WARNING, text, "highstate switches that on").on(host)
+            yield Finding(
+                "disabled-at-boot", WARNING, text, "run a highstate to enable the start at boot"
+            ).on(host)
 
 
 def _start(pair):
     command = "salt-run state.orch cmha.orchestrate"
     if "site" in pair:
         command = cmha_advice.orchestrate(pair["site"], pair["pair"])
-    return f"{command} starts it, once you know why it went down"
+    return f"{command} starts the cluster; first find out why it stopped"

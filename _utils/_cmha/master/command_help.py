@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 import re
 import textwrap
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 Command = Callable[..., Any]
@@ -16,16 +16,32 @@ _EXAMPLES = "CLI Example:"
 # An argument in a docstring: its name, and indented lines below it
 _ARGUMENT = re.compile(r"^(\w+)\n((?: {4}.*\n)+)", re.MULTILINE)
 
+ORCHESTRATE = ("state.orch cmha.orchestrate", "Build the pairs, and apply changes of pillar")
+# The daily ones first
+_TASKS = {
+    "Check and recover": ("status", "recover", "history"),
+    "Planned work on the service": ("failover", "restart", "pause", "resume"),
+    "Planned work on hosts": ("patch", "leave", "rejoin", "fence"),
+    "Set up and change": ("preflight", "plan", "orchestrate", "sites"),
+    "Monitor": ("metrics", "report"),
+    "Print pillar": ("adopt", "export", "keygen"),
+    "Remove": ("clean", "forget"),
+    "Help": ("help",),
+}
+# What stands for an argument's value, where its name doesn't say that
+_VALUES = {"keep": "NODE"}
+
 # For the arguments that a docstring leaves out
 _COMMON = {
     "site": "A site's name, a glob or a list. The default is all sites.",
     "pair": "A pair's name, such as cms. The default is all pairs.",
     "node": "The host's minion id or node name. cms1 is enough for cms1.example.com.",
-    "confirm": "True acts. Without it, the command only shows what it would do.",
-    "test": "True only shows what the command would do, even beside confirm=True.",
+    "confirm": "True makes the changes. Without it, the command only shows what it would do.",
+    "test": "True only shows what the command would do, even with confirm=True.",
     "batch": "How many sites are worked on at once: a number or a percentage. The default is 1.",
-    "fail_fast": "After so many sites have failed, no other is begun. The default is 1; False tries all.",
-    "saltenv": "The Salt environment that has the formula, if cmha doesn't find it.",
+    "fail_fast": "The number of failed sites after which no further site is started. The default is 1; False\n"
+    "tries all sites.",
+    "saltenv": "The Salt environment that contains the formula, if cmha doesn't find it.",
     "pillarenv": "The pillar environment, if it isn't the master's default.",
 }
 # The same, for a command that needs the name of one pair or node
@@ -66,21 +82,37 @@ def to_docstring(command: Command) -> str:
 
 
 def summarize(commands: Iterable[Command]) -> dict[str, str]:
-    """By how each command is typed, the first sentence of its documentation."""
-    return {_usage(command): _first_sentence(command.__doc__ or "") for command in commands}
+    """By how each command is typed, the first sentence of its documentation. Programs rely on these keys."""
+    return {_usage(command, {}): _first_sentence(command.__doc__ or "") for command in commands}
 
 
-def _usage(command: Command) -> str:
+def group_by_task(commands: Iterable[Command]) -> list[dict[str, Any]]:
+    """Each ``task`` with its ``commands``: a command's ``usage``, and its ``summary``."""
+    rows = {
+        each.__name__: (_usage(each, _VALUES), _first_sentence(each.__doc__ or ""))
+        for each in commands
+    }
+    rows["orchestrate"] = ORCHESTRATE
+    return [
+        {
+            "task": task,
+            "commands": [{"usage": rows[name][0], "summary": rows[name][1]} for name in names],
+        }
+        for task, names in _TASKS.items()
+    ]
+
+
+def _usage(command: Command, values: Mapping[str, str]) -> str:
     needed = list_needed(command)
     words = [name.upper() for name in needed[:1]]
-    words += [f"{name}={name.upper()}" for name in needed[1:]]
+    words += [f"{name}={values.get(name, name.upper())}" for name in needed[1:]]
     return " ".join([f"cmha.{command.__name__}", *words])
 
 
 def _when_it_acts(command: Command) -> str:
     confirm = inspect.signature(command).parameters.get("confirm")
     if confirm is None:
-        return "This command changes no pair."
+        return "This command doesn't change any pair."
     if confirm.default:
         return "This command acts at once. With test=True it only shows what it would do."
     return "This command acts only with confirm=True."

@@ -34,7 +34,7 @@ class Absence:
         if self.lost is None:
             return f"fencing {self.node} failed"
         if self.lost_peer:
-            lost = f"{self.node} and {self.peer} lost each other"
+            lost = f"{self.node} and {self.peer} lost contact with each other"
             fenced = f"{lost}, and {self.node} was fenced"
         else:
             lost = f"{self.node} was lost"

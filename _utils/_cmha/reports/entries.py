@@ -20,6 +20,8 @@ _LONGEST_PATCH_SECONDS = 4 * 3600
 _SKEW_SECONDS = 120
 # Their own entry tells of an operation that fails meanwhile
 _MOVING = ("failover", "drill", "leave", "restart")
+# What happens only by a fault, unless it is orderly. A standby is also lost when it is shut down.
+_FAULTS = ("failover", "restart", "outage", "death", "duplicate", "fencing")
 
 
 def format_time(seconds: float) -> str:
@@ -53,8 +55,11 @@ def of_pair(
     told: list[Action | Happening] = [*(_completed(each, caused[each]) for each in actions), *left]
     # the hosts' alerts give only the least that such an action has cost
     unwatched = {each.key for each in actions if has_roles and each.away_seconds is None}
+    returned = {each.key for each in actions if _has_come_back(each, caused[each])}
     found = [
-        _entry(site, pair, each, isinstance(each, Action) and each.key in unwatched)
+        _entry_of_action(site, pair, each, each.key in unwatched, each.key in returned)
+        if isinstance(each, Action)
+        else _entry_of_happening(site, pair, each)
         for each in sorted(told, key=lambda each: each.time)
     ]
     found += [_entry_of_tries(site, pair, each) for each in tries.find(alerts)]
@@ -140,6 +145,30 @@ def _completed(action: Action, caused: list[Happening]) -> Action:
     )
 
 
+def _has_come_back(action: Action, caused: list[Happening]) -> bool:
+    """Whether an action that has moved the service has left it where it began."""
+    if action.source in (None, action.target) or action.fences:
+        return False
+    if action.kind == "drill" and action.ok:
+        return True
+    moves = [each for each in caused if each.target and each.ok]
+    return bool(moves) and max(moves, key=lambda each: each.time).target == action.source
+
+
+def _entry_of_action(
+    site: str, pair: str, action: Action, is_least: bool, has_come_back: bool
+) -> Entry:
+    flags = {"at_least": is_least and action.away_seconds is not None, "came_back": has_come_back}
+    return _entry(site, pair, action, flags)
+
+
+def _entry_of_happening(site: str, pair: str, happening: Happening) -> Entry:
+    absence = happening.absence
+    is_fault = happening.kind in _FAULTS and not happening.is_orderly
+    was_cut = is_fault and absence is not None and absence.lost_peer is not None
+    return _entry(site, pair, happening, {"is_fault": is_fault, "was_cut": was_cut})
+
+
 def _entry_of_tries(site: str, pair: str, series: tries.Tries) -> Entry:
     nodes, told = series
     until, cause = format_time(told.time), told.text
@@ -147,10 +176,11 @@ def _entry_of_tries(site: str, pair: str, series: tries.Tries) -> Entry:
         cause = f"{told.alerts} times on {' and '.join(nodes)} until {until}, last: {cause}"
     node = nodes[0] if len(nodes) == 1 else None
     happening = Happening(told.first, "retry", cause, False, node=node)
-    return {**_entry(site, pair, happening, False), "count": told.alerts, "until": until}
+    return {**_entry(site, pair, happening, {}), "count": told.alerts, "until": until}
 
 
-def _entry(site: str, pair: str, action: Action | Happening, is_least: bool) -> Entry:
+def _entry(site: str, pair: str, action: Action | Happening, flags: dict[str, bool]) -> Entry:
+    """The entry has those of the ``flags`` that are true."""
     return {
         "time": format_time(action.time),
         "site": site,
@@ -163,5 +193,5 @@ def _entry(site: str, pair: str, action: Action | Happening, is_least: bool) -> 
         "to": action.target,
         "away_seconds": None if action.away_seconds is None else round(action.away_seconds, 1),
         "ok": action.ok,
-        **({"at_least": True} if is_least and action.away_seconds is not None else {}),
+        **{name: True for name, is_so in flags.items() if is_so},
     }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from _cmha.reports import absences, deaths, holds
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
@@ -23,7 +23,10 @@ _ON_BOTH = "the service ran on both hosts"
 
 @dataclass(eq=False)
 class Happening:
-    """``absence``: of the node that it is about. ``has_failures``: an operation failed."""
+    """
+    ``absence``: of the node that it is about. ``has_failures``: an operation failed. ``is_orderly``: nothing
+    speaks of a fault, as when a person moves the service with Pacemaker's tools, or shuts its host down.
+    """
 
     time: float
     kind: str
@@ -36,6 +39,7 @@ class Happening:
     has_failures: bool = False
     node: str | None = None
     by: str = "pacemaker"
+    is_orderly: bool = False
 
     def __post_init__(self) -> None:
         self.node = self.absence.node if self.absence else self.node
@@ -229,14 +233,15 @@ def _of_gap(
         target = start.node if ok else start.peer
         kind = "restart" if source in (None, target) else "failover"
         cause += "" if ok else f"; the service came back on {source}"
-        yield Happening(since, kind, cause, ok, source, target, away, absence, has_failures)
+        told = Happening(since, kind, cause, ok, source, target, away, absence, has_failures)
+        yield replace(told, is_orderly=not is_fault)
         return
     if since is not None:
         kind = "outage" if is_fault else "stop"
         yield Happening(since, kind, cause, not is_fault, source, None, None, absence, has_failures)
     if start and since is None and source not in (None, start.node):
         cause = f"cause unknown: {source} reported no stop"
-        yield Happening(start.time, "failover", cause, True, source, start.node)
+        yield Happening(start.time, "failover", cause, True, source, start.node, is_orderly=True)
     elif start:
         yield Happening(start.time, "start", "Pacemaker started it", True, None, start.node, away)
 

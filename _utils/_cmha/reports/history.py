@@ -19,7 +19,7 @@ from _cmha.checks import roles
 from _cmha.master import journals, site_cache
 from _cmha.pacemaker import alert_journal
 from _cmha.pillar import site_list
-from _cmha.reports import entries, records, store
+from _cmha.reports import entries, incidents, records, store
 from _cmha.reports.entries import Entry
 from _cmha.reports.happenings import Happening
 from _cmha.reports.records import Action, Alert, Record
@@ -33,7 +33,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 5
+_CACHE_VERSION = 6
 _NAMED_HOSTS = 10
 
 
@@ -90,7 +90,7 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
     For status: each pair's ``last_drill`` that went well, its ``last_failover``, and by node when the service
     ``last_ran`` there. If a person has ordered that failover, also the ``last_unplanned_failover``; and by
     each node that a person has taken out, when it has ``left``. If the last drill has failed, also
-    ``last_failed_drill``. Asks no host.
+    ``last_failed_drill``; and after faults in the last day, their entries as ``faults``. Asks no host.
     """
     in_mine = journals.from_mine(opts, _hosts(pairs.values()))
     times = {}
@@ -112,7 +112,15 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
             times[place]["last_failed_drill"] = drill["time"]
         if leaves := _open_leaves(opts, place, found):
             times[place]["left"] = {node: each["time"] for node, each in leaves.items()}
+        if faults := incidents.list_recent(found):
+            times[place]["faults"] = faults
     return times
+
+
+def list_recent_faults(opts: Opts, site: str, pair: Outline) -> list[Entry]:
+    """See ``incidents.list_recent``. Asks no host."""
+    texts = journals.from_mine(opts, _hosts([pair]))
+    return incidents.list_recent(_of_pair(opts, (site, pair["pair"]), pair, texts).entries)
 
 
 def _last_failovers(newest_first: list[Entry]) -> dict[str, str | None]:
@@ -176,7 +184,7 @@ def _of_pair(opts: Opts, place: Place, outline: Outline | None, texts: dict[str,
         return _merged(opts, place, outline, texts)
     except Exception as error:
         log.exception("site %s, pair %s: its history can't be made", *place)
-        text = f"cmha can't make the history of this pair ({type(error).__name__})"
+        text = f"cmha can't build the history of this pair ({type(error).__name__})"
         return History(warnings=[Finding("internal-error", WARNING, text, "see the master's log")])
 
 
@@ -213,7 +221,7 @@ def _without_writing(path: str, alerts: list[Alert], why: OSError) -> tuple[list
         file.add(alerts)
         known, verb = file.records, "written"
     text = f"{path} can't be {verb} ({why.strerror or why}), so entries may be missing"
-    advice = "check its owner, and the free space"
+    advice = "check the file's owner, and the free disk space"
     return known, Finding("history-not-stored", WARNING, text, advice)
 
 
@@ -246,15 +254,17 @@ def _unreadable(where: str, faults: list[tuple[int, ValueError]]) -> list[Findin
 
 def _damaged(path: str) -> list[Finding]:
     copy = path + store.DAMAGED
-    text = f"{path} was damaged, so entries may be missing; the file as it was is in {copy}"
-    finding = Finding("history-unreadable", WARNING, text, "look at that copy, then delete it")
+    text = f"{path} was damaged, so entries may be missing; a copy of the damaged file is in {copy}"
+    finding = Finding("history-unreadable", WARNING, text, "check that copy, then delete it")
     return [finding] if os.path.lexists(copy) else []
 
 
 def _unheard(hosts: list[str]) -> Finding:
     names = ", ".join([*hosts[:_NAMED_HOSTS], "…"] if len(hosts) > _NAMED_HOSTS else hosts)
-    text = f"no answer from {names}, so what Pacemaker did there lately may be missing"
-    return Finding("history-incomplete", WARNING, text, "it is added when the host is back")
+    text = f"no answer from {names}, so Pacemaker's latest events there may be missing"
+    return Finding(
+        "history-incomplete", WARNING, text, "they are added when the host answers again"
+    )
 
 
 def _stamp(path: str, texts: dict[str, str]) -> list[int]:

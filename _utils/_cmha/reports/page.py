@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import re
 import time
 from collections import Counter
 from collections.abc import Sequence
 from xml.etree.ElementTree import Element
 
-from _cmha.reports import page_timeline, pair_state
+from _cmha.reports import incidents, page_timeline, pair_state
 from _cmha.reports.markup import document, element
 from _cmha.reports.page_style import STYLE
 from _cmha.reports.pair_state import HEALTHS, Report
+from _cmha.util import ages
 
 # Its site, its name, its report
 Pair = tuple[str, str, Report]
@@ -20,7 +20,6 @@ Pair = tuple[str, str, Report]
 MOST_GOOD_CARDS = 8
 
 _HEALTH_BY_SEVERITY = {"error": "bad", "unknown": "unknown", "warning": "poor"}
-_ISO_TIME = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d):\d\dZ")
 
 
 def render(status: Report, entries: Sequence[Report], warnings: Sequence[str], now: float) -> str:
@@ -30,7 +29,7 @@ def render(status: Report, entries: Sequence[Report], warnings: Sequence[str], n
     troubled = pairs[: len(pairs) - len(good)]
     of_sites = pair_state.site_findings(status)
     verdict = _verdict(len(pairs), len(troubled), bool(of_sites))
-    asked = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(now))
+    asked = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(now))
     header = element(
         "header",
         element("p.soft", f"Cloudera Manager, {asked}"),
@@ -133,9 +132,10 @@ def _card(site: str, name: str, pair: Report) -> Element:
         f"article.card.{pair['health']}",
         _title(f"{site} {name}", pair["health"]),
         element("p", _whereabouts(pair)),
+        _incident(pair),
         _hosts(pair),
         _pause(pair.get("paused")),
-        *(element("p.soft", line) for line in shown["outlook"]),
+        *(element("p.soft", ages.for_people(line)) for line in shown["outlook"]),
         times,
         _findings(shown["findings"]) if shown["findings"] else None,
     )
@@ -149,13 +149,23 @@ def _whereabouts(pair: Report) -> str:
     service, running = pair["service"], sorted(pair_state.running_nodes(pair))
     resource = service["resource"]
     if not pair_state.is_known(pair):
-        return f"Nobody can tell whether {resource} runs."
+        return f"It is unknown whether {resource} runs."
+    if pair.get("is_built") is False:
+        where = f"runs on {' and '.join(service['seen'])}" if service["seen"] else "is stopped"
+        return f"The pair is not built yet; {resource} {where}."
     if not running:
         return f"{resource} runs on no host."
     is_pacemakers = service["since"] and running == service["nodes"]
     since = f" since {_when(service['since'])}" if is_pacemakers else ""
-    but = "" if pair_state.is_serving(pair) else ", but serves nobody"
+    but = "" if pair_state.is_serving(pair) else ", but doesn't serve clients"
     return f"{resource} runs on {' and '.join(running)}{since}{but}."
+
+
+def _incident(pair: Report) -> Element | None:
+    if "incident" not in pair:
+        return None
+    line = incidents.describe(pair["incident"], pair["service"]["resource"])
+    return element("p", ages.for_people(line))
 
 
 def _hosts(pair: Report) -> Element:
@@ -188,7 +198,7 @@ def _findings(findings: Sequence[Report], with_site: bool = False) -> Element:
         item = element(
             "li",
             element("p.soft", f"{each['severity']}: {each['code']}"),
-            element("p", f"{place}: " if place else None, each["text"]),
+            element("p", f"{place}: " if place else None, ages.for_people(each["text"])),
             element("code.advice", each["advice"]) if each["advice"] else None,
         )
         items.append(item)
@@ -196,4 +206,4 @@ def _findings(findings: Sequence[Report], with_site: bool = False) -> Element:
 
 
 def _when(moment: str | None) -> str:
-    return _ISO_TIME.sub(r"\1 \2", moment) if moment else "none known"
+    return ages.for_people(moment) if moment else "none known"

@@ -9,6 +9,7 @@ from xml.etree.ElementTree import Element
 from _cmha.reports import time_away
 from _cmha.reports.markup import element
 from _cmha.reports.pair_state import Report
+from _cmha.util import ages
 
 MOST_ENTRIES = 100
 
@@ -39,6 +40,7 @@ def _item(entry: Report) -> Element:
     place = " ".join(filter(None, [entry["site"], entry["pair"]]))
     who = entry["by"] and f"by {entry['by']}"
     details = "; ".join(filter(None, [time_away.in_words(entry), who, entry["cause"]]))
+    details = ages.for_people(details)
     body = element(
         "div.marked" if is_marked else "div",
         element("p", f"{place}: ", element("b", entry["kind"]), _nodes(entry), ending),
@@ -51,7 +53,7 @@ def _nodes(entry: Report) -> str:
     """The node that the entry is about; or else the way of the service."""
     source, target = entry["from"], entry["to"]
     if source and target and source != target:
-        way = f" from {source} to {target}"
+        way = f" from {source} to {target}{' and back' if entry.get('came_back') else ''}"
     else:
         way = f" on {source or target}" if source or target else ""
     if entry["node"] and entry["kind"] not in ("failover", "outage"):

@@ -57,9 +57,11 @@ def load(opts: dict[str, Any], site: str, pair: str) -> Run:
 def describe(opts: dict[str, Any], site: str, pair: str) -> list[str]:
     """A line on a run that has stopped with a host out."""
     run = load(opts, site, pair)
-    stop = f"cmha.patch of {run.by or 'somebody'} stopped at {entries.format_time(run.saved)}"
-    then = f"; once its peer serves, this continues: {run.command}" if run.command else ""
-    return [f"{stop} with {run.node} out{then}"] if run.node else []
+    stop = f"cmha.patch, run by {run.by or 'an unknown user'}, stopped at {entries.format_time(run.saved)}"
+    then = (
+        f"; once the service runs on the peer, continue with: {run.command}" if run.command else ""
+    )
+    return [f"{stop} and left {run.node} out of its cluster{then}"] if run.node else []
 
 
 def for_status(opts: dict[str, Any], site: str, pair: str) -> dict[str, Any]:

@@ -147,7 +147,7 @@ def _decoded(line: str | bytes, version: int) -> dict[str, Any]:
     try:
         values = json.loads(line[:LONGEST_LINE])
     except (ValueError, RecursionError):
-        raise ValueError("it is no JSON") from None
+        raise ValueError("it isn't valid JSON") from None
     if not isinstance(values, dict) or not isinstance(values.get("version"), int):
         raise ValueError("it has no version")
     if values["version"] > version:
