@@ -5,8 +5,9 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 import time
 
 from _cmha.actions import proof, recording
+from _cmha.actions.drill_verdict import Drilling
 from _cmha.actions.joining import Joining
-from _cmha.actions.pair import Pair, not_online, refusal
+from _cmha.actions.pair import not_online, refusal
 from _cmha.checks import next_start, standby, start_times
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks.host_state import SILENT
@@ -50,10 +51,12 @@ def drill(opts, site, pair, confirm=True):
 
     Returns what ``fence`` does; ``host`` is ``None`` when nobody knows where the service is.
     """
-    return _Fence(opts, site, pair).drill(confirm)
+    action = _Fence(opts, site, pair)
+    done = action.drill(confirm)
+    return action.with_verdict(done, done["by"]) if confirm else done
 
 
-class _Fence(Pair):
+class _Fence(Drilling):
     action = "fence"
 
     def run(self, host, confirm, is_off):
