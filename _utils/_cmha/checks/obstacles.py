@@ -248,7 +248,7 @@ def _end(declared, resource, elements):
     times = [int(each) for each in since if re.fullmatch("[1-9][0-9]{0,11}", each or "")]
     if not after or not times:
         return ""
-    end = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(max(times) + after))
+    end = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(max(times) + after))
     return f", and that failure expires at {end} (failure-timeout)"
 
 

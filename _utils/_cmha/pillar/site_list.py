@@ -197,7 +197,7 @@ def known(models, errors, unread, recalled, pillars):
         own = [finding for finding in errors if finding.site in names]
         of_hosts = {host: unread[host] for host in hosts if host in unread}
         wrong = own or [finding.at(name) for finding in unread_lines(of_hosts)] or [lost(name)]
-        when = time.strftime("%Y-%m-%d %H:%M", time.localtime(recalled[name]["at"]))
+        when = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(recalled[name]["at"]))
         sites[name], also_wrong[name] = kept, wrong[1:]
         changed.update((name, pair) for pair in _with_other_nodes(kept, pillars))
         seen_anyway[name] = wrong[0].followed_by(

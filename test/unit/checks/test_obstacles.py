@@ -211,7 +211,7 @@ def test_a_failure_that_ends_by_itself_says_when(rooms):
     text = with_status(
         xml(resources=primitive(content=meta("m", failure_timeout="15min"))), state(2, failed)
     )
-    end = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(1_700_000_000 + 900))
+    end = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(1_700_000_000 + 900))
     (line,) = lines(rooms, text)
     assert line.startswith(
         f"vip has failed on cms2 (fail count 2), and that failure expires at {end} (failure-timeout); fix "
