@@ -197,7 +197,7 @@ def _incident(report):
 
 
 def _recover(data):
-    """What happened comes first, and how the pair is comes last. With no past to tell, that is the heading."""
+    """What happened comes first, and the verdict last. With no past to tell, the verdict is the heading."""
     found = []
     for site, pair, done in _pairs(data):
         past = [*_incident(done), *done["causes"]]
@@ -281,7 +281,8 @@ def _fencing(seen):
         yield f"{device}: monitored from {' and '.join(nodes) or 'no node'}"
     for node, last in seen["last"].items():
         by = f" by {last['by']}" if last["by"] else ""
-        yield f"{node}: last fenced {last['when'] or 'at an unknown time'}{by} ({last['action']}, {last['status']})"
+        when = last["when"] or "at an unknown time"
+        yield f"{node}: last fenced {when}{by} ({last['action']}, {last['status']})"
 
 
 def _status_rows(pairs):
@@ -503,6 +504,7 @@ def _patch(data):
             found += _patch_of_host(host, each, data.get("verbose"))
         if "done" in done:
             found += [(f"  done: {line}", None) for line in done["done"]]
+            found += [(f"  {line}", None) for line in done["verified"]]
         else:
             found += [
                 (f"  {number:2}. {step}", None) for number, step in enumerate(done["steps"], 1)

@@ -16,7 +16,7 @@ SERVER = "cloudera-scm-server"
 
 
 class Terminal:
-    """``journals`` has by host the lines that Pacemaker's alerts have left, which played hosts don't write."""
+    """``journals`` has each host's lines of Pacemaker's alerts, which played hosts don't write."""
 
     def __init__(self, played, runner, outputter, capsys):
         self.played, self.journals, self.report = played, {}, None

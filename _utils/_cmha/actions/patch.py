@@ -62,11 +62,12 @@ def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Option
         entry.note(node=next(iter(counts), None))
         summary = ", ".join(f"{node} ({n} package{'s' * (n != 1)})" for node, n in counts.items())
         entry.end(outcome["error"], summary)
+    done = {"done": action.told.list_done(), "verified": action.verified}
     return {
         **outcome,
         "hosts": action.results,
         "notes": action.notes,
-        **({"done": action.told.list_done()} if options.confirm else {}),
+        **(done if options.confirm else {}),
         "away_seconds": entry.away_seconds,
         **action.managed.summary(),
     }
@@ -84,6 +85,8 @@ class _Patch(Stepwise):
         # By host, its last answer to cmha_patch.outcome
         self.seen: dict[str, Any] = {}
         self.notes: list[str] = []
+        # What Cloudera Manager's API says of the roles after the move
+        self.verified: list[str] = []
         self.told = patch_progress.Steps(opts, site, pair["pair"])
         # By host and update, why it is left if the patch doesn't change it
         self.offered: dict[str, dict[str, str]] = {}
@@ -204,7 +207,7 @@ class _Patch(Stepwise):
         if not self.steps:
             return f"cmha.patch has nothing to install{rest}" if rest else "nothing to do"
         if not self.confirm:
-            return "nothing was touched; confirm=True does it"
+            return "nothing was touched; to take these steps, add confirm=True"
         health = "the pair still has its crash loop" if self._old_loops else "the pair is good"
         return f"{health}, and {self.resource} runs on {active}{rest}"
 
@@ -265,7 +268,9 @@ class _Patch(Stepwise):
         if self.managed.losses:
             lead = f"{self.host_of[origin]} isn't patched, and {self.resource} stays on {target}: "
             raise HostError.of(*self.managed.losses, lead=lead)
-        if worse := api_verdict.wait(self, before, target, self.steps):
+        worse = api_verdict.wait(self, before, target, self.verified)
+        self.steps += self.verified
+        if worse:
             self._do(failover.failover, to=origin)
             self._note_move(target)
             self.note_failure(target, worse)
@@ -601,7 +606,8 @@ class _Patch(Stepwise):
         return error
 
     def _stays_out(self, host: str) -> str:
-        return f"{host} stays out of its cluster, and {self.resource} stays on {self.peer_of(self.name_of[host])}: "
+        peer = self.peer_of(self.name_of[host])
+        return f"{host} stays out of its cluster, and {self.resource} stays on {peer}: "
 
     def _list_move(self, report: Report, source: str, target: str) -> None:
         if not self.confirm:

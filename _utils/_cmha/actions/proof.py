@@ -223,7 +223,7 @@ class Proof:
             if error.findings[0].code != "host-error":
                 raise
             hosts = ",".join(action.hosts)
-            advice = f"if the roles were removed or stopped on purpose, run: salt -L {hosts} cmha_roles.forget"
+            advice = f"if that is intended, run: salt -L {hosts} cmha_roles.forget"
             missing = Finding("roles-missing", ERROR, f"on {error}", None if down else advice, host)
             if not down and node != self._origin:
                 action.note_failure(node, [replace(missing, advice=None)])
@@ -242,13 +242,17 @@ class Proof:
             if each.code == "service-state-unknown" and each.host not in self._silent
         ]
         if doubts:
-            lead = f"{self._action.resource} runs on {node}, but cmha can't verify that it runs on no other host: "
+            resource = self._action.resource
+            lead = (
+                f"{resource} runs on {node}, but cmha can't verify that it runs on no other host: "
+            )
             raise HostError.of(*doubts, lead=lead)
 
     def _not_proven(self, report: Report, node: str | None) -> HostError:
         """In the words of status, where that has any."""
         where = " and ".join(report["service"]["nodes"]) or "no host"
-        text = f"{self._action.resource} should run on {node or 'one host'}, but Pacemaker reports it on {where}"
+        resource = self._action.resource
+        text = f"{resource} should run on {node or 'one host'}, but Pacemaker reports it on {where}"
         causes = [each for each in report["findings"] if each.severity == ERROR]
         causes = causes or list(report["silent"].values())
         error: HostError = HostError.of(

@@ -59,7 +59,7 @@ def what_next(site: str, pairs: dict[str, Outcome], confirm: bool) -> str | None
     if unknown := [each["needs_off"] for each in pairs.values() if each["needs_off"]]:
         return advice.ask_for_word(site, unknown)
     is_listed = not confirm and any(each["steps"] for each in pairs.values())
-    return "nothing was touched; confirm=True does it" if is_listed else None
+    return "to take these steps, add confirm=True; nothing was touched" if is_listed else None
 
 
 def _stop_second_services(actions: list[_Recover]) -> None:

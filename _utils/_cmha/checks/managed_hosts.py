@@ -115,7 +115,7 @@ class Count:
 
     def _tell_cause(self) -> str:
         if self.is_own_fault:
-            return "Their agents have probably stopped or hang; see /var/log/cloudera-scm-agent on those hosts"
+            return "Their agents have probably stopped or hang; see /var/log/cloudera-scm-agent on each host"
         doubt = "" if self.is_sure else "They may have been silent before. "
         other = self.origin if self.origin not in (None, self.node) else "the other CMS host"
         obstacle = "a firewall"

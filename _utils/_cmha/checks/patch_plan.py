@@ -110,5 +110,7 @@ def judge_java(surveys: dict[str, Any]) -> Iterator[Finding]:
             if (package := renamed.get(home)) in survey["waiting"]:
                 which = "JAVA_HOME names" if named else "the service uses and its settings may name"
                 text = f"the update of {package} removes {home} on {host}, which {which}"
-                advice = f"use a path without the version number, or hold the package back with keep={package}"
+                advice = (
+                    f"use a path without the version, or hold the package back with keep={package}"
+                )
                 yield Finding("patch-removes-java", ERROR if named else WARNING, text, advice, host)

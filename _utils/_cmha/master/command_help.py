@@ -39,8 +39,8 @@ _COMMON = {
     "confirm": "True makes the changes. Without it, the command only shows what it would do.",
     "test": "True only shows what the command would do, even with confirm=True.",
     "batch": "How many sites are worked on at once: a number or a percentage. The default is 1.",
-    "fail_fast": "The number of failed sites after which no further site is started. The default is 1; False\n"
-    "tries all sites.",
+    "fail_fast": "The number of failed sites after which no further site is started. The default is 1;\n"
+    "False tries all sites.",
     "saltenv": "The Salt environment that contains the formula, if cmha doesn't find it.",
     "pillarenv": "The pillar environment, if it isn't the master's default.",
 }

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from _cmha.reports import entries
 from _cmha.reports.entries import Entry
@@ -52,7 +51,7 @@ def describe(incident: Entry, resource: str) -> str:
     parts = [_tell_event(incident, resource), _tell_outage(incident)]
     if others := incident["others"]:
         faults = enumeration.count(others, "more fault")
-        parts.append(f"salt-run cmha.history lists {faults} in the last 24 h")
+        parts.append(f"the history has {faults} in the last 24 h")
     return "; ".join(filter(None, parts))
 
 

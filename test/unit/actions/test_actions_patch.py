@@ -158,7 +158,7 @@ def test_unconfirmed(patch, tmp_path, monkeypatch):
         "move cm from cms1 to cms2: an outage of about 3 min for the start, plus the time to stop",
         "stop Pacemaker and Corosync on h1",
         "upgrade the packages on h1",
-        "apply cmha on h1",
+        "apply the state cmha on h1",
         "reboot h1, if needed",
         "rejoin h1",
         "move cm from cms2 to cms1: an outage of about 1 min for the start, plus the time to stop",
@@ -271,7 +271,7 @@ def test_a_patch_that_fails_is_continued(patch, hosts):
     assert done.did == "leave h2, patch h2, apply h2"
     assert (
         done.error
-        == f"h2 stays out of its cluster, and cm on cms1: the patch failed: no space{AGAIN}"
+        == f"h2 stays out of its cluster, and cm stays on cms1: the patch failed: no space{AGAIN}"
     )
     assert patch(confirm=False).error is None
     hosts["h2"].error = None
@@ -470,7 +470,7 @@ def test_an_update_that_cannot_be_installed_moves_nothing_and_is_not_hidden(patc
         host.updates, host.left = {}, {"openssl": "can't be installed: nothing provides x"}
     done = patch()
     assert (done.did, done.hosts["h1"]["left"]) == ("", hosts["h1"].left)
-    assert done.next == "nothing that this command can do; some updates can't be installed"
+    assert done.next == "cmha.patch has nothing to install; some updates can't be installed"
 
 
 def test_a_reboot_that_was_put_off_is_made_up_for(patch, hosts):
@@ -486,7 +486,10 @@ def test_an_unfinished_run_with_other_arguments_is_named(patch, hosts):
     hosts["h2"].error = None
     assert patch(confirm=False, state="sec", reboot="never").notes == []
     for done in (patch(confirm=False), patch()):
-        assert "state=sec reboot=never confirm=True. It isn't done on h1 and h2" in done.notes[0]
+        assert (
+            "state=sec reboot=never confirm=True. That run didn't finish on h1 and h2"
+            in done.notes[0]
+        )
 
 
 @pytest.mark.parametrize(
@@ -529,9 +532,7 @@ def test_an_update_that_removes_the_java_in_use(patch, hosts):
 
 def test_the_second_host_waits_for_hadoops_roles_on_the_first(patch, pair, hosts):
     hosts["h2"].hadoop = ["hive-HIVEMETASTORE"]
-    assert (
-        "reboot h2, if needed: an interruption of hive-HIVEMETASTORE" in patch(confirm=False).steps
-    )
+    assert "reboot h2, if needed: this interrupts hive-HIVEMETASTORE" in patch(confirm=False).steps
     pair.answers["cmha"] = lambda host, **_: setattr(hosts["h2"], "hadoop", [])
     assert [patch().did, patch().did] == [STANDBY, ""]
     hosts["h2"].hadoop = ["hive-HIVEMETASTORE"]

@@ -161,7 +161,9 @@ def test_a_silent_host_of_another_pair_is_no_obstacle(master_of, fitness):
     found = runner.fit_sites()
     assert found["sites"] == []
     (line,) = found["errors"]
-    assert line.startswith("site east: nothing was done there: mgmt2 doesn't answer this master")
+    assert line.startswith(
+        "site east: nothing was done at this site: mgmt2 doesn't answer this master"
+    )
 
 
 def test_a_site_with_faults_is_left_out(master_of, pure):
@@ -249,7 +251,11 @@ def test_a_management_processor_that_another_site_has_too(master_of, pure, only,
     runner = master_of(pillars, **{"cmha_host.fitness": lambda minion: per_site[minion](minion)})
     report = runner.preflight(only)
     lines = report["warnings" if ignored else "errors"]
-    assert [line.partition(" is at ")[0] for line in lines if ", as the device of" in line] == [
+    assert [
+        line.partition(" has the same address ")[0]
+        for line in lines
+        if " as the fence device of" in line
+    ] == [
         f"site {site}, pair cms: fence-{host}"
         for site, hosts in (("east", ("cms1", "cms2")), ("west", ("w-cms1", "w-cms2")))
         for host in hosts
@@ -273,7 +279,7 @@ def test_a_pillar_that_was_mended_is_held_against_nobody(master_of, pure):
         **{"cmha_host.fitness": lambda minion: per_site[minion](minion)},
     )
     report = runner.preflight()
-    assert [line for line in report["errors"] if ", as the device of" in line] == []
+    assert [line for line in report["errors"] if " as the fence device of" in line] == []
 
 
 def test_the_orchestration_of_one_pair(master_of, fitness):
@@ -313,7 +319,7 @@ def test_preflight_says_what_it_can_of_the_others(master_of, fitness):
     ]
     found = runner.fit_sites()
     assert found["sites"] == []
-    assert found["errors"][0].startswith("site east: nothing was done there: cms2 doesn't")
+    assert found["errors"][0].startswith("site east: nothing was done at this site: cms2 doesn't")
 
 
 def test_a_master_that_keeps_other_modules_orchestrates_all_the_same(master_of, fitness, tmp_path):
@@ -470,8 +476,8 @@ def test_a_defect_at_one_site_is_no_other_ones(master_of, both_fit, monkeypatch)
     found = master_of({**of(SITE), **west()}, **both_fit).orchestration()
     assert [site["site"] for site in found["sites"]] == ["east"]
     assert found["errors"] == [
-        "site west: preflight ended with ZeroDivisionError('division by zero'), a defect of cmha; nothing "
-        "was done"
+        "site west: preflight failed with ZeroDivisionError('division by zero'), which is a bug in cmha; "
+        "nothing was done"
     ]
 
 

@@ -122,4 +122,4 @@ def test_a_drill_that_nobody_has_waited_for_is_under_way(drills, monkeypatch):
     done = drills.at_sites({}, PAIRS)
     over.set()
     assert list(done) == ["a"]
-    assert done["a"]["error"].startswith("interrupted, and still under way")
+    assert done["a"]["error"].startswith("interrupted, but the work on the hosts continues")

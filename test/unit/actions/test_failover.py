@@ -213,7 +213,7 @@ def test_a_move_that_fails_is_reported(failover, pair):
         (True, "cm runs on cms1 too, but Pacemaker isn't aware of that; stop it on cms1"),
         (
             None,
-            "cm runs on cms2; that it runs there alone isn't verified: cmha can't determine whether",
+            "cm runs on cms2, but cmha can't verify that it runs on no other host: cmha can't determine whether",
         ),
     ],
 )
@@ -256,7 +256,9 @@ def test_a_move_that_nobody_can_verify_is_in_the_report(failover, pair):
     pair.answers["cmha_move.move"] = move
     done = failover()
     assert [move["to"] for move in done["moves"]] == ["cms2"]
-    assert done["error"] == ("cm runs on cms2; that it runs there alone isn't verified: h1 is mute")
+    assert done["error"] == (
+        "cm runs on cms2, but cmha can't verify that it runs on no other host: h1 is mute"
+    )
 
 
 def test_what_alone_holds_it_there_is_not_cleared(failover, pair, actions):
@@ -269,7 +271,7 @@ def test_what_alone_holds_it_there_is_not_cleared(failover, pair, actions):
 
 def test_a_drill_begins_where_the_service_is(failover, actions):
     """Else nothing would be tried, and all be well."""
-    assert failover(to="cms1", drill=True)["error"].startswith("refused: cm is on cms1 already")
+    assert failover(to="cms1", drill=True)["error"].startswith("refused: cm already runs on cms1")
     assert actions == []
 
 

@@ -17,6 +17,7 @@ from _cmha.actions import (
     restart,
     steps,
 )
+from _cmha.checks.managed_hosts import Count
 from _cmha.cloudera import api, api_inventory
 from _cmha.master.client import HostError
 from _cmha.util.findings import to_plain
@@ -56,7 +57,8 @@ def screen(load_file):
 
 @pytest.fixture
 def run(cm, actions, tmp_path, monkeypatch, screen):
-    """The outcome, with its ``screen``. What is printed at once joins the master's ``actions``."""
+    """The outcome, with its ``screen`` and a drill's ``verdict``. What is printed at once joins the master's
+    ``actions``."""
     monkeypatch.setattr("_cmha.master.progress.log.warning", lambda _, line: actions.append(line))
 
     def command(name, outline=WITH_API, confirm=True, **more):
@@ -64,7 +66,9 @@ def run(cm, actions, tmp_path, monkeypatch, screen):
         done = action(
             {"cachedir": str(tmp_path)}, "east", outline, confirm=confirm, **{**options, **more}
         )
-        return {**done, "screen": screen({**done, "report": kind})}
+        shown = screen({**done, "report": kind})
+        verdict = shown.pop() if "drill" in done else None
+        return {**done, "screen": shown, "verdict": verdict}
 
     return command
 
@@ -114,12 +118,27 @@ def test_a_healthy_site_ends_with_one_line_after_one_heartbeat(run, cm, pair, na
     assert cm.now == cm.interval * len(counts(done))
 
 
+@pytest.mark.parametrize(("name", "node"), [("drill", "cms1"), ("drill by fencing", "cms2")])
+@pytest.mark.parametrize(
+    ("reached", "result"), [(["cms1", "cms2"], "passed"), (["cms1"], "failed")]
+)
+def test_the_verdict_of_a_drill_follows_the_hosts(run, cm, name, node, reached, result):  # noqa: PLR0917
+    cm.reaches["worker2"] = reached
+    assert run(name)["verdict"] == f"drill {result}: cm now runs on {node}"
+
+
+def test_one_host_is_not_counted_in_the_plural():
+    lines = [Count("cms2", 1, missing).to_json()["line"] for missing in ([], ["worker1"])]
+    assert lines[0] == "the only host reports to cms2"
+    assert lines[1].startswith("no host reports to cms2; missing: worker1. ")
+
+
 @pytest.mark.parametrize("name", ["failover", "fence", "leave", "clean"])
 def test_missing_hosts_are_named_and_nothing_moves_back(run, cm, pair, name):
     cm.reaches["worker2"] = ["cms1"]
     done = run(name)
     assert (done["error"], pair.where) == (None, ["cms2"])
-    assert done["screen"][-1].startswith("2 of 3 hosts report to cms2; not: worker2. ")
+    assert done["screen"][-1].startswith("2 of 3 hosts report to cms2; missing: worker2. ")
     assert all(word in done["screen"][-1] for word in ("server_host", "names cms1", "firewall"))
 
 
@@ -200,7 +219,10 @@ def test_the_way_back_of_a_drill_has_a_look_of_its_own(run, cm, pair):
 def test_a_host_that_reports_to_neither_server_has_a_fault_of_its_own(run, cm):
     cm.reaches["worker2"] = []
     done = run("drill")
-    assert (len(lines_with("agents have stopped", done)), lines_with("server_host", done)) == (
+    assert (
+        len(lines_with("agents have probably stopped", done)),
+        lines_with("server_host", done),
+    ) == (
         1,
         [],
     )
@@ -393,4 +415,4 @@ def test_an_orchestration_that_stops_the_server_warns_and_counts(stops, cm, monk
         for step in steps.of_site({"site": "east", "pairs": [WITH_API]})
     )
     assert (str(first).count("RollingRestart"), last["result"]) == (stops, True)
-    assert ("not: worker2" in str(last.get("warnings"))) == (stops and not test)
+    assert ("missing: worker2" in str(last.get("warnings"))) == (stops and not test)

@@ -61,7 +61,7 @@ def test_a_plan_lists_the_steps_and_touches_nothing(played):
         1,
     )
     assert (told["left"], told["findings"], told["error"]) == ([], [], None)
-    assert done.next == "nothing was touched; confirm=True does it"
+    assert done.next == "to take these steps, add confirm=True; nothing was touched"
 
 
 def test_a_run_that_succeeds_tells_what_was_wrong_what_was_done_and_how_it_is(played):

@@ -90,7 +90,7 @@ def test_a_patch_without_an_end_starts_no_cluster(played):
     played.choose("patch")
     played.master.answers["cmha_patch.outcome"] = None
     done = played.after(active=OFF).recover()
-    assert ("still installs" in done.told, played.pair.members) == (True, [])
+    assert ("still installing" in done.told, played.pair.members) == (True, [])
 
 
 def test_a_host_that_its_patch_has_spoilt_is_not_started(played):
@@ -107,7 +107,7 @@ def test_a_host_that_its_patch_has_spoilt_is_not_started(played):
 @pytest.mark.parametrize(
     ("patch", "use", "said"),
     [
-        ("runs", [], "is still running; to continue: repeat it"),
+        ("runs", [], "is still running; to continue: repeat cmha.patch"),
         ("runs", ["cms2"], "is still running"),
         ("failed", [], "has failed"),
         ("failed", ["cms2"], None),
@@ -238,7 +238,7 @@ def test_a_return_clears_only_what_a_move_to_that_host_has_left(played, monkeypa
 @pytest.mark.parametrize("more", [{}, {"standby": CRASH}], ids=["cleanup", "return"])
 def test_no_step_draws_a_service_that_works_to_a_preferred_standby(played, more):
     done = played.after(standby="a constraint prefers the host").after(**more).recover()
-    assert (done.steps, done.code, "cms2 is left as it is. Pacemaker" in done.told) == ([], 0, True)
+    assert (done.steps, done.code, "doesn't change cms2. Pacemaker" in done.told) == ([], 0, True)
 
 
 def test_a_preferred_standby_may_draw_a_service_that_serves_nobody(played):
@@ -272,7 +272,7 @@ def test_one_late_answer_stops_no_server(played, standby):
     began = active.began
     played.master.answers["cmha_host.health"] = health
     done = played.recover()
-    assert (done.steps, done.code, "second look" in done.pairs["cms"]["notes"][0]) == ([], 0, True)
+    assert (done.steps, done.code, "second check" in done.pairs["cms"]["notes"][0]) == ([], 0, True)
     assert (played.pair.where, active.began) == (active, began)
 
 

@@ -174,4 +174,4 @@ def test_an_unknown_age_holds_nothing_up(servers, age):
     servers.master.answers["cmha_second.age"] = age
     done = servers.after(standby=BY_HAND).recover()
     assert (done.code, done.steps) == (0, [STOP_SERVER])
-    assert "nobody can tell" in done.pairs["cms"]["notes"][0]
+    assert "it is unknown" in done.pairs["cms"]["notes"][0]

@@ -30,8 +30,8 @@ FAILURE = {**MONITOR_FAILED, "resource": "cm"}
 LEFTOVER = {"id": "cli-prefer-cm", "resource": "cm", "node": "cms2"}
 
 SWITCH_OFF = (
-    f"salt {CMS1} state.apply cmha switches that off; if it comes back, salt-run cmha.preflight names the "
-    "state that does it"
+    f"salt {CMS1} state.apply cmha disables the start at boot; if it is enabled again, salt-run "
+    "cmha.preflight names the state that enables it"
 )
 
 
@@ -103,7 +103,13 @@ def test_each_field_is_documented(judge, facts, formula):
         for name in re.findall(r"`(\w+)`", line.split("|")[1])
     }
     added_at_the_master = {"brief", "last_drill", "last_failover", "clients", "patching"}
-    added_at_the_master |= {"last_unplanned_failover", "left", "last_failed_drill"}
+    added_at_the_master |= {
+        "last_unplanned_failover",
+        "left",
+        "last_failed_drill",
+        "incident",
+        "is_built",
+    }
     only_with_new_options = {"unproven"}  # see test_java_trial.py
     fields = {*judge(facts, device="h3"), *added_at_the_master, *only_with_new_options}
     fields |= {
@@ -364,8 +370,8 @@ def test_a_stopped_host(judge, facts):
     assert (report["health"], report["problems"]) == (
         "poor",
         [
-            "the cluster doesn't run on cms2, so nothing can fail over to it; salt-run cmha.rejoin "
-            f"node={CMS2} says why, and with confirm=True starts it"
+            "the cluster is stopped on cms2, so the service can't fail over to cms2; salt-run cmha.rejoin "
+            f"node={CMS2} shows why, and with confirm=True starts the cluster"
         ],
     )
 
@@ -421,7 +427,7 @@ def test_a_stopped_host_that_says_when_it_has_booted(judge, facts):
     report = judge(facts)
     (line,) = report["problems"]
     assert line.startswith(
-        "the cluster doesn't run on cms2, which has booted at 2023-11-14T22:13:20Z, so nothing can fail over"
+        "the cluster is stopped on cms2 (last boot: 2023-11-14T22:13:20Z), so the service can't fail over"
     )
     assert report["hosts"][CMS2] == {
         "node": "cms2",
@@ -500,7 +506,8 @@ def test_a_cut_that_nobody_has_acted_on_yet(judge, facts, here, there, one, othe
     facts[CMS2]["cluster"].update(there)
     report = judge(facts)
     assert report["health"] == "poor"
-    said = f"{CMS1} has the DC {one}; {CMS2} has the DC {other}"
+    one, other = (each.replace(" and ", " as the DC and has ") for each in (one, other))
+    said = f"{CMS1} sees {one}; {CMS2} sees {other}"
     assert f"the hosts disagree: {said}. Is the network between them cut?" in report["problems"]
 
 
@@ -510,7 +517,7 @@ def test_a_service_on_a_third_node(judge, facts):
         each.update(service=service(False), answers=False)
     report = judge(facts)
     assert report["health"] == "bad"
-    assert "cm runs on x3, which is no node of this pair" in report["problems"][0]
+    assert "cm runs on x3, which isn't a node of this pair" in report["problems"][0]
 
 
 @pytest.mark.parametrize(
@@ -551,17 +558,18 @@ def test_maintenance_mode_that_began_after_the_forecast(judge, facts):
     [
         (
             {"leftovers": [LEFTOVER]},
-            "a move left the constraint cli-prefer-cm behind, which keeps cm on, or away from, cms2",
+            "a move left the constraint cli-prefer-cm behind, which pins cm to cms2 or bans it from "
+            "that node",
             "crm_resource --clear --resource cm",
         ),
         (
             {"maintenance": {"on": True, "ours": True, "before": None}},
-            "if cms1 dies, nobody takes cm over: cmha's maintenance mode is on: nothing fails over",
-            "run the orchestration, and the cluster leaves",
+            "if cms1 dies, cm can't fail over: cmha's maintenance mode is on: nothing fails over",
+            "run the orchestration, which ends",
         ),
         (
             {"maintenance": {"on": True, "ours": False, "before": None}},
-            "if cms1 dies, nobody takes cm over: maintenance mode is on, and not by cmha: nothing fails over",
+            "if cms1 dies, cm can't fail over: maintenance mode is on, and not by cmha: nothing fails over",
             "When that work is done: salt-run cmha.resume cms",
         ),
         ({"drift": ["package x is 1"]}, f"{CMS1}: package x is 1;", "salt-run cmha.plan"),
@@ -600,8 +608,8 @@ def test_a_failure(judge, facts):
     assert (report["health"], report["failures"]) == ("poor", [FAILURE])
     assert report["problems"] == [
         "cm: monitor failed on cms2: not running (2026-11-24); see journalctl -u pacemaker on that host, "
-        "fix the cause, then run crm_resource --cleanup --resource cm, after which it may move back to cms2 "
-        "at once"
+        "fix the cause, then run crm_resource --cleanup --resource cm; the service may then move back to "
+        "cms2"
     ]
 
 
@@ -636,8 +644,8 @@ def test_drift_and_start_at_boot_are_told_by_host(judge, facts):
             ["pacemaker"],
             [
                 f"pacemaker starts at boot; {SWITCH_OFF}",
-                "cmha-boot doesn't start at boot (start_on_boot: after_clean_shutdown); highstate "
-                "switches that on",
+                "cmha-boot doesn't start at boot (start_on_boot: after_clean_shutdown); run a highstate "
+                "to enable the start at boot",
             ],
         ),
         ("always", ["corosync", "pacemaker"], []),
@@ -646,7 +654,8 @@ def test_drift_and_start_at_boot_are_told_by_host(judge, facts):
             ["corosync", "cm"],
             [
                 f"cm starts at boot; {SWITCH_OFF}",
-                "pacemaker doesn't start at boot (start_on_boot: always); highstate switches that on",
+                "pacemaker doesn't start at boot (start_on_boot: always); run a highstate to enable the "
+                "start at boot",
             ],
         ),
     ],
@@ -675,7 +684,7 @@ def test_what_to_do_about_drift_is_said_once_for_a_host(judge, facts):
     facts[CMS2].update(drift=[own])
     assert judge(facts)["problems"] == [
         f"{CMS1}: x",
-        f"{CMS1}: y; salt-run cmha.plan says what an orchestration would change",
+        f"{CMS1}: y; salt-run cmha.plan shows what an orchestration would change",
         f"{CMS1}: {own}",
         f"{CMS2}: {own}",
     ]
@@ -886,7 +895,7 @@ def test_a_pair_that_would_not_survive(judge, facts):
     report = judge(facts)
     assert (report["health"], report["survival"]) == ("poor", foreseen)
     assert report["problems"] == [
-        "if cms1 dies, nobody takes cm over: the constraint x is in the way; y"
+        "if cms1 dies, cm can't fail over: the constraint x is in the way; y"
     ]
 
 
@@ -897,7 +906,7 @@ def test_a_host_that_could_not_take_over(judge, facts, field):
     assert report["health"] == "poor"
     assert report["survival"] == {"cms1": {"takes_over": None, "why": [f"{CMS2}: no agent"]}}
     assert report[field] == {CMS2: ["no agent"]}
-    assert report["problems"] == [f"if cms1 dies, nobody takes cm over: {CMS2}: no agent"]
+    assert report["problems"] == [f"if cms1 dies, cm can't fail over: {CMS2}: no agent"]
 
 
 def test_what_the_active_host_lacks_is_no_hindrance(judge, facts):
@@ -910,7 +919,7 @@ def test_why_is_not_said_twice(judge, facts):
     see(facts, nodes={"cms1": {"online": True, **NODE}, "cms2": {**NODE, "online": False}})
     for each in facts.values():
         each["survival"] = {"cms1": {"takes_over": None, "why": ["cms2 is offline"]}}
-    assert judge(facts)["problems"] == ["if cms1 dies, nobody takes cm over: cms2 is offline"]
+    assert judge(facts)["problems"] == ["if cms1 dies, cm can't fail over: cms2 is offline"]
 
 
 def test_nobody_can_tell_what_would_happen(judge, facts):
@@ -919,7 +928,7 @@ def test_nobody_can_tell_what_would_happen(judge, facts):
     report = judge(facts)
     assert (report["health"], report["problems"]) == (
         "poor",
-        ["nobody can tell what would fail over: crm_simulate fails"],
+        ["cmha can't predict a failover: crm_simulate fails"],
     )
 
 
@@ -961,7 +970,7 @@ def test_of_an_agent_that_can_not_be_asked_others_tell(judge, facts):
         service=service(None, "is not there", unfit=True), unable=["lsb:cm isn't there"]
     )
     assert judge(facts)["problems"] == [
-        f"if cms1 dies, nobody takes cm over: {CMS2}: lsb:cm isn't there"
+        f"if cms1 dies, cm can't fail over: {CMS2}: lsb:cm isn't there"
     ]
 
 
@@ -985,7 +994,9 @@ def test_what_is_advised_is_for_this_site(judge, facts):
     assert line.endswith("salt-run cmha.failover cms site=east")
     (line,) = judge({CMS1: STOPPED, CMS2: STOPPED}, site="east")["problems"]
     # without the pair, a lost host of another pair would keep it from being begun
-    assert "cmha.orchestrate pillar='{cmha_only: {sites: east, pair: cms}}' starts it" in line
+    assert (
+        "cmha.orchestrate pillar='{cmha_only: {sites: east, pair: cms}}' starts the cluster" in line
+    )
 
 
 def test_the_host_that_would_act_can_not_tell(judge, facts):
@@ -993,13 +1004,13 @@ def test_the_host_that_would_act_can_not_tell(judge, facts):
     facts[CMS2].update(survival={}, unsure="stonith_admin fails")
     report = judge(facts)
     assert (report["health"], report["survival"]) == ("poor", {})
-    assert report["problems"] == ["nobody can tell what would fail over: stonith_admin fails"]
+    assert report["problems"] == ["cmha can't predict a failover: stonith_admin fails"]
 
 
 def test_no_host_says_what_would_happen(judge, facts):
     for each in facts.values():
         each["survival"] = {}
-    assert judge(facts)["problems"] == ["nobody can tell what would fail over: no host says"]
+    assert judge(facts)["problems"] == ["cmha can't predict a failover: no host sent a forecast"]
 
 
 def test_a_daemon_that_hangs(judge, facts):
@@ -1039,7 +1050,7 @@ def test_while_a_daemon_is_replaced_nobody_takes_over(judge, facts):
     report = judge(facts)
     assert (report["health"], report["survival"]["cms1"]["takes_over"]) == ("poor", None)
     assert report["problems"] == [
-        f"if cms1 dies, nobody takes cm over: {CMS2}: pacemaker-execd hangs: it is stopped; pacemakerd "
+        f"if cms1 dies, cm can't fail over: {CMS2}: pacemaker-execd hangs: it is stopped; pacemakerd "
         "replaces it"
     ]
 
@@ -1221,8 +1232,14 @@ def test_a_node_whose_end_nobody_knows(judge, facts, on, unclean, status, told):
 @pytest.mark.parametrize(
     ("why", "then"),
     [
-        ("no fence device that runs can fence cms1", "starts it elsewhere when cms1 is fenced"),
-        ("the constraint x", "starts it nowhere, also when cms1 is fenced: the constraint x"),
+        (
+            "no fence device that runs can fence cms1",
+            "starts the service on the peer once cms1 is fenced",
+        ),
+        (
+            "the constraint x",
+            "can't start the service on any node, even after cms1 is fenced: the constraint x",
+        ),
     ],
 )
 def test_an_active_node_that_is_lost_and_not_fenced_serves_nobody(judge, facts, why, then):
@@ -1499,7 +1516,7 @@ def test_a_quorum_device_alone_is_no_fencing(judge, facts):
     for each in facts.values():
         each["device"] = votes
     see(facts, fencing=False)
-    assert "until it has, both run it, as fencing is off" in judge(facts, device="h3")["outlook"][1]
+    assert "fencing is off, so both hosts run it" in judge(facts, device="h3")["outlook"][1]
     see(facts, fencing=True)
     assert len(judge(facts, device="h3")["outlook"]) == 1
 

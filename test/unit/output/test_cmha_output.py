@@ -54,7 +54,7 @@ def test_drills_at_several_sites(cmha):
         "b cms: refused: no",
         "a cms: cm moved from cms1 to cms2; outage 3.1 s, measured by the page",
         "a cms: if x",
-        "not begun: c, d",
+        "not started: c, d",
     ]
 
 
@@ -69,12 +69,18 @@ def test_a_fit_site(cmha):
         "warning: w",
         "east: cms and mgmt passed preflight",
         "west: cms passed preflight",
+        "ready for the orchestration: 0 errors, 1 warning",
     ]
 
 
 def test_an_error_of_preflight_is_not_followed_by_good_news(cmha):
     data = report("preflight", sites={"east": ["cms"]}, errors=["e", "f"], warnings=["w"])
-    assert cmha.output(data).splitlines() == ["e", "f", "warning: w"]
+    assert cmha.output(data).splitlines() == [
+        "error: e",
+        "error: f",
+        "warning: w",
+        "not ready for the orchestration: 2 errors, 1 warning",
+    ]
 
 
 STATUS = report(
@@ -135,8 +141,8 @@ def test_a_status_with_its_hosts(cmha):
     assert cmha.output(report("status", verbose=True, **said)).splitlines()[1:] == [
         "      h1: up since noon, Corosync 3.1.7, Pacemaker 2.1.5",
         "      h2: Corosync 3.1.7, Pacemaker unknown",
-        "      fence-cms1: watched from cms2",
-        "      fence-cms2: watched from no node",
+        "      fence-cms1: monitored from cms2",
+        "      fence-cms2: monitored from no node",
         "      cms2: last fenced noon by cms1 (reboot, success)",
     ]
     assert len(cmha.output(report("status", **said)).splitlines()) == 1
@@ -246,7 +252,7 @@ MOVE = {
     ("answers", "away", "end"),
     [
         (True, 4.2, "; 4.2 s at cm:7180"),
-        (True, None, "; not measured at cm:7180, where the master had no answer"),
+        (True, None, "; not measured at cm:7180, which didn't answer the master"),
         (False, None, ", and clients didn't reach it there"),
     ],
 )
@@ -267,7 +273,7 @@ def test_a_move_as_clients_saw_it(cmha, answers, away, end):
                 "error": None,
             },
             [
-                ("cleared cli-ban-cm, which an earlier move had left", None),
+                ("cleared cli-ban-cm, a constraint that an earlier move left behind", None),
                 (
                     "cm moved from cms1 to cms2; outage 3.1 s, measured by HTTP on port 7180",
                     "good",
@@ -277,7 +283,7 @@ def test_a_move_as_clients_saw_it(cmha, answers, away, end):
         ),
         (
             {"moves": [], "cleared": [], "outlook": [], "error": None},
-            [("cm is there already; nothing was moved", "good")],
+            [("cm already runs on that node; nothing was moved", "good")],
         ),
         ({"moves": [], "cleared": [], "outlook": [], "error": "refused"}, [("refused", "bad")]),
         (
@@ -420,7 +426,7 @@ def test_no_footer_follows_a_command_of_pacemaker(cmha):
     assert cmha.output(data).splitlines()[-1] == f"      {line}"
 
 
-@pytest.mark.parametrize(("health", "said"), [("unknown", "can tell"), ("bad", "doesn't work")])
+@pytest.mark.parametrize(("health", "said"), [("unknown", "can't tell"), ("bad", "doesn't work")])
 def test_recover_claims_no_outage_of_a_pair_that_is_unknown(load_file, health, said):
     service = {"resource": "cm", "seen": [], "nodes": []}
     done = {"health": health, "service": service, "is_served": False, "is_done": False}

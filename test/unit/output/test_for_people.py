@@ -58,6 +58,22 @@ def test_what_is_no_time_or_comes_later_in_a_line_stays():
     assert ages.shorten_since(line, AT_NOON) == f"paused for 0 s (down since {NOON})"
 
 
+@pytest.mark.parametrize(
+    ("written", "read"),
+    [
+        (NOON, "2026-11-24 12:00:00 UTC"),
+        ("2026-11-24 12:00:00.123456Z", "2026-11-24 12:00:00 UTC"),
+        ("2026-11-24 00:30:00 +01:00", "2026-11-23 23:30:00 UTC"),
+        ("Tue Nov  3 12:00:00 2026", "2026-11-03 12:00:00 in the host's time zone"),
+        (f"since={NOON}", None),
+        (f"/srv/dump-{NOON}.sql", None),
+        ("2026-13-45T12:00:00Z", None),
+    ],
+)
+def test_people_get_one_format_of_time(written, read):
+    assert ages.for_people(f"at {written}, then") == f"at {read or written}, then"
+
+
 def test_status_says_for_how_long(printed):
     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 3.5 * 3600))
     pair = {
@@ -93,7 +109,7 @@ def test_preflight_prints_two_warnings_and_returns_four(master_of, fitness, prin
     runner = master_of(of(SITE), **typed("cmha.preflight"), **{"cmha_host.fitness": fitness})
     found = runner.preflight()
     assert len(found["warnings"]) == 4
-    heads = [line.partition("mgmt")[0] for line in printed(found)]
+    heads = [line.partition("mgmt")[0] for line in printed(found)[:-1]]
     assert heads == [*["warning: site east, pairs cms and "] * 2, "east: cms and "]
 
 
@@ -165,11 +181,11 @@ def test_help_has_a_whole_line_for_each_command(master_of, printed, formula):
         for name, each in vars(runner).items()
         if inspect.isfunction(each) and each.__globals__ is vars(runner) and name[0] != "_"
     }
-    lines = printed(runner.help())[:-2]
+    lines = [line.lstrip() for line in printed(runner.help()) if line.startswith("  ")]
     named = [line.partition("cmha.")[2].split()[0] for line in lines]
     assert sorted(named) == sorted(public - {"fit_sites", "orchestration"})
     assert [line for line in lines if "…" in line] == [], "shorten its docstring's first sentence"
-    assert any(line.startswith("salt-run cmha.clean PAIR keep=KEEP ") for line in lines)
+    assert any(line.startswith("salt-run cmha.clean PAIR keep=NODE ") for line in lines)
 
 
 @pytest.mark.parametrize(("program", "logged"), [("salt-run", 1), ("salt-master", 2)])

@@ -34,7 +34,7 @@ def test_an_entry_is_a_line_and_bad_news_is_in_words(output):
     under_way = {**NO_MOVE, "kind": "drill", "ok": None, "node": None, "cause": "typed"}
     lines = output.lines(report(ENTRY, failed, under_way))
     assert [
-        (line.removeprefix(f"{ENTRY['time']}  east cms  "), health) for line, health in lines
+        (line.removeprefix("2026-03-01 03:00:00 UTC  east cms  "), health) for line, health in lines
     ] == [
         (
             "failover           cms1 -> cms2  outage at least 7.5 s  by pacemaker: cms1 was lost and fenced",
@@ -48,7 +48,8 @@ def test_an_entry_is_a_line_and_bad_news_is_in_words(output):
 def test_an_empty_history_says_how_to_see_more(output):
     ((line, _),) = output.lines(report(since=ENTRY["time"]))
     assert (
-        line == "the history has no entry after 2026-03-01T03:00:00Z; since=all goes further back"
+        line
+        == "the history has no entry after 2026-03-01 03:00:00 UTC; since=all goes further back"
     )
 
 
@@ -75,7 +76,7 @@ def test_an_unknown_outage_is_called_so_and_a_duplicate_has_none(output):
     both = {**NO_MOVE, "kind": "duplicate", "ok": False}
     (first, _), (second, health) = output.lines(report({**ENTRY, "away_seconds": None}, both))
     assert "  outage unknown  " in first
-    assert (second.split()[3:6], health) == (["duplicate", "cms1", "by"], "bad")
+    assert (second.split()[5:8], health) == (["duplicate", "cms1", "by"], "bad")
 
 
 def test_a_long_outage_is_told_in_hours(output):

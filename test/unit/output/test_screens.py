@@ -1,6 +1,6 @@
 """
-Whole screens, as a person gets them from played hosts. Each is a file in test/data/screens, so that a change of
-wording shows in a diff. ``CMHA_GOLDEN=write`` rewrites the files; the assertions hold in any wording.
+Whole screens, as a person gets them from played hosts. Each is a file in test/data/screens, so that a
+change of wording shows in a diff. ``CMHA_GOLDEN=write`` rewrites the files.
 """
 
 import os
@@ -208,14 +208,9 @@ def test_a_fenced_standby_hides_the_failover_only_until_it_is_back(cms):
 
 
 def test_the_last_fault_costs_status_no_job(cms):
-    def jobs():
-        cms.played.master.asked.clear()
-        cms.type("status")
-        return list(cms.played.master.asked)
-
     cms.crash()
-    with_fault, cms.journals = jobs(), {}
-    assert {each[0] for each in with_fault} == {"cmha_host.health"}
+    assert "failed over" in str(cms.type("status"))
+    assert {each[0] for each in cms.played.master.asked} == {"cmha_host.health"}
 
 
 # --- preflight -----------------------------------------------------------------------------------

@@ -51,6 +51,7 @@ def test_a_crash_with_fencing_is_one_failover(begun):
             "to": "cms2",
             "away_seconds": 7.5,
             "ok": True,
+            "is_fault": True,
         }
     ]
 
@@ -82,25 +83,41 @@ SCENES = {
     "the network is cut, and the standby loses the race": (
         [lost(100, "cms2"), fenced(102, "cms2")],
         [lost(100.1, "cms1")],
-        [("fencing", None, None, None, "cms2 and cms1 lost each other, and cms2 was fenced")],
+        [
+            (
+                "fencing",
+                None,
+                None,
+                None,
+                "cms2 and cms1 lost contact with each other, and cms2 was fenced",
+            )
+        ],
     ),
     "the network is cut, and the active host loses the race": (
         [lost(100, "cms2")],
         [lost(101, "cms1"), fenced(102, "cms1"), operation(105, "cms2", "start")],
-        [("failover", "cms1", "cms2", 4, "cms1 and cms2 lost each other, and cms1 was fenced")],
+        [
+            (
+                "failover",
+                "cms1",
+                "cms2",
+                4,
+                "cms1 and cms2 lost contact with each other, and cms1 was fenced",
+            )
+        ],
     ),
     "the network is cut without fencing": (
         [lost(100, "cms2")],
         [lost(101, "cms1"), operation(105, "cms2", "start")],
         [
-            ("failover", "cms1", "cms2", 4, "cms1 and cms2 lost each other"),
+            ("failover", "cms1", "cms2", 4, "cms1 and cms2 lost contact with each other"),
             ("duplicate", None, None, None, f"{BOTH}: cms1 was lost, and not fenced"),
         ],
     ),
     "the network is cut, and the active host keeps the quorum": (
         [lost(100, "cms2")],
         [lost(101, "cms1")],
-        [("loss", None, None, None, "cms2 and cms1 lost each other")],
+        [("loss", None, None, None, "cms2 and cms1 lost contact with each other")],
     ),
     "the service dies, and starts again": (
         [

@@ -42,11 +42,14 @@ def test_the_heading_is_the_verdict(status, verdict):
 @pytest.mark.parametrize(
     ("situation", "sentence"),
     [
-        ("crashed", "cloudera-scm-server runs on cms2 since 2026-12-26 18:06."),
+        ("crashed", "cloudera-scm-server runs on cms2 since 2026-12-26 18:06:58 UTC."),
         ("split brain", "cloudera-scm-server runs on cms1 and cms2."),
         ("process dead", "cloudera-scm-server runs on no host."),
-        ("frozen", "cloudera-scm-server runs on cms1 since 2026-12-26 18:06, but serves nobody."),
-        ("both silent", "Nobody can tell whether cloudera-scm-server runs."),
+        (
+            "frozen",
+            "cloudera-scm-server runs on cms1 since 2026-12-26 18:06:58 UTC, but doesn't serve clients.",
+        ),
+        ("both silent", "It is unknown whether cloudera-scm-server runs."),
     ],
 )
 def test_where_the_service_runs(situation, sentence):
@@ -60,8 +63,8 @@ def test_a_card_has_both_hosts_the_pause_and_the_command():
         "cms2 online, runs the service",
     ]
     assert "salt-run cmha.rejoin node=cms1.example.com" in texts(tree, "//article//code")[0]
-    assert "Paused by alice since 2026-12-26 18:06: upgrade to 7.13" in texts(tree, "//p")
-    assert "Last drill: 2026-10-01 08:00" in texts(tree, "//span")
+    assert "Paused by alice since 2026-12-26 18:06:58 UTC: upgrade to 7.13" in texts(tree, "//p")
+    assert "Last drill: 2026-10-01 08:00:00 UTC" in texts(tree, "//span")
 
 
 def test_many_good_pairs_get_a_line_each():

@@ -268,7 +268,7 @@ def test_screen_and_page_show_a_series_that_began_before_the_time_asked_for(site
     site.run_beacons()
     found = site.runner.history(since=format_time(BEGINNING + DAY))
     ((line, health),) = load_file("_output/cmha.py").lines(found)
-    until = format_time(BEGINNING + 300 * APART + 1)
+    until = time.strftime("%F %T UTC", time.gmtime(BEGINNING + 300 * APART + 1))
     cause = f"300 times on cms1 and cms2 until {until}, last: start failed on cms2: no database"
     assert (line.endswith(f"by pacemaker: {cause}"), health) == (True, "bad")
     assert cause in page.render(report({}), found["entries"], [], time.time())
@@ -337,4 +337,5 @@ def test_the_released_master_reads_todays_journal_and_store_and_leaves_a_store_t
             cwd=site.folder / "_utils",
         )
         *others, tries = site.entries()
+        others = [{key: each[key] for key in each.keys() - {"is_fault"}} for each in others]
         assert (json.loads(said), tries["count"]) == ([others, 0], site.tried)

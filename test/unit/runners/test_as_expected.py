@@ -164,12 +164,15 @@ def test_a_recovery_ends_with_how_the_pair_is_now(runner, printed):
         service={"resource": "cm", "seen": ["cms1"]},
         is_served=True,
         happened=["the cluster runs on no host"],
+        causes=[],
         steps=["start the cluster"],
+        results=[{"ok": True, "line": "started the cluster"}],
+        nodes={"cms1": "online", "cms2": "online"},
         left=[],
     )
     assert printed(report).splitlines() == [
         "east cms:",
-        "  found: the cluster runs on no host",
-        "  1. start the cluster",
-        "east cms is good: cm works on cms1",
+        "  before: the cluster runs on no host",
+        "  done: started the cluster",
+        "east cms is good: cm runs on cms1, standby cms2",
     ]

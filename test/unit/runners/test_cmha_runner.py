@@ -591,10 +591,10 @@ def test_a_site_whose_name_is_a_number_is_orchestrated(master_of, pure):
             ["no minion's pillar names the site esat"],
         ),
         (lambda cmha: cmha.forget(["north"])["error"], "no site north is known"),
-        (lambda cmha: cmha.forget("*")["error"], "say the name of one site; '*' is none"),
+        (lambda cmha: cmha.forget("*")["error"], "site is '*', but must be the name of one site"),
         (
             lambda cmha: cmha.forget(["n", "s"])["error"],
-            "say the name of one site; ['n', 's'] is none",
+            "site is ['n', 's'], but must be the name of one site",
         ),
         *(
             (said, "site is empty; give it a value, or omit it; nothing was done")
@@ -723,7 +723,7 @@ def test_a_key_by_the_old_name_of_major(master_of, caplog):
     runner = master_of(of(SITE), utils=utils)
     runner.__opts__["__cli"] = "salt-run"
     assert runner.keygen(generation=1)["retcode"] == 0
-    assert "generation=1: this is called major=1 now" in caplog.text
+    assert "generation=1 is an older name; use major=1" in caplog.text
 
 
 def test_a_key_is_for_the_terminal_only(master_of, capsys):
@@ -956,7 +956,7 @@ def test_what_somebody_has_mistyped_is_no_yes(master_of, action, line):
         ),
         (
             lambda cmha: cmha.clean("cms", __pub_user="root"),
-            "keep is missing: salt-run cmha.clean PAIR keep=KEEP; nothing was done",
+            "keep is missing: salt-run cmha.clean PAIR keep=NODE; nothing was done",
         ),
         (
             lambda cmha: cmha.status("east", site="west"),
@@ -1032,7 +1032,7 @@ def test_a_drill_by_fencing_has_no_target(master_of):
     report = master_of(of(SITE)).failover("cms", "cms2", drill="fence")
     assert (report["retcode"], report["error"].partition(":")[0]) == (
         1,
-        "drill=fence takes no to",
+        "to= can't be used with drill=fence",
     )
 
 

@@ -285,7 +285,7 @@ def test_since(ask, file, since, number):
     ("typed", "words"),
     [
         *(
-            ({"since": each}, "write a duration")
+            ({"since": each}, "must be a duration")
             for each in (7, "7x", "-1d", "2026-13-01", True, [1])
         ),
         ({"since": "2999-01-01"}, "in the future"),
