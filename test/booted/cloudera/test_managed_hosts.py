@@ -64,5 +64,5 @@ def test_after_a_crash_recover_names_the_silent_host(lab, workers):
     code, printed = lab.typed("cmha.recover", "confirm=True")
     assert code == 0, printed
     # the server also knows MGMT's host, which this lab lacks
-    assert f"2 of 4 hosts report to {peer(here)}; not: mgmt.example.com, worker2. " in printed
+    assert f"2 of 4 hosts report to {peer(here)}; missing: mgmt.example.com, worker2. " in printed
     nobody_can_read(lab, PASSWORD, CMS, "/etc")

@@ -61,7 +61,7 @@ def test_recover_stops_no_server_for_one_late_answer(lab):
     code, _, data = run.result()
     done = data["sites"]["lab"]["cms"]
     assert (code, done["steps"], server_pid(lab, here)) == (0, [], pid)
-    assert "second look" in done["notes"][0]
+    assert "second check" in done["notes"][0]
 
 
 def test_recover_moves_a_server_whose_page_never_comes(lab):

@@ -29,7 +29,7 @@ def test_a_patch_day(ready):
                 offer(lab, host, name, "3008.1", script="systemctl stop salt-minion")
         code, done = patch(lab, "reboot=yes", "confirm=True")
         assert (code, active_node(lab), boots & boot_ids(lab)) == (0, standby, set())
-        assert f"reboot {standby}: an interruption of {ROLE}" in done["cms"]["steps"]
+        assert f"reboot {standby}: this interrupts {ROLE}" in done["cms"]["steps"]
         for host, seen in done["cms"]["hosts"].items():
             assert (seen["packages"], sorted(seen["left"])) == (
                 ["library"],

@@ -49,14 +49,14 @@ def test_all_four_hosts_have_lost_power(lab):
         recover(lab, "confirm=True")
         assert (is_served(lab, "cms"), is_served(lab, "mgmt")) == (True, True)
         assert "pending" not in lab.on("cms1", "cat", "/etc/corosync/corosync.conf")
-    assert (advised, lab.faults()) == ([f"lab: {COMMAND} confirm=True"], [])
+    assert (advised, lab.faults()) == ([f"next: {COMMAND} confirm=True"], [])
     outage = last_entry(lab, "cms", "outage")
     assert (outage["to"], outage["away_seconds"] > 0) == (active_node(lab), True)
 
 
 def test_one_host_comes_back_and_fences_the_other(lab):
     lose_power(lab, *CMS, back=["cms2"])
-    assert "Pacemaker first fences cms1" in recover(lab, "pair=cms", "confirm=True")
+    assert "told Pacemaker to fence cms1" in recover(lab, "pair=cms", "confirm=True")
     assert (active_node(lab), is_served(lab, "cms")) == ("cms2", True)
     pid = server_pid(lab, "cms2")
     lab.run("boot", "cms1")

@@ -47,7 +47,7 @@ def start_roles(lab, host):
 def test_a_second_agent_is_stopped_with_its_roles(lab):
     with only_the_second_ends(lab, "mgmt") as standby:
         start_roles(lab, standby)
-        assert advice(lab) == [f"lab: {COMMAND} confirm=True"]
+        assert advice(lab) == [f"next: {COMMAND} confirm=True"]
         listed = recover(lab, "confirm=True", "test=True", code=1)
         assert processes(lab, standby, ROLE) and "runs on both hosts" in listed
         for shown in (listed, recover(lab, "confirm=True")):

@@ -48,7 +48,7 @@ def test_one_host_comes_back_and_silence_is_not_taken_for_off(lab):
     recover(lab, "is_off=cms1", "confirm=True")
     assert_serves_alone_and_takes_its_peer_in(lab, "cms2")
     assert advised == [
-        f"lab: if you have seen that cms1 has no power: {COMMAND} is_off=cms1 confirm=True"
+        f"next: if you have verified that cms1 has no power, run: {COMMAND} is_off=cms1 confirm=True"
     ]
 
 
@@ -59,7 +59,7 @@ def test_starts_have_failed_and_the_cause_is_mended(lab):
             lab.on(active_node(lab), "/usr/lib/ocf/resource.d/cm/server", "stop")
             failed = "crm_mon -1f | grep -c fail-count=1000000"
             wait_for(lab, "cms1", f"[ $({failed}) = 2 ]", 400)
-        assert "clean up the failures" in recover(lab, "confirm=True")
+        assert "cleaned up the failures" in recover(lab, "confirm=True")
     it_is_good(lab)
 
 

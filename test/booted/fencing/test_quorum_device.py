@@ -141,7 +141,7 @@ def test_without_its_vote_the_service_runs_on_and_status_tells(lab, with_device)
     others = [line for line in report["problems"] if "the quorum device doesn't vote" not in line]
     (standby,) = (host for host in CMS if host != active)
     assert others == [
-        f"if {active} dies, nobody takes {SERVER} over: the surviving node would have no quorum, and "
+        f"if {active} dies, {SERVER} can't fail over: the surviving node would have no quorum, and "
         "no-quorum-policy is stop",
         f"if {standby} dies, {SERVER} stops on {active}, too: the cluster would lose quorum",
     ]

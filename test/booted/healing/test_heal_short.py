@@ -51,5 +51,5 @@ def test_one_recover_after_the_hosts_have_booted_before_filer_and_database(lab):
         lab.wait_for_minions()
     print(lab.shown("cmha.status")[0])
     assert f"mount {faults.SERVERS_DIRECTORY} on cms1" in recover(lab, code=1)
-    assert "without a shutdown" in recover(lab, "confirm=True")
+    assert "no shutdown" in recover(lab, "confirm=True")
     assert lab.faults() == []

@@ -32,7 +32,7 @@ def test_recover_says_at_once_that_filer_and_database_are_away_and_the_site_goes
     with boots_before_filer_and_database(lab):
         lab.wait_for_minions()
         shown = recover(lab, "confirm=True", code=1)
-        words = ("isn't mounted", "doesn't reach its database", "goes on by itself")
+        words = ("isn't mounted", "doesn't reach its database", "recovers by itself")
         assert [each for each in words if each not in shown] == []
     both_pairs_become_good(lab)
 
@@ -56,7 +56,7 @@ def test_with_start_on_boot_clients_are_served_with_nobody_typing(lab):
             healing.says(lab, host, "retries the start in", 240)
         shown = lab.shown("cmha.status")[0]
         print(shown)
-        *of_pairs, advice = shown.splitlines()
+        *of_pairs, advice = (line for line in shown.splitlines() if " went down at " not in line)
         assert (len(of_pairs) <= 2 * MOST_LINES, "cmha.recover" in advice) == (True, True)
         assert "--cleanup" not in lab.shown("cmha.status", "verbose=True")[0]
     began = time.monotonic()

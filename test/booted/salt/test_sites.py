@@ -90,7 +90,7 @@ def test_what_is_lost_is_one_line_and_the_others_are_seen(lab, lost):
     done = lab.orchestrate()
     summary, line = done.failed
     assert done.steps[summary]["comment"] == "1 refused by preflight: north; 2 of 3 sites went well"
-    assert line.startswith("site north: nothing was done there: cms4 doesn't answer")
+    assert line.startswith("site north: nothing was done at this site: cms4 doesn't answer")
     assert steps_of(done, "east")
 
 

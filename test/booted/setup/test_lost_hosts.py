@@ -25,7 +25,9 @@ def test_a_silent_host_stops_the_run_before_it_begins(lab):
     done = lab.orchestrate()
     assert done.code != 0
     (line,) = done.failed
-    assert line.startswith("site lab: nothing was done there: mgmt2 doesn't answer this master")
+    assert line.startswith(
+        "site lab: nothing was done at this site: mgmt2 doesn't answer this master"
+    )
     assert lab.cib("cms1").split("\n", 1)[0] == epoch
 
 

@@ -115,6 +115,7 @@ def test_a_drill_moves_each_service_there_and_back(lab):
         printed = salt_run(lab, "cmha.failover", pair, "drill=True")
         moves = re.findall(r"moved from (\w+) to (\w+)", printed)
         assert moves == [(here, peer(here)), (peer(here), here)]
+        assert re.fullmatch(f"drill passed: .* {here}", printed.splitlines()[-1])
     assert {spell.host for spell in lab.active(began)} == {*CMS, *MGMT}
     assert_served_only_by(lab, before)
     assert_never_on_two_hosts(lab)
@@ -133,10 +134,12 @@ def test_after_a_crash_the_other_host_takes_over_and_the_first_rejoins(lab):
         assert "both nodes are online" in salt_run(lab, "cmha.rejoin", host, "confirm=True")
     assert_served_only_by(lab, {pair: peer(host) for pair, host in crashed.items()})
     assert_never_on_two_hosts(lab)
-    assert re.findall(r"^(\w+) +lab +(\w+)", salt_run(lab, "cmha.status"), re.MULTILINE) == [
+    shown = salt_run(lab, "cmha.status")
+    assert re.findall(r"^(\w+) +lab +(\w+)", shown, re.MULTILINE) == [
         ("good", "cms"),
         ("good", "mgmt"),
     ]
+    assert re.findall(r"failed over from (\w+) ", shown) == list(crashed.values())
 
 
 def test_the_history_names_who_has_typed(lab):

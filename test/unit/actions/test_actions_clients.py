@@ -194,7 +194,7 @@ def test_a_way_back_that_fails_is_told(cut_off, pair):
         pair.move if host == "h2" else fails("h1 is full")
     )(host, *words, **named)
     error = cmha_failover.failover({}, "east", BEHIND)["error"]
-    assert error.endswith("The way back to cms1 failed too: h1 is full")
+    assert error.endswith("The move back to cms1 also failed: h1 is full")
 
 
 def test_a_host_stays_in_whose_clients_do_not_follow(cut_off, pair, monkeypatch):

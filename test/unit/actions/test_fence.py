@@ -264,7 +264,8 @@ def test_roles_that_do_not_come_after_fencing_are_an_error(fence, pair):
     with_roles(pair, ["A"])
     pair.answers["cmha_roles.wait"] = fails("h2: A didn't start")
     assert fence(confirm=True)["error"] == (
-        "cms1 was fenced, but on h2: A didn't start; if that is on purpose: salt -L h1,h2 cmha_roles.forget"
+        "cms1 was fenced, but on h2: A didn't start; if that is intended, run: "
+        "salt -L h1,h2 cmha_roles.forget"
     )
 
 

@@ -184,7 +184,7 @@ def test_a_resume(paused, resume, actions):
     done = resume()
     assert done["steps"] == [
         "end the pause of ann: cm stays on cms1",
-        "verify that cm runs once and answers on port 7180",
+        "verify that cm runs on exactly one host and answers on port 7180",
     ]
     assert done["next"] == "if cms1 dies, cm starts on cms2"
     assert actions == ["cmha_pause.end h1", "cmha.verify h1+h2"]
@@ -337,7 +337,7 @@ def test_a_restart(pair, restart, actions):
     pair.failures = [FAILURE]
     assert restart()["steps"] == [
         "restart cm on cms1",
-        "verify that cm runs once and answers on port 7180",
+        "verify that cm runs on exactly one host and answers on port 7180",
     ]
     assert actions == ["cmha_restart.restart h1", "cmha.verify h1+h2"]
 

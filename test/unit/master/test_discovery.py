@@ -133,7 +133,7 @@ def test_a_site_with_silent_hosts_is_not_begun(master_of, silent):
         f"{host} doesn't answer this master; check that the host is up and that its salt-minion is running"
         for host in sorted(silent)
     )
-    assert error == f"site east: nothing was done there: {'; '.join(each)}"
+    assert error == f"site east: nothing was done at this site: {'; '.join(each)}"
 
 
 # --- what is seen doesn't depend on what is wanted --------------------------------------------------
@@ -321,7 +321,9 @@ def test_a_new_master_acts_on_a_pair_with_a_host_that_is_down(new_master, noted)
 
 def test_a_new_master_calls_a_host_that_is_down_silent(new_master):
     (error,) = new_master(NEEDS_GRAINS, {"cms1"}).sites()["errors"]
-    assert error.startswith("site east: nothing was done there: cms1 doesn't answer this master")
+    assert error.startswith(
+        "site east: nothing was done at this site: cms1 doesn't answer this master"
+    )
 
 
 def test_a_new_master_sees_the_wrong_pillar_of_a_host_that_answers(new_master):
@@ -868,7 +870,7 @@ def test_in_an_environment_without_sites_none_is_forgotten(master_of, where):
     master_of(of(SITE), utils=GOOD).status()
     runner = master_of(dict.fromkeys(of(SITE)))
     assert runner.forget("east", **where)["error"].startswith(
-        "nothing was forgotten, since no site"
+        "nothing was forgotten, since that environment has no sites"
     )
     assert runner.forget("east")["error"] is None
 

@@ -85,7 +85,7 @@ def test_recover_says_at_once_what_is_still_away(played, away, cause):
     began = played.site.now
     done = played.recover()
     assert (done.code, played.site.now - began <= 2 * TICK) == (1, True)
-    assert (cause in done.told, "goes on by itself" in done.told) == (True, True)
+    assert (cause in done.told, "recovers by itself" in done.told) == (True, True)
     assert played.recover().steps == []
     bring_back(played, away)
     assert played.site.wait(lambda: is_all_well(played), 200)
@@ -99,7 +99,7 @@ def test_status_names_each_cause_once_and_no_cleanup(played):
     assert [line.partition("; ")[0] for line in servers] == [
         f"{DIRECTORY} isn't mounted on cms1, though /etc/fstab names it",
         "cms1 doesn't reach its database at db.example.com:5432 (no answer)",
-        "self-healing starts cloudera-scm-server by itself once that is fixed",
+        "self-healing starts cloudera-scm-server by itself once the cause is fixed",
     ]
     assert all("the same on cms2" in line for line in servers[:2])
     assert (len(agents), "see the pair cms" in agents[0]) == (3, True)
