@@ -134,8 +134,19 @@ def test_a_host_gives_the_code_of_each_fault(cases):
     assert codes == [expected for *_, expected in FAULTS]
 
 
+REWORDED_AT_THE_MASTER = {
+    "nobody takes cm over": "cm can't fail over",
+    "nobody can tell what would fail over": "cmha can't predict a failover",
+    "cmha.plan says what": "cmha.plan shows what",
+}
+
+
 def test_the_released_master_takes_todays_answers_and_says_the_same(cases, released_master):
-    assert released_master == [[None, status.judge(PAIR, case, {})["problems"]] for case in cases]
+    said = json.dumps(released_master)
+    for old, new in REWORDED_AT_THE_MASTER.items():
+        said = said.replace(old, new)
+    today = [[None, status.judge(PAIR, case, {})["problems"]] for case in cases]
+    assert json.loads(said) == today
 
 
 def test_todays_master_takes_a_released_hosts_answers_and_says_the_same(cases):
