@@ -191,9 +191,7 @@ def _next(data):
 
 
 def _incident(report):
-    if "incident" not in report:
-        return []
-    return [incidents.describe(report["incident"], report["service"]["resource"])]
+    return [incidents.describe(report)] if "incident" in report else []
 
 
 def _recover(data):

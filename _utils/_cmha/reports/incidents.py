@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
+from typing import Any
 
 from _cmha.reports import entries
 from _cmha.reports.entries import Entry
@@ -46,9 +47,17 @@ def choose(recent: Sequence[Entry], nodes: Mapping[str, str]) -> dict[str, Entry
     return {"incident": {**first, "others": len(faults) - 1}}
 
 
-def describe(incident: Entry, resource: str) -> str:
-    """What happened, when, why, and for how long clients waited, as far as the history knows that."""
-    parts = [_tell_event(incident, resource), _tell_outage(incident)]
+def describe(report: Mapping[str, Any]) -> str:
+    """
+    Of a pair's report with an ``incident``: what happened, when, why, and for how long clients waited, as far
+    as the history knows that.
+    """
+    incident = report["incident"]
+    event = _tell_event(incident, report["service"]["resource"])
+    # hosts that are down tell nothing, so the history may lack the fault that the pair has now
+    if report["health"] in ("bad", "unknown") and incident["away_seconds"] is not None:
+        event = f"earlier: {event}"
+    parts = [event, _tell_outage(incident)]
     if others := incident["others"]:
         faults = enumeration.count(others, "more fault")
         parts.append(f"the history has {faults} in the last 24 h")
@@ -76,5 +85,5 @@ def _tell_outage(incident: Entry) -> str | None:
     if not seconds or incident.get("was_cut"):
         return None
     if incident["kind"] == "outage":  # it counts from the last sign of life, which is earlier
-        return f"it was back on {incident['to']} about {ages.duration(seconds)} later"
+        return f"the service was back on {incident['to']} about {ages.span(seconds)} later"
     return f"outage at least {ages.duration(seconds)}"

@@ -164,8 +164,7 @@ def _whereabouts(pair: Report) -> str:
 def _incident(pair: Report) -> Element | None:
     if "incident" not in pair:
         return None
-    line = incidents.describe(pair["incident"], pair["service"]["resource"])
-    return element("p", ages.for_people(line))
+    return element("p", ages.for_people(incidents.describe(pair)))
 
 
 def _hosts(pair: Report) -> Element:

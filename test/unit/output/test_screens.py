@@ -17,6 +17,7 @@ from sites_at_master import of
 from wording import has_facts
 
 from _cmha.master.client import Interrupted
+from _cmha.reports import page
 
 HOUR = 3600
 FAILED_OVER = (
@@ -173,6 +174,33 @@ def test_a_failover_that_is_under_way_has_no_outage_yet(cms):
     cms.journals["cms2"].pop()
     line = cms.type("status")[1]
     assert has_facts(line, "went down … 19:13:05 UTC … cms1 was lost") and "outage" not in line
+
+
+def test_a_past_failover_does_not_pass_for_the_cause_of_a_new_outage(cms):
+    cms.crash()
+    cms.played.after(both="the host crashes and boots")
+    assert has_facts(cms.type("status")[1], "earlier: … failed over")
+
+
+def test_the_outage_of_two_hosts_that_were_down_is_only_estimated(cms):
+    """It counts from when the service was last seen, so "at least" wouldn't be true."""
+    cms.journals = {
+        "cms1": [
+            alerts.operation(NOW - 9000, "cms1", "start", SERVER),
+            alerts.line(NOW - 900, "down", "cms1"),
+            alerts.operation(NOW - 170, "cms1", "start", SERVER),
+        ]
+    }
+    line = cms.type("status")[1]
+    assert has_facts(line, "went down … both hosts … about 12 min") and "at least" not in line
+
+
+def test_the_page_tells_the_fault_and_a_new_pair_too(site):
+    site.crash()
+    unbuild(site, "mgmt")
+    site.type("status")
+    shown = page.render(site.report, [], [], NOW)
+    assert has_facts(shown, FAILED_OVER) and "not built yet" in shown
 
 
 def test_no_outage_is_claimed_where_the_lost_host_may_have_served_on(cms):

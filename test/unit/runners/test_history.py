@@ -212,6 +212,7 @@ def test_it_is_bounded_and_keeps_the_last_good_drill(ask, opts, file, monkeypatc
     times = history.last_times(opts, {("east", "cms"): PAIR})
     failed = time.strftime("%FT%TZ", time.gmtime(max(drill(0).time, drill(19).time)))
     drills = {"last_drill": last, "last_failed_drill": failed}
+    assert [each["kind"] for each in times["east", "cms"].pop("faults")] == ["loss"] * 4
     assert times == {("east", "cms"): {**drills, "last_failover": None, "last_ran": {}}}
     store.add(str(file), replace(drill(20, ok=True), time=NOW))
     assert (
