@@ -136,7 +136,6 @@ def test_a_host_gives_the_code_of_each_fault(cases):
 
 REWORDED_AT_THE_MASTER = {
     "nobody takes cm over": "cm can't fail over",
-    "nobody can tell what would fail over": "cmha can't predict a failover",
     "cmha.plan says what": "cmha.plan shows what",
 }
 
