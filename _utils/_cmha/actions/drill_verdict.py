@@ -18,10 +18,11 @@ class Drilling(Pair):
 
     def step(self, what: str, hosts: list[str]) -> Any:
         self._has_begun = True
-        return super().step(what, hosts)
+        return super().step(what, hosts)  # type: ignore[no-untyped-call]
 
     def with_verdict(self, outcome: Outcome, proven_on: str | None) -> Outcome:
         """Adds the key ``drill``. ``proven_on`` is where a drill without an error has left the service."""
+        verdict: dict[str, Any]
         if not outcome["error"]:
             verdict = {"result": "passed", "nodes": [proven_on]}
         elif any(each.code == Interrupted.code for each in outcome["findings"]):
