@@ -1030,7 +1030,7 @@ def test_salt_sees_what_each_function_takes(master_of):
 
 def test_a_drill_by_fencing_has_no_target(master_of):
     report = master_of(of(SITE)).failover("cms", "cms2", drill="fence")
-    assert (report["retcode"], report["error"].partition(":")[0]) == (
+    assert (report["retcode"], report["error"].partition(",")[0]) == (
         1,
         "to= can't be used with drill=fence",
     )
