@@ -279,7 +279,7 @@ def test_who_interrupts_a_step_has_it_fail(orchestration):
     )
 
 
-DIES = "if cms1 dies, nobody takes cm over: x"
+DIES = "if cms1 dies, cm can't fail over: x"
 WELL = "States ran successfully. No changes made to h1"
 
 
