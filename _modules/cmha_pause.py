@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_pause, service_holder
+from _cmha.host.actions import cmha_pause, first_start, service_holder
 
 
 def begin(mark: str) -> bool:
@@ -49,6 +51,62 @@ def stop(resource: str, service: str, role: str) -> bool:
     CLI Example: none; ``salt-run cmha.pause stop=True`` is what a person types.
     """
     return cmha_pause.stop(resource, service, role)
+
+
+def read_notes() -> dict[str, Any]:
+    """
+    What the mark of the pause tells a resume.
+
+    Returns a mapping: ``holder``, a node or ``None``; ``versions``, by node Cloudera's version at the pause;
+    ``has_changed``, see ``note_change``. Without a mark, all of them are empty.
+
+    CLI Example: ``salt cms1 cmha_pause.read_notes``
+    """
+    return dict(cmha_pause.read_notes())
+
+
+def note_change(node: str | None = None) -> bool:
+    """
+    Note in the mark of the pause that Cloudera's version has changed. After a rollback, the versions alone
+    wouldn't show that.
+
+    node
+        It becomes the holder. The default keeps the holder as it is.
+
+    Returns whether there is such a mark. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.resume`` is what a person types.
+    """
+    return cmha_pause.note_change(node)
+
+
+def start_server(resource: str, service: str) -> bool:
+    """
+    Start the server on this host, past Pacemaker, unless it runs. Doesn't wait until it answers.
+
+    resource, service
+        The pair's.
+
+    Returns whether it had to be started. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.resume`` is what a person types.
+    """
+    return first_start.start(resource, service)
+
+
+def look_at_server(resource: str, service: str, port: int | None) -> dict[str, Any]:
+    """
+    How far the server on this host has come with its start.
+
+    resource, service, port
+        The pair's.
+
+    Returns a mapping: ``is_running``; ``answers``, whether it passes its HTTP check; ``pid``, of its main
+    process, or ``None``; ``owner``, see ``scm_active.owner``.
+
+    CLI Example: ``salt cms1 cmha_pause.look_at_server cloudera-scm-server cloudera-scm-server 7180``
+    """
+    return first_start.look(resource, service, port)
 
 
 def release() -> bool:

@@ -70,6 +70,32 @@ def run_on_pair(
     return _run_locked(opts, kind, (name, outline["pair"]), options.get("confirm", True), work)
 
 
+def run_on_site(opts: Opts, kind: str, action: Action, site: object, **options: Any) -> Report:
+    """Run an action on all pairs of one site, under one lock. See ``site_pause``."""
+    found, errors = _find_pairs(opts, site, None)
+    if errors:
+        return reports.failure(kind, *errors)
+    if len(found) != 1:
+        text = (
+            f"site={site} matches {' and '.join(found) or 'no site'}, but {kind} works on one site"
+        )
+        advice = "name one; salt-run cmha.sites lists them"
+        code = "name-ambiguous" if found else "name-unknown"
+        return reports.failure(kind, Finding(code, ERROR, text, advice))
+    ((name, pairs),) = found.items()
+
+    def run(step: Action, pair: dict[str, Any], **own: Any) -> dict[str, Any]:
+        entry = recording.of_action(opts, (name, pair["pair"]), *_entry(kind, step, options))
+        work = partial(_recorded, entry, partial(step, opts, name, pair, **own))
+        return _with_place(_until_interrupted(work), name, pair["pair"])
+
+    with lock.held(opts, name, kind) if options["confirm"] else contextlib.nullcontext() as busy:
+        if busy:
+            return reports.failure(kind, busy)
+        outcome = action(name, pairs, run, **options)
+    return reports.make(kind, bool(outcome["error"]), site=name, pair=None, **outcome)
+
+
 def why_site_is_needed(opts: Opts, pair: str) -> list[Finding]:
     """Empty if only one site has a pair of that name."""
     known, found = lookup.sought(opts, None, "pair", pair)
@@ -246,7 +272,7 @@ def _why_not_one(what: str, name: object, known: dict[str, Any], found: list[Any
     sites, others = [site for site, *_ in found], lookup.names(known, what)
     line = arguments.not_one(what, name, sites, others)
     if len(sites) == 1:
-        line = f"it may have a {what} {name}, as {sites[0]} has; say which, by site=NAME"
+        line = f"that site may have a {what} {name} too, as {sites[0]} has; name the site with site=NAME"
     unreadable = [*known["hidden"], *known["seen_anyway"].values()]
     if unreadable and not others:  # of sites that nobody has found, there is nothing more to say
         return unreadable
@@ -279,16 +305,20 @@ def _run_locked(
     with lock.held(opts, site, kind) if acts else contextlib.nullcontext() as busy:
         if busy:
             return reports.failure(kind, busy)
-        try:
-            outcome = work()
-        except BaseException as error:
-            if not preflight.is_interrupted(error):
-                raise
-            advice = "salt-run cmha.status shows how the pair is"
-            by_signal = HostError.of(Finding("interrupted", ERROR, "interrupted", advice))
-            outcome = (error if isinstance(error, HostError) else by_signal).to_report()
+        outcome = _until_interrupted(work)
     outcome = _with_place(outcome, site, pair)
     return reports.make(kind, bool(outcome["error"]), site=site, pair=pair, **outcome)
+
+
+def _until_interrupted(work: Callable[[], dict[str, Any]]) -> dict[str, Any]:
+    try:
+        return work()
+    except BaseException as error:
+        if not preflight.is_interrupted(error):
+            raise
+        advice = "check the pair with salt-run cmha.status"
+        by_signal = HostError.of(Finding("interrupted", ERROR, "interrupted", advice))
+        return dict((error if isinstance(error, HostError) else by_signal).to_report())
 
 
 def _with_place(outcome: dict[str, Any], site: str, pair: str) -> dict[str, Any]:

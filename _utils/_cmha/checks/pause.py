@@ -21,6 +21,8 @@ _NOT_RUNNING = ("service-dead", "service-stopped", "service-unmanaged", "databas
 _BEYOND_PACEMAKER = ("roles-missing", "host-not-heard")
 # Warnings of status, after which a resume may start a second server
 _DANGEROUS = ("service-state-unknown", "split-brain", "sbd-unfit")
+# What status says of the host of a first start, before that start has ended and Pacemaker has learnt of it
+_DURING_FIRST_START = (*_NOT_RUNNING, "service-not-answering", "service-state-unknown")
 
 
 def of_view(view: Health | None) -> Pause | None:
@@ -59,24 +61,68 @@ def note_leftover(pair: Pair, view: Health | None) -> list[Finding]:
     return [Finding("pause-mark-left", WARNING, "somebody has ended a pause by hand", advice)]
 
 
-def find_obstacles_to_resume(pair: Pair, report: Report) -> list[Finding]:
+def stop_of_site(site: str) -> str:
+    return f"salt-run cmha.pause site={commands.argument(site)} stop=True confirm=True"
+
+
+def resume_of_site(site: str) -> str:
+    return f"salt-run cmha.resume site={commands.argument(site)} confirm=True"
+
+
+def list_way_back(site: str, version: str) -> list[str]:
+    """The steps of a rollback. ``version``: Cloudera's before the pause, if that is known."""
+    old = f"version {version} of Cloudera's packages" if version else "Cloudera's previous packages"
+    return [
+        f"Run: {stop_of_site(site)}",
+        f"Restore the databases and Cloudera's directories from the backup. Then install {old}.",
+        f"Run: {resume_of_site(site)}",
+    ]
+
+
+def find_obstacles_to_resume(
+    pair: Pair, report: Report, starter: str | None = None, holder: str | None = None
+) -> list[Finding]:
     """
     Pacemaker has asked no resource agent during the pause, and believes what it saw before. So this goes by
     what the hosts say themselves.
+
+    ``starter`` is the host on which the resume will first wait for the server, and ``holder`` the host that
+    may start it. Both are minion ids.
     """
-    found = [*_of_the_service(pair, report), *_of_silent_hosts(report), *_of_unfit_hosts(report)]
+    found = list(_of_the_service(pair, report))
+    if starter:
+        passing = (*_DURING_FIRST_START, *(("started-by-hand",) if starter == holder else ()))
+        found = [
+            each for each in found if each.code not in passing or each.host not in (starter, None)
+        ]
+    found += [*_of_silent_hosts(report), *_of_unfit_hosts(report)]
     return [each.with_severity(ERROR) for each in found]
 
 
 def _of_the_service(pair: Pair, report: Report) -> Iterator[Finding]:
     harmless = (*_BEYOND_PACEMAKER, *(() if report["service"]["seen"] else _NOT_RUNNING))
+    is_misplaced = any(each.code == "started-by-hand" for each in report["findings"])
+    if is_misplaced:  # one fault, which status tells of each host
+        harmless += ("service-dead", "database-owned")
     for each in report["findings"]:
         if each.code in harmless or not (each.severity == ERROR or each.code in _DANGEROUS):
             continue
         if each.code == "service-unmanaged":  # Pacemaker would recover it
             yield replace(each, advice=f"crm_resource --cleanup --resource {pair['resource']}")
+        elif each.code == "started-by-hand":
+            yield _find_misplaced(pair, report, each)
         else:
             yield each
+
+
+def _find_misplaced(pair: Pair, report: Report, finding: Finding) -> Finding:
+    service, resource = report["service"], pair["resource"]
+    runs, listed = (" and ".join(service[key]) or "no host" for key in ("seen", "nodes"))
+    return replace(
+        finding,
+        text=f"{resource} runs on {runs}, but Pacemaker has it on {listed}",
+        advice=f"run crm_resource --refresh --resource {resource} on {runs}, and resume again",
+    )
 
 
 def _of_silent_hosts(report: Report) -> Iterator[Finding]:
@@ -84,7 +130,7 @@ def _of_silent_hosts(report: Report) -> Iterator[Finding]:
     service = report["service"]
     for host, why in report["silent"].items():
         if why.code != "host-down" or not service["seen"]:
-            text = f"nobody knows whether {service['resource']} runs on {host}: {why}"
+            text = f"it is unknown whether {service['resource']} runs on {host}: {why}"
             yield from_line("service-state-unknown", ERROR, text, host)
 
 

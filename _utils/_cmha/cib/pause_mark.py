@@ -3,12 +3,18 @@ The mark of a pause: a cluster property beside ``maintenance-mode`` that says wh
 
 Its value is a URL's query, ``version=1&by=…&since=…&reason=…``. So it is one word of ASCII to crmsh, pcs and
 Pacemaker's log, whatever the reason holds. ``cib.holder`` adds a field.
+
+Two further fields tell a resume what has happened to Cloudera's packages: ``cloudera=NODE:VERSION,…`` has
+each host's version at the pause, and ``changed=1`` says that the holder has had another one since. The marks
+of 202701-1 and earlier have neither.
 """
 
 from __future__ import annotations
 
 import re
 import urllib.parse
+from collections.abc import Mapping
+from typing import TypedDict
 
 from _cmha.cib import configuration
 from _cmha.cib.objects import MAINTENANCE
@@ -22,8 +28,20 @@ _VERSION = "1"
 _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
 
 
-def encode(by: str, since: str, reason: str | None) -> str:
+class Notes(TypedDict):
+    """What a mark tells a resume."""
+
+    holder: str | None
+    versions: dict[str, str]  # by node
+    has_changed: bool
+
+
+def encode(
+    by: str, since: str, reason: str | None, versions: Mapping[str, str] | None = None
+) -> str:
     fields = {"version": _VERSION, "by": by, "since": since, "reason": reason or ""}
+    if versions:
+        fields["cloudera"] = ",".join(f"{node}:{version}" for node, version in versions.items())
     return urllib.parse.urlencode(fields, safe=":", errors="replace", quote_via=urllib.parse.quote)
 
 
@@ -36,6 +54,20 @@ def decode(value: str) -> Pause:
         "since": since if _TIME.fullmatch(since) else None,
         "reason": fields.get("reason"),
     }
+
+
+def decode_notes(value: str) -> Notes:
+    fields = dict(urllib.parse.parse_qsl(value))
+    entries = (each.partition(":") for each in fields.get("cloudera", "").split(","))
+    return {
+        "holder": fields.get("holder"),
+        "versions": {node: version for node, colon, version in entries if colon},
+        "has_changed": "changed" in fields,
+    }
+
+
+def with_change(value: str) -> str:
+    return value if decode_notes(value)["has_changed"] else f"{value}&changed=1"
 
 
 def read(xml: str) -> Pause | None:

@@ -3,20 +3,40 @@ story, in their order."""
 
 import time
 
+import procedures
 import pytest
-from cmhalab.settings import FORMULA
-from day_two import AGENT, SERVER, active_node, orchestrated, served
+from day_two import AGENT, INSTALL_VERSION, SERVER, active_node, orchestrated, served
 from labs import CMS, HOSTS, MGMT
 from mgmt_hosts import enabled_units, move_and_check, processes, wait_for_roles
 
 pytestmark = pytest.mark.lab(begins="converged")
 
-TITLE = "Upgrade Cloudera Manager"
+PAUSE, WORK, RESUME = procedures.lines("operations.md", procedures.PLANNED_WORK)
+FROM_RELEASE_5 = procedures.lines("operations.md", procedures.PLANNED_WORK, 1)
+# As the manual of 202701-1 has it, without its lines for release 5
+OLD_PROCEDURE = f"""\
+salt-run cmha.leave mgmt2 confirm=True
+salt-run cmha.leave cms2 confirm=True
+salt-run cmha.pause mgmt stop=True reason='upgrade to 7.13' confirm=True
+salt-run cmha.pause cms stop=True reason='upgrade to 7.13' confirm=True
+# back up, and upgrade the packages on all four hosts
+salt -L cms1,cms2,mgmt1,mgmt2 state.apply cmha
+salt cms1 service.start {SERVER}
+# wait until Cloudera Manager shows its login page
+salt-run cmha.resume cms confirm=True
+salt-run cmha.resume mgmt confirm=True
+salt-run cmha.rejoin cms2 confirm=True
+salt-run cmha.rejoin mgmt2 confirm=True
+salt-run cmha.failover cms drill=True
+salt-run cmha.failover mgmt drill=True
+""".splitlines()
 
 
-def recipe():
-    section = (FORMULA / "docs/operations.md").read_text().split(f"# {TITLE}\n")[1]
-    return section.split("```\n")[1].splitlines()
+def install_packages(lab, version):
+    """Empty ones, for their version."""
+    for host in HOSTS:
+        script = INSTALL_VERSION if host in CMS else INSTALL_VERSION.replace("server", "agent")
+        lab.on(host, "sh", "-ec", script, "sh", version)
 
 
 def server_agent(lab):
@@ -25,31 +45,30 @@ def server_agent(lab):
 
 @pytest.fixture(scope="module")
 def upgraded(lab):
-    """Each life of the server and of the agent, from the server's first start until the standbys are back."""
+    """Each life of the server and of the agent, from the installation until the site is resumed."""
     assert server_agent(lab) == f"lsb:{SERVER}"
-    started = lives = None
-    for line in recipe():
+    install_packages(lab, "5.16.2")
+    started = None
+    for line in (PAUSE, WORK, *FROM_RELEASE_5, RESUME):
         if line.startswith("# back up"):
             assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
             lab.run("install-cm", "7", *HOSTS)
+            install_packages(lab, "7.4.4")
             started = time.monotonic()
-        elif line.startswith("# from release 5: set resource: ocf:cm:server"):
+        elif line.startswith("# set resource: ocf:cm:server"):
             pillar = lab.on("master", "cat", "/srv/pillar/cmha.sls")
             name = "cluster_name: cmf"
             lab.write_pillar(pillar.replace(name, f"{name}\n      resource: ocf:cm:server"))
-        elif line.startswith("# wait"):
-            served(lab, "cms1")
         else:
             assert not line.startswith("#")
-            if "cmha.failover" in line and lives is None:
-                lives = [life for life in lab.active(started) if life.service in (SERVER, AGENT)]
-            lab.on("master", "sh", "-c", line)
-    return lives
+            print(line, lab.on("master", "sh", "-c", line.replace("=east", "=lab")), sep="\n")
+    return [life for life in lab.active(started) if life.service in (SERVER, AGENT)]
 
 
 def test_the_new_server_and_the_new_agent_start_once(upgraded):
     """The first start upgrades the database."""
-    assert [(life.service, life.host) for life in upgraded] == [(AGENT, "mgmt1"), (SERVER, "cms1")]
+    assert sorted(life.service for life in upgraded) == [AGENT, SERVER]
+    assert [life.host for life in upgraded if life.service == SERVER] == ["cms1"]
 
 
 def test_both_pairs_are_good_and_need_nothing(lab, upgraded):
@@ -76,15 +95,16 @@ def test_hand_written_scripts_keep_no_unit_on_at_boot(lab, upgraded):
     assert lab.faults() == []
 
 
-def test_the_same_list_without_its_lines_for_release_5(lab, upgraded):
+def test_the_procedure_of_earlier_releases(lab, upgraded):
     for pair, hosts in (("cms", CMS), ("mgmt", MGMT)):
         assert lab.runner("cmha.failover", pair, f"to={hosts[0]}")[0] == 0
-    for line in recipe():
+    for line in OLD_PROCEDURE:
         if line.startswith("# back up"):
             assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
             lab.run("install-cm", "7", *HOSTS)
+            install_packages(lab, "7.13.1")
         elif line.startswith("# wait"):
             served(lab, "cms1")
-        elif "# from release 5" not in line:
+        else:
             lab.on("master", "sh", "-c", line)
     assert lab.faults() == []

@@ -4,9 +4,11 @@ import re
 
 from cmhalab.settings import FORMULA
 
+PLANNED_WORK = "Backup, restore, upgrade and rollback of Cloudera Manager"
 
-def lines(page, heading):
-    """Those of the first block below a heading of a page in docs/."""
+
+def lines(page, heading, block=0):
+    """Those of a block below a heading of a page in docs/. The default is the first one."""
     text = (FORMULA / "docs" / page).read_text()
     _, section = re.split(rf"^##+ {re.escape(heading)}\n", text, flags=re.MULTILINE)
-    return re.search(r"^```\w*\n(.*?)^```$", section, re.DOTALL | re.MULTILINE)[1].splitlines()
+    return re.findall(r"^```\w*\n(.*?)^```$", section, re.DOTALL | re.MULTILINE)[block].splitlines()

@@ -1,29 +1,43 @@
-"""The way back from a failed upgrade of Cloudera Manager, by the commands of docs/operations.md. The tests
-tell one story, in their order.
+"""An upgrade of Cloudera Manager, its rollback, a restore and a move of the database, by the commands of
+docs/operations.md. The tests tell one story, in their order.
 
 The stand-in refuses a newer schema, but makes none: the test changes the database at the new server's start.
 """
 
+import time
+
+import activity
 import procedures
 import pytest
 import whole_site
-from day_two import INSTALL_VERSION, SERVER, acted, served, status
+from day_two import SERVER, acted, active_node, status
 from guide import wait_for
-from labs import CMS, HOSTS
+from labs import CMS, HOSTS, MGMT
 from live_faults import during, setting
-from mgmt_hosts import processes
+from mgmt_hosts import enabled_units, processes
 from recovering import lose_power
+from starts_by_hand import service_of, show
 
 pytestmark = pytest.mark.lab
 
-OLD, NEW = "7.4.4", "7.13.1"
-UPGRADE = [
-    line
-    for line in procedures.lines("operations.md", "Upgrade Cloudera Manager")
-    if "# from release 5" not in line
-]
-WAY_BACK = procedures.lines("operations.md", "Go back after a failed upgrade")
+OLD, NEW, NEWER = "7.4.4", "7.13.1", "7.14.0"
+PAUSE, WORK, RESUME = (
+    line.replace("site=east", "site=lab")
+    for line in procedures.lines("operations.md", procedures.PLANNED_WORK)
+)
 BACKUP = "/var/lib/postgresql/scm.dump"
+STARTED_SECONDS = 45
+# An empty package of the service $1 and the version $2, which runs $3 after its installation
+INSTALL = """
+rm -rf /root/next
+mkdir -p /root/next/DEBIAN
+printf '%s\\n' "Package: cloudera-manager-${1##*-}" "Version: $2" 'Architecture: all' 'Maintainer: lab' \\
+    'Description: stand-in' >/root/next/DEBIAN/control
+printf '%s\\n' '#!/bin/sh -e' "systemctl enable $1" "$3" >/root/next/DEBIAN/postinst
+chmod 755 /root/next/DEBIAN/postinst
+dpkg-deb --build /root/next /root/next.deb
+dpkg --install /root/next.deb
+"""
 
 
 @pytest.fixture(scope="module")
@@ -32,91 +46,194 @@ def lab(ready):
         yield lab
 
 
-@pytest.fixture(autouse=True)
-def services_on_the_first_hosts(lab):
-    for pair in ("cms", "mgmt"):
-        assert acted(lab, "failover", pair, f"to={pair}1")[0] == 0
+def typed(lab, line, code=0):
+    """What a line prints at the master."""
+    shown, _, exit_code = lab.on("master", "sh", "-c", f"{line} 2>&1; echo $?").rpartition("\n")
+    print(f"# {line}", shown, sep="\n")
+    assert int(exit_code) == code, shown
+    return shown
 
 
-def follow(lab, lines, **by_hand):
-    """Types commands at the master. A comment asks for a person: a function, by the comment's first word."""
-    for line in lines:
-        if line.startswith("# "):
-            by_hand.pop(line.split()[1])(lab)
-        else:
-            print(line, lab.on("master", "sh", "-c", line), sep="\n")
-    assert by_hand == {}
-
-
-def postgres(lab, program, *words):
-    command = (program, "--cluster", "15/main", "--dbname=scm", *words)
-    return lab.on("master", "runuser", "-u", "postgres", "--", *command)
-
-
-def install(lab, version, hosts=HOSTS):
-    for host in hosts:
-        script = INSTALL_VERSION if host in CMS else INSTALL_VERSION.replace("server", "agent")
-        lab.on(host, "sh", "-ec", script, "sh", version)
-
-
-def back_up_and_upgrade(lab):
-    postgres(lab, "pg_dump", "--format=custom", f"--file={BACKUP}")
-    install(lab, NEW)
-
-
-def upgrade_schema(lab):
-    postgres(lab, "psql", "-c", f"UPDATE cm_version SET version = '{NEW}'")
-
-
-def assert_nothing_runs(lab):
+def pause(lab):
+    shown = typed(lab, PAUSE)
+    assert RESUME in shown.splitlines()[-1]
     assert [lab.on(host, "pgrep", "-f", "cmf.Main", check=False) for host in CMS] == ["", ""]
     assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
 
 
-def restore(lab):
-    assert_nothing_runs(lab)
-    postgres(lab, "pg_restore", "--clean", BACKUP)
+def postgres(lab, program, *words, cluster="main"):
+    command = (program, "--cluster", f"15/{cluster}", "--dbname=scm", *words)
+    return lab.on("master", "runuser", "-u", "postgres", "--", *command)
 
 
-def assert_the_old_release_serves(lab):
-    assert postgres(lab, "psql", "-Atc", "SELECT version FROM cm_version") == OLD
+def back_up(lab):
+    postgres(lab, "pg_dump", "--format=custom", f"--file={BACKUP}")
+
+
+def restore(lab, cluster="main"):
+    postgres(lab, "pg_restore", "--clean", BACKUP, cluster=cluster)
+
+
+def set_schema(lab, version):
+    postgres(lab, "psql", "-c", f"UPDATE cm_version SET version = '{version}'")
+
+
+def install(lab, version, hosts=HOSTS, *, restarts=False):
+    for host in hosts:
+        script = f"systemctl restart {service_of(host)}" if restarts else ""
+        lab.on(host, "sh", "-ec", INSTALL, "sh", service_of(host), version, script)
+
+
+def list_paused(lab):
+    hosts = {"cms": active_host(lab, CMS), "mgmt": active_host(lab, MGMT)}
+    return [pair for pair, host in hosts.items() if 'name="cmha-pause"' in lab.cib(host)]
+
+
+def active_host(lab, hosts):
+    """One that is in its cluster."""
+    return next(host for host in hosts if lab.code(host, "crm_mon", "-1") == 0)
+
+
+def list_servers(lab, since):
+    return [life.host for life in lab.active(since) if life.service == SERVER]
+
+
+def assert_the_site_serves(lab, since):
     assert [whole_site.is_served(lab, pair) for pair in ("cms", "mgmt")] == [True, True]
     assert lab.faults() == []
-    lab.run("activity.py")
+    assert [enabled_units(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
+    assert activity.overlaps(lab.active(since)) == []
 
 
-def test_the_way_back_from_a_first_start_that_never_ends(lab):
-    def install_with_one_host_late(lab):
-        install(lab, OLD, [host for host in HOSTS if host != "cms2"])
-        code, _, report = acted(lab, "resume", "cms")
-        assert (code, OLD in report["error"], NEW in report["error"]) == (1, True, True)
-        install(lab, OLD, ["cms2"])
+def test_a_restore_with_each_command_typed_twice(lab):
+    began = time.monotonic()
+    assert WORK.startswith("# back up")
+    back_up(lab)
+    postgres(lab, "psql", "-c", "INSERT INTO hosts VALUES ('a mistake')")
+    pause(lab)
+    pause(lab)
+    restore(lab)
+    typed(lab, RESUME.removesuffix(" confirm=True"))
+    assert list_paused(lab) == ["cms", "mgmt"]
+    assert "state cmha" not in typed(lab, RESUME)
+    typed(lab, RESUME)
+    assert postgres(lab, "psql", "-Atc", "SELECT count(*) FROM hosts") == "1"
+    assert_the_site_serves(lab, began)
 
-    first_start = UPGRADE.index(f"salt cms1 service.start {SERVER}")
-    with during(lab, setting("server", "START_DELAY=9999"), "cms1"):
-        follow(lab, UPGRADE[: first_start + 1], back=back_up_and_upgrade)
+
+def test_an_upgrade_on_the_second_host_with_a_long_first_start_and_a_reboot_of_the_standby(lab):
+    """Left to itself, Pacemaker would start the server on cms1."""
+    assert acted(lab, "failover", "cms", "to=cms2")[0] == 0
+    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    lab.write_pillar(site.replace("timeouts: {", f"timeouts: {{started: {STARTED_SECONDS}, "))
+    pause(lab)
+    began = time.monotonic()
+    back_up(lab)
+    install(lab, NEW)
+    lab.run("reboot", "cms1")
+    lab.wait_for_minions("cms1")
+    # Ctrl-C, as soon as the screen shows the wait
+    interrupted = f"""set -m; {RESUME} >/root/screen 2>&1 &
+        until grep -q 'wait for the first start' /root/screen || ! kill -0 $!; do sleep 0.2; done
+        kill -INT -$!; wait $!; code=$?; cat /root/screen; exit $code"""
+    with during(lab, setting("server", f"START_DELAY={4 * STARTED_SECONDS}"), "cms2"):
+        lab.write("master", "/root/interrupted", interrupted)
+        assert RESUME in typed(lab, "bash /root/interrupted", code=1)
+        first = show(lab, "cms2", "MainPID")
+        assert (first != "0", list_paused(lab)) == (True, ["cms", "mgmt"])
+        set_schema(lab, NEW)
+        shown = typed(lab, RESUME)
+    assert "wait for the first start" in shown
+    assert "salt-run cmha.recover site=lab" in shown.splitlines()[-1]
+    assert (show(lab, "cms2", "MainPID"), list_servers(lab, began)) == (first, ["cms2"])
+    lab.write_pillar(site)
+    typed(lab, "salt-run cmha.recover site=lab confirm=True")
+    assert_the_site_serves(lab, began)
+
+
+def test_the_rollback_of_a_finished_upgrade_with_a_power_failure_half_way(lab):
+    began = time.monotonic()
+    pause(lab)
+    restore(lab)
+    install(lab, OLD)
+    lose_power(lab, *HOSTS)
+    lab.wait_for_minions()
+    assert "cmha.recover" in typed(lab, RESUME, code=1)
+    typed(lab, "salt-run cmha.recover site=lab confirm=True", code=1)
+    assert list_paused(lab) == ["cms", "mgmt"]
+    typed(lab, RESUME)
+    assert postgres(lab, "psql", "-Atc", "SELECT version FROM cm_version") == OLD
+    assert_the_site_serves(lab, began)
+
+
+def test_the_rollback_after_a_first_start_that_fails(lab):
+    assert acted(lab, "failover", "cms", "to=cms1")[0] == 0
+    began = time.monotonic()
+    pause(lab)
+    back_up(lab)
+    install(lab, NEW)
+    set_schema(lab, NEW)
+    with during(lab, setting("server", "DIES_AFTER=4\\;START_DELAY=9999"), "cms1"):
+        shown = typed(lab, RESUME, code=1)
+        way_back = "\n".join(shown.splitlines()[-3:])
+        assert [each in way_back for each in (PAUSE, OLD, RESUME)] == [True] * 3
+        assert list_paused(lab) == ["cms", "mgmt"]
+        pause(lab)
+    install(lab, OLD, [host for host in HOSTS if host != "cms2"])
+    shown = typed(lab, RESUME, code=1)
+    assert (OLD in shown, NEW in shown) == (True, True)
+    install(lab, OLD, ["cms2"])
+    # the restore was forgotten
+    assert "restore" in typed(lab, RESUME, code=1)
+    assert list_paused(lab) == ["cms", "mgmt"]
+    pause(lab)
+    restore(lab)
+    typed(lab, RESUME)
+    assert_the_site_serves(lab, began)
+
+
+def test_an_upgrade_on_the_first_host_with_packages_that_restart_their_units(lab):
+    """The holders' packages start the new services while the standbys still have the old ones."""
+    holders = [active_node(lab), active_node(lab, "mgmt")]
+    assert holders[0] == "cms1"
+    pause(lab)
+    began = time.monotonic()
+    back_up(lab)
+    with during(lab, setting("server", "START_DELAY=100"), "cms1"):
+        install(lab, NEW, holders, restarts=True)
         wait_for(lab, "cms1", "pgrep -f '[c]mf.Main'")
-        upgrade_schema(lab)
-    follow(lab, WAY_BACK, install=install_with_one_host_late, restore=restore)
-    assert_the_old_release_serves(lab)
+        first = show(lab, "cms1", "MainPID")
+        set_schema(lab, NEW)
+        shown = typed(lab, RESUME, code=1)
+        assert (OLD in shown, NEW in shown) == (True, True)
+        install(lab, NEW, [host for host in HOSTS if host not in holders], restarts=True)
+        typed(lab, RESUME)
+    assert (show(lab, "cms1", "MainPID"), list_servers(lab, began)) == (first, ["cms1"])
+    assert_the_site_serves(lab, began)
 
 
-def test_the_way_back_from_a_finished_upgrade_with_a_power_failure_half_way(lab):
-    def wait_for_the_page(lab):
-        upgrade_schema(lab)
-        served(lab, "cms1")
+def test_a_move_of_the_database(lab):
+    began = time.monotonic()
+    pause(lab)
+    back_up(lab)
+    restore(lab, "old")
+    lab.on("master", "systemctl", "stop", "postgresql@15-main")
+    for host, expected in (("cms1", 1), ("cms2", 0)):
+        properties = "/etc/cloudera-scm-server/db.properties"
+        lab.on(host, "sed", "-i", "s/db.example.com/192.0.2.3/", properties)
+        typed(lab, RESUME, code=expected)
+    assert_the_site_serves(lab, began)
 
-    def install_and_lose_power(lab):
-        install(lab, OLD)
-        lose_power(lab, *HOSTS)
-        print(*lab.typed("cmha.recover", "confirm=True"))
-        for pair in ("cms", "mgmt"):
-            report = status(lab, pair)[1]
-            assert "back to" in report["paused"]["reason"]
-            assert lab.code(f"{pair}1", "crm_mon", "-1") == 0
 
-    without_drills = [line for line in UPGRADE if "drill=True" not in line]
-    follow(lab, without_drills, back=back_up_and_upgrade, wait=wait_for_the_page)
-    assert lab.faults() == []
-    follow(lab, WAY_BACK, install=install_and_lose_power, restore=restore)
-    assert_the_old_release_serves(lab)
+def test_an_upgrade_in_a_pause_that_an_earlier_release_has_begun(lab):
+    """Its marks name neither a holder nor versions."""
+    holder, mark = active_node(lab), "version=1&by=ann&since=2027-01-01T00:00:00Z&reason="
+    pause(lab)
+    began = time.monotonic()
+    for host in ("cms1", "mgmt1"):
+        lab.on(host, "crm_attribute", "--name", "cmha-pause", "--update", mark)
+    assert status(lab)[1]["paused"]["by"] == "ann"
+    install(lab, NEWER)
+    assert "wait for the first start" in typed(lab, RESUME)
+    assert list_servers(lab, began) == [holder]
+    assert_the_site_serves(lab, began)

@@ -54,7 +54,7 @@ def test_the_start_guard_is_told_of_a_stop(host):
 def test_the_outcome_counts(host, afterwards):
     host.afterwards = afterwards
     with pytest.raises(
-        CommandExecutionError, match="h1: cloudera-scm-agent doesn't stop: it hangs"
+        CommandExecutionError, match="h1: cloudera-scm-agent failed to stop: it hangs"
     ):
         host.stop("cm", "cloudera-scm-agent", "agent")
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.cib import configuration, pause_mark
+from _cmha.cib import configuration, holder, pause_mark
 from _cmha.cib.objects import MAINTENANCE
 from _cmha.host.actions import service_holder
 from _cmha.host.configuration import crm_change
@@ -45,14 +45,33 @@ def end() -> bool:
     return f"properties:{PAUSE_MARK}" in changes
 
 
+def read_notes() -> pause_mark.Notes:
+    mark = holder.find_mark(crm.query())
+    return pause_mark.decode_notes(mark.value if mark else "")
+
+
+def note_change(node: str | None) -> bool:
+    """In the mark of the pause, if there is one. ``node`` becomes the holder."""
+    mark = holder.find_mark(crm.query())
+    if not mark or mark.name != PAUSE_MARK:
+        return False
+    value = holder.put(pause_mark.with_change(mark.value), node or mark.holder)
+    crm_change.apply({"properties": {PAUSE_MARK: value}})
+    return True
+
+
+def find_agent(resource: str, service: str, role: str) -> tuple[str, dict[str, Any]]:
+    """The agent that knows best whether the service runs on this host, and its parameters."""
+    if not os.access(f"{_AGENTS}/{role}", os.X_OK):
+        return f"service:{service}", {}
+    agent, known = f"ocf:cm:{role}", configuration.primitive(crm.query(), resource)
+    return agent, known.get("params", {}) if known and known["agent"] == agent else {}
+
+
 def stop(resource: str, service: str, role: str) -> bool:
     """Stop a pair's service on this host, past Pacemaker."""
-    agent = f"service:{service}"
-    params: dict[str, Any] = {}
-    if os.access(f"{_AGENTS}/{role}", os.X_OK):
-        agent = f"ocf:cm:{role}"
-        known = configuration.primitive(crm.query(), resource)
-        params = known.get("params", {}) if known and known["agent"] == agent else {}
+    agent, params = find_agent(resource, service, role)
+    if agent.startswith("ocf:"):
         given = {**params, "CRM_meta_timeout": _STOP_SECONDS * 1000}
         environment = {f"OCF_RESKEY_{key}": str(value) for key, value in given.items()}
         command = [f"{_AGENTS}/{role}", "stop"]
@@ -63,7 +82,7 @@ def stop(resource: str, service: str, role: str) -> bool:
     answer = cmha_bounded.run(command, seconds=_STOP_SECONDS, env=environment)
     if cmha_resource_agent.runs(agent, params)["running"] is not False:
         raise CommandExecutionError(
-            f"{__grains__['id']}: {service} doesn't stop: {cli.said(answer)}"
+            f"{__grains__['id']}: {service} failed to stop: {cli.said(answer)}"
         )
     service_holder.release()
     return True
@@ -74,7 +93,7 @@ def probe(resource: str) -> bool:
     answer = cmha_bounded.run(["crm_resource", "--refresh", "--resource", resource])
     if answer["retcode"] != 0:
         raise CommandExecutionError(
-            f"{__grains__['id']}: probing {resource} failed: {cli.said(answer)}"
+            f"{__grains__['id']}: the probe of {resource} failed: {cli.said(answer)}"
         )
     _wait_until_settled()
     return True
@@ -93,6 +112,6 @@ def _wait_until_settled() -> None:
 def _require_mode(wanted: bool) -> None:
     if crm.status()["maintenance"] is not wanted:
         raise CommandExecutionError(
-            f"{__grains__['id']}: maintenance mode is still {'off' if wanted else 'on'}; another set of "
-            "cluster properties may say so, see crm configure show"
+            f"{__grains__['id']}: maintenance mode is still {'off' if wanted else 'on'}; check whether "
+            "another set of cluster properties sets maintenance-mode: crm configure show"
         )

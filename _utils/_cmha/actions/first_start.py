@@ -1,0 +1,101 @@
+"""The server's first start after an upgrade changes the database, and must not be ended. So a resume has it
+done while the pair is still paused, and only watches."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from _cmha.actions.stepwise import Stepwise
+from _cmha.master import progress
+from _cmha.master.client import HostError, Interrupted, is_silent
+from _cmha.pacemaker import crm_mon
+from _cmha.util.findings import ERROR, Finding
+
+# A caller without Ctrl-C would otherwise keep the site's lock for ever, and with it the way back
+WAIT_HOURS = 2
+_LOOK_SECONDS = 3
+# systemd may restart a server that has ended
+_RESTART_SECONDS = 15
+# A claim on the database may end one process, and a package's restart another
+_MOST_ENDS = 3
+
+
+class FirstStart:
+    """On one node. ``has_failed`` tells a failure of the server from a wait that has merely ended."""
+
+    def __init__(self, action: Stepwise, node: str) -> None:
+        self._action, self._node, self._host = action, node, action.host_of[node]
+        self._logs = f"{crm_mon.logs(action.pair['service'])} on {node}"
+        self.has_failed = False
+
+    def start(self) -> None:
+        action = self._action
+        try:
+            action.master.need(
+                [self._host], "cmha_pause.start_server", action.resource, action.pair["service"]
+            )
+        except Interrupted:
+            raise self._interrupted() from None
+        except HostError as error:
+            raise self._failure(str(error)) from None
+
+    def wait(self) -> None:
+        """Until the server answers. Raises ``HostError`` otherwise."""
+        try:
+            with progress.explained_by(lambda: f"see {self._logs}. Ctrl-C ends only this wait"):
+                self._watch()
+        except (Interrupted, KeyboardInterrupt, SystemExit):
+            raise self._interrupted() from None
+
+    def _watch(self) -> None:
+        began = last_running = time.monotonic()
+        pids: set[int] = set()
+        while not (seen := self._look())["answers"]:
+            now = time.monotonic()
+            pids |= {seen["pid"]} if seen["pid"] else set()
+            if seen["is_running"]:
+                last_running = now
+            elif seen["owner"] and now < began + self._action.pair["timeouts"]["started"]:
+                # the claim of the server that ran before expires by itself
+                last_running, pids = now, set()
+                self.start()
+            if len(pids) > _MOST_ENDS:
+                raise self._failure(f"its process has ended {len(pids) - 1} times")
+            if now > last_running + _RESTART_SECONDS:
+                owned = f", since the database is owned by {seen['owner']}" if seen["owner"] else ""
+                raise self._failure(f"its process has ended{owned}")
+            if now > began + WAIT_HOURS * 3600:
+                text = (
+                    f"{self._action.resource} on {self._node} is still starting after {WAIT_HOURS} hours, "
+                    "and keeps running"
+                )
+                advice = f"see {self._logs}"
+                raise HostError.of(
+                    Finding("first-start-unfinished", ERROR, text, advice, self._host)
+                )
+            time.sleep(_LOOK_SECONDS)
+
+    def _look(self) -> dict[str, Any]:
+        """A minion that restarts is waited for."""
+        action, host = self._action, self._host
+        question = ("cmha_pause.look_at_server", action.resource, action.pair["service"])
+        end = time.monotonic() + action.pair["timeouts"]["online"]
+        while True:
+            try:
+                return dict(action.master.need([host], *question, action.pair["port"])[host])
+            except HostError as error:
+                if not is_silent(error) or time.monotonic() > end:
+                    raise
+            time.sleep(_LOOK_SECONDS)
+
+    def _failure(self, why: str) -> HostError:
+        self.has_failed = True
+        text = f"the first start of {self._action.resource} on {self._node} failed: {why}"
+        error: HostError = HostError.of(
+            Finding("first-start-failed", ERROR, text, f"see {self._logs}", self._host)
+        )
+        return error
+
+    def _interrupted(self) -> Interrupted:
+        return Interrupted(f"interrupted; {self._action.resource} keeps starting on {self._node}")

@@ -1,0 +1,113 @@
+"""A pause and a resume of all pairs of a site. The Management Service needs the server, so it stops first and
+starts last. Both commands pass over what is done already, and so can be repeated."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from _cmha.actions import pause as pair_pause
+from _cmha.actions.stepwise import Outcome
+from _cmha.checks import pause as pause_checks
+from _cmha.util import commands
+
+Pair = dict[str, Any]
+# Runs an action on a pair, with options
+Run = Callable[..., Outcome]
+
+
+def pause(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
+    """``options`` are those of ``pause.pause``."""
+    pairs = _servers_first(pairs)[::-1]
+    # a refusal of a later pair would leave the first one stopped for nothing
+    for pair in pairs[1:] if options["confirm"] else ():
+        checked = run(pair_pause.check, pair, stop=options["stop"])
+        if checked["error"]:
+            return _summarize(site, pairs, {pair["pair"]: checked})
+    outcome = _in_turn(site, pairs, lambda pair: run(pair_pause.pause, pair, **options))
+    if outcome["error"] and outcome["steps"] and options["confirm"]:
+        undo = pause_checks.resume_of_site(site)
+        outcome["next"] = f"fix that and repeat this command. To undo the pause: {undo}"
+    elif not outcome["error"] and options["confirm"]:
+        stopped = ", and its services are stopped" if options["stop"] else ""
+        outcome["next"] = f"the site {site} is paused{stopped}. Nothing fails over. Next steps:"
+        outcome["next_steps"] = _list_next_steps(site, pairs, options["stop"])
+    return outcome
+
+
+def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
+    """``options`` are those of ``pause.resume``."""
+    pairs = _servers_first(pairs)
+    earlier: list[Outcome] = []
+
+    def resume_pair(pair: Pair) -> Outcome:
+        is_server_due = not options["confirm"] and any(each["steps"] for each in earlier)
+        earlier.append(
+            run(pair_pause.resume, pair, with_site=True, is_server_due=is_server_due, **options)
+        )
+        return earlier[-1]
+
+    outcome = _in_turn(site, pairs, resume_pair)
+    if outcome["error"] or (outcome["steps"] and not options["confirm"]):
+        return outcome
+    for name, done in outcome["pairs"].items():
+        if done["steps"]:
+            outcome["steps"].append(f"{name}: {done['next']}")
+    outcome["next"] = f"the site {site} is resumed"
+    if not any(each["steps"] for each in earlier):
+        outcome["next"] = f"nothing to do: the site {site} isn't paused"
+    if outside := [host for each in earlier for host in each.get("outside", ())]:
+        verb = "is" if len(outside) == 1 else "are"
+        outcome["next"] += (
+            f", but {' and '.join(outside)} {verb} out of the cluster. Next: {commands.recover(site)}"
+        )
+    return outcome
+
+
+def _servers_first(pairs: list[Pair]) -> list[Pair]:
+    return sorted(pairs, key=lambda pair: pair["role"] != "server")
+
+
+def _in_turn(site: str, pairs: list[Pair], work: Callable[[Pair], Outcome]) -> Outcome:
+    """Stops at the first error."""
+    done = {}
+    for pair in pairs:
+        done[pair["pair"]] = outcome = work(pair)
+        if outcome["error"]:
+            break
+    return _summarize(site, pairs, done)
+
+
+def _summarize(site: str, pairs: list[Pair], done: dict[str, Outcome]) -> Outcome:
+    """As the outcome of one pair, whose lines name their pair."""
+    name, last = list(done.items())[-1]
+    steps = [f"{pair}: {step}" for pair, each in done.items() for step in each.get("steps", ())]
+    outcome = {
+        "pairs": done,
+        "not_begun": [pair["pair"] for pair in pairs if pair["pair"] not in done],
+        "steps": steps,
+        "error": last["error"] and f"{site} {name}: {last['error']}",
+        "findings": last["findings"],
+        "next": "nothing was changed; to do this, add confirm=True" if steps else last.get("next"),
+    }
+    if last["error"]:
+        outcome.update({"next": last.get("next"), "next_steps": last.get("next_steps", [])})
+    if counts := [count for each in done.values() for count in each.get("managed_hosts", ())]:
+        outcome["managed_hosts"] = counts
+    return outcome
+
+
+def _list_next_steps(site: str, pairs: list[Pair], is_stopped: bool) -> list[str]:
+    resume_site = f"Run: {pause_checks.resume_of_site(site)}"
+    if not is_stopped:
+        stop = pause_checks.stop_of_site(site)
+        return [
+            f"Do the work. Before an upgrade or a restore, stop the services: {stop}",
+            resume_site,
+        ]
+    hosts = ", ".join(node["id"] for pair in _servers_first(pairs) for node in pair["nodes"])
+    return [
+        "Back up the databases and Cloudera's directories, unless you are going back to a backup.",
+        f"Restore or move the database, or install Cloudera's packages on {hosts}. Don't start the services.",
+        resume_site,
+    ]

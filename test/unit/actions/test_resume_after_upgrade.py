@@ -1,0 +1,341 @@
+"""What a resume does when Cloudera's packages have changed during the pause."""
+
+import copy
+from types import SimpleNamespace
+
+import facts
+import pytest
+from masters import PAIR
+from pair_at_master import fails
+
+from _cmha.actions import first_start
+from _cmha.actions import pause as pauses
+from _cmha.checks import host_state
+from _cmha.cib import holder, pause_mark
+from _cmha.master.client import HostError
+from _cmha.reports import server_version
+
+OLD, NEW = "7.4.4", "7.13.1"
+NAMES = {"h1": "cms1", "h2": "cms2"}
+PACKAGE = "cloudera-manager-server"
+STARTING = {"is_running": True, "answers": False, "pid": 7, "owner": None}
+SERVING = {**STARTING, "answers": True}
+ENDED = {**STARTING, "is_running": False, "pid": None}
+FIRST_START = [
+    "cmha h1+h2",
+    "cmha_pause.note_change h1",
+    "cmha_pause.start_server h2",
+    "cmha_pause.probe h1",
+    "cmha_pause.end h1",
+    "cmha.verify h1+h2",
+]
+
+
+@pytest.fixture
+def pair(pair, monkeypatch):
+    """The server runs on cms2. ``looks``: how its start goes; the last one stays."""
+    pair.where, pair.services = ["cms2"], {"h1": "stopped", "h2": "running"}
+    pair.mark, pair.versions, pair.more = None, dict.fromkeys(NAMES, OLD), {}
+    pair.looks, pair.is_starting, pair.now = [STARTING, SERVING], False, 0
+
+    def health(host, known):
+        answer = pair.health(host, known)
+        answer["needs"] = {**copy.deepcopy(facts.NEEDS), "packages": {PACKAGE: pair.versions[host]}}
+        answer["answers"] = answer["answers"] and not pair.is_starting
+        answer["pause"] = pair.mark and pause_mark.decode(pair.mark)
+        return {**answer, **pair.more.get(host, {})}
+
+    def begin(host, mark):
+        pair.mark, pair.maintenance = mark, {"on": True, "ours": False}
+
+    def end(host):
+        pair.mark, pair.maintenance = None, {"on": False, "ours": False}
+        if not pair.where:
+            pair.where, pair.services["h1"] = ["cms1"], "running"
+
+    def note_change(host, node=None):
+        pair.mark = pause_mark.with_change(pair.mark)
+
+    def start(host, resource, service):
+        pair.services[host], pair.is_starting = "running", True
+
+    def look(host, resource, service, port):
+        seen = pair.looks.pop(0) if len(pair.looks) > 1 else pair.looks[0]
+        if isinstance(seen, BaseException):
+            raise seen
+        pair.services[host] = "running" if seen["is_running"] else "stopped"
+        pair.is_starting = seen["is_running"] and not seen["answers"]
+        return seen
+
+    def stop(host, *_):
+        pair.services[host], pair.is_starting = "stopped", False
+
+    def probe(host, resource):
+        pair.where = [NAMES[each] for each in NAMES if pair.services[each] == "running"]
+
+    def sleep(seconds):
+        pair.now += seconds
+
+    monkeypatch.setattr(
+        first_start, "time", SimpleNamespace(monotonic=lambda: pair.now, sleep=sleep)
+    )
+    pair.answers.update(
+        {
+            "cmha_host.health": health,
+            "cmha_pause.begin": begin,
+            "cmha_pause.end": end,
+            "cmha_pause.read_notes": lambda host: pause_mark.decode_notes(pair.mark or ""),
+            "cmha_pause.note_change": note_change,
+            "cmha_pause.start_server": start,
+            "cmha_pause.look_at_server": look,
+            "cmha_pause.stop": stop,
+            "cmha_pause.probe": probe,
+            "crm.plan": {"effects": []},
+        }
+    )
+    return pair
+
+
+def pause(stop=True, opts=None):
+    return pauses.pause(opts or {}, "east", PAIR, by="ann", reason=None, confirm=True, stop=stop)
+
+
+def resume(confirm=True, force=False, opts=None, outline=PAIR):
+    return pauses.resume(opts or {}, "east", outline, force=force, confirm=confirm)
+
+
+def codes(done):
+    return [each.code for each in done.get("findings", ())]
+
+
+@pytest.fixture
+def stopped(pair, actions):
+    assert pause()["error"] is None
+    actions.clear()
+    return pair
+
+
+@pytest.fixture
+def upgraded(stopped):
+    stopped.versions = dict.fromkeys(NAMES, NEW)
+    return stopped
+
+
+def served_with(version):
+    changed = {"packages": [f"{PACKAGE} {version} -> {NEW}"]}
+    return {"served": {"last": 1, "never": False, "since": 1, "changed": changed, "unchecked": []}}
+
+
+def test_the_mark_has_the_versions_before_its_holder(stopped):
+    assert stopped.mark.endswith("&cloudera=cms1:7.4.4%2Ccms2:7.4.4&holder=cms2")
+
+
+def test_a_version_may_have_an_epoch():
+    versions = {"a": "1:7.4.4-1~deb", "b": ""}
+    mark = holder.put(
+        pause_mark.with_change(pause_mark.encode("ann", "", "&changed", versions)), "b"
+    )
+    assert pause_mark.decode_notes(mark) == {
+        "holder": "b",
+        "versions": versions,
+        "has_changed": True,
+    }
+
+
+def test_without_a_change_pacemaker_starts_the_server(stopped, actions):
+    assert resume()["error"] is None
+    assert actions == ["cmha_pause.probe h1", "cmha_pause.end h1", "cmha.verify h1+h2"]
+
+
+def test_a_new_version_is_started_on_the_holder_before_the_pause_ends(upgraded, actions):
+    assert (resume()["error"], actions, upgraded.where) == (None, FIRST_START, ["cms2"])
+
+
+def test_a_dry_run_lists_the_same_steps(upgraded, actions):
+    planned = resume(confirm=False)
+    assert (planned["error"], actions) == (None, [])
+    assert planned["steps"] == resume()["steps"]
+
+
+def test_new_agents_get_the_state_and_no_first_start(upgraded, actions):
+    resume(outline={**PAIR, "role": "agent"})
+    assert actions[:3] == ["cmha h1+h2", "cmha_pause.probe h1", "cmha_pause.end h1"]
+
+
+def test_a_standby_that_catches_up_needs_no_first_start(pair, actions):
+    pair.versions["h1"] = "7.4.2"
+    pause()
+    pair.versions["h1"] = OLD
+    assert resume()["error"] is None
+    assert ("cmha h1+h2" in actions, "cmha_pause.start_server h2" in actions) == (True, False)
+
+
+def test_a_unit_that_a_package_has_enabled_gets_the_state(stopped, actions):
+    stopped.more = {"h1": {"at_boot": [PAIR["service"]]}}
+    assert (resume()["error"], actions[:2]) == (None, ["cmha h1+h2", "cmha_pause.probe h1"])
+
+
+def test_nothing_is_done_until_both_hosts_are_upgraded(stopped, actions):
+    stopped.versions["h2"] = NEW
+    assert (codes(resume()), actions) == (["cloudera-version-mismatch"], [])
+
+
+def test_the_state_comes_before_the_checks_that_it_may_satisfy(upgraded):
+    upgraded.unable = {"h1": ["its resource agent is gone"]}
+    upgraded.answers["cmha"] = lambda *_, **__: upgraded.unable.clear()
+    assert resume()["error"] is None
+
+
+def test_no_first_start_where_the_standby_could_not_follow(upgraded, actions):
+    upgraded.unable = {"h1": ["its unit is masked"]}
+    assert (codes(resume()), actions) == (["service-cannot-start"], ["cmha h1+h2"])
+
+
+def test_a_state_that_fails_starts_nothing(upgraded, actions):
+    upgraded.answers["cmha"] = "the resource agent doesn't answer"
+    done = resume()
+    assert (actions, OLD in done["next_steps"][1]) == (["cmha h1+h2"], True)
+
+
+def test_a_start_far_longer_than_any_timeout_of_pillar(upgraded):
+    upgraded.looks = [*[STARTING] * 1000, SERVING]
+    assert resume()["error"] is None
+    assert upgraded.now > 100 * PAIR["timeouts"]["started"]
+
+
+@pytest.mark.parametrize("force", [False, True])
+@pytest.mark.parametrize(
+    ("look", "code"),
+    [
+        (KeyboardInterrupt(), "interrupted"),
+        (SystemExit(), "interrupted"),
+        (STARTING, "first-start-unfinished"),
+        (HostError("h2 is silent", host_state.SILENT), "host-error"),
+    ],
+)
+def test_a_wait_that_ends_leaves_the_start_alone_and_is_taken_up_again(
+    upgraded, actions, look, code, force
+):
+    upgraded.looks = [STARTING, look]
+    done = resume(force=force)
+    assert (codes(done), actions) == ([code], FIRST_START[:3])
+    assert done["next"].endswith("salt-run cmha.resume cms site=east confirm=True")
+    assert "next_steps" not in done
+    upgraded.looks = [STARTING, STARTING, SERVING]
+    assert resume(force=force)["error"] is None
+    assert actions[3:] == [each for each in FIRST_START if "start_server" not in each]
+
+
+@pytest.mark.parametrize(
+    "looks",
+    [
+        [HostError("h2 is silent", host_state.SILENT), SERVING],
+        [STARTING, ENDED, {**STARTING, "pid": 8}, SERVING],
+    ],
+    ids=["the minion restarts", "systemd restarts the server once"],
+)
+def test_what_is_no_failure(upgraded, looks):
+    upgraded.looks = looks
+    assert resume()["error"] is None
+
+
+def test_the_claim_of_the_old_server_is_waited_for(upgraded, actions):
+    upgraded.looks = [{**ENDED, "owner": "cms1"}, SERVING]
+    assert (resume()["error"], actions.count("cmha_pause.start_server h2")) == (None, 2)
+
+
+@pytest.mark.parametrize(
+    "looks",
+    [
+        [STARTING, ENDED],
+        [{**STARTING, "pid": pid} for pid in range(1, 9)],
+        [{**ENDED, "owner": "a stranger"}],
+    ],
+    ids=["ends", "crash loop", "claimed for good"],
+)
+def test_a_start_that_fails_leaves_the_pair_paused_and_names_the_way_back(upgraded, actions, looks):
+    upgraded.looks = looks
+    done = resume()
+    assert (codes(done), set(actions)) == (["first-start-failed"], set(FIRST_START[:3]))
+    stop, work, again = done["next_steps"]
+    assert stop.endswith("salt-run cmha.pause site=east stop=True confirm=True")
+    assert (OLD in work, again.endswith("salt-run cmha.resume site=east confirm=True")) == (
+        True,
+        True,
+    )
+
+
+def test_a_start_that_is_refused_is_a_failure(upgraded):
+    upgraded.answers["cmha_pause.start_server"] = fails("h2: Assertion failed")
+    assert codes(resume()) == ["first-start-failed"]
+
+
+def test_force_ends_the_pause_after_a_failed_start(upgraded):
+    upgraded.looks = [ENDED]
+    assert (resume(force=True)["error"], upgraded.mark) == (None, None)
+
+
+@pytest.mark.parametrize("has_resumed", [True, False])
+def test_a_rollback_within_one_pause_is_a_change_too(upgraded, actions, has_resumed):
+    upgraded.looks = [ENDED]
+    (resume if has_resumed else pause)()
+    upgraded.versions, upgraded.looks = dict.fromkeys(NAMES, OLD), [SERVING]
+    actions.clear()
+    assert (resume()["error"], actions) == (None, FIRST_START)
+
+
+@pytest.mark.parametrize("where", [["cms2"], []])
+def test_a_start_by_a_package_is_waited_for(upgraded, actions, where):
+    upgraded.services["h2"], upgraded.is_starting, upgraded.where = "running", True, where
+    assert resume()["error"] is None
+    assert actions == [each for each in FIRST_START if "start_server" not in each]
+
+
+def test_a_pause_warns_before_it_stops_a_first_start(upgraded):
+    upgraded.services["h2"], upgraded.is_starting = "running", True
+    assert "first start" in pause()["steps"][0]
+
+
+def test_a_server_on_the_other_host_is_one_short_refusal(upgraded, actions):
+    upgraded.services["h1"] = "running"
+    done = resume()
+    assert (codes(done), actions) == (["started-by-hand"], ["cmha h1+h2"])
+    assert (done["error"].count("--refresh"), len(done["error"]) < 250) == (1, True)
+
+
+def test_a_standby_that_has_rebooted_is_no_obstacle(upgraded):
+    upgraded.running = {"h2"}
+    done = resume()
+    assert (done["error"], done["outside"], upgraded.where) == (None, ["h1"], ["cms2"])
+
+
+def test_a_holder_that_has_rebooted_has_to_come_back_first(upgraded, actions):
+    upgraded.running = {"h1"}
+    done = resume()
+    assert (codes(done), actions) == (["node-stopped"], ["cmha h1+h2"])
+    assert "salt-run cmha.recover site=east" in done["error"]
+
+
+def test_a_mark_of_an_earlier_release_goes_by_what_last_served(pair, master, actions, tmp_path):
+    master.opts = opts = {"cachedir": str(tmp_path)}
+    pause(opts=opts)
+    assert server_version.load(opts, "east", "cms") == {PACKAGE: OLD}
+    pair.mark = "version=1&by=ann&since=2026-11-24T12:00:00Z&reason="
+    pair.versions = dict.fromkeys(NAMES, NEW)
+    actions.clear()
+    assert (resume(opts=opts)["error"], actions) == (None, FIRST_START)
+
+
+def test_packages_that_were_upgraded_before_the_pause(pair, actions):
+    pair.versions, pair.more = dict.fromkeys(NAMES, NEW), {"h2": served_with(OLD)}
+    pause()
+    actions.clear()
+    assert (resume()["error"], actions) == (None, FIRST_START)
+
+
+def test_an_old_server_that_still_runs_gets_a_warning(pair, actions):
+    pause(stop=False)
+    pair.versions, pair.more = dict.fromkeys(NAMES, NEW), {"h2": served_with(OLD)}
+    done = resume()
+    assert (done["error"], "has not been restarted" in done["steps"][1]) == (None, True)
+    assert not [each for each in actions if "stop" in each or "start_server" in each]

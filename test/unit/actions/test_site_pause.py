@@ -1,0 +1,101 @@
+"""A pause and a resume of a whole site: their order, their end after an error, and their last lines."""
+
+import pytest
+from pillars import SITE
+from sites_at_master import of
+
+from _cmha.util.findings import ERROR, Finding
+
+RESUME = "salt-run cmha.resume site=east confirm=True"
+
+
+@pytest.fixture
+def site(master_of):
+    """``outcomes`` has by action and pair what differs from a success."""
+
+    def action(name):
+        def act(opts, site, pair, **options):
+            runner.done.append(f"{name} {pair['pair']}")
+            runner.options[pair["pair"]] = options
+            outcome = runner.outcomes.get(runner.done[-1], {})
+            if isinstance(outcome, BaseException):
+                raise outcome
+            return {"steps": [name], "next": "done", "error": None, **outcome}
+
+        return act
+
+    utils = {f"actions.pause.{name}": action(name) for name in ("check", "pause", "resume")}
+    runner = master_of(of(SITE), utils=utils)
+    runner.done, runner.options, runner.outcomes = [], {}, {}
+    return runner
+
+
+def refusal(**more):
+    return {
+        "steps": [],
+        "next": None,
+        "error": "no",
+        "findings": [Finding("no-dc", ERROR, "no")],
+        **more,
+    }
+
+
+def test_the_management_service_stops_first_and_the_next_steps_come_last(site):
+    report = site.pause(site="east", stop=True, confirm=True)
+    assert site.done == ["check cms", "pause mgmt", "pause cms"]
+    assert (report["retcode"], report["steps"]) == (0, ["mgmt: pause", "cms: pause"])
+    assert report["next_steps"][-1].endswith(RESUME)
+
+
+def test_a_refusal_of_the_server_leaves_the_management_service_running(site):
+    site.outcomes["check cms"] = refusal()
+    report = site.pause(site="east", stop=True, confirm=True)
+    assert (site.done, report["retcode"], report["error"]) == (["check cms"], 1, "east cms: no")
+    assert [(each["code"], each["pair"]) for each in report["findings"]] == [("no-dc", "cms")]
+
+
+@pytest.mark.parametrize("outcome", [refusal(), KeyboardInterrupt()])
+def test_a_pause_that_ends_half_way_does_not_invite_to_the_work(site, outcome):
+    site.outcomes["pause cms"] = outcome
+    report = site.pause(site="east", stop=True, confirm=True)
+    assert (report["retcode"], report["next_steps"]) == (1, [])
+    assert "repeat" in report["next"]
+
+
+def test_the_server_is_resumed_first(site):
+    report = site.resume(site="east", confirm=True)
+    assert (site.done, report["next"]) == (
+        ["resume cms", "resume mgmt"],
+        "the site east is resumed",
+    )
+    assert site.options["mgmt"]["is_server_due"] is False
+
+
+def test_a_server_that_fails_leaves_the_management_service_paused(site):
+    site.outcomes["resume cms"] = refusal(next="go back:", next_steps=["so"])
+    report = site.resume(site="east", confirm=True)
+    assert (site.done, report["retcode"], report["not_begun"]) == (["resume cms"], 1, ["mgmt"])
+    assert (report["next"], report["next_steps"]) == ("go back:", ["so"])
+
+
+def test_a_dry_run_counts_on_the_server_that_it_would_resume(site):
+    assert "confirm=True" in site.resume(site="east")["next"]
+    assert site.options["mgmt"]["is_server_due"] is True
+
+
+@pytest.mark.parametrize("confirm", [False, True])
+def test_a_site_that_is_not_paused(site, confirm):
+    site.outcomes = {f"resume {pair}": {"steps": []} for pair in ("cms", "mgmt")}
+    assert site.resume(site="east", confirm=confirm)["next"].startswith("nothing to do")
+
+
+def test_a_host_that_has_rebooted_is_named_last(site):
+    site.outcomes["resume cms"] = {"outside": ["cms2"]}
+    then = site.resume(site="east", confirm=True)["next"]
+    assert "cms2" in then and then.endswith("salt-run cmha.recover site=east")
+
+
+@pytest.mark.parametrize("command", ["pause", "resume"])
+@pytest.mark.parametrize("named", [{}, {"site": "nowhere"}, {"site": ""}])
+def test_without_a_pair_one_site_has_to_be_named(site, command, named):
+    assert (getattr(site, command)(confirm=True, **named)["retcode"], site.done) == (1, [])
