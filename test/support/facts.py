@@ -281,6 +281,8 @@ _ANSWERS = {
     "cmha_patch.roles": ["hive-HIVEMETASTORE"],
     "cmha_start.sign_of_life": "192.0.2.11 answers a ping",
     "cmha_start.mount": "mount /srv got no answer within 15 s",
+    "cmha_pause.read_notes": {"holder": None, "versions": {}, "has_changed": False},
+    "cmha_pause.look_at_server": {"is_running": True, "answers": False, "pid": 812, "owner": None},
     "cmha_second.age": 240.5,
     "cmha_second.stop": "the pair is paused",
     "cmha_patch.outcome": {"patch": None, "boot_id": "a", "reboot_due": None},

@@ -33,7 +33,7 @@ LOOKS = (
     "crm_forecast.unfenced", "crm_forecast.ended_alone", "crm.agent",
     "cmha_fencing.missing_passwords", "cmha_maintenance.status", "cmha_restart.effects",
     "cmha_corosync.pending", "cmha_daemons.not_in_repositories", "service.status", "test.ping",
-    "saltutil.is_running", "cmha_api.inventory",
+    "saltutil.is_running", "cmha_api.inventory", "cmha_pause.read_notes", "cmha_pause.look_at_server",
 )  # fmt: skip
 
 

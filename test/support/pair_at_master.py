@@ -65,6 +65,7 @@ class Pair:
             "cmha_fencing.fence": self.fence,
             "cmha_fencing.confirm_off": self.told_off,
             "cmha_maintenance.status": lambda host: self.maintenance,
+            "cmha_pause.read_notes": facts.answer("cmha_pause.read_notes"),
             "service.status": lambda host, service: self.services[host] == "running",
             "cmha_start.take_out": {"outcome": "stopped", "daemons": None, "why": None},
             "test.ping": self.ping,

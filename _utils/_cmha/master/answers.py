@@ -94,6 +94,16 @@ SHAPES = {
     "cmha_second.age": (TIME, None),
     "cmha_second.stop": OPTIONAL_TEXT,
     "cmha_logs.try_start": _LINES,
+    "cmha_pause.read_notes": {
+        "holder": OPTIONAL_TEXT,
+        "versions": EachOf(str),
+        "has_changed": bool,
+    },
+    "cmha_pause.look_at_server": {
+        **dict.fromkeys(("is_running", "answers"), bool),
+        "pid": (int, None),
+        "owner": OPTIONAL_TEXT,
+    },
     "cmha_start.take_out": {
         "outcome": Text("out|stopped|killed|kept|hangs"),
         **dict.fromkeys(("daemons", "why"), OPTIONAL_TEXT),

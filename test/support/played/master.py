@@ -33,6 +33,8 @@ _CONSTANTS = {
     "cmha_host.pending": {"unwritten": []},
     "cmha_maintenance.ends": [],
     "cmha_pause.release": True,
+    "cmha_pause.read_notes": {"holder": None, "versions": {}, "has_changed": False},
+    "cmha_pause.note_change": True,
     "saltutil.is_running": [],
     "cib_disk.is_new": False,
     "crm.feature_set": "3.16.1",
