@@ -580,7 +580,9 @@ def _stepwise(data):
 
 def _planned_work(data):
     then = data.get("next")
-    return _stepwise({**data, "next": then and ages.shorten_since(then)})
+    found = _stepwise({**data, "next": then and ages.shorten_since(then)})
+    steps = enumerate(data.get("next_steps", ()), 1)
+    return found + [(f"  {number}. {step}", None) for number, step in steps]
 
 
 def _only_errors(data):

@@ -19,7 +19,7 @@ _cmha.refresh()
 
 from _cmha.actions import adopt as cmha_adopt
 from _cmha.actions import clean as cmha_clean
-from _cmha.actions import dispatch, orchestration_plan, publish, reports
+from _cmha.actions import dispatch, orchestration_plan, publish, reports, site_pause
 from _cmha.actions import failover as cmha_failover
 from _cmha.actions import fence as cmha_fence
 from _cmha.actions import history as cmha_history
@@ -555,12 +555,16 @@ def failover(  # noqa: PLR0917
 
 @_typed
 def pause(  # noqa: PLR0917
-    pair, reason=None, site=None, confirm=False, saltenv=None, pillarenv=None, stop=False
+    pair=None, reason=None, site=None, confirm=False, saltenv=None, pillarenv=None, stop=False
 ):
     """
-    Have Pacemaker leave a pair's service alone, for planned work. Nothing fails over until
-    cmha.resume. Neither highstate nor the orchestration ends a pause.
+    Put a site or a pair in maintenance mode, as for an upgrade or a restore. Nothing fails over
+    until cmha.resume. Neither highstate nor the orchestration ends a pause.
 
+    pair
+        A pair's name, such as cms. Leave it out to pause all pairs of the site.
+    site
+        The site's name. Needed without a pair, and if several sites have that pair.
     reason
         Any text. Status shows it, with who has paused and when.
     stop
@@ -568,32 +572,57 @@ def pause(  # noqa: PLR0917
 
     CLI Example:
 
+        salt-run cmha.pause site=east stop=True confirm=True
         salt-run cmha.pause cms reason='upgrade to 7.13' confirm=True
     """
     opts = _opts(saltenv, pillarenv)
     options = {"by": caller.name(opts), "reason": cmha_typed.name(reason), "confirm": confirm}
+    if pair is None:
+        return _on_site(opts, "pause", site_pause.pause, site, stop=stop, **options)
     return dispatch.run_on_pair(opts, "pause", cmha_pause.pause, site, pair, stop=stop, **options)
 
 
 @_typed
 def resume(  # noqa: PLR0917
-    pair, site=None, confirm=False, force=False, saltenv=None, pillarenv=None
+    pair=None, site=None, confirm=False, force=False, saltenv=None, pillarenv=None
 ):
     """
     End a pause, or a maintenance mode that was set by hand. Pacemaker then starts the service if it
     is stopped. cmha refuses if Pacemaker would stop or move a running service, or if the service
     wouldn't work on one of the hosts.
 
+    If Cloudera's packages have changed, cmha first applies the state cmha. If the server's version
+    has changed, cmha starts the server while the pair is still paused, and waits until it answers.
+    Ctrl-C ends only that wait; repeat the command to go on waiting.
+
+    pair
+        A pair's name, such as cms. Leave it out to resume all pairs of the site.
+    site
+        The site's name. Needed without a pair, and if several sites have that pair.
     force
         True ends the pause in spite of a refusal.
 
     CLI Example:
 
+        salt-run cmha.resume site=east confirm=True
         salt-run cmha.resume cms
         salt-run cmha.resume cms confirm=True
     """
     opts, work = _opts(saltenv, pillarenv), cmha_pause.resume
+    if pair is None:
+        return _on_site(opts, "resume", site_pause.resume, site, force=force, confirm=confirm)
     return dispatch.run_on_pair(opts, "resume", work, site, pair, force=force, confirm=confirm)
+
+
+def _on_site(opts, function, action, site, **options):
+    """Unlike the other commands, these two never mean all sites."""
+    wrong = cmha_typed.typed_null(__opts__, function, ("pair",))
+    if site is None:
+        usage = f"salt-run cmha.{function} PAIR, or site=SITE for all pairs of a site"
+        wrong = f"pair is missing: {usage}; nothing was done"
+    if wrong:
+        return _bad_argument(function, wrong)
+    return dispatch.run_on_site(opts, function, action, site, **options)
 
 
 @_typed
