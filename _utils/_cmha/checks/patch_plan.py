@@ -18,7 +18,7 @@ HELD, STUCK, PAST_MASTER = (
 )
 # The one obstacle that a state may overcome. Each release's hosts begin that reason so.
 NEEDS_REMOVAL = "it needs the removal of "
-_UPGRADE = 'to upgrade it, follow "Upgrade Cloudera Manager" in docs/operations.md'
+_UPGRADE = 'to upgrade it, follow "Backup, restore, upgrade and rollback" in docs/operations.md'
 # Salt's words for failures that no earlier state can cure
 _MISTAKES = re.compile(
     r"Reason: '\S+' is not available|invalid keyword|Missing parameter|requisites were not found|in saltenv"
