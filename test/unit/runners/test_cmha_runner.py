@@ -1154,8 +1154,8 @@ def test_a_failover_that_is_no_drill_takes_no_glob(drilled):
 def test_who_interrupts_the_first_look_of_an_action_gets_one_line(master_of):
     for error, said in (
         (cmha_master.Interrupted("interrupted; it goes on"), "interrupted; it goes on"),
-        (KeyboardInterrupt(), "interrupted; salt-run cmha.status shows how the pair is"),
-        (SystemExit(0), "interrupted; salt-run cmha.status shows how the pair is"),
+        (KeyboardInterrupt(), "interrupted; check the pair with salt-run cmha.status"),
+        (SystemExit(0), "interrupted; check the pair with salt-run cmha.status"),
     ):
 
         def interrupted(*_, raised=error, **__):
