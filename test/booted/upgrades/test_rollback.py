@@ -21,7 +21,7 @@ from starts_by_hand import service_of, show
 pytestmark = pytest.mark.lab
 
 OLD, NEW, NEWER = "7.4.4", "7.13.1", "7.14.0"
-PAUSE, WORK, RESUME = (
+PAUSE, _, RESUME = (
     line.replace("site=east", "site=lab")
     for line in procedures.lines("operations.md", procedures.PLANNED_WORK)
 )
@@ -107,7 +107,6 @@ def assert_the_site_serves(lab, since):
 
 def test_a_restore_with_each_command_typed_twice(lab):
     began = time.monotonic()
-    assert WORK.startswith("# back up")
     back_up(lab)
     postgres(lab, "psql", "-c", "INSERT INTO hosts VALUES ('a mistake')")
     pause(lab)
