@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from _cmha.actions import proof
+from _cmha.actions import proof, rejoin
 from _cmha.actions.first_start import FirstStart
 from _cmha.actions.paused_pair import find_change, stop_service
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
@@ -31,6 +31,8 @@ class Resume(Stepwise):
         super().__init__(*arguments)
         # Further keys of the outcome
         self.more: Outcome = {}
+        # In a dry run, the nodes that would have rejoined by now
+        self._rejoining: list[str] = []
 
     def resume(self, report: Report) -> str | None:
         # the cluster of a silent host may run, and be paused
@@ -42,14 +44,15 @@ class Resume(Stepwise):
         if is_stopped and (remembered := known_pause.load(*self.memory)):
             return self._forget(remembered)
         host = self.member(report)
-        if outside := [each for each in self.hosts if each not in self.members(report)]:
-            self.more["outside"] = outside
         if report["maintenance"] == "off":
+            self._note_outsiders(report)
             return self._finish(report, host)
         # an orchestration's maintenance mode ends only by force, and is no time for an upgrade
         change = find_change(self, report, host) if report["maintenance"] != "cmha" else None
         if change and change.why_apply:
             report = self._apply_state(report, change)
+        report = self._rejoin_rebooted_host(report, host)
+        self._note_outsiders(report)
         is_upgraded = bool(change and change.is_new_version)
         if change and is_upgraded and self.pair["role"] == "server":
             starter = self._start_first(report, host, change)
@@ -93,6 +96,36 @@ class Resume(Stepwise):
                 self._advise_way_back(change)
             raise
         return self.health() if self.confirm else report
+
+    def _rejoin_rebooted_host(self, report: Report, host: str) -> Report:
+        """A node that leaves in maintenance mode stops none of its resources, not even a fence device. So
+        Pacemaker would reset that host when the pause ends. Returns how the pair is afterwards."""
+        node = self.peer_of(self.name_of[host])
+        if not report["paused"] or report["nodes"][node] != "stopped":
+            return report
+        if not any(
+            (each["action"], each["what"]) == ("Fence", node) for each in self._foresee(host)
+        ):
+            return report
+        line = (
+            f"bring {node} back into its cluster: it has left during the pause, and would be fenced"
+        )
+        if not self.confirm:
+            self.steps.append(line)
+            self._rejoining.append(node)
+            return {**report, "nodes": {**report["nodes"], node: "online"}}
+        done = rejoin.rejoin(self.memory[0], self.site, self.pair, self.host_of[node], confirm=True)
+        if any(each.code == Interrupted.code for each in done.get("findings", ())):
+            raise Interrupted(done["error"])
+        if done["error"]:  # no reason to keep the service down
+            self.steps += self.warn([f"warning: {node} can't rejoin its cluster: {done['error']}"])
+        else:
+            self.steps.append(line)
+        return self.health()
+
+    def _note_outsiders(self, report: Report) -> None:
+        if outside := [each for each in self.hosts if each not in self.members(report)]:
+            self.more["outside"] = outside
 
     def _start_first(self, report: Report, host: str, change: package_change.Change) -> str | None:
         """Returns the node of the first start; ``None`` where ``force`` has to do without one."""
@@ -247,7 +280,8 @@ class Resume(Stepwise):
     def _foresee(self, host: str) -> list[dict[str, str]]:
         absent = {"properties": list(pause_mark.PROPERTIES)}
         plan = self._attempt(lambda: self.master.need([host], "crm.plan", {}, absent)[host])
-        return list(plan["effects"]) if plan else []
+        effects = plan["effects"] if plan else []
+        return [each for each in effects if not {each["what"], each["where"]} & {*self._rejoining}]
 
     def _obstacles(
         self, report: Report, host: str, effects: list[dict[str, str]], *first_start: str

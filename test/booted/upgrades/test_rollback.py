@@ -26,6 +26,7 @@ PAUSE, _, RESUME = (
     for line in procedures.lines("operations.md", procedures.PLANNED_WORK)
 )
 BACKUP = "/var/lib/postgresql/scm.dump"
+BOOT_ID = "/proc/sys/kernel/random/boot_id"
 STARTED_SECONDS = 45
 # An empty package of the service $1 and the version $2, which runs $3 after its installation
 INSTALL = """
@@ -131,8 +132,9 @@ def test_an_upgrade_on_the_second_host_with_a_long_first_start_and_a_reboot_of_t
     install(lab, NEW)
     lab.run("reboot", "cms1")
     lab.wait_for_minions("cms1")
+    boot = lab.on("cms1", "cat", BOOT_ID)
     # Ctrl-C, as soon as the screen shows the wait
-    interrupted = f"""set -m; {RESUME} >/root/screen 2>&1 &
+    interrupted = f"""set -m; env --default-signal=INT {RESUME} >/root/screen 2>&1 &
         until grep -q 'wait for the first start' /root/screen || ! kill -0 $!; do sleep 0.2; done
         kill -INT -$!; wait $!; code=$?; cat /root/screen; exit $code"""
     with during(lab, setting("server", f"START_DELAY={4 * STARTED_SECONDS}"), "cms2"):
@@ -143,10 +145,9 @@ def test_an_upgrade_on_the_second_host_with_a_long_first_start_and_a_reboot_of_t
         set_schema(lab, NEW)
         shown = typed(lab, RESUME)
     assert "wait for the first start" in shown
-    assert "salt-run cmha.recover site=lab" in shown.splitlines()[-1]
+    assert lab.on("cms1", "cat", BOOT_ID) == boot, "the standby was fenced"
     assert (show(lab, "cms2", "MainPID"), list_servers(lab, began)) == (first, ["cms2"])
     lab.write_pillar(site)
-    typed(lab, "salt-run cmha.recover site=lab confirm=True")
     assert_the_site_serves(lab, began)
 
 

@@ -316,6 +316,39 @@ def test_a_holder_that_has_rebooted_has_to_come_back_first(upgraded, actions):
     assert "salt-run cmha.recover site=east" in done["error"]
 
 
+@pytest.fixture
+def fencing(upgraded, monkeypatch):
+    """Pacemaker would fence a node that is out. ``refusal``: why it can't rejoin."""
+
+    def plan(*_):
+        out = [name for host, name in NAMES.items() if host not in upgraded.running]
+        return {"effects": [{"action": "Fence", "what": name, "where": "reboot"} for name in out]}
+
+    def rejoin(opts, site, pair, host, confirm):
+        upgraded.running |= set() if upgraded.refusal else {host}
+        return {"error": upgraded.refusal}
+
+    upgraded.answers["crm.plan"], upgraded.refusal = plan, None
+    monkeypatch.setattr("_cmha.actions.rejoin.rejoin", rejoin)
+    return upgraded
+
+
+@pytest.mark.parametrize("member", ["h1", "h2"])
+def test_a_host_that_has_rebooted_rejoins_and_is_not_fenced(fencing, member):
+    fencing.running = {member}
+    planned = resume(confirm=False)
+    assert (planned["error"], fencing.running) == (None, {member})
+    done = resume()
+    assert (done["error"], fencing.running, fencing.where) == (None, set(NAMES), ["cms2"])
+    assert (done["steps"], "outside" in done) == (planned["steps"], False)
+
+
+def test_a_standby_that_can_not_rejoin_does_not_keep_the_server_down(fencing):
+    fencing.running, fencing.refusal = {"h2"}, "its Pacemaker is too old"
+    done = resume()
+    assert (done["error"], done["outside"], "too old" in done["steps"][1]) == (None, ["h1"], True)
+
+
 def test_a_mark_of_an_earlier_release_goes_by_what_last_served(pair, master, actions, tmp_path):
     master.opts = opts = {"cachedir": str(tmp_path)}
     pause(opts=opts)
