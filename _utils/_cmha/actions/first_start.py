@@ -3,7 +3,11 @@ done while the pair is still paused, and only watches."""
 
 from __future__ import annotations
 
+import contextlib
+import signal
+import threading
 import time
+from collections.abc import Iterator
 from typing import Any
 
 from _cmha.actions.stepwise import Stepwise
@@ -19,6 +23,25 @@ _LOOK_SECONDS = 3
 _RESTART_SECONDS = 15
 # A claim on the database may end one process, and a package's restart another
 _MOST_ENDS = 3
+
+
+@contextlib.contextmanager
+def _noting_ctrl_c() -> Iterator[threading.Event]:
+    """salt-run makes Ctrl-C an exception, which can get lost while Salt's client publishes a job."""
+    pressed, before = threading.Event(), signal.getsignal(signal.SIGINT)
+    if not callable(before) or threading.current_thread() is not threading.main_thread():
+        yield pressed
+        return
+
+    def note(*arguments: Any) -> None:
+        pressed.set()
+        before(*arguments)
+
+    signal.signal(signal.SIGINT, note)
+    try:
+        yield pressed
+    finally:
+        signal.signal(signal.SIGINT, before)
 
 
 class FirstStart:
@@ -43,15 +66,18 @@ class FirstStart:
     def wait(self) -> None:
         """Until the server answers. Raises ``HostError`` otherwise."""
         try:
-            with progress.explained_by(lambda: f"see {self._logs}. Ctrl-C ends only this wait"):
-                self._watch()
+            hint = f"Ctrl-C ends only this wait; see /var/log/{self._action.pair['service']}/ there"
+            with _noting_ctrl_c() as pressed, progress.explained_by(lambda: hint):
+                self._watch(pressed)
         except (Interrupted, KeyboardInterrupt, SystemExit):
             raise self._interrupted() from None
 
-    def _watch(self) -> None:
+    def _watch(self, pressed: threading.Event) -> None:
         began = last_running = time.monotonic()
         pids: set[int] = set()
         while not (seen := self._look())["answers"]:
+            if pressed.is_set():
+                raise KeyboardInterrupt
             now = time.monotonic()
             pids |= {seen["pid"]} if seen["pid"] else set()
             if seen["is_running"]:

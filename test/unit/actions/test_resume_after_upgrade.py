@@ -1,6 +1,8 @@
 """What a resume does when Cloudera's packages have changed during the pause."""
 
+import contextlib
 import copy
+import signal
 from types import SimpleNamespace
 
 import facts
@@ -237,6 +239,21 @@ def test_a_wait_that_ends_leaves_the_start_alone_and_is_taken_up_again(
 def test_what_is_no_failure(upgraded, looks):
     upgraded.looks = looks
     assert resume()["error"] is None
+
+
+def test_a_ctrl_c_that_salt_swallows_ends_the_wait_too(upgraded):
+    def look(*_):
+        with contextlib.suppress(KeyboardInterrupt):
+            signal.raise_signal(signal.SIGINT)
+        return STARTING
+
+    upgraded.answers["cmha_pause.look_at_server"] = look
+    before = signal.signal(signal.SIGINT, signal.default_int_handler)
+    try:
+        assert codes(resume()) == ["interrupted"]
+        assert signal.getsignal(signal.SIGINT) is signal.default_int_handler
+    finally:
+        signal.signal(signal.SIGINT, before)
 
 
 def test_the_claim_of_the_old_server_is_waited_for(upgraded, actions):
