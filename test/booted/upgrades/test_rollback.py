@@ -184,7 +184,7 @@ def test_the_rollback_after_a_first_start_that_fails(lab):
     assert (OLD in shown, NEW in shown) == (True, True)
     install(lab, OLD, ["cms2"])
     # the restore was forgotten
-    assert "restore" in typed(lab, RESUME, code=1)
+    assert "Restore the databases" in typed(lab, RESUME, code=1)
     assert list_paused(lab) == ["cms", "mgmt"]
     pause(lab)
     restore(lab)
