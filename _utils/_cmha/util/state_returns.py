@@ -61,6 +61,19 @@ def first_failed(states):
     return (_first_failure(states) or {}).get("__id__")
 
 
+def in_order(states):
+    """The keys and returns of a run's states, as they ran; none where it has returned something else."""
+    if not isinstance(states, dict):
+        return []
+    found = [(key, each) for key, each in states.items() if isinstance(each, dict)]
+    return sorted(found, key=lambda each: each[1].get("__run_num__", 0))
+
+
+def is_skipped(state):
+    """Whether a state has failed only because a state that it requires has failed."""
+    return str(state.get("comment")).startswith("One or more requisite failed")
+
+
 def _first_failure(states, result=False):
     failed = [
         each
