@@ -252,6 +252,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
         Whether there is more than one site to work at, be it looked at now or not.
 
     Returns by site a mapping: ``pairs`` as they can be worked on; ``wrong`` and ``warnings``, findings;
+    ``facts``, by host what ``cmha_host.fitness`` says;
     ``seen``, by host what ``cmha_look.everything`` says, where that was asked; ``silent``, by host that
     doesn't answer a finding; ``late``, whether hosts are only slow, and other sites shouldn't wait for them;
     ``digests``, a set: of the pillar that the hosts see; ``asked``, when they were, in
@@ -286,6 +287,7 @@ def look(opts, chosen, pillars, ours, models, deep=False, several=False):  # noq
             "pairs": pairs,
             "wrong": seen["wrong"] + taken,
             "warnings": unheard + seen["warnings"],
+            "facts": seen["facts"],
             "seen": seen["seen"],
             "silent": seen["silent"],
             "late": bool(longest and seen["late"]) and seen["late"] == set(seen["silent"]),
@@ -372,6 +374,7 @@ def _nothing_seen():
     return {
         "wrong": [],
         "warnings": [],
+        "facts": {},
         "seen": {},
         "silent": {},
         "late": set(),
@@ -476,6 +479,7 @@ def _of_pair(pair, answers):
 
 def _judge(site, pair, answers, of_question, found):
     here, errors = _of_pair(pair, answers)
+    found["facts"].update(here)
     found["digests"].update(each["pillar"] for each in here.values())
     wrong, less = cmha_preflight.judge(pair, here, *of_question) if here else ([], [])
     found["wrong"] += [finding.at(site, pair["pair"]) for finding in errors + wrong]
