@@ -10,7 +10,7 @@ import time
 import salt.utils.state
 
 from _cmha.actions import certify as cmha_qdevice
-from _cmha.actions import orchestrated_stop, recording, start
+from _cmha.actions import orchestrated_stop, orchestration_notes, recording, start, step_words
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import postponed as cmha_postponed
 from _cmha.actions import reconfigure as cmha_reconfigure
@@ -21,7 +21,7 @@ from _cmha.checks import status as cmha_status
 from _cmha.master import batching as cmha_together
 from _cmha.master import lock as cmha_lock
 from _cmha.master.client import HostError, Interrupted, Master, busy, line_on
-from _cmha.master.progress import announced
+from _cmha.master.progress import Words, announced, printed
 from _cmha.util import state_returns
 
 # In this one hosts wait for each other: it is begun on both, or on none.
@@ -250,9 +250,11 @@ def apply(opts, name, site, pair, hosts, sls, then=None, what=None):  # noqa: PL
     """
     what = what or _default_what(name, site, pair["pair"])
     sls = [sls] if isinstance(sls, str) else sls
-    with announced(opts, site, pair["pair"], "orchestrate", what=what, hosts=hosts) as outcome:
+    words = step_words.choose(pair, hosts, sls, what, opts["test"])
+    told = {"what": what, "hosts": hosts, "words": words}
+    with announced(opts, site, pair["pair"], "orchestrate", **told) as outcome:
         if _MEET in sls and not opts["test"]:
-            ret = _started(opts, name, pair, hosts, sls)
+            ret = _started(opts, name, pair, hosts, sls, None if words.at_once else site)
         else:
             ret = _applied(opts, name, hosts, sls)
         if ret["result"] and then:
@@ -268,11 +270,12 @@ def apply(opts, name, site, pair, hosts, sls, then=None, what=None):  # noqa: PL
     return ret
 
 
-def _started(opts, name, pair, hosts, sls):
-    """As ``_applied``, with what surrounds a start."""
+def _started(opts, name, pair, hosts, sls, site):  # noqa: PLR0917
+    """As ``_applied``, with what surrounds a start. With ``site``, the progress hasn't told of it yet."""
     master, ret = Master(opts, patience=_AT_ONCE), _ret(opts, name, {}, None)
     try:
-        with start.guarded(master, pair, start.without_pacemaker(master, hosts)):
+        stopped = start.without_pacemaker(master, hosts)
+        with _showing_start(opts, site, pair, stopped), start.guarded(master, pair, stopped):
             ret = _applied(opts, name, hosts, sls)
             if ret["result"] is False and not ret.get("interrupted"):
                 raise HostError(ret["comment"])
@@ -280,6 +283,13 @@ def _started(opts, name, pair, hosts, sls):
         is_over = isinstance(error, Interrupted)
         return {**ret, "result": False, "comment": str(error), "interrupted": is_over}
     return ret
+
+
+def _showing_start(opts, site, pair, stopped):
+    if not site or not stopped:
+        return contextlib.nullcontext()
+    what = f"start the cluster {pair['cluster_name']} on {' and '.join(stopped)}"
+    return printed(opts, f"{site} {pair['pair']}: {what}", hosts=stopped)
 
 
 def _with_errors_of_qnetd(opts, host, ret):
@@ -315,6 +325,7 @@ def verify(opts, name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
 def _as_seen(opts, site, pair, ret):
     try:
         (report,) = cmha_pair.health(opts, [(site, pair)])
+        orchestration_notes.note_verified(opts, pair, report)
     except HostError as error:  # it was interrupted
         return {
             **ret,
@@ -377,7 +388,9 @@ def reconfigure(opts, name, site, pair):
     opts, name, site, pair
         See ``apply``.
     """
-    return {"name": name, **cmha_reconfigure.attempt(opts, site, pair, opts["test"])}
+    done = cmha_reconfigure.attempt(opts, site, pair, opts["test"])
+    orchestration_notes.note_reconfiguration(pair, done["changes"])
+    return {"name": name, **done}
 
 
 def idle(opts, name, comment, warnings=(), verified=None):
@@ -392,7 +405,8 @@ def idle(opts, name, comment, warnings=(), verified=None):
     if verified:
         site, pair, hosts = (verified[key] for key in ("site", "pair", "hosts"))
         what = verified.get("what") or _default_what(name, site, pair)
-        with announced(opts, site, pair, "orchestrate", what=what, hosts=hosts):
+        words = Words("nothing to change")
+        with announced(opts, site, pair, "orchestrate", what=what, hosts=hosts, words=words):
             pass
     ret = {"name": name, "result": True, "changes": {}, "comment": comment}
     return {**ret, "warnings": list(warnings)} if warnings else ret

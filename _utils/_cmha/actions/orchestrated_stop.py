@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from _cmha.actions import orchestration_notes
 from _cmha.actions.pair import Pair
 from _cmha.master import progress
 from _cmha.master.client import HostError
@@ -83,6 +84,7 @@ def _with_hosts(action: Pair, ret: Return) -> Return:
     for each in action.managed.summary().get("managed_hosts", ()):
         if each["missing"]:
             return _with_warnings(ret, [each["line"]])
+        orchestration_notes.note_remark(action.pair, each["line"])
         return {**ret, "comment": f"{ret['comment']}. {each['line']}"}
     return ret
 

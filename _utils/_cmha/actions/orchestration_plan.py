@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from _cmha.actions import orchestrate, preflight, steps, unchanged
+from _cmha.actions import (
+    orchestrate,
+    orchestration_notes,
+    orchestration_output,
+    preflight,
+    steps,
+    unchanged,
+)
 from _cmha.master import arguments, fileserver, lock, lookup, terminal
 from _cmha.pillar import selection, site_list
 from _cmha.util import code_digest, repeated_lines
@@ -20,6 +27,7 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
     if not is_current and not synced:
         code_digest.forget(opts["extension_modules"])
         return None
+    run, only = orchestration_notes.begin(opts), None
     try:
         only, pair, pace = lookup.meant(opts, *typed)
         plan = for_sites(opts, only, pair, pace, alone=alone, ours=ours)
@@ -28,8 +36,10 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
     except BaseException as error:  # Salt would make a text of it, and the orchestration go on
         if not preflight.is_interrupted(error):
             raise
+        run = orchestration_notes.begin(opts)
         plan = _refusal("interrupted while preflight checked the hosts; nothing was done")
-    is_printed = terminal.is_printed(opts, "state.orch", "state.orchestrate", "state.sls")
+    orchestration_output.take_over(opts, run, names_site=bool(only) or len(plan["sites"]) > 1)
+    is_printed = terminal.is_printed(opts, *terminal.ORCHESTRATIONS)
     warnings = repeated_lines.merge(plan["warnings"]) if is_printed else plan["warnings"]
     return {**plan, "high": steps.high({**plan, "warnings": warnings})}
 
@@ -57,7 +67,9 @@ def for_sites(opts: Opts, only: object, pair: object, pace: dict[str, Any], **ho
         if with_pairs and not site["pairs"]
     ]
     warnings += _useless_fail_fast(pace, len(with_pairs) - bool(canary))
-    sites = _with_steps(opts, fit, {each["site"]["site"]: each for each in checked.sites})
+    looks = {each["site"]["site"]: each for each in checked.sites}
+    orchestration_notes.note_sites(fit, looks, refused)
+    sites = _with_steps(opts, fit, looks)
     summary, states = steps.states(
         [site for site in sites if site["steps"]],
         {**pace, **({"canary": canary} if canary else {})},
@@ -97,8 +109,8 @@ def _useless_fail_fast(pace: dict[str, Any], number: int) -> list[str]:
     if at_once is not None and at_once < number:
         return []
     return [
-        f"cmha_only:fail_fast has no effect: all {number} sites are begun at once; a smaller "
-        "batch would leave some to be spared"
+        f"cmha_only:fail_fast has no effect: all {number} sites are begun at once; set a smaller "
+        "batch, so that a failure can keep the remaining sites from being changed"
     ]
 
 

@@ -9,10 +9,11 @@ from _cmha.actions import steps as cmha_steps
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.pillar import site_list
+from _cmha.reports import pair_before
 from _cmha.util.findings import ERROR, Finding, lines
 
 
-def report(opts, only, pair):
+def report(opts, only, pair, verbose=False):
     """What the runner's ``plan`` returns: preflight, and ``plans`` of the pairs that it has looked at."""
     opts = {**opts, "cmha_test": True}
     checked = preflight.preflighted(opts, only, pair)
@@ -22,6 +23,7 @@ def report(opts, only, pair):
         for model in each["pairs"]
     ]
     sites = {each["site"]["site"]: {} for each in checked.sites}
+    facts = {each["site"]["site"]: each["facts"] for each in checked.sites}
     findings, errors = checked.errors + checked.warnings, lines(checked.errors)
     of_pair, told = {}, list(findings)
     for finding in findings:
@@ -33,15 +35,15 @@ def report(opts, only, pair):
         new = [finding for finding in own if finding not in known]  # a lost host is lost to both
         sites[site][name] = {
             **_without_told(planned, [each for each in told if each.site == site]),
+            "before": pair_before.describe(outline, facts[site]),
             "findings": known + new,
         }
         findings += new
         if planned["error"]:
             errors.append(f"site {site}, pair {name}: {planned['error']}")
     errors = list(dict.fromkeys(errors))
-    return reports.make(
-        "plan", bool(errors), findings, sites=sites, errors=errors, warnings=checked.warnings
-    )
+    more = {"warnings": checked.warnings, **({"verbose": True} if verbose else {})}
+    return reports.make("plan", bool(errors), findings, sites=sites, errors=errors, **more)
 
 
 def _outline(pair: dict, site: dict) -> dict:
@@ -66,10 +68,11 @@ def plans(opts, pairs):
     opts, pairs
         See ``cmha_pair.health``.
 
-    Returns a list of mappings: ``hosts``, by minion id a list of mappings with ``state``, ``changes`` and
-    ``comment``; ``restart``, what a reload or a restart would apply to the running cluster, and how (see
-    ``cmha_reconfigure``); ``cluster``, see ``crm.plan``, with ``disruptive``, whether something that runs
-    would stop or move; ``error``, a line, or ``None``, and with it ``findings``.
+    Returns a list of mappings: ``hosts``, by minion id a list of mappings with ``state``, ``sls``, ``name``,
+    ``result``, ``changes`` and ``comment``; ``restart``, what a reload or a restart would apply to the
+    running cluster, and how (see ``cmha_reconfigure``); ``cluster``, see ``crm.plan``, with ``disruptive``,
+    whether something that runs would stop or move; ``error``, a line, or ``None``, and with it
+    ``findings``.
     """
     return cmha_pair.side_by_side(opts, pairs, lambda site, pair: _Plan(opts, site, pair).run())
 
@@ -112,7 +115,11 @@ class _Plan(cmha_pair.Pair):
         ran = sorted(states.items(), key=lambda each: each[1].get("__run_num__", 0))
         # Salt's service states predict a start by their result alone
         return [
-            {"state": each["__id__"], "changes": each["changes"], "comment": each["comment"]}
+            {
+                "state": each["__id__"],
+                "sls": each.get("__sls__"),
+                **{field: each.get(field) for field in ("name", "result", "changes", "comment")},
+            }
             for key, each in ran
             if each["changes"]
             or each["result"] is False

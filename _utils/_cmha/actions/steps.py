@@ -52,6 +52,16 @@ def state_files(pair):
     return list(dict.fromkeys(sls for more in applied for sls in more.get("sls", ())))
 
 
+def count_harmless(pair):
+    """
+    How many of a pair's steps come before the first that may restart its cluster or its service.
+
+    pair
+        A pair, as the runner ``cmha.sites`` lists it.
+    """
+    return [function for _, function, _ in _of_pair(pair)].index("reconfigured")
+
+
 def planned_state_files(pair):
     """
     Of ``state_files``, those that can be tested where no cluster runs yet, and whose test says what would

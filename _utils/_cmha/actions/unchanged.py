@@ -9,6 +9,7 @@ A test run that doesn't look at something, and calls it well, would be a lie her
 """
 
 from _cmha.actions import certify as cmha_qdevice
+from _cmha.actions import orchestration_notes
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
 from _cmha.checks import outlook as cmha_outlook
@@ -111,6 +112,7 @@ def _said(opts, pair, seen):
     report = cmha_status.judge(pair, health, {})
     if report["health"] != "good" or not _device_has_nothing_to_do(opts, pair, answers):
         return None
+    orchestration_notes.note_idle(pair, report)
     return {
         "comment": ". ".join(["nothing to do", *cmha_outlook.outlook(report)]),
         "warnings": cmha_status.warnings(report),

@@ -11,8 +11,9 @@ import sys
 import threading
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
 
 import salt.utils.event
 
@@ -43,6 +44,13 @@ _step = contextvars.ContextVar("cmha_step", default=None)
 _is_whole = contextvars.ContextVar("cmha_is_whole", default=False)
 # Among the hosts that a step waits for, while a step within it prints its own line
 _INNER_STEP = object()
+
+
+class Words(NamedTuple):
+    """How the terminal names a step, where its events name it otherwise."""
+
+    text: str
+    at_once: bool = True  # else only when it takes long
 
 
 def tell(opts, site, pair, action, outcome, **data):
@@ -106,7 +114,7 @@ class _Events:
 
 
 @contextlib.contextmanager
-def announced(opts, site, pair, action, *, what, hosts):
+def announced(opts, site, pair, action, *, what, hosts, words=None):
     """
     While the body runs, say so: events when it begins and when it is done or failed; on the terminal of
     salt-run (its standard error), a line when it begins, and then what it waits for.
@@ -119,6 +127,8 @@ def announced(opts, site, pair, action, *, what, hosts):
         The step, in words.
     hosts
         The minions that work at it.
+    words
+        ``Words`` for the terminal; the default is ``what``.
 
     Gives a mapping, whose ``failed`` the body sets to a text when it failed without an exception.
     """
@@ -127,7 +137,8 @@ def announced(opts, site, pair, action, *, what, hosts):
     tell(opts, site, pair, action, "begin", **data)
     began = time.monotonic()
     try:
-        with printed(opts, f"{site} {pair}: {what}"):
+        text, at_once = words or Words(what)
+        with printed(opts, f"{site} {pair}: {text}", at_once, hosts):
             yield outcome
     except BaseException as error:
         outcome["failed"] = str(error) or type(error).__name__
@@ -141,7 +152,7 @@ def announced(opts, site, pair, action, *, what, hosts):
 
 
 @contextlib.contextmanager
-def printed(opts, line, at_once=True):
+def printed(opts, line, at_once=True, hosts=()):
     """
     While the body runs, say so on the terminal of salt-run, as ``announced`` does, and nowhere else.
 
@@ -151,6 +162,8 @@ def printed(opts, line, at_once=True):
         What is done, in words.
     at_once
         Whether to say it when it begins, and not only when it takes long.
+    hosts
+        Those that work at it. That all of them are awaited is no news for a log.
     """
     if _is_whole.get():
         yield
@@ -163,7 +176,7 @@ def printed(opts, line, at_once=True):
     if not _somebody_reads(opts):
         yield
         return
-    step, over = _Step(line), threading.Event()
+    step, over = _Step(line, hosts), threading.Event()
     clock = threading.Thread(target=step.tell_until, args=[over], daemon=True)
     with waiting_for([_INNER_STEP]):
         if at_once:
@@ -254,8 +267,9 @@ class _Repeats:
 class _Step:
     """A step's line, with what the step waits for. Between these lines a terminal shows the time running."""
 
-    def __init__(self, line: str) -> None:
+    def __init__(self, line: str, hosts: Collection[str] = ()) -> None:
         self._line, self._repeats = line, _Repeats()
+        self._for_all = f"waiting for {_some(hosts)}"
         self.waiting: set = set()
         self.explain = None
         self._awaited = None
@@ -279,7 +293,7 @@ class _Step:
         elif hosts:
             self._awaited = f"waiting for {_some(hosts)}"
         line = f"{self._line} ({self._awaited})" if self._awaited else self._line
-        if self._repeats.admits(line):
+        if self._repeats.admits(self._line if self._awaited == self._for_all else line):
             _print(line)
         elif _changes():
             _print_in_place(self._awaited or line)

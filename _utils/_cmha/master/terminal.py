@@ -11,12 +11,18 @@ from typing import Any
 
 import yaml
 
-from _cmha.util import printable
+from _cmha.util import printable, salt_internals
 
 Opts = dict[str, Any]
 
 # Commands whose standard output people send into a file
 DATA_COMMANDS = ("adopt", "export", "keygen", "metrics")
+
+# What people type for an orchestration, and for cmha's
+ORCHESTRATIONS = ("state.orch", "state.orchestrate", "state.sls")
+_OURS = ("cmha.orchestrate", "cmha.orchestrate.init", "cmha/orchestrate")
+# Options of salt-run that only Salt's outputter highstate follows: --state-output and --state-verbose
+_FOR_HIGHSTATE = ("--state-", "--state_")
 
 # Where Salt 3008.4 logs, at its exit, each object that salt-run itself hasn't closed
 _LOGGERS_OF_FINALIZERS = (
@@ -58,6 +64,23 @@ def is_printed(opts: Opts, *functions: str) -> bool:
         and opts.get("fun") in functions
         and opts.get("output") in (None, "cmha", "highstate")
     )
+
+
+def is_orchestration(opts: Opts) -> bool:
+    return opts.get("__cli") == "salt-run" and opts.get("fun") in ORCHESTRATIONS
+
+
+def shows_verdict(opts: Opts) -> bool:
+    """Whether somebody waits for cmha's orchestration alone, and has asked for no format and no file. With or
+    without a terminal: the mail from cron is read by a person too."""
+    if not is_orchestration(opts) or opts.get("output") not in (None, "cmha"):
+        return False
+    if any(opts.get(option) for option in ("async", "quiet", "output_file")):
+        return False
+    if any(word.startswith(_FOR_HIGHSTATE) for word in sys.argv[1:]):
+        return False
+    typed = salt_internals.find_typed_orchestration()
+    return typed is not None and any(typed.mods in (name, [name]) for name in _OURS)
 
 
 def to_pillar(exported: dict[str, dict[str, Any]]) -> str:

@@ -10,13 +10,15 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import logging
 import os
 import sys
 import threading
 import traceback
 from collections.abc import Callable, Collection, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
+import salt._logging
 import salt.cache
 import salt.channel.client
 import salt.client
@@ -26,6 +28,7 @@ import salt.key
 import salt.loader
 import salt.loader.context
 import salt.loader.lazy
+import salt.output
 import salt.pillar
 import salt.utils.extmods
 import salt.utils.master
@@ -131,6 +134,47 @@ def orchestration_test() -> bool | None:
         if is_runner and frame.f_locals.get("test") is not None:
             return bool(frame.f_locals["test"])
     return None
+
+
+class TypedOrchestration(NamedTuple):
+    opts: Opts  # those by which salt-run prints; modules get only copies
+    mods: Any
+    is_test: bool
+    jid: str | None
+
+
+def find_typed_orchestration() -> TypedOrchestration | None:
+    """The ``state.orch`` that ``salt-run`` runs in this thread. Of nested ones, the outermost."""
+    runner, call = None, None
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        file, function = frame.f_code.co_filename, frame.f_code.co_name
+        if file.endswith(os.path.join("runners", "state.py")) and function == "orchestrate":
+            call = frame.f_locals
+        elif file.endswith(os.path.join("salt", "runner.py")) and function == "run":
+            runner = frame.f_locals.get("self")
+    if runner is None or call is None:
+        return None
+    is_test = runner.opts.get("test") if call.get("test") is None else call["test"]
+    return TypedOrchestration(
+        runner.opts, call.get("mods"), bool(is_test), call.get("orchestration_jid")
+    )
+
+
+def keep_failed_states_off_console() -> None:
+    """Salt logs all changes of a state that has failed as one line, which for a step has the whole return of
+    each host. The log file still gets that line, and so does the console with ``-l info``."""
+    console = salt._logging.get_console_handler()
+    if console and console.level >= logging.WARNING:
+        console.addFilter(
+            lambda record: (record.name, record.funcName) != ("salt.state", "format_log")
+        )
+
+
+def format_as_usual(data: Any, opts: Opts) -> str:
+    """A runner's return as Salt prints it when no outputter is asked for."""
+    outputter = data.get("outputter") if isinstance(data, dict) else None
+    usual = {key: value for key, value in opts.items() if key != "output"}
+    return str(salt.output.out_format(data, outputter, usual) or "")
 
 
 @contextlib.contextmanager

@@ -41,7 +41,7 @@ def orchestration(pure, monkeypatch, tmp_path):
                 raise module.HostError(module.still)
 
     @contextlib.contextmanager
-    def announced(opts, *names, what, hosts):
+    def announced(opts, *names, what, hosts, words):
         outcome = {"failed": None}
         yield outcome
         module.told_of.append((*names, what, hosts, outcome["failed"]))
