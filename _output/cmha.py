@@ -18,9 +18,10 @@ import _cmha
 
 _cmha.refresh()
 
+from _cmha.actions import orchestration_output
 from _cmha.master import terminal
 from _cmha.pacemaker import crm_mon
-from _cmha.reports import incidents, time_away
+from _cmha.reports import incidents, plan_screen, time_away
 from _cmha.util import ages, enumeration, printable, repeated_lines
 from _cmha.util.findings import to_plain
 
@@ -51,6 +52,8 @@ def output(data, **_):
 
         salt-run cmha.status --out=cmha
     """
+    if terminal.is_orchestration(__opts__):
+        return orchestration_output.render(data, __opts__, _printed)
     if not isinstance(data, dict) or data.get("report") not in terminal.DATA_COMMANDS:
         return "\n".join(_printed(line) for line in lines(data))
     for line, _ in lines(data):
@@ -63,6 +66,8 @@ def lines(data):
     """A report as a list of pairs of a line and its health: ``bad``, ``poor``, ``good`` or ``None``."""
     if not isinstance(data, dict) or data.get("report") not in _REPORTS:
         return [(str(data), "bad")]
+    if plan_screen.is_due(data):
+        return plan_screen.to_lines(data)
     first = [(line, "bad") for line in [*data.get("errors", []), data.get("error")] if line]
     if data["report"] == "preflight":
         first = [(f"error: {line}", health) for line, health in first]

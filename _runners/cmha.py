@@ -437,17 +437,20 @@ def report(path=None, site=None, saltenv=None, pillarenv=None):
 
 
 @_typed
-def plan(site=None, pair=None, saltenv=None, pillarenv=None):
+def plan(site=None, pair=None, saltenv=None, pillarenv=None, verbose=False):
     """
     Show what the orchestration would change. The plan covers each host and each cluster, and says
     whether a service would stop or move.
+
+    verbose
+        True lists each state on each host, with the differences of the files.
 
     CLI Example:
 
         salt-run cmha.plan
         salt-run cmha.plan site=east pair=cms
     """
-    return cmha_plan.report(_opts(saltenv, pillarenv), cmha_typed.names(site), pair)
+    return cmha_plan.report(_opts(saltenv, pillarenv), cmha_typed.names(site), pair, verbose)
 
 
 # --- doing ---------------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ _cmha.refresh()
 
 from _cmha.actions import orchestrate as cmha_orchestration
 from _cmha.master import caller
+from _cmha.reports.orchestrated_pair import NOT_BEGUN
 
 # Where this run keeps what was done at sites side by side
 _DONE = "cmha_at_sites"
@@ -64,7 +65,7 @@ def reported(name):
         'east cms: prepare cms1 and cms2':
           cmha.reported: []
     """
-    wasnt = {"name": name, "result": False, "changes": {}, "comment": "this step was not started"}
+    wasnt = {"name": name, "result": False, "changes": {}, "comment": NOT_BEGUN}
     return __context__.get(_DONE, {}).get(name, wasnt)
 
 

@@ -390,7 +390,8 @@ def test_without_api_only_a_drill_says_that_it_has_not_checked(run, cm, name):
 def stops(request, cm, pair, master):
     """Whether pillar's changes restart the server, or only another resource."""
     effects = [RESTART if request.param else {**RESTART, "what": "other"}]
-    planned = {"changes": {"a": 1}, "summary": ["x"], "warnings": [], "effects": effects}
+    changes = {"a": {"old": None, "new": "1"}}
+    planned = {"changes": changes, "summary": ["x"], "warnings": [], "effects": effects}
     pair.answers.update({"cmha_host.plan": planned, "state.apply": {}})
     cm.commands = ["RollingRestart"]
     return request.param

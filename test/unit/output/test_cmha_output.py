@@ -156,7 +156,8 @@ PLANNED = {"hosts": {}, "restart": None, "cluster": None, "error": None}
 
 
 def planned(**changes):
-    return report("plan", errors=[], warnings=[], sites={"east": {"cms": {**PLANNED, **changes}}})
+    sites = {"east": {"cms": {**PLANNED, **changes}}}
+    return report("plan", errors=[], warnings=[], sites=sites, verbose=True)
 
 
 def test_a_plan_of_nothing(cmha):
