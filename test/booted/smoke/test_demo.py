@@ -1,5 +1,7 @@
 """`make demo FENCING=1`, as somebody runs it who has just cloned this."""
 
+import re
+
 from cmhalab import demo
 from labs import booted, own_name
 
@@ -10,11 +12,12 @@ def test_the_demo_shows_what_changes_and_a_host_that_is_fenced(ready):
         said = lab.run("demo").stdout
     booting, _, first, second, *_ = said.split("\n=== ")[1:]
     assert booting.startswith("Booting: Salt 3008-plain, stand-ins for Cloudera Manager 7\n")
-    assert "cms1   changed " in first
-    assert [line for line in second.splitlines() if " s      cms" in line] == []
+    assert re.findall(r"^lab (\w+) +built ", first, re.MULTILINE) == ["cms", "mgmt"]
+    assert re.findall(r"^lab (\w+) +unchanged ", second, re.MULTILINE) == ["cms", "mgmt"]
+    assert " s  lab cms: prepare cms1 and cms2\n" in first
     assert "cmha refuses to start cloudera-scm-agent on mgmt" in said
     assert "was fenced" in said
-    assert said.splitlines()[-1].startswith("verified; the lab runs on")
+    assert said.splitlines()[-1].startswith("verified; the lab keeps running")
     assert said.splitlines()[-1].endswith(str(demo.PAGE))
     page = demo.PAGE.read_text()
     assert "Both pairs are good" in page

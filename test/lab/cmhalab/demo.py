@@ -11,9 +11,9 @@ from collections import namedtuple
 
 import activity
 
-from . import cloudera, commands, fencing, hosts, inside, minions, orders, settings, states, waiting
+from . import cloudera, commands, fencing, hosts, inside, minions, orders, settings, waiting
 from .disk import service_of
-from .settings import CHECKOUT_ON_MASTER, FORMULA, LAB, MASTER, LabError, Unverified
+from .settings import FORMULA, LAB, MASTER, LabError, Unverified
 
 ANSWER_TIME = 120
 FENCED_TIME = 120
@@ -21,7 +21,6 @@ SALT = "3008-plain"
 PAGE = FORMULA / "demo.html"
 
 Pair = namedtuple("Pair", "name resource hosts")
-Run = namedtuple("Run", "seconds changed")
 
 
 def demo(words):
@@ -43,10 +42,13 @@ def demo(words):
 
     if fenced:
         _declare_fencing(lab)
-    _title("salt-run state.orch cmha.orchestrate")
     first = _orchestrate(lab)
-    _title("salt-run state.orch cmha.orchestrate, again")
-    second = _orchestrate(lab)
+    changes = _count_changes(lab)
+    second = _orchestrate(lab, ", again")
+    if not changes:
+        raise Unverified("the history doesn't have the first orchestration")
+    if _count_changes(lab) != changes:
+        raise Unverified("the second orchestration changed something")
     pairs = _pairs(lab)
     for pair in pairs:
         active = _whereabouts(lab, pair)
@@ -62,11 +64,9 @@ def demo(words):
     _fetch_page(lab)
 
     _title("Summary")
-    for name, run in (("first", first), ("second", second)):
-        print(f"{name} orchestration: {run.seconds:5.1f} s, {_described(run.changed)}")
-    if second.changed:
-        raise Unverified("the second orchestration changed something")
-    goes_on = "the lab runs on (test/lab/on cms1 crm status; make lab-down ends it)"
+    print(f"first orchestration:  {first:5.1f} s")
+    print(f"second orchestration: {second:5.1f} s, nothing changed")
+    goes_on = "the lab keeps running (test/lab/on cms1 crm status; make lab-down ends it)"
     print(f"verified; {goes_on}. Its page: {PAGE}")
 
 
@@ -77,34 +77,17 @@ def _fetch_page(lab):
     PAGE.write_text(inside.run(lab, MASTER, "cat", on_master), encoding="utf-8")
 
 
-def _orchestrate(lab):
-    """Orchestrates, with its steps on the terminal as they come."""
-    master, *_ = states.bases(lab)
-    program = (f"{master.venv}/bin/python", f"{CHECKOUT_ON_MASTER}/test/lab/orchestrate.py")
+def _orchestrate(lab, remark=""):
+    """Returns the seconds that it has taken."""
     start = time.monotonic()
-    done = subprocess.run(
-        [LAB / "on", MASTER, *program],
-        check=False,
-        stdout=subprocess.PIPE,
-        stderr=sys.stdout,  # the steps
-        text=True,
-    )
-    seconds = time.monotonic() - start
-    print(f"{seconds:6.1f} s  done")
-    steps = _steps(done.stdout)
-    failed = [step["comment"] for step in steps if step["result"] is False]
-    if done.returncode or failed or not steps:
-        raise Unverified(f"the orchestration failed: {'; '.join(failed) or 'see above'}")
-    return Run(seconds, [step["__id__"] for step in steps if step["changes"]])
+    _salt_run(lab, "state.orch", "cmha.orchestrate", remark=remark)
+    return time.monotonic() - start
 
 
-def _steps(output):
-    """The states of the orchestration itself, from what salt-run printed as JSON."""
-    try:
-        (states,) = json.loads(output)["data"].values()
-        return list(states.values())
-    except (ValueError, KeyError, AttributeError):
-        return []
+def _count_changes(lab):
+    """By the history, which has an entry for each pair that an orchestration has changed."""
+    history = json.loads(inside.run(lab, MASTER, "salt-run", "--out=json", "cmha.history"))
+    return sum(entry["kind"] == "orchestration" for entry in history["entries"])
 
 
 def _pairs(lab):
@@ -137,9 +120,9 @@ def _declare_fencing(lab):
     print(site[: site.index("site: lab")].rstrip())
 
 
-def _salt_run(lab, *words):
+def _salt_run(lab, *words, remark=""):
     """A runner as somebody types it, with all that it prints."""
-    _title(f"salt-run {' '.join(words)}")
+    _title(f"salt-run {' '.join(words)}{remark}")
     command = [LAB / "on", MASTER, "salt-run", *words]
     if subprocess.run(command, check=False, stderr=sys.stdout).returncode:
         raise Unverified(f"salt-run {' '.join(words)} failed")
@@ -245,10 +228,6 @@ def _never_twice(lab, since):
     for twice in activity.overlaps(activity.read(lab.shared / activity.LOG, since)):
         both = " and ".join(twice.hosts)
         raise Unverified(f"{twice.service} was active on {both} at once, at {twice.start:.2f}")
-
-
-def _described(changed):
-    return f"changed by {len(changed)} steps" if changed else "nothing changed"
 
 
 def _title(text):
