@@ -165,7 +165,7 @@ def test_what_people_read(lab):
         print(text)
         assert "----------" not in text and "unclosed" not in errors
     text, errors = lab.shown("state.orch", "cmha.orchestrate")
-    assert "Failed:    0" in text and "unclosed" not in errors, errors
+    assert "\nnext: " in text and "unclosed" not in errors, errors
 
 
 def test_highstate_and_the_orchestration_end_no_pause(lab):

@@ -36,7 +36,7 @@ def test_an_existing_pair_changes_only_when_pillar_asks(lab):
         with pillar(lab, f"self_heal: {SECONDS}s", ""):
             assert heals() == (False, False)
             assert "self_heal: true" in lab.shown("cmha.preflight", "pair=cms")[0]
-        assert "cmha-self-heal" in lab.shown("cmha.plan", "pair=cms")[0]
+        assert "the constraint for self-healing" in lab.shown("cmha.plan", "pair=cms")[0]
         with pillar(lab, "    properties: {", "    purge: true\n    properties: {"):
             assert heals() == (True, True)
     adopted = lab.runner("cmha.adopt", "cms1")[1]["pillar"]["cmha"]["pairs"]["cms"]
