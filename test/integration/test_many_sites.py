@@ -2,6 +2,7 @@
 
 import itertools
 import json
+import re
 import signal
 import threading
 import time
@@ -76,6 +77,56 @@ def test_the_events_of_each_site_reach_the_bus_in_their_order(master, begun):
             told[site].append(rest)
         process.communicate()
     assert told == dict.fromkeys(told, wanted)
+
+
+ORCHESTRATE = ("state.orch", "cmha.orchestrate")
+SALTS_SUMMARY = "Total states run:"
+
+
+def test_a_person_gets_a_verdict_and_the_job_cache_has_all(master, begun):
+    ran = master.shown(*ORCHESTRATE)
+    lines = ran.stdout.splitlines()
+    assert (ran.returncode, len(lines) < 25, lines[-1]) == (0, True, "next: salt-run cmha.status")
+    assert len(re.findall(r"^s\d+ \w+ +unchanged ", ran.stdout, re.MULTILINE)) == NUMBER * 2
+    (jid,) = re.findall(r"jobs\.lookup_jid (\d+)", ran.stdout)
+    (stored,) = done(master, "jobs.lookup_jid", jid)[0].values()
+    of_program = done(master, *ORCHESTRATE)[0]
+    assert stored["return"].keys() == of_program.keys()
+    assert stored["return"]["outputter"] == "highstate"
+    for name, state in steps(of_program).items():
+        assert name.startswith("warning: ") or steps(stored["return"])[name].keys() == state.keys()
+
+    whole = master.shown("--out=highstate", *ORCHESTRATE).stdout
+    assert SALTS_SUMMARY in whole and "next: " not in whole
+    totals = re.compile(r"^Succeeded: .*\nFailed: .*$", re.MULTILINE)
+    assert totals.findall(whole) == totals.findall(ran.stdout) != []
+
+
+def test_an_outputter_of_the_masters_configuration_counts(master, begun):
+    setting = master.directory / "master.d/output.conf"
+    setting.parent.mkdir(exist_ok=True)
+    setting.write_text("output: json")
+    try:
+        ran = master.shown(*ORCHESTRATE)
+    finally:
+        setting.unlink()
+    assert "3 sites" in steps(json.loads(ran.stdout))
+
+
+@pytest.mark.parametrize(
+    "own",
+    [
+        "include: [cmha.orchestrate]\nmine: test.succeed_with_changes",
+        "mine: {salt.runner: [name: state.orch, mods: cmha.orchestrate]}",
+    ],
+)
+def test_an_orchestration_of_ones_own_is_printed_by_salt(master, begun, own):
+    (master.directory / "formula/own.sls").write_text(own)
+    ran = master.shown("state.orch", "own")
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+    assert all(
+        words in ran.stdout for words in ("ID: mine", "3 of 3 sites went well", SALTS_SUMMARY)
+    )
 
 
 def test_status_is_a_job_for_each_role(master, begun):

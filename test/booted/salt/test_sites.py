@@ -1,8 +1,12 @@
-"""Three sites at once, one of which loses a host in the middle. The tests tell one story, in their order."""
+"""Three sites at once, one of which loses a host in the middle, on Salt as it was released.
+
+The tests of a release tell one story, in their order. ``-k 3006`` chooses a release.
+"""
 
 import pytest
 from day_two import lost_in_its_installation
 from labs import booted, own_name
+from orchestration_screen import Screen
 
 SITES = {"east": ("cms1", "cms2"), "north": ("cms3", "cms4"), "west": ("cms5", "cms6")}
 HOSTS = [host for hosts in SITES.values() for host in hosts]
@@ -30,9 +34,10 @@ cmha:
 """
 
 
-@pytest.fixture(scope="module")
-def lab():
-    with booted(own_name("sites"), LAB_HOSTS=" ".join(HOSTS)) as lab:
+@pytest.fixture(scope="module", params=["3008", "3006"])
+def lab(request):
+    salt = dict.fromkeys(("LAB_SALT", "LAB_MINION_SALT"), f"{request.param}-plain")
+    with booted(own_name("sites"), LAB_HOSTS=" ".join(HOSTS), **salt) as lab:
         hosts = lab.on("master", "cat", "/etc/hosts").splitlines()
         addresses = {name: address for address, name in map(str.split, hosts) if name in HOSTS}
         text = PILLAR.replace("SITES", str({name: list(of) for name, of in SITES.items()}))
@@ -53,9 +58,24 @@ def steps_of(done, site):
 
 
 @pytest.fixture(scope="module")
-def lost(lab):
-    """The first orchestration."""
-    return lost_in_its_installation(lab, "cms4")
+def screen(lab):
+    """The first orchestration, as a person types it."""
+    return lost_in_its_installation(lab, "cms4", lambda: Screen(lab))
+
+
+@pytest.fixture(scope="module")
+def lost(screen):
+    return screen.returned()
+
+
+def test_the_last_lines_have_the_result_of_each_site(lab, screen):
+    for site in ("east", "west"):
+        (active,) = lab.started(SITES[site][0], SERVER)
+        assert screen.row(f"{site} cms").startswith(f"built {SERVER} on {active}, started standby ")
+    assert screen.row("north cms").startswith("failed ")
+    (error,) = screen.last("error: ")
+    assert error.startswith("error: north cms: ") and "cms4" in error
+    assert screen.lines[-2] == "1 failed: north; 2 of 3 sites went well"
 
 
 def test_a_site_that_loses_a_host_holds_no_other_up(lab, lost):

@@ -12,9 +12,10 @@ import administrator
 import pytest
 import recipes
 from cmhalab import cloudera
-from day_two import SERVER, active_node, peer
+from day_two import SERVER, active_node, moved, peer
 from guide import wait_for
 from labs import CMS, MGMT, booted, own_name
+from orchestration_screen import Screen
 
 pytestmark = pytest.mark.lab  # which begins from no state of the tests' own lab
 
@@ -27,6 +28,7 @@ CASES = {
     "cm5-3006.9": ("5", "3006.9", None),
 }
 PAIRS = {"cms": CMS, "mgmt": MGMT}
+ALERT_AGENT = "/usr/lib/cmha/alert"
 CLAIM_SECONDS = 5  # Cloudera's claim on the database holds for 30
 SERVES = {"cms": cloudera.SERVES["server"], "mgmt": cloudera.SERVES["agent"]}
 
@@ -62,11 +64,11 @@ def salt_run(lab, *words):
     return done.stdout
 
 
-def changed_steps(lab):
-    """Orchestrates; returns how many steps changed something, by the summary at the end."""
-    printed = salt_run(lab, "state.orch", "cmha.orchestrate")
+def changed_steps(screen):
+    """How many steps of an orchestration that went well changed something, by Salt's totals."""
+    assert screen.code == 0
     summary = r"^Succeeded: +[1-9]\d*(?: \(changed=(\d+)\))?\nFailed: +0$"
-    (changed,) = re.findall(summary, printed, re.MULTILINE)
+    (changed,) = re.findall(summary, screen.text, re.MULTILINE)
     return int(changed or 0)
 
 
@@ -94,8 +96,15 @@ def assert_never_on_two_hosts(lab):
 
 
 def test_the_orchestration_builds_both_pairs(lab):
-    assert changed_steps(lab) > 0
-    assert_served_only_by(lab, active_nodes(lab))
+    screen = Screen(lab, *administrator.SUDO)
+    assert changed_steps(screen) > 0
+    nodes = active_nodes(lab)
+    assert_served_only_by(lab, nodes)
+    for pair, host in nodes.items():
+        assert screen.row(f"lab {pair}").startswith("built ")
+        assert screen.row(f"lab {pair}").endswith(f" on {host}, started standby {peer(host)}")
+    assert any("docs/fencing.md" in line for line in screen.last("warning: "))
+    assert screen.lines[-1].endswith("salt-run cmha.failover cms drill=True")
 
 
 def test_preflight_warns_only_where_there_is_no_crm(lab):
@@ -105,8 +114,27 @@ def test_preflight_warns_only_where_there_is_no_crm(lab):
 
 def test_a_second_one_changes_nothing(lab):
     before = {host: processes(lab, host) for host in CMS + MGMT}
-    assert changed_steps(lab) == 0
+    screen = Screen(lab, *administrator.SUDO)
+    assert changed_steps(screen) == 0
     assert {host: processes(lab, host) for host in before} == before
+    for pair in PAIRS:
+        assert re.fullmatch("unchanged .*, not restarted standby .*", screen.row(f"lab {pair}"))
+    assert not any("start the cluster" in line for line in screen.progress)
+
+
+def test_a_run_that_fails_shows_the_state_and_ends_with_the_verdict(lab):
+    with moved(lab, "cms2", ALERT_AGENT):
+        lab.on("cms2", "mkdir", ALERT_AGENT)
+        screen = Screen(lab, *administrator.SUDO)
+        lab.on("cms2", "rmdir", ALERT_AGENT)
+    assert screen.code == 1
+    assert re.search(
+        rf"on cms2:\n +ID: .*\n +Function: file.managed\n +Name: {ALERT_AGENT}\n", screen.text
+    )
+    assert re.fullmatch(f"failed .*{SERVER} was not restarted", screen.row("lab cms"))
+    assert screen.row("lab mgmt").startswith("not begun")
+    (error,) = screen.last("error: lab cms: ")
+    assert f"{ALERT_AGENT} is a directory" in error
 
 
 def test_a_drill_moves_each_service_there_and_back(lab):

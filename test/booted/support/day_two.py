@@ -80,15 +80,16 @@ exec /root/apt-get "$@"
 """
 
 
-def lost_in_its_installation(lab, host):
-    """An orchestration in which a host loses its power while it installs something, which takes for ever."""
+def lost_in_its_installation(lab, host, orchestrate=None):
+    """An orchestration in which a host loses its power while it installs something, which takes for ever.
+    Returns what ``orchestrate`` does; the default is the lab's."""
     apt_get = "/usr/bin/apt-get"
     lab.on(host, "mv", apt_get, "/root/apt-get")
     lab.on(
         host, "sh", "-c", 'printf %s "$1" >"$2"; chmod 755 "$2"', "sh", _INSTALLS_FOR_EVER, apt_get
     )
     with ThreadPoolExecutor() as pool:
-        orchestration = pool.submit(lab.orchestrate)
+        orchestration = pool.submit(orchestrate or lab.orchestrate)
         wait_for(lab, host, "pgrep -x -f 'sleep 7777'")
         lab.on(host, "mv", "/root/apt-get", apt_get)
         lab.run("crash", host)
