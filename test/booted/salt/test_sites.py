@@ -71,8 +71,8 @@ def lost(screen):
 def test_the_last_lines_have_the_result_of_each_site(lab, screen):
     for site in ("east", "west"):
         (active,) = lab.started(SITES[site][0], SERVER)
-        assert screen.row(f"{site} cms").startswith(f"built {SERVER} on {active}, started standby ")
-    assert screen.row("north cms").startswith("failed ")
+        assert screen.row(f"{site} cms")[:2] == ["built", f"{SERVER} on {active}, started"]
+    assert screen.row("north cms")[0] == "failed"
     (error,) = screen.last("error: ")
     assert error.startswith("error: north cms: ") and "cms4" in error
     assert screen.lines[-2] == "1 failed: north; 2 of 3 sites went well"

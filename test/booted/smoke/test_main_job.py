@@ -101,8 +101,9 @@ def test_the_orchestration_builds_both_pairs(lab):
     nodes = active_nodes(lab)
     assert_served_only_by(lab, nodes)
     for pair, host in nodes.items():
-        assert screen.row(f"lab {pair}").startswith("built ")
-        assert screen.row(f"lab {pair}").endswith(f" on {host}, started standby {peer(host)}")
+        result, service, standby = screen.row(f"lab {pair}")
+        assert (result, standby) == ("built", f"standby {peer(host)}")
+        assert service.endswith(f" on {host}, started")
     assert any("docs/fencing.md" in line for line in screen.last("warning: "))
     assert screen.lines[-1].endswith("salt-run cmha.failover cms drill=True")
 
@@ -118,7 +119,8 @@ def test_a_second_one_changes_nothing(lab):
     assert changed_steps(screen) == 0
     assert {host: processes(lab, host) for host in before} == before
     for pair in PAIRS:
-        assert re.fullmatch("unchanged .*, not restarted standby .*", screen.row(f"lab {pair}"))
+        result, service, _ = screen.row(f"lab {pair}")
+        assert (result, service.endswith(", not restarted")) == ("unchanged", True)
     assert not any("start the cluster" in line for line in screen.progress)
 
 
@@ -131,8 +133,9 @@ def test_a_run_that_fails_shows_the_state_and_ends_with_the_verdict(lab):
     assert re.search(
         rf"on cms2:\n +ID: .*\n +Function: file.managed\n +Name: {ALERT_AGENT}\n", screen.text
     )
-    assert re.fullmatch(f"failed .*{SERVER} was not restarted", screen.row("lab cms"))
-    assert screen.row("lab mgmt").startswith("not begun")
+    result, service = screen.row("lab cms")
+    assert (result, service.endswith(f"{SERVER} was not restarted")) == ("failed", True)
+    assert screen.row("lab mgmt")[0] == "not begun"
     (error,) = screen.last("error: lab cms: ")
     assert f"{ALERT_AGENT} is a directory" in error
 

@@ -25,12 +25,13 @@ class Screen:
         assert self.lines[-1].startswith("next: ")
 
     def last(self, lead):
-        """Those of the last 25 lines that begin so, each with single blanks."""
-        return [" ".join(line.split()) for line in self.lines[-25:] if line.startswith(lead)]
+        """Those of the last 25 lines that begin so."""
+        return [line for line in self.lines[-25:] if line.startswith(lead)]
 
     def row(self, place):
+        """A pair's result, what is said of its service, and perhaps its standby."""
         (line,) = self.last(f"{place}  ")
-        return line.removeprefix(f"{place} ")
+        return re.split("  +", line)[1:]
 
     def returned(self):
         """What the job cache has of this run, by the command that the screen names."""
