@@ -356,7 +356,7 @@ def _without_device(opts, pair, ret):
     """A device that the pair had before, and is broken now, keeps no stopped pair from its start."""
     if not cmha_qdevice.was_set_up(opts, pair):
         return ret
-    line = f"{ret['comment']}. The pair goes on without the vote of its quorum device"
+    line = f"{ret['comment']}. The pair continues without the vote of its quorum device"
     return {**ret, "result": True, "comment": line, "warnings": [line]}
 
 
@@ -436,7 +436,7 @@ def _applied(opts, name, hosts, sls):
             done = [each for host, each in answers.items() if host not in left]
             if not left or not all(_went_well(opts, each) for each in done):
                 break
-            comments.append(f"{' and '.join(left)} had other states to do first")
+            comments.append(f"{' and '.join(left)} had to finish other states first")
             master.need_rest(left)
     except HostError as error:  # it was interrupted, or others don't end
         ended = {"interrupted": isinstance(error, Interrupted)}
@@ -490,6 +490,5 @@ def _why(host, answer):
     """In one line, which names the host, why states didn't go well there."""
     if isinstance(answer, HostError):
         return str(answer)
-    return (
-        f"{host}: {state_returns.why_failed(answer, is_real=True) or 'it answered without a state'}"
-    )
+    why = state_returns.why_failed(answer, is_real=True)
+    return f"{host}: {why or 'the minion returned no state result'}"

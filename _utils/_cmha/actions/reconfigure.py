@@ -105,7 +105,7 @@ class _Reconfiguration(Pair):
         if not concerned:
             if not test:
                 self._write(unwritten)
-            return {"changes": {}, "comment": "nothing waits for a reload or a restart"}
+            return {"changes": {}, "comment": "no reload or restart is needed"}
         _refuse_again({host: pending[host] for host in concerned})
         _refuse_invalid(pending)
         _refuse_downgrade(pending)
@@ -146,8 +146,8 @@ class _Reconfiguration(Pair):
                     ERROR,
                     f"{self.resource} would move from {active} to {' and '.join(then) or 'no host'} as soon "
                     f"as {back} is started: a constraint prefers that node; nothing was started",
-                    f"Remove it first; if a move has left it: crm_resource --clear --resource "
-                    f"{self.resource}",
+                    "Remove that constraint first. If an earlier move left it behind, run crm_resource "
+                    f"--clear --resource {self.resource}",
                     separator=". ",
                 )
             )
@@ -215,8 +215,8 @@ class _Reconfiguration(Pair):
                     f"{self.resource} has failed on {peer}, and a constraint prefers that node: after a "
                     f"restart Pacemaker would move it from {active} to {' and '.join(then) or 'no host'}; "
                     "nothing was restarted",
-                    f"Fix what failed on {peer}, then salt-run cmha.failover moves it there; or take the "
-                    "constraint away",
+                    f"Fix the failure on {peer} and move the service there with salt-run cmha.failover, or "
+                    "remove the constraint",
                     separator=". ",
                 )
             )
@@ -236,8 +236,9 @@ class _Reconfiguration(Pair):
                         "pacemaker-too-old-to-join",
                         ERROR,
                         f"{host} has an older Pacemaker (feature set {sets[host]}) than {newer[0]} "
-                        f"({sets[newer[0]]}), and could not come back from a restart; nothing was restarted",
-                        f"Upgrade {host} first, or take the change out of pillar",
+                        f"({sets[newer[0]]}), and could not rejoin the cluster after a restart; nothing was "
+                        "restarted",
+                        f"Upgrade {host} first, or remove the change from pillar",
                         host,
                         separator=". ",
                     )
@@ -260,10 +261,10 @@ class _Reconfiguration(Pair):
                 Finding(
                     "service-misplaced",
                     ERROR,
-                    f"{self.resource} runs on {' and '.join(where) or 'no host'}, not on one; nothing was "
-                    "restarted",
+                    f"{self.resource} runs on {' and '.join(where) or 'no host'}, but must run on exactly "
+                    "one; nothing was restarted",
                     "Fix that first, then run the orchestration again; or stop the cluster on both hosts, "
-                    "to start it with what is new",
+                    "so that the orchestration starts it with the new settings",
                     separator=". ",
                 )
             )
@@ -335,7 +336,7 @@ class _Reconfiguration(Pair):
                 Finding(
                     "corosync-ignores-setting",
                     ERROR,
-                    f"{host} runs again, but without the new {keys}",
+                    f"the cluster was restarted on {host}, but hasn't applied the new {keys}",
                     host=host,
                 )
             )
@@ -349,7 +350,8 @@ class _Reconfiguration(Pair):
                 Finding(
                     "service-misplaced",
                     ERROR,
-                    f"{host}: Pacemaker finds {self.pair['resource']} {seen}, it was on {active}",
+                    f"{host}: after the restart, Pacemaker finds {self.pair['resource']} {seen}, but it ran "
+                    f"on {active} before",
                     host=host,
                 )
             )
@@ -358,9 +360,9 @@ class _Reconfiguration(Pair):
 def _way_back(pair, left):
     by_hand = crm_commands.by_hand_out_of_maintenance(commands.on_pair("resume", pair))
     return (
-        f"The cluster stays in maintenance mode: {left}, and nothing fails over. Fix what is wrong, then "
-        "run the orchestration again: it goes on from here, and the cluster leaves maintenance mode. To go "
-        "back, give pillar the old values first; of Pacemaker there is no way back to an earlier version. "
+        f"The cluster stays in maintenance mode: {left}, and nothing fails over. Fix the fault, then "
+        "run the orchestration again: it continues from this step, and ends maintenance mode. To undo the "
+        "change, restore the old values in pillar first; Pacemaker can't be downgraded. "
         f"{by_hand}"
     )
 
@@ -375,7 +377,7 @@ def _refuse_again(pending):
                     "corosync-ignores-setting",
                     ERROR,
                     f"{host}: Corosync was started with {said} and doesn't apply it; nothing was restarted",
-                    "Take it out of pillar",
+                    "Remove that setting from pillar",
                     host,
                     separator=". ",
                 )
@@ -394,8 +396,9 @@ def _refuse_other_disks(pending):
                 "sbd-disk-not-shared",
                 ERROR,
                 f"{disk} isn't one disk that {' and '.join(pending)} share; nothing was restarted",
-                "Give both hosts the same disk, and name it as both know it (fencing:sbd:SBD_DEVICE). Until "
-                "then Corosync may not start after a boot, since SBD has these settings already",
+                "Attach the same disk to both hosts, and set fencing:sbd:SBD_DEVICE to a path that is the "
+                "same on both. Until then Corosync may fail to start after a boot, because SBD already has "
+                "these settings",
                 subject=disk,
                 separator=". ",
             )
@@ -423,8 +426,8 @@ def _refuse_downgrade(pending):
                         "pacemaker-downgrade",
                         ERROR,
                         f"{host} has {name} {change['old']}, and pillar has the earlier {change['new']} "
-                        "(cmha:versions): Pacemaker can't go back; nothing was restarted",
-                        "Name the installed version in pillar, or a later one",
+                        "(cmha:versions): Pacemaker can't be downgraded; nothing was restarted",
+                        "Set the installed version in pillar, or a later one",
                         host,
                         "cmha:versions",
                         separator=". ",

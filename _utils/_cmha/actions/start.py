@@ -17,11 +17,11 @@ from _cmha.util.findings import ERROR, Finding
 _OUTCOMES = {
     "out": "Corosync and Pacemaker don't run on {host}",
     "stopped": "{host} is out of the cluster again: Corosync and Pacemaker are stopped there",
-    "killed": "{host} is out of the cluster again: {daemons} didn't stop there, and cmha killed it",
+    "killed": "{host} is out of the cluster again: cmha killed {daemons} there, which didn't stop",
     "kept": "The cluster is left running on {host}, since {why}",
     "hangs": (
-        "{daemons} doesn't stop on {host}, and cmha doesn't kill it, since {why}. It can block Pacemaker on "
-        "{peer}: fix the cause, or power {host} off"
+        "{daemons} doesn't stop on {host}, and cmha doesn't kill it, since {why}. This can block Pacemaker "
+        "on {peer}: fix the cause, or power {host} off"
     ),
 }
 
@@ -94,7 +94,7 @@ def _refuse_booted(master: Master, hosts: Sequence[str]) -> None:
             raise _NotStartedError.of(*up.findings, lead="refused, nothing was started: ")
         if isinstance(up, (int, float)) and up < asked - since[host]:
             text = f"{host} has booted since its states were applied, and its firewall rules may be missing"
-            advice = "see why, then run this command again"
+            advice = "find out why it rebooted, then run this command again"
             finding = Finding("host-rebooted", ERROR, text, advice, host)
             raise _NotStartedError.of(finding, lead="refused, nothing was started: ")
 
@@ -116,7 +116,7 @@ def _take_out(master: Master, pair: Mapping[str, Any], host: str) -> str:
     (peer,) = (each for each in _hosts(pair) if each != host)
     objections = _objections(master, host, peer)
     try:
-        with master.printed(f"take {host} out of the cluster again"):
+        with master.printed(f"stop Pacemaker and Corosync on {host} after the failed start"):
             answer = master.need([host], "cmha_start.take_out", pair["resource"], **objections)[
                 host
             ]
@@ -129,7 +129,7 @@ def _objections(master: Master, host: str, peer: str) -> dict[str, str]:
     """What the peer has against a stop of the host, or against force. In doubt it has something."""
     ended_alone = master.ask([peer], "crm_forecast.ended_alone")[peer]
     if isinstance(ended_alone, HostError):
-        return {"keep": f"nobody can tell whether {peer} goes on alone ({ended_alone})"}
+        return {"keep": f"cmha can't tell whether {peer} would keep running alone ({ended_alone})"}
     if ended_alone:
         return {"keep": f"SBD would reboot {peer} as soon as it is alone"}
     fences = master.ask([peer], "cmha_fencing.on")[peer]

@@ -402,7 +402,7 @@ class Many:
             return ", ".join(counts)
         (slowest, since), spent = under_way[0], time.monotonic()
         counts.append(f"{len(under_way)} under way")
-        return f"{', '.join(counts)}; longest at one step: {slowest} ({spent - since:.0f} s)"
+        return f"{', '.join(counts)}; slowest step: {slowest} ({spent - since:.0f} s)"
 
     def _go_on(self):
         repeats = _Repeats()

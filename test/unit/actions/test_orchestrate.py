@@ -93,7 +93,7 @@ def applied(module, sls="cmha.host", what="prepare", *, test=False, hosts=("h1",
         (
             {"h1": "text", "h2": {}},
             False,
-            "Run failed on minions: h1, h2. h1: text. h2: it answered without a state",
+            "Run failed on minions: h1, h2. h1: text. h2: the minion returned no state result",
             {"h1": "text", "h2": {}},
         ),
         (
@@ -156,7 +156,7 @@ def test_a_quorum_device_that_is_broken_holds_up_only_who_never_had_it(
     pair = {**CMS, "qnetd": "third"}
     ret = orchestration.apply(OPTS, "east cms: device", "east", pair, ["third"], "cmha.qnetd")
     assert ret["result"] is known
-    assert ("goes on without the vote of its quorum device" in str(ret.get("warnings"))) is known
+    assert ("continues without the vote of its quorum device" in str(ret.get("warnings"))) is known
     ret = orchestration.apply(OPTS, "east cms: prepare", "east", pair, ["h1"], "cmha.prepare")
     assert ret["result"] is False
 
@@ -248,7 +248,7 @@ def test_a_host_that_is_busy_with_other_states_is_waited_for(
     assert [job[0] for job in orchestration.asked] == asked
     assert (ret["result"], ret["changes"]["ret"]) == end
     if len(asked) > 1:
-        assert ret["comment"].startswith("h2 had other states to do first. States ran ")
+        assert ret["comment"].startswith("h2 had to finish other states first. States ran ")
     if still:
         assert ret["comment"] == still
 

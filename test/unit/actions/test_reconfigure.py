@@ -396,7 +396,9 @@ def test_a_service_that_does_not_run_once(on, waits, where, said):
     run, actions = on(pair)
     done = run()
     assert (done["result"], actions) == (False, [])
-    assert done["comment"].startswith(f"cm runs on {said}, not on one; nothing was restarted.")
+    assert done["comment"].startswith(
+        f"cm runs on {said}, but must run on exactly one; nothing was restarted."
+    )
 
 
 @pytest.mark.parametrize(
@@ -464,7 +466,7 @@ def test_a_failure_half_way_says_where_things_stand_and_the_way_back(on, waits, 
         in (done["comment"])
     )
     assert "run the orchestration again" in done["comment"]
-    assert "give pillar the old values" in done["comment"]
+    assert "restore the old values in pillar" in done["comment"]
     assert "salt-run cmha.resume cms force=True confirm=True" in done["comment"]
     assert actions[-1].startswith(function)
     assert "cmha.start h1" not in actions
@@ -484,7 +486,7 @@ def test_a_host_that_comes_back_with_the_old_values(on):
     pair.answers["cmha.start"] = None
     run, actions = on(pair)
     assert run()["comment"].startswith(
-        "h2 runs again, but without the new totem.token. The cluster stays in maintenance mode"
+        "the cluster was restarted on h2, but hasn't applied the new totem.token. The cluster stays in"
     )
     assert actions == ["cmha_maintenance.enter h1", *restart("h2")]
 
@@ -499,7 +501,7 @@ def test_a_service_that_is_found_elsewhere_afterwards(on):
     pair.answers["cmha.start"] = start
     run, actions = on(pair)
     assert run()["comment"].startswith(
-        "h2: Pacemaker finds cm nowhere, it was on cms1. The cluster"
+        "h2: after the restart, Pacemaker finds cm nowhere, but it ran on cms1 before. The cluster"
     )
     assert actions == ["cmha_maintenance.enter h1", *restart("h2")]
 
@@ -513,7 +515,7 @@ def test_a_service_that_is_found_on_another_node(on):
 
     pair.answers["cmha.start"] = start
     assert on(pair)[0]()["comment"].startswith(
-        "h2: Pacemaker finds cm on cms2, it was on cms1. The cluster"
+        "h2: after the restart, Pacemaker finds cm on cms2, but it ran on cms1 before. The cluster"
     )
 
 
@@ -574,8 +576,8 @@ def test_the_older_host_is_never_restarted_beside_a_newer_one(on, pending, test)
     done = run(test)
     assert (done["result"], done["changes"], actions) == (False, {}, [])
     assert done["comment"] == (
-        "h1 has an older Pacemaker (feature set 3.16.1) than h2 (3.20.0), and could not come back from a "
-        "restart; nothing was restarted. Upgrade h1 first, or take the change out of pillar"
+        "h1 has an older Pacemaker (feature set 3.16.1) than h2 (3.20.0), and could not rejoin the "
+        "cluster after a restart; nothing was restarted. Upgrade h1 first, or remove the change from pillar"
     )
 
 
@@ -596,7 +598,7 @@ def test_a_reload_that_would_need_a_restart_ends_there(on):
     pair = mixed({**WAITS, "way": "reload"})
     pair.reload_does_it = False
     run, actions = on(pair)
-    assert "could not come back from a restart" in run()["comment"]
+    assert "could not rejoin the cluster after a restart" in run()["comment"]
     assert actions == ["cmha_corosync.reload h1"]
 
 

@@ -88,7 +88,7 @@ def test_a_probe_that_fails_stops_nothing(rejoin, out):
         ),
         (
             {"crm_forecast.ended_alone": fails("mute")},
-            {"keep": "nobody can tell whether h1 goes on alone (mute)"},
+            {"keep": "cmha can't tell whether h1 would keep running alone (mute)"},
         ),
     ],
 )

@@ -32,8 +32,8 @@ def test_an_agent_that_is_another_than_pillars(highstate, runs_by, found):
         ([], True, "true", None),
         ([], False, "false", None),
         ([], False, "true", None),
-        ([], True, "false", "pillar turns fencing off, which is on"),
-        ([], True, "off", "pillar turns fencing off, which is on"),
+        ([], True, "false", "fencing is enabled, and pillar would disable it"),
+        ([], True, "off", "fencing is enabled, and pillar would disable it"),
     ],
 )
 def test_what_of_fencing_is_for_the_orchestration(  # noqa: PLR0917
@@ -56,8 +56,8 @@ def test_what_of_fencing_is_for_the_orchestration(  # noqa: PLR0917
 @pytest.mark.parametrize(
     ("absent", "waits"),
     [
-        (["fence-cms1"], "pillar takes the fence device fence-cms1 away"),
-        (["fence-cms2", "ip"], "pillar takes the fence device fence-cms2 away"),
+        (["fence-cms1"], "pillar removes the fence device fence-cms1"),
+        (["fence-cms2", "ip"], "pillar removes the fence device fence-cms2"),
         (["ip", "gone-already"], None),
     ],
 )
@@ -178,7 +178,7 @@ def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):
 
     highstate.__salt__["cmha_fencing.unproven"] = fails
     said = highstate.fencing_waits({"fence_devices": {"a": {}}})
-    assert said.startswith("nobody can tell what differs about its fencing (cms1: primitives:fence")
+    assert said.startswith("cmha can't compare its fencing with pillar (cms1: primitives:fence")
 
 
 FOR_BOTH = {"changes": {"totem.transport": {"old": "udpu", "new": "knet"}}, "way": "together"}
@@ -258,13 +258,17 @@ SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}
 @pytest.mark.parametrize(
     ("at_boot", "pending", "waits"),
     [
-        (None, {}, "both hosts first have to show that it can run there"),
-        (False, {}, "both hosts first have to show that it can run there"),
-        (True, {"SBD_DEVICE": {}}, "pillar has another SBD_DEVICE, which both hosts have to find"),
+        (None, {}, "the orchestration must first check that SBD can run on both hosts"),
+        (False, {}, "the orchestration must first check that SBD can run on both hosts"),
+        (
+            True,
+            {"SBD_DEVICE": {}},
+            "pillar changes SBD_DEVICE, which must first be checked on both hosts",
+        ),
         (
             True,
             {"SBD_WATCHDOG_TIMEOUT": {}},
-            "pillar has another SBD_WATCHDOG_TIMEOUT, which has to suit the cluster's times",
+            "pillar changes SBD_WATCHDOG_TIMEOUT, which must first be compared with Pacemaker's timeouts",
         ),
         (True, {"SBD_PACEMAKER": {}, "SBD": {}}, None),
         (True, {}, None),
@@ -299,7 +303,7 @@ def test_a_cluster_that_hangs_is_a_line_and_no_traceback(highstate, there, kind)
         (
             "this pair",
             "ocf:cm:server",
-            "it runs cloudera-scm-server by ocf:cm:server, and pillar names another",
+            "cloudera-scm-server has the resource agent ocf:cm:server, but pillar names another",
         ),
     ],
 )
@@ -324,7 +328,7 @@ def test_a_new_hosts_choice_of_an_agent_waits_until_it_has_joined(highstate, the
     highstate.__salt__["crm.agent"] = lambda resource: None
     highstate.__salt__["cmha_fencing.unproven"] = lambda devices: []
     said = highstate.course(there.mapping())["waits"] or ""
-    assert said.startswith("it has no designated controller yet") is waits
+    assert said.startswith("no designated controller (DC) is elected yet") is waits
 
 
 def fails(*_):
@@ -334,11 +338,11 @@ def fails(*_):
 @pytest.mark.parametrize(
     ("ends", "waits"),
     [
-        (["Restart cm (cms1)"], "with pillar's changes Pacemaker would Restart cm (cms1)"),
+        (["Restart cm (cms1)"], "pillar's changes would interrupt a resource: Restart cm (cms1)"),
         ([], None),
         (
             fails,
-            "nobody can tell what pillar's changes would do to cloudera-scm-server: cms1: crm_simulate gave",
+            "cmha can't tell what pillar's changes would do to cloudera-scm-server: cms1: crm_simulate gave",
         ),
     ],
 )

@@ -245,10 +245,10 @@ def test_the_line_on_all_of_them(progress, clock):
     with many.at("c", "c cms: verify"):
         clock.sleep(7)
         assert many.line() == (
-            "1 of 4 sites done, 1 failed, 1 under way; longest at one step: c cms: verify (7 s)"
+            "1 of 4 sites done, 1 failed, 1 under way; slowest step: c cms: verify (7 s)"
         )
     clock.sleep(2)
-    assert many.line().endswith("longest at one step: c cms: verify (2 s)")
+    assert many.line().endswith("slowest step: c cms: verify (2 s)")
     many.over("c")
     assert many.line() == "2 of 4 sites done, 1 failed"
 

@@ -41,16 +41,17 @@ def course(cmha):
 
 def _why_it_waits(cmha):
     if cmha_takeover.refusal(cmha):
-        return "pillar first has to describe the pair as it is"
+        return "the takeover is refused until pillar matches the existing pair"
     if _may_replace_agent(cmha):
         return (
-            f"it has no designated controller yet, so nobody knows how it runs {cmha['resource']}"
+            f"no designated controller (DC) is elected yet, so the resource agent of {cmha['resource']} "
+            "isn't known"
         )
     agent = other_agent(cmha)
     if not agent:
         return fencing_waits(cmha) or (_why_it_would_stop(cmha) if _has_master() else None)
     return (
-        f"it runs {cmha['resource']} by {agent}, and pillar names another resource agent; that change "
+        f"{cmha['resource']} has the resource agent {agent}, but pillar names another one; that change "
         f"restarts {cmha['resource']}"
     )
 
@@ -69,8 +70,8 @@ def _why_it_would_stop(cmha):
     try:
         ends = crm_change.disrupted(cmha["resource"], cmha["pacemaker"])
     except CommandExecutionError as error:
-        return f"nobody can tell what pillar's changes would do to {cmha['resource']}: {error}"
-    return f"with pillar's changes Pacemaker would {ends[0]}" if ends else None
+        return f"cmha can't tell what pillar's changes would do to {cmha['resource']}: {error}"
+    return f"pillar's changes would interrupt a resource: {ends[0]}" if ends else None
 
 
 def corosync_files(cmha):
@@ -125,13 +126,13 @@ def sbd_waits(cmha):
     if not wanted or not _has_master():
         return None
     if not cmha_services.at_boot("sbd"):
-        return "both hosts first have to show that it can run there"
+        return "the orchestration must first check that SBD can run on both hosts"
     pending = set(cmha_sbd.pending(wanted))
     other = sorted(_FOR_BOTH_SBDS & pending)
     if other:
-        return f"pillar has another {' and '.join(other)}, which both hosts have to find"
+        return f"pillar changes {' and '.join(other)}, which must first be checked on both hosts"
     if "SBD_WATCHDOG_TIMEOUT" in pending:
-        return "pillar has another SBD_WATCHDOG_TIMEOUT, which has to suit the cluster's times"
+        return "pillar changes SBD_WATCHDOG_TIMEOUT, which must first be compared with Pacemaker's timeouts"
     return None
 
 
@@ -167,7 +168,7 @@ def fencing_waits(cmha):
         return _fencing_waits(cmha)
     except CommandExecutionError as error:
         # out of a template it would end the highstate of the whole host
-        return f"nobody can tell what differs about its fencing ({error})"
+        return f"cmha can't compare its fencing with pillar ({error})"
 
 
 def _fencing_waits(cmha):
@@ -186,12 +187,12 @@ def _fencing_waits(cmha):
         by_hand = is_true(declared["stonith-enabled"]) and not devices
         return "both hosts first have to test the cluster's fence devices" if by_hand else None
     if not is_true(declared["stonith-enabled"]):
-        return "pillar turns fencing off, which is on"
+        return "fencing is enabled, and pillar would disable it"
     absent = cmha["pacemaker"].get("absent", {}).get("primitives", ())
     agent = cib_configuration.agent
     gone = [name for name in absent if fence_agents.is_one(agent(xml, name))]
     if gone:
-        return f"pillar takes the fence device {' and '.join(gone)} away"
+        return f"pillar removes the fence device {' and '.join(gone)}"
     return _changes_of_fencing(xml, cmha["pacemaker"]) if _has_master() else None
 
 
