@@ -43,7 +43,7 @@ def test_a_failure_half_way_stays_in_maintenance_and_tells_the_way_back(lab, new
         said = done.steps[step]["comment"]
         assert said.startswith(f"{there}: cmha corosync runs: ")
         assert f"stays in maintenance mode: {SERVER} is left running on {here}" in said
-        assert "run the orchestration again: it goes on from here" in said
+        assert "run the orchestration again: it continues from this step" in said
         code, report = status(lab)
         assert (code, report["maintenance"]) == (1, "cmha")
         assert report["nodes"] == {here: "online", there: "stopped"}

@@ -91,7 +91,7 @@ def test_a_missing_watchdog_is_one_line(lab):
     for states in lab.state(CMS).values():
         assert all(each["result"] for each in states.values()), states
         (said,) = [each["comment"] for each in states.values() if "SBD stays" in each["comment"]]
-        assert "both hosts first have to show that it can run there" in said
+        assert "must first check that SBD can run on both hosts" in said
     assert not lab.on("cms1", "sh", "-c", "command -v sbd", check=False)
     lab.write_pillar(site, CMS)
 
