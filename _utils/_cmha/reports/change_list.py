@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from _cmha.util import ages, repeated_lines
+
 # A line of a screen, and its health: ``bad``, ``poor``, ``good`` or ``None``
 Line = tuple[str, Any]
 
@@ -50,6 +52,13 @@ def to_lines(
         elif sentences:
             lines += [(f"  {place}:", None), *((f"    {each}", None) for each in sentences)]
     return lines
+
+
+def tell_faults(warnings: Iterable[str], errors: Iterable[str]) -> list[Line]:
+    """Each with its label. A warning that holds for several pairs stands once."""
+    labelled = [(f"warning: {line}", "poor") for line in repeated_lines.merge(warnings)]
+    labelled += [(f"error: {line}", "bad") for line in errors]
+    return [(ages.for_people(ages.shorten_since(line)), health) for line, health in labelled]
 
 
 def list_in_words(names: Iterable[str]) -> str:

@@ -11,10 +11,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from _cmha.checks import next_start
-from _cmha.reports.change_list import Line, count
+from _cmha.reports.change_list import Line, count, tell_faults
 from _cmha.reports.orchestrated_pair import OrchestratedPair
 from _cmha.reports.orchestration_run import Run
-from _cmha.util import ages, commands, repeated_lines, state_returns
+from _cmha.util import commands, state_returns
 from _cmha.util.findings import Concern
 
 States = Mapping[str, Mapping[str, Any]]  # as Salt returns them, by its own keys
@@ -35,15 +35,14 @@ def to_lines(run: Run, states: States) -> list[Line]:
         each.removeprefix("warning: ") for each in _select_names(states, "show_notification")
     ]
     warnings += [
-        f"site {pair.run.site}, pair {pair.run.name}: {ages.shorten_since(' '.join(each.split()))}"
+        f"site {pair.run.site}, pair {pair.run.name}: {' '.join(each.split())}"
         for pair in pairs
         for each in pair.list_warnings()
     ]
     verdict = [
         *_list_rows(run, pairs),
         *((f"{pair.place}: {each}", None) for pair in pairs for each in pair.run.remarks),
-        *((f"warning: {each}", "poor") for each in repeated_lines.merge(warnings)),
-        *((f"error: {each}", "bad") for each in errors),
+        *tell_faults(warnings, errors),
         *_sum_up_sites(states),
         (f"next: {_advise(run, pairs, has_failed)}", None),
     ]

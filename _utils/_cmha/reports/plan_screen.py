@@ -8,7 +8,7 @@ from typing import Any
 from _cmha.pacemaker import crm_simulate
 from _cmha.reports import change_list, cluster_changes, host_changes
 from _cmha.reports.change_list import Change, Line, count, list_in_words
-from _cmha.util import repeated_lines, state_returns
+from _cmha.util import state_returns
 
 Plan = Mapping[str, Any]  # of a pair, see ``actions.plan.plans``
 
@@ -36,10 +36,7 @@ def to_lines(report: Mapping[str, Any]) -> list[Line]:
     ]
     errors = report.get("errors", [])
     lines = [line for pair in pairs for line in pair.to_lines()]
-    lines += [
-        (f"warning: {each}", "poor") for each in repeated_lines.merge(report.get("warnings", []))
-    ]
-    lines += [(f"error: {each}", "bad") for each in errors]
+    lines += change_list.tell_faults(report.get("warnings", []), errors)
     return [*lines, _sum_up(pairs, len(errors) + sum(len(pair.failures) for pair in pairs))]
 
 

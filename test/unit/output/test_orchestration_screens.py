@@ -283,6 +283,15 @@ def test_a_refusal_is_its_line_and_the_next_step(at):
     assert error.startswith("error: site east: ") and "cms2" in error
 
 
+def test_the_verdict_writes_a_time_for_people(at):
+    site = at()
+    key, said = "crm_|-cmha cluster_|-cmf_|-configured", "it failed at 2027-01-02T19:13:05Z"
+    site.cms.failing = {
+        ("cms1", "cmha.cluster"): [played.state("cmha.cluster", key, {}, False, said)]
+    }
+    assert site.orchestrate()[-2].endswith("it failed at 2027-01-02 19:13:05 UTC")
+
+
 def test_a_dry_run_claims_no_change_and_keeps_the_forecast(at):
     site = at().build()
     site.cms.cib, site.cms.effects = PARAMETER, effect("Restart", "cms1")
