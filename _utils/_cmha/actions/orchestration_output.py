@@ -25,14 +25,14 @@ log = logging.getLogger(__name__)
 Opts = dict[str, Any]
 
 
-def take_over(opts: Opts, run: Run, names_site: bool) -> None:
+def take_over(opts: Opts, run: Run, *, is_test: bool, names_site: bool) -> None:
     """Call it while the orchestration is rendered."""
     typed = salt_internals.find_typed_orchestration()
     # Salt would fall back to its outputter nested, as on a master whose extmod_whitelist lacks ours
     has_outputter = os.path.exists(os.path.join(opts["extension_modules"], "output", "cmha.py"))
     if not typed or not has_outputter or not terminal.shows_verdict(opts):
         return
-    run.is_shown, run.is_test, run.names_site = True, typed.is_test, names_site
+    run.is_shown, run.is_test, run.names_site = True, is_test, names_site
     run.is_plain = len(opts.get("arg", ())) < 2
     if opts.get("job_cache", True) and opts.get("runner_returns", True):
         run.jid = typed.jid

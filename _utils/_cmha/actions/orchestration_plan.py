@@ -38,7 +38,9 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
             raise
         run = orchestration_notes.begin(opts)
         plan = _refusal("interrupted while preflight checked the hosts; nothing was done")
-    orchestration_output.take_over(opts, run, names_site=bool(only) or len(plan["sites"]) > 1)
+    names_site = bool(only) or len(plan["sites"]) > 1
+    # only a test run takes no lock
+    orchestration_output.take_over(opts, run, is_test=not alone, names_site=names_site)
     is_printed = terminal.is_printed(opts, *terminal.ORCHESTRATIONS)
     warnings = repeated_lines.merge(plan["warnings"]) if is_printed else plan["warnings"]
     return {**plan, "high": steps.high({**plan, "warnings": warnings})}

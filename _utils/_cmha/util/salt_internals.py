@@ -139,7 +139,6 @@ def orchestration_test() -> bool | None:
 class TypedOrchestration(NamedTuple):
     opts: Opts  # those by which salt-run prints; modules get only copies
     mods: Any
-    is_test: bool
     jid: str | None
 
 
@@ -154,10 +153,7 @@ def find_typed_orchestration() -> TypedOrchestration | None:
             runner = frame.f_locals.get("self")
     if runner is None or call is None:
         return None
-    is_test = runner.opts.get("test") if call.get("test") is None else call["test"]
-    return TypedOrchestration(
-        runner.opts, call.get("mods"), bool(is_test), call.get("orchestration_jid")
-    )
+    return TypedOrchestration(runner.opts, call.get("mods"), call.get("orchestration_jid"))
 
 
 def keep_failed_states_off_console() -> None:

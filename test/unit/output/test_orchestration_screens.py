@@ -17,7 +17,7 @@ from pillars import SITE, site_like
 
 from _cmha.actions import orchestration_notes
 from _cmha.cib import declaration
-from _cmha.master import progress, terminal
+from _cmha.master import lock, progress, terminal
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list
 from _cmha.reports import orchestration_screen
@@ -96,11 +96,13 @@ class Terminal:
         """The screen; ``None`` where Salt prints the return. The progress is kept, without its times."""
         runner = self._load_runner({"fun": "state.orch", "arg": [mods], **options})
         printing = dict(runner.__opts__)
-        typed = salt_internals.TypedOrchestration(printing, mods, test, played.JID)
+        typed = salt_internals.TypedOrchestration(printing, mods, played.JID)
         self._monkeypatch.setattr(salt_internals, "find_typed_orchestration", lambda: typed)
-        high = runner.orchestration(synced=True)["high"]
+        high = runner.orchestration(alone=not test, synced=True)["high"]
         states = self._load_file("_states/cmha.py", opts={**runner.__opts__, "test": test})
         self.returned = played.run_states(high, states)
+        for site in self._pillars.values():  # as the end of salt-run does
+            lock.give_back(runner.__opts__, site["site"])
         self.asked = runner.hosts.asked
         self.progress = re.findall(r" s  (.*)", self._capsys.readouterr().err)
         return self._print(printing) if printing.get("output") == "cmha" else None
