@@ -19,6 +19,7 @@ _PROGRAMS = {
     "cmha.alerts": "the alert agent",
     "cmha.heal": "self-healing",
     "cmha.guard": "the start guard",
+    "cmha.hold": "the units for stop_by_hand",
     "cmha.boot": "the service cmha-boot",
     "cmha.qnetd": "corosync-qnetd",
 }
@@ -26,6 +27,7 @@ _OF_FILES = {
     "cmha.no_alerts": Change("remove", "the alert agent"),
     "cmha.no_heal": Change("remove", "self-healing"),
     "cmha.no_guard": Change("remove", "the start guard"),
+    "cmha.no_hold": Change("remove", "the units for stop_by_hand"),
     "cmha.no_boot": Change("remove", "the service cmha-boot"),
     "cmha.upgrades": Change(
         "exclude", "the cluster's and Cloudera's packages", " from automatic upgrades"

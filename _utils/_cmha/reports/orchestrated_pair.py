@@ -14,7 +14,7 @@ from _cmha.util import state_returns
 Return = Mapping[str, Any]
 
 # The comment of a step at a site whose turn never came
-NOT_BEGUN = "wasn't begun"
+NOT_BEGUN = "this step was not started"
 
 # How the ids of the states begin that end, and that begin, cmha's maintenance mode
 _MAINTENANCE = {

@@ -20,7 +20,7 @@ from _cmha.cib import declaration
 from _cmha.master import lock, progress, terminal
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list
-from _cmha.reports import orchestration_screen
+from _cmha.reports import host_changes, orchestration_screen
 from _cmha.util import code_digest, salt_internals
 
 SCREENS = Path(__file__).parents[2] / "data/screens"
@@ -379,6 +379,16 @@ def test_the_plan_of_two_bare_pairs(at):
     assert len(screen) <= 40
     assert_no_insides(screen)
     assert_golden("plan-bare", screen)
+
+
+def test_each_state_file_that_changes_a_host_has_its_words(formula):
+    """Without any, a screen names the path or the command of each of its states."""
+    included = set(re.findall(r"- (cmha\.\w+)", (formula / "cmha/host.sls").read_text()))
+    state_by_state = {"cmha.packages", "cmha.autostart", "cmha.sbd"}
+    only_checking = {"cmha.identity", "cmha.resource"}
+    known = {*host_changes._PROGRAMS, *host_changes._OF_FILES, *state_by_state, *only_checking}
+    assert len(included) > 10
+    assert included - known == set()
 
 
 def test_verbose_has_each_state_on_each_host(at):
