@@ -66,7 +66,7 @@ class _Clean(Pair):
             done["steps"] += self.overridden
             if not confirm:
                 done["steps"] += [line for lines, _ in steps for line in lines]
-                done["next"] = "nothing was touched; confirm=True does it"
+                done["next"] = "nothing was touched; to take these steps, add confirm=True"
             else:
                 self.master.sync(self.hosts)  # state files may need newer modules
                 for lines, take in steps:

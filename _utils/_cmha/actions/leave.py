@@ -58,7 +58,7 @@ class _Leave(Pair):
             if confirm:
                 self._stop(now, host, peer)
             done["steps"].append(f"stop Pacemaker and Corosync on {host}")
-            then = "nothing was touched; confirm=True does it"
+            then = "nothing was touched; to take these steps, add confirm=True"
             if confirm:
                 then = self._what_now(host, peer, way_back)
             elif active != peer:

@@ -88,7 +88,9 @@ def _summarize(site: str, pairs: list[Pair], done: dict[str, Outcome]) -> Outcom
         "steps": steps,
         "error": last["error"] and f"{site} {name}: {last['error']}",
         "findings": last["findings"],
-        "next": "nothing was changed; to do this, add confirm=True" if steps else last.get("next"),
+        "next": "nothing was touched; to take these steps, add confirm=True"
+        if steps
+        else last.get("next"),
     }
     if last["error"]:
         outcome.update({"next": last.get("next"), "next_steps": last.get("next_steps", [])})

@@ -41,7 +41,9 @@ class Stepwise(Pair):
     def run(self, work: Callable[[Report], str | None]) -> Outcome:
         """``work`` gets how the pair is, and returns what to do next."""
         try:
-            then = work(self.health()) or "nothing was touched; confirm=True does it"
+            then = (
+                work(self.health()) or "nothing was touched; to take these steps, add confirm=True"
+            )
         except HostError as error:
             return {"steps": self.steps, "next": None, **error.to_report()}
         return {"steps": self.steps, "next": then, "error": None, **self.managed.summary()}

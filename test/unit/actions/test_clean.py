@@ -15,7 +15,7 @@ def test_clean_unconfirmed_lists_the_steps_and_touches_nothing(clean, actions):
         "remove cmha's files",
         "cm-service starts at boot on h2",
     ]
-    assert done["next"] == "nothing was touched; confirm=True does it"
+    assert done["next"] == "nothing was touched; to take these steps, add confirm=True"
     assert actions == []
 
 

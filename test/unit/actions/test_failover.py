@@ -213,7 +213,8 @@ def test_a_move_that_fails_is_reported(failover, pair):
         (True, "cm runs on cms1 too, but Pacemaker isn't aware of that; stop it on cms1"),
         (
             None,
-            "cm runs on cms2, but cmha can't verify that it runs on no other host: cmha can't determine whether",
+            "cm runs on cms2, but cmha can't verify that it runs on no other host: "
+            "cmha can't determine whether",
         ),
     ],
 )

@@ -16,7 +16,7 @@ MOVE, STOP = "move cm from cms1 to cms2", "stop Pacemaker and Corosync on {}"
 def test_unconfirmed_the_steps_are_listed_and_nothing_is_touched(leave, actions, host, steps):
     done = leave(host)
     assert (done["steps"], done["error"], actions) == (steps, None, [])
-    assert done["next"].endswith("nothing was touched; confirm=True does it")
+    assert done["next"].endswith("nothing was touched; to take these steps, add confirm=True")
     assert ("an outage of" in done["next"]) == (MOVE in steps)
 
 

@@ -99,7 +99,10 @@ def test_nothing_is_touched_without_confirm(pair, pause, resume, restart, action
     pair.pause, pair.maintenance = PAUSE, {"on": True, "ours": False}
     for done in [*looks, resume(False)]:
         assert done["steps"]
-        assert (done["error"], done["next"]) == (None, "nothing was touched; confirm=True does it")
+        assert (done["error"], done["next"]) == (
+            None,
+            "nothing was touched; to take these steps, add confirm=True",
+        )
     assert actions == []
 
 

@@ -45,8 +45,8 @@ def test_a_patch_that_has_stopped_on_that_host_is_named(out, master, tmp_path, p
     run = patch_runs.Run(saved=1_800_000_000, node=patched, by="ann")
     patch_runs.save(patch_runs.path_of(opts, "east", PAIR["pair"]), run)
     line = (
-        "cmha.patch, run by ann, stopped at 2027-01-15T08:00:00Z and left cms2 out of its cluster. Packages on that host may be only "
-        "partly installed"
+        "cmha.patch, run by ann, stopped at 2027-01-15T08:00:00Z and left cms2 out of its cluster. "
+        "Packages on that host may be only partly installed"
     )
     done = cmha_rejoin.rejoin(opts, "east", PAIR, "h2")
     assert done.get("patch") == (line if is_told else None)
