@@ -121,7 +121,7 @@ class Resume(Stepwise):
             self.steps += self.warn([f"warning: {node} can't rejoin its cluster: {done['error']}"])
         else:
             self.steps.append(line)
-        return self.health()
+        return dict(self.health())
 
     def _note_outsiders(self, report: Report) -> None:
         if outside := [each for each in self.hosts if each not in self.members(report)]:
