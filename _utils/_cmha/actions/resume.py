@@ -70,6 +70,8 @@ class Resume(Stepwise):
         codes = {each.code for each in report["findings"]}
         is_starting = "service-in-transition" in codes or report["service"].get("is_starting")
         if not (self.with_site and is_starting):
+            if self.with_site and report["health"] == "bad":  # as after a resume that has failed
+                self.more["is_bad"] = True
             return "nothing to do: the pair isn't paused"
         # as after a resume that was interrupted; the next pair needs this one
         with self.watching(report) as proven:

@@ -48,6 +48,11 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
         return earlier[-1]
 
     outcome = _in_turn(site, pairs, resume_pair)
+    if outcome["not_begun"] and not outcome["next"] and options["confirm"]:
+        outcome["next"] = (
+            f"not resumed yet: {', '.join(outcome['not_begun'])}. Fix the error above, then run: "
+            f"{pause_checks.resume_of_site(site)}"
+        )
     if outcome["error"] or (outcome["steps"] and not options["confirm"]):
         return outcome
     for name, done in outcome["pairs"].items():
@@ -56,7 +61,11 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
     outcome["next"] = f"the site {site} is resumed"
     if not any(each["steps"] for each in earlier):
         outcome["next"] = f"nothing to do: the site {site} isn't paused"
-    if outside := [host for each in earlier for host in each.get("outside", ())]:
+    if bad := [name for name, done in outcome["pairs"].items() if done.get("is_bad")]:
+        verb = "is" if len(bad) == 1 else "are"
+        status = f"salt-run cmha.status site={commands.argument(site)}"
+        outcome["next"] += f", but {' and '.join(bad)} {verb} bad. Next: {status}"
+    elif outside := [host for each in earlier for host in each.get("outside", ())]:
         verb = "is" if len(outside) == 1 else "are"
         outcome["next"] += (
             f", but {' and '.join(outside)} {verb} out of the cluster. Next: {commands.recover(site)}"

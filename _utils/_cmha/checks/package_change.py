@@ -45,7 +45,10 @@ def find(pair: Pair, report: Report, notes: Notes, holder: str, last_served: str
         node: noted.get(node, next(iter(noted.values()), now)) for node, now in installed.items()
     }
     changed = [node for node, now in installed.items() if now and now != before[node]]
-    is_new_version = holder in changed or notes["has_changed"]
+    is_holder_silent = holder not in installed
+    is_new_version = (
+        holder in changed or (is_holder_silent and bool(changed)) or notes["has_changed"]
+    )
     if not report["service"]["answers"].get(holder):
         is_new_version = is_new_version or has_changed_since_start(pair, report, holder)
     why_apply = None

@@ -39,6 +39,7 @@ _OWN = {
     f"locations:{heal_constraint.ID}": "the constraint for self-healing",
     "alerts:cmha": "the alert for events",
     "tags:cmha-start-guard": "the tag for the start guard",
+    "tags:cmha-hold": "the tag for stop_by_hand",
 }
 _PLACING = ("groups", "locations", "colocations", "orders", "tickets")
 

@@ -12,7 +12,7 @@ from pair_at_master import fails
 
 from _cmha.actions import first_start
 from _cmha.actions import pause as pauses
-from _cmha.checks import host_state
+from _cmha.checks import host_state, package_change
 from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 from _cmha.reports import server_version
@@ -389,3 +389,14 @@ def test_an_old_server_that_still_runs_gets_a_warning(pair, actions):
     done = resume()
     assert (done["error"], "has not been restarted" in done["steps"][1]) == (None, True)
     assert not [each for each in actions if "stop" in each or "start_server" in each]
+
+
+def test_an_upgrade_is_known_by_the_peer_of_a_silent_holder():
+    report = {
+        "hosts": {"h1": {"node": "cms1", "cloudera": {PACKAGE: NEW}}},
+        "service": {"answers": {}},
+        "served": {},
+        "at_boot": {},
+    }
+    notes = {"versions": dict.fromkeys(NAMES.values(), OLD), "has_changed": False}
+    assert package_change.find(PAIR, report, notes, "cms2", OLD).is_new_version

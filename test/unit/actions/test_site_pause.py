@@ -78,6 +78,18 @@ def test_a_server_that_fails_leaves_the_management_service_paused(site):
     assert (report["next"], report["next_steps"]) == ("go back:", ["so"])
 
 
+def test_a_resume_that_ends_half_way_names_the_pair_that_is_left(site):
+    site.outcomes["resume cms"] = refusal(steps=["end the pause"])
+    then = site.resume(site="east", confirm=True)["next"]
+    assert "mgmt" in then and then.endswith(RESUME)
+
+
+def test_a_repeated_resume_does_not_hide_a_service_that_is_down(site):
+    site.outcomes = {"resume cms": {"steps": []}, "resume mgmt": {"steps": [], "is_bad": True}}
+    then = site.resume(site="east", confirm=True)["next"]
+    assert "mgmt is bad" in then and "cmha.status" in then
+
+
 def test_a_dry_run_counts_on_the_server_that_it_would_resume(site):
     assert "confirm=True" in site.resume(site="east")["next"]
     assert site.options["mgmt"]["is_server_due"] is True

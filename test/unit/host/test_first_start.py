@@ -49,6 +49,11 @@ def test_only_the_unit_of_a_dead_server_is_stopped_first(host, is_running, ran):
     assert (host.start(), host.ran) == (not is_running, ran)
 
 
+def test_a_server_that_may_be_running_is_neither_stopped_nor_started(host):
+    host.is_running, host.hides_death = None, True
+    assert (host.start(), host.ran) == (False, [])
+
+
 def test_no_server_starts_without_the_mount_that_pacemaker_makes_for_it(host):
     host.mounted = []
     with pytest.raises(CommandExecutionError, match="--force-start --resource fs"):

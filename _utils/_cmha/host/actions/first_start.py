@@ -16,7 +16,7 @@ from _cmha.host.system import cmha_bounded, cmha_services
 
 def start(resource: str, service: str) -> bool:
     """Returns whether the server had to be started."""
-    if _is_running(resource, service):
+    if _may_be_running(resource, service):
         return False
     _require_dependencies(resource)
     if __grains__.get("init") == "systemd":
@@ -32,7 +32,7 @@ def start(resource: str, service: str) -> bool:
 
 def look(resource: str, service: str, port: int | None) -> dict[str, Any]:
     """See ``cmha_pause.look_at_server``."""
-    is_running = _is_running(resource, service)
+    is_running = _may_be_running(resource, service)
     return {
         "is_running": is_running,
         "answers": is_running and (not port or cmha_page.answers(port)),
@@ -41,11 +41,12 @@ def look(resource: str, service: str, port: int | None) -> dict[str, Any]:
     }
 
 
-def _is_running(resource: str, service: str) -> bool:
+def _may_be_running(resource: str, service: str) -> bool:
+    """A probe without an answer mustn't end the wait for a server that upgrades its database."""
     agent, params = cmha_pause.find_agent(resource, service, "server")
     if not agent.startswith("ocf:") and cmha_services.hides_death(service):
         agent = f"lsb:{service}"
-    return cmha_resource_agent.runs(agent, params)["running"] is True
+    return cmha_resource_agent.runs(agent, params)["running"] is not False
 
 
 def _require_dependencies(resource: str) -> None:
