@@ -246,7 +246,7 @@ def _how_it_serves(done):
     if len({*service["seen"], *service.get("left", ())}) > 1:
         how = "runs on both hosts"
     elif not done["is_served"] and service["seen"] and _lacks_roles(service):
-        how = f"runs on {where}, but none of its roles does yet"
+        how = f"runs on {where}, but none of its roles is running yet"
     is_idle = done["is_done"] and not done["steps"]
     if done["health"] == "good":
         standby = " and ".join(node for node in done["nodes"] if node not in active)

@@ -817,7 +817,9 @@ def forget(site, saltenv=None, pillarenv=None):
         named = f"pillar still names the site {site}"
         return _refused(
             "forget",
-            Finding("site-still-in-pillar", ERROR, named, "remove it from pillar, then try again"),
+            Finding(
+                "site-still-in-pillar", ERROR, named, "remove the site from pillar, then try again"
+            ),
         )
     if (saltenv or pillarenv) and not found.minions:
         lead = "nothing was forgotten, since that environment has no sites: "

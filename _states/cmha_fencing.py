@@ -127,7 +127,7 @@ def delayed(name, delays, nodes):
         "name": name,
         "result": True,
         "changes": {},
-        "comment": "the fence devices have the delays that they need",
+        "comment": "the fence devices have the required delays",
     }
     try:
         sections = ["primitives", "templates", "locations", "fencing_levels"]

@@ -78,8 +78,8 @@ def joined(name, nodes, timeout=120):
                 return _result(
                     name,
                     False,
-                    f"Pacemaker wasn't started, because after {timeout} s {'; '.join(faults)}. On its "
-                    "own, Pacemaker might start a service that already runs on the other host. "
+                    f"Pacemaker wasn't started, because after {timeout} s {'; '.join(faults)}. Without "
+                    "its peer, Pacemaker might start a service that already runs on the other host. "
                     f"{_stop_corosync()}; "
                     f"{logged or 'check the network and the firewalls between the hosts'}",
                 )

@@ -79,7 +79,7 @@ def run_on_site(opts: Opts, kind: str, action: Action, site: object, **options: 
         text = (
             f"site={site} matches {' and '.join(found) or 'no site'}, but {kind} works on one site"
         )
-        advice = "name one; salt-run cmha.sites lists them"
+        advice = "specify one site; salt-run cmha.sites lists the sites"
         code = "name-ambiguous" if found else "name-unknown"
         return reports.failure(kind, Finding(code, ERROR, text, advice))
     ((name, pairs),) = found.items()

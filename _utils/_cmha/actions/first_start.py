@@ -66,7 +66,7 @@ class FirstStart:
     def wait(self) -> None:
         """Until the server answers. Raises ``HostError`` otherwise."""
         try:
-            hint = f"Ctrl-C ends only this wait; see /var/log/{self._action.pair['service']}/ there"
+            hint = f"Ctrl-C ends only this wait; see /var/log/{self._action.pair['service']}/ on that host"
             with _noting_ctrl_c() as pressed, progress.explained_by(lambda: hint):
                 self._watch(pressed)
         except (Interrupted, KeyboardInterrupt, SystemExit):
@@ -87,10 +87,10 @@ class FirstStart:
                 last_running, pids = now, set()
                 self.start()
             if len(pids) > _MOST_ENDS:
-                raise self._failure(f"its process has ended {len(pids) - 1} times")
+                raise self._failure(f"the server process exited {len(pids) - 1} times")
             if now > last_running + _RESTART_SECONDS:
                 owned = f", since the database is owned by {seen['owner']}" if seen["owner"] else ""
-                raise self._failure(f"its process has ended{owned}")
+                raise self._failure(f"the server process exited{owned}")
             if now > began + WAIT_HOURS * 3600:
                 text = (
                     f"{self._action.resource} on {self._node} is still starting after {WAIT_HOURS} hours, "

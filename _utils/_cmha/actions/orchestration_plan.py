@@ -112,7 +112,7 @@ def _useless_fail_fast(pace: dict[str, Any], number: int) -> list[str]:
         return []
     return [
         f"cmha_only:fail_fast has no effect: all {number} sites are begun at once; set a smaller "
-        "batch, so that a failure can keep the remaining sites from being changed"
+        "batch, so that the remaining sites are skipped after a failure"
     ]
 
 

@@ -333,7 +333,7 @@ class Pair:
             return
         text = f'the database at {met["to"]} refuses {host}: "{met["refusal"]}"'
         advice = (
-            f"grant the user of db.properties access from {host} too. If the database has blocked {host}, "
+            f"allow the user in db.properties to connect from {host}. If the database has blocked {host}, "
             "run mysqladmin flush-hosts"
         )
         finding = Finding("database-refuses", ERROR, text, advice, host)

@@ -111,7 +111,9 @@ class _Patch(Stepwise):
             self._note(None, **({"node": None, "id": patch_runs.Run().id} if is_in else {}))
             if now and any(each.code == "start-failed" for each in now["findings"]):
                 drill = f"{commands.on_pair('failover', self.place)} drill=True"
-                error = error.retold(f"{error}. Fix the cause, and pass a drill first: {drill}")
+                error = error.retold(
+                    f"{error}. Fix the cause, then verify the fix with a drill: {drill}"
+                )
             error = error.retold(f"{error}. To continue: {self._command()}")
         return {"next": None, "steps": self.steps, **error.to_report()}
 
@@ -208,7 +210,7 @@ class _Patch(Stepwise):
             return f"cmha.patch has nothing to install{rest}" if rest else "nothing to do"
         if not self.confirm:
             return "nothing was touched; to take these steps, add confirm=True"
-        health = "the pair still has its crash loop" if self._old_loops else "the pair is good"
+        health = "the crash loop is still reported" if self._old_loops else "the pair is good"
         return f"{health}, and {self.resource} runs on {active}{rest}"
 
     def _refuse_beforehand(self, report: Report, due: list[str]) -> None:

@@ -78,7 +78,7 @@ class _Pause(Stepwise):
         hosts = [each for each in self.hosts if each not in report["silent"]]
         line = f"enter maintenance mode: Pacemaker stops managing {self.resource}, and nothing fails over"
         if report["maintenance"] == "somebody":
-            line = "turn the maintenance mode that somebody has set by hand into a pause"
+            line = "convert the maintenance mode that was set by hand into a pause"
         if stop:
             running = [self.host_of[node] for node in report["service"]["seen"]]
             self.steps += self.warn(standby.warn_of_last_start(report, running))

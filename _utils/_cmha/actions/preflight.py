@@ -349,7 +349,7 @@ def _beside_others(site, pair, processors):
             ERROR,
             f"{device} has the same address {address} as the fence device of {node} at site {other}, so "
             "fencing would power off the wrong host",
-            "set the right address; if each site has its own management network, set preflight: "
+            "correct the address in pillar. If each site has its own management network, set preflight: "
             "{ignore: [other sites]}",
             subject=device,
         )

@@ -59,7 +59,7 @@ def _check_path(path: object) -> Finding | None:
         return _not_written(
             path,
             "it is a symlink that loops, or that another user could change",
-            "name the file itself, or remove the link",
+            "specify the real path of the file, or remove the link",
         )
     directory = os.path.dirname(os.path.realpath(path))
     if not os.path.isdir(directory):
@@ -73,9 +73,9 @@ def _write(kind: str, path: str, text: str, warnings: list[str]) -> reports.Repo
         with private_file.writing(path_walk.follow_own_links(path), _MODE) as file:
             file.write(text.encode())
     except OSError as error:
-        advice = "check the directory's free space, and that salt-master's user may write there"
+        advice = "check that the directory has free space and is writable by salt-master's user"
         if error.errno == errno.ELOOP:
-            advice = "check that link, and name the directory itself"
+            advice = "check the symlink, and specify the real path of the directory"
         return _failure(kind, _not_written(path, error.strerror or str(error), advice))
     return reports.make(kind, 0, errors=[], path=os.path.abspath(path), warnings=warnings)
 

@@ -177,7 +177,7 @@ class _Reconfiguration(Pair):
         if paused:
             raise HostError.of(
                 pause.to_finding({**self.pair, "site": self.site}, paused),
-                lead="the change needs a restart of the cluster, and nothing was restarted: ",
+                lead="the change needs a restart of the cluster, but nothing was restarted: ",
             )
 
     def _restart(self, hosts, in_cluster, at_once, unwritten):
@@ -263,7 +263,7 @@ class _Reconfiguration(Pair):
                     ERROR,
                     f"{self.resource} runs on {' and '.join(where) or 'no host'}, but must run on exactly "
                     "one; nothing was restarted",
-                    "Fix that first, then run the orchestration again; or stop the cluster on both hosts, "
+                    "Fix the service, then run the orchestration again. Or stop the cluster on both hosts, "
                     "so that the orchestration starts it with the new settings",
                     separator=". ",
                 )
@@ -427,7 +427,7 @@ def _refuse_downgrade(pending):
                         ERROR,
                         f"{host} has {name} {change['old']}, and pillar has the earlier {change['new']} "
                         "(cmha:versions): Pacemaker can't be downgraded; nothing was restarted",
-                        "Set the installed version in pillar, or a later one",
+                        "Set cmha:versions to the installed version or a later one",
                         host,
                         "cmha:versions",
                         separator=". ",

@@ -257,7 +257,7 @@ def _wait_for_patch(action: Recovering, node: str) -> None:
         raise refusal(
             "host-busy",
             f"{host} is still installing its packages",
-            "wait until it has finished",
+            "wait until the installation has finished",
             host,
         )
     action.look_at_hosts()

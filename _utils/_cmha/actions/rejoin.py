@@ -48,7 +48,7 @@ _ON_ITS_WAY = {
         "try again in a minute. If the host is still joining then, run on that host: journalctl "
         "--unit=pacemaker",
     ),
-    "shutting down": ("is leaving its cluster", "try again after it has left"),
+    "shutting down": ("is leaving its cluster", "try again after the host has left"),
 }
 
 

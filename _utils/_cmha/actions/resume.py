@@ -39,7 +39,7 @@ class Resume(Stepwise):
         is_stopped = not self.members(report) and (self.force or not report["silent"])
         if is_stopped and self.with_site:
             text = "the cluster runs on no host"
-            advice = f"start it with {commands.recover(self.site)}, which keeps a pause, and resume again"
+            advice = f"start it with {commands.recover(self.site)} (a pause stays in effect), then resume"
             raise HostError.of(Finding("cluster-stopped", ERROR, text, advice), lead="refused: ")
         if is_stopped and (remembered := known_pause.load(*self.memory)):
             return self._forget(remembered)
@@ -109,9 +109,7 @@ class Resume(Stepwise):
             (each["action"], each["what"]) == ("Fence", node) for each in self._foresee(host)
         ):
             return report
-        line = (
-            f"bring {node} back into its cluster: it has left during the pause, and would be fenced"
-        )
+        line = f"bring {node} back into its cluster: it left during the pause, and would otherwise be fenced"
         if not self.confirm:
             self.steps.append(line)
             self._rejoining.append(node)
@@ -144,7 +142,7 @@ class Resume(Stepwise):
         ):
             line = (
                 f"warning: {self.resource} on {node} has not been restarted since its packages changed, so "
-                f"its next start upgrades the database. To do that start now, run "
+                f"its next start upgrades the database. To upgrade it now, run "
                 f"{pause_checks.stop_of_site(self.site)}, and resume again"
             )
             self.steps += self.warn([line])
@@ -171,13 +169,13 @@ class Resume(Stepwise):
                 version = f" {change.now}" if change.now else ""
                 line = (
                     f"wait for the first start of {self.resource}{version} on {node}: it may upgrade the "
-                    "database, which can take long"
+                    "database, which can take a long time"
                 )
                 self.take(line, there, first.wait)
         except HostError as error:
             if not first.has_failed:
                 self.more["next"] = (
-                    f"the pair stays paused. To go on waiting: {self._name_command()}"
+                    f"the pair stays paused. To continue waiting: {self._name_command()}"
                 )
                 raise
             if not self.force:
@@ -187,7 +185,7 @@ class Resume(Stepwise):
 
     def _advise_way_back(self, change: package_change.Change) -> None:
         self.more["next"] = (
-            "the pair stays paused. Fix the cause and repeat this command, or go back:"
+            "the pair stays paused. Fix the cause and repeat this command, or roll back:"
         )
         self.more["next_steps"] = pause_checks.list_way_back(self.site, change.before)
 
@@ -198,7 +196,7 @@ class Resume(Stepwise):
 
     def _find_holder_outside(self, node: str) -> Finding:
         text = f"the first start of {self.resource} is due on {node}, which is out of its cluster"
-        advice = f"bring it back with {commands.recover(self.site)}, and resume again"
+        advice = f"bring the node back with {commands.recover(self.site)}, and resume again"
         return Finding("node-stopped", ERROR, text, advice, self.host_of[node])
 
     def _refuse(self, obstacles: list[Finding]) -> None:
@@ -305,7 +303,7 @@ class Resume(Stepwise):
                     "resume-would-interrupt",
                     ERROR,
                     f"Pacemaker would then {crm_simulate.described(ends[0])}{why}",
-                    "undo the change of the CIB that causes it (see crm configure show)",
+                    "undo the CIB change that causes this action (see crm configure show)",
                     subject=self.resource,
                 )
             )

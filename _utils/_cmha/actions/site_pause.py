@@ -27,7 +27,7 @@ def pause(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
     outcome = _in_turn(site, pairs, lambda pair: run(pair_pause.pause, pair, **options))
     if outcome["error"] and outcome["steps"] and options["confirm"]:
         undo = pause_checks.resume_of_site(site)
-        outcome["next"] = f"fix that and repeat this command. To undo the pause: {undo}"
+        outcome["next"] = f"fix the cause and repeat this command. To undo the pause: {undo}"
     elif not outcome["error"] and options["confirm"]:
         stopped = ", and its services are stopped" if options["stop"] else ""
         outcome["next"] = f"the site {site} is paused{stopped}. Nothing fails over. Next steps:"
@@ -113,12 +113,12 @@ def _list_next_steps(site: str, pairs: list[Pair], is_stopped: bool) -> list[str
     if not is_stopped:
         stop = pause_checks.stop_of_site(site)
         return [
-            f"Do the work. Before an upgrade or a restore, stop the services: {stop}",
+            f"Do the planned work. Before an upgrade or a restore, stop the services: {stop}",
             resume_site,
         ]
     hosts = ", ".join(node["id"] for pair in _servers_first(pairs) for node in pair["nodes"])
     return [
-        "Back up the databases and Cloudera's directories, unless you are going back to a backup.",
+        "Back up the databases and Cloudera's directories, unless you are restoring a backup.",
         f"Restore or move the database, or install Cloudera's packages on {hosts}. Don't start the services.",
         resume_site,
     ]

@@ -17,11 +17,11 @@ from _cmha.util.findings import ERROR, Finding
 _OUTCOMES = {
     "out": "Corosync and Pacemaker don't run on {host}",
     "stopped": "{host} is out of the cluster again: Corosync and Pacemaker are stopped there",
-    "killed": "{host} is out of the cluster again: cmha killed {daemons} there, which didn't stop",
+    "killed": "{host} is out of the cluster again: {daemons} didn't stop, and had to be killed",
     "kept": "The cluster is left running on {host}, since {why}",
     "hangs": (
-        "{daemons} doesn't stop on {host}, and cmha doesn't kill it, since {why}. This can block Pacemaker "
-        "on {peer}: fix the cause, or power {host} off"
+        "{daemons} doesn't stop on {host}, and cmha doesn't kill it, since {why}. Pacemaker on {peer} may "
+        "be blocked as a result; fix the cause, or power {host} off"
     ),
 }
 
