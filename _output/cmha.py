@@ -393,7 +393,7 @@ def _plan_of_restart(plan):
     restart = plan["restart"]
     if not restart or not restart["changes"]:
         return []
-    found = [(f"  {restart['comment']}; the service runs on", "poor")]
+    found = [(f"  {restart['comment']}; the service keeps running", "poor")]
     for host, change in restart["changes"].items():
         for kind in ("corosync", "packages"):
             found += [
@@ -478,7 +478,7 @@ def _for_clients(seen):
     if not seen:
         return ""
     if not seen["answers"]:
-        return ", and clients didn't reach it there"
+        return ", and clients couldn't connect to it there"
     if seen["away"] is None:
         return f"; not measured at {seen['address']}, which didn't answer the master"
     return f"; {seen['away']} s at {seen['address']}"

@@ -324,7 +324,7 @@ def export(site=None, secrets=False, saltenv=None, pillarenv=None, pair=None):
         if isinstance(answer, dict):
             exported.setdefault(where, {})[each["pair"]] = {"pacemaker": answer}
         else:
-            why = answer or "its cluster runs on no host"
+            why = answer or "the cluster isn't running on either host"
             errors.append(printable.without_jinja(f"site {where}, pair {each['pair']}: {why}"))
     found = {**exported, **({"errors": errors, "retcode": 1} if errors else {})}
     if terminal.is_printed(__opts__, "cmha.export"):

@@ -99,7 +99,7 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
     said = [f"these fence devices answer: {', '.join(answering)}"] if answering else []
     return {
         **ret,
-        "comment": "; ".join(said + others) or "no new fence device may run on this host",
+        "comment": "; ".join(said + others) or "no new fence device is allowed to run on this host",
     }
 
 

@@ -81,7 +81,9 @@ def reached(name, port, timeout=10):
             "result": None,
             "comment": f"would wait for the quorum device to answer ({why})",
         }
-    line = f"{__grains__['id']} can't reach the quorum device {name} on TCP port {port} ({why}). "
+    line = (
+        f"{__grains__['id']} can't connect to the quorum device {name} on TCP port {port} ({why}). "
+    )
     then = "check the quorum device's firewall, and the network between the two hosts"
     if not cmha_qdevice.is_new(name, port):
         return {**ret, "comment": f"{line}The cluster continues without the device's vote; {then}"}

@@ -128,7 +128,7 @@ class _AtSites:
                 return self._ended_by(name, site["steps"][0], done, not isinstance(error, _Refused))
             for step in steps:
                 # who interrupts it twice doesn't wait for it
-                self._steps[step["name"]] = _failed(step, "interrupted, and still under way")
+                self._steps[step["name"]] = _failed(step, "interrupted, but still running")
                 done = _failed(step, str(busy)) if busy else self._do(step)
                 if warnings and step is steps[0]:
                     done = {**done, "warnings": [*warnings, *done.get("warnings", ())]}
@@ -176,7 +176,7 @@ def _summary(well, number, failed, under_way, left, refused):  # noqa: PLR0917
     some = [*left[:_NAMED], "…"] if len(left) > _NAMED else left
     kinds = (
         (failed, "failed", failed),
-        (under_way, "interrupted, and still under way", under_way),
+        (under_way, "interrupted, but still running", under_way),
         (left, "not begun", some),
         (refused, "refused by preflight", refused),
     )

@@ -111,7 +111,7 @@ def _useless_fail_fast(pace: dict[str, Any], number: int) -> list[str]:
     if at_once is not None and at_once < number:
         return []
     return [
-        f"cmha_only:fail_fast has no effect: all {number} sites are begun at once; set a smaller "
+        f"cmha_only:fail_fast has no effect: all {number} sites run in parallel; set a smaller "
         "batch, so that the remaining sites are skipped after a failure"
     ]
 

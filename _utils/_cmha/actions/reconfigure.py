@@ -463,5 +463,5 @@ def _said(how, hosts):
     return {
         RELOAD: f"a reload on {both}",
         ONE_BY_ONE: f"a restart in maintenance mode, one host after the other: {both}",
-        TOGETHER: f"a restart in maintenance mode, of both hosts at once: {both}",
+        TOGETHER: f"a restart in maintenance mode, on both hosts simultaneously: {both}",
     }[how]

@@ -237,5 +237,5 @@ def _hanging(host, hangs):
         else each
         for each in hangs
     ]
-    line = f"{host}: {join(findings)}. If that doesn't help, reboot {host}. Then try again"
+    line = f"{host}: {join(findings)}. If the hang persists, reboot {host}. Then try again"
     return HostError(line, findings=[each.on(host) for each in findings])

@@ -66,7 +66,7 @@ class Resume(Stepwise):
     def _finish(self, report: Report, host: str) -> str | None:
         """Of a pair that isn't paused."""
         if self.confirm and self.master.need([host], "cmha_pause.end")[host]:
-            self.steps.append("remove the mark of a pause that somebody has ended by hand")
+            self.steps.append("remove the leftover marker of a pause that was ended manually")
         codes = {each.code for each in report["findings"]}
         is_starting = "service-in-transition" in codes or report["service"].get("is_starting")
         if not (self.with_site and is_starting):
@@ -232,7 +232,9 @@ class Resume(Stepwise):
 
     def _forget(self, remembered: Pause) -> str | None:
         """No cluster runs. A host that was out when the pause began knows nothing of it."""
-        line = f"end the pause of {remembered['by'] or 'somebody'}, which this master remembers"
+        line = (
+            f"end the pause of {remembered['by'] or 'somebody'}, which is recorded on this master"
+        )
         self.take(line, [], lambda: known_pause.forget(*self.memory))
         return f"no cluster runs; see {commands.recover(self.site)}" if self.confirm else None
 
@@ -250,7 +252,7 @@ class Resume(Stepwise):
             if not crm_mon.is_in(report["nodes"][node]):
                 self.take(f"stop {self.resource} on {node}, outside the cluster", there, stop)
             elif node not in service["seen"]:
-                line = f"stop what is left of {self.resource} on {node}"
+                line = f"stop any remaining processes of {self.resource} on {node}"
                 self.take(line, there, lambda stop=stop: self._attempt(stop))  # type: ignore[misc]
         if not service["seen"] or service["seen"] != service["nodes"]:
             # else its first monitor would fail, which counts against the host

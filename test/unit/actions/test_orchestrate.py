@@ -578,7 +578,7 @@ def test_a_site_that_nobody_has_waited_for_is_under_way(orchestration, monkeypat
     done = orchestration.working.run([site("a"), site("b")], None, None, ())
     assert (done["result"], done["comment"]) == (
         False,
-        "1 interrupted, and still under way: b; 1 of 2 sites went well",
+        "1 interrupted, but still running: b; 1 of 2 sites went well",
     )
 
 
@@ -602,7 +602,7 @@ def test_a_step_that_nobody_has_waited_for_is_under_way(orchestration, monkeypat
     (step,) = done["steps"].values()
     said = step["comment"]
     over.set()
-    assert said == "interrupted, and still under way"
+    assert said == "interrupted, but still running"
 
 
 @pytest.mark.parametrize("what", ["health", "way back"])

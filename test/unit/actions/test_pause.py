@@ -261,7 +261,7 @@ def test_a_stop_needs_the_active_host_and_no_other(pair, pause, actions, silent,
 def test_roles_that_outlive_their_agent_keep_no_pair_paused(paused, resume, actions, force):
     paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
     done = resume(force=force)
-    assert (done["error"], done["steps"][0]) == (None, "stop what is left of cm on cms1")
+    assert (done["error"], done["steps"][0]) == (None, "stop any remaining processes of cm on cms1")
     assert actions[:3] == ["cmha_pause.stop h1", "cmha_pause.probe h1", "cmha_pause.end h1"]
 
 
@@ -331,7 +331,7 @@ def test_the_mark_of_a_pause_that_was_ended_by_hand(pair, resume):
     (report,) = pairs.health({}, [("east", PAIR)])
     assert (report["health"], report["paused"]) == ("good", None)
     assert report["outlook"][-1].startswith("somebody has ended a pause by hand")
-    assert resume()["steps"] == ["remove the mark of a pause that somebody has ended by hand"]
+    assert resume()["steps"] == ["remove the leftover marker of a pause that was ended manually"]
     assert resume()["steps"] == []
 
 

@@ -221,7 +221,7 @@ def test_together_stops_both_and_starts_none(on, pair):
     run, actions = on(pair)
     done = run()
     assert {each["how"] for each in done["changes"].values()} == {"together"}
-    assert "of both hosts at once" in done["comment"]
+    assert "on both hosts simultaneously" in done["comment"]
     assert actions == BOTH_STOPPED
 
 

@@ -118,7 +118,7 @@ def test_a_host_that_has_passwords_keeps_them(rejoin, out, actions, monkeypatch)
 def test_a_host_whose_daemon_hangs_joins_nothing(rejoin, out, actions):
     out.hangs = ["pacemakerd hangs: it is stopped"]
     assert rejoin(confirm=True)["error"] == (
-        "h2: pacemakerd hangs: it is stopped; on h2: pkill -CONT -x pacemakerd. If that doesn't help, "
+        "h2: pacemakerd hangs: it is stopped; on h2: pkill -CONT -x pacemakerd. If the hang persists, "
         "reboot h2. Then try again"
     )
     out.hangs = ["crm_mon doesn't answer within 4 s"]

@@ -198,7 +198,7 @@ def test_a_plan(cmha):
         "east cms",
         "  would stop or move what runs: Stop old",
         "  would add properties:x: 1",
-        "  would be applied by a reload on cms1 and cms2; the service runs on",
+        "  would be applied by a reload on cms1 and cms2; the service keeps running",
         "    cms1: totem.token 1000 -> 3000",
         "    cms2: corosync 1000 -> 3000",
         "  cms1: corosync.conf: would",
@@ -254,7 +254,7 @@ MOVE = {
     [
         (True, 4.2, "; 4.2 s at cm:7180"),
         (True, None, "; not measured at cm:7180, which didn't answer the master"),
-        (False, None, ", and clients didn't reach it there"),
+        (False, None, ", and clients couldn't connect to it there"),
     ],
 )
 def test_a_move_as_clients_saw_it(cmha, answers, away, end):

@@ -145,7 +145,10 @@ EXPORTS = {
 def test_an_export_can_be_pasted_into_pillar(master_of, printed, capsys):
     lines = printed(master_of(of(SITE), **typed("cmha.export"), **EXPORTS).export())
     assert lines[0] == "# site east"
-    assert capsys.readouterr().err == "site east, pair mgmt: its cluster runs on no host\n"
+    assert (
+        capsys.readouterr().err
+        == "site east, pair mgmt: the cluster isn't running on either host\n"
+    )
     pillar = salt.utils.yaml.safe_load(jinja2.Template("\n".join(lines)).render())
     assert pillar == {"cmha": {"pairs": {"cms": {"pacemaker": EXPORTED}}}}
     assert list(pillar["cmha"]["pairs"]["cms"]["pacemaker"]["properties"])[:2] == ["z", "a"]

@@ -55,7 +55,7 @@ def test_export_of_a_stopped_pair_and_of_one_that_can_not_tell(master_of):
     )
     assert runner.export() == {
         "errors": [
-            "site east, pair cms: its cluster runs on no host",
+            "site east, pair cms: the cluster isn't running on either host",
             "site east, pair mgmt: mgmt1: no memory",
         ],
         "retcode": 1,
@@ -137,7 +137,7 @@ def test_failures_that_would_end_nothing(master_of, both_fit, more):
     runner = master_of({**of(SITE), **west()}, **both_fit)
     found = runner.orchestration(said={"batch": 50, "fail_fast": 1, **more}, synced=True)
     assert len(found["sites"]) == 2
-    said = "fail_fast has no effect: all 2 sites are begun at once" in str(found["warnings"])
+    said = "fail_fast has no effect: all 2 sites run in parallel" in str(found["warnings"])
     assert said is not bool(more)
 
 

@@ -68,7 +68,7 @@ def state(load_file):
         ([], None, True, "the cluster already has these fence devices: fence-cms1, fence-cms2"),
         (DEVICES, ANSWERS["works"], True, "these fence devices answer: fence-cms2"),
         (DEVICES, NOT_ASKED, True, "stonith:x isn't asked"),
-        (["fence-cms1"], None, True, "no new fence device may run on this host"),
+        (["fence-cms1"], None, True, "no new fence device is allowed to run on this host"),
         (
             DEVICES,
             ANSWERS["fails"],

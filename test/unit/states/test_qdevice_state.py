@@ -60,7 +60,7 @@ def test_a_device_that_never_answers(state, clock):
     ret = state(["timed out"]).reached("192.0.2.2", 5403)
     assert ret["result"] is False
     assert ret["comment"].startswith(
-        "cms1 can't reach the quorum device 192.0.2.2 on TCP port 5403 (timed out). The cluster"
+        "cms1 can't connect to the quorum device 192.0.2.2 on TCP port 5403 (timed out). The cluster"
     )
     assert clock.monotonic() == 10
 
