@@ -58,7 +58,7 @@ def _choose_for_cluster(noted: PairRun, pair: Pair, sls: Sequence[str]) -> Words
 
 def _choose_for_others(noted: PairRun, hosts: str, sls: Sequence[str]) -> Words | None:
     if "cmha.qdevice" in sls:
-        return Words(f"check that {hosts} reach the quorum device")
+        return Words(f"check that {hosts} can connect to the quorum device")
     if "cmha.qnetd" in sls and noted.files_to_do is not None:
         return _check(f"the quorum device {hosts}")
     if "cmha.fence_passwords" not in sls:

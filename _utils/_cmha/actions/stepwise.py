@@ -64,7 +64,7 @@ class Stepwise(Pair):
         """One of ``members``; without any, the action is refused."""
         members = self.members(report)
         if not members:
-            nobody = Finding("cluster-stopped", ERROR, "no host is in its cluster")
+            nobody = Finding("cluster-stopped", ERROR, "no host of the pair is in the cluster")
             raise HostError.of(*report["findings"][:1] or [nobody], lead="refused: ")
         return members[0]
 

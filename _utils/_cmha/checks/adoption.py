@@ -99,7 +99,7 @@ def _member(host: str, survey: Survey, entry: nodelist.Entry, names: Mapping[str
     if not addresses or not nodeid or not nodeid.isdecimal():
         raise NotAdoptable(
             f"a node in the corosync.conf of {host} has no address or no nodeid",
-            "start the cluster on both hosts, and run this again",
+            "start the cluster on both hosts, then run cmha.adopt again",
         )
     name = entry.name or names.get(nodeid) or _name_without_id(survey, entry, addresses, names)
     return Member(name, int(nodeid), addresses, int(entry.votes) if entry.votes.isdecimal() else 1)
@@ -169,7 +169,7 @@ def adopt(
     left = [str(each) for kind in find_changes(fitted).values() for each in kind]
     if left:
         notes.append(
-            f"With this pillar cmha changes {', '.join(left)}. If you accept that, add "
+            f"With this pillar, cmha changes {', '.join(left)}. To accept these changes, add "
             f"preflight: {{ignore: [{takeover.CHECK}]}}."
         )
     if major > 1 and "totem.cluster_name" not in survey["conf"]:
@@ -207,8 +207,8 @@ def _add_fence_delay(pair: Data, fitted: Data) -> Iterator[str]:
 def _on_daemons(at_boot: Sequence[str], sbd: Mapping[str, str]) -> Iterator[str]:
     if {"corosync", "pacemaker"} & set(at_boot):
         yield (
-            "The cluster starts at boot, and cmha turns that off. To keep it, add start_on_boot: always; "
-            "see docs/operations.md, Start at boot."
+            "The cluster starts at boot, but cmha will disable that. To keep it enabled, add "
+            "start_on_boot: always; see docs/operations.md, Start at boot."
         )
     if "sbd" in at_boot:
         # with them in pillar, the first orchestration would restart the cluster and add fence devices
@@ -296,7 +296,7 @@ def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
     # export would leave out a whole resource for a mask; it masks these again, by their names
     found: Data = configuration.export(cib.replace(f'"{masking.MASK}"', '"secret"'))
     notes += [
-        f"This can't be expressed in pillar, and stays in the CIB unchanged: {each}"
+        f"The following can't be expressed in pillar, and stays in the CIB unchanged: {each}"
         for each in found.pop("left_out", ())
     ]
     for name in _TEMPORARY_META:

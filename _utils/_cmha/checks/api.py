@@ -77,8 +77,8 @@ def not_heard(host: str, answer: ApiAnswer) -> Finding:
 def find_faults_of_roles(host: str, answer: ApiAnswer) -> Iterator[Finding]:
     """Maintenance mode is how one tells Cloudera Manager that a role's state is meant."""
     advice = (
-        "check the role in Cloudera Manager. If its state is intended, put the role in Cloudera Manager's "
-        "maintenance mode"
+        "check the role in Cloudera Manager. If the role is meant to be in that state, put the role in "
+        "Cloudera Manager's maintenance mode"
     )
     for role in answer["roles"]:
         is_started = role["state"] in _STARTED

@@ -32,8 +32,9 @@ def find(
                 "was copied"
             )
             advice = (
-                f"stop the server first ({stop}), copy the database again, and then start the server; or "
-                f"restore {PROPERTIES} on both hosts. If both are the same database, restart the server"
+                f"stop the server first ({stop}), copy the database again, and then start the server. "
+                f"Alternatively, restore {PROPERTIES} on both hosts. If the two names refer to the same "
+                "database, restart the server"
             )
             finding = Finding("database-changed", WARNING, text, advice, host, subject=PROPERTIES)
             yield finding.concerning(Concern.STOP, Concern.NO_DRILL)

@@ -27,8 +27,8 @@ _FINDINGS = {
         "minion-silent",
         findings.ERROR,
         "{host} doesn't answer this master, but {peer} sees it online in the cluster",
-        "check that host for a full disk (df), and restart its salt-minion. If that doesn't help, restart "
-        "salt-master",
+        "check that host for a full disk (df), and restart its salt-minion. If the host still doesn't "
+        "answer, restart salt-master",
     ),
     COPY: Finding(
         "minion-id-shared",
@@ -69,8 +69,8 @@ _FINDINGS = {
         "host-timeout",
         findings.ERROR,
         "{host} is still running {function} after {minutes} minutes",
-        "find the job with salt {host} saltutil.running, and check what hangs, such as a package manager "
-        "with an unreachable mirror",
+        "find the job with salt {host} saltutil.running, and check what it is waiting for, such as an "
+        "unreachable package mirror",
     ),
     ERROR: Finding("host-error", findings.ERROR, "{said}"),
     WITHOUT_MODULES: Finding(
@@ -136,7 +136,8 @@ def foreign_cluster(host, seen):
         "foreign-cluster",
         findings.ERROR,
         f"{host} belongs to another cluster ({seen}), which cmha won't overwrite",
-        "If that is this pair's cluster, set its node names in pillar (cmha:pairs:…:nodes:…:name). If only "
+        "If that cluster is the one for this pair, set its node names in pillar "
+        "(cmha:pairs:…:nodes:…:name). If only "
         "the addresses in pillar have changed, stop the cluster on both hosts, the standby first, then "
         "orchestrate. If the cluster is obsolete, remove it first",
         host,

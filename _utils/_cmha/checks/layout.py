@@ -199,7 +199,10 @@ def _missing_parcels(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
                 f"{host} lacks parcels that {peer} has, so a server on {host} can't distribute them to a "
                 f"new host: {', '.join(missing[:_MOST_NAMED])}{more}"
             )
-            advice = f"copy {repository} from {peer}, or share it and list it in shared_directories"
+            advice = (
+                f"copy {repository} from {peer}, or put that directory on shared storage and list it in "
+                "shared_directories"
+            )
             yield Finding("parcels-not-shared", WARNING, text, advice, host, subject=repository)
 
 
@@ -226,7 +229,10 @@ def _tied_agent(pair: Pair, tie: Tie, hosts: list[str]) -> Finding:
         restart = f"run {commands.on_pair('restart', pair)} confirm=True"
     advice = f"set server_host in {needs_agent.CONFIG} to {_name_instead(tie)}, then {restart}"
     if not tie["instead"]:
-        advice += f". If {tie['name']} already is that name, set it as the server's client_address in pillar"
+        advice += (
+            f". If {tie['name']} is already such a name, set it as "
+            "the server's client_address in pillar"
+        )
     finding = Finding(
         "agent-tied-to-host", WARNING, text, advice, only_host(hosts), subject=tie["host"]
     )

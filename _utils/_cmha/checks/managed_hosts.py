@@ -115,7 +115,10 @@ class Count:
 
     def _tell_cause(self) -> str:
         if self.is_own_fault:
-            return "Their agents have probably stopped or hang; see /var/log/cloudera-scm-agent on each host"
+            return (
+                "Their agents have probably stopped or are hung; see /var/log/cloudera-scm-agent on each "
+                "host"
+            )
         doubt = "" if self.is_sure else "They may have been silent before. "
         other = self.origin if self.origin not in (None, self.node) else "the other CMS host"
         obstacle = "a firewall"

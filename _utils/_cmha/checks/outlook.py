@@ -15,7 +15,7 @@ MAINTENANCE = {
         "cmha-maintenance",
         WARNING,
         "cmha's maintenance mode is on: nothing fails over",
-        "run the orchestration, which ends that mode",
+        "run the orchestration, which ends maintenance mode",
     ),
     "somebody": Finding(
         "maintenance-mode",

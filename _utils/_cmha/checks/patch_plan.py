@@ -49,7 +49,7 @@ def judge_state(host: str, states: Any, left: dict[str, str]) -> Iterator[Findin
                     "state-failed",
                     WARNING,
                     text,
-                    "an earlier state may fix the cause in the real run",
+                    "the real run may still succeed, if an earlier state fixes the cause",
                 ).on(host)
             else:
                 yield Finding("state-failed", ERROR, text, "fix the state").on(host)
@@ -108,7 +108,11 @@ def judge_java(surveys: dict[str, Any]) -> Iterator[Finding]:
         named, renamed = survey["java"]["named"], survey["java"]["renamed"]
         for home in [named] if named else used:
             if (package := renamed.get(home)) in survey["waiting"]:
-                which = "JAVA_HOME names" if named else "the service uses and its settings may name"
+                which = (
+                    "JAVA_HOME names"
+                    if named
+                    else "the service uses, and which its settings may refer to"
+                )
                 text = f"the update of {package} removes {home} on {host}, which {which}"
                 advice = (
                     f"use a path without the version, or hold the package back with keep={package}"

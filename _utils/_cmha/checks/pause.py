@@ -57,7 +57,7 @@ def note_leftover(pair: Pair, view: Health | None) -> list[Finding]:
     """A warning of a mark without its maintenance mode. It would explain the next one that is set by hand."""
     if not view or not view.get("pause") or not view["maintenance"] or view["maintenance"]["on"]:
         return []
-    advice = f"{commands.on_pair('resume', pair)} confirm=True removes its mark"
+    advice = f"{commands.on_pair('resume', pair)} confirm=True removes the leftover pause marker"
     return [Finding("pause-mark-left", WARNING, "somebody has ended a pause by hand", advice)]
 
 
@@ -120,7 +120,7 @@ def _find_misplaced(pair: Pair, report: Report, finding: Finding) -> Finding:
     runs, listed = (" and ".join(service[key]) or "no host" for key in ("seen", "nodes"))
     return replace(
         finding,
-        text=f"{resource} runs on {runs}, but Pacemaker has it on {listed}",
+        text=f"{resource} runs on {runs}, but Pacemaker lists it as started on {listed}",
         advice=f"run crm_resource --refresh --resource {resource} on {runs}, and resume again",
     )
 

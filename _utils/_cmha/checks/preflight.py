@@ -363,7 +363,7 @@ def _untried_ports(case):
             "ports-untested",
             WARNING,
             f"the hosts can't reach each other on UDP {' and '.join(sorted(silent))} yet; cmha hasn't "
-            "opened these ports in their firewalls so far",
+            "opened these ports in their firewalls",
         )
     ]
 
@@ -530,7 +530,10 @@ def _unknown_platforms(case):
 def _missing_crmsh(case):
     hosts = [host for host, each in case.facts.items() if each.get("lacks_crmsh")]
     text = f"{' and '.join(hosts)}: crm isn't installed, and cmha doesn't need it"
-    advice = "to get crm, set cmha:crmsh:repository; to silence this warning, set cmha:crmsh:install to false"
+    advice = (
+        "to install crm, set cmha:crmsh:repository; to silence this warning, set cmha:crmsh:install to "
+        "false"
+    )
     finding = Finding("crmsh-missing", WARNING, text, advice, only_host(hosts), "cmha:crmsh")
     return [finding] if hosts else []
 

@@ -52,7 +52,7 @@ def weak(case):
                 WARNING,
                 f"{watchdog} isn't a watchdog (fencing:sbd:SBD_WATCHDOG_DEV): nothing resets a host that "
                 "hangs, so its service may keep running after the other host has taken over",
-                "load a watchdog driver, see docs/fencing.md, SBD",
+                "load a watchdog driver (see docs/fencing.md, SBD)",
             )
         )
     return found

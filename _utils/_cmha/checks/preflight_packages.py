@@ -18,7 +18,7 @@ def find_unavailable_pacemaker(facts: Mapping[str, Fitness]) -> Iterator[Finding
     for host, each in facts.items():
         package = _state_of_package(each)
         if package == MISSING:
-            text = f"no repository of {host} has the package pacemaker"
+            text = f"no repository on {host} has the package pacemaker"
             yield Finding("pacemaker-unavailable", ERROR, text, _advise(each["platform"]), host)
         elif package == DOUBTFUL:
             text = f"{host} can't find the package pacemaker yet, so installing it may fail"
@@ -40,9 +40,7 @@ def _advise(platform: str) -> str:
         return f"run on that host: {command}"
     if name == "SUSE":
         return "register the extension sle-ha on that host (SUSEConnect --list-extensions prints the command)"
-    return (
-        "enable the distribution's repositories on that host, and check that the host reaches them"
-    )
+    return "enable the distribution's repositories on that host, and check that the host can connect to them"
 
 
 def _command_to_enable(name: str, release: int) -> str | None:

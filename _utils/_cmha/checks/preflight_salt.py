@@ -32,5 +32,8 @@ def find_upgrades(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         for line in each.get("upgraders", ()):
             text = f"{line}, so both hosts can stop the service at once"
-            advice = "disable that on the pair's hosts, and patch them with salt-run cmha.patch"
+            advice = (
+                "disable that state or setting on the pair's hosts, and patch the hosts with salt-run "
+                "cmha.patch"
+            )
             yield Finding("uncoordinated-upgrade", WARNING, text, advice).on(host)

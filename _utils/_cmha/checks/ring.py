@@ -10,8 +10,8 @@ from _cmha.util.host_facts import Health
 STALLED = Finding(
     "ring-stalled",
     WARNING,
-    "both nodes are online, but Corosync delivers no Pacemaker messages between them, and the cluster may "
-    "split",
+    "both nodes are online, but Corosync delivers no Pacemaker messages between them, which may lead to a "
+    "cluster partition",
     "check the firewalls and the MTU between the hosts",
 )
 

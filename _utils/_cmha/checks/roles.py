@@ -107,7 +107,7 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Ite
             host,
         )
     else:
-        advice = f"{_SEE_THERE}. If that is intended: {on_purpose}"
+        advice = f"{_SEE_THERE}. If the roles aren't meant to run there: {on_purpose}"
         yield Finding("roles-missing", ERROR, text, advice, host)
 
 

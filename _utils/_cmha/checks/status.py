@@ -297,7 +297,10 @@ def _runs_on_copy_of_active(pair, service, copies):
     """Its service would pass for the one that Pacemaker has started."""
     for node in service["seen"]:
         if node in service["nodes"] and (host := cmha_service.host_of(pair, node)) in copies:
-            text = f"{service['resource']} runs on {node}, outside the cluster, and may run twice"
+            text = (
+                f"{service['resource']} runs on {node}, outside the cluster, "
+                "so two instances may be running"
+            )
             yield Finding("service-outside-cluster", ERROR, text, host=host)
 
 
@@ -562,7 +565,8 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
             WARNING,
             f"a move left the constraint {each['id']} behind, which pins {each['resource']} to "
             f"{each['node']} or bans it from that node",
-            f"crm_resource --clear --resource {each['resource']} removes it; the resource may then move",
+            f"crm_resource --clear --resource {each['resource']} removes the constraint; the resource may "
+            "then move",
             subject=each["id"],
         )
         for each in report["leftovers"]
@@ -620,8 +624,8 @@ def _nodes_that_are_out(report, host_of, of_node):
                 WARNING,
                 f"Corosync runs on {node} and Pacemaker doesn't answer there: the node hasn't joined, "
                 "the service can't fail over to it, and it may block Pacemaker on the other host",
-                f"salt-run cmha.rejoin node={host} confirm=True completes the start, or says why it can't "
-                "and stops Corosync there",
+                f"salt-run cmha.rejoin node={host} confirm=True completes the start; if it can't, it "
+                "reports why and stops Corosync on that host",
                 host,
                 subject=node,
             )

@@ -32,10 +32,16 @@ def advise(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
             "the start guard is off, so a playbook, a package or an administrator can start a second "
             "instance of the service on the standby"
         )
-        advice = "set cmha:start_guard to true in pillar (this restarts nothing), or to false"
+        advice = (
+            "set cmha:start_guard to true in pillar (this restarts nothing), or to false to silence this "
+            "warning"
+        )
         yield Finding("start-guard-off", WARNING, text, advice, path="cmha:start_guard")
     for host, its in settings.items():
         if its["is_on"] and not its["is_possible"]:
-            text = "start_guard needs systemd 219 or later, so nothing prevents a second start here"
+            text = (
+                "start_guard needs systemd 219 or later, so nothing prevents a second instance of the "
+                "service from starting on this host"
+            )
             advice = "set start_guard: false for this pair"
             yield Finding("start-guard-impossible", WARNING, text, advice).on(host)

@@ -78,7 +78,7 @@ def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:
         return replace(finding, advice=advice)
     if (finding.code, finding.subject) == ("service-cannot-start", FAILURES):
         text = (
-            f"{resource} isn't started on {finding.host or 'either host'} until self-healing retries the "
+            f"{resource} won't be started on {finding.host or 'either host'} until self-healing retries the "
             "start"
         )
         return replace(finding, text=text, advice=None)
@@ -88,9 +88,7 @@ def without_cleanup(finding: Finding, report: Mapping[str, Any]) -> Finding:
 def find_stopped(facts: Mapping[str, Health]) -> Iterator[Finding]:
     for host, each in facts.items():
         if (its := each.get("self_heal")) and not its["runs"]:
-            text = (
-                "self-healing is unavailable, because the service cmha-heal isn't running or hangs"
-            )
+            text = "self-healing is unavailable, because the service cmha-heal isn't running or is hung"
             advice = (
                 f"run salt {host} state.apply cmha; if the warning persists, see journalctl -u cmha-heal on "
                 "that host"

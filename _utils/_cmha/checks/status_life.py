@@ -100,7 +100,10 @@ def _find_dying_roles(pair: Pair, facts: Facts) -> Iterator[Finding]:
         for role, count in sorted(deaths.items()):
             if count >= LOOP_DEATHS:
                 text = f"the role {role} has died {count} times in a row on {node['name']}"
-                advice = f"check the role's heap size and log in Cloudera Manager, and see {role_deaths.LOG}"
+                advice = (
+                    "check the role's heap size and its log file in Cloudera Manager, and see "
+                    f"{role_deaths.LOG}"
+                )
                 loop = Finding("role-crash-loop", WARNING, text, advice, node["id"], subject=role)
                 yield loop.concerning(Concern.START)
 

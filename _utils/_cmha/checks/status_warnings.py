@@ -69,7 +69,9 @@ def warn_of_drill(failed: str, command: str) -> Finding:
     """``failed`` is when the last drill began; ``command`` repeats it."""
     age = ages.age(failed)
     text = f"the last drill failed {f'{age} ago' if age else f'at {failed}'}"
-    advice = f"salt-run cmha.history shows why. Fix the cause, then repeat the drill: {command}"
+    advice = (
+        f"find the cause with salt-run cmha.history and fix it, then repeat the drill: {command}"
+    )
     return Finding("drill-failed", WARNING, text, advice)
 
 

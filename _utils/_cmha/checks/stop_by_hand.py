@@ -43,8 +43,8 @@ def warn_if_impossible(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         if each.get("cannot_hold"):
             text = (
-                "stop_by_hand: hold needs systemd and one of cmha's resource agents, so Pacemaker restarts "
-                "the service after a stop by hand"
+                "stop_by_hand: hold has no effect without systemd and one of cmha's resource agents, so "
+                "Pacemaker restarts the service if it is stopped by hand"
             )
             advice = "set stop_by_hand: restart for this pair, or see docs/stop-by-hand.md"
             yield Finding("stop-by-hand-impossible", WARNING, text, advice).on(host)

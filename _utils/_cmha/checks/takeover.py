@@ -115,8 +115,8 @@ def to_findings(changes: Mapping[str, Sequence[object]], hosts: Sequence[str]) -
             "setting-not-in-pillar",
             ERROR,
             f"{where}, and would change settings that aren't in pillar: {_listed(changes[SILENT])}",
-            f"set each of them in pillar to the value that you want, or add {CHECK} to preflight:ignore. "
-            f"{adopt}",
+            f"add these settings to pillar with the values that you want, or add {CHECK} to "
+            f"preflight:ignore. {adopt}",
             only_host(hosts),
         )
     if changes.get(IDENTITY):

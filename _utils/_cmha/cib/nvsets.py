@@ -278,8 +278,8 @@ def refuse_contradiction(values, sets, path):
             if name in values and not cib_values.same(name, values[name], value):
                 raise InvalidCib(
                     at(path, identifier, "values", name),
-                    f"is {value} in this set, whose higher score would override the value {values[name]} "
-                    "that is declared outside the set",
+                    f"is {value} in this set, which has a higher score and would override the value "
+                    f"{values[name]} that is declared outside the set",
                 )
 
 
