@@ -34,7 +34,7 @@ _FINDINGS = {
         "minion-id-shared",
         findings.ERROR,
         "{host} reports no cluster, but {peer} sees it online: either {host} has just crashed or rebooted, "
-        "or another machine, such as a copy of the VM, may answer with this minion id",
+        "or another machine, such as a copy of the VM, may be using this minion id",
         "check again in a minute. If nothing has changed, find the copy with salt {host} network.ip_addrs, "
         "and shut the copy down",
     ),

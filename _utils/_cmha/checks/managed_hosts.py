@@ -119,7 +119,7 @@ class Count:
                 "Their agents have probably stopped or are hung; see /var/log/cloudera-scm-agent on each "
                 "host"
             )
-        doubt = "" if self.is_sure else "They may have been silent before. "
+        doubt = "" if self.is_sure else "They may have stopped reporting earlier. "
         other = self.origin if self.origin not in (None, self.node) else "the other CMS host"
         obstacle = "a firewall"
         if len(self.missing) == self.expected:

@@ -20,7 +20,7 @@ MAINTENANCE = {
     "somebody": Finding(
         "maintenance-mode",
         WARNING,
-        "maintenance mode is on, and not by cmha: nothing fails over",
+        "maintenance mode is on, and was set outside cmha: nothing fails over",
         "ask who set it. When that work is done: ",
     ),
 }
@@ -67,7 +67,7 @@ def _of_a_cut(report):
         lines.append(
             f"if the network between {' and '.join(report['twice'])} is cut, "
             f"{report['service']['resource']} runs on both: neither is fenced first, and no quorum device "
-            "decides"
+            "breaks the tie"
         )
     elif report["device"] and report["fencing"]["on"] is False:
         lines += [

@@ -259,7 +259,7 @@ def _of_silent_device(case, is_meant):
         Finding(
             "qdevice-unreachable",
             ERROR,
-            f"{host} can't reach the quorum device {net['host']} ({each['device_silent']})",
+            f"{host} can't connect to the quorum device {net['host']} ({each['device_silent']})",
             "check that corosync-qnetd is running on the quorum device, and check the network and the "
             "firewalls",
             host,

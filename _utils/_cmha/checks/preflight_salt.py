@@ -31,7 +31,7 @@ def find_rivals(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
 def find_upgrades(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         for line in each.get("upgraders", ()):
-            text = f"{line}, so both hosts can stop the service at once"
+            text = f"{line}, so both hosts may stop the service at the same time"
             advice = (
                 "disable that state or setting on the pair's hosts, and patch the hosts with salt-run "
                 "cmha.patch"

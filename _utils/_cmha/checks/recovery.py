@@ -668,7 +668,7 @@ def _hangs(pair: Situation) -> bool:
 def _name_the_failover(pair: Situation, active: Node) -> Decision:
     command = commands.on_pair("failover", {"site": pair.site, "pair": pair.pair})
     line = (
-        f"no fault was found on {active.name}, so {pair.service.resource} stays there; to try "
+        f"no fault was found on {active.name}, so {pair.service.resource} stays there; to move it to "
         f"{pair.peer_of(active).name} anyway, run {command}"
     )
     return Decision(notes=(Note(line),))

@@ -48,7 +48,7 @@ def warn_of_timeout(pair: Pair, report: Report) -> list[Finding]:
         f"the last start on {node} took {seconds} s, and cmha's commands may time out after waiting {limit} "
         "s for a start"
     )
-    advice = f"raise timeouts:started in pillar to {2 * seconds}"
+    advice = f"raise cmha:timeouts:started in pillar to {2 * seconds}"
     return [Finding("start-timeout-short", WARNING, text, advice).concerning(Concern.STOP)]
 
 

@@ -563,7 +563,7 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
         Finding(
             "move-constraint-left",
             WARNING,
-            f"a move left the constraint {each['id']} behind, which pins {each['resource']} to "
+            f"a move left behind the constraint {each['id']}, which pins {each['resource']} to "
             f"{each['node']} or bans it from that node",
             f"crm_resource --clear --resource {each['resource']} removes the constraint; the resource may "
             "then move",
@@ -622,8 +622,8 @@ def _nodes_that_are_out(report, host_of, of_node):
             yield Finding(
                 "node-half-started",
                 WARNING,
-                f"Corosync runs on {node} and Pacemaker doesn't answer there: the node hasn't joined, "
-                "the service can't fail over to it, and it may block Pacemaker on the other host",
+                f"Corosync runs on {node}, but Pacemaker doesn't answer there: the node hasn't joined, so "
+                "the service can't fail over to it, and the node may block Pacemaker on the other host",
                 f"salt-run cmha.rejoin node={host} confirm=True completes the start; if it can't, it "
                 "reports why and stops Corosync on that host",
                 host,
@@ -636,7 +636,7 @@ def _nodes_that_are_out(report, host_of, of_node):
                 "node-stopped",
                 WARNING,
                 f"the cluster is stopped on {node}{since}, so the service can't fail over to {node}",
-                f"salt-run cmha.rejoin node={host} shows why, and with confirm=True starts the cluster",
+                f"salt-run cmha.rejoin node={host} shows why; add confirm=True to start the cluster",
                 host,
             )
         elif state not in ("online", "silent", "stopped"):
@@ -723,8 +723,8 @@ def _wrong_at_boot(pair, report, names, of_node):
                 "enabled-at-boot",
                 WARNING,
                 f"{' and '.join(wrong)} {verb} at boot",
-                f"salt {host} state.apply cmha disables the start at boot; if it is enabled again, salt-run "
-                "cmha.preflight names the state that enables it",
+                f"salt {host} state.apply cmha disables the start at boot; if the warning returns, salt-run "
+                "cmha.preflight names the Salt state that causes it",
             ).on(host)
         missing = [each for each in shall if each not in does]
         if missing:

@@ -115,8 +115,8 @@ def warn_of_death(pair: Pair, facts: Facts) -> Iterator[Finding]:
         life = fact.get("life") if fact and fact["answers"] is not False else None
         if life and life["deaths"] == 1 and life["has_served"]:
             text = (
-                f"{pair['resource']} {_last_death(life)} on {node['name']}, and serves again; a second "
-                f"failure before it has served for {STEADY_SECONDS // 60} min may move it to the standby"
+                f"{pair['resource']} {_last_death(life)} on {node['name']}, and is running again; a second "
+                f"failure within {STEADY_SECONDS // 60} min of its recovery may move it to the standby"
             )
             yield Finding("service-died", WARNING, text, host=node["id"])
 

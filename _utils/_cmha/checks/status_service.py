@@ -54,7 +54,7 @@ def bad(pair, service, found, facts, survival):
             ERROR,
             f"Pacemaker is {role.lower()} {pair['resource']} on {node}"
             + status_life.tell_last_start(lives.get(node)),
-            f"if that takes long, see {crm_mon.logs(pair['service'])} there",
+            f"if that takes too long, see {crm_mon.logs(pair['service'])} there",
             host=host_of(pair, node),
         )
         for node, role in moving.items()

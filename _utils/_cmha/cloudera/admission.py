@@ -141,7 +141,7 @@ def _judge_row(name: str, port: str | None, login: postgresql.Login, row: list[s
     if read_only == "on":
         return _outcome(name, port, "the database is read-only")
     if may_update == "f":
-        return _outcome(name, port, f"{login.user} may not write to the table cm_version")
+        return _outcome(name, port, f"{login.user} has no write permission on the table cm_version")
     return {**_outcome(name, port, None), "instance": f"{login.database} {started}"}
 
 

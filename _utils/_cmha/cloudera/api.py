@@ -31,7 +31,7 @@ _HOST = HostFiles()
 _MOST_BYTES, _PIECE_BYTES = 2**20, 2**16
 _WORD = re.compile(r"[A-Z][A-Z0-9_]{0,79}")
 _ORIGIN = re.compile(r"https?://[\w.\[\]:-]{1,260}(?=/|$)", re.ASCII)
-_NOT_THE_API = "doesn't answer as Cloudera Manager does; check api:url in pillar"
+_NOT_THE_API = "returns a response that isn't from Cloudera Manager; check api:url in pillar"
 # So does a balancer that has no server yet, or that gives one up
 _HANGS_UP = "doesn't answer (the connection was closed)"
 

@@ -356,7 +356,7 @@ def test_the_api_of_a_server_without_a_page_does_not_hold_up_its_restart(run, cm
     asked = [each[0] for each in master.asked]
     assert asked.index("cmha_restart.restart") < asked.index(FUNCTION)
     assert counts(done) == [("cms1", 2, ["worker2"])]
-    assert lines_with("may have been silent before", done)
+    assert lines_with("may have stopped reporting earlier", done)
 
 
 @pytest.mark.parametrize(

@@ -744,7 +744,9 @@ def silent(facts):
 
 def test_a_device_that_is_not_reached(judge, facts):
     (line,), warnings = judge(silent(facts), pillar=WITH_DEVICE)
-    assert line.startswith("cms2 can't reach the quorum device 192.0.2.2 (Connection refused);")
+    assert line.startswith(
+        "cms2 can't connect to the quorum device 192.0.2.2 (Connection refused);"
+    )
     assert "corosync-qnetd" in line
     assert warnings == []
 
@@ -754,7 +756,9 @@ def test_a_device_that_the_pair_has_already_keeps_nothing_from_being_done(judge,
         fact["device_is_new"] = False
     errors, (warning,) = judge(silent(facts), pillar=WITH_DEVICE)
     assert errors == []
-    assert warning.startswith("cms2 can't reach the quorum device 192.0.2.2 (Connection refused);")
+    assert warning.startswith(
+        "cms2 can't connect to the quorum device 192.0.2.2 (Connection refused);"
+    )
 
 
 def test_a_device_that_cmha_sets_up_need_not_answer_yet(judge, facts):

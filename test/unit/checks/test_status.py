@@ -30,8 +30,8 @@ FAILURE = {**MONITOR_FAILED, "resource": "cm"}
 LEFTOVER = {"id": "cli-prefer-cm", "resource": "cm", "node": "cms2"}
 
 SWITCH_OFF = (
-    f"salt {CMS1} state.apply cmha disables the start at boot; if it is enabled again, salt-run "
-    "cmha.preflight names the state that enables it"
+    f"salt {CMS1} state.apply cmha disables the start at boot; if the warning returns, salt-run "
+    "cmha.preflight names the Salt state that causes it"
 )
 
 
@@ -371,7 +371,7 @@ def test_a_stopped_host(judge, facts):
         "poor",
         [
             "the cluster is stopped on cms2, so the service can't fail over to cms2; salt-run cmha.rejoin "
-            f"node={CMS2} shows why, and with confirm=True starts the cluster"
+            f"node={CMS2} shows why; add confirm=True to start the cluster"
         ],
     )
 
@@ -383,7 +383,7 @@ def test_a_copy_of_a_host_is_not_told_to_rejoin(judge, facts, host, runs, health
     facts[host] = {**STOPPED, "service": service(runs)}
     report = judge(facts)
     assert report["health"] == health
-    assert "may answer with this minion id" in report["silent"][host]
+    assert "may be using this minion id" in report["silent"][host]
     assert report["silent"][host] in report["problems"]
     assert "rejoin" not in str(report["problems"])
 
@@ -416,7 +416,7 @@ def test_a_host_whose_peer_is_about_to_miss_it_is_no_copy(judge, facts, node, dc
 def test_a_host_where_only_corosync_runs_is_not_called_stopped(judge, facts):
     facts[CMS2] = {**STOPPED, "corosync": True}
     (line,) = judge(facts)["problems"]
-    assert line.startswith("Corosync runs on cms2 and Pacemaker doesn't")
+    assert line.startswith("Corosync runs on cms2, but Pacemaker doesn't")
     assert "the node hasn't joined" in line
     assert f"cmha.rejoin node={CMS2} confirm=True" in line
 
@@ -558,7 +558,7 @@ def test_maintenance_mode_that_began_after_the_forecast(judge, facts):
     [
         (
             {"leftovers": [LEFTOVER]},
-            "a move left the constraint cli-prefer-cm behind, which pins cm to cms2 or bans it from "
+            "a move left behind the constraint cli-prefer-cm, which pins cm to cms2 or bans it from "
             "that node",
             "crm_resource --clear --resource cm",
         ),
@@ -569,7 +569,8 @@ def test_maintenance_mode_that_began_after_the_forecast(judge, facts):
         ),
         (
             {"maintenance": {"on": True, "ours": False, "before": None}},
-            "if cms1 dies, cm can't fail over: maintenance mode is on, and not by cmha: nothing fails over",
+            "if cms1 dies, cm can't fail over: maintenance mode is on, and was set outside cmha: "
+            "nothing fails over",
             "When that work is done: salt-run cmha.resume cms",
         ),
         ({"drift": ["package x is 1"]}, f"{CMS1}: package x is 1;", "salt-run cmha.plan"),
@@ -1100,7 +1101,7 @@ def test_the_host_that_is_left_is_the_one_that_acts(judge, facts):
 LOG = "see journalctl -u pacemaker there"
 TWICE = (
     "if the network between cms1 and cms2 is cut, cm runs on both: neither is fenced first, and no quorum "
-    "device decides"
+    "device breaks the tie"
 )
 
 
@@ -1331,7 +1332,7 @@ def test_a_service_that_is_on_its_way(judge, facts, role):
     for each in facts.values():
         each["survival"] = {}
     problems = judge(facts)["problems"]
-    assert f"Pacemaker is {role.lower()} cm on cms1; if that takes long, {LOG}" in problems
+    assert f"Pacemaker is {role.lower()} cm on cms1; if that takes too long, {LOG}" in problems
     assert not any("--refresh" in line for line in problems)
 
 
@@ -1465,7 +1466,7 @@ def test_a_service_on_its_way_needs_nobody(judge, facts, node, role):
     """An agent says meanwhile that something is left, or that nothing is there."""
     facts[CMS1]["service"] = service(None, "exit code 1, nothing", left=True)
     see(facts, resources={"cm": run_by(roles={node: role})})
-    said = [f"Pacemaker is {role.lower()} cm on {node}; if that takes long, {LOG}"]
+    said = [f"Pacemaker is {role.lower()} cm on {node}; if that takes too long, {LOG}"]
     assert judge(facts)["problems"][:1] == said
     if node == "cms1":
         assert judge(facts)["problems"] == said

@@ -36,7 +36,7 @@ def test_status_says_how_long_a_failover_takes(judged_after):
 
 
 def test_status_warns_of_a_start_that_nears_its_timeout(judged_after):
-    assert "raise timeouts:started in pillar to 1000" in str(
+    assert "raise cmha:timeouts:started in pillar to 1000" in str(
         judged_after(510, Habits(500))["outlook"]
     )
 
@@ -62,7 +62,7 @@ def test_a_young_server_that_has_served_and_is_silent_hangs(judged_after):
 def test_one_death_leaves_the_pair_good_and_its_start_time_as_it_was(judged_after):
     report = judged_after(520, Habits(190, dies_after=275))
     assert (report["health"], report["hosts"]["cms1"]["start_seconds"]) == ("good", 190)
-    assert f"{SERVER} died 4 min ago on cms1, and serves again" in str(report["outlook"])
+    assert f"{SERVER} died 4 min ago on cms1, and is running again" in str(report["outlook"])
 
 
 def test_status_remembers_the_crash_loop_of_the_standby(judged_after):

@@ -135,7 +135,7 @@ def status_with(world, database, of_standby, **settings):
         ("user=pooled", "database-refuses", "server login has been failing"),
         ("user=mistyped", "database-refuses", "password authentication failed"),
         ("user=replica", "database-refuses", "read-only"),
-        ("user=reader", "database-refuses", "reader may not write"),
+        ("user=reader", "database-refuses", "reader has no write permission"),
         ("user=mute", "database-refuses", "doesn't answer the login"),
         ("user=copy", "database-mismatch", "reach different databases"),
     ],

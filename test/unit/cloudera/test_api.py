@@ -292,7 +292,7 @@ def test_https_to_a_port_without_tls_is_not_tried_in_the_clear(serve):
 )
 def test_another_programs_answer_is_one_line(serve, text):
     url, _ = serve(lambda path: path.endswith("/roles") and (200, text, {}))
-    assert fault(url).startswith("doesn't answer as Cloudera Manager does; ")
+    assert fault(url).startswith("returns a response that isn't from Cloudera Manager; ")
 
 
 def test_a_port_that_is_closed_and_one_that_stays_silent():

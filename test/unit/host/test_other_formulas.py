@@ -66,7 +66,7 @@ def test_a_state_that_upgrades_the_cluster(host, there, function, arguments, is_
     found = [each.text for each in preflight_salt.find_upgrades({"cms1": host.fitness()})]
     line = (
         f"cms1: the state x of base ({function}) upgrades the cluster's or Cloudera's packages, "
-        "so both hosts can stop the service at once"
+        "so both hosts may stop the service at the same time"
     )
     assert found == [line] * is_named
     assert [each[0] for each in there.asked].count("state.show_lowstate") == 1
