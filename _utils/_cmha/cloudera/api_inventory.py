@@ -158,7 +158,7 @@ def _items(body: bytes) -> list[Any]:
     said = json.loads(body)
     items = [] if said == {} else said["items"]
     if not isinstance(items, list) or len(items) > _MOST_ITEMS:
-        raise ValueError("no list of Cloudera Manager's")
+        raise ValueError("the answer isn't a list from Cloudera Manager")
     return items
 
 

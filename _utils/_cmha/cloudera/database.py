@@ -151,7 +151,7 @@ def mortal(nodes, found):
                     "database-on-node",
                     ERROR,
                     f"Cloudera Manager's database is on {node['id']} itself ({_said(database)}, {_FILE}), "
-                    "so it is lost if that host fails",
+                    "so the database is lost if that host fails",
                     "move the database to a separate host: stop the server first, then copy the database, "
                     f"change {_FILE} on both hosts, and start the server",
                     node["id"],

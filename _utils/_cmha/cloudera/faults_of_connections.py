@@ -33,13 +33,13 @@ def database_silent(host: Host) -> Iterator[Fault]:
 def database_not_ready(host: Host) -> Iterator[Fault]:
     """That may pass at any moment, or with the server's own stop, so it is never certain."""
     if host.reach and (said := host.reach.get("not_ready")):
-        text = f'the database at {host.reach["to"]} currently accepts no login from {host.name}: "{said}"'
+        text = f'the database at {host.reach["to"]} currently refuses logins from {host.name}: "{said}"'
         yield Fault(_ADMISSION, text, "check the database's log and its connection limits")
 
 
 def late_lookup(host: Host) -> Iterator[Fault]:
     if to := host.late.get("lookup"):
-        text = f"can't check whether {host.name} reaches {to}: the DNS lookup timed out"
+        text = f"can't check whether {host.name} can connect to {to}: the DNS lookup timed out"
         yield Fault(REACH, text, "check /etc/resolv.conf there", is_guess=True)
 
 
@@ -55,7 +55,7 @@ def balancer_hangs_up(host: Host, peer: Host) -> Iterator[Fault]:
         return
     if peer.admission and not peer.admission["refusal"]:
         text = (
-            f"the load balancer at {to} closes connections from {host.name}, while {peer.name} reaches "
+            f"the load balancer at {to} closes connections from {host.name}, but {peer.name} can connect to "
             "the server"
         )
         yield Fault(
@@ -88,7 +88,11 @@ def ports_filtered(host: Host, peer: Host) -> Iterator[Fault]:
     """The firewall may let clients in all the same."""
     if ports := ", ".join(map(str, host.needs.get("filtered", ()))):
         text = f"the master can connect to port {ports} on {peer.name}, but not on {host.name}"
-        yield Fault("firewall", text, f"check that the firewall of {host.name} lets clients in")
+        yield Fault(
+            "firewall",
+            text,
+            f"check that the firewall of {host.name} allows connections from clients",
+        )
 
 
 def other_instance(host: Host, peer: Host) -> Iterator[Fault]:

@@ -152,7 +152,11 @@ def missing_on_both(host: Host, peer: Host) -> Iterator[Fault]:
 def read_only(host: Host) -> Iterator[Fault]:
     for path, each in _written(host).items():
         if each["read_only"]:
-            advice = _FOR_A_DISK if each.get("disk") else "mount and export it with rw"
+            advice = (
+                _FOR_A_DISK
+                if each.get("disk")
+                else "export and mount the directory with the rw option"
+            )
             yield Fault(path, f"{path} is read-only on {host.name}", advice)
 
 
@@ -172,7 +176,7 @@ def forbidden(host: Host) -> Iterator[Fault]:
         is_owner_kept = path == needs_server.DIRECTORY or each["source"]
         if each["writable"] is False and is_users(path, each.get("is_declared")) and is_owner_kept:
             text = f"{USER} can't write to {path} on {host.name}: its owner is uid {each['owner']}"
-            yield Fault(path, text, f"make {USER} its owner, with write permission")
+            yield Fault(path, text, f"make {USER} its owner, and give the owner write permission")
 
 
 def forbidden_on_mount(host: Host) -> Iterator[Fault]:

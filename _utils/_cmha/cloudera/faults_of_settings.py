@@ -193,7 +193,7 @@ def _unreachable(host: Host, what: str, advice: str) -> Iterator[Fault]:
     if host.reach and host.reach["fault"]:
         text = f"{host.name} doesn't reach {what} at {host.reach['to']} ({host.reach['fault']})"
         if host.reach["fault"] == tcp.UNRESOLVED:
-            advice = "check that name, /etc/resolv.conf and its name servers"
+            advice = "check the host name, /etc/resolv.conf and the name servers"
         yield Fault(REACH, text, advice)
 
 

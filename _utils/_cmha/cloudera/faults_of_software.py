@@ -95,7 +95,7 @@ def lacks_running_java(host: Host) -> Iterator[Fault]:
     if is_named or host.needs.get("sought_java") == home:
         may_have_other = _may_take_other_java(host) or host.reads_more > host.runner_reads_more
         text = f"{host.name} has no Java in {home}, which the running service uses"
-        advice = "install that Java, or name the new one in JAVA_HOME"
+        advice = "install that Java, or set JAVA_HOME to the new Java"
         yield Fault("java", text, advice, may_have_other and not is_named)
 
 
@@ -114,7 +114,7 @@ def names_no_java(host: Host) -> Iterator[Fault]:
     java = host.needs["java"]
     if java and java["home"] and not java["found"]:
         text = f"{host.name} has no Java in its JAVA_HOME, {java['home']}"
-        advice = f"install it, or correct {needs_server.DEFAULTS}"
+        advice = f"install Java there, or correct {needs_server.DEFAULTS}"
         yield Fault("java", text, advice, host.reads_more, (needs_server.DEFAULTS,))
 
 
@@ -140,7 +140,7 @@ def java_refuses(host: Host) -> Iterator[Fault]:
     text = f"the Java in {home} on {host.name} refuses the server's options: {quoted}"
     advice = f"correct {needs_server.DEFAULTS}"
     if not proven[home]:
-        advice += ", unless Cloudera's start script leaves that option out"
+        advice += ", unless Cloudera's start script omits that option"
     may_take_other = host.reads_more and home != host.running_java
     yield Fault(needs_server.DEFAULTS, text, advice, may_take_other or not all(proven.values()))
 
@@ -249,7 +249,7 @@ def no_driver(host: Host, peer: Host) -> Iterator[Fault]:
     is_guess = bool(own and other and own["path"] != other["path"]) or host.reads_more
     if own and other and own["fault"] and not other["fault"]:
         text = (
-            f"the JDBC driver {own['path']} {own['fault']} on {host.name}, while {peer.name} has "
+            f"the JDBC driver {own['path']} {own['fault']} on {host.name}, but {peer.name} has "
             f"{other['path']}"
         )
         yield Fault("driver", text, f"install the same driver as on {peer.name}", is_guess)

@@ -18,7 +18,7 @@ PROGRAMS = {
     "server": ("/opt/cloudera/cm/lib/server-*.jar", "/usr/share/cmf/lib/server-*.jar"),
     "agent": ("/opt/cloudera/cm-agent/bin/cm", "/usr/sbin/cmf-agent"),
 }
-_ADVICE = "restore it before the service next stops"
+_ADVICE = "restore it before the service is stopped or restarted"
 
 
 def unusable_file(host: Host) -> Iterator[Fault]:

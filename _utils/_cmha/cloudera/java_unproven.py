@@ -37,7 +37,7 @@ def describe(needs: Needs, runner: Needs) -> list[str]:
     second = [each for each in new if java_start.COLLECTOR.fullmatch(each["name"])]
     if first and second:
         lines.append(
-            f"{_name(second)} may be a second garbage collector, which Java refuses: the running "
+            f"{_name(second)} may be a second garbage collector, which Java doesn't allow. The running "
             f"server has {' and '.join(first)}, which Cloudera's script may add again"
         )
     return lines

@@ -68,7 +68,7 @@ class Try:
             said = self._said.readline().strip().rstrip(".")
         if was_killed:
             return f"mount {self.point} got no answer within {SECONDS} s"
-        return said or f"mount {self.point} ended, but nothing was mounted"
+        return said or f"mount {self.point} finished, but nothing was mounted"
 
 
 def mount_all(host: HostFiles, points: Collection[str]) -> str | None:

@@ -242,7 +242,7 @@ def _refuse_two_names(agent, said, path):
             raise SiteError(
                 path(older),
                 f"is an older name for {name}, which is set to another value, and the fence agent may use "
-                f"either; remove {older}{hint}",
+                f"either value; remove {older}{hint}",
             )
 
 
@@ -270,7 +270,7 @@ def _refuse_odd_limits(values, path):
         if said > _LONGEST_LIMIT:
             raise SiteError(
                 path(name),
-                f"is {said // 1000} s, so a fence device that doesn't answer would hold up a failover for "
+                f"is {said // 1000} s, so a fence device that doesn't answer would delay a failover for "
                 "that long (a number without a unit is seconds); set 120s",
             )
 
@@ -299,7 +299,7 @@ def _refuse_long_delay(delay_, path):
     if isinstance(delay_, int) and delay_ > _LONGEST:
         raise SiteError(
             path,
-            f"is {delay_ // 1000} s, so fencing, and with it a failover, may wait that long (a number "
+            f"is {delay_ // 1000} s, so fencing and failover may be delayed for that long (a number "
             "without a unit is seconds); set 5s",
         )
 
@@ -373,8 +373,8 @@ def _refuse_for_others(name, device, names, pacemaker, at):
     if device["own"] and device["own"] not in device["nodes"]:
         raise SiteError(
             where,
-            f"{name} is the fence device of {device['own']}, but these parameters leave {device['own']} "
-            "out; remove pcmk_host_list and pcmk_host_map here",
+            f"{name} is the fence device of {device['own']}, but these parameters exclude {device['own']}; "
+            "remove pcmk_host_list and pcmk_host_map here",
         )
 
 

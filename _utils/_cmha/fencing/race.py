@@ -99,8 +99,8 @@ def narrow(pair, devices):
         yield Finding(
             "fence-race",
             WARNING,
-            f"the fencing of {survivor.node} may be delayed by only {apart / 1000:g} s, and {agent} may "
-            f"need longer to switch {loser.node} off. If the network between the hosts is cut, each may "
+            f"the fencing of {survivor.node} may have a delay as short as {apart / 1000:g} s, and {agent} "
+            f"may need longer to switch {loser.node} off. If the network between the hosts is cut, each may "
             "fence the other, and both go down",
             f"set {fence_device.DELAY}: {fence_agents.delay(agent)} for {survivor.node}",
         )

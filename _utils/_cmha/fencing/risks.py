@@ -252,7 +252,7 @@ def _for_whom(keys, device):
                 ERROR,
                 f"this device is set to fence both {' and '.join(nodes)}, but always switches the plug "
                 f"{plugs[-1]}, so fencing may switch off the wrong host",
-                f"remove the plug, and give each node its own in pcmk_host_map{hint}",
+                f"remove the plug parameter, and give each node its own plug in pcmk_host_map{hint}",
             ),
         )
     for node in nodes:
@@ -355,7 +355,7 @@ def _only_asked(pair, devices):
                     ERROR,
                     "this device only tests the network and switches nothing off, so Pacemaker would count "
                     f"{node} as fenced while {node} still runs",
-                    "add a fencing level that lists this device first, and then one that cuts the power",
+                    "add a fencing level that lists this device first, and then a device that cuts the power",
                 ),
             )
 

@@ -41,7 +41,9 @@ def layer(settings, nodes, foreign, path):
     if not {"agent", "params", "nodes"} & set(fencing):
         return {}
     if "agent" not in fencing:
-        raise SiteError(path("agent"), "is missing; for example fence_ipmilan")
+        raise SiteError(
+            path("agent"), "is missing; set it to a fence agent, for example fence_ipmilan"
+        )
     if "nodes" not in fencing:
         # where another agent is named, an outer layer's nodes don't count
         raise SiteError(
@@ -131,7 +133,7 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         if twice:
             raise SiteError(
                 path("nodes", node["id"]),
-                f"has {' and '.join(twice)}, which each set the password of the fence device; remove all "
+                f"has {' and '.join(twice)}, each of which sets the password of the fence device; remove all "
                 "but one",
             )
         found[node["name"]] = params

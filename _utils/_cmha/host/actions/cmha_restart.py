@@ -75,9 +75,9 @@ def _find_own_agent(resource: str) -> tuple[str, dict[str, object]]:
     primitive = configuration.primitive(crm.query(), resource)
     if not primitive["agent"].startswith(_OWN_PROVIDER):
         raise CommandExecutionError(
-            f"{__grains__['id']}: with Pacemaker {crm.version()}, cmha can restart {resource} only if it "
-            f"has cmha's resource agent, not {primitive['agent']}; use salt-run cmha.pause with stop=True, "
-            "and then cmha.resume"
+            f"{__grains__['id']}: with Pacemaker {crm.version()}, cmha can restart {resource} only if the "
+            f"resource uses cmha's resource agent, not {primitive['agent']}; use salt-run cmha.pause with "
+            "stop=True, and then cmha.resume"
         )
     name = primitive["agent"].removeprefix(_OWN_PROVIDER)
     return f"{_OWN_AGENTS}/{name}", primitive.get("params", {})
@@ -96,8 +96,8 @@ def _restart_in_place(resource: str, timeout: int) -> None:
         )
     if answer["retcode"] != 0:
         raise CommandExecutionError(
-            f"{__grains__['id']}: the restart of {resource} failed: {cli.said(answer)}; Pacemaker recovers "
-            "the service, see salt-run cmha.status"
+            f"{__grains__['id']}: the restart of {resource} failed: {cli.said(answer)}; Pacemaker will "
+            "recover the service, see salt-run cmha.status"
         )
 
 

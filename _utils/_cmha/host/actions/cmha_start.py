@@ -53,7 +53,7 @@ def take_out(
             return _result("hangs", service, why)
         _kill(service)
         if not _stop(service):
-            return _result("hangs", service, "it still runs after SIGKILL")
+            return _result("hangs", service, "it is still running after SIGKILL")
         killed.append(service)
     if killed:
         return _result("killed", " and ".join(killed))

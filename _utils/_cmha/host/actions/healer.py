@@ -50,7 +50,7 @@ def main(settings: dict[str, Any]) -> None:
     python = _identify_python()
     while healer.is_alert or heal_note.now() < end:
         if _identify_python() != python:
-            print("Python has changed on disk, so cmha-heal restarts", flush=True)
+            print("Python has changed on disk, so cmha-heal is restarting", flush=True)
             return
         began = heal_note.now()
         healer.step()

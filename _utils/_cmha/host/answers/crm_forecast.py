@@ -30,8 +30,8 @@ from _cmha.util.findings import WARNING, Finding, from_line
 _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
 _LEFT_ALONE = (
-    "SBD runs without a disk: when one host dies, the watchdog also resets the other one, since SBD ignores "
-    "Corosync's two_node; give the pair a quorum device, or give SBD a disk, or stop using SBD "
+    "SBD runs without a disk: when one host fails, the watchdog also resets the surviving host, because "
+    "SBD ignores Corosync's two_node; give the pair a quorum device, or give SBD a disk, or stop using SBD "
     "(docs/fencing.md)"
 )
 _WAITS_FOR_WATCHDOGS = "2.1.8"

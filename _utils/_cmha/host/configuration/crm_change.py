@@ -83,8 +83,8 @@ def _require_nodes(xml, wanted):
     if faults:
         raise CommandExecutionError(
             f"{__grains__['id']}: the cluster's nodes should be {', '.join(sorted(wanted))}, but "
-            f"{'; '.join(faults)}; start corosync on a missing node; remove an unexpected node, after it "
-            "has left Corosync, with crm_node --force --remove ID"
+            f"{'; '.join(faults)}; if a node is missing, start corosync on it. If a node is unexpected, "
+            "wait until it has left Corosync, then run crm_node --force --remove ID"
         )
 
 

@@ -141,7 +141,8 @@ def _push(patch):
         return _UNKNOWN, said
     if answer["retcode"] == _LOST_RACE_CODE or any(words in said for words in _LOST_RACE_WORDS):
         log.info(
-            "the cluster's configuration changed while a change was prepared; reading it again"
+            "the cluster's configuration changed while cmha was preparing an update; reading the "
+            "configuration again"
         )
         return _LOST, said
     return _REFUSED, said

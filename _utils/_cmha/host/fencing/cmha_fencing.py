@@ -200,7 +200,7 @@ def unknown(devices):
         return []
     return [
         f"{name} has {what}, which Pacemaker {version} doesn't support, so both hosts would be fenced if "
-        f"the network is cut; {instead}"
+        f"the network between them is cut; {instead}"
         for name in said
     ]
 

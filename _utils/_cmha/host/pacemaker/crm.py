@@ -340,7 +340,7 @@ def _on_disk():
         # with room for characters of several bytes
         content = regular_file.read(path, 2 * limits.CIB.length)
     except regular_file.RefusedError as error:
-        line = f"{__grains__['id']}: {path} {error.strerror}; move it away"
+        line = f"{__grains__['id']}: {path} {error.strerror}; move or rename it"
         raise CommandExecutionError(line) from None
     text = _within_limits(content.decode(errors="replace"))
     try:

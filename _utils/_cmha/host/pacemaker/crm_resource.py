@@ -244,7 +244,7 @@ def _wait_for_start(resource, node, timeout, watch, failed_before):
                 f"{_is_where(resource, seen)}"
             )
             if seen["resources"][resource]["nodes"] == [node]:
-                raise StartFailed(line, f"the start did not end within {timeout} s")
+                raise StartFailed(line, f"the start didn't finish within {timeout} s")
             raise _MoveFailed(line)
         _pause(watch)
 

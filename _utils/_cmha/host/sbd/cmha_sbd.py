@@ -69,7 +69,7 @@ def problems(properties, starts=False):
         return [
             f"{name} is {value}, but SBD's watchdog needs {needs / 1000:g} s to reset this host "
             "(SBD_WATCHDOG_TIMEOUT), so Pacemaker would shut down, or start the service on the peer while "
-            f"it still runs here; set {name}: {2 * needs / 1000:g}s"
+            f"the service still runs here; set {name}: {2 * needs / 1000:g}s"
         ]
     return []
 
@@ -120,7 +120,10 @@ def pending(wanted):
     if not running():
         changes["SBD"] = {"old": None, "new": "runs"}
     elif not changes and _is_outdated():
-        changes["SBD"] = {"old": "runs with other settings", "new": "runs with those of pillar"}
+        changes["SBD"] = {
+            "old": "runs with other settings",
+            "new": "runs with the settings from pillar",
+        }
     return changes
 
 

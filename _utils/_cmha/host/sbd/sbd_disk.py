@@ -68,7 +68,7 @@ def unfit(disk, watchdog=None):
         there = head(disk)
         if there is None and not is_empty(disk):
             return (
-                f"{disk} has data on it, and isn't prepared for SBD; if the data may be overwritten, run "
+                f"{disk} has data on it, and isn't prepared for SBD; if the data is no longer needed, run "
                 f"sbd -d {disk} create"
             )
     except CommandExecutionError as error:
