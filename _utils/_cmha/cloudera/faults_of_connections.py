@@ -101,9 +101,7 @@ def other_instance(host: Host, peer: Host) -> Iterator[Fault]:
             f"{each.admission and each.admission['to']} ({', '.join(each.needs['addresses'])})"
             for each in (host, peer)
         )
-        text = (
-            f"the hosts reach different databases: {host.name} at {own}, and {peer.name} at {other}"
-        )
+        text = f"the hosts connect to different databases: {host.name} at {own}, and {peer.name} at {other}"
         yield Fault(PROPERTIES, text, f"check {PROPERTIES}, /etc/hosts and DNS")
 
 

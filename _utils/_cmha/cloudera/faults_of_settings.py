@@ -191,7 +191,7 @@ def server_unreachable(host: Host) -> Iterator[Fault]:
 
 def _unreachable(host: Host, what: str, advice: str) -> Iterator[Fault]:
     if host.reach and host.reach["fault"]:
-        text = f"{host.name} doesn't reach {what} at {host.reach['to']} ({host.reach['fault']})"
+        text = f"{host.name} can't connect to {what} at {host.reach['to']} ({host.reach['fault']})"
         if host.reach["fault"] == tcp.UNRESOLVED:
             advice = "check the host name, /etc/resolv.conf and the name servers"
         yield Fault(REACH, text, advice)

@@ -199,7 +199,9 @@ def _of_one_host(
         is_certain = outcome == _FAILS or (outcome == _ALONE and not is_shared)
         if fault.subject == REACH and peer.reach and not peer.reach["fault"]:
             yield (
-                fault._replace(text=f"{fault.text}, while {peer.name} reaches {peer.reach['to']}"),
+                fault._replace(
+                    text=f"{fault.text}, but {peer.name} can connect to {peer.reach['to']}"
+                ),
                 True,
             )
         else:

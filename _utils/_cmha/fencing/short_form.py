@@ -48,7 +48,8 @@ def layer(settings, nodes, foreign, path):
         # where another agent is named, an outer layer's nodes don't count
         raise SiteError(
             f"{path('agent').rpartition(':')[0]}:nodes",
-            f"is missing; for example {{{nodes[0]['id']}: {{ip: 198.51.100.11}}, …}}",
+            f"is missing; list each node's fence device, for example {{{nodes[0]['id']}: "
+            f"{{ip: 198.51.100.11}}, …}}",
         )
     devices = _each_with_its_params(fencing, nodes, foreign, path)
     agent = fencing["agent"]

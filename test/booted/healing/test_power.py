@@ -32,7 +32,7 @@ def test_recover_says_at_once_that_filer_and_database_are_away_and_the_site_goes
     with boots_before_filer_and_database(lab):
         lab.wait_for_minions()
         shown = recover(lab, "confirm=True", code=1)
-        words = ("isn't mounted", "doesn't reach its database", "recovers by itself")
+        words = ("isn't mounted", "can't connect to its database", "recovers by itself")
         assert [each for each in words if each not in shown] == []
     both_pairs_become_good(lab)
 

@@ -86,7 +86,7 @@ CERTAIN = {
     "db.properties without a host": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.type=mysql\n")], "database-mismatch", "names no database"),
     "db.properties of the package": ("server", [on("write", PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\n")], "database-mismatch", "package's default"),
     "no server of several answers": ("server", [both("add", PROPERTIES, SEVERAL), on("write", HOSTS, "")], "database-unreachable"),
-    "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "reaches db:"),
+    "database doesn't resolve": ("server", [on("edit", PROPERTIES, "=db:", "=old:")], "database-unreachable", "old:", "can connect to db:"),
     "database refuses": ("server", [on("edit", HOSTS, "127.0.0.1 db", "127.0.0.9 db")], "database-unreachable", "refused"),
     "no driver": ("server", [on("remove", DRIVER)], "jdbc-driver-missing", DRIVER),
     "empty driver": ("server", [on("write", DRIVER, "")], "jdbc-driver-missing", "is empty"),

@@ -137,7 +137,7 @@ def status_with(world, database, of_standby, **settings):
         ("user=replica", "database-refuses", "read-only"),
         ("user=reader", "database-refuses", "reader has no write permission"),
         ("user=mute", "database-refuses", "doesn't answer the login"),
-        ("user=copy", "database-mismatch", "reach different databases"),
+        ("user=copy", "database-mismatch", "connect to different databases"),
     ],
 )
 def test_the_database_says_that_the_standby_would_fail(world, database, setting, code, words):

@@ -486,7 +486,9 @@ def test_a_pair_may_have_another_agent_than_its_site(site_model, files):
     }
     assert files.passwords(pillar, "mgmt1") == []
     del pillar["pairs"]["mgmt"]["fencing"]["nodes"]
-    with pytest.raises(ValueError, match="^pillar cmha:pairs:mgmt:fencing:nodes: is missing; for"):
+    with pytest.raises(
+        ValueError, match="^pillar cmha:pairs:mgmt:fencing:nodes: is missing; list each"
+    ):
         site_model(pillar)
 
 

@@ -178,7 +178,9 @@ def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):
 
     highstate.__salt__["cmha_fencing.unproven"] = fails
     said = highstate.fencing_waits({"fence_devices": {"a": {}}})
-    assert said.startswith("cmha can't compare its fencing with pillar (cms1: primitives:fence")
+    assert said.startswith(
+        "cmha can't compare the cluster's fencing with pillar (cms1: primitives:fence"
+    )
 
 
 FOR_BOTH = {"changes": {"totem.transport": {"old": "udpu", "new": "knet"}}, "way": "together"}
@@ -303,7 +305,7 @@ def test_a_cluster_that_hangs_is_a_line_and_no_traceback(highstate, there, kind)
         (
             "this pair",
             "ocf:cm:server",
-            "cloudera-scm-server has the resource agent ocf:cm:server, but pillar names another",
+            "cloudera-scm-server has the resource agent ocf:cm:server, but pillar names a different agent",
         ),
     ],
 )

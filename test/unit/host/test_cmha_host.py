@@ -1037,7 +1037,7 @@ def test_an_environment_without_the_formula_is_one_line(host, there):
         host.fitness(saltenv="prod")
     assert str(error.value) == (
         "cms1: the master has no salt://cmha/defaults.yaml in the environment prod; set this minion's "
-        "saltenv, or name it: saltenv=…"
+        "saltenv, or add saltenv=… to the command"
     )
     assert host.health()["wrong"].startswith("cms1: the master has no")
 

@@ -581,7 +581,9 @@ def test_another_formulas_crm(cmha):
     del minion.__salt__["crm.feature_set"]
     found = minion.mapping({}, {})
     assert list(found) == ["error"]
-    assert found["error"].startswith("cms1: the module crm on this host isn't cmha's; salt 'cms1' ")
+    assert found["error"].startswith(
+        "cms1: the module crm on this host isn't cmha's; to install cmha's module, run salt 'cms1' "
+    )
 
 
 @pytest.mark.parametrize("test", [True, False])

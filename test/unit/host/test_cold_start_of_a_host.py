@@ -159,7 +159,7 @@ def test_a_cluster_that_runs_is_only_told(host):
 @pytest.mark.parametrize("is_down", [True, False])
 def test_a_peer_that_corosync_hears_is_on_whatever_a_person_says(host, running, done, is_down):
     host.hears_peer, host.running = True, set(running)
-    with pytest.raises(CommandExecutionError, match="Corosync still reaches b"):
+    with pytest.raises(CommandExecutionError, match="Corosync is still connected to b"):
         alone(is_down)
     assert host.done == done
 

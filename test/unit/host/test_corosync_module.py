@@ -501,7 +501,7 @@ def test_a_directory_in_place_of_the_file_is_said(running, tmp_path):
     (tmp_path / "corosync.conf").unlink()
     (tmp_path / "corosync.conf").mkdir()
     with pytest.raises(
-        CommandExecutionError, match=r"/corosync\.conf isn't a regular file; move it away$"
+        CommandExecutionError, match=r"/corosync\.conf isn't a regular file; move or rename it$"
     ):
         running(None).conf()
 

@@ -482,7 +482,7 @@ def test_corosync_waits_no_longer_for_a_node_that_is_off(module):
         "a\nruntime.votequorum.wait_for_all_status (u8) = 1\nb"
     )
     with pytest.raises(
-        host.CommandExecutionError, match="^cms1: Corosync still waits .*: no access"
+        host.CommandExecutionError, match="^cms1: Corosync is still waiting .*: no access"
     ):
         host.confirm_off("cms2")
     assert asked[1] == ["corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1"]

@@ -78,7 +78,7 @@ def test_with_start_on_boot_clients_are_served_with_nobody_typing(played, order,
 
 
 @pytest.mark.parametrize(
-    ("away", "cause"), [("filer", "got no answer"), ("database", "doesn't reach its database")]
+    ("away", "cause"), [("filer", "got no answer"), ("database", "can't connect to its database")]
 )
 def test_recover_says_at_once_what_is_still_away(played, away, cause):
     bring_back(played, *(each for each in ("hosts", "filer", "database") if each != away))
@@ -98,7 +98,7 @@ def test_status_names_each_cause_once_and_no_cleanup(played):
     servers, agents = screens(played)
     assert [line.partition("; ")[0] for line in servers] == [
         f"{DIRECTORY} isn't mounted on cms1, though /etc/fstab names it",
-        "cms1 doesn't reach its database at db.example.com:5432 (no answer)",
+        "cms1 can't connect to its database at db.example.com:5432 (no answer)",
         "self-healing starts cloudera-scm-server by itself once the cause is fixed",
     ]
     assert all("the same on cms2" in line for line in servers[:2])

@@ -49,7 +49,7 @@ def alone(peer: str, is_down: bool, init: str, seconds: int) -> None:
         if is_cold:
             cmha_corosync.leave()
         raise CommandExecutionError(
-            f"Corosync still reaches {peer}, so that host is up; check salt-minion on {peer}"
+            f"Corosync is still connected to {peer}, so that host is up; check salt-minion on {peer}"
         )
     if is_cold:
         cmha_journal.note_down(peer, time.time())

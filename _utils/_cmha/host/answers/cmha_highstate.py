@@ -51,8 +51,8 @@ def _why_it_waits(cmha):
     if not agent:
         return fencing_waits(cmha) or (_why_it_would_stop(cmha) if _has_master() else None)
     return (
-        f"{cmha['resource']} has the resource agent {agent}, but pillar names another one; that change "
-        f"restarts {cmha['resource']}"
+        f"{cmha['resource']} has the resource agent {agent}, but pillar names a different agent; that "
+        f"change would restart {cmha['resource']}"
     )
 
 
@@ -168,7 +168,7 @@ def fencing_waits(cmha):
         return _fencing_waits(cmha)
     except CommandExecutionError as error:
         # out of a template it would end the highstate of the whole host
-        return f"cmha can't compare its fencing with pillar ({error})"
+        return f"cmha can't compare the cluster's fencing with pillar ({error})"
 
 
 def _fencing_waits(cmha):

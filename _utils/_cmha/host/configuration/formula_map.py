@@ -79,7 +79,7 @@ def _fetched(saltenv):
         if not path:
             raise CommandExecutionError(
                 f"{__grains__['id']}: the master has no {name} in the environment {saltenv}; set this "
-                "minion's saltenv, or name it: saltenv=…"
+                "minion's saltenv, or add saltenv=… to the command"
             )
     return paths
 
@@ -212,8 +212,8 @@ def _need_own_crm():
     """Other formulas have a module of this name, too. Where cmha's own is there, Salt loads that."""
     if "crm.feature_set" not in __salt__:
         raise CommandExecutionError(
-            f"{__grains__['id']}: the module crm on this host isn't cmha's; salt '{__grains__['id']}' "
-            "saltutil.sync_all brings it. See docs/platforms.md, Another module crm"
+            f"{__grains__['id']}: the module crm on this host isn't cmha's; to install cmha's module, run "
+            f"salt '{__grains__['id']}' saltutil.sync_all. See docs/platforms.md, Another module crm"
         )
 
 

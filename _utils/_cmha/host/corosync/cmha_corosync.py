@@ -226,7 +226,7 @@ def conf():
     if not os.path.exists(CONF):
         return ""
     if not os.path.isfile(CONF):
-        raise CommandExecutionError(f"{CONF} isn't a regular file; move it away")
+        raise CommandExecutionError(f"{CONF} isn't a regular file; move or rename it")
     # a person's comments may be in any encoding
     with salt.utils.files.fopen(CONF, errors="replace") as file:
         return file.read()

@@ -409,7 +409,7 @@ def stop_waiting_for_all() -> None:
         if answer["retcode"] != 0:
             said = crm_commands.said(answer)
             raise CommandExecutionError(
-                f"{__grains__['id']}: Corosync still waits for the other host, so the cluster has no "
+                f"{__grains__['id']}: Corosync is still waiting for the other host, so the cluster has no "
                 f"quorum: {said}"
             )
 
