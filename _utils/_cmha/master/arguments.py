@@ -319,7 +319,7 @@ def ambiguous(node, found):
     remedy = f"use the minion id, as in node={hosts[0]}"
     if node in hosts:
         remedy = (
-            "that is the node name of one and the minion id of the other; "
+            "the name is the node name of one host and the minion id of the other; "
             "rename one of the nodes in pillar"
         )
     return f"the site {found[0][0]} has two nodes named {node}: {said}; {remedy}"

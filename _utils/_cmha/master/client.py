@@ -513,9 +513,7 @@ def _complaint(host, function, said):
         first = said.splitlines()[0]
         if function.startswith(_SALTS_OWN):
             text = f'Salt itself failed with "{first}"'
-            advice = (
-                "if that recurs, set log_level_logfile: debug on the minion to log the traceback"
-            )
+            advice = "if the error recurs, set log_level_logfile: debug on the minion to log the traceback"
             return HostError.of(Finding("host-error", ERROR, text, advice).on(host))
         return _error(cmha_presence.ANOTHER_VERSION, host, function=function, said=first)
     if _TRACEBACK in said:

@@ -36,9 +36,9 @@ _COMMON = {
     "site": "A site's name, a glob or a list. The default is all sites.",
     "pair": "A pair's name, such as cms. The default is all pairs.",
     "node": "The host's minion id or node name. cms1 is enough for cms1.example.com.",
-    "confirm": "True makes the changes. Without it, the command only shows what it would do.",
+    "confirm": "True makes the changes. Otherwise the command only shows what it would do.",
     "test": "True only shows what the command would do, even with confirm=True.",
-    "batch": "How many sites are worked on at once: a number or a percentage. The default is 1.",
+    "batch": "The number or percentage of sites to process in parallel. The default is 1.",
     "fail_fast": "The number of failed sites after which no further site is started. The default is 1;\n"
     "False tries all sites.",
     "saltenv": "The Salt environment that contains the formula, if cmha doesn't find it.",
@@ -114,7 +114,7 @@ def _when_it_acts(command: Command) -> str:
     if confirm is None:
         return "This command doesn't change any pair."
     if confirm.default:
-        return "This command acts at once. With test=True it only shows what it would do."
+        return "This command acts at once, without confirmation. test=True only shows what it would do."
     return "This command acts only with confirm=True."
 
 

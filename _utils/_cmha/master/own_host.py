@@ -33,9 +33,9 @@ def find_for_preflight(opts: Opts, pair: Pair) -> list[Finding]:
     text = (
         f"salt-master runs on {host}. The pair fails over without the master, but while {host} is down, no "
         f"cmha command works and no alerts are forwarded. Fencing {host} cuts the master's power, and "
-        f"cmha.patch leaves the reboot of {host} to you"
+        f"cmha.patch requires you to reboot {host} manually"
     )
-    advice = "move salt-master to a machine outside the pairs, or at least have it start at boot"
+    advice = "move salt-master to a machine outside the pairs, or at least enable it at boot"
     return [Finding("master-on-pair", WARNING, text, advice, host)]
 
 

@@ -58,7 +58,7 @@ def apart(found):
         if not may_join(found[host]["feature_set"], found[other]["feature_set"]):
             return (
                 f"{host} has Pacemaker {found[host]['version']}, and {other} has the newer "
-                f"{found[other]['version']}, which may keep {host} from joining the cluster; upgrade "
+                f"{found[other]['version']}, so {host} might be unable to join the cluster; upgrade "
                 f"Pacemaker on {host} first, then start the cluster on both hosts"
             )
     return None

@@ -21,7 +21,7 @@ _COROSYNC_DELAYS = {
     "totem:token": "Corosync would detect a failed host",
     "totem:consensus": "Corosync would form a new membership without a failed host",
     "quorum:device:timeout": "Corosync would detect a failed quorum device",
-    "quorum:device:sync_timeout": "Corosync would stop waiting for the quorum device in a membership change",
+    "quorum:device:sync_timeout": "Corosync would time out on the quorum device in a membership change",
 }
 _LEAST_TIMEOUT_SECONDS = {"online": 5, "started": 20}
 _MOST_CLOCK_SECONDS = 3600
@@ -58,7 +58,7 @@ def _of_settings(pair: Pair, at: Place) -> Iterator[Doubt]:
         seconds = pair["timeouts"][key]
         if seconds < least:
             text = (
-                f"is {seconds} s, so cmha may stop waiting, and report a failure, while a healthy cluster "
+                f"is {seconds} s, so cmha may time out and report a failure while a healthy cluster "
                 "is still starting"
             )
             yield f"{at('timeouts')}:{key}", text, f"set at least {least}"
@@ -145,7 +145,7 @@ def _of_threshold(pair: Pair, at: Place) -> Iterator[Doubt]:
     keys, seconds = resource_conflicts.gives_up_at_once(pair)
     if keys:
         text = f"is 1: after a crash the server may fail its first start, and stay stopped for {seconds} s"
-        yield at(*keys), text, "set 3, or use the resource agent ocf:cm:server"
+        yield at(*keys), text, "set it to 3, or use the resource agent ocf:cm:server"
 
 
 def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
@@ -161,7 +161,7 @@ def _of_operations(pair: Pair, at: Place) -> Iterator[Doubt]:
                 yield place("timeout"), text, f"set at least {least}s"
             if seconds > most:
                 text = f"is {seconds:.0f} s, so Pacemaker would wait that long if a {name} of {service} hangs"
-                yield place("timeout"), text, f"{_NO_UNIT}; set 300s"
+                yield place("timeout"), text, f"{_NO_UNIT}; set it to 300s"
     monitors = resource_conflicts.operations(pair, "monitor", at)
     of_monitors = [list(_of_monitor(each, place, service)) for each, place in monitors]
     if of_monitors and all(of_monitors):  # one that watches well is enough

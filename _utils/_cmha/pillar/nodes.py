@@ -45,13 +45,16 @@ def _mistakes(nodes, first, second, path):
             yield SiteError(f"{at}:nodeid", "is missing; for example nodeid: 1")
         if ("address" in node) == ("addresses" in node):
             problem = (
-                "can't be combined with addresses; set either address, or addresses with one address for "
-                "each link"
+                "can't be combined with addresses; set either address (one link) or addresses (a list, "
+                "one entry for each link)"
                 if "address" in node
                 else "is missing; set address, or addresses with one address for each link"
             )
             yield SiteError(f"{at}:address", problem)
-    at, taken = f"{path}:{second['id']}", f"is also used by {first['id']}; give each node its own"
+    at, taken = (
+        f"{path}:{second['id']}",
+        f"is also used by {first['id']}; give each node a different value",
+    )
     one, other = len(first["addresses"]), len(second["addresses"])
     if one and other and one != other:
         problem = (

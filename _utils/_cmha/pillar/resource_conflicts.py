@@ -165,8 +165,8 @@ def _threshold(pair, at):
         raise SiteError(
             at(*keys),
             "is 1, so Cloudera Manager would stay stopped after a host crash: the server exits while the "
-            "crashed host still holds the database, and Pacemaker counts that as a failure; remove this "
-            "setting, or set 3",
+            "crashed host still locks the database, and Pacemaker counts that as a failure; remove this "
+            "setting, or set it to 3",
         )
 
 
@@ -191,7 +191,7 @@ def _requires(pair, at):
         raise SiteError(
             at(*keys),
             f"is {said}, so Pacemaker starts {pair['service']} without waiting until a lost host is fenced, "
-            "so the service may run on both hosts; remove this setting",
+            "and the service could run on both hosts; remove this setting",
         )
 
 
@@ -257,7 +257,7 @@ def _own_service(pair, of_setting):
         raise SiteError(
             of_setting("resource"),
             f"runs {runs}, but the service of this pair is {service}; check cmha:pairs:{pair['pair']}:role "
-            "and the key service",
+            "and the pair's service setting",
         )
     if runs != service and {runs, service} <= {*_OF_THE_OTHER_ROLE.values()}:
         raise SiteError(

@@ -132,7 +132,10 @@ def _belongs(key, value, rules, path):
     if inner and first in rules:  # as paths are written in messages
         return f"; write {first}: {'{' + ': {'.join(inner)}: …{'}' * len(inner)}", below(path, key)
     if key in _LONG_FORM and rules is _SETTINGS["fencing"]:
-        return f"; write it as pacemaker:{_LONG_FORM[key]}, see docs/fencing.md, More devices", path
+        return (
+            f"; write it as pacemaker:{_LONG_FORM[key]} (see docs/fencing.md, More devices)",
+            path,
+        )
     near, plain = masking.nearest(key, list(rules)), str(key).replace("-", "_")
     places = [place for place, keys in _places().items() if key in keys]
     if (section := pacemaker_words.place(key)) and not near:

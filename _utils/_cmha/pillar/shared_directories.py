@@ -32,7 +32,7 @@ def _check_one(value: Any, path: str) -> str:
     if directory in disks.OF_THE_SYSTEM or names[0] in _OF_THE_KERNEL:
         raise SiteError(
             path,
-            f"contains {directory}, a system directory that hosts can't share; name the service's own "
+            f"contains {directory}, a system directory that hosts can't share; use the service's own "
             "directory",
         )
     return directory

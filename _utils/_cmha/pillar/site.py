@@ -196,7 +196,7 @@ def pair_of(site_model, minion_id):
     raise SiteError(
         "cmha:pairs",
         f"no pair lists this minion, {minion_id}{pillar_values.nearest(minion_id, known)}; add the minion "
-        "to the nodes of a pair, or don't assign cmha to it",
+        "to the nodes of a pair, or don't assign cmha to this minion",
     )
 
 

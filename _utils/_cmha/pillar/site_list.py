@@ -374,7 +374,7 @@ def _site(minions, pillars, defaults, unread):
         if pillars[minion] != pillar:
             raise ValueError(
                 f"{minions[0]} and {minion} have different cmha pillars; give all hosts of a site the same "
-                "one"
+                "pillar"
             )
         if minion not in {pair["qnetd"] for pair in site["pairs"]}:
             cmha_site.pair_of(site, minion)

@@ -319,7 +319,7 @@ def address(value, path):
     """Of a node: an address that its peer can reach."""
     is_name = isinstance(value, str) and re.fullmatch(r"[0-9_.-]*[A-Za-z][\w.-]*", value)
     hint = (
-        "; host names are not accepted, because a name may resolve to a loopback address on its own host"
+        "; host names are not accepted, because a host may resolve its own name to a loopback address"
         if is_name
         else ""
     )

@@ -221,7 +221,7 @@ def _without_writing(path: str, alerts: list[Alert], why: OSError) -> tuple[list
         file.add(alerts)
         known, verb = file.records, "written"
     text = f"{path} can't be {verb} ({why.strerror or why}), so entries may be missing"
-    advice = "check the file's owner, and the free disk space"
+    advice = "check the file's owner and the free disk space"
     return known, Finding("history-not-stored", WARNING, text, advice)
 
 
@@ -247,7 +247,7 @@ def _unreadable(where: str, faults: list[tuple[int, ValueError]]) -> list[Findin
     number, error = faults[0]
     more = f", as are {len(faults) - 1} more" if len(faults) > 1 else ""
     is_newer = isinstance(error, records.NewerVersionError)
-    advice = "upgrade cmha on this master" if is_newer else "correct it, or delete the line"
+    advice = "upgrade cmha on this master" if is_newer else "correct or delete the line"
     text = f"line {number} of {where} is kept but not shown{more}: {error}"
     return [Finding("history-unreadable", WARNING, text, advice)]
 
@@ -263,7 +263,7 @@ def _unheard(hosts: list[str]) -> Finding:
     names = ", ".join([*hosts[:_NAMED_HOSTS], "…"] if len(hosts) > _NAMED_HOSTS else hosts)
     text = f"no answer from {names}, so Pacemaker's latest events there may be missing"
     return Finding(
-        "history-incomplete", WARNING, text, "they are added when the host answers again"
+        "history-incomplete", WARNING, text, "the events are added when the host answers again"
     )
 
 

@@ -15,31 +15,37 @@ Sample = tuple[str, dict[str, str], int]
 
 # All are gauges
 HELP = {
-    "cmha_status_timestamp_seconds": "When the hosts of these sites were asked.",
-    "cmha_site_findings": "Problems with sites and their pillar, by code.",
-    "cmha_pair_health": "1 for the health that the pair has, 0 for the others.",
-    "cmha_pair_serving": "1 if a host serves users. Missing if that is unknown.",
-    "cmha_pair_servers": "On how many hosts the service runs. Missing if that is unknown.",
+    "cmha_status_timestamp_seconds": "Time at which the hosts of the selected sites were queried.",
+    "cmha_site_findings": "Number of problems with sites and their pillar, by code.",
+    "cmha_pair_health": "1 for the pair's current health state, 0 for the other states.",
+    "cmha_pair_serving": "1 if a host serves users. Not exported if the state is unknown.",
+    "cmha_pair_servers": "Number of hosts running the service. Not exported if the number is unknown.",
     "cmha_pair_would_survive": "1 if the service would run after the loss of either host.",
-    "cmha_pair_findings": "Problems of the pair, by code.",
-    "cmha_pair_warnings": "Warnings that don't change the pair's health, by code.",
-    "cmha_pair_paused": "1 between cmha.pause and cmha.resume.",
-    "cmha_pair_paused_timestamp_seconds": "When the pair was paused.",
-    "cmha_pair_awaits_paused_server": "1 if the only fault is that the site's server is down in a pause.",
+    "cmha_pair_findings": "Number of problems with the pair, by code.",
+    "cmha_pair_warnings": "Number of warnings that don't affect the pair's health, by code.",
+    "cmha_pair_paused": "1 if the pair is paused (from cmha.pause until cmha.resume).",
+    "cmha_pair_paused_timestamp_seconds": "Time at which the pair was paused.",
+    "cmha_pair_awaits_paused_server": "1 if the only fault is that the site's server is down during a pause.",
     "cmha_pair_api_refuses": "1 if Cloudera Manager's API has a fault that won't clear by itself.",
-    "cmha_pair_last_failover_timestamp_seconds": "When the service last failed over.",
-    "cmha_pair_last_unplanned_failover_timestamp_seconds": "When a fault last moved the service.",
-    "cmha_pair_last_drill_timestamp_seconds": "When a drill last passed.",
+    "cmha_pair_last_failover_timestamp_seconds": "Time of the last failover.",
+    "cmha_pair_last_unplanned_failover_timestamp_seconds": "Time of the last failover caused by a fault.",
+    "cmha_pair_last_drill_timestamp_seconds": "Time of the last successful drill.",
     "cmha_node_active": "1 if the service runs on the node.",
     "cmha_node_online": "1 if the node is a working member of its cluster.",
-    "cmha_node_left_timestamp_seconds": "When cmha.leave took the node out, while it is out.",
-    "cmha_node_last_served_timestamp_seconds": "When the service last served on the node.",
-    "cmha_node_last_start_seconds": "How long the service's last start took on the node.",
-    "cmha_node_last_death_timestamp_seconds": "When the service last died or hung on the node.",
-    "cmha_node_unproven_timestamp_seconds": "Since when no start has proven the standby.",
-    "cmha_node_changes": "What has changed on the node since its last start that served, by kind.",
-    "cmha_node_patch_deadline_timestamp_seconds": "When the step of cmha.patch on the node times out.",
-    "cmha_node_certificate_expiry_timestamp_seconds": "When a certificate in a file or on a port expires.",
+    "cmha_node_left_timestamp_seconds": (
+        "Time at which cmha.leave took the node out. Exported only while the node is out."
+    ),
+    "cmha_node_last_served_timestamp_seconds": "Time at which the service last worked on the node.",
+    "cmha_node_last_start_seconds": "Duration of the service's last start on the node.",
+    "cmha_node_last_death_timestamp_seconds": "Time of the service's last crash or hang on the node.",
+    "cmha_node_unproven_timestamp_seconds": (
+        "Time at which the service last worked on the standby or, if it never has, at which recording began."
+    ),
+    "cmha_node_changes": (
+        "Number of changes on the node since the service last started successfully, by kind."
+    ),
+    "cmha_node_patch_deadline_timestamp_seconds": "Time at which the current cmha.patch step times out.",
+    "cmha_node_certificate_expiry_timestamp_seconds": "Expiry time of a certificate, by file or port.",
 }
 
 _ESCAPES = str.maketrans({"\\": r"\\", '"': r"\""})

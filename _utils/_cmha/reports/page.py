@@ -45,7 +45,7 @@ def render(status: Report, entries: Sequence[Report], warnings: Sequence[str], n
         "footer.soft",
         "Times are in UTC. This page doesn't update itself; ",
         element("code", "salt-run cmha.report"),
-        " writes it again. Run Pacemaker's tools on a host of the pair, and Salt's on the master.",
+        " regenerates it. Run Pacemaker's tools on a host of the pair, and Salt's on the master.",
     )
     return document(f"cmha: {verdict}", STYLE, header, main, footer)
 

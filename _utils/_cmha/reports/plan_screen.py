@@ -100,7 +100,7 @@ class _Pair:
         if where is None:
             return f"it is not known whether {self._resource} runs"
         if self._before["is_paused"]:
-            return f"{self._resource} stays as it is, since the pair is paused"
+            return f"{self._resource} is left unchanged, because the pair is paused"
         if not where:
             will_start = self._is_stopped() or self._before["in_maintenance"]
             return f"{self._resource} is stopped" + (", and would start" if will_start else "")
@@ -163,7 +163,9 @@ def _is_disruptive(effect: Mapping[str, str]) -> bool:
 
 
 def _tell(effect: Mapping[str, str]) -> str:
-    words = _EFFECTS.get(effect["action"], f"would get the action {effect['action']} ({{where}})")
+    words = _EFFECTS.get(
+        effect["action"], f"would undergo the action {effect['action']} ({{where}})"
+    )
     return f"{effect['what']} {words.format(where=effect['where'].replace('->', 'to'))}"
 
 

@@ -151,7 +151,7 @@ def _decoded(line: str | bytes, version: int) -> dict[str, Any]:
     if not isinstance(values, dict) or not isinstance(values.get("version"), int):
         raise ValueError("it has no version")
     if values["version"] > version:
-        raise NewerVersionError("a newer cmha has written it")
+        raise NewerVersionError("it was written by a newer version of cmha")
     return values
 
 

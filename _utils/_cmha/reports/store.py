@@ -72,7 +72,7 @@ def locked(path: str) -> Iterator[None]:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break
             if time.monotonic() > end:
-                raise TimeoutError(f"another salt-run has kept it locked for {_LOCK_SECONDS} s")
+                raise TimeoutError(f"another salt-run has held the lock for {_LOCK_SECONDS} s")
             time.sleep(0.01)
         yield
     finally:

@@ -48,7 +48,9 @@ def open_directory(path, mode=None):
         if place.name != ".":
             raise OSError(errno.ENOTDIR, os.strerror(errno.ENOTDIR), path)
         if others := place.strangers - {os.fstat(place.directory).st_uid}:
-            why = f"a symlink owned by uid {min(others)} points to a directory that this user doesn't own"
+            why = (
+                f"a symlink owned by uid {min(others)} points to a directory owned by another user"
+            )
             raise OSError(errno.ELOOP, why, path)
         try:
             yield place.directory

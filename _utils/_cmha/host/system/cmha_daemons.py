@@ -272,8 +272,8 @@ def stop(name, seconds=180):
     while not _has_ended(name):
         if time.monotonic() > end:
             raise CommandExecutionError(
-                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running; it "
-                f"may still stop, and systemctl status {name} on that host shows what it is waiting for"
+                f"{__grains__['id']}: {name} was told to stop {seconds:g} s ago and is still running; "
+                f"run systemctl status {name} on that host to see what it is waiting for, as it may yet stop"
             )
         time.sleep(0.2)
     return True
