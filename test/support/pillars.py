@@ -586,7 +586,7 @@ WRONG = [
     (
         "pairs:cms:nodes:cms2:address",
         REMOVED,
-        "cms2:address: is missing; set address, or addresses with one address for each link",
+        "cms2:address: is missing; set address (one link) or addresses (a list, one entry for each link)",
     ),
     (
         "pairs:cms:nodes:cms2:addresses",
@@ -1108,12 +1108,12 @@ WRONG = [
     (
         "pairs:cms:pacemaker",
         {"clones": {"c": "cloudera-scm-server"}},
-        "pairs:cms:pacemaker:clones:c: would run cloudera-scm-server on both hosts at once",
+        "pairs:cms:pacemaker:clones:c: would run cloudera-scm-server on both hosts, but",
     ),
     (
         "pairs:cms:pacemaker",
         {"groups": {"g": ["cloudera-scm-server"]}, "clones": {"c": {"resource": "g"}}},
-        "pairs:cms:pacemaker:clones:c: would run cloudera-scm-server on both hosts at once",
+        "pairs:cms:pacemaker:clones:c: would run cloudera-scm-server on both hosts, but",
     ),
     (
         "pairs:cms:pacemaker",

@@ -244,7 +244,7 @@ def mistyped(options, texts=()):
         if any(isinstance(each, float) for each in (said if isinstance(said, list) else [said])):
             return (
                 f"Salt parsed {option} as the number {said}, and can't tell a name such as 1.10 from 1.1; "
-                f"quote the name twice, as in {option}='\"1.10\"'; nothing was done"
+                f"use two levels of quotes, as in {option}='\"1.10\"'; nothing was done"
             )
     return next(
         (

@@ -25,7 +25,7 @@ def _url(value: object, path: str) -> str:
             if urllib.parse.urlsplit(value).port != 0:
                 return value.rstrip("/")
     # it may have a password in it
-    raise SiteError(path, f"must be a URL without a login and without a path, such as {_EXAMPLE}")
+    raise SiteError(path, f"must be a URL without credentials or a path, such as {_EXAMPLE}")
 
 
 def _username(value: object, path: str) -> str:

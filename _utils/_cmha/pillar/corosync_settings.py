@@ -234,7 +234,7 @@ def _check_links(pair, major, said):
         if number >= count:
             raise said.wrong(
                 ("interface", number),
-                f"this link doesn't exist: links are numbered from 0, and the nodes have only {count}",
+                f"this link doesn't exist: links are numbered from 0, and the number of links is {count}",
             )
 
 

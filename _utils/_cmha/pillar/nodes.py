@@ -48,7 +48,7 @@ def _mistakes(nodes, first, second, path):
                 "can't be combined with addresses; set either address (one link) or addresses (a list, "
                 "one entry for each link)"
                 if "address" in node
-                else "is missing; set address, or addresses with one address for each link"
+                else "is missing; set address (one link) or addresses (a list, one entry for each link)"
             )
             yield SiteError(f"{at}:address", problem)
     at, taken = (

@@ -333,7 +333,7 @@ def _second_server(pair, at):
             if isinstance(held, str) and held in holders:
                 raise SiteError(
                     at(section, name),
-                    f"would run {resource} on both hosts at once, but the service of a pair must run on "
+                    f"would run {resource} on both hosts, but the service of a pair must run on "
                     "only one host",
                 )
     for name, each in mapping(declared.get("primitives")).items():

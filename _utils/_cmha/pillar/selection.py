@@ -63,7 +63,7 @@ def meant(said, keys, of_site=()):
     if "fail_fast" in pace and pace.get("batch") in (None, "100%"):
         raise SiteError(
             "cmha_only:fail_fast",
-            "requires a batch smaller than 100%, such as 10%, because otherwise all sites start at once; "
+            "requires a batch smaller than 100%, such as 10%, because otherwise all sites start in parallel; "
             "nothing was done",
         )
     return sites, pair, pace

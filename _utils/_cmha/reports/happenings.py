@@ -180,7 +180,7 @@ def _duplicates(before: _Gap, gap: _Gap, everyone: list[Absence]) -> Iterator[Ha
         seconds = min(stop, gap.since or stop) - since
         if seconds > 0 or (lost.lost_peer and not stop):
             length = f" for {ages.duration(seconds)}" if stop else ""
-            cause = f"{_ON_BOTH}{length}: {lost.node} was lost, and not fenced"
+            cause = f"{_ON_BOTH}{length}: {lost.node} was lost but not fenced"
             yield Happening(since, "duplicate", cause, False, node=lost.node)
             return
     probes = [each for each in gap.elsewhere if stop and each.task == "monitor" and each.rc == 0]

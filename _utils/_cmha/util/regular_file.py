@@ -61,7 +61,7 @@ def _check(path: str, place: path_walk.Place, file: os.stat_result) -> None:
     for uid in {*place.strangers, *filter(path_walk.is_stranger, linkers)} - {file.st_uid}:
         may_reach = all(_permits(uid, each, stat.S_IXOTH) for each in place.detour)
         if not (may_reach and _permits(uid, file, stat.S_IROTH)):
-            why = f"is a link, made by uid {uid}, to a file that this user can't read"
+            why = f"is a link, made by uid {uid}, to a file that uid {uid} can't read"
             raise RefusedError(errno.EACCES, why, path)
 
 

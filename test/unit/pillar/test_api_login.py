@@ -24,7 +24,7 @@ def test_the_password_is_taken_as_written_and_is_in_no_model(site_model):
 @pytest.mark.parametrize(
     ("changes", "said"),
     [
-        ({"url": "https://reader:hunter2@cms:7183"}, "url: must be a URL without a login"),
+        ({"url": "https://reader:hunter2@cms:7183"}, "url: must be a URL without credentials"),
         ({"url": "cms.example.com:7183"}, "url: must be a URL"),
         ({"url": "https://cms:99999"}, "url: must be a URL"),
         ({"url": "https://cms:7183/api/v19"}, "url: must be a URL"),

@@ -370,7 +370,7 @@ def test_bindnetaddr_is_the_nodes_own(site_model, pure):
         (3, knet(knet_ping_interval=500, knet_ping_timeout=500),
          "knet_ping_interval: knet would ping every 500 ms"),
         (3, {"interface": {1: {"mcastport": 5500}}},
-         "interface:1: this link doesn't exist: links are numbered from 0, and the nodes have only 1"),
+         "interface:1: this link doesn't exist: links are numbered from 0, and the number of links is 1"),
         (1, {"totem": {"transport": "udp"}}, "interface:0:mcastaddr: is missing"),
         (3, {"quorum": {"device": DEVICE, "two_node": 1}},
          "quorum:two_node: can't be combined with a quorum"),

@@ -111,7 +111,7 @@ SCENES = {
         [lost(101, "cms1"), operation(105, "cms2", "start")],
         [
             ("failover", "cms1", "cms2", 4, "cms1 and cms2 lost contact with each other"),
-            ("duplicate", None, None, None, f"{BOTH}: cms1 was lost, and not fenced"),
+            ("duplicate", None, None, None, f"{BOTH}: cms1 was lost but not fenced"),
         ],
     ),
     "the network is cut, and the active host keeps the quorum": (
@@ -274,7 +274,7 @@ def test_a_host_that_stood_still_has_kept_the_service(woke, notices, winner):
     found = [each for each in told(**journals) if each["kind"] != "rejoin"]
     assert short(found[:1], "kind from to") == [("failover", "cms1", "cms2")]
     assert short(found[1:]) == [
-        ("duplicate", None, None, None, f"{BOTH} for 5.0 s: cms1 was lost, and not fenced"),
+        ("duplicate", None, None, None, f"{BOTH} for 5.0 s: cms1 was lost but not fenced"),
         ("restart", winner, winner, 2, BOTH),
     ]
 

@@ -369,7 +369,7 @@ def test_a_pace_that_is_off_is_none(pure):
                 {"fail_fast": 1, **all_at_once},
                 (),
                 "cmha_only:fail_fast: requires a batch smaller than 100%, such as 10%, because otherwise "
-                "all sites start at once; nothing was done",
+                "all sites start in parallel; nothing was done",
             )
             for all_at_once in ({}, {"batch": "100%"})
         ],
@@ -998,7 +998,7 @@ def test_a_name_that_looks_like_a_number_is_taken_as_it_was_typed(master_of, not
     sites = {**of(site_like("1.1", "a-"), "a-"), **of(site_like("7", "b-"), "b-")}
     runner = master_of({**sites, **of(site_like(typed, "c-"), "c-")}, utils=utils)
     read = salt.utils.args.yamlify_arg(typed)
-    assert "quote the name twice" in runner.failover("cms", site=1.1)["error"]
+    assert "use two levels of quotes" in runner.failover("cms", site=1.1)["error"]
     runner.__opts__.update(
         {"__cli": "salt-run", "fun": "cmha.failover", "arg": ["cms", f"site={typed}"]}
     )

@@ -71,7 +71,7 @@ def test_no_link_of_a_users_shows_a_file_of_roots(tmp_path, file, way):
     (tmp_path / "home").mkdir()
     os.chown(tmp_path / "home", NOBODY.pw_uid, -1)
     os.link(file, tmp_path / "home" / "hard")
-    with pytest.raises(regular_file.RefusedError, match="this user can't read"):
+    with pytest.raises(regular_file.RefusedError, match=r"that uid \d+ can't read"):
         regular_file.read(str(tmp_path / way))
 
 
@@ -79,5 +79,5 @@ def test_no_link_of_a_users_shows_a_file_of_roots(tmp_path, file, way):
 def test_nor_one_that_only_its_directory_hides(tmp_path, file):
     file.chmod(0o644)
     file.parent.chmod(0o700)
-    with pytest.raises(regular_file.RefusedError, match="this user can't read"):
+    with pytest.raises(regular_file.RefusedError, match=r"that uid \d+ can't read"):
         regular_file.read(link(tmp_path / "link", file))
