@@ -97,7 +97,7 @@ def _find_peer(
         except HostError as error:
             if is_named or error.code == "interrupted":
                 raise
-            yield f"A possible peer couldn't be queried: {error}"
+            yield f"A host that may be the peer couldn't be queried: {error}"
             continue
         if peer.addresses[0] in answer["addresses"]:
             peer.minion = minion

@@ -214,7 +214,7 @@ def _on_daemons(at_boot: Sequence[str], sbd: Mapping[str, str]) -> Iterator[str]
         # with them in pillar, the first orchestration would restart the cluster and add fence devices
         yield (
             "SBD is left unchanged, and cmha won't set it up on a reinstalled host. To have cmha manage it, "
-            f"orchestrate first, then add fencing: {json.dumps({'sbd': sbd})} to the pair; see "
+            f"orchestrate first, then add fencing: {json.dumps({'sbd': sbd})} to the pair's pillar; see "
             "docs/fencing.md, Take over SBD."
         )
 

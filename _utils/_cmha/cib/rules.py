@@ -114,8 +114,8 @@ def _expression(value, path):
     if len(value) != 1:
         raise InvalidCib(
             path,
-            "must be a comparison with attribute and operation, or one of date_expression, rsc_expression, "
-            "op_expression and rule",
+            "must have the keys attribute and operation, or one of the keys date_expression, "
+            "rsc_expression, op_expression and rule",
         )
     ((kind, inner),) = value.items()
     if kind == "rule":

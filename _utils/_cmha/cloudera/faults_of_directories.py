@@ -20,9 +20,9 @@ _SETTLED_SECONDS = 300
 _WITH_STABLE_INODES = ("nfs", "fuse.glusterfs", "ceph", "gfs2", "ocfs2", "gpfs", "ext", "xfs")
 _OF_DISKS = ("ext", "xfs", "btrfs", "zfs", "jfs", "reiserfs", "f2fs", "fuseblk")
 _FOR_A_DISK = (
-    "never mount one disk on both hosts, because that corrupts its file system. Let a Filesystem resource of "
-    "Pacemaker mount the disk, with noauto in /etc/fstab, or share the directory by NFS. "
-    "Two separate disks don't share their data"
+    "never mount one disk on both hosts at the same time, because that corrupts its file system. "
+    "Let a Filesystem resource of Pacemaker mount the disk, with noauto in /etc/fstab, or share the "
+    "directory by NFS. Two separate disks don't share their data"
 )
 
 

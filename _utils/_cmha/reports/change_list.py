@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from _cmha.util import ages, repeated_lines
+from _cmha.util import ages, enumeration, repeated_lines
 
 # A line of a screen, and its health: ``bad``, ``poor``, ``good`` or ``None``
 Line = tuple[str, Any]
@@ -61,15 +61,6 @@ def tell_faults(warnings: Iterable[str], errors: Iterable[str]) -> list[Line]:
     return [(ages.for_people(ages.shorten_since(line)), health) for line, health in labelled]
 
 
-def list_in_words(names: Iterable[str]) -> str:
-    *others, last = names
-    return f"{', '.join(others)} and {last}" if others else last
-
-
-def count(number: int, noun: str, plural: str = "") -> str:
-    return f"{number} {noun if number == 1 else plural or f'{noun}s'}"
-
-
 def _to_sentences(changes: Sequence[Change], is_done: bool) -> list[str]:
     shared: dict[tuple[str, str, str], list[str]] = {}
     for verb, what, ending in dict.fromkeys(changes):
@@ -77,7 +68,7 @@ def _to_sentences(changes: Sequence[Change], is_done: bool) -> list[str]:
         alone = what if verb == "set" else ""
         shared.setdefault((verb, ending, alone), []).append(what)
     return [
-        f"{_to_past(verb) if is_done else verb} {list_in_words(whats)}{ending}"
+        f"{_to_past(verb) if is_done else verb} {enumeration.join(whats)}{ending}"
         for (verb, ending, _), whats in shared.items()
     ]
 

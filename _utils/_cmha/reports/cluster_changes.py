@@ -10,6 +10,7 @@ from _cmha.cib import heal_constraint
 from _cmha.corosync.conf import ONE_BY_ONE, RELOAD, TOGETHER
 from _cmha.reports import change_list
 from _cmha.reports.change_list import Change
+from _cmha.util import enumeration
 
 # By path, ``old`` and ``new``; see ``cib.difference``
 CibChanges = Mapping[str, Mapping[str, Any]]
@@ -78,7 +79,7 @@ def of_cib(resource: str, changes: CibChanges) -> list[Change]:
     ]
     if number := sum(changes[path]["new"] is not None for path in counted):
         found.append(
-            Change("set", change_list.count(number, "property", "properties and defaults"))
+            Change("set", enumeration.count(number, "property", "properties and defaults"))
         )
     return found
 

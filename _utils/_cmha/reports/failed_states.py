@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from _cmha.reports.change_list import Line, count, list_in_words
-from _cmha.util import state_returns
+from _cmha.reports.change_list import Line
+from _cmha.util import enumeration, state_returns
 
 _LABEL_WIDTH = 12
 _INDENT = " " * (_LABEL_WIDTH + 2)
@@ -20,7 +20,7 @@ def to_lines(returns: Mapping[str, Any]) -> list[Line]:
             hosts_by_block.setdefault(block, []).append(host)
     lines: list[Line] = []
     for block, hosts in hosts_by_block.items():
-        lines += [(f"  on {list_in_words(hosts)}:", "bad"), *((each, None) for each in block)]
+        lines += [(f"  on {enumeration.join(hosts)}:", "bad"), *((each, None) for each in block)]
     return lines
 
 
@@ -52,7 +52,9 @@ def _list_blocks(states: Any) -> Iterator[tuple[str, ...]]:
         if not state_returns.is_skipped(each)
     ]
     if blocks and skipped:
-        blocks[-1].append(f"    Salt has skipped {count(skipped, 'state')} after this failure")
+        blocks[-1].append(
+            f"    Salt has skipped {enumeration.count(skipped, 'state')} after this failure"
+        )
     yield from map(tuple, blocks)
 
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from _cmha.reports import change_list
 from _cmha.reports.change_list import Change
+from _cmha.util import enumeration
 
 # By state file
 _PROGRAMS = {
@@ -119,7 +120,7 @@ def _of_packages(packages: Mapping[str, Any]) -> Iterator[Change]:
         else:
             yield Change("install" if new else "remove", name)
     if others := len(versions) - len(named):
-        yield Change("install", change_list.count(others, "other package" if named else "package"))
+        yield Change("install", enumeration.count(others, "other package" if named else "package"))
 
 
 def _describe(state: State, states: Sequence[State]) -> Change:

@@ -39,7 +39,7 @@ HELP = {
     "cmha_node_last_start_seconds": "Duration of the service's last start on the node.",
     "cmha_node_last_death_timestamp_seconds": "Time of the service's last crash or hang on the node.",
     "cmha_node_unproven_timestamp_seconds": (
-        "Time at which the service last worked on the standby or, if it never has, at which recording began."
+        "Time at which the service last worked on the standby. If it never has, when recording began."
     ),
     "cmha_node_changes": (
         "Number of changes on the node since the service last started successfully, by kind."

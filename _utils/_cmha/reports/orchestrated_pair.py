@@ -7,9 +7,9 @@ from typing import Any
 
 from _cmha.pacemaker import change_summary
 from _cmha.reports import change_list, cluster_changes, failed_states, host_changes
-from _cmha.reports.change_list import Change, Line, count, list_in_words
+from _cmha.reports.change_list import Change, Line
 from _cmha.reports.orchestration_run import PairRun
-from _cmha.util import state_returns
+from _cmha.util import enumeration, state_returns
 
 Return = Mapping[str, Any]
 
@@ -68,9 +68,11 @@ class OrchestratedPair:
             return f"for {self._resource}, see salt-run cmha.status"
         if not service["nodes"]:
             return f"{self._resource} is not running in the cluster"
-        where = list_in_words(service["nodes"])
+        where = enumeration.join(service["nodes"])
         roles = sum(len(service.get("roles", {}).get(node, ())) for node in service["nodes"])
-        what = f"{self._resource} and {count(roles, 'role')}" if roles else self._resource
+        what = (
+            f"{self._resource} and {enumeration.count(roles, 'role')}" if roles else self._resource
+        )
         if self._is_test:
             return f"{what} on {where}"
         return f"{what} on {where}, {self._tell_restart(service['nodes'])}"
@@ -136,7 +138,7 @@ class OrchestratedPair:
     def _tell_restart(self, nodes: list[str]) -> str:
         before = self.run.before["runs_on"]
         if before and before != nodes:
-            return f"moved from {list_in_words(before)}"
+            return f"moved from {enumeration.join(before)}"
         if before == []:
             return "started"
         if self.run.was_started is None:

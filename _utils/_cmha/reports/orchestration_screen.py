@@ -11,10 +11,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from _cmha.checks import next_start
-from _cmha.reports.change_list import Line, count, tell_faults
+from _cmha.reports.change_list import Line, tell_faults
 from _cmha.reports.orchestrated_pair import OrchestratedPair
 from _cmha.reports.orchestration_run import Run
-from _cmha.util import commands, state_returns
+from _cmha.util import commands, enumeration, state_returns
 from _cmha.util.findings import Concern
 
 States = Mapping[str, Mapping[str, Any]]  # as Salt returns them, by its own keys
@@ -101,7 +101,9 @@ def _list_rows(run: Run, pairs: Sequence[OrchestratedPair]) -> list[Line]:
         (site, "refused", "by preflight; nothing was changed", "") for site in run.refused_sites
     ]
     healths = [*map(_judge, listed), *("bad" for _ in run.refused_sites)]
-    lines: list[Line] = [(f"{count(len(counted), 'pair')} unchanged", "good")] if counted else []
+    lines: list[Line] = (
+        [(f"{enumeration.count(len(counted), 'pair')} unchanged", "good")] if counted else []
+    )
     return [*lines, *zip(_align(rows), healths)]
 
 

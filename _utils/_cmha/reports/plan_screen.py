@@ -7,8 +7,8 @@ from typing import Any
 
 from _cmha.pacemaker import crm_simulate
 from _cmha.reports import change_list, cluster_changes, host_changes
-from _cmha.reports.change_list import Change, Line, count, list_in_words
-from _cmha.util import state_returns
+from _cmha.reports.change_list import Change, Line
+from _cmha.util import enumeration, state_returns
 
 Plan = Mapping[str, Any]  # of a pair, see ``actions.plan.plans``
 
@@ -104,14 +104,14 @@ class _Pair:
         if not where:
             will_start = self._is_stopped() or self._before["in_maintenance"]
             return f"{self._resource} is stopped" + (", and would start" if will_start else "")
-        return self._tell_running(list_in_words(where), len(where))
+        return self._tell_running(enumeration.join(where), len(where))
 
     def _tell_running(self, where: str, number: int) -> str:
         if number > 1:
             return f"{self._resource} runs on both {where}"
         if self.may_be_interrupted:
             return (
-                f"{self._resource} runs on {where}, outside the cluster; it keeps running unless a "
+                f"{self._resource} runs on {where}, not yet managed by Pacemaker; it keeps running unless a "
                 "constraint or a group makes Pacemaker restart or move it"
             )
         return f"{self._resource} keeps running on {where}"
@@ -153,7 +153,7 @@ def _list_failures(of_hosts: Mapping[str, Sequence[Mapping[str, Any]]]) -> list[
             if each.get("result") is False and not state_returns.is_skipped(each):
                 hosts_by_comment.setdefault(" ".join(str(each["comment"]).split()), {})[host] = None
     return [
-        f"error: a state would fail on {list_in_words(hosts)}: {comment}"
+        f"error: a state would fail on {enumeration.join(hosts)}: {comment}"
         for comment, hosts in hosts_by_comment.items()
     ]
 
@@ -179,11 +179,13 @@ def _sum_up(pairs: Sequence[_Pair], errors: int) -> Line:
         "unchanged": len(planned) - new - changed,
         "not planned": len(pairs) - len(planned),
     }
-    parts = [f"{count(number, 'pair')} {what}" for what, number in numbers.items() if number]
+    parts = [
+        f"{enumeration.count(number, 'pair')} {what}" for what, number in numbers.items() if number
+    ]
     interruptions = _count_interruptions(planned)
     said = f"Plan: {', '.join([*parts, *interruptions])}"
     if errors:
-        return f"{said}; fix {count(errors, 'error')} before you orchestrate.", "bad"
+        return f"{said}; fix {enumeration.count(errors, 'error')} before you orchestrate.", "bad"
     return (f"{said}.", "poor") if interruptions else (f"{said}, no service interrupted.", "good")
 
 
@@ -193,4 +195,4 @@ def _count_interruptions(pairs: Sequence[_Pair]) -> list[str]:
         (sum(pair.may_be_interrupted for pair in pairs), "service", "may be interrupted"),
         (sum(pair.other_interruptions for pair in pairs), "other resource", "interrupted"),
     )
-    return [f"{count(number, noun)} {what}" for number, noun, what in numbers if number]
+    return [f"{enumeration.count(number, noun)} {what}" for number, noun, what in numbers if number]

@@ -734,7 +734,7 @@ mgmt1:
         backup: minion
         check_cmd: sh -n
         context: {agent_processes: '^(SUPERVISOR_PROCESS_NAME=|CONF_DIR=/.*/)[0-9]+-cloudera-mgmt-', agent_stop: next_stop_hard,
-          service: cloudera-scm-agent}
+          pause_command: salt-run cmha.pause mgmt site=east, resource: cloudera-scm-agent, service: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -995,6 +995,8 @@ mgmt1:
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-agent
         tags:
+          cmha-hold:
+            references: [cloudera-scm-agent]
           cmha-start-guard:
             references: [cloudera-scm-agent]
   cmha.corosync:
@@ -1230,6 +1232,36 @@ mgmt1:
         - {file: cmha healer}
         source: salt://cmha/files/heal/cmha-heal.service
         user: root
+  cmha.hold:
+    cmha /etc/systemd/system/cloudera-scm-agent.service.d/cmha-hold.conf:
+      file.managed:
+        context: {agent: /usr/lib/ocf/resource.d/cm/agent}
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cloudera-scm-agent.service.d/cmha-hold.conf
+        onchanges_in:
+        - {cmd: cmha systemd reports a stop by hand}
+        source: salt://cmha/files/hold/cmha-hold.conf
+        template: jinja
+        user: root
+    cmha /etc/systemd/system/cmha-hold@.service:
+      file.managed:
+        context: {agent: /usr/lib/ocf/resource.d/cm/agent}
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/cmha-hold@.service
+        onchanges_in:
+        - {cmd: cmha systemd reports a stop by hand}
+        source: salt://cmha/files/hold/cmha-hold@.service
+        template: jinja
+        user: root
+    cmha systemd reports a stop by hand:
+      cmd.run: {name: systemctl daemon-reload && if systemctl --quiet is-active cloudera-scm-agent; then
+          systemctl start cmha-hold@cloudera-scm-agent.service; fi}
   cmha.identity:
     cmha whose cluster is here:
       corosync.no_other_cluster:
@@ -1361,7 +1393,8 @@ mgmt1:
     cmha ocf server agent:
       file.managed:
         check_cmd: sh -n
-        context: {agent_port: null, port: null, service: cloudera-scm-agent}
+        context: {agent_port: null, pause_command: salt-run cmha.pause mgmt site=east, port: null, resource: cloudera-scm-agent,
+          service: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true

@@ -114,7 +114,7 @@ mgmt1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
-        context: {agent_stop: hard_stop_confirmed}
+        context: {agent_stop: hard_stop_confirmed, pause_command: isn't there, resource: isn't there}
   cmha.autostart:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
@@ -197,6 +197,7 @@ mgmt1:
   cmha.heal:
     cmha healer's service:
       file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}
+  cmha.hold: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -212,6 +213,10 @@ mgmt1:
     cmha packages:
       daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
+  cmha.server:
+    cmha ocf server agent:
+      file.managed:
+        context: {pause_command: isn't there, resource: isn't there}
   cmha.upgrades:
     cmha no automatic upgrade:
       daemons.upgraded_by_people:

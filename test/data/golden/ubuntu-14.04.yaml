@@ -35,7 +35,7 @@ mgmt1:
   cmha.agent:
     cmha ocf agent:
       file.managed:
-        context: {agent_stop: hard_stop_confirmed}
+        context: {agent_stop: hard_stop_confirmed, pause_command: isn't there, resource: isn't there}
   cmha.autostart:
     cmha corosync-qdevice not at boot:
       daemons.not_at_boot:
@@ -56,6 +56,7 @@ mgmt1:
   cmha.heal:
     cmha healer's service:
       file.managed: {mode: '0755', name: /etc/init.d/cmha-heal, source: 'salt://cmha/files/heal/cmha-heal'}
+  cmha.hold: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
       file.absent:
@@ -67,3 +68,7 @@ mgmt1:
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
+  cmha.server:
+    cmha ocf server agent:
+      file.managed:
+        context: {pause_command: isn't there, resource: isn't there}

@@ -189,7 +189,7 @@ def test_two_servers_with_two_databases(judge, facts):
     facts[CMS2]["database"] = {"host": "db1.example.com", "name": "test"}
     report = judge(facts)
     assert (report["health"], len(report["problems"])) == ("poor", 1)
-    assert "test at db1.example.com on cms2: after a failover" in report["problems"][0]
+    assert "test at db1.example.com on cms2, so the server" in report["problems"][0]
 
 
 @pytest.mark.parametrize(
@@ -1483,7 +1483,7 @@ def test_a_host_that_was_lost_and_has_booted_is_no_host_without_power(judge, fac
     assert report["service"]["lost"] == ["cms2"]
     assert "cms2, where cm ran, is lost, and the service is down" in said
     assert "the cluster is stopped on cms2" in said
-    assert f"salt-run cmha.rejoin node={CMS2} says why" in said
+    assert f"salt-run cmha.rejoin node={CMS2} to see why" in said
     assert "is_off" not in said
 
 
