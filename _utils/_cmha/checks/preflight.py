@@ -679,7 +679,7 @@ _CHECKS = (
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
     _Check("start guard", _NEVER, lambda case: status_guard.advise(case.facts)),
-    _Check("hold", _NEVER, lambda case: stop_by_hand.warn_if_impossible(case.facts)),
+    _Check("hold", _NEVER, lambda case: stop_by_hand.find_impossible(case.facts)),
     _Check("rival states", _NEVER, lambda case: preflight_salt.find_rivals(case.facts)),
     _Check("upgrades", _NEVER, lambda case: preflight_salt.find_upgrades(case.facts)),
     _Check("layout", _NEVER, lambda case: layout.find_for_preflight(case.pair, case.facts)),

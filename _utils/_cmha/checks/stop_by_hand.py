@@ -39,7 +39,7 @@ def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> Iterator[Fin
             yield _to_finding(pair, node["name"], _format_time(since))
 
 
-def warn_if_impossible(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
+def find_impossible(facts: Mapping[str, Fitness]) -> Iterator[Finding]:
     for host, each in facts.items():
         if each.get("cannot_hold"):
             text = (

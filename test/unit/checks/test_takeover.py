@@ -205,7 +205,7 @@ def test_a_highstate_writes_neither_corosync_conf_nor_the_cib(host, there):
     there.says["crm.query"] = cib()
     course = highstate.course(there.mapping())
     assert course["corosync"] == "cmha.waiting"
-    assert course["waits"].startswith("pillar first has to describe the pair")
+    assert course["waits"].startswith("the takeover is refused until pillar matches")
 
 
 @pytest.fixture

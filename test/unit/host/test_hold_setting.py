@@ -41,4 +41,4 @@ def test_a_stop_holds_on_a_new_pair_and_on_an_existing_one_by_pillar(case, monke
         "absent": {"tags": [hold_tag.ID]} if tag == "removed" else {},
     }
     facts = {"cms1": {"cannot_hold": hold_map.is_asked_in_vain(pair)}}
-    assert bool(list(stop_by_hand.warn_if_impossible(facts))) is warns
+    assert bool(list(stop_by_hand.find_impossible(facts))) is warns
