@@ -209,7 +209,7 @@ def test_what_does_not_end_by_itself_is_killed(host, how, systemd):
     host.set(how)
     done = host.run("stop", seconds=12)
     assert (done.returncode, host.is_alive()) == (SUCCESS, False)
-    assert "it is killed" in done.stderr
+    assert "are killed" in done.stderr
     assert done.took < 12
 
 
@@ -291,7 +291,7 @@ def test_a_curl_that_is_broken_is_not_held_against_the_server(host, how):
     host.run("start")
     host.without_curl(how)
     done = host.run("monitor", interval=30)
-    assert (done.returncode, "curl can't ask" in done.stderr) == (SUCCESS, True)
+    assert (done.returncode, "curl is missing" in done.stderr) == (SUCCESS, True)
 
 
 def test_a_probe_needs_no_curl(host):

@@ -357,7 +357,7 @@ def test_nothing_of_another_users_is_written_to(watch, settings, tmp_path, caplo
     finally:
         watch.time.time = before
     assert victim.read_text() == "precious"
-    assert "is dropped" in caplog.text
+    assert "dropped the alert" in caplog.text
 
 
 @pytest.mark.parametrize(
