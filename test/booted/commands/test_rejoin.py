@@ -47,7 +47,7 @@ def test_what_runs_outside_the_cluster_is_refused(lab, crashed):
     assert done.code != 0
     assert f"{SERVER} runs on {here} outside the cluster, and also runs on" in done.printed
     assert code == 1
-    assert data["error"].startswith(f"{SERVER} on {here} is running, outside the cluster")
+    assert data["error"].startswith(f"{SERVER} is running on {here} outside the cluster")
     assert lab.code(here, "systemctl", "is-active", "--quiet", "corosync") != 0
 
 
