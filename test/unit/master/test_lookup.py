@@ -100,7 +100,7 @@ def test_a_site_that_nobody_can_read_may_have_one_of_that_name(master_of, noted,
     runner = master_of({**of(east), **WRONG}, utils=utils)
     error = act(runner)["error"]
     assert "site west: pillar cmha:colour" in error
-    assert "as east has; say which, by site=NAME" in error
+    assert "as east has; name the site with site=NAME" in error
     assert seen == []
     assert act(runner, site="east")["error"] is None
     assert len(seen) == 1

@@ -137,6 +137,8 @@ def test_a_host_gives_the_code_of_each_fault(cases):
 REWORDED_AT_THE_MASTER = {
     "nobody takes cm over": "cm can't fail over",
     "cmha.plan says what": "cmha.plan shows what",
+    "if it still hangs": "if the process still hangs",
+    "Pacemaker starts it again": "Pacemaker restarts the service",
 }
 
 

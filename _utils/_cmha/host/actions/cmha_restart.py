@@ -67,7 +67,8 @@ def restart(resource: str, timeout: int = 600) -> bool:
 
 
 def _rebuilds_status() -> bool:
-    return not versions.is_before(crm.version(), _FIRST_THAT_REBUILDS_STATUS)
+    version = crm.version()
+    return version is not None and not versions.is_before(version, _FIRST_THAT_REBUILDS_STATUS)
 
 
 def _find_own_agent(resource: str) -> tuple[str, dict[str, object]]:
