@@ -1,4 +1,4 @@
-"""Pacemaker restarts a resource on this host, as it does after a change of its parameters."""
+"""Restarts a resource on this host: by Pacemaker, or from Pacemaker 2.1.7 on by cmha's resource agent."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def effects(resource: str) -> list[dict[str, str]]:
 def restart(resource: str, timeout: int = 600) -> bool:
     """
     Make Pacemaker restart a resource, and wait until the restart has begun. ``crm_resource.wait`` waits for
-    the rest.
+    the rest. From Pacemaker 2.1.7 on, cmha's resource agent stops and starts the service instead.
 
     resource
         Id of a primitive that runs here.
