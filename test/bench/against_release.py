@@ -2,7 +2,7 @@
 
     make bench                     after the other tables, where a lab can run
 
-move_cms, move_mgmt  the outage of a planned failover, as cmha reports it; at most 0.5 s more
+move_cms, move_mgmt  the outage of a planned failover, as cmha reports it; at most 10 % more
 site_status          cmha.status of a site with its database, mounts and certificates; at most 10 % more
 highstate_cms, …     state.apply cmha there, with nothing to do; at most 10 % more
 
@@ -20,7 +20,7 @@ import older_formula
 import whole_site
 from day_two import orchestrated
 
-RELEASE = "32ead11b"
+RELEASE = "ed84369b"
 RUNS = int(os.environ.get("RUNS") or 9)
 # Two calls of one command differ by more than the 10 % that are to be seen
 COMMAND_RUNS = int(os.environ.get("RUNS") or 24)
