@@ -25,7 +25,7 @@ import booted
 import day_two
 import figures
 from guide import wait_for
-from unguarded import REMOVE_GUARD
+from unguarded import REMOVE_GUARD_AND_HOLD
 
 RUNS = 3
 AIM = 1.2
@@ -62,7 +62,7 @@ def measure(lab: Any) -> dict[str, Any]:
     fail_over = ("master", "salt-run", "cmha.failover", "cms")
     moves = [outage(lab, (balancer.ADDRESS,), lambda: lab.on(*fail_over)) for _ in range(RUNS)]
     active = day_two.active_node(lab)
-    lab.on(active, "sh", "-c", REMOVE_GUARD)
+    lab.on(active, "sh", "-c", REMOVE_GUARD_AND_HOLD)
     with day_two.unwatched(lab, active):
         floors = [
             outage(lab, ADDRESSES, lambda: lab.on(active, "sh", "-c", RESTART)) for _ in range(RUNS)

@@ -18,7 +18,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from unguarded import REMOVE_GUARD
+from unguarded import REMOVE_GUARD_AND_HOLD
 
 FORMULA = Path(__file__).resolve().parents[2]
 LAB = FORMULA / "test/lab"
@@ -73,7 +73,7 @@ def measure():
         moves.append((move["away"], seconds))
     active = move["to"]
     on(active, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-    on(active, "sh", "-c", REMOVE_GUARD)
+    on(active, "sh", "-c", REMOVE_GUARD_AND_HOLD)
     floors = [away(lambda: on(active, "sh", "-c", RESTART))[1] for _ in range(RUNS)]
     reported, seen = (statistics.median(each) for each in zip(*moves))
     return {"floor": statistics.median(floors), "failover": seen, "reported": reported}

@@ -26,7 +26,7 @@ from cmhalab import fencing, orders, settings
 from cmhalab.settings import BMC_PASSWORD, BMC_USER
 from day_two import WITH_DEVICE, WITHOUT_DEVICE, active_node
 from guide import PAIRS
-from unguarded import REMOVE_GUARD
+from unguarded import REMOVE_GUARD_AND_HOLD
 
 RUNS = 2  # of each node
 PAIR = PAIRS["cms"]
@@ -109,7 +109,7 @@ def measure(lab):
         crashes.append(crash(lab))
     host = active_node(lab)
     lab.on(host, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-    lab.on(host, "sh", "-c", REMOVE_GUARD)
+    lab.on(host, "sh", "-c", REMOVE_GUARD_AND_HOLD)
     parts = {
         "lost": lost_after(lab, host),
         "agent": statistics.median(agent for *_, agent in crashes),

@@ -4,8 +4,14 @@ from contextlib import contextmanager
 
 # A pair of an earlier release has no guard, nor has a host without systemd
 _SWITCH = '[ ! -e /usr/lib/cmha/guard ] || /bin/sh /usr/lib/cmha/guard "$1"'
-# For a benchmark's floor: a guard that is only switched off is still asked, which takes time
-REMOVE_GUARD = "rm -f /etc/systemd/system/*.service.d/cmha-guard.conf && systemctl daemon-reload"
+# For a benchmark's floor. A guard that is only switched off is still asked, and the units of a stop by hand
+# run in maintenance mode too; both take time. Such a unit that is active would still hear of the next stop.
+REMOVE_GUARD_AND_HOLD = """set -e
+cd /etc/systemd/system
+systemctl stop 'cmha-hold@*.service'
+rm -f *.service.d/cmha-guard.conf *.service.d/cmha-hold.conf
+systemctl daemon-reload
+"""
 
 
 @contextmanager
