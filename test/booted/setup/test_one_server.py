@@ -17,6 +17,7 @@ from day_two import AGENT, SERVER, active_node, pillar, served
 from labs import HOSTS, booted, own_name
 from managed_hosts import ManagedHost
 from one_server import STORE, WORKERS, follow
+from wording import has_facts
 
 pytestmark = pytest.mark.lab
 
@@ -76,9 +77,14 @@ def wait_until_all_report(lab):
 
 
 def assert_good(lab):
+    """Status has no finding beside its warnings, which the site's lack of fencing and a failed drill cause.
+    What it finds of the layout and of the standby stands outside the warnings too."""
     code, report = lab.runner("cmha.status")
+    pairs = report["sites"]["lab"].values()
+    for pair in pairs:
+        assert_found(pair.pop("warnings"), "no-fencing")
     assert findings_in(report) == []
-    assert (code, [pair["health"] for pair in report["sites"]["lab"].values()]) == (0, ["good"] * 2)
+    assert (code, [pair["health"] for pair in pairs]) == (0, ["good"] * 2)
 
 
 def read_metrics(lab, host):
@@ -201,7 +207,7 @@ def test_the_blocks_of_the_hosts_disturb_no_finished_site(lab):
 
 def test_step_12_all_hosts_follow_the_drill(lab):
     """The fourth is mgmt.example.com."""
-    assert "4 of 4 hosts report to cms2" in follow(lab, 12)
+    assert has_facts(follow(lab, 12), "4 of 4 hosts … to cms2")
     assert page.OMISSIONS[12].sign not in lab.typed("cmha.status")[1]
 
 
