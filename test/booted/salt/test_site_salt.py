@@ -207,7 +207,8 @@ def test_a_ruleset_that_lets_only_the_token_in(lab):
     assert (code, set(found)) == (1, {"ring-stalled", "firewall-rules-missing"})
     assert re.search("cms1: .*INPUT.*5405", found["firewall-rules-missing"]["text"])
     assert acted(lab, "failover", "cms")[:2] == (1, ["ring-stalled"])
-    lab.on("master", *found["firewall-rules-missing"]["advice"].partition(",")[0].split())
+    (command,) = re.findall(r"\bsalt [^,]+", found["firewall-rules-missing"]["advice"])
+    lab.on("master", *command.split())
     it_is_good(lab)
 
 

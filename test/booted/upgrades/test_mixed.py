@@ -24,7 +24,7 @@ def lab(ready):
 
 def test_preflight_says_what_a_mixed_pair_is(lab):
     done = lab.orchestrate()
-    lines = [line for line in done.failed if "pacemaker is" in line]
+    lines = [line for line in done.failed if "versions of pacemaker" in line]
     assert done.code != 0
     assert lines == [
         "site lab, pair cms: the hosts have different versions of pacemaker: 2.1.5 on cms1 (to be "

@@ -64,7 +64,7 @@ def test_in_between_status_says_which_host_is_next(lab, first):
     assert report["survival"][old]["takes_over"] == first
     (line,) = report["problems"]
     assert line.startswith(
-        f"{old} has Pacemaker 2.1.5, {first} has 3.0.0: when {old} leaves the cluster"
+        f"{old} has Pacemaker 2.1.5, and {first} has 3.0.0: if {old} leaves the cluster"
     )
     assert line.endswith(f"upgrade {old} next")
 
