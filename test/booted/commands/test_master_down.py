@@ -176,7 +176,8 @@ def test_the_site_is_good_when_the_master_is_back(lab, follow):
     lab.on("master", "systemctl", "start", "salt-master")
     lab.wait_for_minions()
     # its last line is status, which exits with 1: the start has failed on the standby meanwhile
-    with pytest.raises(pytest.fail.Exception, match="has not run successfully on"):
+    failure = r"(?s)cmha\.status: exit 1\n.*has not run successfully on"
+    with pytest.raises(pytest.fail.Exception, match=failure):
         follow("When the master is back", "cms1")
     is_poor_until_a_drill(lab, peer(active_node(lab)))
     assert lab.faults() == []

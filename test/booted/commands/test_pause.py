@@ -165,7 +165,9 @@ def test_what_people_read(lab):
         print(text)
         assert "----------" not in text and "unclosed" not in errors
     text, errors = lab.shown("state.orch", "cmha.orchestrate")
-    assert "\nnext: " in text and "unclosed" not in errors, errors
+    assert re.search(r"^Failed: +0$", text, re.MULTILINE), text
+    assert text.splitlines()[-1] == "next: salt-run cmha.status"
+    assert "unclosed" not in errors, errors
 
 
 def test_highstate_and_the_orchestration_end_no_pause(lab):
