@@ -27,6 +27,14 @@ def verdict(lab, pair):
     return code, [(each["code"], each["host"]) for each in report["findings"]]
 
 
+def shown_without_incident(lab, pair):
+    """For a day after a fault, the line below the pair's row tells of it, even if the pair is good."""
+    row, *lines = lab.typed("cmha.status", f"pair={pair}")[1].splitlines()
+    if "incident" in status(lab, pair)[1]:
+        del lines[0]
+    return "\n".join([row, *lines])
+
+
 @pytest.mark.parametrize("pair", ROLES)
 def test_a_failed_drill_keeps_the_pair_poor_until_a_drill_passes(lab, pair):
     here = active_node(lab, pair)
@@ -50,7 +58,7 @@ def test_a_failed_drill_keeps_the_pair_poor_until_a_drill_passes(lab, pair):
 
     assert acted(lab, "failover", pair, "drill=True")[:2] == (0, [])
     assert (verdict(lab, pair), active_node(lab, pair)) == ((0, []), here)
-    assert "failed" not in lab.typed("cmha.status", f"pair={pair}")[1]
+    assert "failed" not in shown_without_incident(lab, pair)
 
 
 def test_a_fault_that_a_check_has_named_blames_nobody_once_it_is_gone(lab):

@@ -8,6 +8,7 @@ import facts
 import pytest
 from day_two import AGENT, SERVER, faults, moved, orchestrate, peer, pillar, status
 from labs import CMS, MGMT
+from wording import has_facts
 
 from _cmha.master import answers
 
@@ -82,8 +83,10 @@ def test_preflight_names_what_is_wrong_on_a_host(lab):
     lab.on(idle, "systemctl", "daemon-reload")
     (line,) = data["errors"]
     assert code == 1
-    assert line.startswith(f"site lab, pair cms: {idle} has no ")
-    assert SERVER in line
+    errors = [each for each in data["findings"] if each["severity"] == "error"]
+    assert [(each["code"], each["host"]) for each in errors] == [("service-not-installed", idle)]
+    assert line.startswith("site lab, pair cms: ")
+    assert has_facts(line, f"{SERVER} … {idle}")
 
 
 def test_the_orchestration_begins_no_site_that_preflight_refuses(lab):

@@ -310,7 +310,7 @@ def test_a_platform_that_nobody_knows_hides_nothing(lab, here, release, health, 
     lab.on(here, "rm", "/etc/salt/grains")
     lab.salt([here], "saltutil.refresh_grains")
     assert ((code, report["health"]), report["service"]["nodes"]) == (health, [here])
-    assert (f"Debian {release}," in report["wrong"].get(here, "")) == is_wrong
+    assert bool(re.search(rf"Debian {release}\b", report["wrong"].get(here, ""))) == is_wrong
 
 
 # --- no failover that would end badly ------------------------------------------------------------
