@@ -55,7 +55,7 @@ def was_fenced(lab, host):
     }
     line = lab.runner("cmha.rejoin", host)[1]["fenced"]
     assert line.startswith(f"{host} was fenced (reboot) at 20")
-    assert f" by {peer(host)}, as stonith_admin" in line
+    assert f" by {peer(host)}, requested by stonith_admin" in line
 
 
 def test_a_cut_network_leaves_one_server(lab):
