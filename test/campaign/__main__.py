@@ -9,6 +9,9 @@ few seconds, but not with HIGHSTATES=0. With LINKS=2 Corosync has a second netwo
 With KEEP=1 the lab goes on standing at the first round that falls short. The last line is ``N rounds, seed S:
 M short``; the exit status is 0 for M = 0 alone.
 
+The server is Cloudera Manager 5 with its init script, so a stop by hand holds only with PAIR=mgmt, or with
+LAB_CM=7 in the environment.
+
     make campaign FAULTS=2 ROUNDS=30 SEED=1 [PAIR=cms] [FAULT=words] [LAB=name] [KEEP=1]
 
 draws two faults at a time on the whole site with fencing: see test/campaign/two_faults. FAULT is then sought
@@ -132,8 +135,8 @@ def _wrong(words):
 
 
 def _possible(words):
-    had = ["", words["PROTECTION"], *(["links"] if words["LINKS"] == "2" else [])]
-    faults = [each for each in FAULTS if each.needs in had]
+    had = {words["PROTECTION"], *(["links"] if words["LINKS"] == "2" else [])}
+    faults = [each for each in FAULTS if not each.needs or had.intersection(each.needs)]
     return [each for each in faults if any(_is_meant(words, each, which) for which in _HOSTS)]
 
 

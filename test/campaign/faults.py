@@ -20,10 +20,10 @@ from guide import wait_for
 _SERVICE = "[c]loudera-stand-in/(server|role).py|/[c]mf-agent$|/[c]m.agent$"
 _MINION = "[s]alt-minion"
 _SETTINGS = "/etc/default/cloudera-scm-*"
-# What an orchestration begins when it restarts a pair with fencing, one host after the other
-_STEPS = 14
+# By protection, how many steps an orchestration begins when it restarts a pair, one host after the other
+_STEPS = {"fencing": 14, "device": 15, "guide": 11}
 # and when it makes one
-_FIRST_STEPS = 7
+_FIRST_STEPS = {"fencing": 7, "device": 6, "guide": 4}
 # The unit that plays a person who starts the service
 _STARTS = "starts-by-hand"
 _TAKEOVER_SECONDS = 120
@@ -58,7 +58,7 @@ class Fault:
     alone: bool = True
     standby: bool = True
     unfinished: bool = False
-    needs: str = ""  # the protection without which it means nothing, or links
+    needs: tuple = ()  # it means nothing without one of these: protections, or links
     guarded: bool = False
 
 
@@ -194,6 +194,14 @@ def _and_master_dies(field, host):
     field.wait_for_actions()
 
 
+def _numbers(steps):
+    return range(1, max(steps.values()) + 1)
+
+
+def _protections_with(number, steps):
+    return tuple(protection for protection, count in steps.items() if number <= count)
+
+
 def _at_step(number):
     def strike(field, _):
         field.change_pillar()
@@ -206,6 +214,7 @@ def _at_step(number):
         _and_end,
         standby=False,
         unfinished=True,
+        needs=_protections_with(number, _STEPS),
     )
 
 
@@ -220,6 +229,7 @@ def _at_first_step(number):
         strike,
         _and_end,
         unfinished=True,
+        needs=_protections_with(number, _FIRST_STEPS),
     )
 
 
@@ -325,7 +335,10 @@ def _stop_by_hand(field, host):
 
 
 def _start_what_is_held(field, host):
-    """Only the active host has a service to stop, and may start it."""
+    """Only the active host has a service to stop, and may start it. A stop holds only with cmha's resource
+    agents; with any other, the round expects Pacemaker to start the service."""
+    if not field.has_cmhas_agent(host):
+        return
     is_running = field.lab.code(host, "systemctl", "is-active", field.service) == 0
     if is_running or field.active_node() != host:
         raise LabError(f"Pacemaker has undone the stop by hand on {host}")
@@ -343,7 +356,8 @@ def _stop_and_crash_peer(field, host):
 
 
 def _stop_in_failover(field, host):
-    _failover(field, host)
+    with field.until_cib_changes(host):  # after an earlier stop, the failover would refuse
+        _failover(field, host)
     _stop_by_hand(field, host)
 
 
@@ -442,12 +456,12 @@ FAULTS = (
         _heal,
         holds=True,
     ),
-    Fault("all networks are cut", _cut_all, _heal_all, holds=True, needs="fencing"),
+    Fault("all networks are cut", _cut_all, _heal_all, holds=True, needs=("fencing",)),
     _bad("a third of all frames is lost", lost=(0.33, 0.33)),
     _bad("all frames from the host are lost", lost=(1, 0)),
     _bad("all frames to the host are lost", lost=(0, 1)),
     _bad("frames come late, in another order, some twice", late=0.3, twice=0.1),
-    Fault("the second link is cut", _link("down"), _link("up"), holds=True, needs="links"),
+    Fault("the second link is cut", _link("down"), _link("up"), holds=True, needs=("links",)),
     Fault(
         "the disk is full",
         _on("sh", "-c", full_disk.FILL),
@@ -471,7 +485,7 @@ FAULTS = (
         _crash_without_bmc,
         _bmc_again,
         holds=True,
-        needs="fencing",
+        needs=("fencing",),
     ),
     _lacks(
         "a needed port is out of reach", cms=live_faults.NO_DATABASE, mgmt=live_faults.NO_SERVER
@@ -482,7 +496,7 @@ FAULTS = (
     Fault("the host crashes during a patch", _crash_in_patch, _and_end, alone=False, standby=False),
     *_during("a failover", _failover),
     *_during("a change", _change),
-    *map(_at_step, range(1, _STEPS + 1)),
+    *map(_at_step, _numbers(_STEPS)),
     Fault(
         "two orchestrations at once", _twice, _and_end, holds=True, standby=False, unfinished=True
     ),
@@ -494,7 +508,7 @@ FAULTS = (
     ),
     *_jumps("ahead", clock.DAY),
     *_jumps("back", -clock.DAY),
-    *map(_at_first_step, range(1, _FIRST_STEPS + 1)),
+    *map(_at_first_step, _numbers(_FIRST_STEPS)),
     Fault("the service is restarted by hand", _restart_by_hand, guarded=True),
     _by_hand("again and again", _begin_starts),
     _by_hand("during a failover", _starts_in_failover),

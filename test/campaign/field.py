@@ -2,9 +2,11 @@
 back, as a person does who reads what cmha says."""
 
 import contextlib
+import itertools
 import os
 import re
 import subprocess
+import threading
 import time
 
 import activity
@@ -12,7 +14,7 @@ import clock
 import highstates
 import labs
 from cmhalab import fencing, hosts, minions, orders, settings, site
-from cmhalab.settings import LabError
+from cmhalab.settings import CHECKOUT_ON_MASTER, LabError
 from guide import PAIRS, wait_for
 
 PROTECTIONS = ("fencing", "device", "guide")
@@ -23,12 +25,12 @@ _DEVICE = """
       corosync: {quorum: {device: {model: net, votes: 1, net: {host: 192.0.2.2, algorithm: ffsplit}}}}"""
 
 # What status tells a person to type, on a host of the pair
-_STOP = r"service [\w-]+ stop|/usr/lib/ocf/resource\.d/cm/agent stop"
+_STOP = r"service (?:cloudera-scm-\w+|pacemaker) stop|/usr/lib/ocf/resource\.d/cm/agent stop"
 _ADVICE = re.compile(
     rf"{_STOP}|"
     r"crm_resource --(?:cleanup|refresh|clear) --resource [\w-]+|stonith_admin --cleanup --history [\w-]+"
     r"|pkill -KILL pacemakerd|salt [\w-]+ cib_disk\.save|service salt-master restart"
-    r"|(?<=then test cms[12]: )salt-run [^;]+ drill=True|(?<=then test mgmt[12]: )salt-run [^;]+ drill=True"
+    r"|salt-run cmha\.failover \w+(?: site=\w+)? drill=True"
 )
 _RECORDS_OF_DEATHS = ("/var/run/cmha-server/life", "/var/run/cmha-agent/life")
 _NAME = re.compile(r"cluster_name: \w+")
@@ -36,6 +38,11 @@ _PROPERTIES = ("dc-deadtime: 2s", "dc-deadtime: 3s")
 
 LONGEST_ACTION = 900  # seconds
 _STEADY = 3  # seconds in which nothing may change
+
+
+def _end_after(listener, action):
+    action.wait()
+    listener.kill()
 
 
 class Field:
@@ -148,6 +155,11 @@ class Field:
                 return found[0]
         raise LabError(f"nobody says where {self.service} is")
 
+    def has_cmhas_agent(self, host):
+        """Whether Pacemaker runs the service by one of cmha's resource agents, as that host says."""
+        primitive = f"//primitive[@id='{self.service}']"
+        return 'provider="cm"' in self.lab.on(host, "cibadmin", "--query", "--xpath", primitive)
+
     def peer(self, host):
         (other,) = set(self.hosts) - {host}
         return other
@@ -203,10 +215,10 @@ class Field:
 
     # --- what an administrator does meanwhile ----------------------------------------------------
 
-    def begin_action(self, *command, **streams):
-        """A runner's function, beside what follows; silent but for these streams."""
+    def begin_action(self, *command):
+        """A runner's function, beside what follows."""
         silent = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
-        action = self._begun("salt-run", *command, **{**silent, **streams})
+        action = self._begun("salt-run", *command, **silent)
         self._actions.append(action)
         return action
 
@@ -219,16 +231,27 @@ class Field:
         wait_for(self.lab, host, f'test "$({epoch})" -gt {before}', LONGEST_ACTION)
 
     def begin_orchestration(self, number):
-        """Returns when it has begun its step of this number, or has ended."""
-        orchestration = self.begin_action(
-            "state.orch", "cmha.orchestrate", stderr=subprocess.PIPE, text=True
-        )
-        begun = set()
-        for line in orchestration.stderr:
-            # after the time; a step that goes on is said again, with the hosts that it waits for
-            begun.update(re.findall(rf" s  (lab {self.pair}: .*?)(?: \(waiting for .*)?$", line))
-            if len(begun) >= number:
-                return
+        """Returns when it has begun its step of this number. Each step has an event, while the progress
+        leaves out a step that has nothing to do and ends soon."""
+        with self._listening(f"cmha/lab/{self.pair}/orchestrate/begin") as listener:
+            orchestration = self.begin_action("state.orch", "cmha.orchestrate")
+            threading.Thread(target=_end_after, args=(listener, orchestration), daemon=True).start()
+            begun = len(list(itertools.islice(listener.stdout, number)))
+        if begun < number:
+            raise LabError(f"the orchestration has only {begun} steps, so none is step {number}")
+
+    @contextlib.contextmanager
+    def _listening(self, tag):
+        """Gives a process that prints a line for each of the master's events with this tag."""
+        program = f"{CHECKOUT_ON_MASTER}/test/lab/listen.py"
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE}
+        with self._begun(minions.WARM, program, tag, text=True, **streams) as listener:
+            try:
+                if listener.stdout.readline() != "\n":
+                    raise LabError("the master's events can't be read")
+                yield listener
+            finally:
+                listener.kill()
 
     def _begun(self, *command, **streams):
         """A command on the master, beside what follows."""
