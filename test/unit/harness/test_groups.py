@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from collections import Counter
 from types import SimpleNamespace
 
 import groups
@@ -12,6 +13,14 @@ def test_every_file_of_tests_is_in_a_group(formula):
     files = [path.relative_to(formula) for path in formula.glob("test/**/test_*.py")]
     assert len(files) > 150
     assert [file for file in files if not groups.group_of(f"{file}::test_a[trixie]")] == []
+
+
+def test_no_two_files_outside_packages_have_one_name(formula):
+    """Each folder's tests would pass by themselves, and pytest would refuse to collect both."""
+    files = formula.glob("test/**/test_*.py")
+    names = Counter(path.name for path in files if not path.with_name("__init__.py").exists())
+    assert len(names) > 150
+    assert [name for name, number in names.items() if number > 1] == []
 
 
 def test_every_platform_of_the_lab_is_a_group(formula):
