@@ -123,7 +123,7 @@ def older(release):
 @pytest.fixture(scope="module")
 def releases(ready, release, older):
     """With Cloudera Manager 7, cmha's own resource agent and its healer are replaced too."""
-    version = {"LAB_CM": "7"} if release == RELEASES[-1] else {}
+    version = {"LAB_CM": "7"} if release in RELEASES[-2:] else {}
     with booted_pair("releases", **version) as lab:
         serve(lab, ON_MASTER, older)
         orchestrated(lab)
