@@ -235,7 +235,7 @@ def _is_rendered_by_ssh():
 
 def _not_by_ssh():
     return (
-        f"{__grains__['id']}: with salt-ssh, only the complete cmha state can be applied; run salt-ssh "
+        f"{__grains__['id']}: with salt-ssh, only the whole state cmha can be applied: run salt-ssh "
         f"{__grains__['id']} state.apply cmha. See docs/salt-setups.md, Without a master"
     )
 
