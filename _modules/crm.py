@@ -180,6 +180,7 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     - ``warnings``: list of lines: settings that Pacemaker may ignore, and the warnings of ``crm_verify``
     - ``changes``: ``{path: {'old': …, 'new': …}}``
     - ``effects``: list of what ``crm_simulate`` says: ``action``, ``what``, ``where``, ``why``
+    - ``is_predicted``: false if ``crm_simulate`` has failed; ``effects`` is then empty
 
     Raises ``CommandExecutionError`` that names the path of what can't be configured.
 

@@ -1259,6 +1259,18 @@ def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
     replaced("cmha_bounded.run", hangs)
     with pytest.raises(CommandExecutionError, match="crm_simulate gave no result: it hangs"):
         salt_modules["crm.disrupted"]("cm", {"rsc_defaults": {"priority": 5}})
+    plan = salt_modules["crm.plan"]({"rsc_defaults": {"priority": 5}})
+    assert (plan["effects"], plan["is_predicted"]) == ([], False)
+
+
+def test_a_change_without_effects_is_predicted(began_with, salt_modules):
+    began_with(cib(), properties(maintenance_mode=True))
+    plan = salt_modules["crm.plan"]({"rsc_defaults": {"priority": 5}})
+    assert (list(plan["changes"]), plan["effects"], plan["is_predicted"]) == (
+        ["rsc_defaults:priority"],
+        [],
+        True,
+    )
 
 
 # What keeps cm from starting, as it is in the CIB

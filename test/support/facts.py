@@ -39,6 +39,7 @@ _PLAN = {
     "summary": ["would change properties:x: None -> 1"],
     "warnings": ["properties:x: odd"],
     "effects": [{"action": "Start", "what": "vip", "where": "cms1", "why": None}],
+    "is_predicted": True,
 }
 
 NEEDS = {

@@ -51,6 +51,7 @@ class Pair:
         self.corosync = {}  # what pillar changes in corosync.conf
         self.way = "reload"
         self.cib, self.effects = {}, []  # what it changes in the CIB, and what Pacemaker then does
+        self.is_predicted = True  # whether crm_simulate answers
         self.in_maintenance = False
         self.failing = {}  # by host and state file: states that fail
 
@@ -182,7 +183,13 @@ class Host(simulated_minions.Host):
             (changes,) = (each for sls, _, each in tested if sls == "cmha.cluster")
             changes = {**changes, **truth.cib}
         summary = change_summary.lines(changes, truth.effects)
-        return {"changes": changes, "effects": truth.effects, "summary": summary, "warnings": []}
+        return {
+            "changes": changes,
+            "effects": truth.effects,
+            "is_predicted": truth.is_predicted,
+            "summary": summary,
+            "warnings": [],
+        }
 
     def _crm_query(self, _):
         truth = self.truth

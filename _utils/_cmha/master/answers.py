@@ -128,6 +128,7 @@ SHAPES = {
         "summary": _LINES,
         "warnings": _LINES,
         "effects": [{"action": str, "what": str, "where": str}],
+        "is_predicted": Lately(bool),
     },
     "cmha_restart.effects": [{"action": str, "what": str, "where": str}],
     "crm_resource.check": {"running": bool, "rc": int, "text": str},

@@ -52,6 +52,7 @@ class _Pair:
         self._cluster = plan["cluster"] or {}
         self._cib = self._cluster.get("changes", {})
         self._effects = self._cluster.get("effects", [])
+        self._is_predicted = self._cluster.get("is_predicted", True)
         self._before = plan.get("before") or {}
         self._resource = self._before.get("resource", "the service")
         self.failures = _list_failures(plan["hosts"])
@@ -68,6 +69,8 @@ class _Pair:
     @property
     def may_be_interrupted(self) -> bool:
         """Only a running Pacemaker can say what it would do with a service that it finds running."""
+        if not self._is_predicted:
+            return self._before.get("runs_on") != []
         runs_outside = self._before.get("runs_on") and self._is_stopped()
         is_plain = self.is_new and not cluster_changes.may_place_resources(self._cib)
         return bool(runs_outside) and not is_plain
@@ -109,6 +112,11 @@ class _Pair:
     def _tell_running(self, where: str, number: int) -> str:
         if number > 1:
             return f"{self._resource} runs on both {where}"
+        if not self._is_predicted:
+            return (
+                f"{self._resource} runs on {where}, and may be restarted or moved: crm_simulate failed to "
+                "predict the effect of the changes; run salt-run cmha.plan again"
+            )
         if self.may_be_interrupted:
             return (
                 f"{self._resource} runs on {where}, not yet managed by Pacemaker; it keeps running unless a "

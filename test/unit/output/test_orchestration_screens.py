@@ -445,6 +445,15 @@ def test_without_a_cluster_to_ask_a_constraint_is_a_doubt(at):
     assert screen[-1] == "Plan: 2 pairs to build, 1 service may be interrupted."
 
 
+def test_a_change_that_pacemaker_has_not_predicted_is_a_doubt(at):
+    site = at().build()
+    site.cms.cib, site.cms.is_predicted = PREFERENCE, False
+    screen = site.plan()
+    assert "crm_simulate" in screen[0]
+    assert "keeps running" not in screen[0]
+    assert screen[-1].endswith(", 1 service may be interrupted.")
+
+
 def test_a_plan_with_a_silent_host_promises_nothing(at):
     site = at().build()
     site.silent = {"cms2"}

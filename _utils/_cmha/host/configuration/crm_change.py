@@ -26,12 +26,14 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     declared, absent, purge = _wanted(declared, absent, purge)
     wanted = _difference(xml, declared, absent, purge)
     warnings = crm_refusals.of_plan(xml, wanted, declared, serves) if live else []
-    effects = crm_scheduler.effects(wanted["xml"]) if live and wanted["xml"] else []
+    predicted = crm_scheduler.predict(wanted["xml"]) if live and wanted["xml"] else []
+    effects = predicted or []
     return {
         "summary": crm_summary.lines(wanted["changes"], effects),
         "warnings": own_names + warnings,
         "changes": wanted["changes"],
         "effects": effects,
+        "is_predicted": predicted is not None,
     }
 
 

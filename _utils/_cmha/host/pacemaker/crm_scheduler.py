@@ -2,6 +2,8 @@
 What Pacemaker's scheduler makes of a configuration: what the cluster would do about it, and start.
 """
 
+from __future__ import annotations
+
 import contextlib
 import logging
 import tempfile
@@ -33,7 +35,13 @@ def effects(xml):
 
     Source: ``crm_simulate(8)``.
     """
-    return crm_simulate.effects(_simulate(xml)["stdout"])
+    return predict(xml) or []
+
+
+def predict(xml: str) -> list[dict[str, str]] | None:
+    """As ``effects``, but ``None`` where the scheduler doesn't say."""
+    said = _simulate(xml)["stdout"]
+    return crm_simulate.effects(said) if _SUMMARY in said else None
 
 
 def disrupted(before, after, resources):
