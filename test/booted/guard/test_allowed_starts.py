@@ -30,6 +30,7 @@ from starts_by_hand import (
     show,
     wait_for_reason,
 )
+from wording import has_facts
 
 pytestmark = pytest.mark.lab
 
@@ -123,6 +124,8 @@ def test_after_failed_starts_on_both_hosts_only_pacemaker_starts(lab):
         wait_for(lab, active, is_stopped)
         at_rest(lab, active)
     assert (is_refused(lab, standby), is_refused(lab, active)) == (True, True)
+    # Both hosts note their failure now. If only one beacon came before the cleanup, it would count.
+    assert status(lab)[1]["health"] == "bad"
     clean_up(lab)
     lab.salt(CMS, "service.start", "cmha-heal")
     served(lab, active_node(lab))
@@ -184,7 +187,7 @@ def test_an_existing_pair_is_guarded_by_pillar_alone_and_without_a_restart(lab):
         orchestrated(lab)
     assert orchestrated(lab).changed == {}
     assert lab.on(standby, "sh", "-c", FILES) == ""
-    assert "start_guard: true" in " ".join(lab.shown("cmha.preflight")[0].split())
+    assert has_facts(lab.shown("cmha.preflight")[0], "start guard is off … start_guard … true")
     with pillar(lab, "site: lab", "site: lab\n  start_guard: true"):
         orchestrated(lab)
     assert (is_refused(lab, standby), server_pid(lab, active)) == (True, pid)
