@@ -145,6 +145,8 @@ def test_a_drill_goes_back_when_the_roles_do_not_come(lab):
     assert "cli-" not in lab.cib(here)
     wait_for_roles(lab, here)
     assert processes(lab, peer(here)) == []
+    status_when(lab, "poor")
+    is_poor_until_a_drill(lab, peer(here), "mgmt")
 
 
 def test_a_host_does_not_leave_when_the_roles_do_not_come(lab):
