@@ -161,9 +161,13 @@ def keep_failed_states_off_console() -> None:
     each host. The log file still gets that line, and so does the console with ``-l info``."""
     console = salt._logging.get_console_handler()
     if console and console.level >= logging.WARNING:
-        console.addFilter(
-            lambda record: (record.name, record.funcName) != ("salt.state", "format_log")
-        )
+        console.addFilter(lambda record: not _is_result_of_state(record))
+
+
+def _is_result_of_state(record: logging.LogRecord) -> bool:
+    """By the stack, since the ``funcName`` of each record is ``_log`` with Salt 3006.9 on Python 3.11."""
+    callers = (frame.f_code.co_name for frame, _ in traceback.walk_stack(sys._getframe()))
+    return record.name == "salt.state" and "format_log" in callers
 
 
 def format_as_usual(data: Any, opts: Opts) -> str:
