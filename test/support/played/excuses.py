@@ -65,7 +65,7 @@ def _is_only_cluster_hidden(pair, _done):
 
 
 def _is_stopped_by_corosync(pair, done):
-    is_refused = len(done.steps) == 1 and "Corosync hears" in done.told
+    is_refused = len(done.steps) == 1 and "Corosync is still connected to" in done.told
     return is_refused and _is_only_cluster_hidden(pair, done)
 
 

@@ -241,7 +241,7 @@ class _Jobs:
 
     def cmha_start_alone(self, _peer, is_down, seconds):
         if self.peer.is_member:
-            raise HostError(f"Corosync hears {self.peer.name}")
+            raise HostError(f"Corosync is still connected to {self.peer.name}")
         if not self.host.has_cluster:
             self.pair.start_cluster(self.host)
         if is_down and self.pair.is_fenced:
