@@ -16,9 +16,9 @@ PAUSE_COMMAND='{{ pause_command | default('salt-run cmha.pause') | replace("'", 
 
 # --- what systemd calls ---
 
-note_stop() { # of the unit $1
+note_stop() { # of the unit $1, which has a stop job
     local here
-    has_stop_job "$1" && own_units | grep -qxF "$1" && ! is_passed_on || return 0
+    own_units | grep -qxF "$1" && ! is_passed_on || return 0
     if ! here=$(timeout 5 crm_node --name) || ! is_managed_on "$here"; then
         is_paused || warn_of_start "$1" "This stop doesn't hold: Pacemaker may start $SERVICE again, on either host."
     elif ! is_in_cib "//tag[@id='cmha-hold']" cmha-hold || ! begin_hold "$1" "$here"; then
@@ -55,7 +55,8 @@ note_start() { # of the unit $1, whether that start has succeeded or not
     fi
 }
 
-has_stop_job() { # a restart is a job of another type
+# A restart is a job of another type. Ask this before anything else: each stop of Pacemaker's waits for note-stop.
+has_stop_job() {
     timeout 5 systemctl list-jobs --full --no-legend | grep -qE " $1\.service +stop "
 }
 
