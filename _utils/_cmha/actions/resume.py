@@ -51,11 +51,12 @@ class Resume(Stepwise):
         change = find_change(self, report, host) if report["maintenance"] != "cmha" else None
         if change and change.why_apply:
             report = self._apply_state(report, change)
-        report = self._rejoin_rebooted_host(report, host)
-        self._note_outsiders(report)
         is_upgraded = bool(change and change.is_new_version)
-        if change and is_upgraded and self.pair["role"] == "server":
-            starter = self._start_first(report, host, change)
+        new_server = change if is_upgraded and self.pair["role"] == "server" else None
+        report = self._rejoin_rebooted_host(report, host, new_server)
+        self._note_outsiders(report)
+        if new_server:
+            starter = self._start_first(report, host, new_server)
             if starter and not self.confirm:
                 line = f"end {_name_mode(report)}: {self.resource} stays on {starter}"
                 self.steps += [line, proof.describe(self, report)]
@@ -99,17 +100,20 @@ class Resume(Stepwise):
             raise
         return self.health() if self.confirm else report
 
-    def _rejoin_rebooted_host(self, report: Report, host: str) -> Report:
-        """A node that leaves in maintenance mode stops none of its resources, not even a fence device. So
-        Pacemaker would reset that host when the pause ends. Returns how the pair is afterwards."""
+    def _rejoin_rebooted_host(
+        self, report: Report, host: str, new_server: package_change.Change | None
+    ) -> Report:
+        """If the end of the pause needs that host. Returns how the pair is afterwards."""
         node = self.peer_of(self.name_of[host])
         if not report["paused"] or report["nodes"][node] != "stopped":
             return report
-        if not any(
-            (each["action"], each["what"]) == ("Fence", node) for each in self._foresee(host)
-        ):
+        if new_server and new_server.holder == node and not report["service"]["seen"]:
+            reason = "the first start is due there"
+        elif self._would_fence(host, node):
+            reason = "would otherwise be fenced"
+        else:
             return report
-        line = f"bring {node} back into its cluster: it left during the pause, and would otherwise be fenced"
+        line = f"bring {node} back into its cluster: it left during the pause, and {reason}"
         if not self.confirm:
             self.steps.append(line)
             self._rejoining.append(node)
@@ -122,6 +126,12 @@ class Resume(Stepwise):
         else:
             self.steps.append(line)
         return dict(self.health())
+
+    def _would_fence(self, host: str, node: str) -> bool:
+        """A node that leaves in maintenance mode stops none of its resources, not even a fence device. So
+        Pacemaker would reset that host when the pause ends."""
+        effects = self._foresee(host)
+        return any((each["action"], each["what"]) == ("Fence", node) for each in effects)
 
     def _note_outsiders(self, report: Report) -> None:
         if outside := [each for each in self.hosts if each not in self.members(report)]:
@@ -196,8 +206,9 @@ class Resume(Stepwise):
 
     def _find_holder_outside(self, node: str) -> Finding:
         text = f"the first start of {self.resource} is due on {node}, which is out of its cluster"
-        advice = f"bring the node back with {commands.recover(self.site)}, and resume again"
-        return Finding("node-stopped", ERROR, text, advice, self.host_of[node])
+        host = self.host_of[node]
+        advice = f"bring the node back with salt-run cmha.rejoin node={host} confirm=True, and resume again"
+        return Finding("node-stopped", ERROR, text, advice, host)
 
     def _refuse(self, obstacles: list[Finding]) -> None:
         """Unless it is forced. An obstacle is told once, though the pair is checked several times."""

@@ -20,7 +20,7 @@ from starts_by_hand import service_of, show
 
 pytestmark = pytest.mark.lab
 
-OLD, NEW, NEWER = "7.4.4", "7.13.1", "7.14.0"
+OLD, NEW, NEWER, NEWEST = "7.4.4", "7.13.1", "7.14.0", "7.15.0"
 PAUSE, _, RESUME = (
     line.replace("site=east", "site=lab")
     for line in procedures.lines("operations.md", procedures.PLANNED_WORK)
@@ -236,4 +236,19 @@ def test_an_upgrade_in_a_pause_that_an_earlier_release_has_begun(lab):
     install(lab, NEWER)
     assert "wait for the first start" in typed(lab, RESUME)
     assert list_servers(lab, began) == [holder]
+    assert_the_site_serves(lab, began)
+
+
+def test_an_upgrade_with_a_reboot_of_the_holder_on_a_pair_without_fencing(lab):
+    holder = active_node(lab)
+    fencing = ("crm_attribute", "--name", "stonith-enabled", "--update")
+    lab.on(holder, *fencing, "false")
+    pause(lab)
+    began = time.monotonic()
+    install(lab, NEWEST)
+    lab.run("reboot", holder)
+    lab.wait_for_minions(holder)
+    assert "wait for the first start" in typed(lab, RESUME)
+    assert list_servers(lab, began) == [holder]
+    lab.on(holder, *fencing, "true")
     assert_the_site_serves(lab, began)

@@ -326,28 +326,47 @@ def test_a_standby_that_has_rebooted_is_no_obstacle(upgraded):
     assert (done["error"], done["outside"], upgraded.where) == (None, ["h1"], ["cms2"])
 
 
-def test_a_holder_that_has_rebooted_has_to_come_back_first(upgraded, actions):
-    upgraded.running = {"h1"}
-    done = resume()
-    assert (codes(done), actions) == (["node-stopped"], ["cmha h1+h2"])
-    assert "salt-run cmha.recover site=east" in done["error"]
-
-
 @pytest.fixture
-def fencing(upgraded, monkeypatch):
-    """Pacemaker would fence a node that is out. ``refusal``: why it can't rejoin."""
-
-    def plan(*_):
-        out = [name for host, name in NAMES.items() if host not in upgraded.running]
-        return {"effects": [{"action": "Fence", "what": name, "where": "reboot"} for name in out]}
+def rejoining(upgraded, monkeypatch):
+    """``refusal``: why a node that is out can't rejoin."""
 
     def rejoin(opts, site, pair, host, confirm):
         upgraded.running |= set() if upgraded.refusal else {host}
         return {"error": upgraded.refusal}
 
-    upgraded.answers["crm.plan"], upgraded.refusal = plan, None
+    upgraded.refusal = None
     monkeypatch.setattr("_cmha.actions.rejoin.rejoin", rejoin)
     return upgraded
+
+
+def test_a_holder_that_has_rebooted_rejoins_for_the_first_start(rejoining):
+    rejoining.running = {"h1"}
+    planned = resume(confirm=False)
+    assert (planned["error"], rejoining.running) == (None, {"h1"})
+    done = resume()
+    assert (done["error"], rejoining.running, rejoining.where) == (None, set(NAMES), ["cms2"])
+    assert done["steps"] == planned["steps"]
+
+
+def test_a_holder_that_can_not_rejoin_keeps_the_pair_paused(rejoining, actions):
+    """recover takes no host back into a paused cluster, so it would be no advice."""
+    rejoining.running, rejoining.refusal = {"h1"}, "its Pacemaker is too old"
+    done = resume()
+    assert (codes(done), actions) == (["node-stopped"], ["cmha h1+h2"])
+    assert "too old" in done["steps"][1]
+    assert "salt-run cmha.rejoin node=h2" in done["error"]
+
+
+@pytest.fixture
+def fencing(rejoining):
+    """Pacemaker would fence a node that is out."""
+
+    def plan(*_):
+        out = [name for host, name in NAMES.items() if host not in rejoining.running]
+        return {"effects": [{"action": "Fence", "what": name, "where": "reboot"} for name in out]}
+
+    rejoining.answers["crm.plan"] = plan
+    return rejoining
 
 
 @pytest.mark.parametrize("member", ["h1", "h2"])
