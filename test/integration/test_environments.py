@@ -54,8 +54,8 @@ def master(salt_factories, repository, tmp_path_factory):
             "file_roots": {},
             "pillar_roots": {"prod": [str(pillar)]},
             "open_mode": True,
-            # seconds that a command may take: a first sync fetches over 300 files, one by one
-            "timeout": 300,
+            # seconds that a command may take: a first sync fetches over 600 files, one by one
+            "timeout": 900,
             **AS_MANY_HAVE_IT,
         },
     )

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import served
 
-SECONDS = 300  # a first sync fetches over 300 files, one by one
+SECONDS = 900  # a first sync fetches over 600 files, one by one
 LIBRARY = "_utils/_cmha/util/versions.py"
 
 # Added to the formula's own files, which import the package as they always do

@@ -28,8 +28,8 @@ def master(salt_factories, file_root, tmp_path_factory):
             "open_mode": True,
             # as a hardened master has it
             "renderer_whitelist": ["jinja", "yaml", "gpg"],
-            # seconds that a command may take: the first one syncs over 300 files, one by one
-            "timeout": 300,
+            # seconds that a command may take: the first one syncs over 600 files, one by one
+            "timeout": 900,
         },
     )
     daemon.pillar = pillar
@@ -88,7 +88,7 @@ def test_the_orchestration_does_not_become_the_user_who_called_it(master, minion
     """The user nobody can read neither the master's keys nor its cache."""
     (master.pillar / "cmha.sls").write_text(json.dumps({"cmha": SITE}))
     command = [sys.executable, "-c", FOR_A_USER, master.config_file, "nobody"]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=300, check=True)
+    done = subprocess.run(command, capture_output=True, text=True, timeout=900, check=True)
     assert "site east: cms2 is listed in pair cms" in done.stdout
 
 

@@ -13,7 +13,7 @@ from pillars import REMOVED, with_
 
 SITE = with_("pairs:mgmt", REMOVED)
 HOSTS = ("cms1", "cms2")
-SECONDS = 300  # for a command, on a busy machine
+SECONDS = 900  # for a command, on a busy machine
 
 # The beacon reads this from the spool; Pacemaker's alert agent writes it so.
 ALERT = "kind node\nnode cms2\nnodeid 2\ndesc lost\ntimestamp_epoch 1795521264\n"
