@@ -40,7 +40,7 @@ STEPS = {
     "cmha.prepare": 30,
     "cmha.start": 24,
     "cmha.managed,cmha.cluster": 6,
-    "cmha.verify": 3,
+    "cmha.joined,cmha.verify": 3,
 }
 LOOK = "cmha_look.everything"
 WITH_PILLAR = ("state.apply", "cmha_host.", LOOK)

@@ -74,7 +74,7 @@ def planned_state_files(pair):
     return ["cmha.corosync", *(sls for sls in state_files(pair) if sls not in _WITHOUT_A_PLAN)]
 
 
-_WITHOUT_A_PLAN = ("cmha.qdevice", "cmha.managed", "cmha.cluster", "cmha.verify")
+_WITHOUT_A_PLAN = ("cmha.qdevice", "cmha.managed", "cmha.cluster", "cmha.joined", "cmha.verify")
 
 
 def states(sites, pace, refused=(), locked=True):
@@ -192,11 +192,12 @@ def _of_pair(pair):
         "step",
         {"hosts": ids[:1], "sls": ["cmha.managed", "cmha.cluster"]},
     )
+    last = ["cmha.joined", "cmha.verify"]
     # again: a device's password goes when the cluster has the device no more, and the step before has left
     # maintenance mode
-    again = ["cmha.fence_passwords", "cmha.verify", "cmha.sbd_guard"]
+    again = ["cmha.fence_passwords", *last, "cmha.sbd_guard"]
     yield (
         f"verify that {pair['resource']} runs once",
         "verified",
-        {"hosts": ids, "sls": again if pair["has_fence_devices"] else ["cmha.verify"]},
+        {"hosts": ids, "sls": again if pair["has_fence_devices"] else last},
     )

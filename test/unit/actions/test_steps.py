@@ -219,7 +219,7 @@ OF_CMS = [
     ("reload or restart what changed on cms1 and cms2", "reconfigured", None, None),
     ("start the cluster cmf on cms1 and cms2", "step", BOTH, ["cmha.start"]),
     ("configure the cluster cmf on cms1", "step", ONE, ["cmha.managed", "cmha.cluster"]),
-    ("verify that cm runs once", "verified", BOTH, ["cmha.verify"]),
+    ("verify that cm runs once", "verified", BOTH, ["cmha.joined", "cmha.verify"]),
 ]
 DEVICE = [
     ("prepare the quorum device qnetd", "step", ["qnetd"], ["cmha.qnetd"]),
@@ -240,7 +240,10 @@ FENCING = [
         ["cmha.fence_passwords"],
     ),
 ]
-WITH_PASSWORDS = (*OF_CMS[4][:3], ["cmha.fence_passwords", "cmha.verify", "cmha.sbd_guard"])
+WITH_PASSWORDS = (
+    *OF_CMS[4][:3],
+    ["cmha.fence_passwords", "cmha.joined", "cmha.verify", "cmha.sbd_guard"],
+)
 CERTIFY = [("certify cms1 and cms2 at qnetd", "certified", None, None)]
 
 

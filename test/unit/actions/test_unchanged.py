@@ -227,9 +227,9 @@ def test_all_state_files_of_the_steps_are_looked_at(pure):
     room = pure("actions.steps")
     assert room.state_files(pair) == [
         "cmha.prepare", "cmha.qdevice", "cmha.start", "cmha.managed", "cmha.sbd_guard",
-        "cmha.fencing", "cmha.fence_passwords", "cmha.cluster", "cmha.verify",
+        "cmha.fencing", "cmha.fence_passwords", "cmha.cluster", "cmha.joined", "cmha.verify",
     ]  # fmt: skip
     (plain,) = site("cms")["pairs"]
     assert room.state_files(plain) == [
-        "cmha.prepare", "cmha.start", "cmha.managed", "cmha.cluster", "cmha.verify",
+        "cmha.prepare", "cmha.start", "cmha.managed", "cmha.cluster", "cmha.joined", "cmha.verify",
     ]  # fmt: skip
