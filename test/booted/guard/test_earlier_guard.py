@@ -8,7 +8,8 @@ from cms_hosts import fail_over
 from day_two import SERVER, acted, active_node, at_rest, faults, orchestrated, peer, served
 from guide import wait_for
 from labs import CMS, booted_pair
-from starts_by_hand import is_allowed, is_refused
+from starts_by_hand import GUARD, is_allowed, is_refused
+from stops_by_hand import wait_for_monitor
 from unguarded import past_the_guard
 
 pytestmark = pytest.mark.lab
@@ -37,8 +38,20 @@ def stop(lab, host):
     lab.on(host, "systemctl", "stop", SERVER)
 
 
+def processes_of_guard(lab, host):
+    return [
+        line for line in lab.on(host, "ps", "-eww", "-o", "args=").splitlines() if GUARD in line
+    ]
+
+
+def last_run_of_guard(lab, host):
+    name = "ExecMainStartTimestampMonotonic"
+    return lab.on(host, "systemctl", "show", "--value", f"--property={name}", "cmha-guard")
+
+
 def test_a_highstate_removes_the_watch(lab):
     lab.on("cms1", "systemctl", "is-active", WATCH)
+    assert processes_of_guard(lab, "cms1")
     lab.salt(["cms1"], "state.apply", "cmha")
     assert lab.on("cms1", "find", "/etc/systemd", "-name", f"{WATCH}*") == ""
     assert lab.on("cms1", "systemctl", "is-active", WATCH, check=False) == "inactive"
@@ -73,3 +86,11 @@ def test_the_host_of_that_service_holds_it_under_its_new_guard(lab):
     move = fail_over(lab)
     assert (is_refused(lab, peer(move["to"])), faults(lab)) == (True, [])
     lab.run("activity.py")
+
+
+def test_no_process_of_the_guard_runs_while_nothing_starts(lab):
+    last_runs = [last_run_of_guard(lab, host) for host in CMS]
+    assert "0" not in last_runs, "systemd knows of no run, so nothing is proven"
+    wait_for_monitor(lab, active_node(lab))
+    assert [processes_of_guard(lab, host) for host in CMS] == [[], []]
+    assert [last_run_of_guard(lab, host) for host in CMS] == last_runs
