@@ -21,6 +21,9 @@ QUESTIONS = {
     "quorum": "timeout 20 corosync-quorumtool -s; timeout 20 corosync-cfgtool -s",
     "salt.log": "cat /var/log/salt/*",
     "processes": "ps -ef",
+    "sockets": "ss --all --tcp --numeric --processes",
+    "mounts": "findmnt",
+    "stand-ins.log": "tail -n 50 /mnt/cm-shared/troubles.$(hostname) /var/log/cloudera-scm-*/*",
     "pillar": "cat /srv/pillar/cmha.sls",
     "firewall": "iptables-save; ip6tables-save",
 }
