@@ -1,5 +1,6 @@
 """With ASKS_SERVER=yes, a role's process directory and its store."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -78,7 +79,7 @@ def serve(process_directory: Path) -> None:
 
     def answer(listener: socket.socket, data: bytes) -> None:
         while True:
-            with listener.accept()[0] as client:
+            with listener.accept()[0] as client, contextlib.suppress(ConnectionError):
                 client.send(data)
 
     data = troubles.require(open_store)
