@@ -100,6 +100,44 @@ def test_the_server_comes_back_after_healing_has_moved_it_to_a_host_where_it_nev
     assert seconds_until_first_host_serves(pair) <= waits + STOP + START
 
 
+def stop_and_start_by_hand(pair, seconds):
+    """On the standby, while Pacemaker's start still waits for the first page."""
+    stop_at = pair.now + 300
+    pair.lookers.append(lambda: pair.now == stop_at and pair.second.systemctl("stop"))
+    pair.live(300 + seconds)
+    assert (pair.active, pair.second.unit.state) == (pair.second, "inactive")
+    pair.second.systemctl("start")
+
+
+@pytest.mark.parametrize("stopped_for", [60, 1800])
+def test_a_start_by_hand_on_a_standby_that_never_listens_gets_no_more_time_than_pacemakers(
+    served, stopped_for
+):
+    pair = served(hangs_after=100, hangs_as="closed")
+    die_twice(pair)
+    stop_and_start_by_hand(pair, stopped_for)
+    assert 900 < seconds_until_first_host_serves(pair) <= 900 + 2 * INTERVAL + STOP + START
+
+
+@pytest.mark.parametrize(
+    ("start", "stopped_for", "is_alone"),
+    [
+        pytest.param(800, 60, False, id="within 15 minutes"),
+        pytest.param(1500, 3600, False, id="long after the move"),
+        pytest.param(1500, 60, True, id="the old host is down"),
+    ],
+)
+def test_a_slow_start_by_hand_on_the_standby_is_not_ended(served, start, stopped_for, is_alone):
+    pair = served(start=start)
+    die_twice(pair)
+    stop_and_start_by_hand(pair, stopped_for)
+    if is_alone:
+        pair.crash(pair.first)
+    failures = pair.failures
+    pair.live(start + 2 * INTERVAL)
+    assert (pair.second.unit.serves, pair.failures) == (True, failures)
+
+
 def test_a_slow_standby_keeps_the_server(served):
     pair = served(start=800)
     die_twice(pair)
