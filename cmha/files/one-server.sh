@@ -144,8 +144,9 @@ hold_server() {
     fi
 }
 
+# The database on this host is out of date after step 5. Any other host may be that of a later move.
 need_moved_database() {
-    if [ -e "$STATE/database" ] && [ "$(property db.host)" != "$(cat "$STATE/database")" ]; then
+    if [ -e "$STATE/database" ] && is_this_host "$(property db.host)"; then
         refuse "the database was moved to $(cat "$STATE/database"), but $PROPERTIES names $(property db.host)." \
             "Correct that file, and any Salt state that manages it"
     fi

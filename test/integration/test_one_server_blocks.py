@@ -231,6 +231,23 @@ def test_step_6_notices_a_highstate_that_has_put_the_old_database_back(before, s
         assert_refused(site, name, NEW_DATABASE, PROPERTIES)
 
 
+def test_the_way_back_keeps_a_database_that_has_moved_again(before):
+    site = before("fetch")
+    site.run("cms1", f"systemctl stop {SERVER}")
+    site.run("cms1", f"mv /world/databases/{NEW_DATABASE} /world/databases/db2.example.com")
+    site.run("cms1", f"sed -i s/{NEW_DATABASE}/db2.example.com/ {PROPERTIES}")
+    site.run("cms1", f"systemctl start {SERVER}")
+    do(site, "fetch")
+    assert_single_server(site)
+    assert "db2.example.com" in site.path("cms1", PROPERTIES).read_text()
+
+
+def test_the_way_back_refuses_the_database_from_before_step_5(before, saved):
+    site = before("fetch")
+    site.write("cms1", PROPERTIES, saved["4a"].path("cms1", PROPERTIES).read_text())
+    assert_refused(site, "fetch", NEW_DATABASE, PROPERTIES)
+
+
 @pytest.mark.parametrize("kind", ["postgresql", "mysql"])
 def test_a_late_step_5_stops_the_server_for_the_dump_and_starts_it_again(before, kind):
     site = before("5a")
