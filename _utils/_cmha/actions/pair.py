@@ -259,7 +259,7 @@ class Pair:
         self._mysql_hosts = {host for host, each in facts.items() if _has_mysql(each)}
         self.managed.note_times(report)
         if role_checks.are_expected(self.pair):
-            self.roles = report["service"].get("roles", {})
+            self.roles = role_checks.working_by_node(self.pair, facts, report["findings"])
             self.known_roles = sorted(role_checks.known(facts))
         return report
 

@@ -24,6 +24,17 @@ def by_node(pair: Pair, facts: Facts) -> dict[str, list[str]]:
     return {name: each["running"] for name, each in seen.items() if each}
 
 
+def working_by_node(pair: Pair, facts: Facts, findings: Sequence[Finding]) -> dict[str, list[str]]:
+    """As ``by_node``, but none where the findings say that no role runs, whatever has just been started."""
+    roles = by_node(pair, facts)
+    missing_on = {each.host for each in findings if each.code == "roles-missing"}
+    for node in pair["nodes"]:
+        seen = _seen(facts, node["id"])
+        if seen and node["id"] in missing_on and not _steady(seen):
+            roles[node["name"]] = []
+    return roles
+
+
 def are_expected(pair: Pair) -> bool:
     return ITEM not in pair.get("skipped", ())
 
@@ -75,10 +86,7 @@ def _find_faults(
 def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Iterator[Finding]:
     """Roles come minutes after their agent, and the supervisor starts one again that has died."""
     started = facts[host]["since"].get(name) or 0
-    # a role that dies at each start has a process now and then
-    steady = {
-        role for role in seen["running"] if seen["last_seen"].get(role) in (seen["time"], None)
-    }
+    steady = _steady(seen)
     gone = sorted(known(facts) - steady)
     if steady and not gone:
         return
@@ -109,6 +117,11 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Ite
     else:
         advice = f"{_SEE_THERE}. If the roles aren't meant to run there: {on_purpose}"
         yield Finding("roles-missing", ERROR, text, advice, host)
+
+
+def _steady(seen: Roles) -> set[str]:
+    """A role that dies at each start has a process now and then."""
+    return {role for role in seen["running"] if seen["last_seen"].get(role) in (seen["time"], None)}
 
 
 def _seen(facts: Facts, host: str) -> Roles | None:

@@ -300,3 +300,45 @@ def test_without_roles_a_drill_is_refused_and_a_failover_is_not(failover, pair, 
     assert failover(drill=True)["error"].startswith("refused: no role of the Management Service")
     assert actions == []
     assert failover()["error"] is None
+
+
+@pytest.fixture
+def young_role(pair):
+    """The active host's only role has a process that has just started. Returns what moves wait for."""
+
+    def with_role(steady_seconds_ago):
+        waits, now = [], 100_000
+
+        def health(host, known):
+            running = ["A"] if pair.services[host] == "running" else []
+            last_seen = {"A": now if waits else now - steady_seconds_ago}
+            roles = {"running": running, "last_seen": last_seen, "time": now}
+            return {**pair.health(host, known), "roles": roles}
+
+        def move(*arguments, service, roles=None):
+            waits.append(roles)
+            return pair.move(*arguments, service=service)
+
+        pair.answers.update({"cmha_host.health": health, "cmha_move.move": move})
+        return waits
+
+    return with_role
+
+
+def test_a_role_that_dies_at_each_start_is_none_for_a_drill(failover, young_role):
+    waits = young_role(steady_seconds_ago=3600)
+    error = failover(drill=True)["error"]
+    assert (error or "").startswith("refused: no role of the Management Service")
+    assert waits == []
+
+
+def test_a_move_does_not_wait_for_a_role_that_dies_at_each_start(failover, young_role):
+    waits = young_role(steady_seconds_ago=3600)
+    assert failover()["error"] is None
+    assert waits == [None]
+
+
+def test_a_drill_goes_ahead_just_after_a_restart_of_the_roles(failover, young_role):
+    waits = young_role(steady_seconds_ago=5)
+    assert failover(drill=True)["error"] is None
+    assert waits == [["A"]] * 2
