@@ -29,9 +29,11 @@ def run(tmp_path):
             "PYTHONPATH": str(Path(endings.__file__).parent),
             "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
         }
+        # otherwise, pytest ends by deleting the files of earlier runs, which can take minutes
+        own_files = f"--basetemp={tmp_path / 'temporary'}"
         # the output ends only when no worker holds it any more
         return subprocess.run(
-            [sys.executable, "-m", "pytest", "-p", "endings", *options],
+            [sys.executable, "-m", "pytest", "-p", "endings", own_files, *options],
             cwd=tmp_path,
             env={**os.environ, **alone},
             capture_output=True,
@@ -59,6 +61,15 @@ def test_an_interrupted_pytest_keeps_its_exit_code(run):
 def test_without_such_a_thread_pytest_ends_as_usual(run, tmp_path, grace):
     done = run("pass", hangs=False, grace=grace)
     assert (done.returncode, done.stderr, len(list(tmp_path.glob("ended-*")))) == (0, "", 1)
+
+
+def test_these_runs_leave_the_temporary_files_of_other_runs_alone(
+    run, tmp_path_factory, monkeypatch
+):
+    shared = tmp_path_factory.mktemp("shared")
+    monkeypatch.setenv("TMPDIR", str(shared))
+    assert run("pass", "-p", "xdist.plugin", "-n", "1").returncode == 0
+    assert list(shared.iterdir()) == []
 
 
 def test_the_projects_tests_have_the_plugin(pytestconfig):
