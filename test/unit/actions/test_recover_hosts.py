@@ -6,8 +6,9 @@ from played_api import BOTH, FUNCTION, PlayedApi, counts, list_uncounted
 
 from _cmha.checks import managed_hosts, status_service
 from _cmha.cloudera.api import PassingFault
+from _cmha.master.client import HostError
 
-CRASH = faults.LOSSES[0]
+CRASH, OFF = faults.LOSSES[:2]
 HOUR, DAY = 3600, 86400
 
 
@@ -89,6 +90,12 @@ def test_soon_after_a_crash_only_a_confirmed_run_waits_also_if_the_pair_is_good_
     before = cm.now
     assert counts(played.recover(confirm=confirm).pairs["cms"]) == [("cms2", 3, [])]
     assert cm.now - before == (cm.interval if confirm else 0)
+
+
+def test_a_server_that_hangs_is_not_asked_for_its_hosts(played, cm):
+    played.master.answers["cmha_restart.restart"] = HostError("no restart")
+    done = played.after(active="the service hangs", standby=OFF).recover()
+    assert (done.code, played.pair.where.name, counts(done.pairs["cms"])) == (1, "cms1", [])
 
 
 def test_a_server_that_does_not_serve_is_not_asked(played, cm):

@@ -1,12 +1,14 @@
 """What cmha.recover tells beside its steps, on a played site."""
 
 import pytest
-from played import faults, stage
+from played import facts_of, faults, stage
 
+from _cmha.checks import next_start
 from _cmha.master.client import HostError
 
 CRASH, OFF, DARK = faults.LOSSES
 NO_FILER, MASKED = "the host crashes, and boots before the filer", "the unit is masked"
+HANG, FAILING = "the service hangs", "each start fails"
 
 
 @pytest.fixture
@@ -49,6 +51,22 @@ def test_logs_that_show_nothing_get_no_line(played, answer):
 def test_no_log_is_read_of_a_host_that_runs_or_was_fenced(played):
     assert "fenced" in told(played.after(standby=CRASH), "happened")
     assert "cmha_causes.causes" not in [each[0] for each in played.master.asked]
+
+
+@pytest.mark.parametrize(
+    ("asker", "is_named"),
+    [("pacemaker-controld.812", False), ("crmd.812", False), ("stonith_admin.77", True)],
+)
+def test_who_has_asked_for_a_fencing_is_named_unless_it_is_pacemaker(played, asker, is_named):
+    def health(name, *_, **__):
+        facts = facts_of.health(played.pair, played.pair.host(name))
+        for fencing in (facts["cluster"] or {}).get("fencings", ()):
+            fencing["asked_by"] = asker
+        return facts
+
+    played.after(standby=CRASH).master.answers["cmha_host.health"] = health
+    causes = told(played, "causes")
+    assert ("fenced" in causes, asker in causes) == (True, is_named)
 
 
 def test_a_host_that_was_taken_out_needs_no_explanation(played):
@@ -103,3 +121,40 @@ def test_an_error_is_not_repeated_by_what_follows_from_it(played):
 )
 def test_a_pair_that_only_waits_is_said_to_go_on_by_itself(played, fault, goes_on):
     assert ("by itself" in told(played.after(both=fault), "left")) == goes_on
+
+
+@pytest.mark.parametrize(
+    ("made", "warnings"), [({"active": OFF, "standby": CRASH}, ["hasty"]), ({"both": CRASH}, [])]
+)
+def test_only_a_plan_that_fences_has_the_warnings_about_fencing(
+    played, monkeypatch, made, warnings
+):
+    monkeypatch.setattr(next_start, "warn_of_fencing", lambda _: ["hasty"])
+    done = played.after(**made).recover(confirm=False)
+    assert (bool(done.steps), done.pairs["cms"]["notes"]) == (True, warnings)
+
+
+def first_result(played):
+    result = played.recover().pairs["cms"]["results"][0]
+    return result["ok"], result["line"].split()[0]
+
+
+@pytest.mark.parametrize(
+    ("made", "result"),
+    [
+        ({"both": CRASH}, (True, "started")),
+        ({"active": HANG}, (True, "moved")),
+        ({"active": HANG, "standby": OFF}, (True, "restarted")),
+    ],
+)
+def test_a_step_that_has_worked_is_told_as_done(played, made, result):
+    assert first_result(played.after(**made)) == result
+
+
+def test_a_move_that_was_taken_back_is_told_as_failed(played):
+    assert first_result(played.after(active=HANG, standby=FAILING)) == (False, "move")
+
+
+def test_a_restart_that_has_started_nothing_is_told_as_failed(played):
+    played.after(active=FAILING, standby="a constraint prefers the host")
+    assert first_result(played.after(active=HANG)) == (False, "restart")

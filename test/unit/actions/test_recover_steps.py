@@ -176,6 +176,18 @@ def test_the_end_of_maintenance_mode_waits_for_a_fencing_that_is_due(played, los
     assert (played.recover().code, len(asked(played, "cmha_start.alone"))) == (0, waits)
 
 
+@pytest.mark.parametrize(("is_outside", "released"), [(True, ["cms2"]), (False, [])])
+def test_the_end_of_maintenance_mode_is_told_only_to_a_host_outside_the_cluster(
+    played, is_outside, released
+):
+    hosts = []
+    played.master.answers["cmha_pause.release"] = lambda host: hosts.append(host) or True
+    if is_outside:
+        played.choose("left")
+    played.after(active=MAINTENANCE).recover()
+    assert (played.pair.maintenance, hosts) == (None, released)
+
+
 def test_maintenance_mode_stays_if_its_end_would_stop_the_service(played):
     played.master.answers["cmha_maintenance.ends"] = ["stop it"]
     done = played.after(active=MAINTENANCE).recover()
@@ -274,6 +286,14 @@ def test_one_late_answer_stops_no_server(played, standby):
     done = played.recover()
     assert (done.steps, done.code, "second check" in done.pairs["cms"]["notes"][0]) == ([], 0, True)
     assert (played.pair.where, active.began) == (active, began)
+
+
+@pytest.mark.parametrize(
+    "made", [{"active": HANG}, {"active": HANG, "standby": OFF}], ids=["move", "restart"]
+)
+def test_a_server_that_was_stopped_is_not_said_to_have_passed_a_second_check(played, made):
+    done = played.after(**made).recover()
+    assert (done.code, len(done.steps), "second check" in done.told) == (0, 1, False)
 
 
 def test_a_preferred_standby_draws_no_service_that_serves_at_a_second_look(played, monkeypatch):

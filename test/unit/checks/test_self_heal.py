@@ -396,6 +396,7 @@ def test_an_excuse_is_for_one_failure(pair):
         (True, False, HANGS, {}, False),
         (True, False, THERE, {"is_managed": False}, False),
         (True, False, THERE, {"active": ["b"]}, False),
+        (True, False, THERE, {"is_stopped_by_hand": True}, False),
     ],
 )
 def test_an_agent_is_silent_only_after_it_has_answered(  # noqa: PLR0917

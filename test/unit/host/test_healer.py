@@ -620,6 +620,16 @@ def test_a_host_with_its_own_settings_probes_by_them_and_suspects_no_proxy_witho
     assert of_agent._hints() == lacks.Hints(peer_reaches=[])
 
 
+def test_a_mount_that_has_failed_at_boot_is_made_when_the_filer_is_back(played):
+    played.standby.flaws.add(Flaw.UNMOUNTED)
+    played.standby.has_mount_failed_at_boot, played.site.has_filer = True, False
+    live(played, 45)
+    assert Flaw.UNMOUNTED in played.standby.flaws
+    played.site.has_filer = True
+    live(played, 60)
+    assert Flaw.UNMOUNTED not in played.standby.flaws
+
+
 def test_a_pause_that_has_just_begun_is_seen_before_a_mount(played):
     played.standby.flaws.add(Flaw.UNMOUNTED)
     played.standby.has_mount_failed_at_boot, played.site.has_filer = True, False
