@@ -296,9 +296,17 @@ def test_recover_makes_both_pairs_good(lab):
     assert_good(lab)
 
 
+def starts_at_boot(lab):
+    """Of the server on cms1, and of the agent on mgmt1."""
+    units = (("cms1", SERVER), ("mgmt1", AGENT))
+    return [lab.on(host, "systemctl", "is-enabled", unit, check=False) for host, unit in units]
+
+
 def test_the_way_back_ends_with_one_server_and_the_newest_data(lab, console):
     assert one_server.is_refused(lab, FETCH)
     one_server.type_twice(lab, WITHOUT_CLUSTERS)
+    # a boot without NFS would start them on outdated directories
+    assert starts_at_boot(lab) == ["disabled", "disabled"]
     for pair in ("cms", "mgmt"):
         whole_site.wait_until_served(lab, pair)
     console.stop_roles("mgmt1")
@@ -316,3 +324,9 @@ def test_the_way_back_ends_with_one_server_and_the_newest_data(lab, console):
     assert {spell.host for spell in lab.active(began)} == {"cms1"}
     assert "cloudera" not in lab.on("cms1", "cat", "/etc/fstab")
     assert lab.on("cms1", "systemctl", "is-enabled", SERVER) == "enabled"
+
+
+def test_removing_the_pairs_once_more_leaves_the_one_server_as_it_is(lab):
+    before = processes_of(lab, "cms1")
+    one_server.type_block(lab, WITHOUT_CLUSTERS)
+    assert (starts_at_boot(lab), processes_of(lab, "cms1")) == (["enabled", "disabled"], before)
