@@ -13,6 +13,7 @@ from recovering import server_pid
 OLDER_SALT, NEWER_SALT = "3006", "3008"
 RELEASES = (
     "ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40", "32ead11b", "ed84369b",
+    "f5937e2a",
 )  # fmt: skip
 FIRST_RELEASE = RELEASES[0]
 

@@ -10,7 +10,7 @@ import pytest
 import releases
 from cloudera_host import DRIVER, world  # noqa: F401 (a fixture)
 
-RELEASES = ("6eddfa40", "32ead11b", "ed84369b")
+RELEASES = ("6eddfa40", "32ead11b", "ed84369b", "f5937e2a")
 # Keeps each attribute in a file, and prints it as that of the node a
 ATTRD_UPDATER = """#!/bin/sh
 case $1 in
