@@ -49,7 +49,7 @@ def to_lines(run: Run, states: States) -> list[Line]:
     return _join_paragraphs(
         _list_changes(pairs),
         [line for pair in pairs for line in pair.show_failure()],
-        _count_states(run, states) if pairs else [],
+        _count_states(run, states),
         verdict,
     )
 

@@ -280,9 +280,15 @@ def test_of_many_pairs_the_unchanged_are_counted(at):
 def test_a_refusal_is_its_line_and_the_next_step(at):
     site = at()
     site.silent = {"cms2"}
-    refused, error, then = site.orchestrate()[1:]
+    refused, error, then = site.orchestrate()[-3:]
     assert (refused.split()[:2], then.split()[0]) == (["east", "refused"], "next:")
     assert error.startswith("error: site east: ") and "cms2" in error
+
+
+def test_a_refused_orchestration_has_the_totals_that_scripts_look_for(at):
+    site = at()
+    site.silent = {"cms2"}
+    assert re.search(r"^Succeeded: \d+\nFailed: +1$", "\n".join(site.orchestrate()), re.MULTILINE)
 
 
 def test_the_verdict_writes_a_time_for_people(at):
