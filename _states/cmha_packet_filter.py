@@ -96,6 +96,8 @@ def kept(name, backend, rules, save, saved):
         Whether to write iptables' file.
     saved
         Mapping with ``ipv4`` and ``ipv6``, the files, and ``loaded_by``, services of which one loads them.
+        Optional keys are ``package``, which provides that service, and ``plugin``, a file that the service
+        needs.
 
     .. code-block:: yaml
 
@@ -118,11 +120,8 @@ def kept(name, backend, rules, save, saved):
         )
         return {**ret, "comment": comment}
     ret = _saved(ret, rules, saved, _lacks)
-    if not _loader(saved):
-        services = " or ".join(saved["loaded_by"])
-        ret["warnings"] = [
-            f"{__grains__['id']} has no service {services} that loads the saved rules at boot"
-        ]
+    if finding := cmha_packet_filter.find_missing_loader(saved, rules):
+        ret["warnings"] = [finding.on(__grains__["id"]).line]
     return ret
 
 
@@ -220,10 +219,6 @@ def _script_now():
             return file.read()
     except OSError:
         return ""
-
-
-def _loader(saved):
-    return next(filter(cmha_services.at_boot, saved["loaded_by"]), None)
 
 
 def _have_systemd_read(ret):

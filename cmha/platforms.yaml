@@ -19,7 +19,8 @@
 #   service_manager     what it starts with, where the grain init doesn't tell
 #   firewall_backend    what rules are written for where no other packet filter is active
 #   iptables_saved      where Salt saves iptables' rules (cmha:firewall:save), by family, and the services of
-#                       which one loads them at boot; nothing where there is none
+#                       which one loads them at boot; nothing where there is none. The package has that
+#                       service, or the plugin without which the service loads nothing.
 #   unattended          files that keep apart from the cluster what upgrades packages by itself, and what
 #                       restarts their users; nothing where no such program is known
 #   automatic           the file of settings of what upgrades packages by itself, where it has one file, and
@@ -69,6 +70,8 @@ Debian:
     ipv4: /etc/iptables/rules.v4
     ipv6: /etc/iptables/rules.v6
     loaded_by: [netfilter-persistent, iptables-persistent]
+    package: iptables-persistent
+    plugin: /usr/share/netfilter-persistent/plugins.d/15-ip4tables
   unattended:
     upgrades: /etc/apt/apt.conf.d/52cmha
     restarts: /etc/needrestart/conf.d/cmha.conf
@@ -102,6 +105,7 @@ RedHat:
     ipv4: /etc/sysconfig/iptables
     ipv6: /etc/sysconfig/ip6tables
     loaded_by: [iptables, ip6tables]
+    package: iptables-services
   automatic: {settings: /etc/dnf/automatic.conf, option: excludepkgs, instead_of: null}
   releases:
     6:

@@ -7,6 +7,8 @@ import re
 import pytest
 from salt.exceptions import CommandExecutionError
 
+from _cmha.host.answers import crm_forecast
+
 OPERATION = (
     '<lrm_rsc_op id="cm_last_0" operation_key="cm_{0}_0" operation="{0}" crm_feature_set="3.16.1" '
     'transition-key="3:1:0:b" transition-magic="0:{1};3:1:{1}:b" call-id="5" rc-code="{1}" op-status="0" '
@@ -1306,3 +1308,32 @@ def test_what_a_person_has_started_runs_on_while_pacemaker_is_told(cib_file, of_
     assert does("", "", 0) == []
     assert does(of_cm, of_all, 0) == ["Stop"]
     assert does("", "", 7) == ["Start"]
+
+
+DEVICE = '<primitive id="fence-cms1" class="stonith" type="fence_ipmilan"/></resources>'
+NOWHERE = (
+    '<constraints><rsc_location id="l" rsc="fence-cms1"><rule id="r" score="-INFINITY">'
+    '<expression id="e" attribute="#uname" operation="defined"/></rule></rsc_location></constraints>'
+)
+BEING_STARTED = (
+    '<lrm_resource id="fence-cms1" class="stonith" type="fence_ipmilan"><lrm_rsc_op id="fence-cms1_last_0" '
+    'operation_key="fence-cms1_start_0" operation="start" crm_feature_set="3.16.1" transition-key="4:1:0:b" '
+    'transition-magic="-1:193;4:1:0:b" call-id="-1" rc-code="193" op-status="-1" interval="0" '
+    'last-rc-change="1700000000"/></lrm_resource></lrm_resources>'
+)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "due"),
+    [
+        ("", "", ["fence-cms1"]),
+        ("</lrm_resources>", BEING_STARTED, ["fence-cms1"]),
+        ("<constraints/>", NOWHERE, []),
+    ],
+    ids=["just added", "being started", "banned"],
+)
+def test_a_fence_device_is_due_if_the_scheduler_starts_it(cib_file, salt_modules, old, new, due):
+    cib_file.path.write_text(FENCED.replace("</resources>", DEVICE).replace(old, new, 1))
+    resources = salt_modules["crm.status"]()["resources"]
+    assert resources["fence-cms1"]["started"] == []
+    assert salt_modules.run(crm_forecast.list_due_devices, resources) == due

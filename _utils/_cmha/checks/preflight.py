@@ -9,6 +9,7 @@ from collections import namedtuple
 
 from _cmha.checks import (
     database_change,
+    host_findings,
     joiners,
     layout,
     mtu,
@@ -474,7 +475,10 @@ def _of_agent(pair):
 
 def _changed_database(case):
     is_built = any(each.get("started") for each in case.facts.values())
-    return database_change.find(case.pair, case.facts, is_built)
+    return [
+        *database_change.find(case.pair, case.facts, is_built),
+        *database_change.warn_of_moved_name(case.pair, case.facts, is_built),
+    ]
 
 
 def _databases(case):
@@ -635,6 +639,14 @@ def _rules_that_a_boot_forgets(case):
     ]
 
 
+def _rules_that_nothing_loads(case):
+    return [
+        finding.on(host)
+        for host, each in case.facts.items()
+        for finding in host_findings.from_json(each.get("rules_not_loaded", ()))
+    ]
+
+
 def _other_keys(case):
     """Pillar has none: each host goes by its own file."""
     keys = {host: each["own_key"] for host, each in case.facts.items() if each.get("own_key")}
@@ -676,6 +688,7 @@ _CHECKS = (
     _Check("other fence devices", _NEVER, cmha_fence_checks.others),
     _Check("votes", _NEVER, _a_vote_for_nothing),
     _Check("firewall at boot", _NEVER, _rules_that_a_boot_forgets),
+    _Check("firewall at boot", _NEVER, _rules_that_nothing_loads),
     _Check("own protection", _NEVER, lambda case: server_checks.find_unprotected(case.facts)),
     _Check("self heal", _NEVER, lambda case: status_heal.find_unasked(case.facts)),
     _Check("start guard", _NEVER, lambda case: status_guard.advise(case.facts)),

@@ -29,7 +29,8 @@ def seen(cluster, facts=()):
     ``unclean``, names of nodes that may be on, so that nothing of theirs starts elsewhere before they are
     fenced; ``to_be_ended``, those of them that are in the cluster, where something didn't stop; ``unable``,
     by minion id why the host, where the service is, couldn't fence the other, a list of lines; perhaps
-    ``in_vain``, the unclean nodes whose last fencing that has ended has failed.
+    ``in_vain``, the unclean nodes whose last fencing that has ended has failed; and ``starting``, the devices
+    that Pacemaker is starting, or is about to start.
     """
     if not cluster:
         cluster, facts = {"resources": {}, "nodes": {}}, ()
@@ -48,8 +49,11 @@ def seen(cluster, facts=()):
     unable = {host: each for host, each in lines.items() if each}
     unclean = {name: node for name, node in cluster["nodes"].items() if node["unclean"]}
     in_vain = [name for name in unclean if _has_failed(name, cluster.get("fencings", []))]
+    due = {name for host in facts for name in facts[host].get("due_devices", ())}
+    starting = [name for name, each in of_them.items() if name in due and not each["started"]]
     return {
         **({"in_vain": in_vain} if in_vain else {}),
+        **({"starting": starting} if starting else {}),
         "on": cluster.get("fencing"),
         "devices": {name: each["started"] for name, each in of_them.items()},
         "stopped": stopped,
@@ -127,7 +131,7 @@ def problems(fencing, nodes, host_of, maintenance=False):
         found += [
             _not_running(name, name in fencing["stopped"])
             for name, where in fencing["devices"].items()
-            if not where
+            if not where and name not in fencing.get("starting", ())
         ]
     return found
 

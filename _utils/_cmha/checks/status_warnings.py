@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from _cmha.checks import (
+    database_change,
     next_start,
     outlook,
     server,
@@ -35,6 +36,7 @@ def find(pair: Pair, facts: Facts, report: Report, known: Sequence[Finding]) -> 
     return [
         *outlook.warn_of_cut(report),
         *server.warn(pair, facts),
+        *database_change.warn_of_moved_name(pair, facts),
         *known,
         *next_start.warn_of_unproven(report),
         *status_service.warn_of_pages(pair, of_node),

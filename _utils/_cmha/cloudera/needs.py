@@ -88,6 +88,7 @@ def gather(
     if ("database" if role == "server" else "server") in skipped:
         del looks["reach"]
         looks.pop("database change", None)
+        looks.pop("moved name", None)
     if "certificates" in skipped:
         del looks["presented"]
     if role == "agent" and needs_agent.would_mount_disk(host):
@@ -125,6 +126,7 @@ def gather(
             path: _directory(path, found, late, path in declared) for path in directories
         },
         "database_change": found.get("database change"),
+        "moved_name": found.get("moved name"),
         **({"layout": found["layout"]} if found.get("layout") else {}),
     }
 
@@ -207,6 +209,7 @@ def _server_looks(host: HostFiles, seconds: float, has_page_failed: bool) -> Loo
         "addresses": partial(needs_server.resolve_database, host),
         "descriptors": partial(_descriptors, host),
         "database change": partial(database_in_use.find_change, host),
+        "moved name": partial(database_in_use.find_moved_name, host),
     }
 
 

@@ -32,6 +32,7 @@ Mount = TypedDict(
     "Mount", {"device": str, "path": str, "address": Optional[str], "kind": Lately[str]}
 )
 DatabaseChange = TypedDict("DatabaseChange", {"used": str, "named": str})
+MovedName = TypedDict("MovedName", {"name": str, "used": list[str], "named": list[str]})
 Disk = TypedDict("Disk", {"point": str, "device": str, "kind": str})
 Entry = TypedDict("Entry", {"inode": str, "changed": Time})
 Driver = TypedDict("Driver", {"path": str, "fault": Optional[str], "loads": Lately[bool]})
@@ -167,6 +168,7 @@ class Needs(TypedDict):
     sought_java: Lately[str]  # the home of the running service's Java, once it was looked for
     layout: Lately[Layout]  # what is discovered, and so only warns
     database_change: Lately[Optional[DatabaseChange]]  # see database_in_use.find_change
+    moved_name: Lately[Optional[MovedName]]  # see database_in_use.find_moved_name
     server: Optional[Server]  # the server's settings
     agent: Optional[Agent]  # the agent's settings
     identity: Optional[dict[str, Optional[str]]]  # the agent's uuid and cm_guid, by path
@@ -204,6 +206,13 @@ class GuardSetting(TypedDict):
     is_possible: bool  # with this host's init
 
 
+class SentFinding(TypedDict):
+    code: Annotated[str, "[a-z0-9-]{1,64}"]
+    text: str
+    advice: Optional[str]
+    subject: Optional[str]
+
+
 class Fitness(ClouderaFacts):
     pillar: str  # a digest of the pillar that this host sees
     time: Time  # the host's clock
@@ -234,6 +243,7 @@ class Fitness(ClouderaFacts):
     packets: Lately[list[Probe]]  # see corosync_mtu.probe; tried where a port is heard
     firewall_open: bool  # cmha's rules are there
     firewall: Optional[str]  # the backend
+    rules_not_loaded: Lately[list[SentFinding]]  # see cmha_packet_filter.find_missing_loader
     authenticated: bool  # Corosync will take no stranger's messages
     own_key: Lately[Optional[str]]  # the fingerprint of a key that is needed, and not in pillar
     corosync_lacks: Lately[list[str]]  # see cmha_corosync.missing_features
@@ -378,13 +388,6 @@ class ApiAnswer(TypedDict):
     may_pass: Lately[bool]  # to ask again may end the fault
 
 
-class SentFinding(TypedDict):
-    code: Annotated[str, "[a-z0-9-]{1,64}"]
-    text: str
-    advice: Optional[str]
-    subject: Optional[str]
-
-
 Leftover = TypedDict("Leftover", {"id": str, "resource": Optional[str], "node": Optional[str]})
 Maintenance = TypedDict("Maintenance", {"on": bool, "ours": bool})
 BlindSpot = TypedDict("BlindSpot", {"agent": str, "misses": str})
@@ -426,6 +429,7 @@ class Health(ClouderaFacts):
     twice: Lately[list[str]]  # the nodes that would both run the service when the network is cut
     depends: Lately[list[str]]  # why the service here stops when the other node dies
     unfenced: Lately[list[str]]  # why the active host couldn't fence its peer, though fencing is on
+    due_devices: Lately[list[str]]  # see crm_forecast.list_due_devices
     hasty_devices: Lately[list[str]]  # see fencing.stop_timeout.list_lacking
     duel: Lately[list[str]]  # why both hosts would be fenced when the network is cut
     unsure: Optional[str]  # why survival can't be foreseen

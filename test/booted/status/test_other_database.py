@@ -64,6 +64,26 @@ def test_the_database_is_known_by_the_connections_of_a_server_that_cmha_has_neve
     assert "192.0.2.2:5432" in report["problems"][0]
 
 
+def test_a_name_that_leads_to_the_copy_by_now_is_a_warning_before_each_stop(lab):
+    new_hosts = f"echo {COPY} {IN_USE}; sed 's/ {IN_USE}//' /root/hosts"
+    repointed = Fault(
+        f"cp /etc/hosts /root/hosts; ({new_hosts}) >/etc/hosts", "cat /root/hosts >/etc/hosts"
+    )
+    with during(lab, repointed, *CMS):
+        code, report = status(lab)
+        assert code == 0
+        assert "database-name-moved" in codes(report["warnings"])
+        for command in (
+            ("failover", "cms", "test=True"),
+            ("restart", "cms"),
+            ("pause", "cms", "stop=True"),
+        ):
+            code, shown = lab.typed(f"cmha.{command[0]}", *command[1:])
+            print(shown)
+            assert (code, shown.count(f"{COPY}:5432")) == (0, 1)
+    assert "database-name-moved" not in codes(status(lab)[1]["warnings"])
+
+
 def test_a_move_is_refused_in_the_words_of_a_mariadb_that_knows_only_the_active_host(lab):
     mariadb.install(lab)
     mariadb.connect_directly(lab)

@@ -212,6 +212,8 @@ cms1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+          package: iptables-persistent
+          plugin: /usr/share/netfilter-persistent/plugins.d/15-ip4tables
     cmha no ocf agent:
       file.absent:
         name: /usr/lib/ocf/resource.d/cm/server
@@ -414,6 +416,8 @@ cms1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+          package: iptables-persistent
+          plugin: /usr/share/netfilter-persistent/plugins.d/15-ip4tables
   cmha.guard:
     cmha /etc/systemd/system/cloudera-scm-server.service.d/cmha-guard.conf:
       file.managed:
@@ -941,6 +945,8 @@ mgmt1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+          package: iptables-persistent
+          plugin: /usr/share/netfilter-persistent/plugins.d/15-ip4tables
     cmha no ocf agent:
       file.absent:
         name: /usr/lib/ocf/resource.d/cm/agent
@@ -1152,6 +1158,8 @@ mgmt1:
           ipv4: /etc/iptables/rules.v4
           ipv6: /etc/iptables/rules.v6
           loaded_by: [netfilter-persistent, iptables-persistent]
+          package: iptables-persistent
+          plugin: /usr/share/netfilter-persistent/plugins.d/15-ip4tables
   cmha.guard:
     cmha /etc/systemd/system/cloudera-scm-agent.service.d/cmha-guard.conf:
       file.managed:

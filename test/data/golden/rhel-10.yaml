@@ -20,6 +20,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.firewall:
     cmha firewall INPUT cms1:
       packet_filter.allowed: {backend: nftables}
@@ -36,6 +38,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.packages:
     cmha crmsh repository:
       pkgrepo.managed:
@@ -83,6 +87,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.firewall:
     cmha firewall INPUT mgmt1:
       packet_filter.allowed: {backend: nftables}
@@ -99,6 +105,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.packages:
     cmha crmsh repository:
       pkgrepo.managed:

@@ -22,6 +22,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.cluster:
     cmha cluster:
       crm.configured: {tags: isn't there}
@@ -81,6 +83,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.guard: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
@@ -134,6 +138,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.cluster:
     cmha cluster:
       crm.configured: {tags: isn't there}
@@ -193,6 +199,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.guard: isn't there
   cmha.heal:
     cmha healer's service:

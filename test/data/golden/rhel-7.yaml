@@ -11,6 +11,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -23,6 +25,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.packages:
     cmha packages:
       daemons.installed:
@@ -53,6 +57,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -65,6 +71,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.packages:
     cmha packages:
       daemons.installed:

@@ -11,6 +11,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
@@ -18,6 +20,8 @@ cms1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.packages:
     cmha crmsh repository:
       pkgrepo.managed:
@@ -56,6 +60,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
@@ -63,6 +69,8 @@ mgmt1:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
           loaded_by: [iptables, ip6tables]
+          package: iptables-services
+          plugin: isn't there
   cmha.packages:
     cmha crmsh repository:
       pkgrepo.managed:

@@ -18,7 +18,8 @@ cms1:
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
       packet_filter.not_kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.cluster:
     cmha cluster:
       crm.configured: {tags: isn't there}
@@ -74,7 +75,8 @@ cms1:
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.guard: isn't there
   cmha.no_boot:
     cmha no /etc/init.d/cmha-boot:
@@ -112,7 +114,8 @@ mgmt1:
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
       packet_filter.not_kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.cluster:
     cmha cluster:
       crm.configured: {tags: isn't there}
@@ -168,7 +171,8 @@ mgmt1:
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.guard: isn't there
   cmha.heal:
     cmha healer's service:

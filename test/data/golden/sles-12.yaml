@@ -7,7 +7,8 @@ cms1:
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
       packet_filter.not_kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -16,7 +17,8 @@ cms1:
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.packages:
     cmha packages:
       daemons.installed:
@@ -31,7 +33,8 @@ mgmt1:
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
       packet_filter.not_kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.corosync:
     cmha corosync state directory: isn't there
     cmha corosync.conf:
@@ -40,7 +43,8 @@ mgmt1:
   cmha.firewall:
     cmha firewall at boot:
       packet_filter.kept:
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.packages:
     cmha packages:
       daemons.installed:

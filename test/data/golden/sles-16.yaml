@@ -16,7 +16,8 @@ cms1:
     cmha no firewall at boot:
       packet_filter.not_kept:
         backend: nftables
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.firewall:
     cmha firewall INPUT cms1:
       packet_filter.allowed: {backend: nftables}
@@ -29,7 +30,8 @@ cms1:
     cmha firewall at boot:
       packet_filter.kept:
         backend: nftables
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.packages:
     cmha packages:
       daemons.installed:
@@ -53,7 +55,8 @@ mgmt1:
     cmha no firewall at boot:
       packet_filter.not_kept:
         backend: nftables
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.firewall:
     cmha firewall INPUT mgmt1:
       packet_filter.allowed: {backend: nftables}
@@ -66,7 +69,8 @@ mgmt1:
     cmha firewall at boot:
       packet_filter.kept:
         backend: nftables
-        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there}
+        saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
+            there}
   cmha.packages:
     cmha packages:
       daemons.installed:

@@ -710,6 +710,12 @@ def test_a_firewall_that_is_gone_when_the_cluster_starts_at_boot(
     assert all("set firewall:save" in line for line in warnings)
 
 
+def test_saved_rules_that_nothing_loads_are_a_warning_with_its_cure(judge, facts):
+    sent = {"code": "firewall-not-loaded", "text": "lost", "advice": "install it", "subject": None}
+    facts["cms2"]["rules_not_loaded"] = [sent]
+    assert judge(facts, with_("firewall", {"save": True})) == ([], ["cms2: lost; install it"])
+
+
 def test_a_release_that_cmha_does_not_know_yet(judge, facts):
     for fact in facts.values():
         fact.update(platform="Ubuntu 28", treated_as="Ubuntu 26")

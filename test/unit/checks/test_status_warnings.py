@@ -91,6 +91,7 @@ STOPPED_ROLE = {
     "in_maintenance": False,
 }
 HEALS = {"runs": True, "line": None}
+MOVED = {"name": "db", "used": ["192.0.2.2:5432"], "named": ["192.0.2.3:5432"]}
 NO_ROLES = {"running": [], "last_seen": {}, "time": NOW}
 
 # By code: the pair's role; what the active host and the standby say; the plans that print it.
@@ -111,6 +112,7 @@ WARNINGS = {
     "start-guard-broken": ("server", {}, {"start_guard": {"is_off": False, "trouble": "no unit"}}, set()),
     "fence-stop-timeout-missing": ("server", *[{"hasty_devices": ["fence-cms1"]}] * 2, {"fence"}),
     "start-timeout-short": ("server", {"life": {**LIFE, "start_seconds": 6}}, {}, STOPS),
+    "database-name-moved": ("server", needs(moved_name=MOVED), {}, STOPS),
     "java-option-unproven": ("server", with_options(), with_options(OPTION), MOVES),
     "data-not-shared": ("server", *[laid_out(LOCAL, local_data={STATE: "/"})] * 2, MOVES),
     "agent-tied-to-host": ("server", laid_out(agent_tie=TIE), {}, MOVES),
@@ -271,6 +273,27 @@ def test_a_drill_is_refused_while_the_server_uses_another_database(site, actions
     options = {"drill": True} if action is failover.failover else {}
     done = action({}, "east", seen.outline, **options)
     assert ([each.code for each in done["findings"]], actions) == (["database-changed"], [])
+
+
+def test_a_changed_file_is_not_also_told_as_a_moved_name(site):
+    said = needs(database_change={"used": "a", "named": "b"}, moved_name=MOVED)
+    assert "warnings" not in site("server", said, {}).report
+
+
+@pytest.mark.parametrize(("due", "codes"), [(["fence-cms1"], []), ([], ["fence-device-failed"])])
+def test_a_fence_device_that_is_about_to_start_is_no_fault(site, pair, due, codes):
+    cluster = pair.health("h1", {key: PAIR[key] for key in ("resource", "service", "port")})[
+        "cluster"
+    ]
+    device = {
+        **cluster["resources"]["cm"],
+        "agent": "stonith:fence_apc",
+        "started": [],
+        "nodes": [],
+    }
+    resources = {**cluster["resources"], "fence-cms1": device}
+    said = {"cluster": {**cluster, "fencing": True, "resources": resources}, "due_devices": due}
+    assert [each.code for each in site("server", said, said).report["findings"]] == codes
 
 
 # --- a role that names one host of the server's pair ---------------------------------------------

@@ -1,6 +1,7 @@
 """The database of a running server beside that of db.properties, by a made-up /proc."""
 
 import ipaddress
+import itertools
 import os
 import struct
 import time
@@ -51,6 +52,16 @@ class Host:
             "proc/net/tcp",
             "heading\n" + row.format(packed, port, 77) + row.format(0x030200C0, 5432, 9),
         )
+
+    def connect(self, address, port=5432):
+        """A further connection of the server."""
+        (self.root / "proc/7/fd/4").symlink_to("socket:[78]")
+        (packed,) = struct.unpack("=I", ipaddress.ip_address(address).packed)
+        with (self.root / "proc/net/tcp").open("a") as table:
+            table.write(f"0: 00000000:9998 {packed:08X}:{port:04X} 01 0:0 0:0 0 0 0 78\n")
+
+    def moved(self):
+        return database_in_use.find_moved_name(self.files)
 
     def change(self):
         return database_in_use.find_change(self.files)
@@ -178,3 +189,92 @@ def test_the_advice_to_move_a_database_begins_with_the_stop():
     nodes = [{"id": "cms1", "name": "cms1"}]
     (finding,) = database.mortal(nodes, {"cms1": {"host": "localhost", "name": "scm"}})
     assert finding.advice.index("stop the server") < finding.advice.index("copy")
+
+
+# --- a name that leads elsewhere by now ------------------------------------------------------------
+
+MOVED = {"name": "old", "used": ["192.0.2.2:5432"], "named": ["192.0.2.3:5432"]}
+
+
+@pytest.mark.parametrize("has_looked_before", [True, False])
+def test_a_name_that_leads_to_another_address_is_a_doubt_until_the_restart(
+    host, monkeypatch, has_looked_before
+):
+    serving(host)
+    assert not has_looked_before or host.moved() is None
+    monkeypatch.setitem(NAMES, "old", NAMES["new"])
+    assert (host.moved(), host.change()) == (MOVED, None)
+    host.start("192.0.2.3")
+    assert host.moved() is None
+
+
+def test_a_pool_that_has_reached_the_new_address_too_hides_nothing(host, monkeypatch):
+    serving(host)
+    assert host.moved() is None
+    monkeypatch.setitem(NAMES, "old", NAMES["new"])
+    host.connect("192.0.2.3")
+    assert [host.moved(), host.moved()] == [MOVED] * 2
+
+
+def test_the_name_of_an_oracle_listener_moves_once_the_server_was_seen_there(host, monkeypatch):
+    host.name(kind="oracle")
+    host.start("192.0.2.9", 1521)
+    assert host.moved() is None
+    host.start("192.0.2.2", 1521)
+    assert host.moved() is None
+    monkeypatch.setitem(NAMES, "old", NAMES["new"])
+    assert host.moved()["used"] == ["192.0.2.2:1521"]
+
+
+@pytest.mark.parametrize("addresses", [["192.0.2.3", "192.0.2.2"], []], ids=["several", "none"])
+def test_a_name_that_keeps_the_address_in_use_or_has_none_has_not_moved(
+    host, monkeypatch, addresses
+):
+    serving(host)
+    assert host.moved() is None
+    monkeypatch.setitem(NAMES, "old", addresses)
+    assert (host.moved(), host.change()) == (None, None)
+
+
+def test_a_connection_to_another_programs_database_is_no_moved_name(host):
+    serving(host)
+    host.connect("192.0.2.9", 3306)
+    assert host.moved() is None
+
+
+@pytest.mark.parametrize("is_file_newer", [False, True])
+def test_a_name_with_another_address_at_each_lookup_is_no_fault(host, monkeypatch, is_file_newer):
+    host.name()
+    host.start(seconds_ago=10 if is_file_newer else -60)
+    turns = itertools.cycle(f"192.0.2.{number}" for number in (3, 4, 5, 6, 2))
+    monkeypatch.setattr("_cmha.util.tcp.resolve", lambda _: [next(turns)])
+    assert [(host.change(), host.moved()) for _ in range(6)] == [(None, None)] * 6
+
+
+@pytest.mark.parametrize("is_file_newer", [False, True])
+def test_a_name_that_comes_back_again_and_again_is_a_doubt_only_at_first(
+    host, monkeypatch, is_file_newer
+):
+    host.name()
+    host.start(seconds_ago=10 if is_file_newer else -60)
+    doubts = []
+    for address in ["192.0.2.2", "192.0.2.3"] * 4:
+        monkeypatch.setitem(NAMES, "old", [address])
+        assert host.change() is None
+        doubts.append(bool(host.moved()))
+    assert doubts == [False, True, False, True, False, False, False, False]
+
+
+def test_several_addresses_prove_no_change_of_a_file_that_was_never_noted(host, monkeypatch):
+    host.name()
+    host.start(seconds_ago=10)
+    monkeypatch.setitem(NAMES, "old", ["192.0.2.3", "192.0.2.4"])
+    assert (host.change(), host.moved()["used"]) == (None, MOVED["used"])
+
+
+def test_a_changed_file_counts_though_the_old_name_was_reached(host):
+    serving(host)
+    assert host.moved() is None
+    host.name("new")
+    assert host.moved()
+    assert host.change() == {"used": "scm at old", "named": "scm at new"}

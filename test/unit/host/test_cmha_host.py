@@ -24,6 +24,8 @@ from asked_host import (
 from facts import NEEDS
 from salt.exceptions import CommandExecutionError, SaltClientError
 
+from _cmha.util.findings import WARNING, Finding
+
 # --- several answers at once ---------------------------------------------------------------------
 
 
@@ -127,6 +129,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "could_heal": False,
         "stopped_by_hand": None,
         "cannot_hold": False,
+        "rules_not_loaded": [],
         "start_guard": {"is_on": None, "is_possible": True},
         "pillar": pure("pillar.site").digest(PILLAR),
         "time": 1000.0,
@@ -210,6 +213,22 @@ def test_a_firewall_is_asked_in_its_own_words(host, there):
         "INPUT cms1", "INPUT cms2", "OUTPUT cms1", "OUTPUT cms2",
     ]  # fmt: skip
     assert {backend for backend, _ in asked} == {"nftables"}
+
+
+@pytest.mark.parametrize(
+    ("firewall", "codes"),
+    [
+        ({"backend": "iptables", "save": True}, ["firewall-not-loaded"]),
+        ({"backend": "iptables"}, []),
+        ({"backend": "iptables", "save": True, "enabled": False}, []),
+        ({"save": True}, []),
+    ],
+)
+def test_only_saved_rules_of_iptables_need_a_loader(host, there, firewall, codes):
+    there.pillar["firewall"] = firewall
+    missing = Finding("firewall-not-loaded", WARNING, "lost")
+    there.says["cmha_packet_filter.find_missing_loader"] = missing
+    assert [each["code"] for each in host.fitness()["rules_not_loaded"]] == codes
 
 
 def test_a_firewall_that_filters_nothing(host, there):
@@ -303,6 +322,7 @@ def test_health(host, there, pure):
     assert found == {
         "failed_start": None,
         "hasty_devices": [],
+        "due_devices": [],
         "saved": None,
         "start_guard": None,
         "self_heal": None,

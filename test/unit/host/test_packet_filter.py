@@ -425,7 +425,14 @@ def states(load_file, module, there, files):
             "service.systemctl_reload": files.reload,
             **{
                 f"cmha_packet_filter.{name}": getattr(module, name)
-                for name in ("lines", "allow", "withdraw", "nft_script", "saved")
+                for name in (
+                    "lines",
+                    "allow",
+                    "withdraw",
+                    "nft_script",
+                    "saved",
+                    "find_missing_loader",
+                )
             },
         }
         return load_file(
@@ -620,7 +627,56 @@ def test_a_file_that_nobody_loads_is_told(states, saved):
     for _ in range(2):
         done = states().kept("x", "iptables", [IN], True, saved)
         assert done["result"] is True
-        assert done["warnings"] == [
-            "cms1 has no service netfilter-persistent or iptables-persistent that loads the saved rules at "
-            "boot"
-        ]
+        (warning,) = done["warnings"]
+        assert warning.startswith("cms1: netfilter-persistent won't load")
+
+
+DEBIAN = {**SAVED, "package": "iptables-persistent"}
+RHEL = {"loaded_by": ["iptables", "ip6tables"], "package": "iptables-services"}
+# The platform, its services, the rules' families, and the cure
+LOADERS = {
+    "nothing installed": (
+        DEBIAN,
+        {},
+        ["ipv4", "ipv6"],
+        "install the package iptables-persistent, and enable the service netfilter-persistent",
+    ),
+    "disabled": (
+        DEBIAN,
+        {"netfilter-persistent": "stopped"},
+        ["ipv4"],
+        "enable the service netfilter-persistent",
+    ),
+    "the service without its plugin": (
+        {**DEBIAN, "plugin": "/nonexistent/15-ip4tables"},
+        {"netfilter-persistent": "at boot"},
+        ["ipv4"],
+        "install the package iptables-persistent",
+    ),
+    "enabled": (
+        {**DEBIAN, "plugin": __file__},
+        {"netfilter-persistent": "at boot"},
+        ["ipv4"],
+        None,
+    ),
+    "RHEL without the package": (
+        RHEL,
+        {},
+        ["ipv4"],
+        "install the package iptables-services, and enable the service iptables",
+    ),
+    "RHEL with the other family's service": (
+        RHEL,
+        {"iptables": "at boot", "ip6tables": "stopped"},
+        ["ipv6"],
+        "enable the service ip6tables",
+    ),
+    "RHEL with its family's service": (RHEL, {"iptables": "at boot"}, ["ipv4"], None),
+}
+
+
+@pytest.mark.parametrize("case", LOADERS)
+def test_the_cure_for_rules_that_nothing_loads_names_what_is_missing(module, there, case):
+    platform, there.services, families, cure = LOADERS[case]
+    finding = module.find_missing_loader(platform, [{**IN, "family": each} for each in families])
+    assert (finding and finding.advice) == cure

@@ -29,6 +29,7 @@ from _cmha.host.answers import (
     cmha_highstate,
     cmha_seen,
     cmha_takeover,
+    crm_forecast,
     pacemaker_package,
     site_salt,
 )
@@ -140,6 +141,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
             _is_there(rule, cmha["firewall"]["backend"]) for rule in cmha["rules"]
         ),
         "firewall": cmha["firewall"]["backend"],
+        "rules_not_loaded": _why_rules_are_not_loaded(cmha),
         "authenticated": cmha["authenticated"],
         "own_key": _own_key(cmha),
         "corosync_lacks": cmha_corosync.missing_features(cmha["corosync"]["totem"]),
@@ -172,6 +174,14 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "upgraders": site_salt.find_upgrading_states(other_states)
         + automatic_reboots.find_settings(__grains__.get("os_family")),
     }
+
+
+def _why_rules_are_not_loaded(cmha):
+    firewall = cmha["firewall"]
+    if firewall["backend"] != "iptables" or not firewall["save"] or not cmha["rules"]:
+        return []
+    finding = cmha_packet_filter.find_missing_loader(cmha["iptables_saved"], cmha["rules"])
+    return host_findings.to_json([finding] if finding else [])
 
 
 def _controlled(cmha):
@@ -226,6 +236,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 else _saved(given.get("resource")),
                 "self_heal": _self_heal(seen["cib"]),
                 "hasty_devices": _hasty_devices(seen),
+                "due_devices": _due_devices(seen),
                 "start_guard": start_guard.inspect(
                     given.get("service"), guard_tag.is_in(seen["cib"] or "")
                 ),
@@ -274,6 +285,14 @@ def _saved(resource):
 def _hasty_devices(seen):
     is_fenced = seen["cluster"] and seen["cluster"]["fencing"] and seen["cib"]
     return stop_timeout.list_lacking(seen["cib"]) if is_fenced else []
+
+
+def _due_devices(seen):
+    cluster = seen["cluster"]
+    if cluster and cluster["fencing"] and not seen["waits"]:
+        with contextlib.suppress(CommandExecutionError):
+            return crm_forecast.list_due_devices(cluster["resources"])
+    return []
 
 
 def _self_heal(cib):

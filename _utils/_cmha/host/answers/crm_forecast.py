@@ -182,6 +182,27 @@ def hindrances(resource):
     return [] if starts(xml) else _why_not(node, "", seen["nodes"][node], xml, starts)
 
 
+def list_due_devices(resources: dict) -> list[str]:
+    """Of ``crm.status``'s resources, the fence devices that Pacemaker is starting, or is about to start.
+
+    Source: ``crm_simulate(8)``.
+    """
+    idle = [
+        name
+        for name, each in resources.items()
+        if fence_agents.is_one(each.get("agent")) and not each["started"]
+    ]
+    if not idle:
+        return []
+    then = _after(_resolved())
+    # a start that is under way stays pending in a simulation
+    return [
+        name
+        for name in idle
+        if name in then and then[name]["nodes"] and then[name]["pending"] != "Stopping"
+    ]
+
+
 def after_move(resource, node):
     """Where a resource is when it has been moved to a node, and nothing holds it there any more.
 

@@ -5,6 +5,8 @@ iptables and firewalld are asked and changed by Salt's own modules; for ufw Salt
 module doesn't find its own rules again, nor does it write those of a table of the family inet.
 """
 
+from __future__ import annotations
+
 import functools
 import pathlib
 import re
@@ -16,6 +18,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.corosync import firewall_syntax as packet_rules
 from _cmha.host.dunders import __grains__, __salt__
 from _cmha.host.system import cmha_bounded, cmha_services
+from _cmha.util.findings import WARNING, Finding
 
 _UFW_CONF = "/etc/ufw/ufw.conf"
 
@@ -24,6 +27,9 @@ _INCOMPATIBLE = re.compile("^# Table .* is incompatible", re.MULTILINE)
 
 # What iptables-save says where the other kind of iptables has rules, too; the exit code for unknown options
 _LEGACY, _USAGE = "iptables-legacy tables present", 2
+
+# RHEL's services load one family each. The one that no rule needs would close the ports of its family.
+_FAMILY_OF_LOADER = {"iptables": "ipv4", "ip6tables": "ipv6"}
 
 # How often a rule may stand in a chain of iptables, since persons may add it too
 _COPIES = 10
@@ -122,6 +128,37 @@ def saved(path, rules):
     """
     text = _read(path)
     return [rule for rule in rules if packet_rules.iptables_saved(text, rule)]
+
+
+def find_missing_loader(saved_in: dict, rules: list) -> Finding | None:
+    """
+    That nothing loads the saved rules at boot.
+
+    saved_in
+        The platform's ``iptables_saved``.
+    rules
+        A list of rules, see ``lines``.
+    """
+    at_boot = {name: cmha_services.at_boot(name) for name in saved_in.get("loaded_by", ())}
+    has_plugin = "plugin" not in saved_in or pathlib.Path(saved_in["plugin"]).exists()
+    lacking = []
+    for family in sorted({rule["family"] for rule in rules}):
+        loaders = [name for name in at_boot if _FAMILY_OF_LOADER.get(name, family) == family]
+        is_loaded = has_plugin and any(at_boot[name] for name in loaders)
+        if loaders and not is_loaded and loaders[0] not in lacking:
+            lacking.append(loaders[0])
+    if not lacking:
+        return None
+    cures = []
+    if not has_plugin or any(at_boot[name] is None for name in lacking):
+        package = saved_in.get("package")
+        cures.append(f"install the package {package}" if package else "install that service")
+    cures += [f"enable the service {name}" for name in lacking if not at_boot[name]]
+    text = (
+        f"{' and '.join(lacking)} won't load the saved iptables rules at boot, so they are lost at a "
+        "reboot"
+    )
+    return Finding("firewall-not-loaded", WARNING, text, ", and ".join(cures))
 
 
 # --- where a rule has to stand, by backend -------------------------------------------------------
