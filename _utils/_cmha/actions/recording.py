@@ -110,6 +110,11 @@ def note_move(source: str, target: str, away_seconds: float) -> None:
         recording.note_move(source, target, away_seconds)
 
 
+def note_stop(node: str) -> None:
+    if recording := _current.get():
+        recording.note(source=node)
+
+
 def note_fencing(node: str) -> None:
     if recording := _current.get():
         recording.note(node=node, fences=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -33,8 +34,8 @@ def of_pair(
 ) -> list[Entry]:
     """Of records in their order; the oldest first."""
     alerts = [each for each in records if isinstance(each, Alert)]
-    left = happenings.find(alerts, has_roles)
     actions = [each for each in records if isinstance(each, Action)]
+    left = happenings.find(alerts, has_roles, _list_standstills(actions))
     caused: dict[Action, list[Happening]] = {}
     for action, following in zip(actions, [*actions[1:], None]):
         longest = _LONGEST_PATCH_SECONDS if action.kind == "patch" else _LONGEST_ACTION_SECONDS
@@ -66,6 +67,18 @@ def of_pair(
     return sorted(found, key=lambda each: each["time"])
 
 
+def _list_standstills(actions: Sequence[Action]) -> list[happenings.Standstill]:
+    """Pacemaker sees no stop that a pause makes, so no alert tells of it."""
+    resumes = [each.time for each in actions if each.kind == "resume"]
+    return [
+        happenings.Standstill(
+            each.time, min((it for it in resumes if it > each.time), default=math.inf)
+        )
+        for each in actions
+        if each.kind == "pause" and each.source
+    ]
+
+
 def _began_earlier(action: Action, happening: Happening) -> bool:
     """A slow start that ends while a person brings the other host back."""
     is_open = happening.kind in ("failover", "outage") and happening.away_seconds is None
@@ -95,7 +108,7 @@ def _has_caused(action: Action, happening: Happening, end: float) -> bool:
 
 def _expected(action: Action) -> Iterator[tuple[str | None, ...]]:
     """What the hosts have to tell of an action, at whatever time their clocks say."""
-    if action.source and action.source != action.target:
+    if action.source and action.target and action.source != action.target:
         yield "failover", action.source, action.target
         if action.kind in ("drill", "patch"):
             yield "failover", action.target, action.source

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from _cmha.reports import absences, deaths, holds
 from _cmha.reports.absences import SAME_TIME_SECONDS, Absence
@@ -66,7 +67,16 @@ class _Gap:
     lack: Alert | None = None  # why cmha-heal has asked for a move
 
 
-def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
+class Standstill(NamedTuple):
+    """From a pause that has stopped the service until the next resume."""
+
+    since: float
+    until: float
+
+
+def find(
+    alerts: Sequence[Alert], has_roles: bool, standstills: Sequence[Standstill] = ()
+) -> list[Happening]:
     """Of alerts in their order. A service that ``has_roles`` is back only when these are."""
     everyone = absences.find(alerts)
     gaps, found = list(_gaps(alerts)), list[Happening]()
@@ -74,6 +84,9 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
         gap.next_end = following.since or (following.start.time if following.start else math.inf)
     backs = [each for each in alerts if each.kind == "back"]
     for before, gap in zip([_Gap(), *gaps], gaps):
+        if _was_stopped_before(gap, everyone, standstills):
+            found += _of_standstill(gap)
+            continue
         both = list(_duplicates(before, gap, everyone))
         stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
         is_recovery = bool(both and stop and gap.since and gap.since - stop < _MOVE_SECONDS)
@@ -102,6 +115,32 @@ def find(alerts: Sequence[Alert], has_roles: bool) -> list[Happening]:
             cause = f"{absence.node} joined its cluster"
             found.append(Happening(absence.back, "rejoin", cause, absence=absence))
     return found
+
+
+def _was_stopped_before(
+    gap: _Gap, everyone: list[Absence], standstills: Sequence[Standstill]
+) -> bool:
+    """Whether its host went down only after a pause had stopped the service. A host dates its going down by
+    the service's last sign of life, which is about the time of the stop."""
+    absence = _absence_in(gap, everyone)
+    losses = [each.time + SAME_TIME_SECONDS for each in gap.downs[:1]]
+    losses += [absence.since] if absence else []
+    return bool(losses) and any(
+        gap.after < each.since <= min(*losses, gap.since or math.inf)
+        and min([*(it.time for it in gap.downs), *losses]) < each.until
+        for each in standstills
+    )
+
+
+def _of_standstill(gap: _Gap) -> Iterator[Happening]:
+    """The loss of a host gets its own entry."""
+    if any(each.teller == each.node for each in gap.downs):
+        cause = f"the service had been stopped in a pause before {gap.source} was down"
+        yield Happening(
+            gap.downs[0].time, "stop", cause, source=gap.source, has_failures=True, is_orderly=True
+        )
+    if gap.start:
+        yield Happening(gap.start.time, "start", "Pacemaker started it", True, None, gap.start.node)
 
 
 def _of_hold(end: holds.End) -> Happening:

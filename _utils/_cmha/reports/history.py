@@ -33,7 +33,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 6
+_CACHE_VERSION = 7
 _NAMED_HOSTS = 10
 
 

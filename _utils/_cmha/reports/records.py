@@ -63,7 +63,8 @@ class Action:
     node, fences
         The node that it is about, and whether it has that one fenced.
     source, target, away_seconds
-        Of a service that it has moved. A drill also moves it back.
+        Of a service that it has moved. A drill also moves it back. A pause that has stopped the service has
+        only ``source``.
     """
 
     id: str

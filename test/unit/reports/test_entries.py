@@ -456,3 +456,38 @@ def test_a_refused_start_keeps_its_entry_during_an_action():
         ("pause", None, "ann", True),
         ("refusal", "cms2", "start guard", True),
     ]
+
+
+# --- hosts that go down in a pause ---------------------------------------------------------------
+
+STOPPING_PAUSE, RESUME = action("pause", source="cms1"), action("resume", 690)
+
+
+def list_faults(found):
+    return [each["kind"] for each in found if each.get("is_fault")]
+
+
+def test_a_service_that_a_pause_had_stopped_does_not_go_down_with_both_hosts():
+    down = [line(102, "down", "cms1"), operation(700, "cms1", "start")]
+    found = told(down, actions=[STOPPING_PAUSE, RESUME])
+    assert (list_faults(found), found[-1]["to"]) == ([], "cms1")
+    assert any("had been stopped" in each["cause"] for each in found)
+
+
+def test_a_service_that_a_pause_had_stopped_does_not_fail_over_with_its_holder():
+    survivor = [lost(400, "cms1"), operation(700, "cms2", "start")]
+    found = told([], survivor, actions=[STOPPING_PAUSE, RESUME])
+    assert [each["kind"] for each in found] == ["pause", "loss", "resume"]
+
+
+@pytest.mark.parametrize(
+    ("actions", "down"),
+    [
+        ([action("pause")], 300),
+        ([STOPPING_PAUSE, action("resume", 200)], 300),
+        ([action("pause", 500, source="cms1")], 300),
+    ],
+    ids=["a pause without a stop", "after the resume", "before the pause"],
+)
+def test_a_service_that_ran_does_go_down_with_both_hosts(actions, down):
+    assert list_faults(told([line(down, "down", "cms1")], actions=actions)) == ["outage"]
