@@ -1,5 +1,5 @@
 # What one does with a clone. Each target installs what it needs.
-.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival two-faults
+.PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival two-faults walk
 
 # FENCING=1: with fencing, and a cut network at the end
 demo:
@@ -69,3 +69,6 @@ survival:
 
 two-faults:
 	@test/run two-faults
+
+walk:
+	@STORIES="$(STORIES)" SEED="$(SEED)" test/run walk

@@ -3,4 +3,5 @@ A site that is played in memory, for the real healers, status and ``cmha.recover
 
 ``world`` has what is true. ``facts_of``, ``master`` and ``healers`` have what cmha gets to see of that, and
 ``stage`` puts them together. ``cases`` makes every two of the ``faults``, and judges the outcome.
+``walk`` follows cmha's advice through planned work, at the ``terminal``.
 """

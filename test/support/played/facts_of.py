@@ -9,13 +9,14 @@ import facts
 
 from played.world import LONG_AGO, ROLES, Flaw, Process, place
 
+from _cmha.cib import pause_mark
 from _cmha.cloudera import needs_agent, needs_server, packages
 
 # The time of day at each look. Played time only makes the past older.
 EPOCH = int(time.time())
 ALIVE = (Process.STARTING, Process.RUNS, Process.HANGS)
 SHARED = {"server": needs_server.DIRECTORY, "agent": "/var/lib/cloudera-host-monitor"}
-_NEEDED_PORT = {"server": "db.example.com:5432", "agent": "cms.example.com:7182"}
+_UNPREPARED = {"host": "", "name": "", "servers": [], "unprepared": True}
 _DIRECTORY = facts.NEEDS["directories"][needs_server.DIRECTORY]
 _JAVA_HOME = "/usr/java/jdk-11.0.2"
 _QUIET = facts.health(None)
@@ -57,8 +58,24 @@ def directory(host, path):
 
 
 def reach(pair, host):
+    """The package's own db.properties names no database, and its config.ini names this host."""
+    if Flaw.RESET in host.flaws:
+        refused = {"to": "localhost:7182", "fault": "connection refused"}
+        return None if pair.role == "server" else refused
     is_lost = Flaw.NO_PORT in host.flaws or Flaw.ISOLATED in host.flaws
-    return {"to": _NEEDED_PORT[pair.role], "fault": "no answer" if is_lost else None}
+    fault = "no answer" if is_lost else None
+    if pair.role == "agent":
+        return {"to": "cms.example.com:7182", "fault": fault}
+    has_moved = host.database_host != pair.database_host
+    return {
+        "to": f"{host.database_host}:5432",
+        "fault": "connection refused" if has_moved else fault,
+    }
+
+
+def _database(host):
+    named = {"host": host.database_host, "name": "scm", "type": "postgresql"}
+    return _UNPREPARED if Flaw.RESET in host.flaws else named
 
 
 def needs(pair, host):
@@ -76,6 +93,9 @@ def needs(pair, host):
         "files": {},
         "replaced": {_KEY: True, _DRIVER: True} if missing and runs else {},
     }
+    if Flaw.RESET in host.flaws and runs:
+        reset = needs_server.PROPERTIES if pair.role == "server" else needs_agent.CONFIG
+        found["replaced"] = {**found["replaced"], reset: False}
     if Flaw.REFUSED in host.flaws and not found["reach"]["fault"]:
         refusal = {"refusal": "certificate has expired", "has_expired": True, "instance": None}
         found["admission"] = {"to": found["reach"]["to"], **refusal}
@@ -84,11 +104,18 @@ def needs(pair, host):
         settings = {**key, "use": "settings", "fault": None}
         return {**found, "files": {_KEY: key, needs_agent.CONFIG: settings}}
     driver = {"path": _DRIVER, "fault": missing, "loads": not missing}
-    server = {"database": None, "user": "scm", "password": None, "driver": driver, "variables": {}}
+    server = {
+        "database": _database(host),
+        "user": "scm",
+        "password": None,
+        "driver": None if Flaw.RESET in host.flaws else driver,
+        "variables": {},
+    }
     has_java = Flaw.NO_JAVA not in host.flaws
     return {
         **found,
         "server": server,
+        "addresses": [],
         "java": {"home": _JAVA_HOME, "found": has_java, "majors": []},
         "javas": {_JAVA_HOME: None} if has_java else {},
         "running": {"java": _JAVA_HOME if runs else None, "own": [], "others": []},
@@ -184,6 +211,13 @@ def _forecast(pair, host):
     return SimpleNamespace(takes_over=None if why else peer.name, why=why, findings=findings)
 
 
+def _leftovers(pair):
+    if not pair.moves_to:
+        return []
+    name = f"cli-prefer-{pair.resource}"
+    return [{"id": name, "resource": pair.resource, "node": pair.moves_to.name}]
+
+
 def _of_cluster(pair, host):
     is_started = pair.where is not None and not pair.operation
     is_hindered = not pair.where and not pair.maintenance and not pair.candidates([host])
@@ -191,9 +225,10 @@ def _of_cluster(pair, host):
     found = {
         "cluster": cluster(pair),
         "maintenance": {"on": bool(host.maintenance), "ours": host.maintenance == "cmha"},
-        "pause": {"by": "alice", "since": None, "reason": None}
+        "pause": pause_mark.decode(host.mark or "by=alice")
         if host.maintenance == "pause"
         else None,
+        "leftovers": _leftovers(pair),
         "unable": [fault] if fault else [],
         "self_heal": None if Flaw.NO_HEALER in host.flaws else {"runs": True, "line": None},
         "unfenced": unfenced(pair, pair.peer(host))
@@ -255,9 +290,19 @@ def _served(pair, host):
     }
 
 
+def _failed_start(pair, failed):
+    """As ``cmha_failed_start.seen``."""
+    times = ("first", "last", "served_before", "served_again")
+    return {
+        name: _epoch(pair, value) if name in times and value is not None else value
+        for name, value in vars(failed).items()
+    }
+
+
 def health(pair, host):
     """As ``cmha_host.health``."""
-    is_server, is_left = pair.role == "server", host.process is Process.STUCK
+    is_server, is_held = pair.role == "server", host.held_since is not None
+    is_left = host.process is Process.STUCK or (is_held and bool(host.roles))
     # the process is there long before a slow start has ended
     is_starting = pair.where is host and pair.operation and pair.operation[0] == "start"
     runs = host.process in ALIVE or bool(is_starting)
@@ -277,6 +322,7 @@ def health(pair, host):
             "unfit": Flaw.MASKED in host.flaws,
             "every": 30,
             "owner": None,
+            **({"stopped_by_hand": _epoch(pair, host.held_since)} if is_held else {}),
         },
         "answers": pair.gives_page(host) if is_server else None,
         "broken": "its login page has the status 500" if has_error_page else None,
@@ -287,6 +333,8 @@ def health(pair, host):
         "roles": None if is_server else _roles(pair, host),
         "life": _life(pair, host, runs),
         "served": _served(pair, host) if is_server else None,
+        "failed_start": host.failed_start and _failed_start(pair, host.failed_start),
+        "at_boot": [pair.resource] if host.is_enabled else [],
         "host": {"booted": _epoch(pair, host.booted), "corosync": "3.1.7"},
         "maintenance": None,
         "since": {},

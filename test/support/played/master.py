@@ -6,12 +6,13 @@ from types import SimpleNamespace
 
 from masters import PAIR, FakeMaster
 
-from played import facts_of, mishaps
+from played import facts_of, guard, mishaps
 from played.world import Flaw, Process, place
 
 from _cmha.actions import clients
 from _cmha.actions import pair as pair_actions
 from _cmha.checks import host_state, site_server, status_service
+from _cmha.cib import holder, pause_mark
 from _cmha.cloudera import client_check
 from _cmha.master import journals, own_host
 from _cmha.master.client import HostError, Interrupted
@@ -21,10 +22,8 @@ ONLINE_SECONDS, STARTED_SECONDS = 120, 300
 _PORTS = {"server": 7180, "agent": 9000}
 # What needs no more than a host that answers
 _CONSTANTS = {
-    **dict.fromkeys(
-        ("cmha.firewall", "cmha.host", "cmha_roles.expect", "crm_resource.clear", "cmha_needs.java")
-    ),
-    **dict.fromkeys(("cmha", "cmha.corosync", "test run", "crm_forecast.ended_alone")),
+    **dict.fromkeys(("cmha.firewall", "cmha_roles.expect", "cmha_needs.java")),
+    **dict.fromkeys(("cmha.corosync", "test run", "crm_forecast.ended_alone")),
     "cmha_causes.causes": {"logs": {}, "service": "stopped"},
     "cmha_causes.up": 100_000,
     "cmha_causes.why_fenced": None,
@@ -32,9 +31,8 @@ _CONSTANTS = {
     "cmha_host.packets": {"packets": []},
     "cmha_host.pending": {"unwritten": []},
     "cmha_maintenance.ends": [],
-    "cmha_pause.release": True,
-    "cmha_pause.read_notes": {"holder": None, "versions": {}, "has_changed": False},
-    "cmha_pause.note_change": True,
+    "cmha_patch.roles": [],
+    "test.ping": True,
     "saltutil.is_running": [],
     "cib_disk.is_new": False,
     "crm.feature_set": "3.16.1",
@@ -89,12 +87,12 @@ class Master(FakeMaster):
         mishap = self.jobs.count() if self.site.find(host)[1].answers_salt else None
         if mishap is mishaps.Kind.JOB_FAILS:
             return HostError(f"{host}: {function} has failed")
-        answer = self._run(host, function, arguments, options)
+        answer = self.run_job(host, function, arguments, options)
         if mishap is mishaps.Kind.INTERRUPTED:
             raise Interrupted(f"interrupted; {function} keeps running on {host}")
         return _silence(host) if mishap else answer
 
-    def _run(self, host, function, arguments, options):
+    def run_job(self, host, function, arguments, options):
         pair, there = self.site.find(host)
         if not there.answers_salt:
             return _silence(host)
@@ -146,6 +144,21 @@ def _fault_of_clients(site, address, *_, **__):
 class _Jobs:
     def __init__(self, pair, host):
         self.pair, self.host, self.peer, self.site = pair, host, pair.peer(host), pair.site
+        self._boot = host.boots
+
+    def _wait(self, condition, seconds):
+        """Whether it came true in time. A job ends with its host."""
+        has_come = self.site.wait(lambda: self._has_died() or condition(), seconds)
+        if self._has_died():
+            raise _silence(self.host.name)
+        return has_come
+
+    def _has_died(self):
+        return not self.host.is_on or self.host.boots != self._boot
+
+    def _need_cluster(self):
+        if not self.host.has_cluster:
+            raise HostError(f"{self.host.name}: the cluster isn't running on this host")
 
     # --- questions -------------------------------------------------------------------------------
 
@@ -171,8 +184,9 @@ class _Jobs:
         return [self.pair.where.name] if self.pair.where and not self.pair.operation else []
 
     def crm_plan(self, declared, _absent):
-        if not declared:
-            return {"effects": []}
+        if not declared:  # the end of a pause
+            lost = [each for each in self.pair.hosts if each in self.pair.left_unmanaged]
+            return {"effects": [{"action": "Fence", "what": it.name, "where": ""} for it in lost]}
         node = declared["locations"]["cmha-trial"]["node"]
         moves = self.pair.candidates([self.pair.host(node)]) and not self.pair.unclean
         effect = {"action": "Move", "what": self.pair.resource, "where": f"here -> {node}"}
@@ -185,26 +199,56 @@ class _Jobs:
         returned = [each for each in [self.pair.host(node)] if not each.is_in_standby]
         return [place([self.pair.where, *returned], self.pair.where).name]
 
+    def crm_forecast_unfenced(self, node):
+        return facts_of.unfenced(self.pair, self.pair.host(node))
+
+    def crm_running(self):
+        return self.host.has_cluster
+
+    def cmha_pause_read_notes(self):
+        return pause_mark.decode_notes(self.host.mark)
+
+    def cmha_pause_look_at_server(self, *_):
+        is_running = self.host.process is not Process.NONE
+        return {
+            "is_running": is_running,
+            "answers": self.pair.gives_page(self.host),
+            "pid": 1000 + len(self.pair.starts) if is_running else None,
+            "owner": None,
+        }
+
+    def cmha_patch_boot(self):
+        return {"id": str(self.host.boots), "is_complete": True}
+
     def cmha_restart_effects(self, resource):
         return [{"action": "Restart", "what": resource, "where": self.host.name}]
 
     def cmha_patch_outcome(self, _run, seconds=0):
         if seconds and self.host.patch == "runs":
-            self.host.patch = "done"
+            self.host.patch, self.host.patched_in = "done", self.host.boots
         if self.host.patch == "runs":
             return None
         error = "it was cut short" if self.host.patch == "failed" else None
-        last = {"error": error, "packages": ["curl"], "sls": None, "boot_id": "1"}
-        return {"patch": last if self.host.patch else None, "reboot_due": None, "boot_id": "1"}
+        boot = str(self.host.patched_in or self.host.boots)
+        last = {"error": error, "packages": ["curl"], "sls": None, "boot_id": boot}
+        return {
+            "patch": last if self.host.patch else None,
+            "reboot_due": "a new kernel" if self.host.patched_in == self.host.boots else None,
+            "boot_id": str(self.host.boots),
+        }
 
     def cmha_patch_survey(self, _order):
         java = {"named": None, "running": None, "renamed": {}}
-        return {"waiting": {"curl": "8"}, "left": {}, "unknown": [], "roles": [], "java": java}
+        waiting = {} if self.host.patched_in else {"curl": "8"}
+        return {"waiting": waiting, "left": {}, "unknown": [], "roles": [], "java": java}
 
     # --- waits -----------------------------------------------------------------------------------
 
     def crm_resource_wait(self, seconds):
-        self.site.wait(lambda: self.pair.is_at_rest, seconds)
+        self._wait(lambda: self.pair.is_at_rest, seconds)
+
+    def crm_resource_comes_up(self, _resource, _node, seconds):
+        self.crm_resource_wait(seconds)
 
     def cmha_verify(self, **_):
         """As the state ``crm.started``: it waits for a page, and not for a cluster that rests."""
@@ -213,20 +257,28 @@ class _Jobs:
         if not self.crm_started(None) or pair.is_blocked:
             return f"{pair.resource} is started on no host"
         needs_page = pair.role == "server" and pair.where is self.host
-        if needs_page and not self.site.wait(
+        if needs_page and not self._wait(
             lambda: any(map(pair.gives_page, pair.members)), STARTED_SECONDS
         ):
             return "no page"
         return None
 
     def cmha_served_note_failure(self, reason):
-        """Played hosts keep no such note, since no rule of healing or of recover reads it."""
+        self.pair.note_failed_start(self.host, reason)
+
+    def cmha_served_settle_failure(self, verdict):
+        self.host.failed_start.verdict = verdict
 
     def cmha_roles_wait(self, roles, seconds):
-        if not self.site.wait(lambda: self.host.roles >= set(roles), seconds):
+        if not self._wait(lambda: self.host.roles >= set(roles), seconds):
             raise HostError(f"{self.host.name}: roles are missing")
 
     # --- steps -----------------------------------------------------------------------------------
+
+    def cmha(self, **_):
+        self.host.is_enabled = False
+
+    cmha_host = cmha
 
     def cmha_start(self, **_):
         self.pair.start_cluster(self.host)
@@ -264,21 +316,77 @@ class _Jobs:
     def cmha_patch_start(self, _order):
         self.host.patch = "runs"
 
+    def cmha_patch_reboot(self, boot_id):
+        if boot_id == str(self.host.boots):
+            self.pair.reboot(self.host)
+        return True
+
     def cmha_corosync_leave(self):
-        self.pair.leave(self.host)
+        self.pair.stop_cluster(self.host)
+
+    def cmha_fencing_confirm_off(self, node, **_):
+        self._need_cluster()
+        self.pair.confirm_off(self.pair.host(node))
+        self.pair.has_quorum = True
+
+    def cmha_fencing_fence(self, node):
+        self._need_cluster()
+        self.pair.unclean.add(self.pair.host(node))
+        self.pair.fence(self.pair.host(node))
+        if self.pair.host(node) in self.pair.unclean:
+            raise HostError(f"{self.host.name}: {node} could not be fenced")
+        self.site.tick()
+        return {"seconds": 5.0, "said": f"{self.host.name} was able to reboot node {node}"}
+
+    def crm_resource_clear(self, _resource, node=None):
+        self._need_cluster()
+        if self.pair.moves_to and node in (None, self.pair.moves_to.name):
+            self.pair.moves_to = None
 
     def crm_resource_cleanup(self, resource=None, node=None):
         self.pair.clean_up(self.pair.host(node), resource)
 
     def cmha_pause_begin(self, mark):
-        self.pair.set_maintenance("pause")
+        """A start or a stop that is under way ends first."""
+        self._need_cluster()
+        self._wait(lambda: not self.pair.operation, STARTED_SECONDS)
+        where = self.pair.where
+        self.pair.set_maintenance("pause", holder.put(mark, where.name) if where else mark)
         self.pair.is_paused = True
 
     def cmha_pause_end(self):
+        self._need_cluster()
+        had_mark = self.host.maintenance == "pause"
+        if had_mark and not self.pair.where:
+            self.pair.probe()
         self.pair.set_maintenance(None)
         self.pair.is_paused = False
+        return had_mark
+
+    def cmha_pause_note_change(self, node=None):
+        self._need_cluster()
+        if self.host.maintenance != "pause":
+            return False
+        mark = pause_mark.with_change(self.host.mark)
+        self.pair.set_maintenance("pause", holder.put(mark, node or guard.find_holder(self.host)))
+        return True
+
+    def cmha_pause_stop(self, *_):
+        self.pair.stop_in_pause(self.host)
+        return True
+
+    def cmha_pause_start_server(self, _resource, service):
+        was_stopped = self.host.process is Process.NONE
+        if not self.pair.start_unit(self.host):
+            raise HostError(f"{self.host.name}: the start of {service} failed")
+        return was_stopped
+
+    def cmha_pause_release(self):
+        self.host.is_released = not self.host.has_cluster
+        return self.host.is_released
 
     def cmha_pause_probe(self, _resource):
+        self._need_cluster()
         self.pair.probe()
 
     def cmha_maintenance_leave(self):
@@ -291,15 +399,17 @@ class _Jobs:
 
     def cmha_move_move(self, _resource, node, *_, roles=(), **__):
         """A move whose roles don't come is taken back."""
+        self._need_cluster()
         pair, origin = self.pair, self.pair.where
         has_come = self._move_to(pair.host(node))
-        if has_come and self.site.wait(lambda: self.host.roles >= set(roles), STARTED_SECONDS):
+        if has_come and self._wait(lambda: self.host.roles >= set(roles), STARTED_SECONDS):
             return {"away": 1.0, "seen_by": "a client", "started": [node], "overcome": []}
         if has_come:
             self._move_to(origin)
         raise HostError(f"{node}: {pair.resource} doesn't work there")
 
     def _move_to(self, host):
+        """If this host dies meanwhile, the constraint stays behind."""
         self.pair.moves_to = host
         self.crm_resource_wait(STARTED_SECONDS)
         self.pair.moves_to = None

@@ -35,19 +35,25 @@ class Recovered(NamedTuple):
 
 
 @contextlib.contextmanager
-def staged(pair, is_fenced):
-    """A pair of agents has its pair of servers beside it."""
-    site = world.Site(dict.fromkeys(("cms", pair)), is_fenced)
-    with tempfile.TemporaryDirectory(dir=_MEMORY) as cachedir, contextlib.ExitStack() as undo:
-        played = Stage(site, site.pairs[pair], {"cachedir": cachedir, "cmha_caller": "alice"})
-        for owner, name, value in (
-            *shortcuts.PATCHES,
-            *played.master.patches(),
-            *played.healers.patches(),
-        ):
+def replacing(patches):
+    """Each of them is an owner, the name of its attribute, and the value that it has meanwhile."""
+    with contextlib.ExitStack() as undo:
+        for owner, name, value in patches:
             undo.callback(setattr, owner, name, getattr(owner, name))
             setattr(owner, name, value)
-        yield played
+        yield
+
+
+@contextlib.contextmanager
+def staged(pair, is_fenced, does_time_pass=False):
+    """A pair of agents has its pair of servers beside it. ``does_time_pass``: for cmha too, which then
+    judges no two looks alike."""
+    site = world.Site(dict.fromkeys(("cms", pair)), is_fenced)
+    with tempfile.TemporaryDirectory(dir=_MEMORY) as cachedir:
+        played = Stage(site, site.pairs[pair], {"cachedir": cachedir, "cmha_caller": "alice"})
+        remembered = shortcuts.TIMELESS if does_time_pass else shortcuts.PATCHES
+        with replacing([*remembered, *played.master.patches(), *played.healers.patches()]):
+            yield played
 
 
 @contextlib.contextmanager

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from enum import Enum, auto
+from typing import NamedTuple
 
-from played import deaths
+from played import deaths, guard
 from played.deaths import LONG_AGO, LOOP_DEATHS
 
 TICK = 5  # seconds
@@ -16,6 +17,10 @@ SLOW_START_SECONDS = 180
 LIFE_SECONDS = 30
 # The points of a location. test/integration/test_played_placement.py asks crm_simulate whether they fit.
 STICKINESS, PREFERENCE, HEALING = 100, 1000, 100_000
+# The database's server, and the one to which it may be moved
+DATABASE_HOST, NEW_DATABASE_HOST = "db.example.com", "db2.example.com"
+# After so many restarts by systemd, nobody expects another outcome
+_ENDLESS_RESTARTS = 6
 
 
 class Flaw(Enum):
@@ -39,6 +44,7 @@ class Flaw(Enum):
     READ_ONLY = auto()
     FIREWALL = auto()
     ISOLATED = auto()
+    RESET = auto()  # db.properties or config.ini is the package's own again
 
 
 OF_MOUNTS = {Flaw.UNMOUNTED, Flaw.HANGING, Flaw.READ_ONLY}
@@ -55,6 +61,7 @@ _AGAINST_SERVING = _AGAINST_A_START | {
     Flaw.FIREWALL,
     Flaw.ISOLATED,
     Flaw.DIES,
+    Flaw.RESET,
 }
 
 
@@ -64,6 +71,27 @@ class Process(Enum):
     RUNS = auto()
     HANGS = auto()
     STUCK = auto()  # in its end, on a mount that hangs
+
+
+@dataclass
+class FailedStart:
+    """The note that a host keeps from a failed start until the service has served there again."""
+
+    first: int
+    last: int
+    reason: str
+    served_before: int
+    served_again: int | None = None
+    verdict: str | None = None
+
+
+class Start(NamedTuple):
+    """Of a service's process. The versions are the host's and the database's at that moment."""
+
+    host: str
+    version: str
+    database: str
+    is_restart: bool  # by systemd
 
 
 @dataclass(eq=False)
@@ -78,7 +106,16 @@ class Host:
     roles: frozenset = frozenset()
     version: str = VERSION
     served_version: str = VERSION
+    served_at: int = LONG_AGO
+    failed_start: FailedStart | None = None
     has_mount_failed_at_boot: bool = False
+    boots: int = 1
+    # What its db.properties names
+    database_host: str = DATABASE_HOST
+    # The service's unit. ``restarts`` are systemd's, since a start that wasn't Pacemaker's.
+    is_enabled: bool = False
+    restarts: int | None = None
+    held_since: int | None = None
     # The life of the service's process. The resource agent counts the deaths, and weighs a move until then.
     began: int = LONG_AGO
     serves_from: int = LONG_AGO
@@ -89,7 +126,10 @@ class Host:
     verdict: str = "unknown"
     # In the CIB on its disk
     maintenance: str | None = None
+    mark: str = ""
     epoch: int = 0
+    # Its guard was told that the pause in that CIB has ended
+    is_released: bool = False
     # Transient and private node attributes
     attributes: dict = field(default_factory=dict)
     has_had_points: bool = False
@@ -98,6 +138,8 @@ class Host:
     is_in_standby: bool = False
     is_preferred: bool = False
     patch: str | None = None
+    # The boot in which it got its updates
+    patched_in: int | None = None
 
     @property
     def is_reachable(self):
@@ -140,15 +182,22 @@ class Pair:
         self.resource = f"cloudera-scm-{self.role}"
         first = 11 if name == "cms" else 21
         self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
-        self.where, self.since = self.hosts[0], LONG_AGO
-        self.where.process, self.served_last = Process.RUNS, self.where
-        self.where.roles = ROLES if self.role == "agent" else frozenset()
+        self.begin_on(self.hosts[0])
         self.has_service, self.has_quorum, self.is_paused = True, True, False
         self.database, self.stopped_roles = VERSION, frozenset()
         self.operation = None  # its name, and when it ends
         self.moves_to = self.stopped_on = self.recovers_on = None
         self.failures, self.unclean, self.fencings = {}, set(), []
         self.actor, self.events = "Pacemaker", []
+        self.database_host, self.is_being_restored, self.starts = DATABASE_HOST, False, []
+        # They have left in maintenance mode, and so have stopped none of their resources
+        self.left_unmanaged = set()
+
+    def begin_on(self, host):
+        """The service has run there for long."""
+        self.where, self.served_last, self.since = host, host, LONG_AGO
+        host.process, host.roles = Process.RUNS, ROLES if self.role == "agent" else frozenset()
+        self.peer(host).process, self.peer(host).roles = Process.NONE, frozenset()
 
     # --- what is so ------------------------------------------------------------------------------
 
@@ -188,6 +237,10 @@ class Pair:
     def is_fit(self, host):
         return host.is_on and not host.flaws & _AGAINST_SERVING and host.version == self.database
 
+    def finds_database(self, host):
+        """By its db.properties. A database that has moved is gone from its old server."""
+        return Flaw.RESET not in host.flaws and host.database_host == self.database_host
+
     def can_be_fenced(self, host):
         return self.is_fenced and self.has_service and Flaw.DEAD_BMC not in host.flaws
 
@@ -217,9 +270,14 @@ class Pair:
             return not any(
                 self.can_be_fenced(each) and self.peer(each).is_member for each in self.unclean
             )
-        is_dead = self.where is not None and self.where.process is Process.NONE
-        is_done = not self.operation and self.target is self.where and not is_dead
+        is_done = not self.operation and self.target is self.where and not self._is_found_dead
         return self.is_blocked or is_done
+
+    @property
+    def _is_found_dead(self):
+        """While a stop by hand holds, the monitor succeeds."""
+        host = self.where
+        return host is not None and host.process is Process.NONE and host.held_since is None
 
     def counts_deaths(self, host):
         is_watched = host is self.where and host.is_member and not self.maintenance
@@ -231,7 +289,11 @@ class Pair:
         for host in self.hosts:
             if Flaw.DIES in host.flaws and host.process in (Process.STARTING, Process.RUNS):
                 return self.counts_deaths(host) and host.life.deaths <= LOOP_DEATHS
-        return any(each.process is Process.STARTING for each in self.hosts)
+        return any(
+            each.process is Process.STARTING
+            and (self._can_run(each) or (each.restarts or 0) < _ENDLESS_RESTARTS)
+            for each in self.hosts
+        )
 
     # --- what happens to a host ------------------------------------------------------------------
 
@@ -258,6 +320,47 @@ class Pair:
         self.events.append(("end of a second", host, self.actor, is_needed or host is self.where))
         host.process, host.roles = Process.NONE, frozenset()
 
+    def start_unit(self, host):
+        """By a person or by cmha, past Pacemaker. Returns whether the start guard has allowed it."""
+        if host.process is not Process.NONE:
+            return True
+        if not guard.allows(self, host):
+            return False
+        host.held_since, host.restarts = None, 0
+        self._begin_process(host)
+        host.process = Process.STARTING
+        return True
+
+    def stop_unit(self, host):
+        """By a person. An agent's roles keep running."""
+        is_managed = host is self.where and host.is_member and not self.maintenance
+        if is_managed and host.process is not Process.NONE and not self.operation:
+            host.held_since = self.site.now
+        host.process, host.restarts = Process.NONE, None
+
+    def stop_in_pause(self, host):
+        host.process, host.roles, host.restarts = Process.NONE, frozenset(), None
+        host.is_released = not host.is_member
+
+    def _begin_process(self, host, is_restart=False):
+        """A newer server upgrades the database before anything else."""
+        if self.role == "server" and self.finds_database(host):
+            self.starts.append(Start(host.name, host.version, self.database, is_restart))
+            if host.version == NEWER != self.database:
+                self.database = NEWER
+                self.events.append(("upgrade", host, self.actor, True))
+        else:
+            self.starts.append(Start(host.name, host.version, host.version, is_restart))
+        host.began = self.site.now
+        host.serves_from = host.began + host.start_seconds
+
+    def note_failed_start(self, host, reason):
+        earlier, now = host.failed_start, self.site.now
+        if earlier and earlier.served_again is None and earlier.verdict in (None, "counts"):
+            earlier.last, earlier.reason = now, reason
+        else:
+            host.failed_start = FailedStart(now, now, reason, host.served_at)
+
     def hang(self, host):
         if host.process is Process.RUNS:
             host.process, host.hangs_from = Process.HANGS, self.site.now
@@ -281,14 +384,35 @@ class Pair:
         self.lose(host)
         host.is_on, host.has_cluster, host.attributes = False, False, {}
         host.process, host.roles = Process.NONE, frozenset()
+        host.held_since, host.restarts, host.is_released = None, None, False
         host.patch = host.patch and "failed"
         self._forget_if_stopped()
 
     def boot(self, host):
         host.is_on, host.booted, host.life = True, self.site.now, deaths.Life()
+        host.boots += 1
         host.flaws -= OF_MOUNTS
         host.has_mount_failed_at_boot = not self.site.has_filer
         host.flaws |= set() if self.site.has_filer else {Flaw.UNMOUNTED}
+
+    def reboot(self, host):
+        """In order, so a patch that has ended stays as it is."""
+        patch = "failed" if host.patch == "runs" else host.patch
+        self.stop_cluster(host)
+        self.cut_power(host)
+        self.boot(host)
+        host.patch = patch
+
+    def stop_cluster(self, host):
+        """Pacemaker first stops the service there, except in maintenance mode. A cluster with fencing
+        then keeps listing what the host had."""
+        if host.is_member and self.maintenance and self.is_fenced:
+            self.left_unmanaged.add(host)
+        elif host.is_member:
+            if host is self.where and not self.maintenance:
+                host.process, host.roles, host.held_since = Process.NONE, frozenset(), None
+            self.take_for_off(host)
+        self.leave(host)
 
     def mount(self, host):
         """As fstab says."""
@@ -308,6 +432,7 @@ class Pair:
 
     def take_for_off(self, host):
         self.unclean.discard(host)
+        self.left_unmanaged.discard(host)
         self.failures = {key: task for key, task in self.failures.items() if key[0] is not host}
         if self.where is host:
             self.where, self.operation = None, None
@@ -320,24 +445,33 @@ class Pair:
         """Of two CIBs, the newer one counts."""
         is_cold = not self.members
         for host in hosts:
-            host.has_cluster = True
+            host.has_cluster, host.is_released = True, False
             self.take_for_off(host)
             self.events.append(("join", host, self.actor, host.has_left or host.patch == "runs"))
             host.patch = None
         newest = max(self.members, key=lambda each: each.epoch, default=None)
         for host in self.members:
-            host.maintenance, host.epoch = newest.maintenance, newest.epoch
+            host.maintenance, host.mark, host.epoch = newest.maintenance, newest.mark, newest.epoch
         if is_cold and self.is_fenced:
             self.unclean = {each for each in self.hosts if not each.is_member}
         self.has_quorum = len(self.members) == 2 or not self.is_fenced or not is_cold
         self.probe()
 
-    def set_maintenance(self, whose):
+    def set_maintenance(self, whose, mark=""):
         for host in self.members:
-            host.maintenance, host.epoch = whose, host.epoch + 1
+            host.maintenance, host.mark, host.epoch = whose, mark, host.epoch + 1
+        if not whose:
+            self.unclean |= self.left_unmanaged
 
     def probe(self):
-        found = [each for each in self.members if each.process is not Process.NONE]
+        """In a pause, that ends a hold."""
+        for host in self.members if self.maintenance == "pause" else ():
+            host.held_since = None
+        found = [
+            each
+            for each in self.members
+            if each.process is not Process.NONE or each.held_since is not None
+        ]
         if found or (self.where in self.members and not self.operation):
             self.where = next(iter(found), None)
 
@@ -363,17 +497,20 @@ class Pair:
         if not self.members:
             self.where, self.operation = None, None
             self.failures, self.unclean, self.fencings = {}, set(), []
+            self.left_unmanaged = set()
 
     # --- what Pacemaker does ---------------------------------------------------------------------
 
     def tick(self):
         self._run_servers()
         self._run_roles()
+        for host in filter(self.serves, self.hosts):
+            self._note_served(host)
         if not self.members or self.maintenance or not self.has_quorum or not self.has_service:
             return
         self._watch_devices()
         for host in list(self.unclean):
-            self._fence(host)
+            self.fence(host)
         if self.operation:
             self._go_on()
         if self.where in self.members:
@@ -385,9 +522,27 @@ class Pair:
         for host in self.hosts:
             age = self.site.now - host.serves_from
             if host.process is Process.STARTING and age >= 0:
-                host.process = Process.RUNS if self._can_run(host) else Process.NONE
+                self._end_start_of_unit(host)
             elif host.process is Process.RUNS and Flaw.DIES in host.flaws and age >= LIFE_SECONDS:
                 self.kill(host)
+
+    def _end_start_of_unit(self, host):
+        """In a pause nobody keeps systemd from starting a server again and again."""
+        is_restarted = self.role == "server" and host.restarts is not None and host.maintenance
+        if self._can_run(host):
+            host.process = Process.RUNS
+            if host.restarts is not None:
+                host.served_version, self.served_last = host.version, host
+        elif is_restarted and guard.allows(self, host):
+            host.restarts += 1
+            self._begin_process(host, is_restart=True)
+        else:
+            host.process = Process.NONE
+
+    def _note_served(self, host):
+        host.served_at, failed = self.site.now, host.failed_start
+        if failed and failed.served_again is None:
+            failed.served_again = self.site.now
 
     def _watch_service(self, host):
         """As the resource agent does, in a start or a monitor."""
@@ -440,9 +595,8 @@ class Pair:
 
     def _run_roles(self):
         for host in self.hosts if self.role == "agent" else ():
-            has_server = (
-                not host.flaws & {Flaw.NO_PORT, Flaw.REFUSED} and self.site.pairs["cms"].is_served
-            )
+            is_kept_away = host.flaws & {Flaw.NO_PORT, Flaw.REFUSED, Flaw.RESET}
+            has_server = not is_kept_away and self.site.pairs["cms"].is_served
             if host.process is Process.RUNS and has_server and not self.operation:
                 host.roles = ROLES
             host.roles -= self.stopped_roles | (
@@ -454,7 +608,7 @@ class Pair:
             if Flaw.DEAD_BMC in self.peer(host).flaws:
                 self.failures[host, f"fence-{self.peer(host).name}"] = "start"
 
-    def _fence(self, host):
+    def fence(self, host):
         if not self.peer(host).is_member:
             return
         if not self.can_be_fenced(host):  # each new try is pending for a while
@@ -471,7 +625,7 @@ class Pair:
             self.boot(host)
 
     def _schedule(self):
-        if self.where and self.where.process is Process.NONE:
+        if self._is_found_dead:
             self.failures[self.where, self.resource] = "monitor"
             self.where = None
         target = self.target
@@ -484,7 +638,7 @@ class Pair:
         if self.has_clients(self.where):
             is_at_fault = not self.is_fit(self.where)
             self.events.append(("end", self.where, self.actor, is_at_fault))
-        self.where.roles, self.recovers_on = frozenset(), None
+        self.where.roles, self.where.held_since, self.recovers_on = frozenset(), None, None
         self.where.process = Process.STUCK if Flaw.HANGING in self.where.flaws else Process.NONE
         self.operation = ("stop", self.site.now + 2 * TICK)
 
@@ -495,13 +649,10 @@ class Pair:
         if host is self.stopped_on and not self.is_fit(host) and could_go_on:
             self.events.append(("return", host, self.actor, True))
         self.stopped_on = None
-        if self.role == "server" and host.version == NEWER != self.database:
-            self.database = NEWER
-            self.events.append(("upgrade", host, self.actor, True))
+        self._begin_process(host)
         if host is not self.recovers_on:
             host.life.begin_anew(self.site.now)
-        host.began, self.recovers_on = self.site.now, None
-        host.serves_from = host.began + host.start_seconds
+        host.restarts = self.recovers_on = None
         self.where, self.operation = host, ("start", host.serves_from)
 
     def _go_on(self):
@@ -521,6 +672,7 @@ class Pair:
         else:
             self.failures[host, self.resource], self.where = "start", None
             host.process, host.roles = Process.NONE, frozenset()  # a stop follows a failed start
+            self.note_failed_start(host, "its start failed (error)")
             if self.site.now - self.peer(host).life.gave_way < deaths.MOVES_APART_SECONDS:
                 self._lift_ban(self.peer(host))
 
@@ -531,7 +683,8 @@ class Pair:
         return self._can_run(host)
 
     def _can_run(self, host):
-        lacks_database = Flaw.NO_PORT in host.flaws or host.version != self.database
+        is_usable = host.version == self.database and not self.is_being_restored
+        lacks_database = Flaw.NO_PORT in host.flaws or not (is_usable and self.finds_database(host))
         return not host.flaws & _AGAINST_A_START and not (self.role == "server" and lacks_database)
 
 
