@@ -11,7 +11,7 @@ from _cmha.cloudera import database
 from _cmha.cloudera.faults_of_software import is_at_least
 from _cmha.cloudera.inspected_host import REACH, Fault, Host
 from _cmha.cloudera.needs_agent import CONFIG, STATE_DIRECTORY
-from _cmha.cloudera.needs_server import DEFAULTS, PROPERTIES
+from _cmha.cloudera.needs_server import DEFAULTS, PROPERTIES, WINDOWS_LINE_ENDS
 from _cmha.util import secret_tags, tcp
 from _cmha.util.ip_addresses import is_address
 
@@ -26,9 +26,9 @@ def unusable_file(host: Host, peer: Host) -> Iterator[Fault]:
 def may_be_unread(host: Host, path: str) -> bool:
     """Whether the service may start though that file has a fault."""
     own = host.files[path]
-    is_of_shell = own["use"] in ("option", "agent") or (
-        path == DEFAULTS and (own["fault"] or "").startswith(("has the invalid", "is empty"))
-    )
+    fault = own["fault"] or ""
+    is_minor = fault == WINDOWS_LINE_ENDS or fault.startswith(("has the invalid", "is empty"))
+    is_of_shell = own["use"] in ("option", "agent") or (path == DEFAULTS and is_minor)
     # before release 7 these are the agent's alone
     is_unread = _is_auto_tls(host, path) and not (own["use"] == "key" and is_at_least(host, 7))
     return is_of_shell or is_unread

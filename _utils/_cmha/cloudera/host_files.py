@@ -56,7 +56,9 @@ class HostFiles:
         return (self.read(path) or b"").decode(errors="replace")
 
     def settings(self, path: str, encoding: str = "utf-8") -> str:
-        return (self.read(path, regular_file.SETTINGS_BYTES) or b"").decode(encoding, "replace")
+        """With Unix line ends, so that Windows line ends are one fault, and not one in each value."""
+        content = self.read(path, regular_file.SETTINGS_BYTES) or b""
+        return content.decode(encoding, "replace").replace("\r\n", "\n")
 
     def resolve(self, path: str) -> str:
         return os.path.realpath(self.root + path).removeprefix(self.root) or "/"

@@ -27,9 +27,15 @@ URL = "orm.hibernate.connection.url"
 _FILE_IN_URL = re.compile(
     r"[?&](sslrootcert|sslcert|sslkey|serverSslCert|\w+KeyStoreUrl)=(?:file:/*(?=/))?(/[^&\s]+)"
 )
+# After a wrong or lost separator, a path goes on with the next option, which may be the password
+_PATH = re.compile(r"(/[\w./+@~-]*)(?:[;?,][\w.-]+=.*)?")
+_PATH_VARIABLES = ("JAVA_HOME", "CMF_JDBC_DRIVER_JAR")
+_NEXT_COMMAND = re.compile(r"[\n;&|].*|\s[^=]*=.*|=.*", re.DOTALL)
+# Of a file with which the server may start all the same
+WINDOWS_LINE_ENDS = "has Windows line ends (CR LF)"
 _MOST_FILES_IN_URL = 16
 _USE_IN_URL = {"sslrootcert": "trust", "serverSslCert": "trust", "sslcert": "certificate"}
-_JAVA_AGENT = re.compile(r"-(?:javaagent|agentpath):(/[^=$`]+)(?:=|$)")
+_JAVA_AGENT = re.compile(r"-(?:javaagent|agentpath):(/[^=]+)(?:=|$)")
 _SOURCE = re.compile(r"^(?:[^#\n]*[ \t;&])?(?:\.|source)[ \t]", re.M)
 _OPTIONS_WITH_FILES = (".keyStore", ".trustStore", ".login.config", ".krb5.conf")
 # Auto-TLS gives each host its own
@@ -73,33 +79,59 @@ def find_login(properties: dict[str, str]) -> tuple[str | None, str | None]:
 def find_files(host: HostFiles) -> dict[str, File]:
     properties = read_properties(host)
     options = java_options.split(host.settings(DEFAULTS))
-    uses = {PROPERTIES: "settings", DEFAULTS: "variables"}
-    uses.update({found[1]: "agent" for found in map(_JAVA_AGENT.match, options) if found})
+    named = [(found[1], "agent") for found in map(_JAVA_AGENT.match, options) if found]
     for name, value in java_options.system_properties(host.settings(DEFAULTS)).items():
-        # after a lost blank, the path goes on with the next option, which may be the password
-        if name.endswith(_OPTIONS_WITH_FILES) and re.fullmatch(r"=*/[^=]*", value):
-            uses[value.lstrip("=")] = "option"
-    for name, path in _FILE_IN_URL.findall(properties.get(URL, ""))[:_MOST_FILES_IN_URL]:
-        uses[path] = _USE_IN_URL.get(name, "key")
-    script = properties.get("db.password_script", "").split()
-    if script and script[0].startswith("/"):
-        uses[script[0]] = "script"
+        if name.endswith(_OPTIONS_WITH_FILES):
+            named.append((value.lstrip("="), "option"))
+    for name, value in _FILE_IN_URL.findall(properties.get(URL, ""))[:_MOST_FILES_IN_URL]:
+        named.append((value, _USE_IN_URL.get(name, "key")))
+    named += [(word, "script") for word in properties.get("db.password_script", "").split()[:1]]
+    uses = {PROPERTIES: "settings", DEFAULTS: "variables"}
+    uses.update({path[1]: use for text, use in named if (path := _PATH.fullmatch(text))})
     # an init script reads its variables as root
     files = {path: host.file(path, use, by_root=path == DEFAULTS) for path, use in uses.items()}
-    files[DEFAULTS]["fault"] = files[DEFAULTS]["fault"] or _fault_of_defaults(host)
+    files[DEFAULTS]["fault"] = files[DEFAULTS]["fault"] or find_fault_of_defaults(host)
     return files
 
 
-def _fault_of_defaults(host: HostFiles) -> str | None:
-    if bash := shutil.which("bash"):
-        only_parse = partial(subprocess.run, [bash, "-n"], capture_output=True, check=False, env={})
-        if only_parse(input=host.settings(DEFAULTS).encode()).returncode:
-            return "has a syntax error"
+def find_fault_of_defaults(host: HostFiles) -> str | None:
+    if _has_windows_line_ends(host):
+        is_fatal = _is_broken_by_line_ends(host)
+        return f"{WINDOWS_LINE_ENDS} that break it" if is_fatal else WINDOWS_LINE_ENDS
+    if _has_syntax_error(host.settings(DEFAULTS)):
+        return "has a syntax error"
     words = java_words.read(java_options.split_variables(read_variables(host)))
     options = (each.text for each in words if each.name)
     sizes = (each for each in options if re.fullmatch(r"-Xm[sx][\w.]+", each))
     wrong = next((each for each in sizes if not re.fullmatch(r"\d+[kmgt]?", each[4:], re.I)), None)
     return f"has the invalid option {wrong}" if wrong else None
+
+
+def _has_syntax_error(script: str) -> bool:
+    if not (bash := shutil.which("bash")):
+        return False
+    only_parse = partial(subprocess.run, [bash, "-n"], capture_output=True, check=False, env={})
+    return only_parse(input=script.encode()).returncode != 0
+
+
+def _has_windows_line_ends(host: HostFiles) -> bool:
+    """Of the defaults file. In a comment they do no harm."""
+    return re.search(r"^[^#\n]*\r$", _read_raw_defaults(host), re.M) is not None
+
+
+def _is_broken_by_line_ends(host: HostFiles) -> bool:
+    """To the shell, a carriage return is a letter of the line's last word."""
+    text = _read_raw_defaults(host)
+    variables, named = shell_variables.parse(text), read_database(host)
+    options = [each for each in java_options.split(text) if not each.startswith("-D")]
+    listed = variables.get("CMF_JDBC_DRIVER_JAR", "").split(":")
+    jars = [each for each in listed if named and named.get("type", "") in each]
+    words = (*options, *jars, variables.get("JAVA_HOME", ""))
+    return _has_syntax_error(text) or any("\r" in each for each in words)
+
+
+def _read_raw_defaults(host: HostFiles) -> str:
+    return (host.read(DEFAULTS, regular_file.SETTINGS_BYTES) or b"").decode(errors="replace")
 
 
 def find_auto_tls_files(host: HostFiles) -> dict[str, File]:
@@ -165,7 +197,11 @@ def resolve_database(host: HostFiles) -> list[str]:
 
 
 def read_variables(host: HostFiles) -> dict[str, str]:
-    return shell_variables.parse(host.settings(DEFAULTS))
+    """After a misplaced quote, a path would take in the next command, which may have a password."""
+    return {
+        name: _NEXT_COMMAND.sub("", value) if name in _PATH_VARIABLES else value
+        for name, value in shell_variables.parse(host.settings(DEFAULTS)).items()
+    }
 
 
 def is_computed(host: HostFiles, variable: str) -> bool:
