@@ -1,5 +1,6 @@
 #!/bin/bash
-# For the recipe for shared directories, in docs/recipes.md: fails if a mount of EXPORT would hide data in DIRECTORY.
+# For the recipe for shared directories, in docs/recipes.md: fails if a mount of EXPORT would hide data in DIRECTORY,
+# or if its data belong to another uid than cloudera-scm has on this host.
 #
 #   check-export.sh DIRECTORY EXPORT FSTYPE OPTIONS
 set -eu
@@ -15,6 +16,33 @@ files_in() { # DIRECTORY [TEST...]. Empty files are no data, and neither are the
     local top=$1
     shift
     find "$top/" -mindepth 1 -name '.*' -prune -o -type f -size +0 "$@"
+}
+
+# NFS knows users by their numbers, and two installations of the packages may have chosen different ones
+need_same_owner() { # EXPORT_DIRECTORY
+    local owner group uid gid
+    read -r owner group < <(stat --format='%u %g' "$1")
+    # Root and nobody own an export that was just created
+    case $owner in 0 | 65534) return ;; esac
+    uid=$(id -u cloudera-scm) || refuse "this host has no user cloudera-scm. Install Cloudera's packages first"
+    gid=$(id -g cloudera-scm)
+    case $directory in
+        /var/lib/cloudera-*) ;;
+        *)
+            # A further directory may belong to another group, or to a user who shares it with cloudera-scm
+            if [ "$owner" = "$uid" ] || [ -n "$(find "$1" -maxdepth 0 -gid "$gid" -perm -g+w)" ]; then
+                return
+            fi
+            ;;
+    esac
+    [ "$group" != 0 ] || group=$gid
+    if [ "$owner:$group" != "$uid:$gid" ]; then
+        refuse "the export belongs to uid $owner and gid $group, but cloudera-scm has uid $uid and gid $gid on this host." \
+            "If the export's owner is wrong, correct it with chown. Otherwise stop Cloudera's services on this host, and run:" \
+            "groupmod -g $group cloudera-scm && usermod -u $owner cloudera-scm &&" \
+            "find /etc /opt /run /var /var/lib /var/log -xdev" \
+            "\\( -uid $uid -exec chown -h $owner {} + , -gid $gid -exec chgrp -h $group {} + \\)"
+    fi
 }
 
 case $directory in
@@ -33,6 +61,8 @@ trial=$(mktemp -d /run/cmha-export.XXXXXX)
 trap '! mountpoint -q "$trial" || umount "$trial"; rmdir "$trial"' EXIT
 mount -t "$fstype" -o "$options" "$export" "$trial" ||
     refuse "the export can't be mounted. Check the NFS server, and that the directory was copied to it"
+
+need_same_owner "$trial"
 
 [ -d "$directory" ] || exit 0
 newest=$(files_in "$directory" -printf '%T@ %p\n' | sort -n | tail -n 1)

@@ -170,3 +170,20 @@ def test_other_options_and_another_export_only_go_into_fstab(host):
     assert host.calls() == before
     lines = (host.root / "fstab").read_text().splitlines()
     assert [("filer" in line, "noatime" in line) for line in lines] == [(True, True)] * 7
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root, to give a directory away")
+@pytest.mark.parametrize("host", ["4"], indirect=True)
+def test_only_a_new_export_gets_this_hosts_user_as_its_owner(host):
+    new, of_root, of_peer, unused = (
+        host.root / "var/lib" / f"cloudera-{name}"
+        for name in ("host-monitor", "service-monitor", "scm-eventserver", "scm-headlamp")
+    )
+    (new / "lost+found").mkdir()
+    for each in (of_root, of_peer):
+        (each / ".data").touch()
+    for each in (of_peer, unused):
+        os.chown(each, 612, 612)
+    host.apply(("user: cloudera-scm", "user: daemon  # for user: cloudera-scm"))
+    owners = [each.stat().st_uid for each in (new, of_root, of_peer, unused)]
+    assert owners == [pwd.getpwnam("daemon").pw_uid, 0, 612, 612]

@@ -28,10 +28,12 @@ STORES = (
     "/var/lib/cloudera-scm-headlamp",
 )
 PROPERTIES = "/etc/cloudera-scm-server/db.properties"
+UID = 497
 OLD_DATABASE, NEW_DATABASE = "localhost", "db.example.com"
 
 _DIRECTORIES = (
-    "dev etc/alternatives etc/systemd/system formula mnt proc root run sbin tmp usr var/lib world"
+    "dev etc/alternatives etc/systemd/system formula mnt opt proc root run sbin tmp usr "
+    "var/lib var/log world"
 )
 _STILL_OPEN = "the shell is still open, after exit code "
 
@@ -75,6 +77,15 @@ class Site:
 
     def write(self, host: str, path: str, text: str) -> None:
         _write(self.path(host, path), text)
+
+    def give_ids(self, host: str, uid: int, gid: int) -> None:
+        """To cloudera-scm."""
+        users = {"root": (0, 0), "cloudera-scm": (uid, gid), "nobody": (65534, 65534)}
+        passwd = (f"{name}:x:{u}:{g}::/:/bin/sh\n" for name, (u, g) in users.items())
+        self.write(host, "/etc/passwd", "".join(passwd))
+        self.write(
+            host, "/etc/group", "".join(f"{name}:x:{g}:\n" for name, (_, g) in users.items())
+        )
 
     def type(self, host: str, block: str) -> Typed:
         """Line by line, as a paste does: the shell goes on after an error, unless the block sees to that."""
@@ -160,6 +171,7 @@ def _install_host(site: Site, host: str) -> None:
     (root / "sbin/mount.nfs").symlink_to("/usr/local/bin/mount.nfs")
     site.write(host, "/etc/hosts", "127.0.0.1 localhost\n198.51.100.5 db.example.com\n")
     site.write(host, "/etc/nsswitch.conf", "hosts: files\n")
+    site.give_ids(host, UID, UID)
     site.write(host, "/etc/fstab", "# fstab\n")
     site.write(host, "/mounts", "")
 
