@@ -12,6 +12,7 @@ from _cmha.actions import clients, recording
 from _cmha.actions.pair import Pair
 from _cmha.checks import outlook
 from _cmha.checks.clients import find_refused
+from _cmha.master import progress
 from _cmha.master.client import HostError, Interrupted
 from _cmha.util.findings import ERROR, Finding
 
@@ -20,6 +21,7 @@ Move = dict[str, Any]
 
 # Status says so of a host that isn't to have the service, and has it, or a part of it
 _ELSEWHERE = ("service-runs-twice", "service-outside-cluster", "split-brain", "stray-process")
+_STOPPED_ROLES = "if they were stopped in Cloudera Manager, start them there"
 
 
 @contextlib.contextmanager
@@ -42,7 +44,7 @@ def move(action: Pair, before: Report, target: str, moves: list[Move] | None = N
     return proof.report
 
 
-def describe(action: Pair, before: Report) -> str:
+def describe(action: Pair, before: Report, verb: str = "verify") -> str:
     """The step, for a list of steps."""
     pair, roles = action.pair, _roles_before(action, before) or action.known_roles
     parts = [
@@ -52,7 +54,7 @@ def describe(action: Pair, before: Report) -> str:
         f"is reachable at {clients.address_of(pair)}" if pair.get("clients") else "",
     ]
     *first, last = filter(None, parts)
-    return f"verify that {action.resource} {' and '.join(filter(None, [', '.join(first), last]))}"
+    return f"{verb} that {action.resource} {' and '.join(filter(None, [', '.join(first), last]))}"
 
 
 def _origin(action: Pair, before: Report) -> str | None:
@@ -216,8 +218,9 @@ class Proof:
         # the site's lock would keep people from starting the server meanwhile
         down = action.lacks_server
         seconds = 0 if down else action.pair["timeouts"]["started"]
+        line = f"{action.site} {action.pair['pair']}: wait for the roles"
         try:
-            with action.master.printed(f"{action.site} {action.pair['pair']}: wait for the roles"):
+            with action.master.printed(line), progress.explained_by(lambda: _STOPPED_ROLES):
                 action.master.need([host], "cmha_roles.wait", roles, seconds)
         except HostError as error:
             if error.findings[0].code != "host-error":
