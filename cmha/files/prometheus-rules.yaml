@@ -170,14 +170,21 @@ groups:
           summary: "{{ $labels.site }} {{ $labels.pair }}: paused for more than 8 hours; nothing fails over"
           command: salt-run cmha.resume {{ $labels.pair }} site={{ $labels.site }}
 
-      # The first list has what a site chooses, and the second what has an alert of its own. A warning is over
-      # only after 10 minutes without it, so the reboot of its host doesn't begin the day anew.
+      # The first list has what a site chooses or can't end, and the second what has an alert of its own. A
+      # drill that has failed for a host's fault makes its pair poor; one that has lost Hadoop hosts doesn't.
+      # A warning is over only after 10 minutes without it, so its host's reboot doesn't begin the day anew.
       - alert: CmhaLastingWarning
         expr: >-
-          max by (site, pair, code) (max_over_time(cmha_pair_warnings{
-            code!~"no-fencing|resource-agent-blind|kill-on-error-off|self-heal-blind",
-            code!~"certificate-expires|api-failed|service-died"
-          }[10m])) > 0
+          max by (site, pair, code) (
+            max_over_time(cmha_pair_warnings{
+              code!~"no-fencing|resource-agent-blind|kill-on-error-off|self-heal-blind|service-slow",
+              code!~"certificate-expires|api-failed|service-died|drill-failed"
+            }[10m])
+            or (
+              max_over_time(cmha_pair_warnings{code="drill-failed"}[10m])
+              and on (site, pair) max_over_time(cmha_pair_drill_lost_hosts[10m])
+            )
+          ) > 0
         for: 1d
         labels:
           severity: warning

@@ -83,7 +83,7 @@ def with_api_fault(may_pass=False, lacks=()):
 
 def test_promtool_is_content_with_the_metrics(promtool):
     more = {"last_failover": "2026-12-26T19:06:58Z", **PAUSED, **UNPROVEN, **PATCHING, **LEFT}
-    more.update(warned("no-fencing"))
+    more.update(warned("no-fencing"), drill_lost_hosts=True)
     more["hosts"] = {**EXPIRING["hosts"], **died_at("2026-12-26T19:00:00Z")["hosts"]}
     sites = {each: {"cms": pair(each, **more), "mgmt": with_api_fault()} for each in SITUATIONS}
     every = report(sites, [BROKEN_PILLAR])
@@ -299,6 +299,7 @@ DAY = 24 * 60
 QUIET = [
     *("no-fencing", "resource-agent-blind", "kill-on-error-off", "self-heal-blind"),
     *("certificate-expires", "api-failed", "service-died"),
+    *("service-slow", "drill-failed"),
 ]
 
 
@@ -327,6 +328,23 @@ def test_a_warning_fires_after_a_day_with_its_code_and_the_command(check):
         promql_expr_test=[firing(DAY - 1), firing(DAY + 1, "CmhaLastingWarning")],
         alert_rule_test=[
             {"alertname": "CmhaLastingWarning", "eval_time": f"{DAY + 1}m", "exp_alerts": [alert]}
+        ],
+    )
+
+
+def test_a_failed_drill_fires_only_for_the_pair_whose_hadoop_hosts_stayed_silent(check):
+    failed = {**warned("drill-failed"), **DRILLED}
+    pairs = {"cms": pair("good", **failed, drill_lost_hosts=True), "mgmt": pair("good", **failed)}
+    status = report({"east": pairs})
+    labels = '{site="east",pair="cms",code="drill-failed"}'
+    query = 'count by (site, pair, code) (ALERTS{alertstate="firing"})'
+    sample = {"labels": labels, "value": 1}
+    check(
+        {**for_two_days(status), **for_two_days(status, "b")},
+        promql_expr_test=[
+            firing(DAY - 1),
+            firing(DAY + 1, "CmhaLastingWarning"),
+            {"expr": query, "eval_time": f"{DAY + 1}m", "exp_samples": [sample]},
         ],
     )
 

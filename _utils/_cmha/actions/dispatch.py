@@ -293,6 +293,7 @@ def _recorded(
 ) -> dict[str, Any]:
     with entry as recorded:
         outcome = work()
+        recorded.note_findings(outcome.get("findings", ()))
         recorded.end(outcome["error"])
     return outcome
 

@@ -117,6 +117,7 @@ def _drill(opts, site, pair, by_fencing, force):
                 outcome = cmha_fence.drill(opts, site, pair)
             else:
                 outcome = cmha_failover.failover(opts, site, pair, drill=True, force=force)
+            entry.note_findings(outcome.get("findings", ()))
             entry.end(outcome["error"])
         return outcome
 

@@ -10,14 +10,15 @@ import contextlib
 import logging
 import time
 import uuid
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
 from _cmha.master import caller, client
 from _cmha.reports import store
-from _cmha.reports.records import Action
+from _cmha.reports.records import INTERRUPTED, Action
+from _cmha.util.findings import Finding
 
 log = logging.getLogger(__name__)
 
@@ -47,7 +48,14 @@ class Recording:
     def note_move(self, source: str, target: str, away_seconds: float) -> None:
         if self._action.source is None:
             self.note(source=source, target=target)
+        self.note_outage(away_seconds)
+
+    def note_outage(self, away_seconds: float) -> None:
         self.note(away_seconds=(self._action.away_seconds or 0) + away_seconds)
+
+    def note_findings(self, findings: Iterable[Finding]) -> None:
+        """Of the error with which the action ends."""
+        self.note(codes=" ".join(dict.fromkeys(each.code for each in findings)))
 
     @property
     def is_recent(self) -> bool:
@@ -94,6 +102,10 @@ def of_action(
     try:
         yield recording
     except BaseException as error:
+        if isinstance(error, client.HostError):
+            recording.note_findings(error.findings)
+        elif not isinstance(error, Exception):
+            recording.note(codes=INTERRUPTED)
         recording.end(client.line_on(error) if isinstance(error, Exception) else "interrupted")
         raise
     finally:
@@ -113,6 +125,11 @@ def note_move(source: str, target: str, away_seconds: float) -> None:
 def note_stop(node: str) -> None:
     if recording := _current.get():
         recording.note(source=node)
+
+
+def note_outage(away_seconds: float) -> None:
+    if recording := _current.get():
+        recording.note_outage(away_seconds)
 
 
 def note_fencing(node: str) -> None:

@@ -51,7 +51,8 @@ def report(
         place = {"site": site} if only or len(known["sites"]) > 1 else {}
         drill = f"{commands.on_pair('failover', {'pair': name, **place})} drill=True"
         if failed := times.get("last_failed_drill"):
-            status_warnings.add(sites[site][name], status_warnings.warn_of_drill(failed, drill))
+            warning = status_warnings.warn_of_drill(failed, drill, "drill_lost_hosts" in times)
+            status_warnings.add(sites[site][name], warning)
         if sites[site][name].get("served"):
             is_risky = _may_fail_to_start(sites[site][name], sites[site].values())
             last_served.complete(sites[site][name], last_ran, None if is_risky else drill)

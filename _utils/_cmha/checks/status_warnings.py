@@ -67,10 +67,12 @@ def add(report: dict[str, Any], warning: Finding) -> None:
     report["warnings"] = {"findings": [*report.get("warnings", {}).get("findings", ()), warning]}
 
 
-def warn_of_drill(failed: str, command: str) -> Finding:
+def warn_of_drill(failed: str, command: str, has_lost_hosts: bool = False) -> Finding:
     """``failed`` is when the last drill began; ``command`` repeats it."""
     age = ages.age(failed)
     text = f"the last drill failed {f'{age} ago' if age else f'at {failed}'}"
+    if has_lost_hosts:
+        text += ", because Hadoop hosts stopped reporting after the move"
     advice = (
         f"find the cause with salt-run cmha.history and fix it, then repeat the drill: {command}"
     )

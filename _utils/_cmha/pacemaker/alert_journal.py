@@ -51,6 +51,9 @@ def read(spool: str, place: dict[str, str]) -> list[str]:
     # the spool first: an alert enters the journal before it leaves the spool
     waiting = _waiting_lines(spool, place)
     folded = _fold(list(dict.fromkeys([*_stored_lines(spool), *waiting])))
+    told = {line: each for line in folded if (each := _told(line))}
+    for line in alert_series.choose_to_drop(told, len(folded) - MOST_LINES):
+        del folded[line]
     # what has left the journal, and still waits, would come back as its newest line
     too_old = set([line for line in waiting if line in folded][:-MOST_LINES])
     return [new for line, new in folded.items() if line not in too_old][-MOST_LINES:]

@@ -16,6 +16,8 @@ from typing import NamedTuple, TypeVar
 FEWEST_TRIES = 3  # that make a series
 # Of the start guard's. A playbook that runs twice an hour would else push all failovers out of the history.
 MOST_REFUSALS = 50
+# The alerts of 50 stops by hand: the stop, the start, and the service's return
+_KEPT_OF_HOLDS = 150
 # Longer than healing's longest pause and a start on each host
 _LONGEST_BREAK_SECONDS = 3600
 
@@ -74,6 +76,21 @@ def fold(told: Mapping[Key, Told], before: float = math.inf) -> dict[Key, Told]:
             if repeats:
                 left[keys[repeats[-1]]] = sum_up(repeats)
     return left
+
+
+def choose_to_drop(told: Mapping[Key, Told], surplus: int) -> list[Key]:
+    """Where one host has ``surplus`` alerts too many, those that go before all others: the oldest of its
+    stops and restarts by hand. A nightly backup would else push each crash out of the history."""
+    by_hand: list[Key] = []
+    last_kind = None
+    for key in sorted(told, key=lambda each: told[each].time):
+        kind = told[key].kind
+        # the service's return belongs to whatever has taken it away
+        if kind == "hold" or (kind == "back" and last_kind in ("hold", "back")):
+            by_hand.append(key)
+        if kind != "refusal":
+            last_kind = kind
+    return by_hand[:-_KEPT_OF_HOLDS][: max(surplus, 0)]
 
 
 def sum_up(equal: list[Told]) -> Told:

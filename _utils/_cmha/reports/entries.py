@@ -10,7 +10,7 @@ from typing import Any
 
 from _cmha.reports import happenings, holds, tries
 from _cmha.reports.happenings import Happening
-from _cmha.reports.records import Action, Alert, Record
+from _cmha.reports.records import INTERRUPTED, LOST_HOSTS, Action, Alert, Record
 
 Entry = dict[str, Any]
 
@@ -55,7 +55,9 @@ def of_pair(
                 caused[action] += _take_nearest(left, action, expected)
     told: list[Action | Happening] = [*(_completed(each, caused[each]) for each in actions), *left]
     # the hosts' alerts give only the least that such an action has cost
-    unwatched = {each.key for each in actions if has_roles and each.away_seconds is None}
+    unwatched = {
+        each.key for each in actions if each.away_seconds is None and (has_roles or each.fences)
+    }
     returned = {each.key for each in actions if _has_come_back(each, caused[each])}
     found = [
         _entry_of_action(site, pair, each, each.key in unwatched, each.key in returned)
@@ -146,16 +148,17 @@ def _take_nearest(
 
 
 def _completed(action: Action, caused: list[Happening]) -> Action:
-    """An action that hasn't watched the service itself learns from the hosts where it went."""
+    """An action that hasn't moved the service itself learns from the hosts where it went; and for how long it
+    was away, unless the action has measured that."""
     starts = sorted((each for each in caused if each.target), key=lambda each: each.time)
-    if not starts or action.away_seconds is not None:
+    if not starts or (action.source and action.away_seconds is not None):
         return action
-    away = [each.away_seconds for each in starts if each.away_seconds is not None]
     last = starts[0 if action.kind == "drill" else -1]
-    target = last.target if last.ok else last.source
-    return replace(
-        action, source=starts[0].source, target=target, away_seconds=sum(away) if away else None
-    )
+    moved = replace(action, source=starts[0].source, target=last.target if last.ok else last.source)
+    away = [each.away_seconds for each in starts if each.away_seconds is not None]
+    if action.away_seconds is None and away:
+        return replace(moved, away_seconds=sum(away))
+    return moved
 
 
 def _has_come_back(action: Action, caused: list[Happening]) -> bool:
@@ -172,6 +175,11 @@ def _entry_of_action(
     site: str, pair: str, action: Action, is_least: bool, has_come_back: bool
 ) -> Entry:
     flags = {"at_least": is_least and action.away_seconds is not None, "came_back": has_come_back}
+    if action.kind == "drill" and action.ok is False:
+        flags["was_interrupted"] = action.has_code(INTERRUPTED)
+        flags["lost_hosts"] = action.has_code(LOST_HOSTS)
+        if flags["was_interrupted"]:  # it has neither passed nor failed
+            action = replace(action, ok=None)
     return _entry(site, pair, action, flags)
 
 
@@ -179,7 +187,10 @@ def _entry_of_happening(site: str, pair: str, happening: Happening) -> Entry:
     absence = happening.absence
     is_fault = happening.kind in _FAULTS and not happening.is_orderly
     was_cut = is_fault and absence is not None and absence.lost_peer is not None
-    return _entry(site, pair, happening, {"is_fault": is_fault, "was_cut": was_cut})
+    # the host looks at the page only every few seconds, and tells when it last missed it
+    is_least = happening.by == holds.BY and happening.away_seconds is not None
+    flags = {"is_fault": is_fault, "was_cut": was_cut, "at_least": is_least}
+    return _entry(site, pair, happening, flags)
 
 
 def _entry_of_tries(site: str, pair: str, series: tries.Tries) -> Entry:

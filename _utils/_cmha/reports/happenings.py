@@ -83,6 +83,7 @@ def find(
     for gap, following in zip(gaps, gaps[1:]):
         gap.next_end = following.since or (following.start.time if following.start else math.inf)
     backs = [each for each in alerts if each.kind == "back"]
+    stops = [each.time for each in alerts if (each.kind, each.task) == ("hold", "stop")]
     for before, gap in zip([_Gap(), *gaps], gaps):
         if _was_stopped_before(gap, everyone, standstills):
             found += _of_standstill(gap)
@@ -90,7 +91,8 @@ def find(
         both = list(_duplicates(before, gap, everyone))
         stop = _stop_elsewhere(gap)  # Pacemaker stops both, and starts one
         is_recovery = bool(both and stop and gap.since and gap.since - stop < _MOVE_SECONDS)
-        found += [*both, *_of_gap(gap, everyone, is_recovery, _served(gap, backs, has_roles))]
+        served = _served(gap, backs, stops, has_roles)
+        found += [*both, *_of_gap(gap, everyone, is_recovery, served)]
     restarts = (each for each in alerts if (each.kind, each.task) == ("heal", "restart"))
     found += [Happening(each.time, "restart", each.text, node=each.node) for each in restarts]
     refusals = (each for each in alerts if each.kind == "refusal")
@@ -201,13 +203,17 @@ def _gaps(alerts: Sequence[Alert]) -> Iterator[_Gap]:
     yield gap
 
 
-def _served(gap: _Gap, backs: list[Alert], has_roles: bool) -> float:
-    """When the service served again, or 0. Without a look soon after the start: at the earliest."""
+def _served(gap: _Gap, backs: list[Alert], stops: list[float], has_roles: bool) -> float:
+    """When the service served again, or 0. Without a look soon after the start: at the earliest.
+    A return after one of the ``stops`` by hand ends the outage of that stop."""
     start = gap.start
-    for back in (each for each in backs if (gap.since or gap.after) < each.time < gap.next_end):
-        if start and back.node == start.node and (back.since or 0) < start.time + SAME_TIME_SECONDS:
+    if not start:
+        return 0
+    until = min([gap.next_end, *(each for each in stops if each > start.time)])
+    for back in (each for each in backs if (gap.since or gap.after) < each.time < until):
+        if back.node == start.node and (back.since or 0) < start.time + SAME_TIME_SECONDS:
             return back.time if has_roles else max(back.time, start.time)
-    return start.time if start else 0
+    return start.time
 
 
 def _duplicates(before: _Gap, gap: _Gap, everyone: list[Absence]) -> Iterator[Happening]:

@@ -33,7 +33,7 @@ Outline = dict[str, Any]  # a pair, as cmha.sites lists it
 Place = tuple[str, str]  # the names of site and pair
 
 # Raise it when the same records give other entries
-_CACHE_VERSION = 7
+_CACHE_VERSION = 8
 _NAMED_HOSTS = 10
 
 
@@ -90,7 +90,8 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
     For status: each pair's ``last_drill`` that went well, its ``last_failover``, and by node when the service
     ``last_ran`` there. If a person has ordered that failover, also the ``last_unplanned_failover``; and by
     each node that a person has taken out, when it has ``left``. If the last drill has failed, also
-    ``last_failed_drill``; and after faults in the last day, their entries as ``faults``. Asks no host.
+    ``last_failed_drill``, and perhaps ``drill_lost_hosts``; and after faults in the last day, their entries
+    as ``faults``. Asks no host.
     """
     in_mine = journals.from_mine(opts, _hosts(pairs.values()))
     times = {}
@@ -110,6 +111,8 @@ def last_times(opts: Opts, pairs: dict[Place, Outline]) -> dict[Place, dict[str,
         )
         if (drill := next(ended, None)) and not drill["ok"]:
             times[place]["last_failed_drill"] = drill["time"]
+            if drill.get("lost_hosts"):
+                times[place]["drill_lost_hosts"] = True
         if leaves := _open_leaves(opts, place, found):
             times[place]["left"] = {node: each["time"] for node, each in leaves.items()}
         if faults := incidents.list_recent(found):

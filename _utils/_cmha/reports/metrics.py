@@ -30,6 +30,9 @@ HELP = {
     "cmha_pair_last_failover_timestamp_seconds": "Time of the last failover.",
     "cmha_pair_last_unplanned_failover_timestamp_seconds": "Time of the last failover caused by a fault.",
     "cmha_pair_last_drill_timestamp_seconds": "Time of the last successful drill.",
+    "cmha_pair_drill_lost_hosts": (
+        "1 if the last drill failed because Hadoop hosts stopped reporting. Not exported otherwise."
+    ),
     "cmha_node_active": "1 if the service runs on the node.",
     "cmha_node_online": "1 if the node is a working member of its cluster.",
     "cmha_node_left_timestamp_seconds": (
@@ -104,6 +107,8 @@ def _samples_of_pair(pair: Report) -> Iterator[Sample]:
     warnings = Counter(each["code"] for each in pair.get("warnings", {}).get("findings", ()))
     for code, count in warnings.items():
         yield "cmha_pair_warnings", {"code": code}, count
+    if pair.get("drill_lost_hosts"):
+        yield "cmha_pair_drill_lost_hosts", {}, 1
     yield "cmha_pair_paused", {}, bool(pair.get("paused"))
     if api := pair["service"].get("api"):
         yield "cmha_pair_api_refuses", {}, bool(api["fault"]) and api.get("may_pass") is False

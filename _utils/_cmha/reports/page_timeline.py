@@ -35,6 +35,8 @@ def render(entries: Sequence[Report], warnings: Sequence[str]) -> Iterator[Eleme
 
 def _item(entry: Report) -> Element:
     outcome = {False: " (failed)", None: " (not ended)"}.get(entry["ok"])
+    if entry.get("was_interrupted"):
+        outcome = " (interrupted)"
     ending = element("b", outcome) if outcome and entry["kind"] not in _FAULTS else None
     is_marked = entry["kind"] in _INCIDENTS or entry["ok"] is False
     place = " ".join(filter(None, [entry["site"], entry["pair"]]))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from dataclasses import dataclass, fields, replace
 from typing import Any, Union
@@ -12,6 +13,14 @@ from _cmha.pacemaker.alert_series import Told
 from _cmha.util import printable
 
 VERSION = 1
+
+# The codes of an action's error by which the history tells one end of a drill from another
+INTERRUPTED, LOST_HOSTS = "interrupted", "hosts-not-reporting"
+# Releases up to 202701-2 stored only the error's line, in these words
+_IN_OLDER_CAUSE = {
+    INTERRUPTED: re.compile(r"(^|: )interrupted\b"),
+    LOST_HOSTS: re.compile(r"\bhosts? report(s|ed)? to \S+.*; missing: "),
+}
 
 _LONGEST_TEXT = 300
 LONGEST_LINE = 10_000
@@ -64,7 +73,9 @@ class Action:
         The node that it is about, and whether it has that one fenced.
     source, target, away_seconds
         Of a service that it has moved. A drill also moves it back. A pause that has stopped the service has
-        only ``source``.
+        only ``source``; a fencing and a restart have only ``away_seconds``, as clients saw them.
+    codes
+        Of its error's findings, with blanks between them.
     """
 
     id: str
@@ -79,10 +90,16 @@ class Action:
     source: str | None = None
     target: str | None = None
     away_seconds: float | None = None
+    codes: str | None = None
 
     @property
     def key(self) -> tuple[object, ...]:
         return (self.id,)
+
+    def has_code(self, code: str) -> bool:
+        if self.codes is None:
+            return bool(_IN_OLDER_CAUSE[code].search(self.cause))
+        return code in self.codes.split()
 
 
 Record = Union[Alert, Action]

@@ -174,4 +174,7 @@ def _surplus(oldest_first: list[Record]) -> Iterator[Record]:
     if len(actions) >= MOST_ACTIONS:
         yield from (each for each in alerts if each.time < actions[-MOST_ACTIONS].time)
     for teller in {each.teller for each in alerts}:
-        yield from [each for each in alerts if each.teller == teller][:-MOST_ALERTS]
+        told = {each: each.told for each in alerts if each.teller == teller}
+        first = set(alert_series.choose_to_drop(told, len(told) - MOST_ALERTS))
+        yield from first
+        yield from [each for each in told if each not in first][:-MOST_ALERTS]

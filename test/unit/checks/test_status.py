@@ -107,6 +107,7 @@ def test_each_field_is_documented(judge, facts, formula):
         "last_unplanned_failover",
         "left",
         "last_failed_drill",
+        "drill_lost_hosts",
         "incident",
         "is_built",
     }

@@ -491,3 +491,94 @@ def test_a_service_that_a_pause_had_stopped_does_not_fail_over_with_its_holder()
 )
 def test_a_service_that_ran_does_go_down_with_both_hosts(actions, down):
     assert list_faults(told([line(down, "down", "cms1")], actions=actions)) == ["outage"]
+
+
+# --- a stop by hand ----------------------------------------------------------------------------------
+
+
+def hold(time, task):
+    return line(time, "hold", "cms1", resource="cm", task=task)
+
+
+def outages(found):
+    return [each for each in short(found, "kind by away_seconds") if each[1] == "systemctl"]
+
+
+@pytest.mark.parametrize(
+    ("later", "seconds"),
+    [
+        ([back(340, "cms1", since=110)], 240),
+        ([back(340, "cms1", since=150)], 240),
+        ([back(130, "cms1", since=110)], 42),
+        ([], 42),
+        ([back(9000, "cms1", since=8000)], 42),
+    ],
+    ids=[
+        "a slow start",
+        "first missed after the start",
+        "a quick start",
+        "not told",
+        "another outage",
+    ],
+)
+def test_the_outage_of_a_stop_by_hand_ends_when_the_page_is_back(later, seconds):
+    found = told([hold(100, "stop"), hold(142, "start"), *later])
+    assert outages(found) == [("stop", "systemctl", None), ("start", "systemctl", seconds)]
+    assert [each.get("at_least") for each in found] == [None, True]
+
+
+def test_the_return_after_a_stop_by_hand_is_not_that_of_the_restart_before_it():
+    restart = [operation(60, "cms1", "stop"), operation(70, "cms1", "start")]
+    found = told([*restart, hold(100, "stop"), hold(142, "start"), back(340, "cms1", since=110)])
+    assert short(found, "kind away_seconds") == [("restart", 10), ("stop", None), ("start", 240)]
+
+
+def test_a_second_stop_before_the_page_is_back_takes_the_outage_over():
+    holds = [hold(100, "stop"), hold(142, "start"), hold(200, "stop"), hold(210, "start")]
+    found = told([*holds, back(400, "cms1", since=110)])
+    assert [each["away_seconds"] for each in found] == [None, 100, None, 200]
+
+
+@pytest.mark.parametrize(
+    ("cms1", "cms2", "seconds"),
+    [
+        (
+            [hold(700, "end"), operation(701, "cms1", "stop"), operation(900, "cms1", "start")],
+            [],
+            800,
+        ),
+        (
+            [],
+            [lost(700, "cms1"), operation(710, "cms2", "start"), back(900, "cms2", since=720)],
+            800,
+        ),
+        ([operation(110, "cms1", "start")], [], None),
+        ([hold(700, "end"), back(5000, "cms1", since=110)], [], 4900),
+        (
+            [hold(700, "end"), operation(90_000, "cms1", "stop")],
+            [operation(90_009, "cms2", "start")],
+            600,
+        ),
+    ],
+    ids=[
+        "a restart",
+        "a crash",
+        "a start that was under way",
+        "a start in a pause",
+        "a move on another day",
+    ],
+)
+def test_a_stop_has_the_outage_if_no_start_by_hand_ends_its_hold(cms1, cms2, seconds):
+    assert outages(told([hold(100, "stop"), *cms1], cms2)) == [("stop", "systemctl", seconds)]
+
+
+# --- one figure --------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(("measured", "seconds", "at_least"), [(8.2, 8.2, None), (None, 2.6, True)])
+def test_a_fencing_has_the_outage_that_its_command_has_measured(measured, seconds, at_least):
+    drill = action("drill", node="cms1", fences=True, away_seconds=measured)
+    survivor = [lost(105, "cms1"), fenced(106, "cms1"), operation(107.6, "cms2", "start")]
+    (entry,) = told([], survivor, [drill])
+    assert short([entry], "from to away_seconds") == [("cms1", "cms2", seconds)]
+    assert entry.get("at_least") == at_least

@@ -8,14 +8,16 @@ from pathlib import Path
 
 import pytest
 import salt.config
-from journals import line, lost, operation, put_into_mine
+from journals import back, line, lost, operation, put_into_mine
 from masters import PAIR, FakeMaster
 
 from _cmha.actions import dispatch, orchestrate, recording
 from _cmha.actions import pair as pairs
 from _cmha.master import client, lookup, site_cache
+from _cmha.pacemaker import alert_journal
 from _cmha.reports import history, store
 from _cmha.reports.records import Action
+from _cmha.util.findings import ERROR, Finding
 
 NOW = time.time()
 DAY = 86400
@@ -234,6 +236,41 @@ def test_the_same_journal_adds_nothing(ask, opts, file, rc):
     assert len(store.RecordFile(str(file)).records) == content.count(b"\n") == 1 + (rc == 1)
 
 
+def stopped_by_hand(ago):
+    ends = [(NOW - ago, "stop"), (NOW - ago + 40, "start")]
+    holds = [line(when, "hold", "cms2", resource="cm", task=task) for when, task in ends]
+    return [*holds, back(NOW - ago + 240, "cms2", since=NOW - ago + 10)]
+
+
+def restarted_by_hand(ago):
+    return [back(NOW - ago + 200, "cms2", since=NOW - ago)]
+
+
+@pytest.mark.parametrize("by_hand", [stopped_by_hand, restarted_by_hand])
+def test_stops_by_hand_push_no_crash_out_of_the_history(ask, opts, tmp_path, file, by_hand):
+    spool = tmp_path / "alerts"
+    spool.mkdir()
+    lines = [*crash(DAY * 300), back(NOW - DAY * 300 + 90, "cms2", since=NOW - DAY * 300 + 10)]
+    for first in range(1200, 0, -100):
+        lines += [each for n in range(first, first - 100, -1) for each in by_hand(n * 3600)]
+        alert_journal.write(str(spool), lines)
+        lines = alert_journal.read(str(spool), {})
+        put_into_mine(opts, "h2", lines)
+        on_master = ask(since="all")["entries"]
+    assert (len(lines), len(file.read_text().splitlines())) == (500, 1000)
+    file.unlink()
+    for first, *others in (on_master, ask(since="all")["entries"]):
+        assert (first["kind"], first["away_seconds"]) == ("failover", 90)
+        assert by_hand is restarted_by_hand or others[-1]["away_seconds"] == 240
+
+
+def test_stops_by_hand_are_kept_while_there_is_room(ask, opts):
+    put_into_mine(
+        opts, "h2", [each for n in range(160, 0, -1) for each in stopped_by_hand(n * 3600)]
+    )
+    assert kinds(ask(since="all")) == ["stop", "start"] * 160
+
+
 def test_unreadable_lines_are_bounded(ask, file):
     store.add(str(file), drill(1))
     good = file.read_bytes()
@@ -412,6 +449,58 @@ def test_an_interrupted_wait_is_in_the_history_in_its_own_words(ask, act):
 
     act("failover", interrupted)
     assert [each["cause"] for each in ask()["entries"]] == ["interrupted while cms2 starts"]
+
+
+def ending_with(code):
+    def work(*arguments, **_):
+        there_and_back(*arguments)
+        if code == "Ctrl-C":
+            raise KeyboardInterrupt
+        if code == "raised":
+            raise client.Interrupted("in other words")
+        return client.HostError.of(Finding(code, ERROR, "in other words")).to_report()
+
+    return work
+
+
+@pytest.mark.parametrize("how", ["interrupted", "Ctrl-C", "raised"])
+def test_an_interrupted_drill_has_neither_passed_nor_failed(ask, act, opts, how):
+    act("failover", ending_with(how), drill=True)
+    (entry,) = ask()["entries"]
+    assert (entry["ok"], entry.get("was_interrupted")) == (None, True)
+    assert last_times(opts).keys() == {"last_drill", "last_failover", "last_ran"}
+    assert last_times(opts)["last_drill"] is None
+
+
+@pytest.mark.parametrize(
+    ("code", "lost_hosts"), [("hosts-not-reporting", True), ("move-failed", None)]
+)
+def test_a_failed_drill_counts_with_its_cause_until_one_passes(act, opts, code, lost_hosts):
+    act("failover", ending_with(code), drill=True)
+    act("failover", ending_with("interrupted"), drill=True)
+    times = last_times(opts)
+    assert ("last_failed_drill" in times, times.get("drill_lost_hosts")) == (True, lost_hosts)
+    act("failover", there_and_back, drill=True)
+    assert not last_times(opts).keys() & {"last_failed_drill", "drill_lost_hosts"}
+
+
+@pytest.mark.parametrize(
+    ("cause", "keys"),
+    [
+        ("interrupted", set()),
+        ("cmha.failover drill=True force=True: interrupted; cmha_move.move keeps running", set()),
+        ("cms2: the start failed", {"last_failed_drill"}),
+        (
+            "2 of 3 hosts reported to cms2 while the server ran there; missing: worker2. Check",
+            {"last_failed_drill", "drill_lost_hosts"},
+        ),
+    ],
+)
+def test_a_drill_that_an_earlier_release_has_stored_is_known_by_its_cause(opts, file, cause, keys):
+    stored = {"id": "a", "kind": "drill", "by": "ann", "time": 1000, "cause": cause, "ok": False}
+    file.parent.mkdir(parents=True)
+    file.write_text(json.dumps({"version": 1, "record": "action", "fences": False, **stored}))
+    assert last_times(opts).keys() & {"last_failed_drill", "drill_lost_hosts"} == keys
 
 
 def test_a_history_that_cannot_be_written_fails_no_action(ask, act, opts, file, caplog):
