@@ -160,6 +160,8 @@ class Proof:
                 last.update(self.clients.summary())
             away = sum(each["away"] for each in self._own_moves)
             recording.note_move(first["from"], first["to"], max(away, self.clients.least_away))
+        elif self._started_on and self.clients.least_away:  # as after a fencing or a restart
+            recording.note_outage(self.clients.least_away)
 
     def _move(self, source: str, target: str) -> None:
         moved = self._action.move(source, target, self._roles)

@@ -295,6 +295,25 @@ def test_a_fencing_that_clients_do_not_follow(cut_off, pair, drill):
     assert ("cmha.rejoin" in done["next"], done["clients"]["answers"]) == (True, False)
 
 
+@pytest.mark.parametrize(
+    ("command", "seconds"),
+    [
+        (lambda: cmha_fence.drill({}, "east", BEHIND), 8.2),
+        (lambda: cmha_fence.fence({}, "east", BEHIND, "h1", confirm=True), 8.2),
+        (lambda: cmha_fence.fence({}, "east", BEHIND, "h2", confirm=True), 0),
+        (lambda: cmha_failover.failover({}, "east", BEHIND), 8.2),
+    ],
+    ids=["a drill by fencing", "a fencing", "a fencing of the standby", "a failover"],
+)
+def test_the_history_gets_the_outage_that_clients_had(
+    balancer, monkeypatch, tmp_path, command, seconds
+):
+    monkeypatch.setattr(clients._Outage, "seconds", 8.2)
+    with recording.of_action({"cachedir": str(tmp_path)}, ("east", "cms"), "x", "x") as entry:
+        assert command()["error"] is None
+    assert entry.away_seconds == seconds
+
+
 def test_a_master_that_is_kept_out_measures_nothing(balancer):
     balancer["master"] = lambda: "no connection"
     done = cmha_failover.failover({}, "east", BEHIND)
