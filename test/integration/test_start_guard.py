@@ -235,12 +235,26 @@ def test_a_restart_that_pacemakers_stop_overtakes_is_no_alert(pair):
     assert [alert_spool.waiting(host.folder / "spool") for host in (failing, standby)] == [[], []]
 
 
-def test_a_refusal_lasts_as_long_as_its_start_waits(standby):
-    assert standby.ask() == REFUSES
-    _, _, *words = (standby.folder / "expiry").read_text().split()
-    standby.play("sleep", "ls run/cmha-guard >meanwhile; : >jobs")
-    standby.run(*words)
-    assert ("refusal" in (standby.folder / "meanwhile").read_text(), standby.refusals) == (True, [])
+def expire(host, list_jobs):
+    """Returns after how many seconds the refusal has ended. Its start ends after the first, and a third one
+    ends the wait."""
+    assert host.ask() == REFUSES
+    _, _, *words = (host.folder / "expiry").read_text().split()
+    host.play("systemctl", list_jobs)
+    host.write("seconds")
+    host.play("sleep", "echo >>seconds; : >jobs; [ $(wc -l <seconds) -lt 3 ] || kill $PPID")
+    host.run(*words)
+    return None if host.refusals else len((host.folder / "seconds").read_text())
+
+
+@pytest.mark.parametrize("code", [0, 1], ids=["systemd 252", "RHEL 7"])
+def test_a_refusal_lasts_as_long_as_its_start_waits(standby, code):
+    assert expire(standby, f"cat jobs; exit {code}") == 1
+
+
+@pytest.mark.parametrize("failure", ["echo 'Failed to list jobs' >&2; exit 1", "exit 124"])
+def test_a_refusal_stands_while_systemd_does_not_list_its_jobs(standby, failure):
+    assert expire(standby, failure) is None
 
 
 @pytest.mark.parametrize("lock", ["dpkg/lock", "dpkg/lock-frontend", "rpm/.rpm.lock"])
