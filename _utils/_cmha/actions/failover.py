@@ -21,7 +21,7 @@ def failover(opts, site, pair, to=None, drill=False, force=False, confirm=True):
     drill
         Move it back afterwards.
     force
-        Move it whatever cmha foresees of the target.
+        Move it whatever cmha foresees of the target; also a service that was stopped by hand.
     confirm
         With ``False`` nothing is touched, and the mapping has ``steps``, lines on what would be done.
 
@@ -46,7 +46,7 @@ class _Failover(Drilling):
         done = {"resource": self.resource, "moves": [], "cleared": [], "outlook": [], "error": None}
         try:
             report = self.health()
-            active = self.active_node(report)
+            active = self._find_origin(report, to, drill)
             target = self.node(to) if to else self.peer_of(active)
             self._refuse(report, active, target, drill)
             done.update({"overridden": self.overridden} if self.overridden else {})
@@ -59,6 +59,18 @@ class _Failover(Drilling):
         except HostError as error:
             done.update(error.to_report())
         return {**done, **self.managed.summary()}
+
+    def _find_origin(self, report: dict, to: "str | None", drill: bool) -> str:
+        """A service that was stopped by hand moves only by ``force``, and so is started. A drill would also
+        start it where it was stopped."""
+        stop = report["service"].get("stopped_by_hand")
+        if not stop or not self.force or drill or (to and self.node(to) == stop["node"]):
+            return self.active_node(report)
+        self.overridden.append(
+            f"overridden by force=True: {self.resource} was stopped by hand on {stop['node']}, and the "
+            f"move starts it on {self.peer_of(stop['node'])}"
+        )
+        return stop["node"]
 
     def _refuse(self, report: dict, active: str, target: str, drill: bool) -> None:
         if active == target and drill:

@@ -384,7 +384,7 @@ class Pair:
             raise HostError.of(pause_checks.to_finding(place, report["paused"]), lead="refused: ")
 
     def refuse_if_stopped_by_hand(self, report: dict) -> None:
-        if found := stop_by_hand.find({**self.pair, "site": self.site}, report["service"]):
+        if found := stop_by_hand.find_for_refusal({**self.pair, "site": self.site}, report):
             raise HostError.of(*found, lead="refused: ")
 
     def active_node(self, report):

@@ -8,7 +8,7 @@ from typing import Any
 from _cmha.actions import proof
 from _cmha.actions.pair import in_maintenance
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import next_start
+from _cmha.checks import next_start, stop_by_hand
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.util.findings import ERROR, Finding
@@ -60,7 +60,7 @@ class _Restart(Stepwise):
         ]
         if faults:
             raise HostError.of(*faults, lead=lead)
-        self.refuse_unless_it_works(report, lead, active)
+        self._refuse_unless_it_starts(report, lead, active)
         others = self._foresee(host, active)
         self.steps += self.overridden
         line = f"restart {self.resource} on {active}"
@@ -73,6 +73,15 @@ class _Restart(Stepwise):
                 proof.describe(self, report), self.hosts, lambda: self._verify(proven, active)
             )
         return self.outlook(proven)
+
+    def _refuse_unless_it_starts(self, report: Report, lead: str, node: str) -> None:
+        try:
+            self.refuse_unless_it_works(report, lead, node)
+        except HostError as error:
+            if "stopped_by_hand" not in report["service"]:
+                raise
+            other_way = stop_by_hand.advise_move(self.place, report)
+            raise error.retold(f"{error}. {other_way}") from None
 
     def _foresee(self, host: str, active: str) -> list[str]:
         """What else Pacemaker would do. Refuses unless it would restart the service in its place."""

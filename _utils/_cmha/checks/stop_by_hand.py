@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
+from _cmha.checks import standby
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
@@ -28,6 +30,30 @@ def of_service(report: Report, facts: Mapping[str, Health]) -> dict[str, Any]:
 def find(pair: Pair, service: Report) -> list[Finding]:
     stop = service.get("stopped_by_hand")
     return [_to_finding(pair, stop["node"], stop["since"])] if stop else []
+
+
+def find_for_refusal(pair: Pair, report: Report) -> list[Finding]:
+    """As ``find``. No start is advised on a host where it is certain to fail."""
+    found = find(pair, report["service"])
+    faults = standby.why_not_started(report, str(found[0].host)) if found else []
+    if not faults:
+        return found
+    advice = (
+        f"it can't start there until this is fixed: {faults[0].text}. {advise_move(pair, report)}"
+    )
+    return [replace(found[0], advice=advice)]
+
+
+def advise_move(pair: Pair, report: Report) -> str:
+    """A sentence on the way out where the service can't start on the host on which it was stopped."""
+    stopped_on = report["service"]["stopped_by_hand"]["node"]
+    other = next(node for node in pair["nodes"] if node["name"] != stopped_on)
+    name, state = other["name"], report["nodes"][other["name"]]
+    if state != "online":
+        return f"It can't move to {name}, which is {state}"
+    if faults := standby.why_not_started(report, other["id"]):
+        return f"It can't start on {name} either: {faults[0].text}"
+    return f"To start it on {name} instead: {_format_move(pair)}"
 
 
 def find_for_preflight(pair: Pair, facts: Mapping[str, Fitness]) -> Iterator[Finding]:
@@ -57,10 +83,15 @@ def _to_finding(pair: Pair, node: str, since: str) -> Finding:
     )
     advice = (
         f"on {node}: systemctl start {pair['service']}; or on the Salt master: "
-        f"{commands.on_pair('restart', pair)} confirm=True"
+        f"{commands.on_pair('restart', pair)} confirm=True. To start it on the other host instead: "
+        f"{_format_move(pair)}"
     )
     host = next((each["id"] for each in pair["nodes"] if each["name"] == node), None)
     return Finding("service-stopped-by-hand", ERROR, text, advice, host)
+
+
+def _format_move(pair: Pair) -> str:
+    return f"{commands.on_pair('failover', pair)} force=True"
 
 
 def _format_time(seconds: float) -> str:
