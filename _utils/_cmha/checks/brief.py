@@ -42,7 +42,7 @@ def summarize(pair: Pair, report: Report, notes: Sequence[str] = ()) -> dict[str
     if unbuilt.is_new_pair(report):
         outlook = []
     elif _is_down_for_known_causes(report):
-        outlook = [*notes, *_of_healing(report)]
+        outlook = [*_of_healing(report), *notes]
     return {"findings": findings, "problems": lines(findings), "outlook": outlook}
 
 

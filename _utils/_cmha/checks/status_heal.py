@@ -8,6 +8,7 @@ from typing import Any
 
 from _cmha.checks.outlook import FAILURES
 from _cmha.pacemaker import crm_mon
+from _cmha.util import commands
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import Fitness, Health
 
@@ -52,6 +53,16 @@ def is_at_work(facts: Mapping[str, Health], report: Mapping[str, Any]) -> bool:
     is_down = not _list_started(report) and not report["service"].get("is_missing")
     is_held_up = report["fencing"]["unclean"] or report["quorum"] is False or has_failed_stop
     return heals and is_down and report["maintenance"] == "off" and not is_held_up
+
+
+def advise_pause(pair: Mapping[str, Any], report: Mapping[str, Any]) -> list[str]:
+    """A line for the outlook. Healing can't tell a database that is back from one that is half restored."""
+    if not report["service"].get("is_tried_again"):
+        return []
+    return [
+        f"self-healing would also start {pair['resource']} in the middle of a restore, even after "
+        f"systemctl stop; before a restore, run: {commands.on_pair('pause', pair)} stop=True confirm=True"
+    ]
 
 
 def _list_started(report: Mapping[str, Any]) -> list[str]:
