@@ -89,13 +89,17 @@ def _is_named(host: str, failed: FailedStart, facts: Facts, report: Report) -> b
 
 
 def _has_failed_too(failed: FailedStart, peer: str, facts: Facts, report: Report) -> bool:
-    """In one outage: neither host has served between the two failures."""
+    """By the peer's own note, or else by the word of its resource agent."""
     life, other = facts[peer].get("life"), facts[peer].get("failed_start")
+    if other and _are_of_one_outage(failed, other):
+        # a check that has named the peer's fault would have named it on this host too
+        return not _is_named(peer, other, facts, report)
     acquitted = life.get("acquitted") if life else None
-    if acquitted and 0 <= acquitted - failed["first"] < _ACQUITTAL_SECONDS:
-        return True
-    if not other or other["last"] < (failed["served_before"] or 0):
-        return False
-    if _is_named(peer, other, facts, report):  # the check would have named it on this host too
+    return acquitted is not None and 0 <= acquitted - failed["first"] < _ACQUITTAL_SECONDS
+
+
+def _are_of_one_outage(failed: FailedStart, other: FailedStart) -> bool:
+    """Neither host has served between the two failures."""
+    if other["last"] < (failed["served_before"] or 0):
         return False
     return (other["served_before"] or 0) <= failed["first"] <= (other["served_again"] or math.inf)

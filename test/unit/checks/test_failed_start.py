@@ -204,6 +204,22 @@ def test_a_fault_that_both_hosts_had_blames_nobody_though_nobody_looked(hosts, o
     assert blamed() == []
 
 
+@pytest.mark.parametrize(("is_named", "expected"), [(False, []), (True, ["h2"])])
+def test_the_acquittal_by_a_resource_agent_counts_unless_its_own_fault_was_named(
+    hosts, clock, is_named, expected
+):
+    active, standby = hosts
+    if is_named:
+        active.lacked = clock.time() + 30
+        active.fails()
+    standby.fails()
+    active.serves()
+    times = dict.fromkeys(("began", "deadline", "died", "start_seconds"))
+    life = {**times, "time": active.served, "has_served": True, "deaths": 0, "has_hung": False}
+    active.more = {"life": {**life, "has_given_way": False, "acquitted": active.served}}
+    assert blamed() == expected
+
+
 def test_a_later_outage_of_both_hosts_excuses_no_earlier_failure(hosts):
     active, standby = hosts
     standby.fails()
