@@ -9,7 +9,7 @@ cmha {{ path }}:
     - name: {{ data(path) }}
     - source: salt://cmha/files/hold/{{ source }}
     - template: jinja
-    - context: {agent: {{ data(cmha.hold.agent) }} }
+    - context: {agent: {{ data(cmha.hold.agent) }}, services: {{ data(cmha.hold.services) }} }
     - user: root
     - group: root
     - mode: '0644'

@@ -62,6 +62,21 @@ because() { # what crm_mon shows with a failure
     say "ocf-exit-reason:$*" >&2
 }
 
+# Before 1.1.17, Pacemaker doesn't name the node. It always gives its feature set, as does a person's
+# crm_resource --force-check.
+is_called_by_pacemaker() {
+    if [ -n "${OCF_RESKEY_CRM_meta_on_node:-}" ]; then
+        return 0
+    fi
+    [ -n "${OCF_RESKEY_crm_feature_set:-}" ] && ! grep -qsx crm_resource "/proc/$PPID/comm"
+}
+
+# Pacemaker's name for this host; empty where Pacemaker isn't the caller
+NODE=${OCF_RESKEY_CRM_meta_on_node:-}
+if [ -z "$NODE" ] && is_called_by_pacemaker; then
+    NODE=$(timeout 5 crm_node --name 2>/dev/null) || NODE=$(uname -n)
+fi
+
 has_systemd() {
     [ -d /run/systemd/system ]
 }

@@ -69,9 +69,10 @@ start_or_hand_back() {
     set_attribute cmha-parting-1 none
     "$1"
     code=$?
-    if [ "$code" -ne "$OCF_SUCCESS" ]; then
-        hand_back
+    if [ "$code" -eq "$OCF_SUCCESS" ] || is_held_after_jobs; then
+        return "$OCF_SUCCESS"
     fi
+    hand_back
     return "$code"
 }
 
@@ -97,20 +98,48 @@ prepare_parting() {
     fi
 }
 
-# At the first page since the service has come here. If it has failed alike on both hosts before that page, the
-# cause was neither's, as with a database in recovery.
+# A process has ended ($1 is exit or hang) before it served. A start that fails leaves no word of parting, so the
+# peer is told at once. An end for a lack of this host's own says nothing of the peer's.
+note_early_end() {
+    life_early_end=$1
+    if is_lacking; then
+        set_attribute cmha-early-end-1 none
+    else
+        set_attribute cmha-early-end-1 "$1"
+    fi
+}
+
+# At the first page of each process. If the service has failed alike on both hosts before that page, the cause was
+# neither's, as with a database in recovery.
 acquit_if_failed_alike() {
-    if [ "$life_early_end" = none ]; then
+    if [ -z "$(take_early_ends | uniq -d)" ] && ! has_failed_like_parted_peer; then
         return
     fi
+    life_deaths=0 life_acquitted=$(now)
     read_peers_parting
-    if [ "$peer_early_end" = "$life_early_end" ]; then
-        life_deaths=0 life_acquitted=$(now)
-        lift_peers_ban
-        if [ "$peer_way" = back ] || [ "$peer_longest" -eq 0 ]; then # any other word is only the way back
-            set_attribute cmha-parting-1 none --node "$peer"
+    lift_peers_ban
+    case $peer_way-$peer_longest in
+        back-* | away-0) set_attribute cmha-parting-1 none --node "$peer" ;; # any other word is only the way back
+    esac
+}
+
+# Prints how the last process has ended early on each host since the service last served, and forgets that.
+take_early_ends() {
+    local node end
+    read_attribute cmha-early-end-1 | while read -r node end; do
+        if [ "$end" != none ]; then
+            echo "$end"
+            set_attribute cmha-early-end-1 none --node "$node"
         fi
+    done
+}
+
+has_failed_like_parted_peer() { # which may have the agent of an earlier release
+    if [ "$life_has_served" -eq 1 ] || [ "$life_early_end" = none ]; then
+        return 1
     fi
+    read_peers_parting
+    [ "$peer_early_end" = "$life_early_end" ]
 }
 
 # --- what the rules ask ---
@@ -234,13 +263,16 @@ set_attribute() { # the name, the value, and further options
     timeout 5 attrd_updater --private --name "$name" --update "$value" "$@" >/dev/null 2>&1
 }
 
-# Prints the peer's name and its value. In spite of --all, Pacemaker 2.1.5 answers only for a node that the
+attribute_of_peer() {
+    read_attribute "$1" | awk -v node="$NODE" '$1 != node'
+}
+
+# Prints each node's name and its value. In spite of --all, Pacemaker 2.1.5 answers only for a node that the
 # environment names.
-attribute_of_peer() (
-    here=${OCF_RESKEY_CRM_meta_on_node:-}
+read_attribute() (
     unset OCF_RESKEY_CRM_meta_on_node
     timeout 5 attrd_updater --query --all --name "$1" 2>/dev/null |
-        grep -vF "host=\"$here\"" | sed -n 's/.* host="\(.*\)" value="\([a-z0-9:]*\)"$/\1 \2/p'
+        sed -n 's/.* host="\(.*\)" value="\([a-z0-9:]*\)"$/\1 \2/p'
 )
 
 # --- what Pacemaker says, and is told ---
@@ -271,7 +303,7 @@ has_unbanned_standby() {
 
 # $1 is a further condition. A line break in the query wouldn't survive its way to the CIB manager.
 has_standby() {
-    ! is_missing_in_cib "//node_state[@uname!='${OCF_RESKEY_CRM_meta_on_node:-}' and @join='member' ${1:-} \
+    ! is_missing_in_cib "//node_state[@uname!='$NODE' and @join='member' ${1:-} \
         and not(@uname=//rsc_location[@score='-INFINITY'] \
             [@rsc='$RESOURCE' or @rsc=//group[primitive/@id='$RESOURCE']/@id]/@node) \
         and not(@id=//*[@uname][.//nvpair[(@name='standby' or @name='maintenance') \
@@ -279,7 +311,7 @@ has_standby() {
 }
 
 is_moved_by_person() {
-    is_in_cib "//rsc_location[starts-with(@id,'cli-prefer-') and @node='${OCF_RESKEY_CRM_meta_on_node:-}']" cli-prefer-
+    is_in_cib "//rsc_location[starts-with(@id,'cli-prefer-') and @node='$NODE']" cli-prefer-
 }
 
 is_moved_by_healing() {

@@ -1,7 +1,10 @@
-# --- a stop by hand. Each agent brings own_units and service_pids. ---
+# --- a stop by hand. Each agent brings find_own_units, own_units and service_pids. ---
 #
 # The unit cmha-hold@UNIT calls note-stop before systemd stops UNIT, and note-start after each start. While a stop
 # holds, Pacemaker is told that the service runs. So it leaves the service alone, and still acts on the loss of the host.
+#
+# That unit, the watch, hears a stop only while it is active, and a start only while it isn't. So it is active unless
+# a stop holds, also where the service doesn't run.
 
 # A file for each unit that is held, as in _cmha/cloudera/hold.py. Its line: the version of its form, when the
 # hold began, and the pid of pacemakerd.
@@ -9,6 +12,8 @@ HOLDS=/var/run/cmha-hold
 # When the last hold ended
 HOLD_ENDED=/var/run/cmha-hold.ended
 HOLD_UNIT=/etc/systemd/system/cmha-hold@.service
+# For so long after a unit has gone down, a stop may be one that systemd passes on from it
+PASSED_ON_SECONDS=10
 # As in cmha/defaults.yaml
 ALERT_AGENT=/usr/lib/cmha/alert SPOOL=/var/spool/cmha/alerts
 # shellcheck disable=SC2016 # a command is text
@@ -16,19 +21,53 @@ PAUSE_COMMAND='{{ pause_command | default('salt-run cmha.pause') | replace("'", 
 
 # --- what systemd calls ---
 
-note_stop() { # of the unit $1, which has a stop job
-    local here
-    own_units | grep -qxF "$1" && ! is_passed_on || return 0
-    if ! here=$(timeout 5 crm_node --name) || ! is_managed_on "$here"; then
-        is_paused || warn_of_start "$1" "This stop doesn't hold: Pacemaker may start $SERVICE again, on either host."
-    elif ! is_in_cib "//tag[@id='cmha-hold']" cmha-hold || ! begin_hold "$1" "$here"; then
-        warn_of_start "$1" "Pacemaker will start $SERVICE again when its monitor finds the service stopped."
+# The watch of the unit $1 is being stopped. Each stop of cmha's own waits for this, and has neither of these jobs.
+note_stop() {
+    jobs=$(list_jobs)
+    if has_listed_job "cmha-hold@$1" restart; then
+        keep_watching "$1"
+    elif has_listed_job "$1" stop; then
+        if find_own_units && is_own_unit "$1" && ! is_passed_on "$1"; then
+            answer_stop "$1"
+        fi
+        keep_watching "$1"
     fi
 }
 
-warn_of_start() { # at the stop of the unit $1. That of the supervisor may stop the agent too, and one message is enough.
-    if [ "$1" = "$SERVICE" ] || ! has_stop_job "$SERVICE"; then
-        tell_terminals "$2" "To keep the service stopped, run this on the Salt master: $PAUSE_COMMAND stop=True confirm=True"
+answer_stop() { # by a person, of the unit $1
+    local there
+    if is_out_of_cluster; then
+        tell_of_pause "$1" "This host isn't in its cluster, so this stop doesn't hold. If $SERVICE runs on the other host, it keeps running there."
+        return
+    fi
+    NODE=$(timeout 5 crm_node --name)
+    placement=$(read_placement)
+    there=$(find_node 'Started' '(true|false)' | grep -vixF "$NODE")
+    if find_node 'Start(ed|ing)' true | grep -qixF "$NODE"; then
+        if ! is_in_cib "//tag[@id='cmha-hold']" cmha-hold || ! begin_hold "$1" "$NODE"; then
+            tell_of_pause "$1" "Pacemaker will start $SERVICE again when its monitor finds the service stopped."
+        fi
+    elif [ -n "$NODE" ] && [ -n "$there" ]; then
+        tell_of_pause "$1" "This stop on the standby $NODE doesn't reach the other host. $(describe_service_on "$there")"
+    elif ! is_paused; then
+        tell_of_pause "$1" "This stop doesn't hold: Pacemaker or self-healing may start $SERVICE again, on either host."
+    fi
+}
+
+describe_service_on() { # the peer $1. In a pause and in a hold, Pacemaker lists a stopped service as started.
+    if is_paused; then
+        echo "The pair is paused. If $SERVICE runs on $1, it keeps running there."
+    elif [ "$(attribute_of_peer cmha-held-1)" = "$1 yes" ]; then
+        echo "$SERVICE was stopped by hand on $1, and stays stopped until it is started there."
+    else
+        echo "$SERVICE runs on $1, and keeps running."
+    fi
+}
+
+# After the line $2, at the stop of the unit $1. That of the supervisor may stop the agent too, and one message is enough.
+tell_of_pause() {
+    if [ "$1" = "$SERVICE" ] || ! has_listed_job "$SERVICE" stop; then
+        tell_terminals "$2" "To keep the service stopped on both hosts, as for a restore, run this on the Salt master: $PAUSE_COMMAND stop=True confirm=True"
     fi
 }
 
@@ -40,36 +79,70 @@ begin_hold() { # of the unit $1, on the node $2
         rmdir "$HOLDS" 2>/dev/null
         return 1
     elif $is_first; then
+        set_attribute cmha-held-1 yes
         alert_of_hold stop "$2" "$1 was stopped by hand on $2"
         tell_terminals "$1 stays stopped until you run this on $2: systemctl start $SERVICE" \
             "If $2 crashes or shuts down, the service still fails over, unless the pair is paused: $PAUSE_COMMAND confirm=True"
     fi
 }
 
-note_start() { # of the unit $1, whether that start has succeeded or not
-    [ -e "$HOLDS/$1" ] || return 0
+# Of the unit $1, whether that start has succeeded or not. The service's start brings its supervisor, by whatever name.
+note_start() {
+    local note
+    is_held || return 0
     write_note "$HOLD_ENDED" "$(now)"
-    rm -f "$HOLDS/$1"
+    for note in "$HOLDS"/*; do
+        if [ "$1" = "$SERVICE" ] || [ "$note" != "$HOLDS/$SERVICE" ]; then
+            rm -f "$note"
+        fi
+    done
     if rmdir "$HOLDS" 2>/dev/null; then
+        set_attribute cmha-held-1 no
         alert_of_hold start "$(timeout 5 crm_node --name)" "$SERVICE was started by hand"
     fi
 }
 
-# A restart is a job of another type. Ask this before anything else: each stop of Pacemaker's waits for note-stop.
-has_stop_job() {
-    timeout 5 systemctl list-jobs --full --no-legend | grep -qE " $1\.service +stop "
+# Starts the watch of the unit $1 again, without waiting for that unit. systemd's restart of a service that has
+# died would otherwise leave it unwatched for as long as the start guard takes. At a shutdown, systemd refuses.
+keep_watching() {
+    is_held || timeout 5 systemctl start --no-block --job-mode=ignore-dependencies "cmha-hold@$1.service" 2>/dev/null
 }
 
-# Whether systemd stops the service for the sake of another unit; also where systemd doesn't say. At a shutdown,
+list_jobs() { # RHEL 7's systemctl exits with 1 here, also where it has succeeded
+    timeout 5 systemctl list-jobs --full --no-legend
+}
+
+has_listed_job() { # whether jobs has one of the type $2 for the unit $1
+    say "$jobs" | grep -qE " $1\.service +$2 "
+}
+
+is_own_unit() {
+    own_units | grep -qxF "${1%.service}"
+}
+
+is_out_of_cluster() {
+    case $(unit_values pacemaker.service 'ActiveState|Job') in inactive | failed) ;; *) return 1 ;; esac
+}
+
+# Whether systemd stops the unit $1 for the sake of another one; also where systemd doesn't say. At a shutdown,
 # Pacemaker is stopped and shutdown.target is started.
 is_passed_on() {
-    local unit began other
-    is_undisturbed pacemaker.service 0 || return 0
+    local heard unit since other
+    case $(unit_values pacemaker.service 'ActiveState|Job') in active | inactive | failed) ;; *) return 0 ;; esac
+    heard=$(unit_values "cmha-hold@$1.service" ActiveExitTimestampMonotonic)
+    heard=$((${heard:-0} - PASSED_ON_SECONDS * 1000000))
     for unit in $(own_units); do
-        began=$(unit_values "$unit" ActiveEnterTimestampMonotonic)
-        [ -n "$began" ] || return 0
-        for other in $(unit_values "$unit" 'Requires|Requisite|BindsTo|PartOf|StopPropagatedFrom'); do
-            if ! own_units | grep -qxF "${other%.service}" && ! is_undisturbed "$other" "$began"; then
+        since=$(unit_values "$unit" ActiveEnterTimestampMonotonic)
+        [ -n "$since" ] || return 0
+        since=$((since > heard ? since : heard))
+        for other in $(unit_values "$unit" 'Requires|Requisite|PartOf'); do
+            if ! is_own_unit "$other" && ! is_undisturbed "$other" "$since"; then
+                return 0
+            fi
+        done
+        # these pass on a death too
+        for other in $(unit_values "$unit" 'BindsTo|StopPropagatedFrom'); do
+            if ! is_stopped_with_it "${other%.service}" && ! is_undisturbed "$other" "$since"; then
                 return 0
             fi
         done
@@ -80,12 +153,15 @@ is_passed_on() {
     return 1
 }
 
+is_stopped_with_it() { # the unit $1 is one of the pair's, and hasn't died
+    is_own_unit "$1" && { has_listed_job "$1" stop || [ -e "$HOLDS/$1" ]; }
+}
+
 is_undisturbed() { # the unit $1 has no job, and hasn't gone down since the microsecond $2
-    case $(unit_values "$1" 'ActiveState|Job') in
-        active) ;;
-        inactive | failed) [ "$(unit_values "$1" ActiveExitTimestampMonotonic)" -lt "$2" ] 2>/dev/null ;;
-        *) return 1 ;;
-    esac
+    local ended
+    case $(unit_values "$1" 'ActiveState|Job') in active | inactive | failed) ;; *) return 1 ;; esac
+    ended=$(unit_values "$1" ActiveExitTimestampMonotonic)
+    [ "${ended:-0}" -eq 0 ] || [ "$ended" -lt "$2" ]
 }
 
 # Of the unit $1, the values of the properties that match $2, but for a job that isn't there. All properties are
@@ -95,10 +171,16 @@ unit_values() {
     timeout 5 systemctl show --all -- "$1" | sed -nE "/^Job=0?\$/d; s/^($2)=(.+)/\\2/p" | sed 's/"//g; s/\\\\/\\/g; s/\\x5c/\\/g'
 }
 
-is_managed_on() { # not in a pause or in maintenance, and not while Pacemaker stops or recovers the service
+read_placement() { # the resource's line of Pacemaker's status, and that of its node
     { timeout 5 crm_mon -1 --output-as=xml || timeout 5 crm_mon --as-xml; } 2>/dev/null |
-        grep -A 1 -E "<resource id=\"$RESOURCE\" .* role=\"Start(ed|ing)\" .* managed=\"true\" .*failed=\"false\"" |
-        grep -qiF "<node name=\"$1\""
+        grep -A 1 -F "<resource id=\"$RESOURCE\" "
+}
+
+# By placement, the node where the service has a role that matches $1, and hasn't failed. $2 matches whether it is
+# managed, which it isn't in a pause or in maintenance.
+find_node() {
+    say "$placement" | grep -A 1 -E " role=\"$1\" .* managed=\"$2\" .*failed=\"false\"" |
+        sed -n 's/.*<node name="\([^"]*\)".*/\1/p'
 }
 
 tell_terminals() { # and the journal
@@ -120,21 +202,38 @@ is_held() {
     [ -e "$1" ]
 }
 
-# Before each stop of cmha's own. The next start brings those units back.
+# Before each stop of cmha's own
 stop_watching_stops() {
     [ -e "$HOLD_UNIT" ] || return 0
     # shellcheck disable=SC2046 # one word each
-    timeout 40 systemctl stop $(own_units | sed 's/.*/cmha-hold@&.service/') || :
+    timeout 40 systemctl stop $(list_watches) || :
+}
+
+# After it. A watch that is telling of a stop is left to that.
+watch_stops() {
+    if [ -e "$HOLD_UNIT" ] && ! is_held; then
+        # shellcheck disable=SC2046 # one word each
+        timeout 5 systemctl start --no-block --job-mode=fail $(list_watches) 2>/dev/null || :
+    fi
+}
+
+list_watches() {
+    own_units | sed 's/.*/cmha-hold@&.service/'
+}
+
+# A person's stop cancels a start that systemd has yet to make, and holds only when note-stop has ended.
+is_held_after_jobs() {
+    if [ -e "$HOLD_UNIT" ]; then
+        wait_for_job
+    fi
+    is_held
 }
 
 end_hold() { # for the reason $1
     [ -d "$HOLDS" ] || return 0
     rm -rf "$HOLDS"
-    alert_of_hold end "$OCF_RESKEY_CRM_meta_on_node" "$1"
-}
-
-is_called_by_pacemaker() {
-    [ -n "${OCF_RESKEY_CRM_meta_on_node:-}" ]
+    set_attribute cmha-held-1 no
+    alert_of_hold end "$NODE" "$1"
 }
 
 # A recurring monitor by the function $1. A stop may come, and even end, while that function looks.
@@ -160,18 +259,23 @@ was_held_since() {
 }
 
 end_stale_holds() { # a start that has left cmha-hold@ out would blind the monitor for good
-    local note
-    for note in "$HOLDS"/*; do
-        if [ -e "$note" ] && was_started_unseen "${note##*/}"; then
-            note_start "${note##*/}"
+    local supervisor
+    is_held || return 0
+    supervisor=$(own_units | sed -n 2p) # the newest: an upgrade may have renamed the one that was stopped
+    if [ -e "$HOLDS/$SERVICE" ]; then
+        if was_started_unseen "$SERVICE"; then
+            note_start "$SERVICE"
         fi
-    done
+    elif was_started_unseen "${supervisor:-$SERVICE}"; then
+        note_start "$supervisor"
+    fi
 }
 
 was_started_unseen() { # the unit $1; or its program past systemd, as by an init script's clean_start
     local since pid ticks
     [ "$(unit_values "$1" 'ActiveState|Job')" != active ] || return 0
-    [ "$1" = "$SERVICE" ] && [ -z "$(unit_values "$1" Job)" ] && read -r _ since _ <"$HOLDS/$1" || return
+    [ "$1" = "$SERVICE" ] && [ -z "$(unit_values "$1" Job)" ] && [ -e "$HOLDS/$1" ] || return
+    read -r _ since _ <"$HOLDS/$1" || return
     for pid in $(service_pids); do
         ticks=$(began "$pid")
         [ $((${ticks:-0} / 100)) -le "$since" ] || return 0
@@ -183,16 +287,21 @@ was_started_unseen() { # the unit $1; or its program past systemd, as by an init
 is_held_for_probe() {
     is_called_by_pacemaker || return
     ! is_restarting || return 0
-    is_held || return
+    if is_held; then
+        end_outdated_hold
+    fi
+    watch_stops
+    is_held
+}
+
+end_outdated_hold() {
     if is_paused; then
         end_hold "the pair was paused"
     elif has_pacemaker_restarted; then
         end_hold "the cluster has stopped on this host"
-    elif timeout 10 crm_resource --quiet --locate --resource "$RESOURCE" 2>/dev/null |
-        grep -qvixF "$OCF_RESKEY_CRM_meta_on_node"; then
+    elif timeout 10 crm_resource --quiet --locate --resource "$RESOURCE" 2>/dev/null | grep -qvixF "$NODE"; then
         end_hold "the service has failed over"
     fi
-    is_held
 }
 
 has_pacemaker_restarted() { # the peer has had the service meanwhile

@@ -133,6 +133,7 @@ open_start() {
 
 # Stops by the function $1. This end is no death.
 stop_life() {
+    local code
     if is_called_by_pacemaker; then
         end_restart
         end_hold "Pacemaker has stopped the resource"
@@ -147,7 +148,10 @@ stop_life() {
     life_process=none
     write_life
     stop_watching_stops
-    "$1" || return
+    "$1"
+    code=$?
+    watch_stops
+    [ "$code" -eq 0 ] || return "$code"
     if [ "$life_failed" -gt 0 ]; then
         life_failed=$(now)
     fi
@@ -199,7 +203,7 @@ beginning_of() {
 }
 
 note_service() { # $1 is when it began to serve, should this be the first time
-    if [ "$life_has_served" -eq 0 ]; then
+    if [ "$life_served" -eq 0 ] || [ "$life_has_served" -eq 0 ]; then
         acquit_if_failed_alike
     fi
     life_last_served=$(now) life_has_served=1 life_early_end=none life_ended=none life_deadline=0
@@ -229,7 +233,7 @@ note_death() {
     if has_lacked_since $((life_last_served > life_began ? life_last_served : life_began)); then
         return 0
     elif [ "$life_served" -eq 0 ]; then
-        life_early_end=$1
+        note_early_end "$1"
     else
         note_service_until "$2"
     fi
@@ -251,18 +255,23 @@ note_event() {
 # --- what systemd says ---
 
 # The state of a service that Pacemaker has on this host. Within a restart, its unit is inactive until the start
-# guard has answered.
+# guard has answered; and the stop of a dead service holds only when note-stop has ended.
 state_after_restart() {
-    local state since
+    local state
     state=$(service_state)
-    if [ "$state" != running ] && [ "$state" != failing ] && [ -e "$GUARD_DROP_IN" ]; then
-        since=$(now)
-        while has_job && is_within "$RESTART_SECONDS" "$since" && ! is_over; do
-            sleep 1
-        done
+    if [ "$state" != running ] && [ "$state" != failing ] && { [ -e "$GUARD_DROP_IN" ] || [ -e "$HOLD_UNIT" ]; }; then
+        wait_for_job
         state=$(service_state)
     fi
     echo "$state"
+}
+
+wait_for_job() {
+    local since
+    since=$(now)
+    while has_job && is_within "$RESTART_SECONDS" "$since" && ! is_over; do
+        sleep 1
+    done
 }
 
 has_job() {
@@ -287,7 +296,7 @@ read_unit() {
 was_ended_by_person() {
     local each
     if [ "$1" = none ]; then
-        has_systemd && has_stop_in_journal "$SERVICE"
+        has_systemd && has_stop_in_journal "$SERVICE" && ! has_other_unit_died
         return
     elif ! has_systemd; then
         return 0
@@ -301,6 +310,19 @@ was_ended_by_person() {
             *) return 1 ;;
         esac
     done
+}
+
+# By BindsTo=, systemd stops the agent when its supervisor dies, and logs that as it logs a person's stop.
+has_other_unit_died() {
+    local each unit
+    for each in $(echo "$life_process" | tr , ' '); do
+        unit=${each%=*}
+        case $unit in "$SERVICE" | unknown) continue ;; esac
+        if [ "$(unit_values "$unit" MainPID)" != "${each#*=}" ] && ! has_stop_in_journal "$unit"; then
+            return 0
+        fi
+    done
+    return 1
 }
 
 # Since the process began. systemd 219 may log a stop for its own restart too.

@@ -40,13 +40,14 @@ def _rendered(formula, role):
 class Host:
     """``attributes`` are its private node attributes. ``healer_says`` changes with its healer's words.
     ``jobs`` and ``properties`` are what systemd lists, and by unit what it shows. ``terminals`` has
-    their lines."""
+    their lines. ``is_watched``: cmha-hold@ is active for the service's unit."""
 
     def __init__(self, pair, name, habits):
         self.pair, self.name, self.habits, self.unit = pair, name, habits, Unit(habits)
         self.folder, self.failed_at = pair.folder / name, -math.inf
         self.attributes, self.healer_says = {}, None
         self.jobs, self.properties, self.terminals = [], {}, []
+        self.is_watched = True
         for each in ("etc", "proc", "run/systemd/system", "var/run/cmha-heal"):
             (self.folder / each).mkdir(parents=True)
         text = _rendered(pair.formula, pair.role).replace("/proc/uptime", f"{pair.folder}/uptime")
@@ -69,7 +70,8 @@ class Host:
         variables = {
             "PATH": os.environ["PATH"],
             "OCF_RESOURCE_INSTANCE": "service",
-            "OCF_RESKEY_CRM_meta_on_node": self.name,
+            "OCF_RESKEY_crm_feature_set": "3.16.1",
+            **({"OCF_RESKEY_CRM_meta_on_node": self.name} if pair.names_nodes else {}),
             "OCF_RESKEY_CRM_meta_timeout": TIMEOUTS[pair.role][action] * 1000,
             "OCF_RESKEY_CRM_meta_interval": INTERVAL * 1000 if action == "monitor" else 0,
             **variables,
@@ -124,18 +126,34 @@ class Host:
         if state == "active":
             self.unit.start()
 
+    def install_watch(self):
+        units = self.folder / "etc/systemd/system"
+        units.mkdir(parents=True)
+        (units / "cmha-hold@.service").touch()
+
     def systemctl(self, verb):
         """A person's ``stop``, ``start`` or ``restart``, of which the unit cmha-hold@ tells the agent."""
         service = f"cloudera-scm-{self.pair.role}"
-        variables = {"PATH": os.environ["PATH"], "OCF_RESOURCE_INSTANCE": "service"}
         if verb != "start":
-            self.jobs = [f"7 {service}.service {verb} waiting"]
-            self._run(["note-stop", service], variables, math.inf)
-            self.jobs = []
+            self.tell_of_stop(service, verb)
             self.unit.stop()
         if verb != "stop":
             self.unit.start()
-            self._run(["note-start", service], variables, math.inf)
+            if not self.is_watched:
+                self.is_watched = True
+                self.tell("note-start", service)
+
+    def tell_of_stop(self, unit, verb="stop"):
+        if self.is_watched:
+            self.is_watched = False
+            self.jobs += [f"7 {unit}.service {verb} waiting"]
+            self.jobs += [f"8 cmha-hold@{unit}.service {verb} running"]
+            self.tell("note-stop", unit)
+            self.jobs = []
+
+    def tell(self, *words):
+        variables = {"PATH": os.environ["PATH"], "OCF_RESOURCE_INSTANCE": "service"}
+        self._run(words, variables, math.inf)
 
     @property
     def is_held(self):
@@ -167,10 +185,15 @@ class _Tools:
         if verb == "show" and "--all" in words:
             state = self.unit.state if words[-1].endswith(self.pair.role) else "active"
             usual = {"ActiveState": state, "Job": "", "ActiveEnterTimestampMonotonic": 1000}
+            usual["MainPID"] = 7 if words[-1].endswith("supervisord") else ""
             shown = {**usual, **self.host.properties.get(words[-1], {})}
             return 0, *(f"{name}={value}" for name, value in shown.items())
         if verb == "show":
             return self._show(" ".join(words[:-1]), words[-1])
+        if words[-1].startswith("cmha-hold@"):
+            if f"cmha-hold@cloudera-scm-{self.pair.role}.service" in words:
+                self.host.is_watched = verb == "start"
+            return (0,)
         if words[-1].endswith("supervisord"):
             return (0,)
         if verb == "start":
@@ -206,6 +229,8 @@ class _Tools:
 
     def crm_mon(self):
         """The booted tests have the real tool's lines."""
+        if not self.pair.active:
+            return 0, '<resource id="service" role="Stopped" managed="true" failed="false"/>'
         managed = "false" if self.pair.is_paused else "true"
         flags = f'active="true" managed="{managed}" failed="false"'
         resource = f'<resource id="service" resource_agent="ocf" role="Started" {flags}>'

@@ -4,6 +4,7 @@ import contextlib
 
 from guide import wait_for
 from labs import CMS
+from starts_by_hand import service_of
 
 HOLDS = "/run/cmha-hold"
 _SCREEN = "/root/terminal"
@@ -24,6 +25,36 @@ def wait_for_monitor(lab, host):
     now = lab.on(host, "cut", "-d", ".", "-f", "1", "/proc/uptime")
     wait_for(lab, host, f"[ $(cut -d ' ' -f 8 {record_of(host)}) -gt {int(now) + 1} ]", 180)
     lab.on(host, "timeout", "300", "crm_resource", "--wait")
+
+
+def wait_for_watch(lab, host):
+    """Until systemd would tell the resource agent of a stop."""
+    wait_for(lab, host, f"systemctl is-active --quiet cmha-hold@{service_of(host)}", 30)
+
+
+def stop_and_listen(lab, host, unit=None):
+    """A person's stop. Returns the lines that the terminals get, from the journal, which has them too."""
+    lab.on(host, "journalctl", "--sync")
+    cursor = lab.on(host, "journalctl", "--lines=0", "--show-cursor", "--quiet").split()[-1]
+    lab.on(host, "systemctl", "stop", unit or service_of(host))
+    lab.on(host, "journalctl", "--sync")
+    lines = lab.on(host, "journalctl", f"--after-cursor={cursor}", "--output=cat").splitlines()
+    return [each for each in lines if each.startswith("cmha: ")]
+
+
+@contextlib.contextmanager
+def drop_in(lab, hosts, text):
+    """A site's own lines for the unit of the pair's service."""
+    folder = f"/run/systemd/system/{service_of(hosts[0])}.service.d"
+    for host in hosts:
+        lab.on(host, "mkdir", "-p", folder)
+        lab.write(host, f"{folder}/site.conf", text)
+        lab.on(host, "systemctl", "daemon-reload")
+    try:
+        yield
+    finally:
+        for host in hosts:
+            lab.on(host, "sh", "-ec", f"rm {folder}/site.conf; systemctl daemon-reload")
 
 
 @contextlib.contextmanager

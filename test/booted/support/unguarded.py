@@ -9,7 +9,7 @@ _SWITCH = '[ ! -e /usr/lib/cmha/guard ] || /bin/sh /usr/lib/cmha/guard "$1"'
 REMOVE_GUARD_AND_HOLD = """set -e
 cd /etc/systemd/system
 systemctl stop 'cmha-hold@*.service'
-rm -f *.service.d/cmha-guard.conf *.service.d/cmha-hold.conf
+rm -f *.service.d/cmha-guard.conf *.d/cmha-hold.conf
 systemctl daemon-reload
 """
 

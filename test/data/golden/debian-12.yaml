@@ -1243,7 +1243,9 @@ mgmt1:
   cmha.hold:
     cmha /etc/systemd/system/cloudera-scm-agent.service.d/cmha-hold.conf:
       file.managed:
-        context: {agent: /usr/lib/ocf/resource.d/cm/agent}
+        context:
+          agent: /usr/lib/ocf/resource.d/cm/agent
+          services: [cloudera-scm-agent]
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1256,7 +1258,9 @@ mgmt1:
         user: root
     cmha /etc/systemd/system/cmha-hold@.service:
       file.managed:
-        context: {agent: /usr/lib/ocf/resource.d/cm/agent}
+        context:
+          agent: /usr/lib/ocf/resource.d/cm/agent
+          services: [cloudera-scm-agent]
         dir_mode: '0755'
         group: root
         makedirs: true
@@ -1267,9 +1271,24 @@ mgmt1:
         source: salt://cmha/files/hold/cmha-hold@.service
         template: jinja
         user: root
+    cmha /etc/systemd/system/multi-user.target.d/cmha-hold.conf:
+      file.managed:
+        context:
+          agent: /usr/lib/ocf/resource.d/cm/agent
+          services: [cloudera-scm-agent]
+        dir_mode: '0755'
+        group: root
+        makedirs: true
+        mode: '0644'
+        name: /etc/systemd/system/multi-user.target.d/cmha-hold.conf
+        onchanges_in:
+        - {cmd: cmha systemd reports a stop by hand}
+        source: salt://cmha/files/hold/cmha-hold-at-boot.conf
+        template: jinja
+        user: root
     cmha systemd reports a stop by hand:
-      cmd.run: {name: systemctl daemon-reload && if systemctl --quiet is-active cloudera-scm-agent; then
-          systemctl start cmha-hold@cloudera-scm-agent.service; fi}
+      cmd.run: {name: 'systemctl daemon-reload && if [ ! -e /var/run/cmha-hold ]; then systemctl start
+          cmha-hold@cloudera-scm-agent.service; fi'}
   cmha.identity:
     cmha whose cluster is here:
       corosync.no_other_cluster:

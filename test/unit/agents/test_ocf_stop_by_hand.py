@@ -7,11 +7,22 @@ from _cmha.cloudera import hold, life
 from _cmha.cloudera.host_files import HostFiles
 
 PROBE = {"OCF_RESKEY_CRM_meta_interval": 0}
+BY_A_PERSON = {"OCF_RESKEY_CRM_meta_on_node": "", "OCF_RESKEY_crm_feature_set": ""}
+AGENT, SUPERVISOR = "cloudera-scm-agent", "cloudera-scm-supervisord"
 
 
 @pytest.fixture(params=["server", "agent"])
 def pair(request, formula, tmp_path):
     pair = ClockedPair(formula, tmp_path, Habits(60), Habits(60), request.param)
+    for host in pair.hosts:
+        host.install_watch()
+    pair.live(120)
+    return pair
+
+
+@pytest.fixture
+def agents(formula, tmp_path):
+    pair = ClockedPair(formula, tmp_path, Habits(60), Habits(60), "agent")
     pair.live(120)
     return pair
 
@@ -112,15 +123,99 @@ def test_no_restart_holds_nor_a_stop_in_a_pause(pair):
     assert (pair.first.is_held, pair.first.terminals) == (False, [])
 
 
-def test_a_stop_where_pacemaker_has_no_service_does_not_hold_and_says_so(pair):
+def test_each_stop_after_failed_starts_is_told_that_it_does_not_hold(pair):
+    assert pair.first.call("stop") == 0
+    pair.active = None
+    for _ in range(2):
+        pair.first.systemctl("stop")
+    warning, advice, *again = pair.first.terminals
+    assert ("doesn't hold" in warning, "stop=True" in advice) == (True, True)
+    assert (again, pair.first.is_held) == ([warning, advice], False)
+
+
+def test_a_stop_on_the_standby_says_what_the_service_does_on_the_other_host(pair):
+    def say():
+        pair.second.terminals = []
+        pair.second.systemctl("stop")
+        assert not pair.second.is_held
+        return pair.second.terminals[0]
+
+    assert "runs on a, and keeps running" in say()
+    pair.first.systemctl("stop")
+    assert "was stopped by hand on a" in say()
+    pair.first.systemctl("start")
+    assert "runs on a, and keeps running" in say()
+    pair.is_paused = True
+    assert "paused" in say()
+
+
+def test_pacemakers_probe_has_the_standby_watch_for_stops(pair):
+    pair.second.is_watched = False
+    assert (pair.second.call("monitor", **PROBE), pair.second.is_watched) == (7, True)
+
+
+def test_a_stop_on_a_host_that_is_out_of_its_cluster_says_so(pair):
+    pair.second.properties = {"pacemaker.service": {"ActiveState": "inactive"}}
     pair.second.systemctl("stop")
-    assert (pair.second.is_held, len(pair.second.terminals)) == (False, 2)
+    assert "isn't in its cluster" in pair.second.terminals[0]
 
 
-def test_pacemakers_probe_keeps_the_hold_and_status_is_told_the_truth(pair):
+def test_the_watch_goes_on_while_a_restart_waits_for_the_start_guard(pair):
+    pair.first.tell_of_stop(f"cloudera-scm-{pair.role}", "restart")
+    pair.first.unit.stop()
+    pair.first.systemctl("stop")
+    assert pair.first.is_held
+
+
+def test_a_stop_holds_long_after_a_mount_has_gone(pair):
+    service = f"cloudera-scm-{pair.role}"
+    pair.first.properties = {
+        service: {"Requires": "other.mount"},
+        "other.mount": DOWN_SINCE,
+        f"cmha-hold@{service}.service": {"ActiveExitTimestampMonotonic": 60_000_000},
+    }
+    pair.first.systemctl("stop")
+    assert pair.first.is_held
+
+
+@pytest.mark.parametrize("has_stop_job", [True, False], ids=["stopped", "killed"])
+def test_a_supervisor_takes_a_bound_agent_along_and_only_its_stop_holds(agents, has_stop_job):
+    host = agents.first
+    host.properties = {AGENT: {"BindsTo": f"{SUPERVISOR}.service"}}
+    host.properties[f"{SUPERVISOR}.service"] = {"Job": 6} if has_stop_job else DOWN_SINCE
+    host.jobs = [f"6 {SUPERVISOR}.service stop waiting"] if has_stop_job else []
+    host.systemctl("stop")
+    assert (host.is_held, bool(host.terminals)) == (has_stop_job, has_stop_job)
+
+
+@pytest.mark.parametrize("is_heard", [True, False], ids=["heard", "unheard"])
+@pytest.mark.parametrize("units", [[AGENT, "supervisord"], ["supervisord"]], ids=" and ".join)
+def test_a_start_ends_the_hold_of_a_supervisor_that_has_another_name_now(agents, units, is_heard):
+    host = agents.first
+    notes = host.folder / "var/run/cmha-hold"
+    notes.mkdir()
+    for unit in units:
+        (notes / unit).write_text("1 5100 70\n")
+    host.properties = {"supervisord": {"ActiveState": "inactive"}}
+    if is_heard:
+        host.tell("note-start", AGENT)
+    else:
+        assert host.call("monitor") == 0
+    assert not host.is_held
+
+
+def test_the_start_of_the_supervisor_alone_leaves_the_agent_held(agents):
+    agents.first.systemctl("stop")
+    agents.first.tell("note-start", SUPERVISOR)
+    assert (agents.first.call("monitor"), agents.first.is_held) == (0, True)
+
+
+@pytest.mark.parametrize("names_nodes", [True, False])
+def test_pacemakers_probe_keeps_the_hold_and_status_is_told_the_truth(pair, names_nodes):
+    pair.names_nodes = names_nodes
     pair.first.systemctl("stop")
     assert pair.first.call("monitor", **PROBE) == 0
-    assert pair.first.call("monitor", **PROBE, OCF_RESKEY_CRM_meta_on_node="") == 7
+    assert pair.first.call("monitor", **PROBE, **BY_A_PERSON) == 7
     assert pair.first.is_held
 
 
@@ -137,9 +232,11 @@ def test_a_probe_ends_a_hold_that_is_outdated(pair, meanwhile):
     assert (pair.first.call("monitor", **PROBE), pair.first.is_held) == (7, False)
 
 
-def test_only_pacemakers_own_stop_ends_a_hold(pair):
+@pytest.mark.parametrize("names_nodes", [True, False])
+def test_only_pacemakers_own_stop_ends_a_hold(pair, names_nodes):
+    pair.names_nodes = names_nodes
     pair.first.systemctl("stop")
-    assert pair.first.call("stop", OCF_RESKEY_CRM_meta_on_node="") == 0
+    assert pair.first.call("stop", **BY_A_PERSON) == 0
     assert pair.first.is_held
     assert (pair.first.call("stop"), pair.first.is_held) == (0, False)
 

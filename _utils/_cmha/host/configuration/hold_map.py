@@ -17,6 +17,7 @@ HOLD, RESTART = "hold", "restart"
 _UNITS = "/etc/systemd/system"
 _OWN_UNIT = "cmha-hold@.service"
 _DROP_IN = "cmha-hold.conf"
+_AT_BOOT = "cmha-hold-at-boot.conf"
 
 
 def is_possible(pair: dict[str, Any]) -> bool:
@@ -44,7 +45,7 @@ def with_setting(pair: dict[str, Any], xml: str) -> dict[str, Any]:
 def with_files(cmha: dict[str, Any]) -> dict[str, Any]:
     """The map with what ``cmha.hold`` writes, and what ``cmha.no_hold`` removes. A pair on which no stop
     holds gets the files too, since they tell a person so."""
-    drop_ins = sorted(glob.glob(f"{_UNITS}/*.service.d/{_DROP_IN}"))
+    drop_ins = sorted(glob.glob(f"{_UNITS}/*.d/{_DROP_IN}"))
     there = [*drop_ins, *filter(os.path.lexists, (f"{_UNITS}/{_OWN_UNIT}", hold.NOTES))]
     if not is_possible(cmha):
         return {**cmha, "hold": None, "hold_files": there}
@@ -52,20 +53,20 @@ def with_files(cmha: dict[str, Any]) -> dict[str, Any]:
     unit_files = {
         f"{_UNITS}/{_OWN_UNIT}": _OWN_UNIT,
         **{f"{_UNITS}/{service}.service.d/{_DROP_IN}": _DROP_IN for service in services},
+        f"{_UNITS}/multi-user.target.d/{_DROP_IN}": _AT_BOOT,
     }
     settings = {
         "agent": f"{cmha['ocf_root']}/resource.d/cm/{cmha['role']}",
+        "services": services,
         "unit_files": unit_files,
         "outdated_files": [path for path in drop_ins if path not in unit_files],
-        "activate": " && ".join(["systemctl daemon-reload", *map(_watch_if_active, services)]),
+        "activate": f"systemctl daemon-reload && {_watch_unless_held(services)}",
         "pause_command": commands.on_pair("pause", cmha),
     }
     return {**cmha, "hold": settings, "hold_files": there}
 
 
-def _watch_if_active(service: str) -> str:
-    """Only the next start of the service would start its watch. A watch that starts ends a hold."""
-    watch = shlex.quote(f"cmha-hold@{service}.service")
-    return (
-        f"if systemctl --quiet is-active {shlex.quote(service)}; then systemctl start {watch}; fi"
-    )
+def _watch_unless_held(services: list[str]) -> str:
+    """A watch that starts ends a hold."""
+    watches = shlex.join(f"cmha-hold@{service}.service" for service in services)
+    return f"if [ ! -e {hold.NOTES} ]; then systemctl start {watches}; fi"
