@@ -54,7 +54,8 @@ def warn_of_moved_name(
         )
         advice = (
             f"in that case, stop the server first ({_tell_stop(pair, is_built)}), copy the database again, "
-            "and then start the server. If both addresses belong to the same database, no action is needed"
+            "and then start the server. If both addresses belong to the same database, nothing is lost, and "
+            "the server's next restart ends this warning"
         )
         finding = Finding("database-name-moved", WARNING, text, advice, host, subject=moved["name"])
         yield finding.concerning(Concern.STOP)

@@ -16,7 +16,7 @@ from typing import Any, TypedDict, cast
 
 from _cmha.cloudera import database, jdbc, needs_server, running
 from _cmha.cloudera.host_files import HostFiles
-from _cmha.util import tcp, versioned_json
+from _cmha.util import ip_addresses, tcp, versioned_json
 from _cmha.util.host_facts import Database, DatabaseChange, MovedName
 
 # An address and a port. All of this host's own addresses are one.
@@ -80,7 +80,7 @@ def find_moved_name(host: HostFiles) -> MovedName | None:
     if not found:
         return None
     server, named = found
-    names = [name for name in database.places(named) if not _is_address(name)]
+    names = [name for name in database.places(named) if not ip_addresses.is_address(name)]
     now = _resolve(named) if names else set()
     if not now:
         return None
@@ -191,21 +191,13 @@ def _has_one_address(named: Database) -> bool:
     """Of each family, and always the same. Else a connection to another one proves no change of the file."""
     for name in database.places(named):
         addresses = {each for _ in range(_LOOKUPS) for each in tcp.resolve(name)}
-        if len(addresses) > len({":" in each for each in addresses}):
+        if len(addresses) > len(set(map(ip_addresses.family, addresses))):
             return False
     return True
 
 
 def _resolve_repeatedly(named: Database) -> list[set[Endpoint]]:
     return [_resolve(named) for _ in range(_LOOKUPS)]
-
-
-def _is_address(name: str) -> bool:
-    try:
-        ipaddress.ip_address(name)
-    except ValueError:
-        return False
-    return True
 
 
 def _tell(endpoint: Endpoint) -> str:
