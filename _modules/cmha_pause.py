@@ -8,7 +8,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.actions import cmha_pause, first_start, service_holder
+from _cmha.host.actions import cmha_pause, first_start, preferred_start, service_holder
 
 
 def begin(mark: str) -> bool:
@@ -36,6 +36,25 @@ def end() -> bool:
     CLI Example: none; ``salt-run cmha.resume`` is what a person types.
     """
     return cmha_pause.end()
+
+
+def end_and_start(resource: str, node: str, timeout: int) -> bool:
+    """
+    As ``end``, for a stopped service. Until Pacemaker has started it, a constraint prefers a node by the
+    service's stickiness. The constraint is removed also if nobody waits for this job any more.
+
+    resource
+        The pair's.
+    node
+        Where the service was.
+    timeout
+        The most seconds for which the constraint stays.
+
+    Returns whether there was a mark of a pause. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.resume`` is what a person types.
+    """
+    return preferred_start.end_pause(resource, node, timeout)
 
 
 def stop(resource: str, service: str, role: str) -> bool:
@@ -78,6 +97,21 @@ def note_change(node: str | None = None) -> bool:
     CLI Example: none; ``salt-run cmha.resume`` is what a person types.
     """
     return cmha_pause.note_change(node)
+
+
+def note_off(node: str) -> bool:
+    """
+    Note in the mark of the pause that the other node has no power, or was fenced. This node becomes the
+    holder.
+
+    node
+        The other node's name.
+
+    Returns whether there is such a mark. Raises ``CommandExecutionError``.
+
+    CLI Example: none; ``salt-run cmha.recover is_off=HOST`` is what a person types.
+    """
+    return cmha_pause.note_off(node)
 
 
 def start_server(resource: str, service: str) -> bool:

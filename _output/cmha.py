@@ -19,6 +19,8 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.actions import orchestration_output
+from _cmha.checks import service_state
+from _cmha.checks.service_state import Phase
 from _cmha.master import terminal
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import incidents, plan_screen, time_away
@@ -236,14 +238,16 @@ def _story_of_recovery(done, is_confirmed):
 
 
 def _how_it_serves(done):
-    service = done["service"]
+    service, state = done["service"], service_state.read(done["service"])
+    if state.is_stopped or state.phase is Phase.FIRST_START_FAILED:
+        return service_state.describe(service["resource"], state)
     if done["health"] == "unknown" and not done["is_served"]:
         return f"cmha can't tell whether {service['resource']} works"
-    active = service["seen"] or service["nodes"]
+    active = state.nodes
     where = " and ".join(active)
     runs = f"runs on {where}" if where else "serves clients"
     how = runs if done["is_served"] else "doesn't work"
-    if len({*service["seen"], *service.get("left", ())}) > 1:
+    if state.phase is Phase.ON_BOTH_HOSTS:
         how = "runs on both hosts"
     elif not done["is_served"] and service["seen"] and _lacks_roles(service):
         how = f"runs on {where}, but none of its roles is running yet"
@@ -305,27 +309,30 @@ def _status_rows(pairs):
 
 
 def _status_columns(report):
-    service = report["service"]
+    state = service_state.read(report["service"])
     findings = to_plain(report).get("findings", ())
     half_started = {each["subject"] for each in findings if each["code"] == "node-half-started"}
     nodes = ", ".join(
-        f"{name} {'not joined' if name in half_started else state}{' (DC)' if name == report['dc'] else ''}"
-        for name, state in report["nodes"].items()
+        f"{name} {'not joined' if name in half_started else how}{' (DC)' if name == report['dc'] else ''}"
+        for name, how in report["nodes"].items()
     )
     quorum = {True: "quorum", False: "no quorum", None: "no cluster"}[report["quorum"]]
-    since = _since(service["since"]) if service["since"] else ""
-    return _location(report), since, nodes, quorum
+    since = _since(state.since) if state.since else ""
+    return _location(report["service"]["resource"], state), since, nodes, quorum
 
 
-def _location(report):
-    """A service may run where Pacemaker hasn't started it, or hasn't finished starting it."""
-    service = report["service"]
-    nodes = service["nodes"] or service.get("seen")
-    if nodes:
-        return f"{service['resource']} on {' and '.join(nodes)}"
-    if report["health"] == "unknown":
-        return f"{service['resource']}: state unknown"
-    return f"{service['resource']} on no host"
+def _location(resource, state):
+    where = " and ".join(state.nodes)
+    return {
+        Phase.SERVES: f"{resource} on {where}",
+        Phase.STARTING: f"{resource} starting on {where}",
+        Phase.FIRST_START_FAILED: f"{resource} failed to start on {where}",
+        Phase.STOPPED_BY_HAND: f"{resource} stopped by hand on {where}",
+        Phase.STOPPED_IN_PAUSE: f"{resource} stopped in a pause",
+        Phase.DOWN: f"{resource} down on {where}" if where else f"{resource} on no host",
+        Phase.ON_BOTH_HOSTS: f"{resource} on {where}",
+        Phase.UNKNOWN: f"{resource}: state unknown",
+    }[state.phase]
 
 
 def _not_built(report):
@@ -359,7 +366,9 @@ def _history_row(entry):
         where = " -> ".join(
             [source, target, source] if entry.get("came_back") else [source, target]
         )
-    if entry["ok"] is None:
+    if entry.get("was_interrupted"):
+        kind += " (interrupted)"
+    elif entry["ok"] is None:
         kind += " (not ended)"
     elif not entry["ok"] and kind not in ("death", "loss", "outage", "duplicate"):
         kind += " (failed)"
@@ -560,13 +569,13 @@ def _ends(logs):
 
 
 def _where(service):
-    resource, lost = service["resource"], service["lost"]
+    resource, lost, state = service["resource"], service["lost"], service_state.read(service)
     if lost:
         return f"{resource} ran on {' and '.join(lost)}, which is lost: the service is down", "bad"
-    if not service["nodes"]:
-        return f"{resource} runs on no host", "bad"
-    since = f" {_since(service['since'])}" if service["since"] else ""
-    return f"{resource} runs on {' and '.join(service['nodes'])}{since}", "good"
+    line = service_state.describe(resource, state)
+    if state.phase is not Phase.SERVES:
+        return line, "bad"
+    return f"{line} {_since(state.since)}" if state.since else line, "good"
 
 
 def _fence(data):
@@ -584,10 +593,26 @@ def _stepwise(data):
 
 
 def _planned_work(data):
-    then = data.get("next")
-    found = _stepwise({**data, "next": then and ages.shorten_since(then)})
+    then = data.get("next") and ages.shorten_since(data["next"])
+    if "done" in data:
+        found = _story_of_work(data) + ([(then, None)] if then else [])
+    else:
+        found = _stepwise({**data, "next": then})
     steps = enumerate(data.get("next_steps", ()), 1)
     return found + [(f"  {number}. {step}", None) for number, step in steps]
+
+
+def _story_of_work(data):
+    """Of a pause or a resume that was confirmed: what was done, and where each service is now."""
+    found = _notes(data, "  ") + [(f"  done: {line}", None) for line in data["done"]]
+    for done in data["pairs"].values() if "pairs" in data else [data]:
+        if "state" in done:
+            state = service_state.read(done)
+            line = service_state.describe(done["resource"], state)
+            found.append((line, "good" if state.phase is Phase.SERVES else "poor"))
+            if "pairs" in data and data["report"] == "resume" and done["done"]:
+                found.append((f"  {done['next']}", None))
+    return found
 
 
 def _only_errors(data):

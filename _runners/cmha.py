@@ -590,9 +590,9 @@ def resume(  # noqa: PLR0917
     pair=None, site=None, confirm=False, force=False, saltenv=None, pillarenv=None
 ):
     """
-    End a pause, or a maintenance mode that was set by hand. Pacemaker then starts the service if it
-    is stopped. cmha refuses if Pacemaker would stop or move a running service, or if the service
-    wouldn't work on one of the hosts.
+    End a pause, or a maintenance mode that was set by hand. Pacemaker then starts a stopped service
+    where it was, or else on the other host. cmha refuses if Pacemaker would stop or move a running
+    service, or if the service wouldn't work on the standby.
 
     If Cloudera's packages have changed, cmha first applies the state cmha. If the server's version
     has changed, cmha starts the server while the pair is still paused, and waits until it answers.

@@ -1,7 +1,17 @@
 # The options of Pacemaker's tools that the formula uses, each with the first version that knows it; 1.1.8 is
 # the oldest that was looked at. Where that is later than 1.1.10, the oldest that preflight lets pass, the
 # modules need a way without it. Source: the tools' tables of options, in each version's source.
-cibadmin: {query: 1.1.8, modify: 1.1.8, xpath: 1.1.8, patch: 1.1.8, xml-pipe: 1.1.8, empty: 1.1.8}
+cibadmin:
+  query: 1.1.8
+  modify: 1.1.8
+  create: 1.1.8
+  delete: 1.1.8
+  scope: 1.1.8
+  xpath: 1.1.8
+  patch: 1.1.8
+  xml-pipe: 1.1.8
+  xml-text: 1.1.8
+  empty: 1.1.8
 crm_attribute: {name: 1.1.8, update: 1.1.8, id: 1.1.8}
 crm_diff: {original: 1.1.8, new: 1.1.8}
 crm_mon: {one-shot: 1.1.8, inactive: 1.1.8, as-xml: 1.1.8, output-as: 2.0.3}
@@ -14,6 +24,8 @@ crm_resource:
   cleanup: 1.1.8
   refresh: 1.1.8
   show-metadata: 1.1.8
+  meta: 1.1.8
+  get-parameter: 1.1.8
   clear: 1.1.10
   wait: 1.1.13
   timeout: 1.1.13

@@ -119,6 +119,7 @@ class Host:
             "cmha_served.renew": None,
             "cmha_served.seen": None,
             "cmha_life.seen": None,
+            "planned_work.seen": None,
             "cmha_life.note_start_of_roles": None,
             "cmha_life.count_deaths_of_roles": {},
             "cmha_page.answers": True,

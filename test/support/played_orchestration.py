@@ -53,6 +53,7 @@ class Pair:
         self.cib, self.effects = {}, []  # what it changes in the CIB, and what Pacemaker then does
         self.is_predicted = True  # whether crm_simulate answers
         self.in_maintenance = False
+        self.pause = None  # the mark of a pause that has stopped the service
         self.failing = {}  # by host and state file: states that fail
 
     def build(self):
@@ -99,6 +100,9 @@ class Host(simulated_minions.Host):
 
         found = [each for each in self._list_changes(is_test) if is_meant(each[1]["__sls__"])]
         failing = [each for sls in files for each in self.truth.failing.get((self.name, sls), ())]
+        if self.truth.pause and "cmha.verify" in files:
+            key = "crm_|-cmha runs once_|-cm_|-started"
+            failing = [state("cmha.verify", key, {}, False, "nothing answers")]
         nothing = state(files[0], "test_|-nothing_|-nothing_|-nop", {})
         if not is_test and not failing:
             self._take_in(files)
@@ -144,6 +148,7 @@ class Host(simulated_minions.Host):
             "outside": not self.runs and active == self.node_name,
             "pacemaker_runs": self.runs,
             "fence_devices": [],
+            "paused": self.truth.pause,
         }
 
     def _cmha_look_everything(self, _):
@@ -167,6 +172,9 @@ class Host(simulated_minions.Host):
         active, is_here = truth.active, truth.active == self.node_name
         (standby,) = set(truth.nodes) - {active}
         health["cluster"]["resources"][truth.resource].update(started=[active], nodes=[active])
+        if truth.pause:
+            health.update(pause=truth.pause, maintenance=self._cmha_maintenance_status(()))
+            is_here = False
         return {
             **health,
             "since": {active: truth.since},
@@ -215,7 +223,8 @@ class Host(simulated_minions.Host):
         return True
 
     def _cmha_maintenance_status(self, _):
-        return dict.fromkeys(("on", "ours"), self.truth.in_maintenance)
+        is_ours = self.truth.in_maintenance
+        return {"on": is_ours or bool(self.truth.pause), "ours": is_ours}
 
     def _crm_agent(self, _):
         return self.pair["agent"]

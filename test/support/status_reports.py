@@ -24,6 +24,7 @@ PAIR = {
     "resource": RESOURCE,
     "service": RESOURCE,
     "port": 7180,
+    "timeouts": {"started": 600},
     "nodes": [
         {"id": "cms1.example.com", "name": "cms1", "address": "192.0.2.11"},
         {"id": "cms2.example.com", "name": "cms2", "address": "192.0.2.12"},

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from _cmha.checks import brief, cures, pause, recovery, situation, standby, status_heal, unbuilt
+from _cmha.checks import brief, cures, recovery, situation, standby, status_heal, unbuilt
 from _cmha.checks.recovery import Kind, Plan, State
 from _cmha.checks.situation import Known
 from _cmha.master import lock, own_host
@@ -30,6 +30,7 @@ def recall(opts: Opts, site: str, pair: dict[str, Any]) -> Known:
         patching=patch_runs.load(*place).node,
         pause=known_pause.load(*place),
         packages=server_version.load(*place),
+        is_site_paused=known_pause.is_site_paused(opts, site),
         master_host=own_host.find(opts, pair),
     )
 
@@ -102,7 +103,7 @@ def _of_site(site: str, troubled: list[_Troubled]) -> str | None:
         host
         for each in troubled
         for host, why in each.report["silent"].items()
-        if why.code == "host-down"
+        if why.code == "host-down" and not each.report["paused"]
     ]
     return f"bring {' and '.join(down)} back, then run: {command}" if down else None
 
@@ -141,9 +142,6 @@ def _advised(
 
 def _without_dead_end(finding: Finding, report: Report, plan: Plan) -> Finding:
     """Of what ``recover`` doesn't cure."""
-    if finding.code in ("service-dead", "service-stopped") and report["paused"]:
-        resource, paused = report["service"]["resource"], pause.describe(report["paused"])
-        return replace(finding, text=f"{resource} is stopped: the pair is {paused}", advice=None)
     is_kept_out = any(note.host == finding.host for note in plan.notes)
     is_unfinished = plan.state is State.UNFINISHED
     is_unfit = bool(standby.why_unfit(report, str(finding.host)))

@@ -4,15 +4,17 @@ A node is fenced on a person's word: the proof that fencing works, and the end o
 
 import time
 
-from _cmha.actions import proof, recording
+from _cmha.actions import paused_pair, proof, recording
 from _cmha.actions.drill_verdict import Drilling
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import not_online, refusal
 from _cmha.checks import next_start, standby, start_times
 from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import pause as pause_checks
 from _cmha.checks.host_state import SILENT
 from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
+from _cmha.reports import known_pause
 from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding, from_line
 
@@ -56,11 +58,28 @@ def drill(opts, site, pair, confirm=True):
     return action.with_verdict(done, done["by"]) if confirm else done
 
 
+def _is_down(report: dict, host: str) -> bool:
+    return host in report["silent"] and report["silent"][host].code == "host-down"
+
+
+def _describe_end_in_pause(host: str, peer: str, is_off: bool) -> str:
+    then = f"{peer} may then start the service, and the pair stays paused"
+    if not is_off:
+        return f"salt-run cmha.fence node={host} confirm=True cuts the power of {host}. {then}"
+    return (
+        f"first make sure that {host} is powered off and can't be powered on again (unplug it). Then run "
+        f"salt-run cmha.fence node={host} is_off=True confirm=True. {then}"
+    )
+
+
 class _Fence(Drilling):
     action = "fence"
 
     def run(self, host, confirm, is_off):
-        done = (self._confirmed_off if is_off else self._run)(self.health(), host, confirm)
+        report = self.health()
+        if report["paused"] and _is_down(report, host):
+            return self._end_host_in_pause(report, host, confirm, is_off)
+        done = (self._confirmed_off if is_off else self._run)(report, host, confirm)
         return {**done, **self.managed.summary()}
 
     def drill(self, confirm):
@@ -150,6 +169,35 @@ class _Fence(Drilling):
                 )
                 self._follow(proven, line, peer, done)
             self._tell(proven, done)
+        except HostError as error:
+            done.update(error.to_report())
+        return done
+
+    def _end_host_in_pause(self, report: dict, host: str, confirm: bool, is_off: bool) -> dict:
+        """The peer becomes the holder, and nothing is started."""
+        name, peer, done = self._begun(report, host)
+        peer_host = self.host_of[peer]
+        try:
+            self._refuse_unless_online(report, peer)
+            if is_off:
+                self._refuse_unless_silent(host)
+            else:
+                self._refuse_unless_fenceable(name, peer)
+            if not confirm:
+                done["next"] = _describe_end_in_pause(host, peer, is_off)
+                return done
+            if not is_off:
+                self._fence(name, peer, done["done"])
+            elif report["fencing"]["on"]:
+                with self.step(f"tell Pacemaker on {peer} that {name} is off", [peer_host]):
+                    self.master.need([peer_host], "cmha_fencing.confirm_off", name)
+                done["done"].append(f"Pacemaker was told that {name} is off")
+            paused_pair.note_off(self, name)
+            done["done"].append(f"{peer} may now start {self.resource}; the pair stays paused")
+            resume = pause_checks.name_resume(
+                known_pause.locate(self.master.opts, self.site, self.pair)
+            )
+            done["next"] = f"when the work is done: {resume} confirm=True"
         except HostError as error:
             done.update(error.to_report())
         return done
@@ -256,6 +304,9 @@ class _Fence(Drilling):
     def _refuse_without(self, report, peer):
         self.refuse_if_paused(report)
         self.refuse_if_stopped_by_hand(report)
+        self._refuse_unless_online(report, peer)
+
+    def _refuse_unless_online(self, report, peer):
         peer_host = self.host_of[peer]
         if peer_host in report["silent"]:
             raise HostError.of(report["silent"][peer_host], lead=_NOT_FENCED)
@@ -267,7 +318,6 @@ class _Fence(Drilling):
             )
 
     def _refuse(self, report, name, peer, runs_here):
-        peer_host = self.host_of[peer]
         self._refuse_without(report, peer)
         if runs_here:
             survival = report["survival"].get(name, {})
@@ -278,11 +328,14 @@ class _Fence(Drilling):
                 )
                 raise error.retold(f"{error}{standby.ways_around(error.findings, False)}")
         Joining(self).refuse_wrong_servers(report, [peer])
-        why = [] if runs_here else report["depends"]
-        if not why:
-            lines = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
-            why = [from_line("cannot-fence", ERROR, line, peer_host) for line in lines]
-        if why:
+        if not runs_here and report["depends"]:
+            raise HostError.of(*report["depends"], lead=_NOT_FENCED)
+        self._refuse_unless_fenceable(name, peer)
+
+    def _refuse_unless_fenceable(self, name, peer):
+        peer_host = self.host_of[peer]
+        lines = self.master.need([peer_host], "crm_forecast.unfenced", name)[peer_host]
+        if why := [from_line("cannot-fence", ERROR, line, peer_host) for line in lines]:
             raise HostError.of(*why, lead=_NOT_FENCED)
 
     def _fence(self, name, peer, done):

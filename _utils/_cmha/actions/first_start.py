@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from _cmha.actions.stepwise import Stepwise
+from _cmha.checks.service_state_rules import MOST_ENDS
 from _cmha.master import progress
 from _cmha.master.client import HostError, Interrupted, is_silent
 from _cmha.pacemaker import crm_mon
@@ -21,8 +22,6 @@ WAIT_HOURS = 2
 _LOOK_SECONDS = 3
 # systemd may restart a server that has ended
 _RESTART_SECONDS = 15
-# A claim on the database may end one process, and a package's restart another
-_MOST_ENDS = 3
 
 
 @contextlib.contextmanager
@@ -45,12 +44,13 @@ def _noting_ctrl_c() -> Iterator[threading.Event]:
 
 
 class FirstStart:
-    """On one node. ``has_failed`` tells a failure of the server from a wait that has merely ended."""
+    """On one node. ``has_failed`` tells a failure of the server from a wait that has merely ended.
+    ``is_retried``: systemd goes on restarting that server."""
 
     def __init__(self, action: Stepwise, node: str) -> None:
         self._action, self._node, self._host = action, node, action.host_of[node]
         self._logs = f"{crm_mon.logs(action.pair['service'])} on {node}"
-        self.has_failed = False
+        self.has_failed = self.is_retried = False
 
     def start(self) -> None:
         action = self._action
@@ -86,7 +86,8 @@ class FirstStart:
                 # the claim of the server that ran before expires by itself
                 last_running, pids = now, set()
                 self.start()
-            if len(pids) > _MOST_ENDS:
+            if len(pids) > MOST_ENDS:
+                self.is_retried = True
                 raise self._failure(f"the server process exited {len(pids) - 1} times")
             if now > last_running + _RESTART_SECONDS:
                 owned = f", since the database is owned by {seen['owner']}" if seen["owner"] else ""

@@ -17,7 +17,9 @@ from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
 from _cmha.actions import unchanged as cmha_idle
 from _cmha.checks import outlook as cmha_outlook
+from _cmha.checks import service_state
 from _cmha.checks import status as cmha_status
+from _cmha.checks.service_state import Phase
 from _cmha.master import batching as cmha_together
 from _cmha.master import lock as cmha_lock
 from _cmha.master.client import HostError, Interrupted, Master, busy, line_on
@@ -317,9 +319,28 @@ def verify(opts, name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     opts, name, site, pair, hosts, sls, what
         See ``apply``.
     """
-    return apply(
-        opts, name, site, pair, hosts, sls, functools.partial(_as_seen, opts, site, pair), what
-    )
+    as_seen = functools.partial(_as_seen, opts, site, pair)
+    if not _is_paused(opts, hosts):
+        return apply(opts, name, site, pair, hosts, sls, as_seen, what)
+    # the state files would wait for a service that a person may have stopped
+    what = what or _default_what(name, site, pair["pair"])
+    words = Words("check the paused pair")
+    with announced(
+        opts, site, pair["pair"], "orchestrate", what=what, hosts=hosts, words=words
+    ) as outcome:
+        ret = as_seen(
+            {"name": name, "result": True, "changes": {}, "comment": "the pair is paused"}
+        )
+        ret.pop("interrupted", None)
+        if ret["result"] is False:
+            outcome["failed"] = ret["comment"]
+    return ret
+
+
+def _is_paused(opts, hosts):
+    """A host that doesn't tell is left to the state files."""
+    modes = Master(opts).ask(hosts, "cmha_maintenance.status").values()
+    return all(isinstance(each, dict) and each["on"] and not each["ours"] for each in modes)
 
 
 def _as_seen(opts, site, pair, ret):
@@ -336,6 +357,12 @@ def _as_seen(opts, site, pair, ret):
     warnings = cmha_status.warnings(report)
     if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
         return {**ret, "result": False, "comment": ". ".join([ret["comment"], *warnings])}
+    if service_state.read(report["service"]).phase is Phase.ON_BOTH_HOSTS:
+        return {
+            **ret,
+            "result": False,
+            "comment": ". ".join([ret["comment"], report["problems"][0]]),
+        }
     if warnings:
         ret["warnings"] = [*ret.get("warnings", []), *warnings]
     return {**ret, "comment": ". ".join([ret["comment"], *cmha_outlook.outlook(report)])}

@@ -67,6 +67,12 @@ def note_reconfiguration(pair: Pair, changes: Mapping[str, Mapping[str, Any]]) -
         noted.in_maintenance = len(noted.before["stopped"]) < len(pair["nodes"])
 
 
+def note_pause(pair: Pair) -> None:
+    """A step is refused, since the pair is paused."""
+    if noted := get_pair(pair):
+        noted.waits_for_resume = True
+
+
 def note_remark(pair: Pair, line: str) -> None:
     if noted := get_pair(pair):
         noted.remarks.append(line)
@@ -77,7 +83,7 @@ def note_verified(opts: Opts, pair: Pair, report: dict[str, Any]) -> None:
     run, noted = get_run(), get_pair(pair)
     if run and noted:
         noted.report, noted.was_started = report, None
-        if run.is_shown and not opts["test"]:
+        if run.is_shown and not opts["test"] and not report["paused"]:
             noted.was_started = _was_started(opts, pair, noted, report["service"])
 
 

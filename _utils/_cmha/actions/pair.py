@@ -133,7 +133,7 @@ def _known(pair):
 
 def _judge_all(master: Master, pairs: list, answers: dict) -> list[dict]:
     """Hosts keep the verdict on a failed start, since its evidence may be gone at the next look."""
-    reports = [_judged(site, pair, answers) for site, pair in pairs]
+    reports = [_judged(site, _with_pause(master.opts, site, pair), answers) for site, pair in pairs]
     hosts_by_verdict: dict[str, list[str]] = {}
     for (_, facts), report in zip(_by_pair(pairs, answers), reports):
         for host, verdict in failed_start.list_new_verdicts(facts, report).items():
@@ -142,6 +142,14 @@ def _judge_all(master: Master, pairs: list, answers: dict) -> list[dict]:
         # a host that fails at it is told again at the next look
         master.ask(hosts, "cmha_served.settle_failure", verdict)
     return reports
+
+
+def _with_pause(opts: dict, site: str, pair: dict) -> dict:
+    """Advice resumes a site as a whole if it was paused so."""
+    if not known_pause.is_site_paused(opts, site):
+        return pair
+    servers = [{**each, "is_site_paused": True} for each in pair.get("servers", ())]
+    return {**pair, "is_site_paused": True, "servers": servers}
 
 
 def _judged(site, pair, answers):
@@ -380,7 +388,7 @@ class Pair:
 
     def refuse_if_paused(self, report):
         if report["paused"]:
-            place = {**self.pair, "site": self.site}
+            place = known_pause.locate(self.master.opts, self.site, self.pair)
             raise HostError.of(pause_checks.to_finding(place, report["paused"]), lead="refused: ")
 
     def refuse_if_stopped_by_hand(self, report: dict) -> None:

@@ -5,11 +5,13 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from _cmha.actions.paused_pair import find_change, stop_service
+from _cmha.actions import recording
+from _cmha.actions.paused_pair import PlannedWork, find_change, list_last_nodes, stop_service
 from _cmha.actions.resume import Resume
-from _cmha.actions.stepwise import Outcome, Stepwise
+from _cmha.actions.stepwise import Outcome
 from _cmha.checks import outlook, package_change, standby
 from _cmha.checks import pause as pause_checks
+from _cmha.checks.service_state import Phase, ServiceState
 from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 from _cmha.reports import known_pause
@@ -30,7 +32,7 @@ def pause(
     stop: bool = False,
 ) -> Outcome:
     """Put a pair's cluster in maintenance mode, and note who did and why. ``stop``: then stop the service.
-    Returns what ``Stepwise`` does."""
+    Returns what ``PlannedWork`` does."""
     action = _Pause(opts, site, pair, confirm)
     return action.run(lambda report: action.pause(report, by, reason, stop))
 
@@ -39,6 +41,13 @@ def check(opts: Opts, site: str, pair: dict[str, Any], *, stop: bool) -> Outcome
     """Only the refusals of ``pause``."""
     action = _Pause(opts, site, pair, False)
     return action.run(lambda report: action.refuse_if_unsafe(report, stop))
+
+
+def check_resume(opts: Opts, site: str, pair: dict[str, Any], *, force: bool) -> Outcome:
+    """Only those refusals of ``resume`` that are known before the site's server is back."""
+    action = Resume(opts, site, pair, False, force)
+    action.with_site = action.is_server_due = True
+    return {**action.run(action.check), **action.more}
 
 
 def resume(
@@ -57,15 +66,16 @@ def resume(
     ``with_site``: the site's other pairs are resumed too. ``is_server_due``: in a dry run, the site's server
     would have been resumed by now.
 
-    Beside what ``Stepwise`` returns: perhaps ``outside``, the hosts that are out of their cluster; and after
-    a first start that has failed, ``next_steps``, the way back.
+    Beside what ``PlannedWork`` returns: perhaps ``outside``, the hosts that are out of their cluster, and
+    ``left``, those of them that a person has taken out; ``needs_off``, the hosts that a person may have to
+    declare off; and after a first start that has failed, ``next_steps``, the way back.
     """
     action = Resume(opts, site, pair, confirm, force)
     action.with_site, action.is_server_due = with_site, is_server_due
     return {**action.run(action.resume), **action.more}
 
 
-class _Pause(Stepwise):
+class _Pause(PlannedWork):
     action = "pause"
 
     def pause(self, report: Report, by: str, reason: str | None, stop: bool) -> str | None:
@@ -82,10 +92,13 @@ class _Pause(Stepwise):
         if stop:
             running = [self.host_of[node] for node in report["service"]["seen"]]
             self.steps += self.warn(standby.warn_of_last_start(report, running))
-            # at the resume, Pacemaker starts it on a host of its choice
+            # at the resume, the other host gets it if the start fails
             self.steps += self.warn_of_next_start(report, *self.host_of) if running else []
         if not report["paused"]:
-            self.take(line, self.hosts, lambda: self._begin(report, hosts, host, by, reason))
+            past = (
+                f"paused the pair: Pacemaker doesn't manage {self.resource}, and nothing fails over"
+            )
+            self.do(line, past, self.hosts, lambda: self._begin(report, hosts, host, by, reason))
         else:
             self._note_change(report, host)
         if stop:
@@ -93,10 +106,14 @@ class _Pause(Stepwise):
                 # the Management Service may be paused too, and is resumed after the server
                 known_pause.save_hosts(*self.memory, self.managed.before - self.managed.mgmt_hosts)
             roles = ", with its roles" if self.pair["role"] == "agent" else ""
+            line, past = f"stop {self.resource}{roles}", f"stopped {self.resource}{roles}"
             try:
-                self.take(f"stop {self.resource}{roles}", hosts, lambda: stop_service(self, hosts))
+                self.do(line, past, hosts, lambda: stop_service(self, hosts))
             except HostError as error:
                 raise error.retold(f"the pair is paused, but {error}") from None
+            node = next(iter(list_last_nodes(report)), self.name_of[host])
+            recording.note_stop(node)
+            self.state = ServiceState(Phase.STOPPED_IN_PAUSE, (node,))
         stopped = f", and {self.resource} is stopped" if stop else ""
         return f"the pair is paused{stopped}. {way_back}" if self.confirm else None
 
@@ -134,7 +151,7 @@ class _Pause(Stepwise):
         self.master.sync(hosts)
         since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         # also a service that runs nowhere gets a holder, so that a person can start it
-        nodes = report["service"]["nodes"] or report["service"]["seen"] or [self.name_of[host]]
+        nodes = list_last_nodes(report) or [self.name_of[host]]
         versions = package_change.list_versions(report)
         mark = holder.put(pause_mark.encode(by, since, reason, versions), nodes[0])
         self.master.need([host], "cmha_pause.begin", mark=mark)

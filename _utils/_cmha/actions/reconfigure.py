@@ -5,7 +5,7 @@ start, and SBD, which starts with it, and packages of another version.
 
 import contextlib
 
-from _cmha.actions import start
+from _cmha.actions import orchestration_notes, start
 from _cmha.actions.pair import Pair, in_our_maintenance
 from _cmha.checks import pause
 from _cmha.corosync.conf import ONE_BY_ONE, RELOAD, TOGETHER
@@ -175,6 +175,7 @@ class _Reconfiguration(Pair):
         """Somebody works on the service, and a restart goes by where Pacemaker believes that it runs."""
         paused = next(filter(None, (each.get("paused") for each in pending.values())), None)
         if paused:
+            orchestration_notes.note_pause(self.pair)
             raise HostError.of(
                 pause.to_finding({**self.pair, "site": self.site}, paused),
                 lead="the change needs a restart of the cluster, but nothing was restarted: ",

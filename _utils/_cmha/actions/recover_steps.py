@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from _cmha.actions import clients, proof, recording, restart, start
+from _cmha.actions import clients, paused_pair, proof, recording, restart, start
 from _cmha.actions.joining import Joining
 from _cmha.actions.pair import refusal
 from _cmha.actions.recover_pair import Recovering
@@ -70,7 +70,11 @@ def _start(action: Recovering, step: Step) -> Taken:
 
 
 def _go_on_alone(action: Recovering, step: Step) -> Taken:
+    peer = action.peer_of(step.node)
     _start_alone(action, step.node, is_peer_off=True)
+    is_paused = action.seen.paused or any(each.saved.is_paused for each in action.seen.nodes)
+    if is_paused and peer in action.known.off:
+        paused_pair.note_off(action, peer)
     return [step]
 
 

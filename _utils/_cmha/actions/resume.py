@@ -6,24 +6,26 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from _cmha.actions import proof, rejoin
+from _cmha.actions import advice, paused_pair, proof, rejoin
 from _cmha.actions.first_start import FirstStart
-from _cmha.actions.paused_pair import find_change, stop_service
-from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import outlook, package_change
+from _cmha.actions.paused_pair import PlannedWork, find_change, stop_service
+from _cmha.actions.stepwise import Outcome, Report
+from _cmha.checks import next_start, outlook, package_change, resume_host, service_state
 from _cmha.checks import pause as pause_checks
+from _cmha.checks.resume_host import Choice
+from _cmha.checks.service_state import Phase
 from _cmha.cib import pause_mark
 from _cmha.master.client import HostError, Interrupted
 from _cmha.pacemaker import crm_mon, crm_simulate
-from _cmha.reports import known_pause
+from _cmha.reports import history, known_pause, server_version
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, Finding
+from _cmha.util.findings import ERROR, Concern, Finding
 from _cmha.util.host_facts import Pause
 
 _REFUSED = "refused, the pair stays in maintenance mode: "
 
 
-class Resume(Stepwise):
+class Resume(PlannedWork):
     action = "resume"
     with_site = is_server_due = False
 
@@ -33,26 +35,53 @@ class Resume(Stepwise):
         self.more: Outcome = {}
         # In a dry run, the nodes that would have rejoined by now
         self._rejoining: list[str] = []
+        # The step that ends the pause
+        self._ending = ""
 
     def resume(self, report: Report) -> str | None:
+        if self._is_cluster_stopped(report) and (remembered := known_pause.load(*self.memory)):
+            return self._forget(remembered)
+        host = self.member(report)
+        then = (
+            self._finish(report, host)
+            if report["maintenance"] == "off"
+            else self._resume(report, host)
+        )
+        if not then or self.with_site or not self.state:
+            return then
+        return ". ".join([then, *self._list_what_is_left()])
+
+    def check(self, report: Report) -> None:
+        """Of a pair whose turn comes later. It asks the hosts nothing more, since the server waits for it."""
+        self._is_cluster_stopped(report)
+        host = self.member(report)
+        if report["maintenance"] != "off":
+            self._refuse_what_no_step_cures(report)
+            holders = [*service_state.read(report["service"]).nodes, self.name_of[host]]
+            choice = self._choose_host(report, holders[0])
+            self._refuse(self._obstacles(report, host, [], choice=choice))
+
+    def _is_cluster_stopped(self, report: Report) -> bool:
+        """A resume of the site is refused then."""
         # the cluster of a silent host may run, and be paused
         is_stopped = not self.members(report) and (self.force or not report["silent"])
         if is_stopped and self.with_site:
             text = "the cluster runs on no host"
-            advice = f"start it with {commands.recover(self.site)} (a pause stays in effect), then resume"
-            raise HostError.of(Finding("cluster-stopped", ERROR, text, advice), lead="refused: ")
-        if is_stopped and (remembered := known_pause.load(*self.memory)):
-            return self._forget(remembered)
-        host = self.member(report)
-        if report["maintenance"] == "off":
-            self._note_outsiders(report)
-            return self._finish(report, host)
+            command = f"{commands.recover(self.site)} confirm=True"
+            then = f"start it with {command} (a pause stays in effect), then resume"
+            raise HostError.of(Finding("cluster-stopped", ERROR, text, then), lead="refused: ")
+        return bool(is_stopped)
+
+    def _resume(self, report: Report, host: str) -> str | None:
+        self._refuse_what_no_step_cures(report)
         # an orchestration's maintenance mode ends only by force, and is no time for an upgrade
         change = find_change(self, report, host) if report["maintenance"] != "cmha" else None
         if change and change.why_apply:
             report = self._apply_state(report, change)
         is_upgraded = bool(change and change.is_new_version)
-        new_server = change if is_upgraded and self.pair["role"] == "server" else None
+        has_failed = service_state.read(report["service"]).phase is Phase.FIRST_START_FAILED
+        needs_first_start = (is_upgraded or has_failed) and self.pair["role"] == "server"
+        new_server = change if needs_first_start else None
         report = self._rejoin_rebooted_host(report, host, new_server)
         self._note_outsiders(report)
         if new_server:
@@ -62,38 +91,72 @@ class Resume(Stepwise):
                 self.steps += [line, proof.describe(self, report)]
                 return None
             report = self.health() if self.confirm else report
-        return self._end_pause(report, host, is_upgraded)
+        choice = self._choose_host(report, change.holder) if change else None
+        return self._end_pause(report, host, is_upgraded, choice)
 
     def _finish(self, report: Report, host: str) -> str | None:
         """Of a pair that isn't paused."""
+        self._note_outsiders(report)
         if self.confirm and self.master.need([host], "cmha_pause.end")[host]:
-            self.steps.append("remove the leftover marker of a pause that was ended manually")
+            marker = "the leftover marker of a pause that was ended manually"
+            self.note_done(f"remove {marker}", f"removed {marker}")
         codes = {each.code for each in report["findings"]}
-        is_starting = "service-in-transition" in codes or report["service"].get("is_starting")
-        if not (self.with_site and is_starting):
+        is_starting = service_state.read(report["service"]).phase is Phase.STARTING
+        if not (self.with_site and (is_starting or "service-in-transition" in codes)):
             if self.with_site and report["health"] == "bad":  # as after a resume that has failed
                 self.more["is_bad"] = True
             return "nothing to do: the pair isn't paused"
         # as after a resume that was interrupted; the next pair needs this one
         with self.watching(report) as proven:
             line = f"wait until Pacemaker has started {self.resource}"
-            self.take(line, self.hosts, lambda: self.wait_for_service(proven, host))  # type: ignore[arg-type]
+            wait = partial(self._wait_for_start, proven, host)
+            self.do(line, f"waited for {self.resource} to start", self.hosts, wait)
         return f"{self.resource} is running" if self.confirm else None
 
-    def _apply_state(self, report: Report, change: package_change.Change) -> Report:
-        """Returns how the pair is afterwards."""
-        # the other checks follow the state, which may be what they need
+    def _wait_for_start(self, proven: Any, host: str) -> None:
+        self.wait_for_service(proven, host)
+        self.note_state(self.health())
+
+    def _refuse_what_no_step_cures(self, report: Report) -> None:
+        """Before the first step. No doubt of cmha's is behind these, so the refusal offers no way around."""
+        unchecked = pause_checks.find_unchecked_hosts(self.place, report)
+        down = [each for each in unchecked if report["silent"][each.host].code == "host-down"]
+        if not report["paused"]:  # only the mark of a pause can keep a person's word
+            down = []
         obstacles = pause_checks.find_obstacles_to_resume(self.place, report)
-        self._refuse([each for each in obstacles if each.code == "cloudera-version-mismatch"])
+        versions = [each for each in obstacles if each.code == "cloudera-version-mismatch"]
+        if self.force or not (down or versions):
+            self._refuse(versions)
+            return
+        if down:
+            hosts = [str(each.host) for each in down]
+            self.more.update(needs_off=hosts, next=advise_on_dead_hosts(self.site, hosts))
+        raise HostError.of(*down, *versions, lead=_REFUSED)
+
+    def _choose_host(self, report: Report, holder: str) -> Choice | None:
+        """``None`` while the service runs."""
+        return None if report["service"]["seen"] else resume_host.choose(self.pair, report, holder)
+
+    def _list_what_is_left(self) -> list[str]:
+        """After a resume of this pair alone."""
+        opts, site, name = self.memory
+        lines = list_ways_in(site, [self.more])
+        if others := [each for each in known_pause.list_paused(opts, site) if each != name]:
+            command = pause_checks.resume_of_site(site)
+            lines.append(f"{' and '.join(others)} stays paused; to resume it: {command}")
+        return lines
+
+    def _apply_state(self, report: Report, change: package_change.Change) -> Report:
+        """Most checks follow the state, which may be what they need. Returns how the pair is afterwards."""
         hosts = [each for each in self.hosts if each not in report["silent"]]
 
         def apply() -> None:
             self.master.sync(hosts)
             self.apply(hosts, "cmha")
 
-        line = f"apply the state cmha on {' and '.join(hosts)}: {change.why_apply}"
+        what = f"the state cmha on {' and '.join(hosts)}: {change.why_apply}"
         try:
-            self._attempt(lambda: self.take(line, hosts, apply))
+            self._attempt(lambda: self.do(f"apply {what}", f"applied {what}", hosts, apply))
         except HostError as error:
             if change.is_new_version and not isinstance(error, Interrupted):
                 self._advise_way_back(change)
@@ -124,7 +187,9 @@ class Resume(Stepwise):
         if done["error"]:  # no reason to keep the service down
             self.steps += self.warn([f"warning: {node} can't rejoin its cluster: {done['error']}"])
         else:
-            self.steps.append(line)
+            self.note_done(
+                line, f"brought {node} back into its cluster, which it had left during the pause"
+            )
         return dict(self.health())
 
     def _would_fence(self, host: str, node: str) -> bool:
@@ -136,14 +201,21 @@ class Resume(Stepwise):
     def _note_outsiders(self, report: Report) -> None:
         if outside := [each for each in self.hosts if each not in self.members(report)]:
             self.more["outside"] = outside
+            opts, site, _ = self.memory
+            left = history.find_left(opts, site, self.pair) if "cachedir" in opts else {}
+            if hosts := [each for each in outside if self.name_of[each] in left]:
+                self.more["left"] = hosts
 
     def _start_first(self, report: Report, host: str, change: package_change.Change) -> str | None:
         """Returns the node of the first start; ``None`` where ``force`` has to do without one."""
         service = report["service"]
+        if _is_off(report, change.holder):
+            change = change._replace(holder=self.peer_of(change.holder))
         node = service["seen"][0] if service["seen"] else change.holder
         if len(service["seen"]) > 1 or not crm_mon.is_in(report["nodes"][node]):
             self._refuse(self._obstacles(report, host, []))
             self._refuse([] if service["seen"] else [self._find_holder_outside(node)])
+            self._leave_first_start_to_pacemaker(report)
             return None
         starter, holder = self.host_of[node], self.host_of[change.holder]
         self._refuse(self._obstacles(report, host, [], starter, holder))
@@ -156,6 +228,8 @@ class Resume(Stepwise):
                 f"{pause_checks.stop_of_site(self.site)}, and resume again"
             )
             self.steps += self.warn([line])
+        if not service["seen"]:
+            self._warn_of_start(report, node)
         if self.confirm:
             self._attempt(partial(self.master.need, [host], "cmha_pause.note_change", node))
         if not service["seen"] and set(service["nodes"]) - {node}:  # the start guard would refuse
@@ -164,9 +238,28 @@ class Resume(Stepwise):
         self._tell_pacemaker(host, f"where {self.resource} runs")
         return node
 
+    def _leave_first_start_to_pacemaker(self, report: Report) -> None:
+        """The mark of the pause is the only record that the new version is meant, and it is about to go."""
+        if not report["service"]["seen"]:
+            line = (
+                f"warning: Pacemaker makes the first start of the new {self.resource}, and may end it if "
+                "the upgrade of the database takes long"
+            )
+            self.steps += self.warn([line])
+        installed = [each.get("cloudera", {}) for each in report["hosts"].values()]
+        is_agreed = all(each == installed[0] for each in installed)
+        if self.confirm and is_agreed and "cachedir" in self.master.opts:
+            server_version.save(*self.memory, installed[0])
+
+    def _warn_of_start(self, report: Report, node: str) -> None:
+        doubts = next_start.select(report, Concern.START)
+        there = [each for each in doubts if each.host == self.host_of[node]]
+        self.steps += self.warn(next_start.to_lines(report, there))
+
     def _tell_pacemaker(self, host: str, what: str) -> None:
         probe = partial(self.master.need, [host], "cmha_pause.probe", self.resource)
-        self._attempt(lambda: self.take(f"tell Pacemaker {what}", [host], probe))
+        line, past = f"tell Pacemaker {what}", f"told Pacemaker {what}"
+        self._attempt(lambda: self.do(line, past, [host], probe))
 
     def _start_and_wait(self, report: Report, node: str, change: package_change.Change) -> None:
         """Not even ``force`` hands a server to Pacemaker that may still be starting."""
@@ -174,14 +267,20 @@ class Resume(Stepwise):
         try:
             if not service["seen"]:
                 line = f"start {self.resource} on {node}: the pair is still paused"
-                self.take(line, there, first.start)
+                self.do(
+                    line,
+                    f"started {self.resource} on {node}, still in the pause",
+                    there,
+                    first.start,
+                )
             if not service["answers"].get(node):
                 version = f" {change.now}" if change.now else ""
                 line = (
                     f"wait for the first start of {self.resource}{version} on {node}: it may upgrade the "
                     "database, which can take a long time"
                 )
-                self.take(line, there, first.wait)
+                past = f"waited for the first start of {self.resource}{version} on {node}"
+                self.do(line, past, there, first.wait)
         except HostError as error:
             if not first.has_failed:
                 self.more["next"] = (
@@ -189,15 +288,22 @@ class Resume(Stepwise):
                 )
                 raise
             if not self.force:
-                self._advise_way_back(change)
+                self._advise_way_back(change, first.is_retried)
                 raise
             self._refuse(error.findings)
 
-    def _advise_way_back(self, change: package_change.Change) -> None:
-        self.more["next"] = (
-            "the pair stays paused. Fix the cause and repeat this command, or roll back:"
-        )
-        self.more["next_steps"] = pause_checks.list_way_back(self.site, change.before)
+    def _advise_way_back(self, change: package_change.Change, is_retried: bool = False) -> None:
+        lines, stop = ["the pair stays paused"], pause_checks.stop_of_site(self.site)
+        if is_retried:
+            lines.append(
+                f"systemd keeps restarting {self.resource}, so before any work on the database, run {stop}"
+            )
+        if change.is_new_version:
+            lines.append("Fix the cause and repeat this command, or roll back:")
+            self.more["next_steps"] = pause_checks.list_way_back(self.site, change.before)
+        else:
+            lines.append("Fix the cause and repeat this command")
+        self.more["next"] = ". ".join(lines)
 
     def _name_command(self) -> str:
         if self.with_site:
@@ -207,46 +313,86 @@ class Resume(Stepwise):
     def _find_holder_outside(self, node: str) -> Finding:
         text = f"the first start of {self.resource} is due on {node}, which is out of its cluster"
         host = self.host_of[node]
-        advice = f"bring the node back with salt-run cmha.rejoin node={host} confirm=True, and resume again"
-        return Finding("node-stopped", ERROR, text, advice, host)
+        then = f"bring the node back with salt-run cmha.rejoin node={host} confirm=True, and resume again"
+        return Finding("node-stopped", ERROR, text, then, host)
 
     def _refuse(self, obstacles: list[Finding]) -> None:
         """Unless it is forced. An obstacle is told once, though the pair is checked several times."""
         self.refuse_unless_forced(obstacles, _REFUSED)
         self.steps += [line for line in dict.fromkeys(self.overridden) if line not in self.steps]
 
-    def _end_pause(self, report: Report, host: str, is_upgraded: bool) -> str | None:
+    def _end_pause(
+        self, report: Report, host: str, is_upgraded: bool, choice: Choice | None
+    ) -> str | None:
         service, effects = report["service"], self._foresee(host)
-        obstacles = self._obstacles(report, host, effects)
+        obstacles = self._obstacles(report, host, effects, choice=choice)
         self._refuse(obstacles)
         self.managed.before = known_pause.load_hosts(*self.memory)
         if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service["seen"]):
             self.steps += self.warn(self.managed.look_before_stop(report))
+        if choice and report["nodes"][choice.node] != "online":
+            choice = None
+        if choice:
+            self._warn_of_start(report, choice.node)
         with self.watching(report) as proven:
             self._release(report)
             self._prepare(report, host)
-            follows = self._what_follows(service["seen"], effects, obstacles)
-            line = f"end {_name_mode(report)}: {follows}"
-            self.take(line, [host], lambda: self._end(host))
+            mode = _name_mode(report)
+            line = f"end {mode}: {self._what_follows(service['seen'], effects, obstacles, choice)}"
+            self._ending = line
+            self.do(line, f"ended {mode}", [host], partial(self._end, report, host, choice))
             # it may wait for a person who says that the host is off, and who needs the site's lock
-            if any(report["nodes"].get(node) == "silent" for node in service["nodes"]):
+            if self._may_wait_for_fencing(report):
+                self.state = None
                 return (
                     "salt-run cmha.status shows whether the service has started" if proven else None
                 )
-            verify = partial(self._verify, proven, host, is_upgraded)
-            self.take(proof.describe(self, report), self.hosts, verify)
+            line = proof.describe(self, report)
+            verify = partial(self._verify, proven, host, is_upgraded, choice)
+            self.do(line, proof.describe(self, report, "verified"), self.hosts, verify)
+        if proven:
+            self._tell_where(proven.report, choice)
         return self.outlook(proven)
 
-    def _end(self, host: str) -> None:
-        self.master.need([host], "cmha_pause.end")
+    def _may_wait_for_fencing(self, report: Report) -> bool:
+        nodes = report["service"]["nodes"]
+        return any(
+            report["nodes"].get(each) == "silent" and not _is_off(report, each) for each in nodes
+        )
+
+    def _end(self, report: Report, host: str, choice: Choice | None) -> None:
+        has_two_hosts = all(each == "online" for each in report["nodes"].values())
+        if choice and has_two_hosts:
+            # the peer outlives a crash of the starting host, and then removes the constraint
+            peer, seconds = (
+                self.host_of[self.peer_of(choice.node)],
+                self.pair["timeouts"]["started"],
+            )
+            with self.showing_what_is_awaited(peer):
+                paused_pair.call_after_sync(
+                    self, peer, "cmha_pause.end_and_start", self.resource, choice.node, seconds
+                )
+        else:
+            self.master.need([host], "cmha_pause.end")
         known_pause.forget(*self.memory)
+
+    def _tell_where(self, report: Report, choice: Choice | None) -> None:
+        """``report`` is the look after the start."""
+        self.note_state(report)
+        nodes = service_state.read(report["service"]).nodes
+        if not choice or len(nodes) != 1:
+            return
+        (node,), why = nodes, choice.why
+        if node != choice.node:
+            why = resume_host.explain_other_host(report, choice.node)
+        started = f"Pacemaker started {self.resource} on {node}"
+        self.complete(self._ending, f"{started}, because {why}" if why else started)
 
     def _forget(self, remembered: Pause) -> str | None:
         """No cluster runs. A host that was out when the pause began knows nothing of it."""
-        line = (
-            f"end the pause of {remembered['by'] or 'somebody'}, which is recorded on this master"
-        )
-        self.take(line, [], lambda: known_pause.forget(*self.memory))
+        line = f"end {_name_pause(remembered)}, which is recorded on this master"
+        past = f"ended {_name_pause(remembered)}, which was recorded on this master"
+        self.do(line, past, [], lambda: known_pause.forget(*self.memory))
         return f"no cluster runs; see {commands.recover(self.site)}" if self.confirm else None
 
     def _release(self, report: Report) -> None:
@@ -261,15 +407,20 @@ class Resume(Stepwise):
         for node in (*service["seen"], *service.get("left", ())):
             stop, there = partial(stop_service, self, [self.host_of[node]]), [self.host_of[node]]
             if not crm_mon.is_in(report["nodes"][node]):
-                self.take(f"stop {self.resource} on {node}, outside the cluster", there, stop)
+                what = f"{self.resource} on {node}, outside the cluster"
+                self.do(f"stop {what}", f"stopped {what}", there, stop)
             elif node not in service["seen"]:
-                line = f"stop any remaining processes of {self.resource} on {node}"
-                self.take(line, there, lambda stop=stop: self._attempt(stop))  # type: ignore[misc]
+                what = f"any remaining processes of {self.resource} on {node}"
+                self.do(f"stop {what}", f"stopped {what}", there, partial(self._attempt, stop))
         if not service["seen"] or service["seen"] != service["nodes"]:
             # else its first monitor would fail, which counts against the host
-            line = f"tell Pacemaker {'where' if service['seen'] else 'that'} {self.resource} "
-            line += "runs" if service["seen"] else "is stopped"
-            self.take(line, [host], lambda: self._probe(report, host))
+            what = (
+                f"where {self.resource} runs"
+                if service["seen"]
+                else f"that {self.resource} is stopped"
+            )
+            probe = partial(self._probe, report, host)
+            self.do(f"tell Pacemaker {what}", f"told Pacemaker {what}", [host], probe)
 
     def _probe(self, report: Report, host: str) -> None:
         if self._attempt(partial(self.master.need, [host], "cmha_pause.probe", self.resource)):
@@ -277,7 +428,8 @@ class Resume(Stepwise):
         for node in report["service"]["seen"]:
             if node not in report["service"]["nodes"] and crm_mon.is_in(report["nodes"][node]):
                 stop_service(self, [self.host_of[node]])
-                self.steps.append(f"stop {self.resource} on {node}, where Pacemaker doesn't see it")
+                what = f"{self.resource} on {node}, where Pacemaker doesn't see it"
+                self.note_done(f"stop {what}", f"stopped {what}")
 
     def _attempt(self, step: Callable[[], Any]) -> Any:
         """Nothing that fails keeps ``force`` from ending the pause."""
@@ -297,11 +449,19 @@ class Resume(Stepwise):
         return [each for each in effects if not {each["what"], each["where"]} & {*self._rejoining}]
 
     def _obstacles(
-        self, report: Report, host: str, effects: list[dict[str, str]], *first_start: str
+        self,
+        report: Report,
+        host: str,
+        effects: list[dict[str, str]],
+        *first_start: str,
+        choice: Choice | None = None,
     ) -> list[Finding]:
         """``first_start``: the starter and the holder, see ``find_obstacles_to_resume``."""
         found = [outlook.MAINTENANCE["cmha"]] if report["maintenance"] == "cmha" else []
-        found += pause_checks.find_obstacles_to_resume(self.place, report, *first_start)
+        passed_over = self.host_of[self.peer_of(choice.node)] if choice and choice.why else None
+        found += pause_checks.find_obstacles_to_resume(
+            self.place, report, *first_start, passed_over=passed_over
+        )
         if self.is_server_due:
             found = [each for each in found if each.code != "server-down"]
         # a scheduler that fails names no effects either
@@ -323,27 +483,40 @@ class Resume(Stepwise):
         return found
 
     def _what_follows(
-        self, seen: list[str], effects: list[dict[str, str]], obstacles: list[Finding]
+        self,
+        seen: list[str],
+        effects: list[dict[str, str]],
+        obstacles: list[Finding],
+        choice: Choice | None,
     ) -> str:
         if obstacles:
             own = f"Pacemaker manages {self.resource} again"
+        elif seen:
+            own = f"{self.resource} stays on {seen[0]}"
+        elif choice:
+            why = f", because {choice.why}" if choice.why else ""
+            own = f"Pacemaker starts {self.resource} on {choice.node}{why}"
         else:
-            own = (
-                f"{self.resource} stays on {seen[0]}"
-                if seen
-                else f"Pacemaker starts {self.resource}"
-            )
+            own = f"Pacemaker starts {self.resource}"
+        if (
+            choice
+        ):  # the forecast knows nothing of that choice, so its hosts for what starts may be wrong
+            effects = [each for each in effects if each["action"] != "Start"]
         others = [crm_simulate.described(each) for each in effects if each["what"] != self.resource]
         return f"{own}. Also: {', '.join(others)}" if others else own
 
-    def _verify(self, proven: Any, host: str, is_upgraded: bool) -> None:
+    def _verify(self, proven: Any, host: str, is_upgraded: bool, choice: Choice | None) -> None:
         before = proven.report["service"]["seen"]
         try:
             node = self.wait_for_service(proven, host)
             # a person or a package may have started the service that the pause has stopped
             is_restarted = is_upgraded or not before or self.managed.before is not None
-            # Pacemaker starts a stopped service on either host
-            proven.demand(node, is_restarted=is_restarted, way_back=proven.move_back)
+            is_passed_over = choice and choice.why
+            proven.demand(
+                node,
+                is_restarted=is_restarted,
+                way_back=None if is_passed_over else proven.move_back,
+            )
         except HostError as error:
             raise error.retold(f"the pause has ended, but {error}") from None
         if before and [node] != before and not self.force:
@@ -353,9 +526,41 @@ class Resume(Stepwise):
             )
 
 
+def advise_on_dead_hosts(site: str, hosts: list[str]) -> str:
+    word = advice.ask_for_word(site, hosts)
+    return f"bring {' and '.join(hosts)} back, or, {word}. Then resume again"
+
+
+def list_ways_in(site: str, outcomes: list[Outcome]) -> list[str]:
+    """A sentence on each kind of host that is out of its cluster. ``recover`` takes no host back that a
+    person has taken out."""
+    left = [host for each in outcomes for host in each.get("left", ())]
+    others = [host for each in outcomes for host in each.get("outside", ()) if host not in left]
+    lines = [
+        f"{host} was taken out of its cluster. Next: salt-run cmha.rejoin node={host} confirm=True"
+        for host in left
+    ]
+    if others:
+        verb = "is" if len(others) == 1 else "are"
+        lines.append(
+            f"{' and '.join(others)} {verb} out of the cluster. Next: {commands.recover(site)}"
+        )
+    return lines
+
+
+def _is_off(report: Report, node: str) -> bool:
+    """Of a pair that is paused."""
+    is_checked = node not in service_state.read(report["service"]).unchecked
+    return bool(report["paused"]) and report["nodes"][node] == "silent" and is_checked
+
+
+def _name_pause(pause: Pause) -> str:
+    return f"the pause that {pause['by'] or 'somebody'} began"
+
+
 def _name_mode(report: Report) -> str:
     if report["paused"]:
-        return f"the pause of {report['paused']['by'] or 'somebody'}"
+        return _name_pause(report["paused"])
     if report["maintenance"] == "cmha":
         return "the orchestration's maintenance mode"
     return "the maintenance mode that somebody has set by hand"

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from _cmha.actions import pause as pair_pause
+from _cmha.actions import resume as pair_resume
 from _cmha.actions.stepwise import Outcome
 from _cmha.checks import pause as pause_checks
 from _cmha.util import commands
@@ -38,6 +39,14 @@ def pause(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
 def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
     """``options`` are those of ``pause.resume``."""
     pairs = _servers_first(pairs)
+    # the server's first start upgrades the database, so a refusal of a later pair has to come before it
+    for pair in pairs[1:]:
+        checked = run(pair_pause.check_resume, pair, force=options["force"])
+        if checked["error"]:
+            first = run(
+                pair_pause.resume, pairs[0], with_site=True, **{**options, "confirm": False}
+            )
+            return _refuse(site, pairs, first, {pair["pair"]: checked})
     earlier: list[Outcome] = []
 
     def resume_pair(pair: Pair) -> Outcome:
@@ -65,11 +74,28 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
         verb = "is" if len(bad) == 1 else "are"
         status = f"salt-run cmha.status site={commands.argument(site)}"
         outcome["next"] += f", but {' and '.join(bad)} {verb} bad. Next: {status}"
-    elif outside := [host for each in earlier for host in each.get("outside", ())]:
-        verb = "is" if len(outside) == 1 else "are"
-        outcome["next"] += (
-            f", but {' and '.join(outside)} {verb} out of the cluster. Next: {commands.recover(site)}"
-        )
+    elif ways_in := pair_resume.list_ways_in(site, earlier):
+        outcome["next"] += f", but {'. '.join(ways_in)}"
+    return outcome
+
+
+def _refuse(site: str, pairs: list[Pair], planned: Outcome, refused: dict[str, Outcome]) -> Outcome:
+    """A resume of which nothing was begun. ``planned`` is the dry run of the first pair."""
+    first = {**pairs[0], "site": site}
+    if planned["error"]:
+        refused = {first["pair"]: {**planned, "steps": []}, **refused}
+    outcome = _summarize(site, pairs, refused)
+    outcome["error"] = ". ".join(
+        f"{site} {name}: {each['error']}" for name, each in refused.items()
+    )
+    outcome["findings"] = [finding for each in refused.values() for finding in each["findings"]]
+    if dead := [host for each in refused.values() for host in each.get("needs_off", ())]:
+        outcome["next"] = pair_resume.advise_on_dead_hosts(site, dead)
+    else:
+        outcome["next"] = "nothing was touched. Fix the cause, and repeat this command"
+    if planned["steps"] and not planned["error"]:
+        alone = f"{commands.on_pair('resume', first)} confirm=True"
+        outcome["next"] += f". To bring the server back alone: {alone}"
     return outcome
 
 
@@ -101,6 +127,11 @@ def _summarize(site: str, pairs: list[Pair], done: dict[str, Outcome]) -> Outcom
         if steps
         else last.get("next"),
     }
+    for key in ("done", "notes"):
+        if any(key in each for each in done.values()):
+            outcome[key] = [
+                f"{pair}: {line}" for pair, each in done.items() for line in each.get(key, ())
+            ]
     if last["error"]:
         outcome.update({"next": last.get("next"), "next_steps": last.get("next_steps", [])})
     if counts := [count for each in done.values() for count in each.get("managed_hosts", ())]:

@@ -9,8 +9,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from _cmha.checks import standby, unbuilt
+from _cmha.checks import service_state, standby, unbuilt
 from _cmha.checks.outlook import FAILURES
+from _cmha.checks.service_state import Phase
 from _cmha.util.findings import Finding, lines
 
 Pair = Mapping[str, Any]
@@ -90,6 +91,8 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
     """Whether another finding of the report is its cause."""
     hosts = [finding.host] if finding.host else list(report.get("hosts", ()))
     has_cause = bool(hosts) and all(_has_cause(report, each) for each in hosts)
+    if service_state.read(report["service"]).phase is Phase.STOPPED_IN_PAUSE:
+        has_cause = False  # a person has stopped it, whatever else is wrong
     if finding.code in _SYMPTOMS:
         return has_cause and not _has_failed(report, hosts, "stop")
     if finding.code in _OUTAGE:

@@ -25,14 +25,24 @@ def of_host(note: LastServed | None) -> Served:
     }
 
 
+def find_latest(report: Mapping[str, Any]) -> list[str]:
+    """The node on which the service has served last, if a host knows that."""
+    times = {node: each["last"] for node, each in report["served"].items() if each["last"]}
+    return [max(times, key=times.__getitem__)] if times else []
+
+
 def complete(report: dict[str, Any], last_ran: Mapping[str, str], drill: str | None) -> None:
     """Add to a pair's report what the history knows by node, and say it all in the outlook.
     ``drill`` is the command that would prove a node, unless a start may fail."""
     remarks = {}
+    failed = {each.host for each in report.get("findings", ()) if each.code == "start-failed"}
+    have_failed = {each["node"] for host, each in report["hosts"].items() if host in failed}
     for node, served in report["served"].items():
         if served["state"] == "unknown":
             served["last"] = last_ran.get(node)
         remarks[node] = _remark(served) + (f": {drill}" if drill and not served["last"] else "")
+        if node in have_failed:
+            remarks[node] = ", where its last start has failed"
     longer = dict(zip(outlook.harmless(report), outlook.harmless(report, remarks)))
     report["outlook"] = [longer.get(line, line) for line in report["outlook"]]
 

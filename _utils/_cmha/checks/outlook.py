@@ -7,7 +7,6 @@ Pure functions. The facts are ``cmha_host.health``'s, a report is ``cmha_status.
 from dataclasses import replace
 
 from _cmha.checks import host_findings, pause, start_times
-from _cmha.util import commands
 from _cmha.util.findings import WARNING, Finding, from_line, join, summarize
 
 MAINTENANCE = {
@@ -267,7 +266,7 @@ def maintenance_finding(pair, view):
         return pause.to_finding(pair, paused)
     if maintenance_of(view) == "cmha":
         return MAINTENANCE["cmha"]
-    return MAINTENANCE["somebody"].followed_by(commands.on_pair("resume", pair))
+    return MAINTENANCE["somebody"].followed_by(pause.name_resume(pair))
 
 
 def maintenance_of(view):

@@ -6,8 +6,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from _cmha.checks import service_state
 from _cmha.util import commands, printable
-from _cmha.util.findings import ERROR, WARNING, Finding, Severity, from_line
+from _cmha.util.findings import ERROR, WARNING, Finding, Severity
 from _cmha.util.host_facts import Health, Pause
 
 Pair = Mapping[str, Any]
@@ -22,7 +23,11 @@ _BEYOND_PACEMAKER = ("roles-missing", "host-not-heard")
 # Warnings of status, after which a resume may start a second server
 _DANGEROUS = ("service-state-unknown", "split-brain", "sbd-unfit")
 # What status says of the host of a first start, before that start has ended and Pacemaker has learnt of it
-_DURING_FIRST_START = (*_NOT_RUNNING, "service-not-answering", "service-state-unknown")
+_DURING_FIRST_START = (
+    *_NOT_RUNNING, "service-not-answering", "service-state-unknown", "first-start-failed",
+)  # fmt: skip
+# One finding tells these of both hosts
+_OF_THE_PAIR = ("cloudera-version-mismatch", "server-down")
 
 
 def of_view(view: Health | None) -> Pause | None:
@@ -49,7 +54,7 @@ def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Findin
         "paused",
         severity,
         f"the pair is {describe(pause)}: nothing fails over",
-        f"when that work is done: {commands.on_pair('resume', pair)}",
+        f"when that work is done: {name_resume(pair)}",
     )
 
 
@@ -59,6 +64,19 @@ def note_leftover(pair: Pair, view: Health | None) -> list[Finding]:
         return []
     advice = f"{commands.on_pair('resume', pair)} confirm=True removes the leftover pause marker"
     return [Finding("pause-mark-left", WARNING, "somebody has ended a pause by hand", advice)]
+
+
+def name_resume(pair: Pair) -> str:
+    """The command, as yet unconfirmed. ``is_site_paused`` says that the site's other pair is paused too."""
+    if pair.get("is_site_paused"):
+        return f"salt-run cmha.resume site={commands.argument(pair['site'])}"
+    return str(commands.on_pair("resume", pair))
+
+
+def name_stop(pair: Pair) -> str:
+    if pair.get("is_site_paused"):
+        return stop_of_site(pair["site"])
+    return f"{commands.on_pair('pause', pair)} stop=True confirm=True"
 
 
 def stop_of_site(site: str) -> str:
@@ -80,14 +98,20 @@ def list_way_back(site: str, version: str) -> list[str]:
 
 
 def find_obstacles_to_resume(
-    pair: Pair, report: Report, starter: str | None = None, holder: str | None = None
+    pair: Pair,
+    report: Report,
+    starter: str | None = None,
+    holder: str | None = None,
+    *,
+    passed_over: str | None = None,
 ) -> list[Finding]:
     """
     Pacemaker has asked no resource agent during the pause, and believes what it saw before. So this goes by
     what the hosts say themselves.
 
     ``starter`` is the host on which the resume will first wait for the server, and ``holder`` the host that
-    may start it. Both are minion ids.
+    may start it. The faults of the host ``passed_over`` count only if they are a wrong version. All three are
+    minion ids.
     """
     found = list(_of_the_service(pair, report))
     if starter:
@@ -95,12 +119,14 @@ def find_obstacles_to_resume(
         found = [
             each for each in found if each.code not in passing or each.host not in (starter, None)
         ]
-    found += [*_of_silent_hosts(report), *_of_unfit_hosts(report)]
+    found += [*find_unchecked_hosts(pair, report), *_of_unfit_hosts(report, passed_over)]
     return [each.with_severity(ERROR) for each in found]
 
 
 def _of_the_service(pair: Pair, report: Report) -> Iterator[Finding]:
     harmless = (*_BEYOND_PACEMAKER, *(() if report["service"]["seen"] else _NOT_RUNNING))
+    if find_unchecked_hosts(pair, report):
+        harmless += ("active-node-lost",)
     is_misplaced = any(each.code == "started-by-hand" for each in report["findings"])
     if is_misplaced:  # one fault, which status tells of each host
         harmless += ("service-dead", "database-owned")
@@ -125,25 +151,36 @@ def _find_misplaced(pair: Pair, report: Report, finding: Finding) -> Finding:
     )
 
 
-def _of_silent_hosts(report: Report) -> Iterator[Finding]:
-    """A standby that is down is none, while the other host serves."""
-    service = report["service"]
-    for host, why in report["silent"].items():
-        if why.code != "host-down" or not service["seen"]:
-            text = f"it is unknown whether {service['resource']} runs on {host}: {why}"
-            yield from_line("service-state-unknown", ERROR, text, host)
+def find_unchecked_hosts(pair: Pair, report: Report) -> list[Finding]:
+    """The silent hosts that may run the service. While one host runs it, a standby that is down is none."""
+    service, found = report["service"], []
+    unchecked = service_state.read(service).unchecked
+    for node in pair["nodes"]:
+        why = report["silent"].get(node["id"])
+        is_settled = bool(service["seen"]) or (
+            bool(report["paused"]) and node["name"] not in unchecked
+        )
+        if why and not (why.code == "host-down" and is_settled):
+            text = f"it is unknown whether {service['resource']} runs on {node['id']}: {why.text}"
+            advice = None if why.code == "host-down" else why.advice
+            found.append(Finding("service-state-unknown", ERROR, text, advice, node["id"]))
+    return found
 
 
-def _of_unfit_hosts(report: Report) -> Iterator[Finding]:
+def _of_unfit_hosts(report: Report, passed_over: str | None) -> Iterator[Finding]:
     """Any difference of Cloudera's versions counts: after an upgrade, it is a host that was forgotten."""
-    told = set()
-    for fitness in report["fitness"].values():
+    told: dict[tuple[str, str | None], Finding] = {}
+    for host, fitness in report["fitness"].items():
         for each in fitness["findings"]:
-            counts = each.severity == ERROR or each.code == "cloudera-version-mismatch"
+            counts = each.severity == ERROR and host != passed_over
             if each.code == "server-down":  # roles that run need none
                 counts = not report["service"]["seen"]
-            if counts and (each.code, each.subject) not in told:
-                told.add((each.code, each.subject))
-                yield each
+            if not counts and each.code != "cloudera-version-mismatch":
+                continue
+            first = told.setdefault((each.code, each.subject), each)
+            if first is not each and each.code not in _OF_THE_PAIR:
+                text = f"{first.text}, and {host} has the same fault"
+                told[each.code, each.subject] = replace(first, text=text)
+    yield from told.values()
     for host, findings in report["unable"].items():
-        yield from (each.on(host) for each in findings)
+        yield from (each.on(host) for each in findings if host != passed_over)

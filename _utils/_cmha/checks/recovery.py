@@ -386,14 +386,24 @@ def _name_the_pause(pair: Situation) -> Decision:
     return Decision(notes=(_note_on_pause(pair),))
 
 
+def _keep_the_pause(pair: Situation) -> Decision:
+    """Pacemaker fences nobody in a pause, and ``cmha.resume`` starts nothing beside a host that may be on."""
+    lost = [each for each in pair.nodes if each.may_be_off and each.name in pair.service.unchecked]
+    if not lost or not pair.paused or not pair.members or pair.active is not None:
+        return _name_the_pause(pair)
+    alone = _go_on_alone(pair, pair.members[0], can_fence=False)
+    return replace(alone, notes=(*alone.notes, _note_on_pause(pair)))
+
+
 def _note_on_pause(pair: Situation) -> Note:
     mark = pair.paused if _is_paused(pair) else pair.known.pause
     why = pause.describe(mark) if mark else "in maintenance mode, which was set outside cmha"
-    resume = commands.on_pair("resume", {"site": pair.site, "pair": pair.pair})
-    when = f"to resume it: {resume}"
-    for node in pair.nodes:
+    place = {"site": pair.site, "pair": pair.pair, "is_site_paused": pair.known.is_site_paused}
+    when = f"to resume it: {pause.name_resume(place)}"
+    # without the mark of a pause in a cluster that runs, nothing can keep a person's word that a host is off
+    for node in pair.nodes if not pair.paused else ():
         if node.may_be_off and (node.is_listed_active or not pair.members):
-            when = f"if {node.name} is powered off: {resume} force=True"
+            when = f"if {node.name} is powered off: {commands.on_pair('resume', place)} force=True"
     return Note(f"the pair is {why}; {when} confirm=True")
 
 
@@ -723,7 +733,7 @@ def _is_on_its_way(pair: Situation) -> bool:
 
 
 RULES = (
-    Rule(State.PAUSED, _is_paused, _name_the_pause),
+    Rule(State.PAUSED, _is_paused, _keep_the_pause),
     Rule(State.TWICE, _runs_twice, _stop_second),
     Rule(State.IN_DOUBT, _is_in_doubt, _leave_alone),
     Rule(State.STOPPED_BY_HAND, _is_stopped_by_hand, _leave_alone),
@@ -754,7 +764,9 @@ RULES = (
 def _complete(pair: Situation, state: State, to_service: Decision) -> Decision:
     """The standby comes back once the service runs, also where it isn't whole."""
     will_run = bool(to_service.steps) or state in (State.SERVED, State.NOT_SERVING)
-    is_to_pause = state is State.CLUSTER_STOPPED and bool(pair.known.pause)
+    is_to_pause = state is State.PAUSED or (
+        state is State.CLUSTER_STOPPED and bool(pair.known.pause)
+    )
     if not will_run or is_to_pause or any(each.kind is Kind.START for each in to_service.steps):
         return Decision()
     started = {each.node for each in to_service.steps if each.kind in (Kind.ALONE, Kind.FENCE)}

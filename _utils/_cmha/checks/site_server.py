@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import status_service
+from _cmha.checks import pause, service_state, status_service
+from _cmha.checks.service_state import Phase
 from _cmha.pacemaker import crm_mon
-from _cmha.util import commands
 from _cmha.util.findings import ERROR, Finding
 
 Pair = Mapping[str, Any]
@@ -42,7 +42,7 @@ def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
     if not servers or not all(_is_down(*each) for each in servers):
         return []
     pair, report = servers[0]
-    advice = f"run {commands.on_pair('resume', pair)} first"
+    advice = f"run {pause.name_resume(pair)} first"
     if report["maintenance"] == "off":
         advice = f"for the cause, see the pair {pair['pair']} in salt-run cmha.status"
     text = f"Cloudera Manager Server ({pair['resource']}) is down, and no role starts without it"
@@ -53,6 +53,8 @@ def _is_down(pair: Pair, report: Report) -> bool:
     service, codes = report["service"], {each.code for each in report["findings"]}
     if any(service["answers"].values()) or "service-state-unknown" in codes:
         return False
+    if service_state.read(service).phase is Phase.FIRST_START_FAILED:
+        return True
     fitness = report.get("fitness", {})
     if all(node["id"] in fitness and not fitness[node["id"]]["fit"] for node in pair["nodes"]):
         return True

@@ -6,7 +6,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from _cmha.checks import database_version, gate, roles, standby, status_service
+from _cmha.checks import database_version, gate, roles, service_state, standby, status_service
+from _cmha.checks.service_state import Phase
 from _cmha.pacemaker import crm_mon, feature_sets
 from _cmha.util.findings import ERROR, Finding
 from _cmha.util.host_facts import Pause
@@ -55,6 +56,8 @@ class Known:
         Why this run leaves a second service running.
     master_host
         The host of the pair on which salt-master, and so this command, runs.
+    is_site_paused
+        This pair is paused, and so is another one of its site.
     """
 
     left: Mapping[str, str] = field(default_factory=dict)
@@ -74,6 +77,7 @@ class Known:
     has_waited_in_vain: bool = False
     master_host: str | None = None
     spared: str | None = None
+    is_site_paused: bool = False
 
 
 @dataclass(frozen=True)
@@ -169,6 +173,8 @@ class Service:
         By healing, after each start that fails.
     stopped_by_hand_on
         The node on which such a stop holds.
+    unchecked
+        See ``ServiceState``.
     """
 
     resource: str
@@ -184,6 +190,7 @@ class Service:
     is_agent: bool = False
     is_unmanaged: bool = False
     stopped_by_hand_on: str | None = None
+    unchecked: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -257,7 +264,6 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
     name, host = node["name"], node["id"]
     service, fencing = report["service"], report["fencing"]
     silence = report["silent"][host].code if host in report["silent"] else None
-    runs_unseen = silence == "minion-silent" and name in service["nodes"]
     saved = report["hosts"].get(host, {}).get("saved", {})
     running_roles = frozenset(service.get("roles", {}).get(name, ()))
     return Node(
@@ -274,7 +280,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         may_be_off=silence in _MAY_BE_OFF,
         is_listed_active=name in service["nodes"]
         or _has_finding(report, "service-in-transition", host),
-        runs_service=name in service["seen"] or runs_unseen,
+        runs_service=name in service_state.read(service).running,
         has_remains=name in (*service["seen"], *service.get("left", ())) or bool(running_roles),
         is_unclean=name in fencing["unclean"],
         must_be_ended=name in fencing["to_be_ended"],
@@ -352,6 +358,7 @@ def _would_take_over_from(report: Report, node: str) -> bool:
 
 def _read_service(pair: Outline, report: Report) -> Service:
     service = report["service"]
+    state = service_state.read(service)
     running = {role for each in service.get("roles", {}).values() for role in each}
     declared = service.get("api", {}).get("roles", ())
     states_of_missing = {each["state"] for each in declared if each["type"] not in running}
@@ -369,5 +376,6 @@ def _read_service(pair: Outline, report: Report) -> Service:
         is_tried_again=service.get("is_tried_again", False),
         is_agent=pair["role"] == "agent",
         is_unmanaged=service.get("is_unmanaged", False),
-        stopped_by_hand_on=service.get("stopped_by_hand", {}).get("node"),
+        stopped_by_hand_on=state.nodes[0] if state.phase is Phase.STOPPED_BY_HAND else None,
+        unchecked=state.unchecked,
     )

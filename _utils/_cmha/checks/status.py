@@ -4,29 +4,23 @@ How a pair is, found in the facts that its hosts give.
 Pure functions. The facts are ``cmha_host.health``'s.
 """
 
-import datetime
-import operator
 from dataclasses import replace
 
 from _cmha.checks import api as api_checks
 from _cmha.checks import (
-    certificates,
     database_change,
     failed_start,
-    host_findings,
-    last_served,
     layout,
-    next_start,
     ring,
     site_server,
     standby,
     status_heal,
     status_life,
+    status_pause,
+    status_report,
     status_warnings,
-    stop_by_hand,
     takeover,
 )
-from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks import roles as role_checks
@@ -36,7 +30,7 @@ from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.pacemaker import cli as crm_commands
-from _cmha.pacemaker import crm_mon, fence_agents
+from _cmha.pacemaker import crm_mon
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.pillar import site as cmha_site
 from _cmha.util import commands as cmha_advice
@@ -80,7 +74,8 @@ def judge(pair, facts, silent, lacks=()):
         ``offline``, ``stopped`` (the host is there, its cluster isn't), ``hanging`` (its cluster doesn't
         answer, and no other host can say how it is) or ``silent``.
     ``service``
-        ``resource``; ``nodes`` where Pacemaker has it started, and ``since`` (ISO 8601, UTC, or ``None``);
+        ``resource``; ``state``, which ``service_state.read`` reads; ``nodes`` where Pacemaker has it
+        started, and ``since`` (ISO 8601, UTC, or ``None``);
         ``seen``, the nodes whose own service manager or agent says that it runs there; ``answers``, by node,
         whether its port gives a page; ``lost``, those of ``nodes`` where it may be no more: Pacemaker waits
         until they are fenced; of the Management Service, ``roles``, by node those that run, and
@@ -142,99 +137,25 @@ def judge(pair, facts, silent, lacks=()):
         ``has_served``, before or between those deaths;
         and ``cannot_start``, if the service's own agent says so.
     """
-    copies = cmha_presence.copies(pair, facts)
-    # of a copy, only a second service counts, or a part of one
-    facts = {
-        host: its
-        for host, its in facts.items()
-        if host not in copies or its["service"]["running"] or its["service"].get("left")
-    }
-    views = {host: each for host, each in facts.items() if each["cluster"]}
-    view = _best(views)
-    cluster = view["cluster"] if view else None
-    silent = {**_with_what_peers_see(pair, silent, cluster), **copies}
-    resource = pair["resource"]
-    found = cluster["resources"].get(resource) if cluster else None
-    where = found["started"] if found else []
-    of_node = {node["name"]: facts[node["id"]] for node in pair["nodes"] if node["id"] in facts}
-    found = cmha_service.with_own_starts(found, of_node)
-    survival = cmha_outlook.survival_of(pair, view, facts)
-    report = {
-        "cluster_name": pair["cluster_name"],
-        "dc": cluster["dc"] if cluster else None,
-        "quorum": cluster["with_quorum"] if cluster else None,
-        "nodes": {node["name"]: _node(node, facts, cluster) for node in pair["nodes"]},
-        "silent": silent,
-        "service": {
-            "resource": resource,
-            "nodes": where,
-            "since": _since(view, where, of_node),
-            **status_life.of_service(pair, of_node),
-            "seen": [name for name, each in of_node.items() if each["service"]["running"]],
-            "answers": {
-                name: each["answers"]
-                for name, each in of_node.items()
-                if each["answers"] is not None
-            },
-        },
-        "others": _others(cluster, resource),
-        "survival": survival,
-        "served": {name: last_served.of_host(each.get("served")) for name, each in of_node.items()},
-        "twice": cmha_outlook.twice(view, survival),
-        "depends": [
-            Finding("depends-on-standby", WARNING, line, host=host)
-            for host, each in facts.items()
-            for line in each.get("depends", [])
-        ],
-        "fencing": cmha_fenced.seen(cluster, facts),
-        "failures": cluster["failures"] if cluster else [],
-        "leftovers": view["leftovers"] if view else [],
-        "maintenance": cmha_outlook.maintenance_of(view),
-        "paused": pause_checks.of_view(view),
-        "hangs": _by_host(facts, cmha_outlook.daemon_faults) or ring.find_stall(facts),
-        "unsure": _by_host(facts, operator.itemgetter("unsure")),
-        "drift": _by_host(facts, lambda each: host_findings.read(each, "drift")),
-        "unable": _by_host(facts, cmha_outlook.cannot_start),
-        **{
-            key: _by_host(facts, operator.itemgetter(key)) for key in ("at_boot", "device", "wrong")
-        },
-        "pacemaker": {
-            host: each["pacemaker"] for host, each in facts.items() if each.get("pacemaker")
-        },
-        "hosts": {
-            node["id"]: _host(node, facts[node["id"]])
-            for node in pair["nodes"]
-            if node["id"] in facts
-        },
-        **next_start.report_unproven(facts),
-    }
-    report["service"]["lost"] = cmha_outlook.lost(report)
-    if left := cmha_service.half_there(of_node):
-        report["service"]["left"] = left
-    report["service"].update(cmha_service.of_pages(of_node))
-    report["service"].update(
-        _flags_of_resource(cluster, found, report["maintenance"]),
-        **stop_by_hand.of_service(report, of_node),
-    )
-    if status_heal.is_at_work(facts, report):
-        report["service"]["is_tried_again"] = True
-        report["survival"] = {}  # no node has the service, so no crash can move it
-    report["fitness"] = standby.judge_hosts(pair, facts, lacks, standby.active_hosts(pair, report))
-    report["survival"] = standby.correct_survival(pair, report)
+    return _judge_survey(pair, status_report.build(pair, facts, silent, lacks), lacks)
+
+
+def _judge_survey(pair, survey, lacks):
+    report, facts, of_node, views, view, found, copies = survey
+    silent, cluster = report["silent"], view["cluster"] if view else None
     unfit, doubts = standby.problems_and_warnings(pair, facts, report, lacks)
     doubts += pause_checks.note_leftover(pair, view)
     bad = [
-        *_bad(pair, report, views, silent, found, of_node),
+        *_bad(pair, survey),
         *_runs_on_copy_of_active(pair, report["service"], copies),
         *cmha_service.bad(pair, report["service"], found, of_node, report["survival"]),
     ]
-    if roles := role_checks.by_node(pair, facts):
-        report["service"]["roles"] = roles
+    bad = status_pause.retell(pair, report, bad)
+    if "roles" in report["service"]:
         faults, notes = role_checks.judge(pair, facts, report["service"], bad)
         bad, doubts = bad + faults, doubts + notes
     news = []
     if node := api_checks.asking_node(pair, facts, report["service"]):
-        report["service"]["api"] = facts[node["id"]]["api"]
         faults, notes, news = api_checks.judge(pair, node, facts[node["id"]], bad)
         bad += [each for each in faults if each.severity == ERROR]
         unfit, doubts = unfit + [each for each in faults if each not in bad], [*doubts, *notes]
@@ -267,20 +188,6 @@ def _judge_layout(pair, facts, report):
     return layout.judge(pair, facts)
 
 
-def _flags_of_resource(cluster, found, maintenance):
-    if cluster and not found:
-        return {"is_missing": True}
-    if found and not found.get("managed", True) and maintenance == "off":
-        return {"is_unmanaged": True}
-    return {}
-
-
-def _since(view, where, of_node):
-    if len(where) != 1:
-        return None
-    return _iso(status_life.find_since(view["since"].get(where[0]), of_node.get(where[0])))
-
-
 def _with_last_start(pair, facts, report, poor, lacks):
     """One line takes the place of the two hosts' own, and of the forecast that tells only the standby's."""
     running = [node["id"] for node in pair["nodes"] if node["name"] in report["service"]["seen"]]
@@ -304,49 +211,6 @@ def _runs_on_copy_of_active(pair, service, copies):
             yield Finding("service-outside-cluster", ERROR, text, host=host)
 
 
-def _others(cluster, resource):
-    resources = cluster["resources"] if cluster else {}
-    return [
-        name
-        for name, each in resources.items()
-        if name != resource and each["started"] and not fence_agents.is_one(each.get("agent"))
-    ]
-
-
-def _host(node, fact):
-    seen, pacemaker = fact.get("host") or {}, fact.get("pacemaker") or {}
-    needs, life = fact.get("needs") or {}, fact.get("life") or {}
-    more = {
-        "start_seconds": int(life.get("start_seconds") or 0),
-        "deaths": life.get("deaths"),
-        "died": _iso(life.get("died")),
-        "has_served": bool(life.get("deaths") and life.get("has_any_served")),
-        "cloudera": needs.get("packages"),
-        "unfinished": needs.get("unfinished"),
-        "certificates": certificates.list_ends(fact),
-        "saved": fact.get("saved"),
-        "cannot_start": fact["service"].get("unfit"),
-        "unmounted": {
-            point: point in needs.get("failed_at_boot", ())
-            for each in needs.get("directories", {}).values()
-            if (point := each["unmounted"]) and not each.get("disk")
-        },
-    }
-    return {
-        "node": node["name"],
-        "booted": _iso(seen.get("booted")),
-        "corosync": seen.get("corosync"),
-        "pacemaker": pacemaker.get("version"),
-        **{key: each for key, each in more.items() if each},
-    }
-
-
-def _by_host(facts, said):
-    """Of the hosts that say something there, what they say."""
-    found = {host: said(each) for host, each in facts.items()}
-    return {host: each for host, each in found.items() if each}
-
-
 def warnings(report):
     """
     What one should know of a pair that runs: nobody takes the service over, a host can't fence the other, or
@@ -368,41 +232,10 @@ def _on_hosts(by_host):
     return [finding.on(host) for host, findings in by_host.items() for finding in findings]
 
 
-def _best(views):
-    """One host's view of the cluster: of the partition that has quorum, and a DC. Of two that are alike, the
-    one that has served for longer: what is advised is to stop the other one."""
-    ranked = sorted(
-        views.values(),
-        key=lambda each: (
-            not each["cluster"]["with_quorum"],
-            each["cluster"]["dc"] is None,
-            -sum(node["online"] for node in each["cluster"]["nodes"].values()),
-            min(filter(None, each["since"].values()), default=float("inf")),
-        ),
-    )
-    return ranked[0] if ranked else None
-
-
-def _node(node, facts, cluster):
-    if node["id"] not in facts:
-        return "silent"
-    fact = facts[node["id"]]
-    if not fact["cluster"] and not (fact["hangs"] and cluster):
-        return "hanging" if fact["hangs"] else "stopped"
-    seen = cluster["nodes"].get(node["name"])
-    return crm_mon.condition(seen) if seen else "offline"
-
-
-def _iso(seconds):
-    if not seconds:
-        return None
-    moment = datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc)
-    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
-def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
+def _bad(pair, survey):
+    report, views, found, of_node = survey.report, survey.views, survey.resource, survey.of_node
     if not views:
-        if silent or report["hangs"]:
+        if report["silent"] or report["hangs"]:
             return []
         advice = pacemaker_versions.apart(report["pacemaker"]) or _start(pair)
         return [
@@ -450,7 +283,7 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
         for node in report["service"]["lost"]
     ]
     findings += _split(resource, views)
-    if report["quorum"] is False and not _goes_on(_best(views)):
+    if report["quorum"] is False and not _goes_on(survey.view):
         findings.append(Finding("no-quorum", ERROR, "the cluster has no quorum"))
     if report["dc"] is None:
         findings.append(Finding("no-dc", ERROR, "the cluster has no designated controller (DC)"))
@@ -460,22 +293,6 @@ def _bad(pair, report, views, silent, found, of_node):  # noqa: PLR0917
 def _goes_on(view):
     """Whether what runs is kept without quorum, as always on Corosync 1.x, where a host alone has none."""
     return view["cluster"].get("goes_on", False)
-
-
-def _with_what_peers_see(pair, silent, cluster):
-    """Of a host that is merely silent, its peer knows more."""
-    findings = {}
-    for node in pair["nodes"]:
-        host, why = node["id"], silent.get(node["id"])
-        if getattr(why, "state", None) == cmha_presence.SILENT:
-            (peer,) = (each["id"] for each in pair["nodes"] if each["id"] != host)
-            seen = cluster["nodes"].get(node["name"], {}) if cluster else {}
-            findings[host] = cmha_presence.seen_by_peer(host, peer, seen.get("online"))
-        elif isinstance(why, str):
-            findings[host] = Finding("host-error", ERROR, why).on(host)
-        elif why is not None:
-            findings[host] = replace(why.findings[0], host=host)
-    return findings
 
 
 def _split(resource, views):

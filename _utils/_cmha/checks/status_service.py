@@ -8,7 +8,8 @@ import datetime
 import time
 from functools import partial
 
-from _cmha.checks import lines_without_code, start_times, status_life, stop_by_hand
+from _cmha.checks import lines_without_code, service_state, status_life, stop_by_hand
+from _cmha.checks.service_state import Phase
 from _cmha.cloudera import http_check
 from _cmha.pacemaker import crm_mon
 from _cmha.util import commands as cmha_advice
@@ -83,7 +84,7 @@ def bad(pair, service, found, facts, survival):
     for node in where:
         if node in facts and node != service.get("stopped_by_hand", {}).get("node"):
             instead = survival.get(node, {}).get("takes_over") is not None
-            findings += _not_served(pair, node, facts[node], service["since"], found, instead)
+            findings += _not_served(pair, node, facts[node], service, found, instead)
     return findings + ([_failed(pair, found, facts)] if found and found["failed"] else [])
 
 
@@ -344,7 +345,7 @@ def _unseen(pair, node, fact):
         )
 
 
-def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
+def _not_served(pair, node, fact, service, found, instead):  # noqa: PLR0917
     """Why nobody is served by the host where Pacemaker has it started; ``instead``: another one could."""
     resource, here = pair["resource"], fact["service"]
     where = f" site={cmha_advice.argument(pair['site'])}" if "site" in pair else ""
@@ -386,12 +387,12 @@ def _not_served(pair, node, fact, since, found, instead):  # noqa: PLR0917
         )
         return [Finding("service-dead", ERROR, text, look_there, host)]
     if fact["answers"] is False:
-        text, advice = _why_silent(pair, node, fact, since, mend)
+        text, advice = _why_silent(pair, node, fact, service, mend)
         return [Finding("service-not-answering", ERROR, text, advice, host)]
     return []
 
 
-def _why_silent(pair, node, fact, since, mend):
+def _why_silent(pair, node, fact, service, mend):
     """The text and the advice for a server that runs, and gives no page."""
     resource, life, logs = pair["resource"], fact.get("life"), crm_mon.logs(pair["service"])
     silent = f"{resource} doesn't answer on port {pair['port']} of {node}"
@@ -402,10 +403,11 @@ def _why_silent(pair, node, fact, since, mend):
             f"{silent}, though the same process answered earlier",
             f"see {logs} there; if it hangs: {mend}",
         )
-    if (fact.get("maintenance") or {}).get("on"):
+    state, since = service_state.read(service), service["since"]
+    if state.is_upgrading:
         advice = f"wait, because the first start of a new version upgrades the database; see {logs} there"
         return f"{silent}, and may still be starting", advice
-    if life and start_times.is_starting(life, pair["timeouts"]["started"]):
+    if state.phase is Phase.STARTING and life and life["began"]:
         return status_life.tell_start(resource, node, life), f"wait, and watch {logs} on that host"
     began = f" since {since}" if since else ""
     text = f"{silent}; it has been running{began} and may still be starting"

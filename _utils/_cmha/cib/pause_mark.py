@@ -7,6 +7,8 @@ Pacemaker's log, whatever the reason holds. ``cib.holder`` adds a field.
 Two further fields tell a resume what has happened to Cloudera's packages: ``cloudera=NODE:VERSION,…`` has
 each host's version at the pause, and ``changed=1`` says that the holder has had another one since. The marks
 of 202701-1 and earlier have neither.
+
+``off=NODE`` names a host that was fenced during the pause, or that a person has declared to be off.
 """
 
 from __future__ import annotations
@@ -68,6 +70,15 @@ def decode_notes(value: str) -> Notes:
 
 def with_change(value: str) -> str:
     return value if decode_notes(value)["has_changed"] else f"{value}&changed=1"
+
+
+def decode_off(value: str) -> str | None:
+    return dict(urllib.parse.parse_qsl(value)).get("off")
+
+
+def with_off(value: str, node: str) -> str:
+    fields = [each for each in value.split("&") if not each.startswith("off=")]
+    return "&".join([*fields, f"off={urllib.parse.quote(node)}"])
 
 
 def read(xml: str) -> Pause | None:

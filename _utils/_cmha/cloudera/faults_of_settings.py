@@ -163,7 +163,14 @@ def other_database(host: Host, peer: Host) -> Iterator[Fault]:
     for found in database.different({host.name: own, peer.name: other}):
         if found.host != peer.name:
             is_guess = not (own or {}).get("unprepared")  # one database may have two names
-            yield Fault(PROPERTIES, found.text, f"make {PROPERTIES} the same on both", is_guess)
+            yield Fault(PROPERTIES, found.text, _advise_on_properties(host, peer), is_guess)
+
+
+def _advise_on_properties(host: Host, peer: Host) -> str:
+    runner = next((each for each in (peer, host) if each.running["java"]), None)
+    if runner:
+        return f"copy {PROPERTIES} from {runner.name}, where the server runs"
+    return f"copy {PROPERTIES} from the host on which you have changed it, or undo that change"
 
 
 def _database(host: Host) -> dict[str, Any] | None:
@@ -204,7 +211,7 @@ def other_password(host: Host, peer: Host) -> Iterator[Fault]:
     tags = ((each["password"], each.get("password_v2")) for each in (own, other))
     if any(map(secret_tags.differ, *tags)):
         text = f"the database user {own['user']} has a different password on {host.name} than on {peer.name}"
-        yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
+        yield Fault(PROPERTIES, text, _advise_on_properties(host, peer))
 
 
 def other_login(host: Host, peer: Host) -> Iterator[Fault]:
@@ -212,7 +219,7 @@ def other_login(host: Host, peer: Host) -> Iterator[Fault]:
     own, other = (each["user"] if each else "" for each in servers)
     if "" not in (own, other) and own != other:
         text = f"the database user is {own or 'unset'} on {host.name}, and {other or 'unset'} on {peer.name}"
-        yield Fault(PROPERTIES, text, f"make {PROPERTIES} the same on both")
+        yield Fault(PROPERTIES, text, _advise_on_properties(host, peer))
 
 
 def other_variables(host: Host, peer: Host) -> Iterator[Fault]:

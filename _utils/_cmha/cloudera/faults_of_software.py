@@ -59,7 +59,10 @@ def _versions(
         # a host with an older cmha names no build of an RPM
         if is_fault(own[: len(others)], others[: len(own)]):
             text = f"{name} is {version} on {host.name}, and {other} on {peer.name}"
-            yield Fault("packages", text, "upgrade the older one")
+            advice = (
+                "install the same version on both hosts: the newer one, unless you are rolling back"
+            )
+            yield Fault("packages", text, advice)
 
 
 def _numbers(version: str) -> list[int]:
@@ -115,7 +118,13 @@ def names_no_java(host: Host) -> Iterator[Fault]:
     if java and java["home"] and not java["found"]:
         text = f"{host.name} has no Java in its JAVA_HOME, {java['home']}"
         advice = f"install Java there, or correct {needs_server.DEFAULTS}"
-        yield Fault("java", text, advice, host.reads_more, (needs_server.DEFAULTS,))
+        yield Fault(
+            "java",
+            text,
+            advice,
+            host.reads_more,
+            (needs_server.DEFAULTS, f"{java['home']}/bin/java"),
+        )
 
 
 def java_refuses(host: Host) -> Iterator[Fault]:
@@ -199,7 +208,10 @@ def other_java(host: Host, peer: Host) -> Iterator[Fault]:
         text = (
             f"Java is {' and '.join(own)} on {host.name}, and {' and '.join(other)} on {peer.name}"
         )
-        yield Fault("java", text, "install the same version on both hosts")
+        advice = "install the same version on both hosts"
+        if set(other) <= set((host.needs.get("javas") or {}).values()):
+            advice = f"{host.name} has that Java too, so set the same JAVA_HOME on both hosts"
+        yield Fault("java", text, advice)
 
 
 def _majors(host: Host, running: str | None) -> list[str]:

@@ -1,6 +1,7 @@
 """
 The rows of ``fitness.ITEMS`` that need no peer: what a host lacks of all that the running service found at
-its start. Each fault names in ``proofs`` what the note of that start must show as replaced.
+its start. Each fault names in ``proofs`` what the note of that start must show as replaced. During
+planned work, that is the service's last start, see ``checks/since_stop.py``.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ import os
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
-from _cmha.cloudera import faults_of_settings, needs_server
+from _cmha.cloudera import faults_of_settings, needs_agent, needs_server
 from _cmha.cloudera.host_files import USER
 from _cmha.cloudera.inspected_host import Fault, Host
 
@@ -18,7 +19,16 @@ PROGRAMS = {
     "server": ("/opt/cloudera/cm/lib/server-*.jar", "/usr/share/cmf/lib/server-*.jar"),
     "agent": ("/opt/cloudera/cm-agent/bin/cm", "/usr/sbin/cmf-agent"),
 }
-_ADVICE = "restore it before the service is stopped or restarted"
+
+
+def _advise(host: Host, path: str) -> str:
+    if not host.while_stopped:
+        return "restore it before the service is stopped or restarted"
+    if copy := host.while_stopped["copies"].get(path):
+        return f"restore it from {copy}, which the package manager has kept"
+    if path in (needs_server.PROPERTIES, needs_server.DEFAULTS, needs_agent.CONFIG):
+        return "restore it, with its owner and mode; a package may have kept it as .rpmsave or .dpkg-old"
+    return "restore it as it was when the service was stopped"
 
 
 def unusable_file(host: Host) -> Iterator[Fault]:
@@ -27,7 +37,7 @@ def unusable_file(host: Host) -> Iterator[Fault]:
             text = f"{path} {each['fault']} on {host.name}"
             # no Java starts without the jar of an agent that its options name
             is_guess = each["use"] != "agent" and faults_of_settings.may_be_unread(host, path)
-            yield Fault(path, text, _ADVICE, is_guess, (path,))
+            yield Fault(path, text, _advise(host, path), is_guess, (path,))
 
 
 def no_program(host: Host) -> Iterator[Fault]:
@@ -36,7 +46,9 @@ def no_program(host: Host) -> Iterator[Fault]:
         patterns = PROGRAMS["server" if host.needs["server"] else "agent"]
         gone = [path for path in host.replaced if any(fnmatchcase(path, it) for it in patterns)]
         for path in gone[:1]:
-            yield Fault("program", f"{path} is missing on {host.name}", _ADVICE, proofs=(path,))
+            yield Fault(
+                "program", f"{path} is missing on {host.name}", _advise(host, path), proofs=(path,)
+            )
 
 
 def unloadable_keys(host: Host) -> Iterator[Fault]:
@@ -59,22 +71,37 @@ def unusable_driver(host: Host) -> Iterator[Fault]:
     gone = (path for path, is_gone in host.replaced.items() if is_gone and path.endswith(".jar"))
     proofs = (driver["path"], *(path for path in gone if kind in os.path.basename(path)))
     text = f"the JDBC driver {driver['path']} {driver['fault'] or 'is damaged'} on {host.name}"
-    yield Fault("driver", text, _ADVICE, host.reads_more, proofs)
+    # a new version may bring its driver to a place that isn't known here
+    is_guess = host.reads_more or bool(host.while_stopped)
+    yield Fault("driver", text, _advise(host, driver["path"]), is_guess, proofs)
 
 
 def no_database(host: Host) -> Iterator[Fault]:
     server, path = host.needs["server"], needs_server.PROPERTIES
     if server and (not server["database"] or server["database"].get("unprepared")):
-        yield Fault(path, f"{path} names no database on {host.name}", _ADVICE, proofs=(path,))
+        yield Fault(
+            path, f"{path} names no database on {host.name}", _advise(host, path), proofs=(path,)
+        )
+
+
+def no_server(host: Host) -> Iterator[Fault]:
+    """The package's own file names localhost. So may a site's, with a proxy on each host."""
+    path = needs_agent.CONFIG
+    if host.while_stopped and host.agent and host.agent["server_host"] == "localhost":
+        text = f"{path} has the package's default server_host=localhost on {host.name}"
+        is_guess = path not in host.while_stopped["copies"]
+        yield Fault(path, text, _advise(host, path), is_guess, (path,))
 
 
 def no_identity(host: Host) -> Iterator[Fault]:
     """An agent makes a missing uuid anew, and is then another host."""
     for path, uuid in host.identity.items():
         if not uuid and os.path.basename(path) == "uuid":
-            yield Fault(path, f"{path} is missing on {host.name}", _ADVICE, proofs=(path,))
+            yield Fault(
+                path, f"{path} is missing on {host.name}", _advise(host, path), proofs=(path,)
+            )
 
 
 def no_user(host: Host) -> Iterator[Fault]:
     if host.needs["user"] and host.needs["user"]["uid"] is None:
-        yield Fault(USER, f"{host.name} has no user {USER}", _ADVICE, proofs=(USER,))
+        yield Fault(USER, f"{host.name} has no user {USER}", _advise(host, USER), proofs=(USER,))

@@ -119,6 +119,7 @@ ITEMS = (
     Item("settings", _SERVER, _MAY, code="settings-mismatch", equal=settings.other_descriptors),
     Item("uuid", _AGENT, _FAILS, code="agent-identity-mismatch", equal=settings.other_identity),
     Item("uuid", _AGENT, _NEW, code="agent-identity-mismatch", each=faults_since_start.no_identity),
+    Item("settings", _AGENT, _NEW, code="settings-mismatch", each=faults_since_start.no_server),
     Item("server", _AGENT, _FAILS, code="server-unreachable", each=settings.server_unreachable),
     Item("server", _AGENT, _MAY, code="server-unreachable", each=connections.late_lookup),
     Item("server", _AGENT, _FAILS, code="server-unreachable", equal=connections.balancer_hangs_up),

@@ -78,6 +78,7 @@ class Host:
         )
         self.runner = next(filter(_running_java, both), None)
         self.replaced = {name: it for each in both for name, it in each.get("replaced", {}).items()}
+        self.while_stopped = needs.get("while_stopped")
         self.reads_more = _reads_more(needs)
         self.runner_reads_more = any(_reads_more(each) for each in both if _running_java(each))
         sees_config = self.sees(needs_agent.CONFIG)

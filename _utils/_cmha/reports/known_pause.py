@@ -7,6 +7,7 @@ The pause's mark is in the CIB, and a host that was out of its cluster when the 
 from __future__ import annotations
 
 import contextlib
+import urllib.parse
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
@@ -30,6 +31,24 @@ def load(opts: Opts, site: str, pair: str) -> Pause | None:
     if not noted:
         return None
     return {"by": noted.get("by"), "since": noted.get("since"), "reason": noted.get("reason")}
+
+
+def list_paused(opts: Opts, site: str) -> list[str]:
+    """The names of the site's pairs that are paused."""
+    if "cachedir" not in opts:
+        return []
+    folder = _path(opts, site, "any").parent
+    return sorted(urllib.parse.unquote(each.stem) for each in folder.glob("*.pause"))
+
+
+def is_site_paused(opts: Opts, site: str) -> bool:
+    """Whether more than one of its pairs is, so that advice has to name the site."""
+    return len(list_paused(opts, site)) > 1
+
+
+def locate(opts: Opts, site: str, pair: dict[str, Any]) -> dict[str, Any]:
+    """A pair's outline, with what an advice needs to name a command for it."""
+    return {**pair, "site": site, "is_site_paused": is_site_paused(opts, site)}
 
 
 def note(opts: Opts, site: str, pair: str, facts: Iterable[Health]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from _cmha.checks import service_state
 from _cmha.pacemaker import change_summary
 from _cmha.reports import change_list, cluster_changes, failed_states, host_changes
 from _cmha.reports.change_list import Change, Line
@@ -57,15 +58,24 @@ class OrchestratedPair:
         done = "built" if self.is_new else "changed"
         return f"would be {done}" if self._is_test else done
 
+    @property
+    def is_paused(self) -> bool:
+        return bool(self.run.report and self.run.report["paused"])
+
     def tell_service(self) -> str:
         """Where it runs, and whether it was restarted."""
         if not self._steps:
             return "nothing was changed"
         if self.failed_step and not self._is_test:
             return self._tell_after_failure(self.failed_step)
+        return self._tell_place()
+
+    def _tell_place(self) -> str:
         service = (self.run.report or {}).get("service")
         if not service:
             return f"for {self._resource}, see salt-run cmha.status"
+        if self.is_paused:
+            return f"paused; {service_state.describe(self._resource, service_state.read(service))}"
         if not service["nodes"]:
             return f"{self._resource} is not running in the cluster"
         where = enumeration.join(service["nodes"])
@@ -79,7 +89,12 @@ class OrchestratedPair:
 
     def tell_standby(self) -> str:
         report = self.run.report
-        if not self.is_complete or not report or len(report["service"]["nodes"]) != 1:
+        if (
+            not self.is_complete
+            or self.is_paused
+            or not report
+            or len(report["service"]["nodes"]) != 1
+        ):
             return ""
         return ", ".join(
             f"standby {node}" if state == "online" else f"no standby: {node} is {state}"
@@ -91,6 +106,10 @@ class OrchestratedPair:
         """Of the steps and their states, and what status finds wrong afterwards."""
         steps = dict(self._steps)
         problems = self.run.report["problems"] if self.run.report and self.is_complete else []
+        if self.run.report and self.is_paused:
+            # preflight has warned of the pause, and the work may be half done
+            steps.pop(self.run.steps[-1], None)
+            problems = []
         if self._is_test and self.has_changes:
             # the last step, and status, take each change that is still to be made for a fault
             steps.pop(self.run.steps[-1], None)

@@ -21,6 +21,8 @@ class PairRun:
     # From this step on the orchestration may restart the cluster or the service
     first_risky_step: str
     in_maintenance: bool = False
+    # A change can't be made during the pair's pause
+    waits_for_resume: bool = False
     # What status says of the pair at the end, see ``checks.status.judge``
     report: dict[str, Any] | None = None
     # Whether Pacemaker has started the service since preflight looked; None where that isn't known

@@ -131,10 +131,21 @@ def _sum_up_sites(states: States) -> list[Line]:
     ]
 
 
-def _advise(run: Run, pairs: Sequence[OrchestratedPair], has_failed: bool) -> str:
+def _advise_after_failure(run: Run, pairs: Sequence[OrchestratedPair]) -> str:
     again = _COMMAND if run.is_plain else "this command"
+    failed = [pair for pair in pairs if pair.failed_step]
+    if failed and not run.refused_sites and all(pair.run.waits_for_resume for pair in failed):
+        return f"there is nothing to fix; when the pause has ended, run {again} again"
+    return f"fix what has failed, then run {again} again"
+
+
+def _advise(run: Run, pairs: Sequence[OrchestratedPair], has_failed: bool) -> str:
     if has_failed:
-        return f"fix what has failed, then run {again} again"
+        return _advise_after_failure(run, pairs)
+    paused = [pair.place for pair in pairs if pair.is_paused]
+    if paused and not (run.is_test and any(pair.has_changes for pair in pairs)):
+        subject = f"{enumeration.join(paused)} {'is' if len(paused) == 1 else 'are'}"
+        return f"{subject} paused, and there is nothing to fix; see salt-run cmha.status"
     if run.is_test:
         if not any(pair.has_changes for pair in pairs):
             return "nothing to do; salt-run cmha.status shows the state of each pair"

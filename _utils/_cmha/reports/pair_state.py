@@ -15,6 +15,7 @@ _OUTAGES = frozenset(
     {
         "database-owned",
         "fencing-pending",
+        "first-start-failed",
         "no-monitor",
         "service-blocked",
         "service-dead",

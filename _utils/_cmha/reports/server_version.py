@@ -1,4 +1,5 @@
-"""Cloudera's packages on the host that the master last saw serving. A dead host can't tell them."""
+"""Cloudera's packages on the host that the master last saw serving, or that a resume has handed to Pacemaker
+as the new version. A dead host can't tell them."""
 
 from __future__ import annotations
 
@@ -22,9 +23,14 @@ def note(opts: dict[str, Any], site: str, pair: str, facts: Iterable[Health]) ->
     serving = [
         needs["packages"] for each in facts if each["answers"] and (needs := each.get("needs"))
     ]
-    if len(serving) == 1 and serving[0] and serving[0] != load(opts, site, pair):
+    if len(serving) == 1:
+        save(opts, site, pair, serving[0])
+
+
+def save(opts: dict[str, Any], site: str, pair: str, packages: dict[str, str]) -> None:
+    if packages and packages != load(opts, site, pair):
         with contextlib.suppress(OSError), store.locked(store.path_of(opts, site, pair)):
-            versioned_json.save(_path(opts, site, pair), _VERSION, {"packages": serving[0]})
+            versioned_json.save(_path(opts, site, pair), _VERSION, {"packages": packages})
 
 
 def _path(opts: dict[str, Any], site: str, pair: str) -> Path:

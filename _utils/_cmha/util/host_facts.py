@@ -147,6 +147,9 @@ class Layout(TypedDict):
     parcels: Optional[list[str]]  # of a server's host, by their files' names
 
 
+WhileStopped = TypedDict("WhileStopped", {"copies": dict[str, str]})
+
+
 class Needs(TypedDict):
     packages: dict[str, str]  # Cloudera's, with their versions
     unfinished: Lately[list[str]]  # those of them that are half installed
@@ -162,6 +165,7 @@ class Needs(TypedDict):
     running: Lately[Optional[Running]]  # the service's Java, and the host's listeners
     presented: Lately[dict[str, Time]]  # by address, when the certificate of a TLS port expires
     replaced: Lately[dict[str, bool]]  # since the running service's start; whether it is gone
+    while_stopped: Lately[WhileStopped]  # the master's own, see checks/since_stop.py
     has_program: Lately[Optional[bool]]  # the server's jar, or the agent's program
     failed_at_boot: Lately[list[str]]  # the points that haven't been mounted since
     filtered: Lately[list[int]]  # the master's own, see actions/second_look.py
@@ -337,6 +341,7 @@ class LastServed(TypedDict):
     since: Time
     changed: Optional[dict[str, list[str]]]
     unchecked: list[str]
+    replaced_since_stop: Lately[dict[str, bool]]  # as Needs.replaced, once that process has ended
 
 
 class FailedStart(TypedDict):
@@ -360,6 +365,27 @@ class Life(TypedDict):
     has_given_way: Lately[bool]  # for these deaths
     has_any_served: Lately[bool]  # of the processes since the service last came here
     acquitted: Lately[Optional[Time]]  # when it served after it had failed alike on both hosts
+
+
+class PauseNotes(TypedDict):
+    holder: Optional[str]
+    versions: dict[str, str]  # Cloudera's at the pause, by node
+    has_changed: bool
+    off: Optional[str]  # see cib.pause_mark
+
+
+class UnitRun(TypedDict):
+    began: Optional[Time]  # its last start since the boot
+    ended: Optional[Time]  # None while it runs
+    restarts: int  # by systemd, since somebody has started it
+    has_failed: bool  # it has ended by itself, and systemd has given it up
+    is_restarting: bool  # it has no process, and systemd is about to start one
+
+
+class PlannedWork(TypedDict):
+    mark: Optional[PauseNotes]
+    unit: Optional[UnitRun]  # the service's; None without systemd
+    copies: dict[str, str]  # by settings file, the copy that a package manager has kept of it
 
 
 class SelfHeal(TypedDict):
@@ -419,6 +445,7 @@ class Health(ClouderaFacts):
     roles: Lately[Optional[Roles]]  # see cmha_roles.seen; None of a server
     served: Lately[Optional[LastServed]]  # see cmha_served.seen
     failed_start: Lately[Optional[FailedStart]]  # see cmha_failed_start.seen
+    planned_work: Lately[Optional[PlannedWork]]  # in a pause, or while a stop by hand holds
     life: Lately[Optional[Life]]  # see cmha_life.seen
     role_deaths: Lately[dict[str, int]]  # by role, how many in a row
     api: Lately[Optional[ApiAnswer]]  # only of the active MGMT host, with a login in pillar

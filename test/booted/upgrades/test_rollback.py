@@ -6,60 +6,37 @@ The stand-in refuses a newer schema, but makes none: the test changes the databa
 
 import time
 
-import activity
-import procedures
 import pytest
 import whole_site
-from day_two import SERVER, acted, active_node, status
+from day_two import acted, active_node, status
 from guide import wait_for
-from labs import CMS, HOSTS, MGMT
+from labs import HOSTS
 from live_faults import during, setting
-from mgmt_hosts import enabled_units, processes
+from planned_work import (
+    PAUSE,
+    RESUME,
+    assert_the_site_serves,
+    install,
+    list_paused,
+    list_servers,
+    pause,
+    typed,
+)
 from recovering import lose_power
-from starts_by_hand import service_of, show
+from starts_by_hand import show
 
 pytestmark = pytest.mark.lab
 
 OLD, NEW, NEWER, NEWEST = "7.4.4", "7.13.1", "7.14.0", "7.15.0"
-PAUSE, _, RESUME = (
-    line.replace("site=east", "site=lab")
-    for line in procedures.lines("operations.md", procedures.PLANNED_WORK)
-)
 BACKUP = "/var/lib/postgresql/scm.dump"
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
 STARTED_SECONDS = 45
-# An empty package of the service $1 and the version $2, which runs $3 after its installation
-INSTALL = """
-rm -rf /root/next
-mkdir -p /root/next/DEBIAN
-printf '%s\\n' "Package: cloudera-manager-${1##*-}" "Version: $2" 'Architecture: all' 'Maintainer: lab' \\
-    'Description: stand-in' >/root/next/DEBIAN/control
-printf '%s\\n' '#!/bin/sh -e' "systemctl enable $1" "$3" >/root/next/DEBIAN/postinst
-chmod 755 /root/next/DEBIAN/postinst
-dpkg-deb --build /root/next /root/next.deb
-dpkg --install /root/next.deb
-"""
 
 
 @pytest.fixture(scope="module")
 def lab(ready):
     with whole_site.with_fencing("rollback") as lab:
         yield lab
-
-
-def typed(lab, line, code=0):
-    """What a line prints at the master."""
-    shown, _, exit_code = lab.on("master", "sh", "-c", f"{line} 2>&1; echo $?").rpartition("\n")
-    print(f"# {line}", shown, sep="\n")
-    assert int(exit_code) == code, shown
-    return shown
-
-
-def pause(lab):
-    shown = typed(lab, PAUSE)
-    assert RESUME in shown.splitlines()[-1]
-    assert [lab.on(host, "pgrep", "-f", "cmf.Main", check=False) for host in CMS] == ["", ""]
-    assert [processes(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
 
 
 def postgres(lab, program, *words, cluster="main"):
@@ -77,33 +54,6 @@ def restore(lab, cluster="main"):
 
 def set_schema(lab, version):
     postgres(lab, "psql", "-c", f"UPDATE cm_version SET version = '{version}'")
-
-
-def install(lab, version, hosts=HOSTS, *, restarts=False):
-    for host in hosts:
-        script = f"systemctl restart {service_of(host)}" if restarts else ""
-        lab.on(host, "sh", "-ec", INSTALL, "sh", service_of(host), version, script)
-
-
-def list_paused(lab):
-    hosts = {"cms": active_host(lab, CMS), "mgmt": active_host(lab, MGMT)}
-    return [pair for pair, host in hosts.items() if 'name="cmha-pause"' in lab.cib(host)]
-
-
-def active_host(lab, hosts):
-    """One that is in its cluster."""
-    return next(host for host in hosts if lab.code(host, "crm_mon", "-1") == 0)
-
-
-def list_servers(lab, since):
-    return [life.host for life in lab.active(since) if life.service == SERVER]
-
-
-def assert_the_site_serves(lab, since):
-    assert [whole_site.is_served(lab, pair) for pair in ("cms", "mgmt")] == [True, True]
-    assert lab.faults() == []
-    assert [enabled_units(lab, host) for host in HOSTS] == [[]] * len(HOSTS)
-    assert activity.overlaps(lab.active(since)) == []
 
 
 def test_a_restore_with_each_command_typed_twice(lab):

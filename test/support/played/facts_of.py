@@ -299,6 +299,14 @@ def _failed_start(pair, failed):
     }
 
 
+def _planned_work(host):
+    if host.maintenance != "pause":
+        return None
+    mark = host.mark or ""
+    notes = {**pause_mark.decode_notes(mark), "off": pause_mark.decode_off(mark)}
+    return {"mark": notes, "unit": None, "copies": {}}
+
+
 def health(pair, host):
     """As ``cmha_host.health``."""
     is_server, is_held = pair.role == "server", host.held_since is not None
@@ -332,6 +340,7 @@ def health(pair, host):
         "needs": needs(pair, host),
         "roles": None if is_server else _roles(pair, host),
         "life": _life(pair, host, runs),
+        "planned_work": _planned_work(host),
         "served": _served(pair, host) if is_server else None,
         "failed_start": host.failed_start and _failed_start(pair, host.failed_start),
         "at_boot": [pair.resource] if host.is_enabled else [],

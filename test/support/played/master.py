@@ -363,6 +363,21 @@ class _Jobs:
         self.pair.is_paused = False
         return had_mark
 
+    def cmha_pause_end_and_start(self, _resource, node, seconds):
+        self.pair.moves_to = self.pair.host(node)
+        had_mark = self.cmha_pause_end()
+        self.crm_resource_wait(seconds)
+        self.pair.moves_to = None
+        return had_mark
+
+    def cmha_pause_note_off(self, node):
+        self._need_cluster()
+        if self.host.maintenance != "pause":
+            return False
+        mark = pause_mark.with_off(self.host.mark, node)
+        self.pair.set_maintenance("pause", holder.put(mark, self.host.name))
+        return True
+
     def cmha_pause_note_change(self, node=None):
         self._need_cluster()
         if self.host.maintenance != "pause":

@@ -283,7 +283,13 @@ def test_resume_counts_the_hosts_that_reported_before_the_pause(run, cm, pair, s
     cm.heard["mgmt"] = cm.heard["worker1"]  # its pair was paused a moment ago
     run("pause")
     pair.maintenance, pair.services["h1"] = {"on": True, "ours": False}, server
-    pair.answers.update({"cmha_pause.end": end, "crm.plan": {"effects": []}})
+    pair.answers.update(
+        {
+            "cmha_pause.end": end,
+            "cmha_pause.end_and_start": lambda host, *_: end(host),
+            "crm.plan": {"effects": []},
+        }
+    )
     cm.reaches["worker2"] = []
     done = run("resume")
     assert (done["error"], counts(done)) == (None, [("cms1", 3, ["worker2"])])

@@ -35,6 +35,10 @@ def orchestration(pure, monkeypatch, tmp_path):
                 raise answers
             return answers
 
+        def ask(self, hosts, function):
+            assert function == "cmha_maintenance.status"
+            return dict.fromkeys(hosts, {"on": False, "ours": False})  # noqa: RUF024
+
         def need_rest(self, hosts):
             module.at_rest.append(list(hosts))
             if module.still:

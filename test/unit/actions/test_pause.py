@@ -47,6 +47,10 @@ def pair(pair):
             }
         return bool(was)
 
+    def end_and_start(host, resource, node, seconds):
+        pair.chosen = node
+        return end(host)
+
     def stop(host, resource, service, role):
         pair.services[host] = "stopped"
         pair.more.pop(host, None)
@@ -55,6 +59,7 @@ def pair(pair):
         {
             "cmha_host.health": health,
             "cmha_pause.end": end,
+            "cmha_pause.end_and_start": end_and_start,
             "cmha_pause.stop": stop,
             "cmha_pause.probe": lambda host, resource: setattr(pair, "is_told", True),
             "cmha_restart.restart": lambda *_: pair.more.get("h1", {}).pop("answers", None),
@@ -186,7 +191,7 @@ def test_a_rejoin_waits_for_no_service_during_a_pause(paused, rejoin, actions):
 def test_a_resume(paused, resume, actions):
     done = resume()
     assert done["steps"] == [
-        "end the pause of ann: cm stays on cms1",
+        "end the pause that ann began: cm stays on cms1",
         "verify that cm runs on exactly one host and answers on port 7180",
     ]
     assert done["next"] == "if cms1 dies, cm starts on cms2"
@@ -196,7 +201,7 @@ def test_a_resume(paused, resume, actions):
 def test_pacemaker_is_told_of_a_service_that_was_stopped(paused, resume, actions):
     paused.services["h1"] = "stopped"
     assert resume()["error"] is None
-    assert actions[:2] == ["cmha_pause.probe h1", "cmha_pause.end h1"]
+    assert actions[:2] == ["cmha_pause.probe h1", "cmha_pause.end_and_start h2"]
 
 
 def needs(version):
@@ -262,7 +267,11 @@ def test_roles_that_outlive_their_agent_keep_no_pair_paused(paused, resume, acti
     paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
     done = resume(force=force)
     assert (done["error"], done["steps"][0]) == (None, "stop any remaining processes of cm on cms1")
-    assert actions[:3] == ["cmha_pause.stop h1", "cmha_pause.probe h1", "cmha_pause.end h1"]
+    assert actions[:3] == [
+        "cmha_pause.stop h1",
+        "cmha_pause.probe h1",
+        "cmha_pause.end_and_start h2",
+    ]
 
 
 @pytest.mark.parametrize("step", ["cmha_pause.stop", "cmha_pause.probe", "crm.plan"])

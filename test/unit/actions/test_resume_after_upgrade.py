@@ -1,28 +1,33 @@
 """What a resume does when Cloudera's packages have changed during the pause."""
+# ruff: noqa: F811 (the fixtures are imported)
 
 import contextlib
-import copy
 import signal
-from types import SimpleNamespace
 
-import facts
 import pytest
 from masters import PAIR
 from pair_at_master import fails
+from paused_pair_at_master import (  # noqa: F401
+    ENDED,
+    NAMES,
+    NEW,
+    OLD,
+    PACKAGE,
+    SERVING,
+    STARTING,
+    codes,
+    pair,
+    pause,
+    resume,
+    stopped,
+    upgraded,
+)
 
-from _cmha.actions import first_start
-from _cmha.actions import pause as pauses
 from _cmha.checks import host_state, package_change
 from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 from _cmha.reports import server_version
 
-OLD, NEW = "7.4.4", "7.13.1"
-NAMES = {"h1": "cms1", "h2": "cms2"}
-PACKAGE = "cloudera-manager-server"
-STARTING = {"is_running": True, "answers": False, "pid": 7, "owner": None}
-SERVING = {**STARTING, "answers": True}
-ENDED = {**STARTING, "is_running": False, "pid": None}
 FIRST_START = [
     "cmha h1+h2",
     "cmha_pause.note_change h1",
@@ -31,96 +36,6 @@ FIRST_START = [
     "cmha_pause.end h1",
     "cmha.verify h1+h2",
 ]
-
-
-@pytest.fixture
-def pair(pair, monkeypatch):
-    """The server runs on cms2. ``looks``: how its start goes; the last one stays."""
-    pair.where, pair.services = ["cms2"], {"h1": "stopped", "h2": "running"}
-    pair.mark, pair.versions, pair.more = None, dict.fromkeys(NAMES, OLD), {}
-    pair.looks, pair.is_starting, pair.now = [STARTING, SERVING], False, 0
-
-    def health(host, known):
-        answer = pair.health(host, known)
-        answer["needs"] = {**copy.deepcopy(facts.NEEDS), "packages": {PACKAGE: pair.versions[host]}}
-        answer["answers"] = answer["answers"] and not pair.is_starting
-        answer["pause"] = pair.mark and pause_mark.decode(pair.mark)
-        return {**answer, **pair.more.get(host, {})}
-
-    def begin(host, mark):
-        pair.mark, pair.maintenance = mark, {"on": True, "ours": False}
-
-    def end(host):
-        pair.mark, pair.maintenance = None, {"on": False, "ours": False}
-        if not pair.where:
-            pair.where, pair.services["h1"] = ["cms1"], "running"
-
-    def note_change(host, node=None):
-        pair.mark = pause_mark.with_change(pair.mark)
-
-    def start(host, resource, service):
-        pair.services[host], pair.is_starting = "running", True
-
-    def look(host, resource, service, port):
-        seen = pair.looks.pop(0) if len(pair.looks) > 1 else pair.looks[0]
-        if isinstance(seen, BaseException):
-            raise seen
-        pair.services[host] = "running" if seen["is_running"] else "stopped"
-        pair.is_starting = seen["is_running"] and not seen["answers"]
-        return seen
-
-    def stop(host, *_):
-        pair.services[host], pair.is_starting = "stopped", False
-
-    def probe(host, resource):
-        pair.where = [NAMES[each] for each in NAMES if pair.services[each] == "running"]
-
-    def sleep(seconds):
-        pair.now += seconds
-
-    monkeypatch.setattr(
-        first_start, "time", SimpleNamespace(monotonic=lambda: pair.now, sleep=sleep)
-    )
-    pair.answers.update(
-        {
-            "cmha_host.health": health,
-            "cmha_pause.begin": begin,
-            "cmha_pause.end": end,
-            "cmha_pause.read_notes": lambda host: pause_mark.decode_notes(pair.mark or ""),
-            "cmha_pause.note_change": note_change,
-            "cmha_pause.start_server": start,
-            "cmha_pause.look_at_server": look,
-            "cmha_pause.stop": stop,
-            "cmha_pause.probe": probe,
-            "crm.plan": {"effects": []},
-        }
-    )
-    return pair
-
-
-def pause(stop=True, opts=None):
-    return pauses.pause(opts or {}, "east", PAIR, by="ann", reason=None, confirm=True, stop=stop)
-
-
-def resume(confirm=True, force=False, opts=None, outline=PAIR):
-    return pauses.resume(opts or {}, "east", outline, force=force, confirm=confirm)
-
-
-def codes(done):
-    return [each.code for each in done.get("findings", ())]
-
-
-@pytest.fixture
-def stopped(pair, actions):
-    assert pause()["error"] is None
-    actions.clear()
-    return pair
-
-
-@pytest.fixture
-def upgraded(stopped):
-    stopped.versions = dict.fromkeys(NAMES, NEW)
-    return stopped
 
 
 def served_with(version):
@@ -146,7 +61,7 @@ def test_a_version_may_have_an_epoch():
 
 def test_without_a_change_pacemaker_starts_the_server(stopped, actions):
     assert resume()["error"] is None
-    assert actions == ["cmha_pause.probe h1", "cmha_pause.end h1", "cmha.verify h1+h2"]
+    assert actions == ["cmha_pause.probe h1", "cmha_pause.end_and_start h1", "cmha.verify h1+h2"]
 
 
 def test_a_new_version_is_started_on_the_holder_before_the_pause_ends(upgraded, actions):
@@ -161,7 +76,7 @@ def test_a_dry_run_lists_the_same_steps(upgraded, actions):
 
 def test_new_agents_get_the_state_and_no_first_start(upgraded, actions):
     resume(outline={**PAIR, "role": "agent"})
-    assert actions[:3] == ["cmha h1+h2", "cmha_pause.probe h1", "cmha_pause.end h1"]
+    assert actions[:3] == ["cmha h1+h2", "cmha_pause.probe h1", "cmha_pause.end_and_start h1"]
 
 
 def test_a_standby_that_catches_up_needs_no_first_start(pair, actions):

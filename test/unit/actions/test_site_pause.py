@@ -24,7 +24,10 @@ def site(master_of):
 
         return act
 
-    utils = {f"actions.pause.{name}": action(name) for name in ("check", "pause", "resume")}
+    utils = {
+        f"actions.pause.{name}": action(name)
+        for name in ("check", "check_resume", "pause", "resume")
+    }
     runner = master_of(of(SITE), utils=utils)
     runner.done, runner.options, runner.outcomes = [], {}, {}
     return runner
@@ -65,7 +68,7 @@ def test_a_pause_that_ends_half_way_does_not_invite_to_the_work(site, outcome):
 def test_the_server_is_resumed_first(site):
     report = site.resume(site="east", confirm=True)
     assert (site.done, report["next"]) == (
-        ["resume cms", "resume mgmt"],
+        ["check_resume mgmt", "resume cms", "resume mgmt"],
         "the site east is resumed",
     )
     assert site.options["mgmt"]["is_server_due"] is False
@@ -74,7 +77,7 @@ def test_the_server_is_resumed_first(site):
 def test_a_server_that_fails_leaves_the_management_service_paused(site):
     site.outcomes["resume cms"] = refusal(next="go back:", next_steps=["so"])
     report = site.resume(site="east", confirm=True)
-    assert (site.done, report["retcode"], report["not_begun"]) == (["resume cms"], 1, ["mgmt"])
+    assert (site.done[1:], report["retcode"], report["not_begun"]) == (["resume cms"], 1, ["mgmt"])
     assert (report["next"], report["next_steps"]) == ("go back:", ["so"])
 
 
@@ -111,3 +114,37 @@ def test_a_host_that_has_rebooted_is_named_last(site):
 @pytest.mark.parametrize("named", [{}, {"site": "nowhere"}, {"site": ""}])
 def test_without_a_pair_one_site_has_to_be_named(site, command, named):
     assert (getattr(site, command)(confirm=True, **named)["retcode"], site.done) == (1, [])
+
+
+# --- a refusal of the Management Service ---------------------------------------------------------
+
+
+@pytest.mark.parametrize("confirm", [False, True])
+def test_a_refusal_of_the_management_service_comes_before_the_servers_start(site, confirm):
+    site.outcomes["check_resume mgmt"] = refusal()
+    report = site.resume(site="east", confirm=confirm)
+    assert (report["retcode"], report["error"], report["steps"]) == (1, "east mgmt: no", [])
+    assert site.options["cms"]["confirm"] is False
+    assert report["next"].endswith("salt-run cmha.resume cms site=east confirm=True")
+
+
+@pytest.mark.parametrize("server", [refusal(), {"steps": []}], ids=["is refused too", "is back"])
+def test_the_server_alone_is_offered_only_where_that_would_work(site, server):
+    site.outcomes = {"check_resume mgmt": refusal(), "resume cms": server}
+    assert "cmha.resume cms" not in site.resume(site="east", confirm=True)["next"]
+
+
+def test_dead_hosts_of_both_pairs_get_one_command(site):
+    site.outcomes = {
+        "check_resume mgmt": refusal(needs_off=["mgmt1"]),
+        "resume cms": refusal(needs_off=["cms1"]),
+    }
+    report = site.resume(site="east", confirm=True)
+    assert [each["pair"] for each in report["findings"]] == ["cms", "mgmt"]
+    assert "cmha.recover site=east is_off=cms1,mgmt1 confirm=True" in report["next"]
+
+
+def test_a_host_that_has_left_is_told_to_rejoin(site):
+    site.outcomes["resume cms"] = {"outside": ["cms2"], "left": ["cms2"]}
+    then = site.resume(site="east", confirm=True)["next"]
+    assert ("cmha.rejoin node=cms2 confirm=True" in then, "recover" in then) == (True, False)

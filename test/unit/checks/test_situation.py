@@ -5,6 +5,7 @@ import situations
 from masters import PAIR
 
 from _cmha.checks import last_served, situation
+from _cmha.checks.service_state import Phase, ServiceState
 from _cmha.checks.situation import Known
 from _cmha.util.findings import ERROR, WARNING, Finding
 
@@ -59,7 +60,11 @@ LISTED = {"nodes": ["cms1"]}
     ("fact", "parts", "holds"),
     [
         ("runs_service", {"service": {"seen": ["cms1"]}}, True),
-        ("runs_service", {"service": LISTED, "silent": {"h1": finding("minion-silent")}}, True),
+        (
+            "runs_service",
+            {"service": {"state": ServiceState(Phase.SERVES, running=("cms1",)).to_json()}},
+            True,
+        ),
         ("runs_service", {"service": LISTED, "silent": {"h1": finding("host-down")}}, False),
         ("runs_service", {"silent": {"h1": finding("minion-silent")}}, False),
         ("may_be_off", {"silent": {"h1": finding("host-down")}}, True),

@@ -321,6 +321,7 @@ def test_health(host, there, pure):
     assert (maintenance["on"], maintenance["ours"]) == (False, False)
     assert found == {
         "failed_start": None,
+        "planned_work": None,
         "hasty_devices": [],
         "due_devices": [],
         "saved": None,

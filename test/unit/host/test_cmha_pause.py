@@ -15,7 +15,7 @@ CIB = """<cib><configuration><resources><primitive id="cm" class="ocf" provider=
 def host(load_file, tmp_path):
     ran = []
 
-    def run(command, seconds, env):
+    def run(command, seconds=None, env=None):
         ran.append((command, env))
         return {"retcode": 1, "stdout": "", "stderr": "it hangs"}
 
@@ -41,13 +41,15 @@ def test_the_resource_agent_ends_the_roles_by_the_pairs_own_mark(host, tmp_path)
 
 def test_without_a_resource_agent_the_service_manager_does_it(host):
     host.stop("cm", "cloudera-scm-server", "server")
-    assert host.ran == [(["systemctl", "stop", "cloudera-scm-server"], None)]
+    assert host.ran == [
+        (["systemctl", each, "cloudera-scm-server"], None) for each in ("stop", "reset-failed")
+    ]
 
 
 def test_the_start_guard_is_told_of_a_stop(host):
     host.__salt__["service_holder.release"] = lambda: host.ran.append("release")
     host.stop("cm", "cloudera-scm-server", "server")
-    assert host.ran[1:] == ["release"]
+    assert host.ran[1] == "release"
 
 
 @pytest.mark.parametrize("afterwards", [True, None])

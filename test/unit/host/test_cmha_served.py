@@ -241,3 +241,7 @@ def test_what_the_running_process_had_at_its_start_and_has_been_replaced(cms):
     assert cms.module.seen(SERVER)["replaced"] == {f"/{JAR}": True, f"/{PROPERTIES}": False}
     cms.do(f"rm -r proc/{cms.pid}")  # an upgrade's files are meant to change once it has stopped
     assert "replaced" not in cms.module.seen(SERVER)
+    assert cms.module.seen(SERVER)["replaced_since_stop"] == {
+        f"/{JAR}": True,
+        f"/{PROPERTIES}": False,
+    }

@@ -291,6 +291,27 @@ def test_a_refused_orchestration_has_the_totals_that_scripts_look_for(at):
     assert re.search(r"^Succeeded: \d+\nFailed: +1$", "\n".join(site.orchestrate()), re.MULTILINE)
 
 
+def test_a_scheduled_run_in_a_pause_has_nothing_to_fix(at):
+    site = at().build()
+    site.cms.pause = site.mgmt.pause = {"by": "ann", "since": None, "reason": "upgrade"}
+    screen = site.orchestrate()
+    assert site.returned["retcode"] == 0
+    assert f"paused; {SERVER} is stopped" in row(screen, "east cms")
+    assert "nothing to fix" in screen[-1]
+
+
+def test_a_restart_of_the_cluster_waits_for_the_end_of_a_pause(at, monkeypatch):
+    site = at().build()
+    site.cms.corosync, site.cms.way = TOKEN, "together"
+    site.cms.pause = {"by": "ann", "since": None, "reason": "upgrade"}
+    pending = played.Host._cmha_host_pending
+    monkeypatch.setattr(
+        played.Host, "_cmha_host_pending", lambda *its: {**pending(*its), "paused": site.cms.pause}
+    )
+    assert "when the pause has ended" in site.orchestrate()[-1]
+    assert site.returned["retcode"] == 1
+
+
 def test_the_verdict_writes_a_time_for_people(at):
     site = at()
     key, said = "crm_|-cmha cluster_|-cmf_|-configured", "it failed at 2027-01-02T19:13:05Z"

@@ -75,7 +75,7 @@ def test_a_pause_that_only_the_master_knows_holds_until_its_resume():
         assert (refused.steps, "paused by alice" in refused.told) == ([], True)
         assert played.resume()["error"]  # the cluster of cms1 may run, and be paused
         assert played.resume(force=True)["steps"] == [
-            "end the pause of alice, which is recorded on this master"
+            "end the pause that alice began, which is recorded on this master"
         ]
         assert played.recover(is_off=["cms1"], use=["cms2"]).code == 0
 

@@ -60,6 +60,16 @@ def note_change(node: str | None) -> bool:
     return True
 
 
+def note_off(node: str) -> bool:
+    """In the mark of the pause, if there is one. This node becomes the holder."""
+    mark = holder.find_mark(crm.query())
+    if not mark or mark.name != PAUSE_MARK:
+        return False
+    value = holder.put(pause_mark.with_off(mark.value, node), crm.node())
+    crm_change.apply({"properties": {PAUSE_MARK: value}})
+    return True
+
+
 def find_agent(resource: str, service: str, role: str) -> tuple[str, dict[str, Any]]:
     """The agent that knows best whether the service runs on this host, and its parameters."""
     if not os.access(f"{_AGENTS}/{role}", os.X_OK):
@@ -85,6 +95,9 @@ def stop(resource: str, service: str, role: str) -> bool:
             f"{__grains__['id']}: {service} failed to stop: {cli.said(answer)}"
         )
     service_holder.release()
+    if not agent.startswith("ocf:") and __grains__.get("init") == "systemd":
+        # else status would go on telling of a first start that has failed
+        cmha_bounded.run(["systemctl", "reset-failed", service])
     return True
 
 

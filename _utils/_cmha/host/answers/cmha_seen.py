@@ -16,7 +16,7 @@ from _cmha.cib import pause_mark
 from _cmha.cloudera import database as scm_database
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
-from _cmha.host.answers import crm_forecast
+from _cmha.host.answers import crm_forecast, planned_work
 from _cmha.host.cloudera import cmha_life, cmha_page, scm_active, scm_settings
 from _cmha.host.configuration import formula_map
 from _cmha.host.corosync import cmha_corosync
@@ -95,7 +95,7 @@ def service(seen, resource, service, port, seconds):
 
     Returns a mapping: ``since``, ``service``, ``answers``, ``database``, ``frozen``, ``frozen_pid``,
     ``unable``, ``survival``, ``twice``, ``depends``, ``unfenced``, ``duel``, ``unsure``, ``broken``,
-    ``slow_page``, ``unasked_page``, ``blind_spot``, ``protection`` and ``findings``, see
+    ``slow_page``, ``unasked_page``, ``blind_spot``, ``protection``, ``planned_work`` and ``findings``, see
     ``host_facts.Health``.
     """
     cib, cluster = seen["cib"], seen["cluster"]
@@ -137,6 +137,7 @@ def service(seen, resource, service, port, seconds):
         },
         **dict.fromkeys(("answers", "broken", "slow_page", "unasked_page")),
         **page,
+        "planned_work": planned_work.seen(service, cib or _saved_cib(seen), bool(stopped_by_hand)),
         "blind_spot": _blind_spot(agent, service) if is_server and known else None,
         "protection": scm_settings.protection(service) if is_server else None,
         **scm_database.as_answer(scm_settings.database() if port else None),
@@ -158,6 +159,12 @@ def service(seen, resource, service, port, seconds):
         "duel": _duel(cluster, cib) if cluster else [],
         "unsure": unsure,
     }
+
+
+def _saved_cib(seen):
+    with contextlib.suppress(CommandExecutionError):
+        return None if seen["waits"] else crm.query()
+    return None
 
 
 @contextlib.contextmanager

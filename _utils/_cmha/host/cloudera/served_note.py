@@ -56,21 +56,21 @@ class Note:
     def compare(self) -> dict[str, Any]:
         """See ``cmha_served.seen``."""
         times, start = self.begin(False), self._read("start")
-        changed, unchecked, replaced = None, [], {}
+        changed, unchecked, replaced, is_running = None, [], {}, False
         if start and start["process"] == times["process"]:
             now = self._take(start["values"])
             found = {kind: _differences(kind, start["values"][kind], now[kind]) for kind in now}
             changed = {kind: found[kind] for kind in inventory.KINDS if found.get(kind)}
             unchecked = [kind for kind in inventory.KINDS if kind not in now]
-            if start["process"] == self._identify(start["process"]["pid"]):
-                replaced = _replaced(start["values"], now)
+            replaced = _replaced(start["values"], now)
+            is_running = start["process"] == self._identify(start["process"]["pid"])
         return {
             "last": times["last"],
             "never": times["is_new"] and not times["last"],
             "since": times["since"],
             "changed": changed,
             "unchecked": unchecked,
-            **({"replaced": replaced} if replaced else {}),
+            **({"replaced" if is_running else "replaced_since_stop": replaced} if replaced else {}),
         }
 
     def _note_start(self, process: dict[str, Any]) -> None:

@@ -1,0 +1,102 @@
+"""
+Where a pair's service is, and what it does there. ``service_state_rules.py`` works that out once for a
+report, and whoever tells or decides something about the service reads it here. Pure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import Enum
+from typing import Any
+
+
+class Phase(Enum):
+    """The values are those of the JSON output."""
+
+    SERVES = "serves"
+    STARTING = "starting"
+    FIRST_START_FAILED = "first-start-failed"
+    STOPPED_BY_HAND = "stopped-by-hand"
+    STOPPED_IN_PAUSE = "stopped-in-pause"
+    DOWN = "down"
+    ON_BOTH_HOSTS = "on-both-hosts"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True)
+class ServiceState:
+    """
+    nodes
+        Where the service is, or was last.
+    running
+        The nodes on which it has a process, whether that serves or not.
+    since
+        When this phase began, in ISO 8601 and UTC, if that is known.
+    is_upgrading
+        A start in a pause may be upgrading the database, and so has no time limit.
+    failures, is_retried
+        Of a first start that has failed: how often, and whether systemd goes on restarting the server.
+    unchecked
+        In a pause, the nodes on which nobody can tell whether the service runs.
+    """
+
+    phase: Phase
+    nodes: tuple[str, ...] = ()
+    running: tuple[str, ...] = ()
+    since: str | None = None
+    is_upgrading: bool = False
+    failures: int = 0
+    is_retried: bool = False
+    unchecked: tuple[str, ...] = ()
+
+    @property
+    def is_stopped(self) -> bool:
+        """On purpose."""
+        return self.phase in (Phase.STOPPED_BY_HAND, Phase.STOPPED_IN_PAUSE)
+
+    def to_json(self) -> dict[str, Any]:
+        return {
+            "name": self.phase.value,
+            "nodes": list(self.nodes),
+            "running": list(self.running),
+            "since": self.since,
+            "is_upgrading": self.is_upgrading,
+            "failures": self.failures,
+            "is_retried": self.is_retried,
+            "unchecked": list(self.unchecked),
+        }
+
+
+def read(service: Mapping[str, Any]) -> ServiceState:
+    """Of a report's ``service``. One of an earlier release, as in the job cache, tells only where it ran."""
+    if "state" not in service:
+        nodes, running = service.get("nodes", ()), tuple(service.get("seen", ()))
+        phase = Phase.SERVES if nodes or running else Phase.DOWN
+        return ServiceState(phase, tuple(nodes or running), running, service.get("since"))
+    state = service["state"]
+    return ServiceState(
+        phase=Phase(state["name"]),
+        nodes=tuple(state["nodes"]),
+        running=tuple(state["running"]),
+        since=state["since"],
+        is_upgrading=state["is_upgrading"],
+        failures=state["failures"],
+        is_retried=state["is_retried"],
+        unchecked=tuple(state["unchecked"]),
+    )
+
+
+def describe(resource: str, state: ServiceState) -> str:
+    """As a sentence: ``cloudera-scm-server runs on cms2``."""
+    where = " and ".join(state.nodes)
+    return {
+        Phase.SERVES: f"{resource} runs on {where}",
+        Phase.STARTING: f"{resource} is starting on {where}",
+        Phase.FIRST_START_FAILED: f"{resource} has failed to start on {where}",
+        Phase.STOPPED_BY_HAND: f"{resource} was stopped by hand on {where}",
+        Phase.STOPPED_IN_PAUSE: f"{resource} is stopped in a pause",
+        Phase.DOWN: f"{resource} is down on {where}" if where else f"{resource} runs on no host",
+        Phase.ON_BOTH_HOSTS: f"{resource} runs on both hosts",
+        Phase.UNKNOWN: f"it is unknown whether {resource} runs",
+    }[state.phase]

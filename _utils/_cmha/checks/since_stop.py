@@ -1,0 +1,36 @@
+"""
+What has changed on the hosts since a person stopped the service. Pure.
+
+The checks of a host compare it with its peer, and with the running service. During planned work no service
+runs, and both hosts may get the same fault. So the service's last start stands in for the running one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from _cmha.util.host_facts import Health
+
+Facts = Mapping[str, Health]  # by minion id
+
+
+def add_to_needs(facts: Facts) -> Facts:
+    """The facts, with ``replaced`` and ``while_stopped`` in each host's needs during planned work."""
+    notes = [note for each in facts.values() if (note := each.get("served")) and note["last"]]
+    if not notes or not any(each.get("planned_work") for each in facts.values()):
+        return facts
+    replaced = max(notes, key=lambda each: each["last"] or 0).get("replaced_since_stop")
+    if not replaced:
+        return facts
+    return {host: _add_to_host(each, replaced) for host, each in facts.items()}
+
+
+def _add_to_host(fact: Health, replaced: dict[str, bool]) -> Health:
+    needs, work = fact.get("needs"), fact.get("planned_work")
+    if not needs:
+        return fact
+    needs, fact = needs.copy(), fact.copy()
+    needs["replaced"] = replaced
+    needs["while_stopped"] = {"copies": work["copies"] if work else {}}
+    fact["needs"] = needs
+    return fact

@@ -1,0 +1,201 @@
+"""Where a resume has the service started, and what it says, when something has gone wrong in the pause."""
+# ruff: noqa: F811 (the fixtures are imported)
+
+import pytest
+from masters import PAIR
+from paused_pair_at_master import (  # noqa: F401
+    NEW,
+    PACKAGE,
+    STARTING,
+    codes,
+    pair,
+    pause,
+    resume,
+    stopped,
+    upgraded,
+)
+from wording import has_facts
+
+from _cmha.checks import host_state
+from _cmha.master.client import HostError
+from _cmha.reports import known_pause, server_version
+from _cmha.util.findings import ERROR, WARNING, Concern, Finding
+
+WORD = "salt-run cmha.recover site=east is_off=h2 confirm=True"
+LOOPING = {"began": 100, "ended": None, "restarts": 7, "has_failed": False, "is_restarting": False}
+
+
+def with_finding(monkeypatch, finding):
+    fitness = {finding.host: {"fit": finding.severity != ERROR, "findings": [finding]}}
+    monkeypatch.setattr("_cmha.checks.standby.judge_hosts", lambda *_: fitness)
+
+
+def kill_holder(pair):
+    def ping(host):
+        raise HostError(f"{host} is silent", host_state.SILENT)
+
+    pair.dead, pair.running, pair.where = {"h2"}, {"h1"}, []
+    pair.answers["test.ping"] = ping
+
+
+# --- where it starts -----------------------------------------------------------------------------
+
+
+def test_a_backup_leaves_the_service_on_the_second_host(stopped):
+    assert has_facts(resume(confirm=False)["steps"][1], "Pacemaker starts cm on cms2")
+    done = resume()
+    assert (stopped.where, done["state"]["name"], done["state"]["nodes"]) == (
+        ["cms2"],
+        "serves",
+        ["cms2"],
+    )
+    assert "because" not in " ".join(done["done"])
+
+
+@pytest.mark.parametrize(
+    ("changes", "why"),
+    [
+        ({"running": {"h1"}}, "cms2 is out of its cluster"),
+        ({"unfit": {"cms2": {"standby": True}}}, "cms2 is standby"),
+        ({"unable": {"h2": ["its unit is masked"]}}, "its unit is masked"),
+        (
+            {"leftovers": [{"id": "cli-ban-cm-on-cms2", "resource": "cm", "node": "cms2"}]},
+            "cli-ban",
+        ),
+    ],
+)
+def test_the_other_host_gets_the_service_of_a_holder_that_can_not_have_it(stopped, changes, why):
+    vars(stopped).update(changes)
+    assert has_facts(resume(confirm=False)["steps"][-2], f"on cms1, because  … {why}")
+    done = resume()
+    assert (done["error"], stopped.where) == (None, ["cms1"])
+    assert has_facts(done["done"][-2], f"on cms1, because  … {why}")
+
+
+def test_a_start_that_fails_on_the_holder_is_told(stopped):
+    stopped.failing = ["cms2"]
+    done = resume()
+    assert done["error"] is None
+    assert has_facts(done["done"][-2], "on cms1, because … cms2 … timed out")
+
+
+def test_two_unfit_hosts_keep_the_pause(stopped, actions):
+    stopped.unable = dict.fromkeys(("h1", "h2"), ("its unit is masked",))
+    assert (codes(resume()), actions) == (["service-cannot-start"] * 2, [])
+
+
+def test_the_other_host_does_not_get_a_server_whose_database_may_have_moved(
+    stopped, actions, monkeypatch
+):
+    with_finding(monkeypatch, Finding("database-mismatch", WARNING, "two databases", host="h2"))
+    stopped.unable = {"h2": ["it can't start"]}
+    assert (codes(resume()), actions) == (["service-cannot-start"], [])
+
+
+@pytest.mark.parametrize(("host", "is_told"), [("h2", True), ("h1", False)])
+def test_a_doubt_on_the_start_is_a_warning(stopped, monkeypatch, host, is_told):
+    doubt = Finding("jdbc-driver-missing", WARNING, "no driver", host=host)
+    with_finding(monkeypatch, doubt.concerning(Concern.START))
+    done = resume()
+    assert (done["error"], any("no driver" in each for each in done["notes"])) == (None, is_told)
+
+
+def test_a_host_without_the_new_function_is_synchronized(stopped, master):
+    end = stopped.answers["cmha_pause.end_and_start"]
+
+    def end_once_synced(*arguments):
+        if (["h1"], ["cmha_pause.probe h1", "cmha_pause.end_and_start h1"]) not in master.synced:
+            raise HostError.of(Finding("modules-outdated", ERROR, "it is unknown"))
+        return end(*arguments)
+
+    stopped.answers["cmha_pause.end_and_start"] = end_once_synced
+    assert (resume()["error"], stopped.where) == (None, ["cms2"])
+
+
+# --- a holder that has died ----------------------------------------------------------------------
+
+
+def test_the_survivor_makes_the_first_start_once_the_holder_is_declared_off(
+    upgraded, fence, actions
+):
+    kill_holder(upgraded)
+    refused = resume()
+    assert (codes(refused), actions) == (["service-state-unknown"], [])
+    assert (WORD in refused["next"], "force" in refused["error"]) == (True, False)
+    assert "cmha.resume" in fence("h2", is_off=True, confirm=True)["next"]
+    assert resume()["error"] is None
+    assert actions.index("cmha_pause.start_server h1") < actions.index("cmha_pause.end h1")
+
+
+def test_a_dead_holder_can_be_fenced_in_a_pause(stopped, fence, actions):
+    kill_holder(stopped)
+    assert (fence("h2")["error"], actions) == (None, [])
+    assert fence("h2", confirm=True)["error"] is None
+    assert actions == ["cmha_fencing.fence h1", "cmha_pause.note_off h1"]
+    assert (resume()["error"], stopped.where) == (None, ["cms1"])
+
+
+def test_a_holder_that_can_not_be_fenced_stays_the_holder(stopped, fence, actions):
+    kill_holder(stopped)
+    stopped.unfenced = ["no device answers"]
+    assert (codes(fence("h2", confirm=True)), actions) == (["cannot-fence"], [])
+
+
+def test_a_forced_resume_says_who_makes_the_first_start_and_remembers_the_version(
+    upgraded, master, tmp_path
+):
+    master.opts = opts = {"cachedir": str(tmp_path)}
+    kill_holder(upgraded)
+    upgraded.answers["cmha.verify"] = "it hasn't started"
+    upgraded.answers["cmha_pause.end"] = True
+    assert any("first start" in each for each in resume(force=True, opts=opts)["notes"])
+    assert server_version.load(opts, "east", "cms") == {PACKAGE: NEW}
+
+
+# --- what it says --------------------------------------------------------------------------------
+
+
+def test_unequal_versions_get_no_way_around(stopped):
+    stopped.versions["h2"] = NEW
+    error = resume()["error"]
+    assert [each in error for each in ("force", "preflight:skip", "rolling back")] == [
+        False,
+        False,
+        True,
+    ]
+
+
+def test_a_first_start_that_systemd_repeats_names_the_stop(upgraded):
+    upgraded.looks = [{**STARTING, "pid": pid} for pid in range(1, 9)]
+    assert has_facts(
+        resume()["next"], "keeps restarting … database … cmha.pause site=east stop=True"
+    )
+
+
+def test_a_server_that_has_failed_in_a_pause_without_an_upgrade_is_waited_for(stopped):
+    """Status advises a resume for it."""
+    stopped.services["h2"], stopped.is_starting, stopped.units = "running", True, {"h2": LOOPING}
+    assert (resume()["error"], stopped.where) == (None, ["cms2"])
+
+
+def test_a_pause_and_a_resume_tell_what_they_have_done(pair, master):
+    paused = pause()
+    assert [each.split()[0] for each in paused["done"]] == ["paused", "stopped"]
+    assert paused["state"]["name"] == "stopped-in-pause"
+    assert [each.split()[0] for each in resume()["done"]] == ["told", "ended", "verified"]
+
+
+@pytest.mark.parametrize("others", [[], ["mgmt"]])
+def test_a_resume_of_one_pair_names_the_pair_that_stays_paused(stopped, master, tmp_path, others):
+    master.opts = opts = {"cachedir": str(tmp_path)}
+    for name in others:
+        known_pause.save(opts, "east", name, {"by": "ann", "since": None, "reason": None})
+    then = resume(opts=opts)["next"]
+    assert has_facts(then, "mgmt stays paused … cmha.resume site=east confirm=True") is bool(others)
+
+
+def test_a_standby_that_has_left_is_told_to_rejoin(stopped, master, tmp_path, monkeypatch):
+    master.opts = opts = {"cachedir": str(tmp_path)}
+    monkeypatch.setattr("_cmha.reports.history.find_left", lambda *_: {"cms1": "ann took it out"})
+    stopped.running = {"h2"}
+    assert resume(opts=opts, outline=PAIR)["next"].endswith("cmha.rejoin node=h1 confirm=True")
