@@ -17,7 +17,7 @@ try:
     _cmha.refresh()
 
     from _cmha.corosync import conf as corosync_conf
-    from _cmha.host.configuration import formula_map
+    from _cmha.host.configuration import formula_map, one_server_map
     from _cmha.host.system import cmha_bounded
     from _cmha.released import doors
 
@@ -121,6 +121,27 @@ def tables(saltenv=None, digest=None):
     """
     _refuse_ssh()
     return formula_map.tables(saltenv, digest)
+
+
+def one_server_program():
+    """
+    Return the paths of Salt's Python and of cmha's library, for ``cmha-one-server``. It needs no master.
+
+    CLI Example: ``salt-call --local cmha.one_server_program``
+    """
+    return one_server_map.list_program(__opts__["extension_modules"])
+
+
+def one_server_site():
+    """
+    Return the hosts and the shared directories of both pairs, for ``cmha-one-server``.
+
+    Returns a mapping: ``id`` and ``role`` of this host, and ``pairs``, by role, each with ``name``,
+    ``addresses``, ``directories`` and ``port``. If pillar is invalid, the mapping has only ``error``.
+
+    CLI Example: ``salt cms1 cmha.one_server_site``
+    """
+    return one_server_map.describe_site(__pillar__.get("cmha"), __grains__["id"])
 
 
 def mapping(defaults, platforms, pillar=None):

@@ -2,10 +2,10 @@
 
 No data may be hidden or lost, and no service may start on old data. The hosts are those of chrooted_site.
 """
+# ruff: noqa: F811 (the fixtures are imported)
 
 import re
 
-import chrooted_site
 import one_server_page as page
 import pytest
 from chrooted_site import (
@@ -17,55 +17,25 @@ from chrooted_site import (
     SERVER_DIRECTORY,
     STORES,
 )
-from wording import has_facts
+from one_server_story import (  # noqa: F401
+    BLOCKS,
+    CHECKS,
+    LEAVING,
+    SERVER,
+    STORY,
+    assert_refused,
+    assert_single_server,
+    before,
+    do,
+    follow,
+    from_on,
+    saved,
+)
 
-SERVER = "cloudera-scm-server"
 CIB = "/var/lib/pacemaker/cib/cib.xml"
 ESSENTIAL = re.compile(r"/mounts$|/run/active/|^world/(databases|newest|troubles)")
-
-
-def on_hosts(heading):
-    scripts = [each for block in page.blocks(heading) for each in page.scripts(block)]
-    return [each for each in scripts if each[0] != "master"]
-
-
-def named(name, scripts):
-    return {f"{name}{'abcd'[number]}": each for number, each in enumerate(scripts)}
-
-
-def in_step(step):
-    return named(step, on_hosts(page.HEADINGS[step]))
-
-
-EARLY_WAY_BACK, *_LATE = on_hosts("The way back")
-LEAVING, FETCH = named("leave ", _LATE[:-1]), _LATE[-1]
-BLOCKS = {
-    **{name: each for step in page.HEADINGS for name, each in in_step(step).items()},
-    **LEAVING,
-    "fetch": FETCH,
-    "cancel": EARLY_WAY_BACK,
-}
-# What happens between the blocks, as commands of the stand-ins
-OTHERWISE = {
-    "stop the old roles": ("cms1", "console stop-roles"),
-    "start the new roles": ("mgmt1", "console start-roles"),
-    "stop the new roles": ("mgmt1", "console stop-roles"),
-    "start the roles at home": ("cms1", "console start-roles"),
-}
-STORY = [
-    "stop the old roles",
-    *(name for step in (4, 5, 6, 7, 8) for name in in_step(step)),
-    "start the new roles",
-    *in_step(10),
-    "stop the new roles",
-    *LEAVING,
-    "fetch",
-    "start the roles at home",
-]
 # Before which other entries of the story a block has all that it relies on, and so does its work
 ALSO_ALLOWED = {
-    # a further attempt begins
-    "4a": {"start the roles at home"},
     # step 5 stops the server itself
     "5a": {"4a"},
     "5b": {"5a"},
@@ -84,39 +54,6 @@ ALSO_ALLOWED = {
 }
 
 
-def do(site, name):
-    return site.run(*{**BLOCKS, **OTHERWISE}[name])
-
-
-def follow(site, names):
-    for name in names:
-        do(site, name)
-
-
-def from_on(name):
-    return STORY[STORY.index(name) :]
-
-
-def assert_refused(site, name, *facts):
-    """With one line of its own, and without a change."""
-    before = site.everything()
-    typed = site.type(*BLOCKS[name])
-    assert site.everything() == before, typed.printed
-    assert typed.code != 0
-    assert has_facts(typed.printed.splitlines()[-1], " … ".join(facts)), typed.printed
-
-
-def assert_single_server(site):
-    """It runs on its own disk, and has never seen old data; nor have the roles."""
-    site.run(
-        "cms1", f"systemctl is-active {SERVER} && systemctl stop {SERVER} && console start-roles"
-    )
-    assert site.troubles() == []
-    for host in HOSTS:
-        assert "nfs" not in site.path(host, "/etc/fstab").read_text()
-        assert "/media" not in site.path(host, "/mounts").read_text()
-
-
 def assert_is_as(site, other):
     """In the mounts, the running services, the databases, and what the services have written."""
 
@@ -127,29 +64,11 @@ def assert_is_as(site, other):
     assert essence(site) == essence(other)
 
 
-@pytest.fixture(scope="module")
-def saved(tmp_path_factory):
-    """The site as it is before each entry of the story, and at its end."""
-    if why := chrooted_site.why_not_here():
-        pytest.skip(why)
-    top = tmp_path_factory.mktemp("sites")
-    site, sites = chrooted_site.single_server(top / "story"), {}
-    for number, name in enumerate(STORY):
-        sites[name] = site.copy(top / str(number))
-        do(site, name)
-    return {**sites, "the end": site}
-
-
-@pytest.fixture
-def before(saved, tmp_path):
-    return lambda name: saved[name].copy(tmp_path / str(len(list(tmp_path.iterdir()))))
-
-
 def test_typed_in_their_order_the_blocks_lead_there_and_back(before):
     assert_single_server(before("the end"))
 
 
-@pytest.mark.parametrize("point", [*STORY, "the end"])
+@pytest.mark.parametrize("point", ["check cms1", *from_on("stop the old roles"), "the end"])
 def test_at_any_other_time_a_block_changes_nothing(before, point):
     """That includes a second time, and each time at which an earlier step is missing."""
     site = before(point)
@@ -362,7 +281,8 @@ def test_step_7_leaves_a_copy_alone_that_the_new_roles_use(before):
 def test_no_service_starts_while_pillar_lacks_a_copied_directory(before, name, role, service):
     site = before(name)
     (site.world / "pillar" / role).write_text("")
-    typed = site.type(*BLOCKS[name])
+    host, script = BLOCKS[name]
+    typed = site.type(host, script.strip() + (f" {PARCELS}" if name == "6a" else ""))
     assert typed.code != 0
     assert "shared_directories" in typed.printed
     assert not site.is_active(BLOCKS[name][0], service)
@@ -387,8 +307,10 @@ def test_the_early_way_back_ends_with_the_old_server(before, point):
 
 def test_the_early_way_back_undoes_an_unfinished_step_6(before):
     site = before("6a")
-    (site.world / "pillar/server").write_text("")
+    # the state mounts the others, and not one with a blank
+    site.run("cms1", "mkdir '/opt/my parcels'; echo '/opt/my parcels' >>/world/pillar/server")
     assert site.type(*BLOCKS["6a"]).code != 0
+    assert PARCELS in site.path("cms1", "/mounts").read_text()
     do(site, "cancel")
     assert_single_server(site)
 
@@ -415,7 +337,7 @@ def test_the_way_back_fetches_nothing_without_its_notes(before, note):
 
 def test_after_a_rehearsal_the_way_there_and_back_works_again(before):
     site = before("the end")
-    follow(site, ["stop the old roles", "4a", "cancel"])
+    follow(site, [*CHECKS, "stop the old roles", "4a", "cancel"])
     follow(site, [name for name in STORY if name != "5b"])
     assert_single_server(site)
 

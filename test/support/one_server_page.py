@@ -25,6 +25,11 @@ OMISSIONS = {
 }
 (PILLAR,) = recipes.blocks(PAGE, "Have ready", "yaml")
 (AGENTS_STATE,) = recipes.blocks(PAGE, HEADINGS[2], "sls")
+CHECK = "Check all four hosts"
+# What the master has each of them run
+(CHECK_OF_NEW_HOSTS,) = re.findall(
+    r"cmd.run '/usr/local/sbin/(cmha-one-server check-site .*)'", _TEXT
+)
 AT_THE_MASTER = re.findall(r"^```sh\n# on the master\n(.*?)^```$", _TEXT, re.M | re.S)
 
 

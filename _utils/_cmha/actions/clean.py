@@ -45,7 +45,8 @@ class _Clean(Pair):
                 raise refusal(
                     "node-not-online",
                     seen,
-                    "the cluster must be either online on both hosts or stopped on both",
+                    "the cluster must be either online on both hosts or stopped on both. If a host is dead "
+                    'for good, see "If a host is dead" in docs/one-server.md',
                 )
             active = self.active_node(report) if states == {"online"} else None
             seen = report["service"]["seen"]
@@ -75,7 +76,8 @@ class _Clean(Pair):
                 done["next"] = (
                     f"now remove the pair {self.pair['pair']} from the site's pillar, and remove cmha from "
                     "the pillar and state top files for these hosts; otherwise a highstate disables the "
-                    "service at boot again. The cluster packages are still installed"
+                    "service at boot again. The cluster packages are still installed. On the way back to one "
+                    "server, keep pillar for now, and go on with docs/one-server.md"
                 )
         except HostError as error:
             done.update(error.retold(f"{error}{self._way_back() if confirm else ''}").to_report())

@@ -1,6 +1,6 @@
 """docs/one-server.md, as typed there: one server becomes a site, crashes, and goes the way back.
 
-Each block is typed twice. test_one_server_blocks.py has the other slips.
+Each block is typed twice. test_one_server_blocks.py and test_one_server_slips.py have the other slips.
 
 A step is left out by asking cmha before it is done, or by undoing it on the finished site. The page's table
 says who has to name it, and how. The tests tell one story, in their order.
@@ -26,8 +26,9 @@ COMMANDS = {
     "status": ("cmha.status",),
     "the drill": ("cmha.failover", "drill=True"),
 }
-EARLY_WAY_BACK, WITHOUT_CLUSTERS, *LEAVING, FETCH = page.blocks("The way back")
+EARLY_WAY_BACK, WITHOUT_CLUSTERS, *LEAVING, FETCH, WITHOUT_DEAD_HOST = page.blocks("The way back")
 PSQL = ("runuser", "-u", "postgres", "--", "psql", "--cluster", "15/main", "-At", "scm")
+PROPERTIES = "/etc/cloudera-scm-server/db.properties"
 SERVERS_DATA = (
     "/var/lib/cloudera-scm-server/state",
     "/opt/cloudera/parcel-repo/CDH-7.1.7-el8.parcel",
@@ -71,6 +72,11 @@ def processes_of(lab, *hosts):
     return [lab.on(host, "pgrep", "-f", "^/usr/java/") for host in hosts]
 
 
+def owners(lab):
+    directories = ("/var/lib/cloudera-scm-server", "/opt/cloudera/parcel-repo")
+    return lab.on("cms1", "stat", "--format=%u:%g", *directories)
+
+
 def wait_until_all_report(lab):
     for name in WORKERS:
         ManagedHost(lab, name).wait_until_heard()
@@ -107,6 +113,32 @@ def test_step_2_the_agents_name_the_balancer_and_the_roles_run_on(lab):
     assert processes_of(lab, "cms1") == before
 
 
+def test_the_check_names_another_uid_of_a_mgmt_host_before_the_downtime(lab):
+    of_old_server, of_new_hosts = page.blocks(page.CHECK)
+    one_server.renumber_user(lab, "mgmt1", 611)
+    before = processes_of(lab, "cms1")
+    one_server.type_twice(lab, of_old_server)
+    assert one_server.is_refused(lab, of_new_hosts)
+    refusal = one_server.refusal(lab, "mgmt1", page.CHECK_OF_NEW_HOSTS)
+    assert has_facts(refusal, "611 … 497")
+    lab.on("mgmt1", "bash", "-ec", refusal.rpartition("run: ")[2])
+    one_server.type_twice(lab, of_new_hosts)
+    assert processes_of(lab, "cms1") == before
+
+
+def test_the_second_server_is_not_taken_for_the_old_one(lab):
+    """It has the site's db.properties, as a state of the site would give it."""
+    lab.on("cms2", "cp", "-p", PROPERTIES, "/root/own.properties")
+    lab.write("cms2", PROPERTIES, lab.on("cms1", "cat", PROPERTIES))
+    ((_, stop),) = page.scripts(*page.blocks(page.HEADINGS[4]))
+    for command in (stop, "cmha-one-server stop-server"):
+        assert has_facts(one_server.refusal(lab, "cms2", command), "cms2 … cms1")
+    lab.code("cms2", "cmha-one-server", "cancel")
+    assert lab.on("cms2", "systemctl", "is-active", SERVER, check=False) == "inactive"
+    assert lab.on("cms2", "systemctl", "is-enabled", SERVER, check=False) != "masked"
+    lab.on("cms2", "cp", "-p", "/root/own.properties", PROPERTIES)
+
+
 def test_step_3_and_step_4_nothing_has_the_data_in_use(lab, console):
     console.override_host_name("cms.example.com")
     console.stop_roles("cms1")
@@ -121,6 +153,8 @@ def test_without_step_5(lab):
 def test_step_5_the_other_host_has_the_database(lab):
     follow(lab, 5)
     assert lab.on("master", *PSQL, "-c", "SELECT guid FROM cm_version") == "guid-main"
+    large_object = "SELECT encode(lo_get(lo_from_bytea), 'escape') FROM audit.notes"
+    assert lab.on("master", *PSQL, "-c", large_object) == "large"
 
 
 def test_the_early_way_back_starts_the_server_on_its_old_database(lab):
@@ -129,10 +163,22 @@ def test_the_early_way_back_starts_the_server_on_its_old_database(lab):
     assert "java" in lab.on("cms1", "ss", "-tnp", "dport = :7432")
 
 
+def test_a_unit_file_of_the_site_is_held_and_kept(lab):
+    own = f"/etc/systemd/system/{SERVER}.service"
+    lab.on("cms1", "cp", f"/usr/lib/systemd/system/{SERVER}.service", own)
+    lab.on("cms1", "sh", "-c", "systemctl daemon-reload; cmha-one-server stop-server")
+    assert lab.code("cms1", "systemctl", "start", SERVER) != 0
+    assert lab.code("cms1", "pgrep", "-u", "cloudera-scm") == 1
+    one_server.type_block(lab, EARLY_WAY_BACK)
+    assert lab.on("cms1", "systemctl", "show", "-PFragmentPath", SERVER) == own
+    assert lab.code("cms1", "systemctl", "is-active", SERVER) == 0
+    lab.on("cms1", "sh", "-ec", f"systemctl disable {SERVER}; rm {own}; systemctl enable {SERVER}")
+
+
 def test_another_attempt_stops_the_server_and_needs_an_empty_database(lab):
     move, _ = page.blocks(page.HEADINGS[5])
     assert one_server.is_refused(lab, move)
-    lab.on("master", *PSQL, "-c", "DROP TABLE cm_version, hosts")
+    lab.on("master", *PSQL, "-c", "DROP OWNED BY scm")
     one_server.type_block(lab, move)
     assert lab.code("cms1", "systemctl", "is-active", SERVER) != 0
 
@@ -148,7 +194,8 @@ def test_without_step_6(lab):
 
 
 def test_step_6_cloudera_manager_is_back(lab):
-    follow(lab, 6)
+    assert len(follow(lab, 6).splitlines()) < 8
+    assert lab.code("cms1", "bash", "-c", "</dev/tcp/cms1/7180") == 0
     whole_site.wait_until_served(lab, "cms")
     wait_until_all_report(lab)
 
@@ -160,6 +207,9 @@ def test_without_step_8(lab):
 def test_step_7_step_8_and_step_9_the_roles_have_their_history(lab, console):
     follow(lab, 7)
     follow(lab, 8)
+    lab.run("reboot", "mgmt1")
+    assert "first-mgmt" in one_server.refusal(lab, "mgmt1", "cmha-one-server check")
+    one_server.type_block(lab, page.blocks(page.HEADINGS[8])[0])
     console.start_roles("mgmt1")
     whole_site.wait_until_served(lab, "mgmt")
 
@@ -168,10 +218,28 @@ def test_without_step_10(lab):
     assert assert_named(lab, 10, "cms2") != 0
 
 
+def test_another_uid_on_the_second_server_takes_no_directory_from_the_first(lab):
+    one_server.renumber_user(lab, "cms2", 612)
+    before = owners(lab), processes_of(lab, "cms1")
+    pack, unpack = page.blocks(page.HEADINGS[10])
+    one_server.type_block(lab, pack)
+    lab.code("cms2", "bash", "-c", unpack)
+    assert owners(lab) == before[0]
+    refusal = one_server.refusal(lab, "cms2", unpack)
+    assert has_facts(refusal, "612 … 497")
+    # the recipe by itself, as in a highstate
+    assert lab.code("cms2", "salt-call", "--retcode-passthrough", "state.apply", "cloudera_hosts")
+    assert "cloudera" not in lab.on("cms2", "cat", "/etc/fstab")
+    assert (owners(lab), processes_of(lab, "cms1")) == before
+    lab.on("cms2", "bash", "-ec", refusal.rpartition("run: ")[2])
+    assert lab.on("cms2", "stat", "--format=%U", PROPERTIES) == "cloudera-scm"
+
+
 def test_step_10_leaves_no_password_on_the_filer(lab):
     follow(lab, 10)
     assert lab.code("cms2", "grep", "-r", "hunter2", "/etc/cloudera-scm-server") == 0
     assert lab.code("cms2", "grep", "-r", "hunter2", one_server.EXPORTS) == 1
+    assert lab.code("master", "grep", "-r", "hunter2", "/var/cache/salt/master/jobs") == 1
 
 
 def test_no_boot_of_a_standby_would_start_a_second_service(lab):
@@ -293,6 +361,27 @@ def test_recover_makes_both_pairs_good(lab):
         lab.run("boot", host)
     code, printed = lab.typed("cmha.recover", "confirm=True")
     assert code == 0, printed
+    assert_good(lab)
+
+
+def test_a_pair_with_a_dead_host_is_removed_by_the_pages_own_block(lab):
+    """Afterwards the pair is built again, for the usual way back."""
+    lab.run("crash", "mgmt2")
+    code, printed = lab.typed("cmha.clean", "mgmt", "keep=mgmt1", "confirm=True")
+    assert code != 0
+    assert "If a host is dead" in " ".join(printed.split())
+    (leave,) = (script for _, script in page.scripts(LEAVING[0]))
+    assert "If a host is dead" in one_server.refusal(lab, "mgmt1", leave)
+    one_server.type_twice(lab, WITHOUT_DEAD_HOST)
+    lab.run("boot", "mgmt2")
+    lab.wait_for_minions("mgmt2")
+    one_server.type_block(lab, WITHOUT_DEAD_HOST.replace("mgmt1", "mgmt2"))
+    for block in LEAVING[:2]:
+        one_server.type_block(lab, block)
+    for block in page.blocks(page.HEADINGS[8]):
+        one_server.type_block(lab, block)
+    one_server.wait_for_roles(lab, "mgmt1")
+    one_server.type_block(lab, *page.blocks(page.HEADINGS[11]))
     assert_good(lab)
 
 

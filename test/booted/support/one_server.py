@@ -57,7 +57,7 @@ def build(lab):
     Console(lab).override_host_name("cms1")
     lab.on("cms1", "systemctl", "start", "cloudera-scm-server", "cloudera-scm-agent")
     managed_hosts.add(lab, WORKERS, "cms1", tls=True)
-    _wait_for_roles(lab, "cms1")
+    wait_for_roles(lab, "cms1")
     (installation,) = page.blocks("Have ready")
     type_twice(lab, installation)
 
@@ -98,6 +98,25 @@ def is_refused(lab, block):
     return lab.code(host, *_typed(script)) == 1
 
 
+def refusal(lab, host, script):
+    """The last line of a command that has to be refused."""
+    done = lab.run("on", host, *_typed(script), check=False)
+    assert done.returncode == 1, done.stdout + done.stderr
+    return done.stderr.splitlines()[-1]
+
+
+def renumber_user(lab, host, number):
+    """As if the packages had been installed there in another order."""
+    script = f"""
+        uid=$(id -u cloudera-scm) gid=$(id -g cloudera-scm)
+        groupmod -g {number} cloudera-scm
+        usermod -u {number} cloudera-scm
+        find /etc /opt /var -xdev -uid $uid -exec chown -h {number} {{}} +
+        find /etc /opt /var -xdev -gid $gid -exec chgrp -h {number} {{}} +
+    """
+    lab.on(host, "sh", "-ec", script)
+
+
 def _typed(script):
     return "bash", "-c", f"cd /root\n{_in_the_lab(script)}"
 
@@ -108,7 +127,7 @@ def _in_the_lab(text):
     return re.sub(r"(\w+\d)\.example\.com", r"\1", recipes.in_the_lab(text))
 
 
-def _wait_for_roles(lab, host):
+def wait_for_roles(lab, host):
     wait_for(lab, host, "[ $(ss -ltn | grep -Ec ':(7184|9995) ') = 2 ]")
     # status counts a role from this age on
     wait_for(lab, host, "[ $(pgrep --older 3 -fc '[r]ole.py cloudera-mgmt-') = 2 ]")
@@ -136,7 +155,7 @@ class Console:
         path = "/var/lib/cloudera-scm-agent/uuid"
         wait_for(self.lab, host, f"[ -s {path} ]")
         self._execute(f"INSERT INTO hosts VALUES ('{self.lab.on(host, 'cat', path)}')")
-        _wait_for_roles(self.lab, host)
+        wait_for_roles(self.lab, host)
 
     def _execute(self, statement):
         properties = "/etc/cloudera-scm-server/db.properties"

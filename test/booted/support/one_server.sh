@@ -42,6 +42,7 @@ embed_database() {
     runuser -u postgres -- psql -c "CREATE USER scm PASSWORD '$PGPASSWORD'" -c 'CREATE DATABASE scm OWNER scm'
     pg_dump -h db.example.com -U scm scm | psql -h localhost -p 7432 -U scm
     psql -h db.example.com -U scm -c 'DROP TABLE cm_version, hosts'
+    psql -h localhost -p 7432 -U scm -c "CREATE SCHEMA audit; CREATE TABLE audit.notes AS SELECT lo_from_bytea(4711, 'large')"
     sed -i -e s/db.example.com/localhost:7432/ -e s/EXTERNAL/EMBEDDED/ $properties
 }
 

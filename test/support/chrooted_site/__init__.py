@@ -1,9 +1,9 @@
 """The four hosts of docs/one-server.md and their NFS server, as directories. No host boots.
 
-A block is typed into a real bash, in a chroot with private mounts and processes. Files, mounts, fstab and the
-formula's scripts are real. systemd, Salt, the databases' clients and NFS are the programs in stand-ins/, and
-bind mounts. What a host has mounted is kept in a file between two blocks, so a copy of the directory is
-a copy of the site.
+A block is typed into a real bash, in a chroot with private mounts, processes and network. Files, mounts,
+fstab and the formula's scripts are real. systemd, Salt, the databases' clients and NFS are the programs in
+stand-ins/, and bind mounts. What a host has mounted is kept in a file between two blocks, so a copy of the
+directory is a copy of the site.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ UID = 497
 OLD_DATABASE, NEW_DATABASE = "localhost", "db.example.com"
 
 _DIRECTORIES = (
-    "dev etc/alternatives etc/systemd/system formula mnt opt proc root run sbin tmp usr "
+    "dev etc/alternatives etc/systemd/system formula library mnt opt proc root run sbin tmp usr "
     "var/lib var/log world"
 )
 _STILL_OPEN = "the shell is still open, after exit code "
@@ -90,7 +90,7 @@ class Site:
     def type(self, host: str, block: str) -> Typed:
         """Line by line, as a paste does: the shell goes on after an error, unless the block sees to that."""
         script = f'cd /root\n{block}\necho "\n{_STILL_OPEN}$?"\n'
-        namespaces = ("unshare", "--mount", "--pid", "--uts", "--fork", "--kill-child")
+        namespaces = ("unshare", "--mount", "--pid", "--uts", "--net", "--fork", "--kill-child")
         done = subprocess.run(
             [*namespaces, "sh", HERE / "enter.sh", self.top, host, script],
             input="hunter2\n",
@@ -130,6 +130,8 @@ class Site:
 def single_server(top: Path) -> Site:
     """cms1 runs the server and the roles. The other hosts have their packages and the script."""
     site = Site(top)
+    # the hosts can't write there
+    subprocess.run(["/usr/bin/python3", "-m", "compileall", "-q", FORMULA / "_utils"], check=True)
     for name in ("media", "newest", "disks"):
         (site.world / name).mkdir(parents=True)
     _write(site.world / "troubles", "")

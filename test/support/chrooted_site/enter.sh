@@ -7,11 +7,17 @@ site=$1 host=$2 root=$1/$2
 here=$(dirname "$0")
 
 hostname "$host"
+ip link set lo up
+running=
+for unit in "$site"/cms?/run/active/cloudera-scm-server "$site"/mgmt?/run/active/cloudera-scm-agent; do
+    [ ! -e "$unit" ] || running="$running $(echo "${unit#"$site/"}" | sed 's|/.*/| |')"
+done
 {
     echo "$root $root none bind"
     echo "/usr $root/usr none bind,ro"
     echo "$here/stand-ins $root/usr/local/bin none bind,ro"
     echo "$here/../../../cmha $root/formula none bind,ro"
+    echo "$here/../../../_utils $root/library none bind,ro"
     echo "/dev $root/dev none bind"
     echo "proc $root/proc proc defaults"
     echo "$site/world $root/world none bind"
@@ -27,12 +33,13 @@ exec env -i PATH=/usr/local/bin:/usr/bin:/usr/sbin /usr/sbin/chroot "$root" sh -
         SUPERVISOR_PROCESS_NAME=7-cloudera-mgmt-HOSTMONITOR sleep 600 &
         until grep -qs cloudera-mgmt /proc/$!/environ; do :; done
     fi
+    echo "$2" | xargs --no-run-if-empty --max-args=2 listen
     bash -c "$1"
     # All that was mounted since, and is still there, comes from /world
     while read -r _ _ _ source target _; do
         case $target in
             /world) world=$source ;;
-            / | /usr | /usr/local/bin | /formula | /dev | /proc) ;;
+            / | /usr | /usr/local/bin | /formula | /library | /dev | /proc) ;;
             *) echo "${source#"$world"} $target" ;;
         esac
-    done </proc/self/mountinfo >/mounts' sh "$3"
+    done </proc/self/mountinfo >/mounts' sh "$3" "$running"
