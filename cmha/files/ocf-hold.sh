@@ -47,7 +47,7 @@ answer_stop() { # by a person, of the unit $1
         if ! is_in_cib "//tag[@id='cmha-hold']" cmha-hold || ! begin_hold "$1" "$NODE"; then
             tell_of_pause "$1" "Pacemaker will start $SERVICE again when its monitor finds the service stopped."
         fi
-    elif [ -n "$NODE" ] && [ -n "$there" ]; then
+    elif [ -n "$NODE" ] && [ -n "$there" ] && has_standby; then # Pacemaker still lists a lost host's service
         tell_of_pause "$1" "This stop on the standby $NODE doesn't reach the other host. $(describe_service_on "$there")"
     elif ! is_paused; then
         tell_of_pause "$1" "This stop doesn't hold: Pacemaker or self-healing may start $SERVICE again, on either host."

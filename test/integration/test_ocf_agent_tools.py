@@ -128,9 +128,12 @@ CIB = """<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoc
     ("peer", "code"),
     [("off member 0", 1), ("on member 0", 0), ("off down 0", 0), ("off member INFINITY", 0)],
 )
-def test_a_dying_agent_gives_way_only_to_a_peer_that_can_start(agent, tools, directory, peer, code):
+@pytest.mark.parametrize("names_node", [True, False], ids=["Pacemaker 1.1.17", "Pacemaker 1.1.16"])
+def test_a_dying_agent_gives_way_only_to_a_peer_that_can_start(
+    agent, tools, directory, *, peer, code, names_node
+):
     cib = CIB.format(*peer.split(), name="failure-timeout", value="10min")
-    assert monitor_after_two_deaths(agent, tools, directory, cib) == code
+    assert monitor_after_two_deaths(agent, tools, directory, cib, names_node) == code
 
 
 @pytest.mark.parametrize("agent", ["stop_supervisord"], indirect=True)
@@ -172,7 +175,7 @@ def test_an_agent_stays_if_a_resource_that_it_needs_is_banned_from_the_peer(
     assert monitor_after_two_deaths(agent, tools, directory, cib) == code
 
 
-def monitor_after_two_deaths(agent, tools, directory, cib):
+def monitor_after_two_deaths(agent, tools, directory, cib, names_node=True):
     for tool in ("cibadmin", "crm_resource"):
         (directory / "bin" / tool).unlink()
     agent.set("cib.xml", cib)
@@ -181,10 +184,15 @@ def monitor_after_two_deaths(agent, tools, directory, cib):
         **agent.environment(),
         "CIB_file": str(directory / "cib.xml"),
         "OCF_RESOURCE_INSTANCE": "cm",
-        "OCF_RESKEY_CRM_meta_on_node": "a",
+        "OCF_RESKEY_crm_feature_set": "3.0.11",
+        **({"OCF_RESKEY_CRM_meta_on_node": "a"} if names_node else {}),
         "OCF_RESKEY_CRM_meta_interval": "30000",
     }
+    # the real one asks a daemon
+    (directory / "crm_node").write_text("#!/bin/sh\necho a\n")
+    (directory / "crm_node").chmod(0o755)
+    command = ["sh", "-c", f'PATH={directory}:$PATH exec "$0" monitor', agent.script]
     for restarts in range(3):
         agent.set("main-cloudera-scm-agent", f"ExecMainPID=1{restarts}\nNRestarts={restarts}")
-        done = tools(environment, agent.script, "monitor")
+        done = tools(environment, *command)
     return done.returncode

@@ -7,7 +7,7 @@ import shlex
 import healing
 import pytest
 from cmhalab.settings import LAB
-from cms_hosts import JAVA, settings
+from cms_hosts import JAVA, clean_up, settings
 from day_two import AGENT, SERVER, acted, active_node, at_rest, faults, peer, served, status
 from guide import wait_for
 from labs import CMS, booted, own_name
@@ -274,7 +274,7 @@ def test_neither_host_keeps_start_failed_after_both_have_died_at_once(lab):
         wait_for(lab, peer(failed), f"grep -q ' exit ' {record_of(failed)}")
     assert status(lab)[1]["failures"]
     healing.wait_until_seen_serving(lab, peer(failed), "server")
-    begin(lab, "cms")
+    clean_up(lab)  # as failure-timeout does
     assert faults(lab) == []
 
 

@@ -149,6 +149,12 @@ def test_a_stop_on_the_standby_says_what_the_service_does_on_the_other_host(pair
     assert "paused" in say()
 
 
+def test_a_stop_on_the_standby_of_a_lost_host_does_not_say_that_the_service_runs(pair):
+    pair.online.remove(pair.first)
+    pair.second.systemctl("stop")
+    assert "doesn't hold" in pair.second.terminals[0]
+
+
 def test_pacemakers_probe_has_the_standby_watch_for_stops(pair):
     pair.second.is_watched = False
     assert (pair.second.call("monitor", **PROBE), pair.second.is_watched) == (7, True)
