@@ -56,7 +56,9 @@ def assert_it_installs(package, spm, clone, tmp_path):
                 there = installed / path.relative_to(clone)
                 assert there.read_bytes() == path.read_bytes()
     linked = ("README.md", "SECURITY.md", "pillar.schema.json")
-    for page in (*clone.glob("docs/*"), *(clone / name for name in linked)):
+    manual = [path for path in clone.glob("docs/**/*") if path.is_file()]
+    assert clone / "docs/examples/pillar/production.sls" in manual
+    for page in (*manual, *(clone / name for name in linked)):
         assert (installed / "cmha" / page.relative_to(clone)).read_bytes() == page.read_bytes()
     assert not (installed / "test").exists()
     assert (tmp_path / "pillar/cmha.sls.orig").exists()

@@ -7,6 +7,7 @@ from pathlib import Path
 import yaml
 
 _ROOT = Path(__file__).parents[2]
+EXAMPLES = _ROOT / "docs/examples"
 _BLOCK = re.compile(r"^```yaml\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 _MESSAGE = re.compile(
     r"^( +)-----BEGIN PGP MESSAGE-----\n.*?-----END PGP MESSAGE-----\n", re.DOTALL | re.MULTILINE
@@ -17,7 +18,7 @@ def fencing():
     """Each recipe of docs/fencing.md, the setting ``fencing``, by its agent."""
     said = [
         each
-        for block in _blocks("docs/fencing.md")
+        for block in pillars_on("docs/fencing.md")
         for each in (block, *block.get("pairs", {}).values())
     ]
     declared = [each["fencing"] for each in said if "fencing" in each]
@@ -26,14 +27,18 @@ def fencing():
 
 def sbd():
     """The two recipes of SBD, each the whole of a pair: with a disk, and without one."""
-    pairs = [each["pairs"]["cms"] for each in _blocks("docs/fencing.md") if "pairs" in each]
+    pairs = [each["pairs"]["cms"] for each in pillars_on("docs/fencing.md") if "pairs" in each]
     return [each for each in pairs if "sbd" in each.get("fencing", {})]
 
 
 def readme():
     """The whole pillar of README's site."""
-    (found,) = _blocks("README.md")
-    return {"cmha": found}
+    return pillar("smallest")
+
+
+def pillar(name):
+    """An example of docs/examples/pillar."""
+    return yaml.safe_load((EXAMPLES / f"pillar/{name}.sls").read_text())
 
 
 def readme_in_the_lab():
@@ -50,15 +55,13 @@ def example():
 
 def first():
     """The recipe that people see first, in docs/install.md."""
-    (found,) = (each["fencing"] for each in _blocks("docs/install.md") if "fencing" in each)
-    return found
+    return pillar("ipmi")["cmha"]["fencing"]
 
 
 def production():
-    """The last section of docs/install.md: its three commands, and its pillar."""
-    place = "docs/install.md", "Go to production"
-    (commands,), (pillar,) = blocks(*place, "sh"), blocks(*place, "sls")
-    return commands.splitlines(), pillar
+    """The last section of docs/install.md: its three commands, and the pillar that it links."""
+    (commands,) = blocks("docs/install.md", "Go to production", "sh")
+    return commands.splitlines(), (EXAMPLES / "pillar/production.sls").read_text()
 
 
 def paste(pillar, messages):
@@ -69,7 +72,7 @@ def paste(pillar, messages):
 
 def in_pacemakers_words(key):
     """What a pair says in Pacemaker's words, in the recipe that has this below ``pacemaker``."""
-    pairs = [each["pairs"]["cms"] for each in _blocks("docs/fencing.md") if "pairs" in each]
+    pairs = [each["pairs"]["cms"] for each in pillars_on("docs/fencing.md") if "pairs" in each]
     (found,) = (each for each in pairs if key in str(each.get("pacemaker")))
     return found
 
@@ -91,11 +94,11 @@ def in_the_lab(text):
     return text.replace("10.1.0.", "192.0.2.")
 
 
-def _blocks(page):
+def pillars_on(page):
     """What a page has of the pillar ``cmha``."""
     text = (_ROOT / page).read_text()
-    read = [yaml.safe_load(block) for block in _BLOCK.findall(text)]
-    return [each["cmha"] for each in read if "cmha" in each]
+    found = [block for block in _BLOCK.findall(text) if block.startswith("cmha:")]
+    return [yaml.safe_load(block)["cmha"] for block in found]
 
 
 def parameters(recipe):

@@ -34,6 +34,7 @@ def test_the_schema_is_current(formula):
 def test_every_example_passes(formula, faults, pure):
     """An example may also begin below cmha, or below pacemaker."""
     texts = [(formula / "pillar.example").read_text(), recipes.example()]
+    texts += [path.read_text() for path in recipes.EXAMPLES.glob("pillar/*.sls")]
     for page in (formula / "README.md", *formula.glob("docs/*.md")):
         texts += re.findall(r"```yaml\n(.*?)```", page.read_text(), re.DOTALL)
     sections = set(pure("cib.declaration").sections())

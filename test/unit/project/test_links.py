@@ -6,20 +6,25 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[3]
-PAGES = sorted(
-    page for folder in (".", "docs", "test/lab", "_utils") for page in (ROOT / folder).glob("*.md")
-)
+FOLDERS = (".", "docs", "docs/examples", "test/lab", "_utils")
+PAGES = sorted(page for folder in FOLDERS for page in (ROOT / folder).glob("*.md"))
 # Only README's table of the pages leads there
 FOR_CONTRIBUTORS = [ROOT / "CONTRIBUTING.md", ROOT / "docs/design.md"]
-MANUAL = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")} - set(FOR_CONTRIBUTORS))
+MANUAL = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")} - set(FOR_CONTRIBUTORS))
 # An administrator copies these, or gives them to a program
+EXAMPLES = sorted(
+    path for path in ROOT.glob("docs/examples/**/*") if path.is_file() and path.suffix != ".md"
+)
 TO_COPY = [
+    *EXAMPLES,
     ROOT / "pillar.example",
     ROOT / "pillar.schema.json",
     ROOT / "cmha/files/prometheus-rules.yaml",
 ]
 # Users meet these: in messages, in sys.doc, in files on their hosts
-SOURCES = sorted([*ROOT.glob("_*/**/*.py"), *ROOT.glob("cmha/**/*.*"), ROOT / "pillar.example"])
+SOURCES = sorted(
+    [*ROOT.glob("_*/**/*.py"), *ROOT.glob("cmha/**/*.*"), ROOT / "pillar.example", *EXAMPLES]
+)
 
 
 def prose(page):
@@ -65,6 +70,18 @@ def test_every_page_is_at_most_two_links_from_the_readme():
     first = {file for _, file, _ in links(ROOT / "README.md") if file.suffix == ".md"}
     second = {file for page in first for _, file, _ in links(page)}
     assert not {page.resolve() for page in ROOT.glob("docs/*.md")} - first - second
+
+
+def test_the_index_has_every_page():
+    index = ROOT / "docs/README.md"
+    listed = {file for _, file, _ in links(index)}
+    assert not {page.resolve() for page in MANUAL if page.parent != ROOT and page != index} - listed
+
+
+def test_the_index_of_the_examples_has_every_example():
+    listed = {file for _, file, _ in links(ROOT / "docs/examples/README.md")}
+    assert EXAMPLES
+    assert not set(map(Path.resolve, EXAMPLES)) - listed
 
 
 def test_every_page_and_section_that_the_source_names_is_there():

@@ -1,4 +1,4 @@
-"""The production pillar at the end of docs/install.md, made with the commands of that page."""
+"""docs/examples/pillar/production.sls, filled in with the commands of docs/install.md."""
 
 from __future__ import annotations
 

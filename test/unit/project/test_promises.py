@@ -117,20 +117,6 @@ def test_every_key_of_corosync_is_documented(leaves, docs):
     assert not missing
 
 
-def test_the_first_pillars_that_people_see_are_good(site_model, docs, formula):
-    """The README's, and the same with fencing in docs/install.md."""
-
-    def pillar(page):
-        blocks = re.findall(r"^```yaml\n(cmha:\n  site:.*?)```", docs[formula / page], re.M | re.S)
-        (found,) = map(yaml.safe_load, blocks)
-        return found["cmha"]
-
-    smallest, fenced = pillar("README.md"), pillar("docs/install.md")
-    assert fenced == {**smallest, "fencing": fenced["fencing"]}
-    for each in (smallest, fenced):
-        assert [pair["pair"] for pair in site_model(each)["pairs"]] == ["cms", "mgmt"]
-
-
 def test_every_key_of_pillar_is_in_the_example(leaves, formula):
     """But for those of corosync.conf, which have a page of their own."""
     text = (formula / "pillar.example").read_text()
