@@ -206,6 +206,14 @@ def test_a_link_by_the_real_path_of_a_linked_store_is_refused(before):
     assert_refused(site, "7a", f"{STORES[1]}/current")
 
 
+def test_a_disk_that_is_not_mounted_within_a_store_is_refused_before_the_stop(before):
+    site = before("4a")
+    site.run(
+        "cms1", f"mkdir {STORES[1]}/ts; echo /dev/sdb1 {STORES[1]}/ts xfs nofail 0 0 >>/etc/fstab"
+    )
+    assert_refused(site, "4a", f"{STORES[1]}/ts", "not mounted")
+
+
 # --- directories that were shared later
 
 
@@ -237,6 +245,16 @@ def test_the_way_back_fetches_and_unmounts_what_was_shared_later(before, then):
     assert_single_server(site)
     assert site.run("cms1", "cat /opt/later/file /data/later/file").split() == ["new", "new"]
     assert not (site.exports / "data/later").exists()
+
+
+def test_the_way_back_fetches_a_later_directory_that_is_a_link(before):
+    site = before("fetch")
+    site.run("cms1", "mkdir /data/real; ln -s /data/real /opt/later")
+    share_later(site, "server", ("cms1",), "/opt/later")
+    site.run("cms1", "sed -i 's| /opt/later | /data/real |' /etc/fstab")
+    do(site, "fetch")
+    assert_single_server(site)
+    assert site.run("cms1", "cat /data/real/file") == "new"
 
 
 def test_the_way_back_leaves_other_mounts_alone(before):

@@ -55,7 +55,11 @@ def need_mounted(directory: str, but_for: mounts.Entry | None = None) -> None:
         is_above = entry.point != "/" and any(
             mounts.is_within(each, entry.point) for each in (directory, real)
         )
-        if is_above and entry != but_for and not is_mount_point(entry.point):
+        is_disk = entry.is_automatic and not entry.is_shareable
+        is_below = is_disk and any(
+            mounts.is_within(entry.point, each) for each in (directory, real)
+        )
+        if (is_above or is_below) and entry != but_for and not is_mount_point(entry.point):
             raise Refusal(
                 f"{entry.point} is in {_PATH} but is not mounted, so {directory} may lack its data. "
                 f"Run: mount {shlex.quote(entry.point)}"

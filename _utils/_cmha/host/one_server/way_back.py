@@ -202,7 +202,9 @@ def _fetch_all(here: Site | None, nfs: Export) -> None:
     _need_hosts_gone(nfs)
     server_database.need_moved()
     guards.need_no_second_service(here, SERVER)
-    shared = [*_list_recorded(), *nfs.list_shared()]
+    # One that is a link is mounted under another name
+    declared = filter(fstab.is_mount_point, here.list_directories("server") if here else ())
+    shared = [*_list_recorded(), *nfs.list_shared(), *filter(nfs.is_shared, declared)]
     own, stores = directories.list_outermost(shared), _list_stores(here, nfs)
     for directory in (*own, *stores):
         if not os.path.isdir(nfs.path_of(directory)):
