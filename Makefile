@@ -52,7 +52,7 @@ bench-sites:
 
 campaign:
 	@ROUNDS="$(ROUNDS)" SEED="$(SEED)" PAIR="$(PAIR)" PROTECTION="$(PROTECTION)" FAULT="$(FAULT)" \
-		FAULTS="$(FAULTS)" HIGHSTATES="$(HIGHSTATES)" LINKS="$(LINKS)" LAB="$(LAB)" KEEP="$(KEEP)" test/run campaign
+		FAULTS="$(FAULTS)" WORK="$(WORK)" HIGHSTATES="$(HIGHSTATES)" LINKS="$(LINKS)" LAB="$(LAB)" KEEP="$(KEEP)" test/run campaign
 
 cibs:
 	@test/cibs $(CIBS)

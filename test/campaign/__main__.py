@@ -17,6 +17,11 @@ LAB_CM=7 in the environment.
 draws two faults at a time on the whole site with fencing: see test/campaign/two_faults. FAULT is then sought
 in a round's name, and a whole name repeats that round:
 FAULT='mgmt; none; the BMC is dead, active; a needed mount hangs, active'.
+
+    make campaign WORK=1 ROUNDS=40 SEED=0 [LAB=name] [KEEP=1]
+
+takes stories of planned work to the whole site: see test/campaign/walks. They are those that `make walk` has
+for the seeds from SEED on, and every second one has fencing.
 """
 
 import os
@@ -34,6 +39,7 @@ from faults import FAULTS, draw
 from field import PROTECTIONS, Field
 from guide import PAIRS
 from two_faults import campaign as two_faults
+from walks import campaign as walks
 
 # Seconds: for what the pair does by itself, which may be a monitor that comes every 30; and for all that a
 # person does
@@ -63,14 +69,17 @@ def main(environment):
     words = {name: environment.get(name) or default for name, default in words.items()}
     if not words["ROUNDS"].isdigit() or not int(words["ROUNDS"]):
         return _refuse(f"ROUNDS={words['ROUNDS']}: should be a number, 1 or more")
-    return _with_two_faults(words) if faults == "2" else _with_one_fault(words)
+    if environment.get("WORK"):
+        return _on_whole_site(walks.Campaign, words, walks.wrong(words, environment))
+    if faults == "2":
+        return _on_whole_site(two_faults.Campaign, words, two_faults.wrong(words))
+    return _with_one_fault(words)
 
 
-def _with_two_faults(words):
-    wrong = two_faults.wrong(words)
+def _on_whole_site(make_campaign, words, wrong):
     if wrong:
         return _refuse(wrong)
-    campaign = two_faults.Campaign(words)
+    campaign = make_campaign(words)
     if campaign.stands():
         return _refuse_lab(words["LAB"])
     _until_interrupted(campaign.run)

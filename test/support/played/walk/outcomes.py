@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import NamedTuple
 
 from played.walk import administrator, excuses
@@ -16,6 +17,11 @@ class Outcome(NamedTuple):
     excuses: set
     serving: tuple
     told: list
+
+    def list_commands(self):
+        """Those of cmha's that act, without their site."""
+        typed = (line for line in self.told if re.match(r"salt-run .*(confirm|drill)=True$", line))
+        return [re.sub(r" site=\w+", "", line) for line in typed]
 
     def tell(self, with_screens=True):
         """The story as the commands to type."""
