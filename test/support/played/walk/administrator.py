@@ -94,12 +94,11 @@ class Walk:
         self._type(command, self._find_mishap_during(number))
         if self._take_due(number, mishaps.TWICE):
             self._type(command)
+        if self.story.is_careful:
+            self._let_monitoring_look()
         if not is_last and not self._get_through(command):
             self.told.append("# the procedure is given up")
             return None
-        if self.story.is_careful and not is_last:
-            self._rest()
-            self._ask_status()
         return number + 1
 
     def _fill_in(self, command):
@@ -241,7 +240,7 @@ class Walk:
         if was_at_rest and self.ground.look() == before:
             self._rest()
             has_news = self._list_new() or self._named.intersection(self._causes)
-            if self.ground.look() == before and not has_news:
+            if self.ground.look() == before and not (self._screen.code and has_news):
                 self.judge.object(Demand.ADVICE_WORKS, advice.command)
 
     def _mend(self):
@@ -268,6 +267,13 @@ class Walk:
         self._run(self._status, self._status.command)
         if self._is_at_rest:
             self.judge.read_status(self._screen)
+
+    def _let_monitoring_look(self):
+        """Only the judge reads that status."""
+        self._rest()
+        screen = self.ground.type(self._status.command)
+        self._tell(self._status.command, "master", screen)
+        self.judge.read_status(screen)
 
     def _type(self, advice, mishap=None):
         """With its plan, if the administrator is careful."""

@@ -24,7 +24,7 @@ _IF_OFF = re.compile(r"\b(?:if|once|make sure)\b[^;.]*(?:powered off|no power|is
 _IF_BACK = re.compile(r"bring [^;.]*back|works again|has booted|is up again|is back", re.I)
 _WAIT = re.compile(r"(?:^|[;:.] )[Ww]ait(?:[,:;.]|$| for| until| and)")
 _ROW = re.compile(r"(?:good|poor|bad|unknown) +\w+ (cms|mgmt) +(.*?)(?:  |$)")
-_MOVE = re.compile(r"\b(?:move[sd]?|moving|instead|because|since|failed over|holder|rather)\b")
+_MOVE = re.compile(r"\b(?:move[sd]?(?! the database)|instead|because|since|failed over|holder)\b")
 # The words by which a line names a damage
 _DAMAGES = {
     Damage.START_FAILS: r"/var/log/cloudera-scm-",
