@@ -2,6 +2,7 @@
 
 import functools
 import time
+import urllib.parse
 from types import SimpleNamespace
 from typing import NamedTuple
 
@@ -16,6 +17,7 @@ from _cmha.cloudera import needs_agent, needs_server, packages
 EPOCH = int(time.time())
 ALIVE = (Process.STARTING, Process.RUNS, Process.HANGS)
 SHARED = {"server": needs_server.DIRECTORY, "agent": "/var/lib/cloudera-host-monitor"}
+_SETTINGS = {"server": needs_server.PROPERTIES, "agent": needs_agent.CONFIG}
 _UNPREPARED = {"host": "", "name": "", "servers": [], "unprepared": True}
 _DIRECTORY = facts.NEEDS["directories"][needs_server.DIRECTORY]
 _JAVA_HOME = "/usr/java/jdk-11.0.2"
@@ -78,6 +80,12 @@ def _database(host):
     return _UNPREPARED if Flaw.RESET in host.flaws else named
 
 
+def _list_replaced(pair, host):
+    """Since the service last served there. By path, whether the file is gone."""
+    gone = {_KEY: True, _DRIVER: True} if Flaw.NO_FILE in host.flaws else {}
+    return {**gone, _SETTINGS[pair.role]: False} if Flaw.RESET in host.flaws else gone
+
+
 def needs(pair, host):
     installed = read_dpkg(files(pair, host), pair.role)
     missing = "is missing" if Flaw.NO_FILE in host.flaws else None
@@ -91,18 +99,17 @@ def needs(pair, host):
         "failed_at_boot": [SHARED[pair.role]] if host.has_mount_failed_at_boot else [],
         "admission": None,
         "files": {},
-        "replaced": {_KEY: True, _DRIVER: True} if missing and runs else {},
+        "replaced": _list_replaced(pair, host) if runs else {},
     }
-    if Flaw.RESET in host.flaws and runs:
-        reset = needs_server.PROPERTIES if pair.role == "server" else needs_agent.CONFIG
-        found["replaced"] = {**found["replaced"], reset: False}
     if Flaw.REFUSED in host.flaws and not found["reach"]["fault"]:
         refusal = {"refusal": "certificate has expired", "has_expired": True, "instance": None}
         found["admission"] = {"to": found["reach"]["to"], **refusal}
     if pair.role == "agent":
         key = {"use": "key", "fault": missing, "ends": None, "keys": []}
         settings = {**key, "use": "settings", "fault": None}
-        return {**found, "files": {_KEY: key, needs_agent.CONFIG: settings}}
+        server_host = "localhost" if Flaw.RESET in host.flaws else "cms.example.com"
+        agent = {"server_host": server_host, "listening_hostname": "", "use_tls": "1"}
+        return {**found, "agent": agent, "files": {_KEY: key, needs_agent.CONFIG: settings}}
     driver = {"path": _DRIVER, "fault": missing, "loads": not missing}
     server = {
         "database": _database(host),
@@ -279,14 +286,19 @@ def _life(pair, host, runs):
 
 
 def _served(pair, host):
-    """As ``cmha_served.seen``. Of its times only the order counts."""
-    change = f"cloudera-manager-server {host.served_version} -> {host.version}"
+    """As ``cmha_served.seen``. Outside a pause, only the order of its times counts."""
+    change = f"cloudera-manager-{pair.role} {host.served_version} -> {host.version}"
+    last = EPOCH - (60 if host is pair.served_last else 86400)
+    if host is pair.served_last and host.maintenance == "pause":
+        last = _epoch(pair, host.served_at)
+    replaced = {} if host.process in ALIVE else _list_replaced(pair, host)
     return {
-        "last": EPOCH - (60 if host is pair.served_last else 86400),
+        "last": last,
         "never": False,
         "since": 1,
         "changed": {} if host.version == host.served_version else {"packages": [change]},
         "unchecked": [],
+        **({"replaced_since_stop": replaced} if replaced else {}),
     }
 
 
@@ -299,12 +311,24 @@ def _failed_start(pair, failed):
     }
 
 
-def _planned_work(host):
-    if host.maintenance != "pause":
+def _planned_work(pair, host):
+    """As ``planned_work.seen``."""
+    if host.maintenance != "pause" and host.held_since is None:
         return None
-    mark = host.mark or ""
-    notes = {**pause_mark.decode_notes(mark), "off": pause_mark.decode_off(mark)}
-    return {"mark": notes, "unit": None, "copies": {}}
+    off = dict(urllib.parse.parse_qsl(host.mark)).get("off")
+    runs, settings = host.process is not Process.NONE, _SETTINGS[pair.role]
+    has_run = runs or host.began >= host.booted
+    return {
+        "mark": {**pause_mark.decode_notes(host.mark), "off": off} if host.maintenance else None,
+        "unit": {
+            "began": _epoch(pair, host.began) if has_run else None,
+            "ended": _epoch(pair, host.served_at) if has_run and not runs else None,
+            "restarts": (host.restarts or 0) if runs else 0,
+            "has_failed": False,
+            "is_restarting": False,
+        },
+        "copies": {settings: f"{settings}.dpkg-old"} if Flaw.RESET in host.flaws else {},
+    }
 
 
 def health(pair, host):
@@ -340,8 +364,8 @@ def health(pair, host):
         "needs": needs(pair, host),
         "roles": None if is_server else _roles(pair, host),
         "life": _life(pair, host, runs),
-        "planned_work": _planned_work(host),
-        "served": _served(pair, host) if is_server else None,
+        "planned_work": _planned_work(pair, host),
+        "served": _served(pair, host),
         "failed_start": host.failed_start and _failed_start(pair, host.failed_start),
         "at_boot": [pair.resource] if host.is_enabled else [],
         "host": {"booted": _epoch(pair, host.booted), "corosync": "3.1.7"},

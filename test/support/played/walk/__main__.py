@@ -7,7 +7,6 @@ shrunk, and printed as the commands to type, with their screens. With STORIES=1 
 The exit status is 0 if no story has broken a demand.
 """
 
-import logging
 import os
 import re
 import sys
@@ -21,7 +20,6 @@ def main(environment):
     if not (count.isdigit() and first.isdigit() and int(count)):
         print("walk: STORIES and SEED must be numbers, and STORIES at least 1", file=sys.stderr)
         return 64
-    logging.disable(logging.WARNING)  # the healers' own
     seeds, excuses, finds = range(int(first), int(first) + int(count)), Counter(), {}
     for seed in seeds:
         outcome = played_ground.play(stories.draw(seed))

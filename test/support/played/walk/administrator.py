@@ -189,8 +189,10 @@ class Walk:
 
     def _is_as_good_as_it_gets(self):
         truth = self.ground.look()
+        if self._last != self._status:
+            return False
         if rules.are_all_on(truth):
-            return self._last == self._status and not self._screen.code
+            return not self._screen.code
         wanted = [truth[pair] for pair in rules.could_serve(truth)]
         return all(each.serving and not each.is_paused for each in wanted)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import io
 import re
 
 from played import stage, terminal, world
@@ -24,7 +26,8 @@ _DONE = Screen(0, [])
 def play(story):
     with stage.staged("mgmt", story.is_fenced, does_time_pass=True) as played:
         ground = PlayedGround(played)
-        with stage.replacing(ground.terminal.patches()):
+        # what the healers print is for their hosts' journals
+        with stage.replacing(ground.terminal.patches()), contextlib.redirect_stdout(io.StringIO()):
             try:
                 return outcomes.go_through(story, ground)
             except Exception as error:
@@ -55,6 +58,7 @@ class PlayedGround:
         for name in active.values():
             pair, host = self._world.find(name)
             pair.begin_on(host)
+        self._world.tick()
         self.type("salt-run cmha.status")  # the master has seen the site well
 
     # --- what is typed ---------------------------------------------------------------------------

@@ -22,7 +22,8 @@ _COMMAND = re.compile(
 )
 _IF_OFF = re.compile(r"\b(?:if|once|make sure)\b[^;.]*(?:powered off|no power|is off)", re.I)
 _IF_BACK = re.compile(r"bring [^;.]*back|works again|has booted|is up again|is back", re.I)
-_WAIT = re.compile(r"(?:^|[;:.] )[Ww]ait(?:[,:;.]|$| for| until| and)")
+_THEN = re.compile(r"\b(?:[Tt]hen|and)(?: run)?:? $")
+_WAIT = re.compile(r"(?:^|[;:.] |so )[Ww]ait(?:[,:;.]|$| for| until| and| up to)")
 _ROW = re.compile(r"(?:good|poor|bad|unknown) +\w+ (cms|mgmt) +(.*?)(?:  |$)")
 _MOVE = re.compile(r"\b(?:move[sd]?(?! the database)|instead|because|since|failed over|holder)\b")
 # The words by which a line names a damage
@@ -67,7 +68,9 @@ def list_advice(screen, typed, truth, from_top):
     found = []
     for line in _without_rollback(lines):
         for command in _COMMAND.finditer(line):
-            if _are_conditions_met(line[: command.start()], command[0], on):
+            before = line[: command.start()]
+            is_for_later = _COMMAND.search(before) and _THEN.search(before)
+            if not is_for_later and _are_conditions_met(before, command[0], on):
                 host = _find_host(line, command, truth)
                 found.append(typed if command["again"] else to_advice(command[0], host))
     possible = [each for each in dict.fromkeys(found) if _is_possible(each, truth)]
@@ -97,7 +100,9 @@ def _are_conditions_met(before, command, on):
         declared += re.findall(_HOST, condition[0])
     if on.intersection(declared):
         return False
-    return not _IF_BACK.search(clause) or on.issuperset(re.findall(_HOST, before + command))
+    if declared or not _IF_BACK.search(clause):
+        return True
+    return on.issuperset(re.findall(_HOST, before + command))
 
 
 def _find_host(line, command, truth):

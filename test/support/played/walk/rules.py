@@ -164,8 +164,8 @@ class Judge:
 def _agrees(said, pair, truth):
     if "unknown" in said:
         return len(truth.on) < len(HOSTS[pair])
-    if re.search(r"\b(stopped|down|no host)\b", said):
+    if re.search(r"\b(stopped|no host)\b", said):
         return not truth.running
-    if re.search(r"\b(failed|starting)\b", said):
+    if re.search(r"\b(failed|starting|down)\b", said):
         return not truth.serving
     return set(re.findall("|".join(ALL_HOSTS), said)) == set(truth.running)
