@@ -67,8 +67,9 @@ def resume(
     would have been resumed by now.
 
     Beside what ``PlannedWork`` returns: perhaps ``outside``, the hosts that are out of their cluster, and
-    ``left``, those of them that a person has taken out; ``needs_off``, the hosts that a person may have to
-    declare off; and after a first start that has failed, ``next_steps``, the way back.
+    ``left``, those of them that a person has taken out, and ``silent``, those that don't answer;
+    ``needs_off``, the hosts that a person may have to declare off; and after a first start that has failed,
+    ``next_steps``, the way back.
     """
     action = Resume(opts, site, pair, confirm, force)
     action.with_site, action.is_server_due = with_site, is_server_due

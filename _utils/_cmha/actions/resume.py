@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
@@ -205,6 +206,8 @@ class Resume(PlannedWork):
             left = history.find_left(opts, site, self.pair) if "cachedir" in opts else {}
             if hosts := [each for each in outside if self.name_of[each] in left]:
                 self.more["left"] = hosts
+            if hosts := [each for each in outside if each in report["silent"]]:
+                self.more["silent"] = hosts
 
     def _start_first(self, report: Report, host: str, change: package_change.Change) -> str | None:
         """Returns the node of the first start; ``None`` where ``force`` has to do without one."""
@@ -334,7 +337,7 @@ class Resume(PlannedWork):
             choice = None
         if choice:
             self._warn_of_start(report, choice.node)
-        with self.watching(report) as proven:
+        with self._telling_choice_at_error(choice), self.watching(report) as proven:
             self._release(report)
             self._prepare(report, host)
             mode = _name_mode(report)
@@ -353,6 +356,17 @@ class Resume(PlannedWork):
         if proven:
             self._tell_where(proven.report, choice)
         return self.outlook(proven)
+
+    @contextlib.contextmanager
+    def _telling_choice_at_error(self, choice: Choice | None) -> Iterator[None]:
+        """Also after Ctrl-C, Pacemaker goes on with the start, and no later screen knows the reason."""
+        try:
+            yield
+        except HostError:
+            if choice and choice.why:
+                line = f"{choice.node} was chosen for {self.resource}, because {choice.why}"
+                self.steps.append(line)
+            raise
 
     def _may_wait_for_fencing(self, report: Report) -> bool:
         nodes = report["service"]["nodes"]
@@ -533,18 +547,26 @@ def advise_on_dead_hosts(site: str, hosts: list[str]) -> str:
 
 def list_ways_in(site: str, outcomes: list[Outcome]) -> list[str]:
     """A sentence on each kind of host that is out of its cluster. ``recover`` takes no host back that a
-    person has taken out."""
-    left = [host for each in outcomes for host in each.get("left", ())]
-    others = [host for each in outcomes for host in each.get("outside", ()) if host not in left]
+    person has taken out, and none that doesn't answer."""
+    outside, left, silent = (
+        [host for each in outcomes for host in each.get(key, ())]
+        for key in ("outside", "left", "silent")
+    )
+    others = [host for host in outside if host not in (*left, *silent)]
     lines = [
         f"{host} was taken out of its cluster. Next: salt-run cmha.rejoin node={host} confirm=True"
         for host in left
+        if host not in silent
     ]
     if others:
         verb = "is" if len(others) == 1 else "are"
         lines.append(
             f"{' and '.join(others)} {verb} out of the cluster. Next: {commands.recover(site)}"
         )
+    lines += [
+        f"{host} doesn't answer. When it is back: salt-run cmha.rejoin node={host} confirm=True"
+        for host in silent
+    ]
     return lines
 
 

@@ -125,7 +125,9 @@ def find_obstacles_to_resume(
 
 def _of_the_service(pair: Pair, report: Report) -> Iterator[Finding]:
     harmless = (*_BEYOND_PACEMAKER, *(() if report["service"]["seen"] else _NOT_RUNNING))
-    if find_unchecked_hosts(pair, report):
+    # a host that has booted after its crash tells by itself whether it runs the service
+    has_booted = [report["nodes"].get(node) != "silent" for node in report["service"]["lost"]]
+    if find_unchecked_hosts(pair, report) or (report["paused"] and all(has_booted)):
         harmless += ("active-node-lost",)
     is_misplaced = any(each.code == "started-by-hand" for each in report["findings"])
     if is_misplaced:  # one fault, which status tells of each host

@@ -182,7 +182,8 @@ def may_move_back(pair: Situation, origin: str) -> bool:
 
 def _why_kept_out(pair: Situation, node: Node) -> str | None:
     """Of a node that can't get the service until a person has done something."""
-    if node.state in ("stopped", "online", "standby") and not node.suits_database:
+    is_unsuitable = not node.suits_database and not _stays_paused(pair, node)
+    if node.state in ("stopped", "online", "standby") and is_unsuitable:
         return (
             f"Cloudera Manager on {node.host} doesn't match the database's version, or is only partly "
             "installed; install the version that matches the database"
@@ -197,6 +198,13 @@ def _why_kept_out(pair: Situation, node: Node) -> str | None:
     if node.name not in pair.known.used:
         why = why or pair.known.left.get(node.name)
     return why and f"{why}; to let it rejoin: {_command_to_take_in(pair, node)} confirm=True"
+
+
+def _stays_paused(pair: Situation, node: Node) -> bool:
+    """A pause is the time for another version. Nothing starts in it, and ``cmha.resume`` compares them."""
+    if pair.members:
+        return pair.paused is not None
+    return pair.known.pause is not None and node.saved.is_paused
 
 
 def _command_to_take_in(pair: Situation, node: Node) -> str:
@@ -391,8 +399,17 @@ def _keep_the_pause(pair: Situation) -> Decision:
     lost = [each for each in pair.nodes if each.may_be_off and each.name in pair.service.unchecked]
     if not lost or not pair.paused or not pair.members or pair.active is not None:
         return _name_the_pause(pair)
-    alone = _go_on_alone(pair, pair.members[0], can_fence=False)
+    alone = _go_on_alone_in_pause(pair, pair.members[0])
     return replace(alone, notes=(*alone.notes, _note_on_pause(pair)))
+
+
+def _go_on_alone_in_pause(pair: Situation, node: Node) -> Decision:
+    """While the pause stays, no service starts. So it doesn't count whether one would work on this node."""
+    peer = pair.peer_of(node)
+    is_known = peer.carries_master or peer.sign_of_life or peer.name in pair.known.off
+    if peer.may_be_off and not is_known and _stays_paused(pair, node):
+        return Decision(needs_off=peer.host)
+    return _go_on_alone(pair, node, can_fence=False)
 
 
 def _note_on_pause(pair: Situation) -> Note:
@@ -577,7 +594,7 @@ def _start_in_pause(pair: Situation, built: list[Node]) -> Decision:
         return _start_together(pair, idle)
     for node in idle:
         if node.saved.is_paused:
-            return _go_on_alone(pair, node, can_fence=False)
+            return _go_on_alone_in_pause(pair, node)
     return _name_the_pause(pair)
 
 

@@ -1,8 +1,9 @@
 """
-What has changed on the hosts since a person stopped the service. Pure.
+What has changed on the hosts since the service stopped. Pure.
 
-The checks of a host compare it with its peer, and with the running service. During planned work no service
-runs, and both hosts may get the same fault. So the service's last start stands in for the running one.
+The checks of a host compare it with its peer, and with the running service. During planned work, and
+after a start that has failed, no service runs, and both hosts may have the same fault. So the service's last
+start stands in for the running one.
 """
 
 from __future__ import annotations
@@ -15,14 +16,21 @@ Facts = Mapping[str, Health]  # by minion id
 
 
 def add_to_needs(facts: Facts) -> Facts:
-    """The facts, with ``replaced`` and ``while_stopped`` in each host's needs during planned work."""
+    """The facts, with ``replaced`` and ``while_stopped`` in each host's needs at such times."""
     notes = [note for each in facts.values() if (note := each.get("served")) and note["last"]]
-    if not notes or not any(each.get("planned_work") for each in facts.values()):
+    if not notes:
         return facts
-    replaced = max(notes, key=lambda each: each["last"] or 0).get("replaced_since_stop")
-    if not replaced:
+    latest = max(notes, key=lambda each: each["last"] or 0)
+    is_planned = any(each.get("planned_work") for each in facts.values())
+    replaced = latest.get("replaced_since_stop")
+    if not replaced or not (is_planned or _has_start_failed_since(facts, latest["last"] or 0)):
         return facts
     return {host: _add_to_host(each, replaced) for host, each in facts.items()}
+
+
+def _has_start_failed_since(facts: Facts, moment: float) -> bool:
+    failures = filter(None, (each.get("failed_start") for each in facts.values()))
+    return any(each["last"] > moment and not each["served_again"] for each in failures)
 
 
 def _add_to_host(fact: Health, replaced: dict[str, bool]) -> Health:

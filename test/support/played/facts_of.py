@@ -286,10 +286,10 @@ def _life(pair, host, runs):
 
 
 def _served(pair, host):
-    """As ``cmha_served.seen``. Outside a pause, only the order of its times counts."""
+    """As ``cmha_served.seen``. While the service serves, only the order of its times counts."""
     change = f"cloudera-manager-{pair.role} {host.served_version} -> {host.version}"
     last = EPOCH - (60 if host is pair.served_last else 86400)
-    if host is pair.served_last and host.maintenance == "pause":
+    if host is pair.served_last and not pair.serves(host):
         last = _epoch(pair, host.served_at)
     replaced = {} if host.process in ALIVE else _list_replaced(pair, host)
     return {

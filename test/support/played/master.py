@@ -185,7 +185,9 @@ class _Jobs:
 
     def crm_plan(self, declared, _absent):
         if not declared:  # the end of a pause
-            lost = [each for each in self.pair.hosts if each in self.pair.left_unmanaged]
+            lost = [
+                it for it in self.pair.hosts if it in self.pair.left_unmanaged | self.pair.unclean
+            ]
             return {"effects": [{"action": "Fence", "what": it.name, "where": ""} for it in lost]}
         node = declared["locations"]["cmha-trial"]["node"]
         moves = self.pair.candidates([self.pair.host(node)]) and not self.pair.unclean

@@ -196,6 +196,7 @@ class Pair:
     def begin_on(self, host):
         """The service has run there for long."""
         self.where, self.served_last, self.since = host, host, LONG_AGO
+        host.served_at, self.peer(host).served_at = self.site.now, LONG_AGO
         host.process, host.roles = Process.RUNS, ROLES if self.role == "agent" else frozenset()
         self.peer(host).process, self.peer(host).roles = Process.NONE, frozenset()
 

@@ -45,6 +45,8 @@ class Walk:
         self._causes, self._named = {}, set()
         # The last command, and its screen
         self._last = self._screen = None
+        # A mishap has come since then, which that screen couldn't know
+        self._is_screen_stale = False
         self._tried, self._has_backup, self._is_at_rest = set(), False, True
 
     def go(self):
@@ -122,7 +124,7 @@ class Walk:
     def _strike(self, mishap):
         self.told.append(f"# {mishap}")
         mishaps.BY_NAME[mishap.name].strike(self, mishap.host)
-        self._is_at_rest = False
+        self._is_at_rest, self._is_screen_stale = False, True
 
     def _find_mishap_during(self, number):
         mishap = next((each for each in self._due if each.step == number and each.during), None)
@@ -236,10 +238,10 @@ class Walk:
         return (*(each._replace(starts=()) for each in truth.values()), frozenset(self._causes))
 
     def _follow(self, advice):
-        before, was_at_rest = self.ground.look(), self._is_at_rest
+        before, is_promise = self.ground.look(), self._is_at_rest and not self._is_screen_stale
         self._tried.add((self._describe_state(), advice))
         self._type(advice)
-        if was_at_rest and self.ground.look() == before:
+        if is_promise and self.ground.look() == before:
             self._rest()
             has_news = self._list_new() or self._named.intersection(self._causes)
             if self.ground.look() == before and not (self._screen.code and has_news):
@@ -298,6 +300,7 @@ class Walk:
 
     def _run(self, advice, line, during=None):
         self._last, self._screen = advice, self.ground.type(line, advice.host, during)
+        self._is_screen_stale = False
         self._tell(line, advice.host, self._screen)
         self._named |= {key for key, it in self._causes.items() if it.is_named(self._screen)}
         return self._screen

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import NamedTuple
 
@@ -26,4 +27,19 @@ def find(demand, walk, evidence):
     return next(fitting, None)
 
 
-EXCUSES = ()
+def _needs_running_server(_walk, evidence):
+    is_late = evidence.startswith("only the confirmed resume says: ")
+    return is_late and re.search(
+        r" mgmt: refused.*can't connect to Cloudera Manager Server", evidence
+    )
+
+
+EXCUSES = (
+    Excuse(
+        Demand.PLAN,
+        "only a running server shows whether the MGMT hosts reach it",
+        "docs/commands.md",
+        "Whether the MGMT hosts reach the server can be checked only once it runs",
+        _needs_running_server,
+    ),
+)

@@ -150,5 +150,10 @@ def _names(screen, host, words):
 
 
 def tells_move(screen, source, target):
+    """In so many words; or by the start that has failed on the old host."""
+    if any(
+        re.search(f"(start failed|not run successfully) on {source}", it) for it in screen.lines
+    ):
+        return True
     lines = (line for line in screen.lines if source in line and target in line)
     return any(_MOVE.search(line) and not _ROW.match(line) for line in lines)

@@ -109,6 +109,7 @@ class Judge:
     def read_status(self, screen):
         """Of a site that has come to rest."""
         truth, rows = self._ground.look(), reading.read_rows(screen)
+        self._screens.append(screen)
         for pair, its in truth.items():
             if not _agrees(rows[pair].removeprefix(SERVICES[pair]), pair, its):
                 runs = " and ".join(its.running) or "no host"

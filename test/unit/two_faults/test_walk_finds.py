@@ -1,0 +1,80 @@
+"""Stories in which cmha's advice once led nowhere, or a screen kept something back."""
+
+import re
+
+import pytest
+from played.walk import mishaps, played_ground
+from played.walk.stories import Mishap, Story
+
+DIES, CRASHES = "{host} dies for good, with its BMC", "{host} crashes, and boots"
+POWER = "the power fails, and comes back"
+
+
+def walk(procedure, *happening, **more):
+    """Returns all that was typed and shown, and the hosts that serve in the end."""
+    outcome = played_ground.play(Story(procedure, happening, **more))
+    assert (outcome.broken, outcome.excuses) == ({}, set()), outcome.tell()
+    return "\n".join(outcome.told), outcome.serving
+
+
+def find_status(told):
+    """The first screen of status after the last mishap."""
+    return re.search(r"cmha.status .*\n((?:    \|.*\n)+)", told.rpartition("# cms")[2] + "\n")[1]
+
+
+@pytest.mark.parametrize("is_fenced", [True, False])
+@pytest.mark.parametrize(("dead", "survivor"), [("cms1", "cms2"), ("cms2", "cms1")])
+def test_status_asks_whether_a_host_is_off_though_its_peer_has_a_new_version(
+    is_fenced, dead, survivor
+):
+    told, serving = walk("upgrade", Mishap(DIES, 6, dead), is_fenced=is_fenced, is_careful=True)
+    shown = find_status(told)
+    assert f"is_off={dead}" in shown.splitlines()[-1]
+    assert not re.search("database's version|can't continue alone", shown)
+    assert serving == (survivor, "mgmt1")
+
+
+def test_status_asks_whether_a_mgmt_host_is_off_though_the_server_is_stopped():
+    told, serving = walk("backup", Mishap(DIES, 1, "mgmt1"), is_careful=True)
+    assert told.index("is_off=mgmt1") < told.index("# back up")
+    assert ("can't continue alone" in told, serving) == (False, ("cms1", "mgmt2"))
+
+
+@pytest.mark.parametrize("is_fenced", [True, False])
+def test_an_upgraded_survivor_starts_its_paused_cluster_after_a_power_failure(is_fenced):
+    _, serving = walk("upgrade", Mishap(DIES, 6, "cms1"), Mishap(POWER, 6), is_fenced=is_fenced)
+    assert serving == ("cms2", "mgmt1")
+
+
+def test_resume_advises_no_recovery_for_a_host_that_is_down():
+    told, _ = walk("backup", Mishap(DIES, 1, "mgmt2"))
+    assert "mgmt2 doesn't answer. When it is back: salt-run cmha.rejoin node=mgmt2" in told
+    assert "mgmt2 is out of the cluster" not in told
+
+
+@pytest.mark.parametrize("host", ["cms1", "mgmt1"])
+@pytest.mark.parametrize("is_careful", [True, False])
+def test_resume_takes_a_holder_back_that_has_crashed_and_booted(host, is_careful):
+    told, serving = walk("backup", Mishap(CRASHES, 1, host), is_fenced=True, is_careful=is_careful)
+    assert ("refused" in told, serving) == (False, ("cms1", "mgmt1"))
+
+
+def test_an_interrupted_resume_says_why_the_other_host_gets_the_service():
+    interrupted = Mishap(mishaps.CTRL_C, 2, during=2)
+    told, serving = walk("backup", Mishap(CRASHES, 1, "cms1"), interrupted)
+    assert "cms2 was chosen for cloudera-scm-server, because cms1 is out of its cluster" in told
+    assert serving == ("cms2", "mgmt1")
+
+
+def test_a_file_that_was_reset_on_both_hosts_is_named_once_a_start_has_failed():
+    reset = Mishap("the settings are reset on {host} and its peer", 1, "cms1")
+    told, serving = walk("drill", reset, Mishap(POWER, 1))
+    assert "db.properties names no database" in told.partition(f"# {POWER}")[2]
+    assert len(serving) == 2
+
+
+def test_no_wait_for_the_roles_is_advised_while_the_server_is_down():
+    no_start = Mishap("each start fails on {host} and its peer", 0, "cms1")
+    told, _ = walk("drill", no_start, Mishap(POWER, 0), pair="mgmt", is_careful=True)
+    assert "no role of the Management Service runs on mgmt1" in told
+    assert "so wait up to" not in told
