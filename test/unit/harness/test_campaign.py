@@ -15,9 +15,14 @@ import pytest
 import record
 import table
 from activity import Interval
+from played.walk.ground import Damage
+from played.walk.outcomes import Outcome
+from played.walk.rules import Demand
 from two_faults import cases, rules, striking, telling
 from two_faults.forecast import Forecast
 from two_faults.seen import Question, Recovery, Seen, Service
+from walks import campaign as walks
+from walks import scripts
 
 
 def on(host, start, end):
@@ -257,6 +262,35 @@ def test_the_name_of_a_round_repeats_it(case):
 def test_words_that_do_not_suit_two_faults(capsys, words, line):
     assert load_main().main({"FAULTS": "2", **words}) == 64
     assert capsys.readouterr().err.startswith(f"campaign: {line}")
+
+
+@pytest.mark.parametrize(
+    ("words", "line"),
+    [
+        ({"FAULTS": "2"}, "FAULTS=2: can't be combined with WORK=1"),
+        ({"PROTECTION": "guide"}, "PROTECTION=guide: can't be combined with WORK=1"),
+        ({"SEED": "one"}, "SEED=one: should be a number"),
+    ],
+)
+def test_words_that_do_not_suit_planned_work(capsys, words, line):
+    assert load_main().main({"WORK": "1", **words}) == 64
+    assert capsys.readouterr().err.startswith(f"campaign: {line}")
+
+
+def test_stories_with_fencing_come_first_and_are_half():
+    assert walks.list_seeds({"SEED": "3", "ROUNDS": "4"}) == [4, 6, 3, 5]
+
+
+def test_a_story_falls_short_if_it_breaks_a_demand_or_ends_otherwise_than_when_played():
+    played = Outcome(None, {}, set(), ("cms1", "mgmt1"), [])
+    assert walks.list_shortfalls(played._replace(serving=("cms2", "mgmt1")), played) == []
+    booted = played._replace(broken={Demand.SERVES: "mgmt"}, serving=("cms1",))
+    broken, differs = walks.list_shortfalls(booted, played)
+    assert (broken.startswith("rule 3: "), "in the played world" in differs) == (True, True)
+
+
+def test_each_damage_of_a_story_can_be_made_on_both_pairs():
+    assert set(scripts.DAMAGES) == {(each, pair) for each in Damage for pair in ("cms", "mgmt")}
 
 
 def service(*lives, silent=()):
