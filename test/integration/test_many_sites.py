@@ -102,15 +102,20 @@ def test_a_person_gets_a_verdict_and_the_job_cache_has_all(master, begun):
     assert totals.findall(whole) == totals.findall(ran.stdout) != []
 
 
-def test_an_outputter_of_the_masters_configuration_counts(master, begun):
+def test_an_outputter_of_the_masters_configuration_counts_unless_cmhas_is_named(master, begun):
     setting = master.directory / "master.d/output.conf"
     setting.parent.mkdir(exist_ok=True)
     setting.write_text("output: json")
     try:
         ran = master.shown(*ORCHESTRATE)
+        short = master.shown("--out=cmha", *ORCHESTRATE)
+        as_data, as_text = master.shown("cmha.help"), master.shown("--out=cmha", "cmha.help")
     finally:
         setting.unlink()
     assert "3 sites" in steps(json.loads(ran.stdout))
+    assert short.stdout.splitlines()[-1] == "next: salt-run cmha.status"
+    assert "commands" in json.loads(as_data.stdout)
+    assert as_text.stdout == master.shown("cmha.help").stdout
 
 
 @pytest.mark.parametrize(

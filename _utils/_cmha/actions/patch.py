@@ -50,7 +50,7 @@ class Options:
 
 
 def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Options) -> Outcome:
-    """Returns what ``Stepwise`` does, and the other keys that docs/commands.md describes."""
+    """Returns what ``Stepwise`` does, and the other keys that docs/scripts.md describes."""
     action = _Patch(opts, site, pair, options)
     with recording.of_action(opts, (site, pair["pair"]), "patch", "cmha.patch") as entry:
         outcome = action.attempt()

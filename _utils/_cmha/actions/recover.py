@@ -37,7 +37,7 @@ _STOPS = (Kind.MOVE, Kind.RESTART)
 def recover(
     opts: Opts, site: str, pairs: list[dict[str, Any]], confirm: bool, **words: list[str]
 ) -> dict[str, Outcome]:
-    """By pair, what docs/commands.md describes. ``words``: the nodes of ``is_off`` and ``use``."""
+    """By pair, what docs/scripts.md describes. ``words``: the nodes of ``is_off`` and ``use``."""
     if not confirm and (holder := lock.find_holder(opts, site)):
         raise refusal("site-locked", holder, "wait until that command has ended")
     pairs = sorted(pairs, key=lambda each: each["role"] != "server")

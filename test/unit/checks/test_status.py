@@ -90,9 +90,9 @@ def see(facts, **changes):
         each["cluster"].update(copy.deepcopy(changes))
 
 
-def documented_fields(formula):
-    page = (formula / "docs/commands.md").read_text()
-    return page.partition("| key, in `sites:SITE:PAIR` |")[2].partition("\n\n")[0]
+def documented_fields(formula, key="sites:SITE:PAIR"):
+    page = (formula / "docs/scripts.md").read_text()
+    return page.partition(f"| key, in `{key}` |")[2].partition("\n\n")[0]
 
 
 def test_each_field_is_documented(judge, facts, formula):
@@ -117,7 +117,7 @@ def test_each_field_is_documented(judge, facts, formula):
         "layout",
         "warnings",
     }  # only with any, see test_layout.py and test_status_warnings.py
-    assert fields == documented, "say the same in docs/commands.md"
+    assert fields == documented, "say the same in docs/scripts.md"
 
 
 def test_each_field_of_a_field_is_documented(judge, formula):
@@ -131,8 +131,8 @@ def test_each_field_of_a_field_is_documented(judge, formula):
         one = next(iter(value.values())) if names & set(value) else value
         if isinstance(one, dict):
             (row,) = re.findall(rf"^\| `{key}` \| .*$", documented_fields(formula), re.MULTILINE)
-            missing = set(one) - set(re.findall(r"`(\w+)`", row))
-            assert not missing, f"say it in docs/commands.md, at {key}"
+            missing = set(one) - set(re.findall(r"`(\w+)`", row + documented_fields(formula, key)))
+            assert not missing, f"say it in docs/scripts.md, at {key}"
 
 
 @pytest.mark.parametrize("has_failed_there", [True, False])

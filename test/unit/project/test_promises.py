@@ -460,7 +460,7 @@ def test_the_limits_that_people_are_told(load_file, docs, formula):
     fit = (formula / "_utils/_cmha/actions/preflight.py").read_text()
     (look,) = re.findall(r"^_OTHERS_WAIT = (\d+)", fit, re.MULTILINE)
     assert f"wait at most {look} s for a slow site" in docs[formula / "docs/operations.md"]
-    watch = load_file("_beacons/cmha_watch.py")
+    watch, page = load_file("_beacons/cmha_watch.py"), docs[formula / "docs/scripts.md"]
     assert f"\nMOST={watch.alert_spool.MOST} " in (formula / "cmha/files/alert.sh").read_text()
     assert f"keeps up to {watch.alert_spool.MOST} alerts" in page
     for kind, seconds in watch._REPORTED_AFTER.items():
