@@ -11,7 +11,7 @@ _cmha.refresh()
 
 from _cmha.actions import orchestrate as cmha_orchestration
 from _cmha.master import caller
-from _cmha.reports.orchestrated_pair import NOT_BEGUN
+from _cmha.screens.orchestrated_pair import NOT_BEGUN
 
 # Where this run keeps what was done at sites side by side
 _DONE = "cmha_at_sites"

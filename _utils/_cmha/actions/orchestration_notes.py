@@ -16,8 +16,8 @@ from _cmha.actions import steps
 from _cmha.cib import operation_history
 from _cmha.corosync.conf import RELOAD
 from _cmha.master.client import Master
-from _cmha.reports import pair_before
-from _cmha.reports.orchestration_run import PairRun, Run
+from _cmha.screens import pair_before
+from _cmha.screens.orchestration_run import PairRun, Run
 
 Opts = dict[str, Any]
 Pair = Mapping[str, Any]

@@ -15,9 +15,9 @@ from typing import Any
 
 from _cmha.actions import orchestration_notes
 from _cmha.master import terminal
-from _cmha.reports import orchestration_screen
-from _cmha.reports.change_list import Line
-from _cmha.reports.orchestration_run import Run
+from _cmha.screens import orchestration
+from _cmha.screens.layout import Line
+from _cmha.screens.orchestration_run import Run
 from _cmha.util import salt_internals
 
 log = logging.getLogger(__name__)
@@ -45,7 +45,7 @@ def render(data: Any, opts: Opts, paint: Callable[[Line], str]) -> str:
     run, states = orchestration_notes.get_run(), _find_states(data)
     if run and run.is_shown and states:
         try:
-            return "\n".join(map(paint, orchestration_screen.to_lines(run, states)))
+            return "\n".join(map(paint, orchestration.to_lines(run, states)))
         except Exception:  # a defect here must not cost the result of a run that has changed hosts
             log.exception("cmha can't summarize the orchestration, so Salt prints all of it")
     return salt_internals.format_as_usual(data, opts)

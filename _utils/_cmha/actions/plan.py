@@ -9,7 +9,7 @@ from _cmha.actions import steps as cmha_steps
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.pillar import site_list
-from _cmha.reports import pair_before
+from _cmha.screens import pair_before
 from _cmha.util.findings import ERROR, Finding, lines
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from _cmha.actions import orchestration_notes, steps
 from _cmha.master.progress import Words
-from _cmha.reports.orchestration_run import PairRun
+from _cmha.screens.orchestration_run import PairRun
 
 Pair = Mapping[str, Any]
 

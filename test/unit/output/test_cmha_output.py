@@ -2,6 +2,8 @@
 
 import pytest
 
+from _cmha.screens import recover
+
 
 @pytest.fixture
 def cmha(load_file):
@@ -428,7 +430,7 @@ def test_no_footer_follows_a_command_of_pacemaker(cmha):
 
 
 @pytest.mark.parametrize(("health", "said"), [("unknown", "can't tell"), ("bad", "doesn't work")])
-def test_recover_claims_no_outage_of_a_pair_that_is_unknown(load_file, health, said):
+def test_recover_claims_no_outage_of_a_pair_that_is_unknown(health, said):
     service = {"resource": "cm", "seen": [], "nodes": []}
     done = {"health": health, "service": service, "is_served": False, "is_done": False}
-    assert said in load_file("_output/cmha.py")._how_it_serves(done)
+    assert said in recover._how_it_serves(done)

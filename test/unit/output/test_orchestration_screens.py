@@ -20,7 +20,8 @@ from _cmha.cib import declaration
 from _cmha.master import lock, progress, terminal
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list
-from _cmha.reports import host_changes, orchestration_screen
+from _cmha.screens import host_changes
+from _cmha.screens import orchestration as orchestration_screen
 from _cmha.util import code_digest, salt_internals
 
 SCREENS = Path(__file__).parents[2] / "data/screens"

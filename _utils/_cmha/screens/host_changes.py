@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from _cmha.reports import change_list
-from _cmha.reports.change_list import Change
+from _cmha.screens import change_list
+from _cmha.screens.change_list import Change
 from _cmha.util import enumeration
 
 # By state file

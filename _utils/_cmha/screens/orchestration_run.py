@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from _cmha.reports.pair_before import Before
+from _cmha.screens.pair_before import Before
 
 
 @dataclass

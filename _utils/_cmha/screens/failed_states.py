@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from _cmha.reports.change_list import Line
+from _cmha.screens.layout import Line
 from _cmha.util import enumeration, state_returns
 
 _LABEL_WIDTH = 12

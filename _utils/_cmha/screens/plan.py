@@ -6,8 +6,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from _cmha.pacemaker import crm_simulate
-from _cmha.reports import change_list, cluster_changes, host_changes
-from _cmha.reports.change_list import Change, Line
+from _cmha.screens import change_list, cluster_changes, host_changes
+from _cmha.screens.change_list import Change
+from _cmha.screens.layout import Line
 from _cmha.util import enumeration, state_returns
 
 Plan = Mapping[str, Any]  # of a pair, see ``actions.plan.plans``

@@ -7,9 +7,10 @@ from typing import Any
 
 from _cmha.checks import service_state
 from _cmha.pacemaker import change_summary
-from _cmha.reports import change_list, cluster_changes, failed_states, host_changes
-from _cmha.reports.change_list import Change, Line
-from _cmha.reports.orchestration_run import PairRun
+from _cmha.screens import change_list, cluster_changes, failed_states, host_changes
+from _cmha.screens.change_list import Change
+from _cmha.screens.layout import Line
+from _cmha.screens.orchestration_run import PairRun
 from _cmha.util import enumeration, state_returns
 
 Return = Mapping[str, Any]

@@ -11,9 +11,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from _cmha.checks import next_start
-from _cmha.reports.change_list import Line, tell_faults
-from _cmha.reports.orchestrated_pair import OrchestratedPair
-from _cmha.reports.orchestration_run import Run
+from _cmha.screens import layout
+from _cmha.screens.change_list import tell_faults
+from _cmha.screens.layout import Line
+from _cmha.screens.orchestrated_pair import OrchestratedPair
+from _cmha.screens.orchestration_run import Run
 from _cmha.util import commands, enumeration, state_returns
 from _cmha.util.findings import Concern
 
@@ -104,23 +106,13 @@ def _list_rows(run: Run, pairs: Sequence[OrchestratedPair]) -> list[Line]:
     lines: list[Line] = (
         [(f"{enumeration.count(len(counted), 'pair')} unchanged", "good")] if counted else []
     )
-    return [*lines, *zip(_align(rows), healths)]
+    return [*lines, *zip(layout.columns(rows), healths)]
 
 
 def _judge(pair: OrchestratedPair) -> str:
     if pair.failed_step:
         return "bad"
     return "good" if pair.is_complete and not pair.list_warnings() else "poor"
-
-
-def _align(rows: Sequence[tuple[str, str, str, str]]) -> list[str]:
-    """A long text in a row without a standby doesn't widen the others."""
-    places, results = (max((len(row[column]) for row in rows), default=0) for column in (0, 1))
-    texts = max((len(text) for _, _, text, standby in rows if standby), default=0)
-    return [
-        f"{place:{places}}  {result:{results}}  {text:{texts}}  {standby}".rstrip()
-        for place, result, text, standby in rows
-    ]
 
 
 def _sum_up_sites(states: States) -> list[Line]:

@@ -8,8 +8,8 @@ from typing import Any
 
 from _cmha.cib import heal_constraint
 from _cmha.corosync.conf import ONE_BY_ONE, RELOAD, TOGETHER
-from _cmha.reports import change_list
-from _cmha.reports.change_list import Change
+from _cmha.screens import change_list
+from _cmha.screens.change_list import Change
 from _cmha.util import enumeration
 
 # By path, ``old`` and ``new``; see ``cib.difference``

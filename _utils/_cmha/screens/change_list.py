@@ -5,10 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from _cmha.screens.layout import Line
 from _cmha.util import ages, enumeration, repeated_lines
-
-# A line of a screen, and its health: ``bad``, ``poor``, ``good`` or ``None``
-Line = tuple[str, Any]
 
 _IRREGULAR = {"leave": "left", "set": "set", "set up": "set up", "unset": "unset", "write": "wrote"}
 
