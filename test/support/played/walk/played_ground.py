@@ -167,7 +167,7 @@ class PlayedGround:
         return [it.host for it in self._servers.starts if (it.version, it.database) == old_on_new]
 
     def list_warnings(self):
-        self.type("salt-run cmha.status")
+        """A walk ends with status."""
         reports = self._report["sites"][self.site].values()
         return [
             it["code"] for each in reports for it in each.get("warnings", {}).get("findings", ())
