@@ -101,8 +101,7 @@ def note_change(node: str | None = None) -> bool:
 
 def note_off(node: str) -> bool:
     """
-    Note in the mark of the pause that the other node has no power, or was fenced. This node becomes the
-    holder.
+    Note in the mark of the pause that the other node has no power. This node becomes the holder.
 
     node
         The other node's name.

@@ -63,7 +63,7 @@ def _is_down(report: dict, host: str) -> bool:
 
 
 def _describe_end_in_pause(host: str, peer: str, is_off: bool) -> str:
-    then = f"{peer} may then start the service, and the pair stays paused"
+    then = f"The pair stays paused, and a resume can then start the service on {peer}"
     if not is_off:
         return f"salt-run cmha.fence node={host} confirm=True cuts the power of {host}. {then}"
     return (
@@ -174,9 +174,9 @@ class _Fence(Drilling):
         return done
 
     def _end_host_in_pause(self, report: dict, host: str, confirm: bool, is_off: bool) -> dict:
-        """The peer becomes the holder, and nothing is started."""
+        """Nothing is started. A host that was only reset stays the holder until the resume: it boots with
+        that right in its saved CIB, and nobody can tell it otherwise meanwhile."""
         name, peer, done = self._begun(report, host)
-        peer_host = self.host_of[peer]
         try:
             self._refuse_unless_online(report, peer)
             if is_off:
@@ -186,14 +186,11 @@ class _Fence(Drilling):
             if not confirm:
                 done["next"] = _describe_end_in_pause(host, peer, is_off)
                 return done
-            if not is_off:
+            if is_off:
+                self._note_off_in_pause(report, name, done["done"])
+            else:
                 self._fence(name, peer, done["done"])
-            elif report["fencing"]["on"]:
-                with self.step(f"tell Pacemaker on {peer} that {name} is off", [peer_host]):
-                    self.master.need([peer_host], "cmha_fencing.confirm_off", name)
-                done["done"].append(f"Pacemaker was told that {name} is off")
-            paused_pair.note_off(self, name)
-            done["done"].append(f"{peer} may now start {self.resource}; the pair stays paused")
+            done["done"].append("the pair stays paused")
             resume = pause_checks.name_resume(
                 known_pause.locate(self.master.opts, self.site, self.pair)
             )
@@ -201,6 +198,15 @@ class _Fence(Drilling):
         except HostError as error:
             done.update(error.to_report())
         return done
+
+    def _note_off_in_pause(self, report: dict, name: str, done: list) -> None:
+        peer = self.peer_of(name)
+        peer_host = self.host_of[peer]
+        with self.step(f"tell Pacemaker on {peer} that {name} is off", [peer_host]):
+            if report["fencing"]["on"]:
+                self.master.need([peer_host], "cmha_fencing.confirm_off", name)
+            paused_pair.note_off(self, name)
+        done.append(f"Pacemaker was told that {name} is off, so {peer} may start {self.resource}")
 
     def _refuse_unless_silent(self, host):
         """What it says of its cluster may be an error: that it says anything counts. And nobody may take one

@@ -45,12 +45,13 @@ def _noting_ctrl_c() -> Iterator[threading.Event]:
 
 class FirstStart:
     """On one node. ``has_failed`` tells a failure of the server from a wait that has merely ended.
-    ``is_retried``: systemd goes on restarting that server."""
+    ``is_retried``: systemd goes on restarting that server. ``has_run``: it had a process, which may have
+    changed the database."""
 
     def __init__(self, action: Stepwise, node: str) -> None:
         self._action, self._node, self._host = action, node, action.host_of[node]
         self._logs = f"{crm_mon.logs(action.pair['service'])} on {node}"
-        self.has_failed = self.is_retried = False
+        self.has_failed = self.is_retried = self.has_run = False
 
     def start(self) -> None:
         action = self._action
@@ -73,6 +74,7 @@ class FirstStart:
             raise self._interrupted() from None
 
     def _watch(self, pressed: threading.Event) -> None:
+        self.has_run = True
         began = last_running = time.monotonic()
         pids: set[int] = set()
         while not (seen := self._look())["answers"]:

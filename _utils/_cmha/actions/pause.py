@@ -83,7 +83,7 @@ class _Pause(PlannedWork):
         way_back = f"When the work is done: {commands.on_pair('resume', self.place)} confirm=True"
         if report["paused"] and not stop:
             said = pause_checks.describe(report["paused"])
-            return f"nothing to do: the pair is already {said}. {way_back}"
+            return f"nothing to do: the pair has already been {said}. {way_back}"
         self.refuse_if_unsafe(report, stop)
         host = self.member(report)
         hosts = [each for each in self.hosts if each not in report["silent"]]

@@ -83,7 +83,7 @@ def stop_service(action: Stepwise, hosts: list[str]) -> None:
 
 
 def note_off(action: Pair, node: str) -> None:
-    """That node has no power, or was fenced. Its peer becomes the holder."""
+    """A person says that this node has no power. Its peer becomes the holder."""
     call_after_sync(action, action.host_of[action.peer_of(node)], "cmha_pause.note_off", node)
 
 

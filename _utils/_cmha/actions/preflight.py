@@ -23,7 +23,7 @@ from _cmha.master.batching import each, how_many  # noqa: F401 (cmha_fit has rel
 from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.reports import server_version
+from _cmha.reports import known_pause, server_version
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import salt_internals
 from _cmha.util.errors import in_pillar
@@ -403,6 +403,8 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
                 answers.update(_tried_among_few(opts, pair, answers, longest))
                 answers.update(_with_packets(opts, pair, answers, longest))
                 known = _with_last_served(opts, site, pair)
+                if known_pause.is_site_paused(opts, site):  # so that the advice resumes the site
+                    known = known_pause.locate(opts, site, known)
                 _judge(
                     site, known, answers, (digest, asked, answered, opts.get("cmha_test")), found
                 )

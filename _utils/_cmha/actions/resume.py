@@ -24,6 +24,8 @@ from _cmha.util.findings import ERROR, Concern, Finding
 from _cmha.util.host_facts import Pause
 
 _REFUSED = "refused, the pair stays in maintenance mode: "
+# What the hosts of the Management Service say of a server that is stopped, or still starting
+_WHILE_SERVER_IS_DOWN = ("server-down", "server-unreachable", "server-refuses")
 
 
 class Resume(PlannedWork):
@@ -233,8 +235,9 @@ class Resume(PlannedWork):
             self.steps += self.warn([line])
         if not service["seen"]:
             self._warn_of_start(report, node)
-        if self.confirm:
+        if self.confirm and change.is_new_version:
             self._attempt(partial(self.master.need, [host], "cmha_pause.note_change", node))
+        self._release(report)
         if not service["seen"] and set(service["nodes"]) - {node}:  # the start guard would refuse
             self._tell_pacemaker(host, f"that {self.resource} is stopped")
         self._start_and_wait(report, node, change)
@@ -291,17 +294,19 @@ class Resume(PlannedWork):
                 )
                 raise
             if not self.force:
-                self._advise_way_back(change, first.is_retried)
+                self._advise_way_back(change, first)
                 raise
             self._refuse(error.findings)
 
-    def _advise_way_back(self, change: package_change.Change, is_retried: bool = False) -> None:
+    def _advise_way_back(
+        self, change: package_change.Change, first: FirstStart | None = None
+    ) -> None:
         lines, stop = ["the pair stays paused"], pause_checks.stop_of_site(self.site)
-        if is_retried:
+        if first and first.is_retried:
             lines.append(
                 f"systemd keeps restarting {self.resource}, so before any work on the database, run {stop}"
             )
-        if change.is_new_version:
+        if change.is_new_version and (not first or first.has_run):
             lines.append("Fix the cause and repeat this command, or roll back:")
             self.more["next_steps"] = pause_checks.list_way_back(self.site, change.before)
         else:
@@ -477,7 +482,7 @@ class Resume(PlannedWork):
             self.place, report, *first_start, passed_over=passed_over
         )
         if self.is_server_due:
-            found = [each for each in found if each.code != "server-down"]
+            found = [each for each in found if each.code not in _WHILE_SERVER_IS_DOWN]
         # a scheduler that fails names no effects either
         if host in report["unsure"] and report["service"]["seen"]:
             text = f"it is unknown whether {self.resource} would keep running: {report['unsure'][host]}"

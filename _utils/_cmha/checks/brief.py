@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from _cmha.checks import service_state, standby, unbuilt
+from _cmha.checks import service_state, standby, status_pause, unbuilt
 from _cmha.checks.outlook import FAILURES
 from _cmha.checks.service_state import Phase
 from _cmha.util.findings import Finding, lines
@@ -52,6 +52,8 @@ def select(pair: Pair, report: Report) -> list[Finding]:
         return _merge([each for each in report["findings"] if each.code in _BEFORE_THE_BUILD])
     faults = _list_faults(report)
     told = [each for each in report["findings"] if not _follows(each, pair, report)]
+    if _is_stopped_in_pause(report) and any(each.code in status_pause.GONE for each in told):
+        told = [each for each in told if each.code != "paused"]  # that finding names the pause
     urgent = [each for each in told if each.code in _URGENT]
     told = [each for each in told if each not in urgent]
     if not _is_down_for_known_causes(report):
@@ -91,7 +93,7 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
     """Whether another finding of the report is its cause."""
     hosts = [finding.host] if finding.host else list(report.get("hosts", ()))
     has_cause = bool(hosts) and all(_has_cause(report, each) for each in hosts)
-    if service_state.read(report["service"]).phase is Phase.STOPPED_IN_PAUSE:
+    if _is_stopped_in_pause(report):
         has_cause = False  # a person has stopped it, whatever else is wrong
     if finding.code in _SYMPTOMS:
         return has_cause and not _has_failed(report, hosts, "stop")
@@ -108,6 +110,10 @@ def _follows(finding: Finding, pair: Pair, report: Report) -> bool:
     if finding.code == "pillar-drift":  # a new host differs in everything
         return unbuilt.is_new_host(report, finding.host)
     return (finding.code, finding.subject) == ("service-cannot-start", FAILURES)
+
+
+def _is_stopped_in_pause(report: Report) -> bool:
+    return service_state.read(report["service"]).phase is Phase.STOPPED_IN_PAUSE
 
 
 def _is_only_stopped(report: Report, host: str | None) -> bool:

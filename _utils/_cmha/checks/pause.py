@@ -53,7 +53,7 @@ def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Findin
     return Finding(
         "paused",
         severity,
-        f"the pair is {describe(pause)}: nothing fails over",
+        f"the pair has been {describe(pause)}: nothing fails over",
         f"when that work is done: {name_resume(pair)}",
     )
 

@@ -414,14 +414,16 @@ def _go_on_alone_in_pause(pair: Situation, node: Node) -> Decision:
 
 def _note_on_pause(pair: Situation) -> Note:
     mark = pair.paused if _is_paused(pair) else pair.known.pause
-    why = pause.describe(mark) if mark else "in maintenance mode, which was set outside cmha"
+    why = "is in maintenance mode, which was set outside cmha"
+    if mark:
+        why = f"has been {pause.describe(mark)}"
     place = {"site": pair.site, "pair": pair.pair, "is_site_paused": pair.known.is_site_paused}
     when = f"to resume it: {pause.name_resume(place)}"
     # without the mark of a pause in a cluster that runs, nothing can keep a person's word that a host is off
     for node in pair.nodes if not pair.paused else ():
         if node.may_be_off and (node.is_listed_active or not pair.members):
             when = f"if {node.name} is powered off: {commands.on_pair('resume', place)} force=True"
-    return Note(f"the pair is {why}; {when} confirm=True")
+    return Note(f"the pair {why}; {when} confirm=True")
 
 
 def _second_nodes(pair: Situation) -> list[Node]:

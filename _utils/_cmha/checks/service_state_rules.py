@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from _cmha.checks import last_served, package_change, roles, status_service
+from _cmha.checks import last_served, package_change, roles, status_fencing, status_service
 from _cmha.checks.service_state import Phase, ServiceState
 from _cmha.cib.pause_mark import Notes
 from _cmha.util.host_facts import Health, UnitRun
@@ -201,8 +201,8 @@ class _Look:
         return self._is_untold(node) and not self._is_known_to_be_off(node)
 
     def _is_known_to_be_off(self, node: str) -> bool:
-        """By a person's word, or as Pacemaker knows it: the host was fenced, or has left in order. A holder
-        that has left may still start the service."""
+        """By a person's word, or as Pacemaker knows it: the host was fenced in this pause, or has left in
+        order. A holder that has left may still start the service."""
         if self._silence.get(node) != "host-down":
             return False
         is_holder = node in self._find_holders()
@@ -211,7 +211,10 @@ class _Look:
         fencing = self._report["fencing"]
         if not fencing["on"] or node in fencing["unclean"] or not self._report["quorum"]:
             return False
-        return not is_holder or fencing["last"].get(node, {}).get("status") == "success"
+        began = (self._report["paused"] or {}).get("since")
+        return not is_holder or bool(
+            status_fencing.has_succeeded_since(fencing["last"].get(node), began)
+        )
 
     def _is_unknown(self) -> bool:
         if not self._has_cluster:

@@ -18,12 +18,14 @@ Facts = Mapping[str, Health]  # by minion id
 def add_to_needs(facts: Facts) -> Facts:
     """The facts, with ``replaced`` and ``while_stopped`` in each host's needs at such times."""
     notes = [note for each in facts.values() if (note := each.get("served")) and note["last"]]
-    if not notes:
-        return facts
-    latest = max(notes, key=lambda each: each["last"] or 0)
-    is_planned = any(each.get("planned_work") for each in facts.values())
-    replaced = latest.get("replaced_since_stop")
-    if not replaced or not (is_planned or _has_start_failed_since(facts, latest["last"] or 0)):
+    latest = max(notes, key=lambda each: each["last"] or 0, default=None)
+    work = [each for fact in facts.values() if (each := fact.get("planned_work"))]
+    # The host that has served may be dead. A file that a package has just put aside was replaced too.
+    is_stopped = not any(each["service"]["running"] for each in facts.values())
+    replaced = {path: False for each in work for path in each["copies"] if is_stopped}
+    if latest and (work or _has_start_failed_since(facts, latest["last"] or 0)):
+        replaced.update(latest.get("replaced_since_stop") or {})
+    if not replaced:
         return facts
     return {host: _add_to_host(each, replaced) for host, each in facts.items()}
 

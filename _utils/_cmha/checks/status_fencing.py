@@ -172,12 +172,24 @@ def unable(fencing):
 
 def is_history(event: dict, cib_written) -> bool:
     """Whether the node's Pacemaker has run since that fencing. ``cib_written``: see ``cmha_causes``."""
-    moment = re.sub(r"\.\d+| ", "", event["when"] or "")
-    try:
-        fenced = datetime.datetime.strptime(moment, "%Y-%m-%d%H:%M:%S%z").timestamp()
-    except ValueError:
+    fenced = _read_time(event["when"])
+    return fenced is not None and (cib_written or 0) > fenced + _CLOCK_SKEW_SECONDS
+
+
+def has_succeeded_since(event: "dict | None", moment: "str | None") -> bool:
+    """Of a node's last fencing, if it has one. ``moment`` is in ISO 8601."""
+    if not event or event["status"] != "success":
         return False
-    return (cib_written or 0) > fenced + _CLOCK_SKEW_SECONDS
+    fenced, since = _read_time(event["when"]), _read_time((moment or "").replace("T", " "))
+    return fenced is not None and since is not None and fenced >= since
+
+
+def _read_time(text: "str | None") -> "float | None":
+    moment = re.sub(r"\.\d+| ", "", text or "")
+    try:
+        return datetime.datetime.strptime(moment, "%Y-%m-%d%H:%M:%S%z").timestamp()
+    except ValueError:
+        return None
 
 
 def line(node, event):

@@ -16,14 +16,14 @@ Pair = Mapping[str, Any]
 Report = Mapping[str, Any]
 
 # Outside a pause, these say that the service has no process, and what Pacemaker does about that
-_GONE = ("service-dead", "service-stopped", "database-owned")
+GONE = ("service-dead", "service-stopped", "database-owned")
 
 
 def retell(pair: Pair, report: Report, errors: list[Finding]) -> list[Finding]:
     """A pair's errors, as they are true in a pause."""
     state = service_state.read(report["service"])
     if state.phase is Phase.FIRST_START_FAILED:
-        others = [each for each in errors if each.code not in (*_GONE, "service-not-answering")]
+        others = [each for each in errors if each.code not in (*GONE, "service-not-answering")]
         return [_find_failed_start(pair, state), *others]
     if not report["paused"]:
         return errors
@@ -32,8 +32,8 @@ def retell(pair: Pair, report: Report, errors: list[Finding]) -> list[Finding]:
 
 def _retell_one(report: Report, state: ServiceState, error: Finding) -> Finding:
     resource = report["service"]["resource"]
-    if error.code in _GONE and state.phase is Phase.STOPPED_IN_PAUSE:
-        text = f"{resource} is stopped: the pair is {pause.describe(report['paused'])}"
+    if error.code in GONE and state.phase is Phase.STOPPED_IN_PAUSE:
+        text = f"{resource} is stopped: the pair has been {pause.describe(report['paused'])}"
         return replace(error, text=text, advice=None)
     if error.code == "active-node-lost":
         lost = " and ".join(report["service"]["lost"])

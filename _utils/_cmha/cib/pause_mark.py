@@ -8,7 +8,7 @@ Two further fields tell a resume what has happened to Cloudera's packages: ``clo
 each host's version at the pause, and ``changed=1`` says that the holder has had another one since. The marks
 of 202701-1 and earlier have neither.
 
-``off=NODE`` names a host that was fenced during the pause, or that a person has declared to be off.
+``off=NODE`` names a host that a person has declared to be off during the pause.
 """
 
 from __future__ import annotations

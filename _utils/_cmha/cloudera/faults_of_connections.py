@@ -62,7 +62,9 @@ def balancer_hangs_up(host: Host, peer: Host) -> Iterator[Fault]:
             _ADMISSION, text, f"check the load balancer's rules, and server_host in {CONFIG}"
         )
     else:
-        text = f"no Cloudera Manager Server answers behind {to} (the server may still be starting)"
+        text = (
+            f"no Cloudera Manager Server answers behind {to} (it may be stopped, or still starting)"
+        )
         yield Fault(_ADMISSION, text, host.where_server_is_told, is_guess=True)
 
 

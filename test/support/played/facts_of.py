@@ -176,7 +176,7 @@ def cluster(pair):
         ],
         "fencings": [
             {"node": host.name, "status": status, "action": "reboot", "by": None}
-            | {"asked_by": None, "reason": None, "when": None}
+            | {"asked_by": None, "reason": None, "when": _fencing_time(pair)}
             for host, status in pair.fencings
         ],
     }
@@ -256,6 +256,12 @@ def _of_cluster(pair, host):
         }
         found["findings"] = forecast.findings
     return found
+
+
+def _fencing_time(pair):
+    """Only its order with the beginning of a pause counts, and that has the master's own time."""
+    since = pair.fenced_in and pause_mark.decode(pair.fenced_in)["since"]
+    return since.replace("T", " ") if since else None
 
 
 def _epoch(pair, moment):

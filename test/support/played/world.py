@@ -196,6 +196,7 @@ class Pair:
     def begin_on(self, host):
         """The service has run there for long."""
         self.where, self.served_last, self.since = host, host, LONG_AGO
+        self.fenced_in = None  # the mark of the pause during which the last fencing succeeded
         host.served_at, self.peer(host).served_at = self.site.now, LONG_AGO
         host.process, host.roles = Process.RUNS, ROLES if self.role == "agent" else frozenset()
         self.peer(host).process, self.peer(host).roles = Process.NONE, frozenset()
@@ -441,6 +442,7 @@ class Pair:
     def confirm_off(self, host):
         self.take_for_off(host)
         self.fencings.insert(0, (host, "success"))
+        self.fenced_in = next((each.mark for each in self.members), None)
 
     def start_cluster(self, *hosts):
         """Of two CIBs, the newer one counts."""

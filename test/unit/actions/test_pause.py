@@ -19,8 +19,8 @@ from _cmha.master.client import HostError
 
 PAUSE = {"by": "ann", "since": "2026-11-24T12:00:00Z", "reason": "upgrade\nto 7.13"}
 PAUSED = (
-    "the pair is paused by ann since 2026-11-24T12:00:00Z (upgrade to 7.13): nothing fails over; when that "
-    "work is done: salt-run cmha.resume cms site=east"
+    "the pair has been paused by ann since 2026-11-24T12:00:00Z (upgrade to 7.13): nothing fails over; "
+    "when that work is done: salt-run cmha.resume cms site=east"
 )
 NAMES = {"h1": "cms1", "h2": "cms2"}
 LEFT = {"service": {"running": None, "text": "roles run", "left": True, "every": 30, "owner": None}}
@@ -141,7 +141,7 @@ def test_a_pause(pair, pause, master):
 
 
 def test_a_second_pause_keeps_the_first(paused, pause, actions):
-    assert pause()["next"].startswith("nothing to do: the pair is already paused by ann")
+    assert pause()["next"].startswith("nothing to do: the pair has already been paused by ann")
     assert actions == []
 
 

@@ -584,7 +584,7 @@ def test_the_older_host_is_never_restarted_beside_a_newer_one(on, pending, test)
 def test_a_paused_cluster_is_not_restarted(on):
     waits = {**WAITS, "way": "together", "paused": {"by": "ann", "since": None, "reason": None}}
     run, actions = on(Pair(h1=waits, h2=waits))
-    assert "nothing was restarted: the pair is paused by ann" in run()["comment"]
+    assert "nothing was restarted: the pair has been paused by ann" in run()["comment"]
     assert actions == []
 
 

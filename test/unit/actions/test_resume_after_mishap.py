@@ -3,6 +3,7 @@
 
 import pytest
 from masters import PAIR
+from pair_at_master import fails
 from paused_pair_at_master import (  # noqa: F401
     NEW,
     PACKAGE,
@@ -16,6 +17,7 @@ from paused_pair_at_master import (  # noqa: F401
 )
 from wording import has_facts
 
+from _cmha.actions import pause as pauses
 from _cmha.checks import host_state
 from _cmha.master.client import HostError
 from _cmha.reports import known_pause, server_version
@@ -127,12 +129,20 @@ def test_the_survivor_makes_the_first_start_once_the_holder_is_declared_off(
     assert actions.index("cmha_pause.start_server h1") < actions.index("cmha_pause.end h1")
 
 
-def test_a_dead_holder_can_be_fenced_in_a_pause(stopped, fence, actions):
+def test_a_dead_holder_can_be_fenced_in_a_pause_and_stays_the_holder(stopped, fence, actions):
+    """It boots again, and may then start the service by its saved CIB."""
     kill_holder(stopped)
     assert (fence("h2")["error"], actions) == (None, [])
     assert fence("h2", confirm=True)["error"] is None
-    assert actions == ["cmha_fencing.fence h1", "cmha_pause.note_off h1"]
-    assert (resume()["error"], stopped.where) == (None, ["cms1"])
+    assert (actions, stopped.mark.endswith("&holder=cms2")) == (["cmha_fencing.fence h1"], True)
+
+
+def test_a_former_holder_that_is_back_is_released_before_the_first_start(upgraded, fence, actions):
+    kill_holder(upgraded)
+    fence("h2", is_off=True, confirm=True)
+    upgraded.dead = set()
+    assert resume()["error"] is None
+    assert actions.index("cmha_pause.release h2") < actions.index("cmha_pause.start_server h1")
 
 
 def test_a_holder_that_can_not_be_fenced_stays_the_holder(stopped, fence, actions):
@@ -199,3 +209,23 @@ def test_a_standby_that_has_left_is_told_to_rejoin(stopped, master, tmp_path, mo
     monkeypatch.setattr("_cmha.reports.history.find_left", lambda *_: {"cms1": "ann took it out"})
     stopped.running = {"h2"}
     assert resume(opts=opts, outline=PAIR)["next"].endswith("cmha.rejoin node=h1 confirm=True")
+
+
+def test_a_failed_start_without_an_upgrade_is_not_noted_as_one(stopped):
+    stopped.services["h2"], stopped.is_starting, stopped.units = "running", True, {"h2": LOOPING}
+    stopped.looks = [{**STARTING, "pid": pid} for pid in range(1, 9)]
+    assert ("next_steps" in resume(), "changed" in stopped.mark) == (False, False)
+
+
+def test_a_server_that_has_never_run_needs_no_restore(upgraded):
+    upgraded.answers["cmha_pause.start_server"] = fails("h2: Assertion failed")
+    assert "next_steps" not in resume()
+
+
+@pytest.mark.parametrize("code", ["server-unreachable", "server-refuses"])
+def test_the_check_of_the_agents_counts_on_a_server_that_is_still_starting(
+    stopped, monkeypatch, code
+):
+    with_finding(monkeypatch, Finding(code, ERROR, "connection refused", host="h1"))
+    assert pauses.check_resume({}, "east", PAIR, force=False)["error"] is None
+    assert codes(resume()) == [code]

@@ -866,7 +866,7 @@ def test_a_refusal_tells_that_the_pair_was_left_in_maintenance_mode(judge, facts
 def test_a_pause_is_told(judge, facts):
     facts["cms2"]["paused"] = {"by": "ann", "since": None, "reason": "upgrade"}
     errors, (warning,) = judge(facts)
-    assert (errors, warning.partition(":")[0]) == ([], "the pair is paused by ann (upgrade)")
+    assert (errors, warning.partition(":")[0]) == ([], "the pair has been paused by ann (upgrade)")
 
 
 @pytest.mark.parametrize(

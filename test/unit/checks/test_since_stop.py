@@ -80,3 +80,14 @@ def test_harmless_work_is_no_obstacle(world, change, replaced):
 def test_outside_planned_work_a_process_that_has_ended_proves_nothing(world):
     report = judge(world, "server", both("write", PROPERTIES, INIT), [PROPERTIES], is_paused=False)
     assert report["fitness"] == {}
+
+
+def test_the_packages_file_is_an_obstacle_though_no_host_tells_of_the_last_start(world):
+    """As when the host that has served is dead."""
+    report = judge(world, "server", both("write", PROPERTIES, INIT), [], copies=[PROPERTIES])
+    assert f"{PROPERTIES}.rpmsave" in list_obstacles(world, report)[0]
+
+
+def test_a_file_that_was_put_back_from_the_packages_copy_is_no_obstacle(world):
+    report = judge(world, "server", both("add", PROPERTIES, "# back\n"), [], copies=[PROPERTIES])
+    assert list_obstacles(world, report) == []

@@ -71,3 +71,9 @@ def test_only_a_recent_copy_of_a_settings_file_is_named(host, monkeypatch, age, 
     real = os.path.getctime
     monkeypatch.setattr(os.path, "getctime", lambda path: times.get(path) or real(path))
     assert list(host.look()["copies"].values()) == ([f"{host.file}.rpmsave"] if is_named else [])
+
+
+def test_the_end_of_a_unit_that_systemd_has_unloaded_is_in_the_journal(host):
+    host.unit = {"ActiveState": "inactive", "InactiveEnterTimestampMonotonic": "0"}
+    host.journal = '{"MESSAGE":"Stopped cm.","__REALTIME_TIMESTAMP":"1798312018123456"}'
+    assert host.look()["unit"]["ended"] == 1798312018

@@ -39,14 +39,15 @@ def silent_server(age=5, restarts=0, **changes):
     return paused(True, unit, answers=False, life=life(age), **changes)
 
 
-def alone(fencing=False, is_unclean=False, fenced=False, **changes):
+def alone(fencing=False, is_unclean=False, fenced=None, **changes):
     """cms2's answer after cms1 has died."""
     fact = paused(**{"on": "cms1" if is_unclean else None, "online": ["cms2"], **changes})
     fact["cluster"]["nodes"]["cms1"]["unclean"] = is_unclean
     event = {
         "node": "cms1",
         "status": "success",
-        **dict.fromkeys(("action", "by", "asked_by", "reason", "when")),
+        "when": fenced,
+        **dict.fromkeys(("action", "by", "asked_by", "reason")),
     }
     fact["cluster"].update(fencing=fencing, fencings=[event] if fenced else [])
     return fact
@@ -100,7 +101,8 @@ CASES = {
     "a dead holder": (None, alone(True, is_unclean=True), "unknown", ": state unknown"),
     "a dead holder without fencing": (None, alone(), "unknown", ": state unknown"),
     "a holder that has left in order": (None, alone(True), "unknown", ": state unknown"),
-    "a holder that was fenced": (None, alone(True, fenced=True), "stopped-in-pause", " stopped in a pause"),
+    "a holder that was fenced before the pause": (None, alone(True, fenced="2026-12-26 18:00:00Z"), "unknown", ": state unknown"),
+    "a holder that was fenced": (None, alone(True, fenced="2026-12-26 19:30:00.5 +01:00"), "stopped-in-pause", " stopped in a pause"),
     "a holder that was declared off": (None, alone(mark={"holder": "cms2", "off": "cms1"}), "stopped-in-pause", " stopped in a pause"),
 }  # fmt: skip
 

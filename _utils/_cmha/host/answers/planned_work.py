@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import signal
 import time
 
@@ -74,11 +75,25 @@ def _inspect_unit(service: str) -> UnitRun | None:
     is_restarting = unit.get("SubState", "").startswith("auto-restart")
     return {
         "began": _to_epoch(unit.get("InactiveExitTimestampMonotonic")),
-        "ended": _to_epoch(unit.get("InactiveEnterTimestampMonotonic")) if is_down else None,
+        "ended": _find_end(service, unit) if is_down else None,
         "restarts": _count_restarts(service, unit) if has_failed or not is_down else 0,
         "has_failed": has_failed,
         "is_restarting": is_restarting,
     }
+
+
+def _find_end(service: str, unit: dict[str, str]) -> int | None:
+    """systemd unloads a unit that has stopped, and forgets its times. Then the journal tells."""
+    if ended := _to_epoch(unit.get("InactiveEnterTimestampMonotonic")):
+        return ended
+    logged = _read_journal(service, "--boot", "--lines=1", "--output=json")
+    found = re.search(r'"__REALTIME_TIMESTAMP" ?: ?"(\d+)\d{6}"', logged)
+    return int(found[1]) if found else None
+
+
+def _read_journal(service: str, *options: str) -> str:
+    command = ["journalctl", "--quiet", *options, "_PID=1", f"UNIT={service}.service"]
+    return str(cmha_bounded.run(command)["stdout"])
 
 
 def _count_restarts(service: str, unit: dict[str, str]) -> int:
@@ -86,9 +101,8 @@ def _count_restarts(service: str, unit: dict[str, str]) -> int:
     if unit.get("NRestarts", "").isdecimal():
         return int(unit["NRestarts"])
     served = cmha_served.last()
-    since = [f"--since=-{max(int(time.time() - served), 1)}s"] if served else ["--boot"]
-    command = ["journalctl", "--quiet", "--output=cat", *since, "_PID=1", f"UNIT={service}.service"]
-    return int(cmha_bounded.run(command)["stdout"].count("scheduling restart"))
+    since = f"--since=-{max(int(time.time() - served), 1)}s" if served else "--boot"
+    return _read_journal(service, since, "--output=cat").count("scheduling restart")
 
 
 def _to_epoch(microseconds: str | None) -> int | None:
