@@ -86,6 +86,17 @@ begin_hold() { # of the unit $1, on the node $2
     fi
 }
 
+# The watch of the unit $1 has been started. A start of multi-user.target does that too, and leaves the unit as it is.
+hear_start() {
+    local began heard
+    is_held || return 0
+    began=$(unit_values "$1" InactiveExitTimestampMonotonic)
+    heard=$(unit_values "cmha-hold@$1.service" InactiveEnterTimestampMonotonic)
+    if [ -z "$began" ] || [ "$began" -gt "${heard:-0}" ]; then
+        note_start "$1"
+    fi
+}
+
 # Of the unit $1, whether that start has succeeded or not. The service's start brings its supervisor, by whatever name.
 note_start() {
     local note

@@ -178,6 +178,18 @@ def test_an_isolation_that_leaves_the_cluster_running_stops_nothing(lab, pair):
     assert "stays stopped" in said[0]
 
 
+@pytest.mark.parametrize("pair", PAIRS)
+def test_a_start_of_the_default_target_does_not_end_a_hold(lab, pair):
+    active = begin(lab, pair)
+    assert "stays stopped" in stop_and_listen(lab, active)[0]
+    lab.on(active, "systemctl", "start", "multi-user.target")
+    wait_for(lab, active, '[ -z "$(systemctl list-jobs --no-legend)" ]')
+    was_held = is_held(lab, active)
+    lab.on(active, "systemctl", "start", service_of(active))
+    assert was_held
+    wait_for(lab, active, "[ ! -e /var/run/cmha-hold ]", 120)
+
+
 @pytest.mark.parametrize("signal", ["KILL", "TERM"])
 def test_the_end_of_a_supervisor_to_which_the_agent_is_bound_is_a_death(lab, signal):
     active = begin(lab, "mgmt")

@@ -251,3 +251,16 @@ def test_a_start_that_nobody_has_told_of_ends_the_hold_at_the_next_monitor(pair)
     pair.first.systemctl("stop")
     pair.first.unit.start()
     assert (pair.first.call("monitor"), pair.first.is_held) == (0, False)
+
+
+@pytest.mark.parametrize(("began", "is_held"), [(0, True), (4000, True), (6000, False)])
+def test_a_target_that_starts_the_watch_has_not_started_the_service(agents, began, is_held):
+    """systemctl isolate multi-user.target starts each unit that this target wants."""
+    host = agents.first
+    host.systemctl("stop")
+    host.properties = {
+        f"cmha-hold@{AGENT}.service": {"InactiveEnterTimestampMonotonic": 5000},
+        AGENT: {"InactiveExitTimestampMonotonic": began},
+    }
+    host.tell("note-start", AGENT)
+    assert host.is_held == is_held
