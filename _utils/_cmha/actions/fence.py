@@ -67,8 +67,8 @@ def _describe_end_in_pause(host: str, peer: str, is_off: bool) -> str:
     if not is_off:
         return f"salt-run cmha.fence node={host} confirm=True cuts the power of {host}. {then}"
     return (
-        f"first make sure that {host} is powered off and can't be powered on again (unplug it). Then run "
-        f"salt-run cmha.fence node={host} is_off=True confirm=True. {then}"
+        f"first make sure that {host} is powered off and can't be powered on again (unplug it). {then}. "
+        f"Run: salt-run cmha.fence node={host} is_off=True confirm=True"
     )
 
 

@@ -52,7 +52,8 @@ class Resume(PlannedWork):
         )
         if not then or self.with_site or not self.state:
             return then
-        return ". ".join([then, *self._list_what_is_left()])
+        left = "; ".join(self._list_what_is_left())  # a period would be copied with a command
+        return f"{then}. {left}" if left else then
 
     def check(self, report: Report) -> None:
         """Of a pair whose turn comes later. It asks the hosts nothing more, since the server waits for it."""
@@ -304,7 +305,7 @@ class Resume(PlannedWork):
         lines, stop = ["the pair stays paused"], pause_checks.stop_of_site(self.site)
         if first and first.is_retried:
             lines.append(
-                f"systemd keeps restarting {self.resource}, so before any work on the database, run {stop}"
+                f"systemd keeps restarting {self.resource}, so run {stop} before any work on the database"
             )
         if change.is_new_version and (not first or first.has_run):
             lines.append("Fix the cause and repeat this command, or roll back:")
@@ -547,7 +548,7 @@ class Resume(PlannedWork):
 
 def advise_on_dead_hosts(site: str, hosts: list[str]) -> str:
     word = advice.ask_for_word(site, hosts)
-    return f"bring {' and '.join(hosts)} back, or, {word}. Then resume again"
+    return f"bring {' and '.join(hosts)} back, or, {word}; then resume again"
 
 
 def list_ways_in(site: str, outcomes: list[Outcome]) -> list[str]:

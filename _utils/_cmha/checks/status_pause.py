@@ -52,7 +52,7 @@ def _find_failed_start(pair: Pair, state: ServiceState) -> Finding:
         text += ", and systemd keeps restarting it"
     advice = (
         f"Fix the cause (see {crm_mon.logs(pair['service'])} there), and run "
-        f"{pause.name_resume(pair)} confirm=True. Or, to roll back or to work on the database, first run "
+        f"{pause.name_resume(pair)} confirm=True; or, to roll back or to work on the database, first run "
         f"{pause.name_stop(pair)}"
     )
     host = status_service.host_of(pair, node)

@@ -83,7 +83,7 @@ def _to_finding(pair: Pair, node: str, since: str) -> Finding:
     )
     advice = (
         f"on {node}: systemctl start {pair['service']}; or on the Salt master: "
-        f"{commands.on_pair('restart', pair)} confirm=True. To start it on the other host instead: "
+        f"{commands.on_pair('restart', pair)} confirm=True; or, to start it on the other host: "
         f"{_format_move(pair)}"
     )
     host = next((each["id"] for each in pair["nodes"] if each["name"] == node), None)

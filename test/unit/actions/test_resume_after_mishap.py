@@ -178,7 +178,7 @@ def test_unequal_versions_get_no_way_around(stopped):
 def test_a_first_start_that_systemd_repeats_names_the_stop(upgraded):
     upgraded.looks = [{**STARTING, "pid": pid} for pid in range(1, 9)]
     assert has_facts(
-        resume()["next"], "keeps restarting … database … cmha.pause site=east stop=True"
+        resume()["next"], "keeps restarting … cmha.pause site=east stop=True … database"
     )
 
 
