@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 RELEASE = re.compile(
-    r"(?P<version>\d+-\d+) \((?:(?P<date>\d{4}-\d\d-\d\d), )?commit (?P<commit>[0-9a-f]+)\)"
+    r"(?P<version>\d+-\d+) \((?P<date>\d{4}-\d\d-\d\d), commit (?P<commit>[0-9a-f]+)\)"
 )
 KINDS = ["What to do", "Added", "Changed", "Fixed", "Removed"]
 
@@ -51,7 +51,7 @@ def test_a_date_is_that_of_its_commit(formula, headings):
         shown = subprocess.run(command, cwd=formula, capture_output=True, text=True, check=False)
         if shown.returncode:
             pytest.skip(f"this clone doesn't reach back to {release['commit']}")
-        assert release["date"] in (None, shown.stdout.strip())
+        assert release["date"] == shown.stdout.strip()
 
 
 def test_the_sections_use_the_same_few_headings_in_the_same_order(formula):
