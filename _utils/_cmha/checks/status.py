@@ -153,8 +153,11 @@ def _judge_survey(pair, survey, lacks):
     bad = status_pause.retell(pair, report, bad)
     if "roles" in report["service"]:
         faults, notes = role_checks.judge(pair, facts, report["service"], bad)
-        if lacks:  # no wait brings roles while the server is down
-            notes = [replace(each, advice=None) for each in notes]
+        # no wait brings roles to a host that is certain to fail, as while the server is down
+        notes = [
+            replace(each, advice=None) if standby.why_unfit(report, each.host) else each
+            for each in notes
+        ]
         bad, doubts = bad + faults, doubts + notes
     news = []
     if node := api_checks.asking_node(pair, facts, report["service"]):

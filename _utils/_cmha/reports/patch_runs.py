@@ -58,9 +58,8 @@ def describe(opts: dict[str, Any], site: str, pair: str) -> list[str]:
     """A line on a run that has stopped with a host out."""
     run = load(opts, site, pair)
     stop = f"cmha.patch, run by {run.by or 'an unknown user'}, stopped at {entries.format_time(run.saved)}"
-    then = (
-        f"; once the service runs on the peer, continue with: {run.command}" if run.command else ""
-    )
+    when = f"once {run.node} is up and the service runs on the peer"
+    then = f"; {when}, continue with: {run.command}" if run.command else ""
     return [f"{stop} and left {run.node} out of its cluster{then}"] if run.node else []
 
 

@@ -78,3 +78,16 @@ def test_no_wait_for_the_roles_is_advised_while_the_server_is_down():
     told, _ = walk("drill", no_start, Mishap(POWER, 0), pair="mgmt", is_careful=True)
     assert "no role of the Management Service runs on mgmt1" in told
     assert "so wait up to" not in told
+
+
+def test_no_wait_for_the_roles_is_advised_on_a_host_that_is_certain_to_fail():
+    reset = Mishap("the settings are reset on {host}", 1, "mgmt2")
+    told, _ = walk("drill", reset, Mishap(CRASHES, 1, "mgmt1"), is_careful=True)
+    assert "no role of the Management Service runs on mgmt2" in told
+    assert "so wait up to" not in told
+
+
+def test_status_advises_to_continue_a_patch_only_once_its_host_is_up():
+    told, serving = walk("patch", Mishap(DIES, 0, "cms2", during=2), is_careful=True)
+    assert "once cms2 is up and the service runs on the peer, continue with" in told
+    assert serving == ("cms1", "mgmt1")

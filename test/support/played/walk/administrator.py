@@ -125,6 +125,7 @@ class Walk:
         self.told.append(f"# {mishap}")
         mishaps.BY_NAME[mishap.name].strike(self, mishap.host)
         self._is_at_rest, self._is_screen_stale = False, True
+        self._tried.clear()  # the same state after a new mishap is no circle
 
     def _find_mishap_during(self, number):
         mishap = next((each for each in self._due if each.step == number and each.during), None)

@@ -21,7 +21,7 @@ _COMMAND = re.compile(
     re.VERBOSE,
 )
 _IF_OFF = re.compile(r"\b(?:if|once|make sure)\b[^;.]*(?:powered off|no power|is off)", re.I)
-_IF_BACK = re.compile(r"bring [^;.]*back|works again|has booted|is up again|is back", re.I)
+_IF_BACK = re.compile(r"bring [^;.]*back|works again|has booted|is up\b|is back|console", re.I)
 _THEN = re.compile(r"\b(?:[Tt]hen|and)(?: run)?:? $")
 _WAIT = re.compile(r"(?:^|[;:.] |so )[Ww]ait(?:[,:;.]|$| for| until| and| up to)")
 _ROW = re.compile(r"(?:good|poor|bad|unknown) +\w+ (cms|mgmt) +(.*?)(?:  |$)")
@@ -152,7 +152,8 @@ def _names(screen, host, words):
 def tells_move(screen, source, target):
     """In so many words; or by the start that has failed on the old host."""
     if any(
-        re.search(f"(start failed|not run successfully) on {source}", it) for it in screen.lines
+        re.search(f"(start failed|not run successfully) on (.*the same on )?{source}", it)
+        for it in screen.lines
     ):
         return True
     lines = (line for line in screen.lines if source in line and target in line)
