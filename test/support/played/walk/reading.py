@@ -8,7 +8,7 @@ from typing import NamedTuple
 from played.walk.ground import ALL_HOSTS, HOSTS, SERVICES, Damage, pair_of, peer_of
 
 _HOST = "|".join(ALL_HOSTS)
-_ARGUMENT = rf"(?:\w+=[\w,-]+|(?:{_HOST}|cms|mgmt)\b)"
+_ARGUMENT = rf"(?:\w+=\w+(?:[,-]\w+)*|(?:{_HOST}|cms|mgmt)\b)"
 _COMMAND = re.compile(
     rf"""salt-run\ cmha\.(?:recover|resume|rejoin|restart|failover|fence|patch|leave)\b(?:\ {_ARGUMENT})*
     | salt-run\ state\.orch\ cmha\.orchestrate(?:\ pillar='[^']*')?
