@@ -77,6 +77,23 @@ def test_step_10_names_a_directory_that_was_given_away(before):
     do(site, "10b")
 
 
+@pytest.mark.parametrize(
+    ("directory", "owner"), [(PARCELS, "1000:1000"), (SERVER_DIRECTORY, f"{UID}:1000")]
+)
+def test_an_owner_that_the_recipe_would_refuse_is_found_before_the_stop(before, directory, owner):
+    site = before("check cms1")
+    site.run("cms1", f"chown {owner} {directory}; chmod 755 {directory}")
+    assert_refused(site, "check cms1", directory, "1000", "chown")
+    type_advice(site, "check cms1")
+    do(site, "check cms1")
+
+
+def test_a_directory_that_another_user_shares_with_the_server_passes_the_check(before):
+    site = before("check cms1")
+    site.run("cms1", f"chown 1000:{UID} {PARCELS}; chmod g+w {PARCELS}")
+    do(site, "check cms1")
+
+
 def test_files_of_other_users_are_no_reason_to_refuse(before):
     site = before("10b")
     site.run("cms1", f"chown -R 1000:{UID} {PARCELS}; chmod g+w {PARCELS}")
@@ -161,6 +178,30 @@ def test_step_6_starts_no_server_on_the_originals_when_fstab_has_lost_a_line(bef
     site = before("7a")
     site.run("cms1", f"systemctl stop {SERVER}; umount {PARCELS}; sed -i /parcel/d /etc/fstab")
     assert_refused(site, "6a", PARCELS, "not mounted")
+
+
+def test_the_site_can_still_be_checked_after_a_stop_that_came_too_early(before):
+    site = before("check cms1")
+    do(site, "stop the old roles")
+    site.run("cms1", "cmha-one-server stop-server")
+    follow(site, CHECKS)
+
+
+def test_a_recipe_that_names_another_nfs_server_is_found_before_the_stop(before):
+    site = before("check cms1")
+    site.run(
+        "cms1", "echo 192.0.2.7 nfs.example.com >>/etc/hosts; echo 192.0.2.8 filer >>/etc/hosts"
+    )
+    assert_command_refused(site, "cms1", "check-site filer:/media", f"{EXPORT} … filer:/media")
+    site.run("cms1", "sed -i s/192.0.2.8/192.0.2.7/ /etc/hosts")
+    site.run("cms1", "cmha-one-server check-site filer:/media")
+
+
+def test_the_own_agent_of_a_host_that_has_not_joined_is_no_second_one(before):
+    site = before("8a")
+    site.write("mgmt2", f"/run/active/{AGENT}", "")
+    follow(site, ["8a", "8b"])
+    assert [site.is_active(each, AGENT) for each in ("mgmt1", "mgmt2")] == [True, False]
 
 
 def test_step_4_waits_for_the_check_of_each_host(before):
@@ -311,6 +352,15 @@ def test_the_way_back_fetches_nothing_to_a_disk_that_is_too_small(before):
     assert_single_server(site)
 
 
+def test_the_way_back_names_a_disk_within_a_store_before_it_moves_anything(before):
+    site = before("fetch")
+    disk = f"{STORES[0]}/ts"
+    site.run("cms1", f"mkdir {disk}; mount --bind /world/disks {disk}")
+    assert_refused(site, "fetch", disk, "mount point", "fstab")
+    site.run("cms1", f"umount {disk}")
+    do(site, "fetch")
+
+
 def with_cp(script, after_copy):
     return f"""
         mkdir -p /tmp/bin; printf '%s\\n' '#!/bin/sh' '/usr/bin/cp "$@"' '{after_copy}' >/tmp/bin/cp
@@ -420,10 +470,11 @@ def test_a_database_host_that_does_not_resolve_is_not_called_remote(before):
     assert_refused(site, "5a", "cms1.invalid", "resolve")
 
 
+@pytest.mark.parametrize("options", ["?ssl=true\\&ssl", ","])
 @pytest.mark.parametrize("fault", ["true", "touch /world/psql-fails"])
-def test_the_options_of_the_databases_name_are_not_printed(before, fault):
+def test_the_options_of_the_databases_name_are_not_printed(before, fault, options):
     site = before("5a")
-    site.run("cms1", f"sed -i 's/name=scm/&?ssl=true\\&sslpassword=S3cret/' {PROPERTIES}; {fault}")
+    site.run("cms1", f"sed -i 's/name=scm/&{options}password=S3cret/' {PROPERTIES}; {fault}")
     typed = site.type(*BLOCKS["5a"])
     assert (typed.code == 0) == (fault == "true")
     assert "S3cret" not in typed.printed + str(list(site.everything()))
@@ -559,6 +610,17 @@ def test_a_released_step_4_on_the_second_server_starts_nothing_there(before):
     site.run("cms2", "cmha-one-server cancel")
     assert not site.is_active("cms2", SERVER)
     assert not is_enabled(site, "cms2", SERVER)
+
+
+@pytest.mark.parametrize(("logged", "is_started"), [("now", True), ("last week", False)])
+def test_the_log_tells_whether_a_released_step_4_has_stopped_a_server(before, logged, is_started):
+    """The second server may have the data of a trial, while the old one is stopped."""
+    site = before("check cms1")
+    log = "/var/log/cloudera-scm-server/cloudera-scm-server.log"
+    site.run("cms1", f"mkdir -p $(dirname {log}); touch -d '{logged}' {log}")
+    begin_with_released_script(site, until="5a")
+    do(site, "cancel")
+    assert (site.is_active("cms1", SERVER), is_enabled(site, "cms1", SERVER)) == (is_started,) * 2
 
 
 def test_without_a_note_the_files_tell_who_owns_the_data(before):

@@ -40,7 +40,7 @@ def named(properties):
     url, host, name, kind, setup = (
         values.get(f"com.cloudera.cmf.{key}", "").strip() for key in _KEYS
     )
-    host, name = _before_options(host).rpartition("@")[2], _before_options(name)
+    host, name = before_options(host).rpartition("@")[2], before_options(name)
     if url:
         kind, servers, name = jdbc.parse(url)
     elif host and name:
@@ -56,16 +56,16 @@ def named(properties):
     return found if is_plain and len(servers) == 1 else {**found, "servers": servers}
 
 
-def _before_options(text):
+def before_options(text):
     """The server puts host and name into a URL, so the driver's options may follow, and their passwords."""
-    return re.split("[?;&]", text)[0].strip()
+    return re.split(r"[?;&]|[,:\s]\w+=", text)[0].strip()
 
 
 def without_options(database):
     """Of what ``named`` returned on an older host, which didn't cut them off."""
     return database and {
         **database,
-        **{key: _before_options(database[key]) for key in ("host", "name")},
+        **{key: before_options(database[key]) for key in ("host", "name")},
     }
 
 

@@ -33,11 +33,14 @@ def first_mgmt(export_name: str) -> None:
             _join_as_first(here, nfs)
         # Also after a reboot, and after step 7 was repeated for a further store
         _mount_listed(nfs, "agent", "stores")
+        # Until then, an agent there has its own uuid and directories
+        has_peer_joined = nfs.has_note(f"hosts/{SECOND_MGMT}")
     if guards.is_in_cluster():
         say("this host is prepared already, and has all stores mounted")
         return
     if not services.is_active(AGENT):
-        guards.need_no_second_service(here, AGENT)
+        if has_peer_joined:
+            guards.need_no_second_service(here, AGENT)
         services.systemctl("start", AGENT)
     progress.set_stage("joined")
     services.await_agent()

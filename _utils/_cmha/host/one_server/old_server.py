@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import hashlib
 import os
-import re
 import time
 from collections.abc import Collection
 
-from _cmha.cloudera import needs_server
+from _cmha.cloudera import database, needs_server
 from _cmha.host.one_server import (
     copy_list,
     database_copy,
@@ -97,7 +96,7 @@ def move_database(new_host: str) -> None:
 def copy_database(kind: str, old_host: str, new_host: str, name: str, user: str) -> None:
     guards.need_step_4()
     # The driver's options are of no use here, and may have a password
-    name = re.split("[?;&]", name)[0]
+    name = database.before_options(name)
     if name == server_database.get_name():
         raise Refusal(f"{name} is the server's own database. Use move-database for it")
     guards.need_no_roles()

@@ -17,6 +17,8 @@ from _cmha.host.one_server.export import Export
 from _cmha.host.one_server.terminal import Refusal
 
 _NOTE = "owner"
+# The uids of root and of nobody
+_NOBODY_IN_PARTICULAR = (0, 65534)
 # With -xdev, so that no shared data are among them
 _LOCAL_FILES = "/etc /opt /run /var /var/lib /var/log"
 
@@ -93,6 +95,22 @@ def need_own_directories(export: Export, shared: Iterable[str]) -> None:
                 f"{directory} belongs to uid {seen.st_uid}, so {USER} can't write to it. On a host that "
                 f"has it mounted, run: chown {own.uid}:{own.gid} {shlex.quote(directory)}"
             )
+
+
+def need_own_original(directory: str) -> None:
+    """Its copy keeps the owner, and the recipe mounts none of another user's; see ``check-export.sh``."""
+    if not os.path.isdir(directory):
+        return
+    own, seen = read_own(), os.stat(directory)
+    if directory.startswith("/var/lib/cloudera-"):
+        is_own = seen.st_uid == own.uid and seen.st_gid in (0, own.gid)
+    else:
+        is_own = seen.st_uid == own.uid or bool(seen.st_gid == own.gid and seen.st_mode & 0o020)
+    if not is_own and seen.st_uid not in _NOBODY_IN_PARTICULAR:
+        raise Refusal(
+            f"{directory} belongs to uid {seen.st_uid} and gid {seen.st_gid}, not to {USER}, so its copy "
+            f"would not be mounted. Run: chown {own.uid}:{own.gid} {shlex.quote(directory)}"
+        )
 
 
 def _get_owner(path: str) -> Ids:

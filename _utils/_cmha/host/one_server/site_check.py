@@ -29,13 +29,16 @@ from _cmha.host.one_server.database_copy import Address
 from _cmha.host.one_server.export import Export
 from _cmha.host.one_server.site import Site
 from _cmha.host.one_server.terminal import Refusal
+from _cmha.util import tcp
 
 # The old server's minion id; the host that its database is to move to; a note for each host that has passed
 _OLD_SERVER, _NEW_DATABASE, _CHECKED = "old-server", "new-database", "checked"
 
 
 def check_site(export_name: str, new_database: str | None = None) -> None:
-    if progress.get_stage() != "none":
+    # After a stop that came before the check, the new hosts still need the old server's notes
+    is_only_stopped = progress.get_stage() == "stopped" and not progress.MOUNTED.exists()
+    if progress.get_stage() != "none" and not is_only_stopped:
         terminal.say("this host has begun its steps, and each of them checks what it needs")
         return
     here = site.read()
@@ -113,6 +116,7 @@ def check_old_server(here: Site, nfs: Export | None, new_database: str | None) -
         partial(copy_list.need_whole, here, "agent", stores),
         *(partial(copy_list.need_no_mount_point, each) for each in own),
         *(partial(fstab.need_mounted, each) for each in (*own, *stores)),
+        *(partial(owners.need_own_original, each) for each in (*own, *stores)),
         partial(_check_state, nfs, own),
     ]
     if nfs:
@@ -148,16 +152,26 @@ def _check_database(new_host: str | None) -> None:
 def _check_state(nfs: Export | None, wanted: Collection[str]) -> None:
     planned = site.list_planned_mounts()
     for directory in wanted:
-        _, is_nfs, path = planned.get(directory, "").partition(":/")
         if directory not in planned:
             terminal.say(
                 f"{site.STATE} doesn't mount {directory}, so you will have to mount its copy"
             )
-        elif nfs and is_nfs and not nfs.name_of(directory).endswith(os.path.normpath(f":/{path}")):
+        elif nfs and _is_other_export(planned[directory], nfs.name_of(directory)):
             raise Refusal(
                 f"{site.STATE} would mount {directory} from {planned[directory]}, but its copy will be "
                 f"{nfs.name_of(directory)}. Name the same export in {site.STATE}.sls and in this command"
             )
+
+
+def _is_other_export(device: str, copy: str) -> bool:
+    """An NFS server may have several names."""
+    server, is_nfs, path = device.partition(":/")
+    if not is_nfs:
+        return False
+    if not copy.endswith(os.path.normpath(f":/{path}")):
+        return True
+    names = [each.strip("[]") for each in (server, copy.partition(":/")[0])]
+    return names[0] != names[1] and not set(tcp.resolve(names[0])) & set(tcp.resolve(names[1]))
 
 
 def _check_new_host(here: Site, nfs: Export) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import shlex
 import shutil
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,9 +26,13 @@ from _cmha.host.one_server.export import Export
 from _cmha.host.one_server.services import AGENT, SERVER, SUPERVISOR
 from _cmha.host.one_server.site import Site
 from _cmha.host.one_server.terminal import Refusal, say
+from _cmha.util import mounts
 
 # What the MGMT hosts had mounted from the export when they left
 _STORES_IN_USE = "stores-in-use"
+_LOGS = Path("/var/log", SERVER)
+# A server that runs logs more often
+_SILENT_SECONDS = 3600
 
 
 def _is_single_server() -> bool:
@@ -85,7 +90,14 @@ def _recall_server(here: Site | None) -> list[str]:
     """What step 4 has found. An earlier release made no note, and took any host for the old server."""
     if progress.FOUND.exists():
         return progress.read_lines(progress.FOUND)
-    return [] if guards.why_not_old_server(here) else ["running", "enabled"]
+    has_run = not guards.why_not_old_server(here) and not _was_silent_before_step_4()
+    return ["running", "enabled"] if has_run else []
+
+
+def _was_silent_before_step_4() -> bool:
+    """A second server may have the data of a trial. Its logs are then old."""
+    written = [each.stat().st_mtime for each in _LOGS.glob("*") if each.is_file()]
+    return bool(written) and max(written) < progress.SUFFIX.stat().st_mtime - _SILENT_SECONDS
 
 
 def _unmount_copies(shared: list[str]) -> None:
@@ -210,6 +222,7 @@ def _fetch_all(here: Site | None, nfs: Export) -> None:
         if not os.path.isdir(nfs.path_of(directory)):
             raise Refusal(f"{nfs.name_of(directory)} is missing. Restore it; nothing was fetched")
     used = [each for each in stores if not nfs.is_copy_unused(each)]
+    terminal.need_all([partial(_need_no_disk_within, each) for each in used])
     _need_room(nfs, own, used)
 
     progress.add(progress.SHARED, shared)
@@ -277,6 +290,17 @@ class _Places(NamedTuple):
         if fstab.is_mount_point(own) and not is_unmounted_first:
             return cls(own, f"{own}/.cmha-new", f"{own}/.cmha-{suffix}")
         return cls(own, f"{own}.cmha-new", f"{own}.{suffix}")
+
+
+def _need_no_disk_within(store: str) -> None:
+    """A mount point can't be set aside, and would hide what is fetched."""
+    real = os.path.realpath(store)
+    for point in (each.point for each in fstab.list_mounts()):
+        if point != real and mounts.is_within(point, real):
+            raise Refusal(
+                f"{point} is a mount point within {store}, whose copy has that disk's files too. Unmount "
+                "it, remove its line from /etc/fstab, and run this command again"
+            )
 
 
 def _need_room(nfs: Export, own: list[str], stores: list[str]) -> None:
