@@ -46,8 +46,9 @@ def install(lab, version, hosts=HOSTS, *, restarts=False):
         lab.on(host, "sh", "-ec", INSTALL, "sh", service_of(host), version, script)
 
 
-def list_paused(lab):
-    hosts = {"cms": active_host(lab, CMS), "mgmt": active_host(lab, MGMT)}
+def list_paused(lab, dead=()):
+    pairs = {"cms": CMS, "mgmt": MGMT}
+    hosts = {name: active_host(lab, sorted({*pair} - {*dead})) for name, pair in pairs.items()}
     return [pair for pair, host in hosts.items() if 'name="cmha-pause"' in lab.cib(host)]
 
 

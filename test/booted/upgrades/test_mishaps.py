@@ -199,7 +199,7 @@ def test_the_holders_die_with_their_bmcs_during_an_upgrade(lab):
         shown = typed(lab, RESUME, code=1)
         assert "force=True" not in shown
         shown = typed(lab, advised(shown, "recover"), code=1)
-        assert list_paused(lab) == ["cms", "mgmt"]
+        assert list_paused(lab, dead) == ["cms", "mgmt"]
         assert "wait for the first start" in typed(lab, advised(shown, "resume"))
         assert [active_node(lab, pair) for pair in PAIRS] == survivors
         assert [whole_site.is_served(lab, pair) for pair in PAIRS] == [True, True]
