@@ -51,7 +51,7 @@ class Pair:
 
 @pytest.fixture(params=[0, 1], ids=["cms", "mgmt"])
 def bare(request, cib_file, salt_modules, site_model):
-    recipe = yaml.safe_load(recipes.block("A floating IP", "yaml"))
+    recipe = yaml.safe_load(recipes.for_clients("A floating IP"))
     model = site_model(overlaid(SITE, recipe["cmha"]))["pairs"][request.param]
     return Pair(cib_file, salt_modules, model)
 

@@ -69,7 +69,7 @@ class Host:
 
     def apply(self, *changes, test=False, site=SITE, failures=0):
         """The states that changed something, or would."""
-        text = recipes.block("Shared directories and config.ini", "sls")
+        text = recipes.state("cloudera_hosts")
         for old, new in (
             *changes,
             ("startswith('/var/')", "count('/var/lib/')"),

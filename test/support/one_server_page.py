@@ -24,7 +24,7 @@ OMISSIONS = {
     for step, cells in re.findall(r"^\| (\d+) \|(.*)\|$", _TEXT, re.M)
 }
 (PILLAR,) = recipes.blocks(PAGE, "Have ready", "yaml")
-(AGENTS_STATE,) = recipes.blocks(PAGE, HEADINGS[2], "sls")
+AGENTS_STATE = recipes.state("cloudera_agents")
 CHECK = "Check all four hosts"
 # What the master has each of them run
 (CHECK_OF_NEW_HOSTS,) = re.findall(

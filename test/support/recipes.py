@@ -77,10 +77,21 @@ def in_pacemakers_words(key):
     return found
 
 
-def block(heading, language):
-    """The one block of this language below a heading of docs/recipes.md."""
-    (found,) = blocks("docs/recipes.md", heading, language)
-    return found
+def for_clients(heading):
+    """The text of what a recipe of docs/recipes.md has people add to their pillar."""
+    if heading != "A floating IP":
+        (found,) = blocks("docs/recipes.md", heading, "yaml")
+        return found
+    pairs = {
+        name: {key: pair[key] for key in ("client_address", "pacemaker")}
+        for name, pair in pillar("floating-ip")["cmha"]["pairs"].items()
+    }
+    return yaml.safe_dump({"cmha": {"pairs": pairs}}, sort_keys=False)
+
+
+def state(name):
+    """The text of an example of docs/examples/states."""
+    return (EXAMPLES / f"states/{name}.sls").read_text()
 
 
 def blocks(page, heading, language):

@@ -31,7 +31,7 @@ def use_recipe(lab):
     site = yaml.safe_load(jinja2.Template(text).render(grains={"os_family": "Debian"}))
 
     def use(heading, **settings):
-        recipe = yaml.safe_load(recipes.in_the_lab(recipes.block(heading, "yaml")))
+        recipe = yaml.safe_load(recipes.in_the_lab(recipes.for_clients(heading)))
         cmha = overlaid(site["cmha"], {**recipe["cmha"], **settings})
         lab.write_pillar(yaml.safe_dump({"cmha": cmha}, sort_keys=False))
 
@@ -85,7 +85,7 @@ def moves(lab, pair, *arguments):
 
 def test_salts_own_states_make_the_guides_earlier_steps(lab):
     """This kernel has no NFS: bind mounts from a disk that all hosts share stand in."""
-    text = recipes.block("Shared directories and config.ini", "sls")
+    text = recipes.state("cloudera_hosts")
     assert ON_NFS in text
     text = text.replace(ON_NFS, f"'{EXPORTS}', 'none', 'bind'")
     # or Salt's second run would add the options of that disk to fstab

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 
 import pytest
+import recipes
 from cmhalab.settings import FORMULA, LAB
 from nfs_guest import DIRECTORIES
 from played_host import agent_template
@@ -26,9 +27,7 @@ def seen(ready, tmp_path_factory):
     files.chmod(0o755)
     shutil.copytree(FORMULA / "_utils/_cmha", files / "_cmha")
     shutil.copy(LAB / "nfs_guest.py", files / "guest.py")
-    (files / "options").write_text(
-        re.search("'nfs', '(.*?)'", (FORMULA / "docs/recipes.md").read_text())[1]
-    )
+    (files / "options").write_text(re.search("'nfs', '(.*?)'", recipes.state("cloudera_hosts"))[1])
     for role in DIRECTORIES:
         settings = {"service": f"cloudera-scm-{role}", "port": 7180, "agent_processes": roles.MARK}
         (files / role).write_text(agent_template(FORMULA, role).render(settings))

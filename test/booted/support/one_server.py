@@ -68,7 +68,7 @@ def _declare(lab):
     pillar = overlaid(yaml.safe_load(recipes.readme_in_the_lab()), yaml.safe_load(page.PILLAR))
     pillar["cmha"].update(api=_API, timeouts={"clients": site.LAG_SECONDS})
     lab.write_pillar(yaml.safe_dump(pillar, sort_keys=False), [*HOSTS, *WORKERS])
-    save_state(lab, "cloudera_hosts", recipes.block("Shared directories and config.ini", "sls"))
+    save_state(lab, "cloudera_hosts", recipes.state("cloudera_hosts"))
 
 
 def save_state(lab, name, text):

@@ -1,7 +1,6 @@
 """What makes converged pairs a whole site: PostgreSQL and HAProxy on the master, shared directories,
 db.properties, config.ini, certificates. The stand-ins then need what Cloudera Manager needs."""
 
-import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -48,10 +47,8 @@ def provide(lab):
 
 
 def haproxy_recipe():
-    """Of docs/recipes.md, with the addresses of the lab's hosts."""
-    (found,) = re.findall(
-        r"^```haproxy\n(.*?)^```$", (FORMULA / "docs/recipes.md").read_text(), re.S | re.M
-    )
+    """The example of the manual, with the addresses of the lab's hosts."""
+    found = (FORMULA / "docs/examples/haproxy.cfg").read_text()
     return found.replace("10.1.0.", f"{NETWORK}.")
 
 
