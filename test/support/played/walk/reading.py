@@ -22,7 +22,7 @@ _COMMAND = re.compile(
 )
 _IF_OFF = re.compile(r"\b(?:if|once|make sure)\b[^;.]*(?:powered off|no power|is off)", re.I)
 _IF_BACK = re.compile(r"bring [^;.]*back|works again|has booted|is up\b|is back|console", re.I)
-_THEN = re.compile(r"\b(?:[Tt]hen|and)(?: run)?:? $")
+_THEN = re.compile(r"\b(?:[Tt]hen|and|To continue)(?: run)?:? $")
 _WAIT = re.compile(r"(?:^|[;:.] |so )[Ww]ait(?:[,:;.]|$| for| until| and| up to)")
 _ROW = re.compile(r"(?:good|poor|bad|unknown) +\w+ (cms|mgmt) +(.*?)(?:  |$)")
 _MOVE = re.compile(r"\b(?:move[sd]?(?! the database)|instead|because|since|failed over|holder)\b")
@@ -70,6 +70,8 @@ def list_advice(screen, typed, truth, from_top):
         for command in _COMMAND.finditer(line):
             before = line[: command.start()]
             is_for_later = _COMMAND.search(before) and _THEN.search(before)
+            if "the service runs on the peer" in before:
+                is_for_later = not truth[pair_of(re.findall(_HOST, before)[-1])].serving
             if not is_for_later and _are_conditions_met(before, command[0], on):
                 host = _find_host(line, command, truth)
                 found.append(typed if command["again"] else to_advice(command[0], host))
