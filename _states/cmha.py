@@ -21,7 +21,7 @@ def __virtual__():
     return True
 
 
-def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()):  # noqa: PLR0917
+def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=(), findings=None):  # noqa: PLR0917
     """
     Orchestrate several sites in parallel. The states for their steps follow this one, and report the results.
 
@@ -38,6 +38,8 @@ def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()): 
     refused
         The names of further sites that preflight has refused. Each of their faults is reported as a failed
         state.
+    findings
+        What preflight has found, as JSON. The return has it in ``findings``.
 
     .. code-block:: yaml
 
@@ -50,7 +52,7 @@ def at_sites(name, sites, batch=None, fail_fast=None, canary=None, refused=()): 
     sites = json.loads(sites) if isinstance(sites, str) else sites
     done = cmha_orchestration.at_sites(_opts(), sites, batch, fail_fast, canary, refused)
     __context__[_DONE] = done.pop("steps")
-    return {"name": name, "changes": {}, **done}
+    return _with_findings({"name": name, "changes": {}, **done}, findings)
 
 
 def reported(name):
@@ -69,7 +71,7 @@ def reported(name):
     return __context__.get(_DONE, {}).get(name, wasnt)
 
 
-def step(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
+def step(name, site, pair, hosts, sls, what=None, findings=None):  # noqa: PLR0917
     """
     Apply state files on hosts, and report progress as events under ``cmha/`` and as lines on the terminal.
 
@@ -85,6 +87,8 @@ def step(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
         State file, or a list of them.
     what
         The ``step`` of its events; the default is the name, without site and pair.
+    findings
+        What preflight has found, as JSON. The return has it in ``findings``.
 
     .. code-block:: yaml
 
@@ -95,7 +99,8 @@ def step(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
             - hosts: [cms1, cms2]
             - sls: cmha.host
     """
-    return _do("step", name, {"site": site, "pair": pair, "hosts": hosts, "sls": sls, "what": what})
+    arguments = {"site": site, "pair": pair, "hosts": hosts, "sls": sls, "what": what}
+    return _with_findings(_do("step", name, arguments), findings)
 
 
 def verified(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
@@ -163,7 +168,7 @@ def reconfigured(name, site, pair):
     return _do("reconfigured", name, {"site": site, "pair": pair})
 
 
-def idle(name, comment, warnings=(), verified=None):
+def idle(name, comment, warnings=(), verified=None, findings=None):
     """
     Report a step that the orchestration skips, because its initial check found nothing to change.
 
@@ -176,6 +181,8 @@ def idle(name, comment, warnings=(), verified=None):
     verified
         For the skipped verification of a healthy pair: a mapping with ``site``, ``pair`` (its name),
         ``hosts`` and ``what``, see ``step``. The step's events are still sent.
+    findings
+        What preflight has found, as JSON. The return has it in ``findings``.
 
     .. code-block:: yaml
 
@@ -184,7 +191,13 @@ def idle(name, comment, warnings=(), verified=None):
             - comment: nothing to do
     """
     said = {"comment": comment, "warnings": warnings, "verified": verified}
-    return _do("idle", name, said)
+    return _with_findings(_do("idle", name, said), findings)
+
+
+def _with_findings(ret, findings):
+    if not findings:
+        return ret
+    return {**ret, "findings": [*json.loads(findings), *ret.get("findings", ())]}
 
 
 def _do(function, name, arguments):

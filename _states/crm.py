@@ -21,8 +21,9 @@ from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync, cmha_logs
 from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.host.system import cmha_bounded
-from _cmha.pacemaker import crm_mon
+from _cmha.pacemaker import crm_mon, crm_simulate
 from _cmha.pillar import tolerated
+from _cmha.util.findings import WARNING, Finding
 
 # Seconds between two looks; and where both hosts stand still until it has come, in each first run
 _PAUSE, _SHORT_PAUSE = 1, 0.4
@@ -452,7 +453,11 @@ def _predicted(name, plan):
     if not plan["changes"]:
         return _result(name, True, "already as declared")
     lines = [*plan["summary"], *(f"warning: {line}" for line in plan["warnings"])]
-    return _result(name, None, "\n".join(lines), plan["changes"])
+    ret = _result(name, None, "\n".join(lines), plan["changes"])
+    found = [Finding("cib-doubtful", WARNING, line) for line in plan["warnings"]]
+    if crm_simulate.disruptive(plan["effects"]):  # the summary begins with that
+        found.insert(0, Finding("change-would-interrupt", WARNING, plan["summary"][0]))
+    return {**ret, "findings": [each.to_json() for each in found]} if found else ret
 
 
 # --- verification --------------------------------------------------------------------------------

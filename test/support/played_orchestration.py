@@ -13,7 +13,7 @@ from pathlib import Path
 import facts
 import simulated_minions
 
-from _cmha.pacemaker import change_summary
+from _cmha.pacemaker import change_summary, crm_simulate
 
 FIRST_RUN = json.loads((Path(__file__).parents[1] / "data/first_run.json").read_text())
 JID = "20270102191305123456"
@@ -136,8 +136,10 @@ class Host(simulated_minions.Host):
             found.append(state("cmha.managed", key, marks, result))
         if truth.cib:
             key = "crm_|-cmha cluster_|-cmf_|-configured"
-            comment = "\n".join(self._cmha_host_plan(())["summary"])
-            found.append(state("cmha.cluster", key, truth.cib, result, comment))
+            summary = self._cmha_host_plan(())["summary"]
+            found.append(state("cmha.cluster", key, truth.cib, result, "\n".join(summary)))
+            if is_test and crm_simulate.disruptive(truth.effects):
+                found[-1][1]["findings"] = [{"code": "change-would-interrupt", "text": summary[0]}]
         return found
 
     def _cmha_host_fitness(self, _):

@@ -2,6 +2,7 @@
 
 import contextlib
 import functools
+import json
 
 import journals as alerts
 from played import facts_of, stage
@@ -13,6 +14,26 @@ from _cmha.pillar import site_list
 
 NOW = 1_798_917_665  # 2027-01-02 19:21:05 UTC
 SERVER = "cloudera-scm-server"
+
+
+def list_findings(data):
+    """All that a report or a return has below a key ``findings``, as a script gets it."""
+    if isinstance(data, list):
+        return [finding for each in data for finding in list_findings(each)]
+    if not isinstance(data, dict):
+        return []
+    return [*data.get("findings", ()), *list_findings(list(data.values()))]
+
+
+def list_codes_of_warnings(screen, data):
+    """Fails for a warning on the screen that has no finding in the data."""
+    findings, codes = list_findings(json.loads(json.dumps(data))), set()
+    for line in screen:
+        if "warning: " in line or "overridden by force" in line:
+            own = {each["code"] for each in findings if each["text"] in line}
+            assert own and all(own), f"this warning has no code in the JSON: {line}"
+            codes |= own
+    return codes
 
 
 class Terminal:
@@ -57,6 +78,12 @@ def at_terminal(pair, load_file, monkeypatch, capsys):
         def select(name):
             return [(stage.SITE, each) for each in played.outlines if name in (None, each["pair"])]
 
+        def seek(_opts, _only, kind, name, **_):
+            if kind == "pair":
+                return known, select(name)
+            pair, host = played.site.find(name)
+            return known, [(*each, host.name) for each in select(pair.name)]
+
         def health(_opts, _only, name=None):
             reports = clients.seen(opts, select(name))[0]
             names = [each["pair"] for _, each in select(name)]
@@ -70,7 +97,7 @@ def at_terminal(pair, load_file, monkeypatch, capsys):
         patches.setattr("_cmha.master.caller.name", lambda _: "alice")
         patches.setattr(facts_of, "EPOCH", NOW)
         patches.setattr(status, "health", health)
-        patches.setattr(lookup, "sought", lambda _o, _s, _w, name, **_: (known, select(name)))
+        patches.setattr(lookup, "sought", seek)
         patches.setattr(site_cache, "recall", lambda _: {stage.SITE: {"site": site}})
         patches.setattr(site_list, "wrong_with", lambda *_: None)
         patches.setattr(journals, "from_mine", from_mine)

@@ -3,6 +3,7 @@ How a pair's nodes become known to their quorum device: each makes a key and a r
 authority makes a certificate of it.
 """
 
+from _cmha.actions import step_findings
 from _cmha.master.client import HostError, Interrupted, Master
 
 
@@ -26,7 +27,9 @@ def certify(opts, site, pair, test=False):
     except HostError as error:
         if test and isinstance(error, Interrupted):
             raise
-        return {"result": False, "changes": {}, "comment": str(error)}
+        return step_findings.add(
+            {"result": False, "changes": {}, "comment": str(error)}, error.findings
+        )
     hosts = " and ".join(changes)
     if not changes:
         return {"result": True, "changes": {}, "comment": "all nodes have their certificate"}

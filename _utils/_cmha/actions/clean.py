@@ -81,7 +81,7 @@ class _Clean(Pair):
                 )
         except HostError as error:
             done.update(error.retold(f"{error}{self._way_back() if confirm else ''}").to_report())
-        return {**done, **self.managed.summary()}
+        return self.with_warnings({**done, **self.managed.summary()})
 
     def _refuse_second(self, keep, seen):
         """Without a cluster nobody sees two of them."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from typing import Any
 
@@ -13,7 +13,7 @@ from _cmha.checks.site_server import with_servers
 from _cmha.master import arguments, lock, lookup, own_host
 from _cmha.master.client import HostError
 from _cmha.pillar import site_list
-from _cmha.util.findings import ERROR, Finding, from_line, join
+from _cmha.util.findings import ERROR, Finding, from_line, join, read_warnings, to_warnings
 
 Opts = dict[str, Any]
 Pairs = dict[str, list[dict[str, Any]]]  # by site
@@ -135,7 +135,14 @@ def run_drills(
     left = sorted(pairs.keys() - done.keys())
     failed = bool(left) or any(outcome["error"] for outcome in done.values())
     return reports.make(
-        "drills", failed, findings, pair=pair, sites=done, not_begun=left, errors=[]
+        "drills",
+        failed,
+        findings,
+        pair=pair,
+        sites=done,
+        not_begun=left,
+        errors=[],
+        **_collect_warnings(done.values()),
     )
 
 
@@ -165,7 +172,13 @@ def run_patches(
     ]
     findings = errors + [finding for outcome in _outcomes(done) for finding in outcome["findings"]]
     return reports.make(
-        "patch", bool(findings or left), findings, sites=done, not_begun=left, errors=errors
+        "patch",
+        bool(findings or left),
+        findings,
+        sites=done,
+        not_begun=left,
+        errors=errors,
+        **_collect_warnings(_outcomes(done)),
     )
 
 
@@ -204,7 +217,14 @@ def run_recovery(
         if (line := recover.what_next(site, pairs, confirm))
     }
     return reports.make(
-        "recover", not is_done, findings, sites=done, next=then, errors=errors, confirmed=confirm
+        "recover",
+        not is_done,
+        findings,
+        sites=done,
+        next=then,
+        errors=errors,
+        confirmed=confirm,
+        **_collect_warnings(_outcomes(done)),
     )
 
 
@@ -323,4 +343,12 @@ def _until_interrupted(work: Callable[[], dict[str, Any]]) -> dict[str, Any]:
 
 
 def _with_place(outcome: dict[str, Any], site: str, pair: str) -> dict[str, Any]:
-    return {**outcome, "findings": [each.at(site, pair) for each in outcome.get("findings", ())]}
+    return {
+        **outcome,
+        "findings": [each.at(site, pair) for each in outcome.get("findings", ())],
+        **to_warnings(each.at(site, pair) for each in read_warnings(outcome)),
+    }
+
+
+def _collect_warnings(outcomes: Iterable[dict[str, Any]]) -> dict[str, Any]:
+    return to_warnings(each for outcome in outcomes for each in read_warnings(outcome))

@@ -8,6 +8,7 @@ from _cmha.actions.pair import refusal
 from _cmha.checks import next_start
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.master.client import HostError
+from _cmha.util.findings import WARNING, Finding
 
 
 def failover(opts, site, pair, to=None, drill=False, force=False, confirm=True):  # noqa: PLR0917
@@ -29,11 +30,11 @@ def failover(opts, site, pair, to=None, drill=False, force=False, confirm=True):
     for which a client had no answer), ``seen_by`` and ``overcome`` (see ``cmha_move.move``), and perhaps
     ``clients`` (see ``clients.Watch``); ``cleared``, the constraints that an earlier move had left behind;
     ``outlook``, what happens when the active node dies now (see ``cmha_outlook.outlook``); perhaps
-    ``overridden``, lines on what ``force`` has; ``error``, a line, or ``None``, and with it ``findings``;
-    after a drill, ``drill`` (see ``drill_verdict``).
+    ``overridden``, lines on what ``force`` has, and ``warnings``; ``error``, a line, or ``None``, and with it
+    ``findings``; after a drill, ``drill`` (see ``drill_verdict``).
     """
     action = _Failover(opts, site, pair, force)
-    done = action.run(to, drill, confirm)
+    done = action.with_warnings(action.run(to, drill, confirm))
     if not drill or not confirm:
         return done
     return action.with_verdict(done, done["moves"][-1]["to"] if done["moves"] else None)
@@ -66,10 +67,12 @@ class _Failover(Drilling):
         stop = report["service"].get("stopped_by_hand")
         if not stop or not self.force or drill or (to and self.node(to) == stop["node"]):
             return self.active_node(report)
-        self.overridden.append(
-            f"overridden by force=True: {self.resource} was stopped by hand on {stop['node']}, and the "
-            f"move starts it on {self.peer_of(stop['node'])}"
+        text = (
+            f"{self.resource} was stopped by hand on {stop['node']}, and the move starts it on "
+            f"{self.peer_of(stop['node'])}"
         )
+        host = self.host_of[stop["node"]]
+        self.note_overridden([Finding("service-stopped-by-hand", WARNING, text, host=host)])
         return stop["node"]
 
     def _refuse(self, report: dict, active: str, target: str, drill: bool) -> None:
@@ -107,7 +110,9 @@ class _Failover(Drilling):
         now = self.health() if done["cleared"] and not moves else report
         unwell: dict[str, list] = {}
         for _, target in moves:
-            if done["moves"] and self.warn(self.managed.look_before_stop(now, is_way_back=True)):
+            if done["moves"] and self.warn_of(
+                *self.managed.look_before_stop(now, is_way_back=True)
+            ):
                 done["overridden"] = self.overridden
             now = proof.move(self, now, target, done["moves"])
             if drill:

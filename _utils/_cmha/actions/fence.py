@@ -16,7 +16,7 @@ from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
 from _cmha.reports import known_pause
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, Finding, from_line
+from _cmha.util.findings import ERROR, WARNING, Finding, from_line
 
 _ONLINE = "online"
 _NOT_FENCED = "refused, nothing was fenced: "
@@ -37,9 +37,11 @@ def fence(opts, site, pair, host, confirm=False, is_off=False):  # noqa: PLR0917
 
     Returns a mapping: ``host``; ``by``, the node that has it fenced, or is told; ``service`` (see
     ``cmha_status.judge``); ``done``, lines on what was done; ``next``, a line on what to do now, or
-    ``None``; ``error``, a line, or ``None``, and with it ``findings``; perhaps ``notes``, warnings.
+    ``None``; ``error``, a line, or ``None``, and with it ``findings``; perhaps ``warnings``, and
+    their lines in ``notes``.
     """
-    return _Fence(opts, site, pair).run(host, confirm, is_off)
+    action = _Fence(opts, site, pair)
+    return action.with_warnings(action.run(host, confirm, is_off))
 
 
 def drill(opts, site, pair, confirm=True):
@@ -54,7 +56,7 @@ def drill(opts, site, pair, confirm=True):
     Returns what ``fence`` does; ``host`` is ``None`` when nobody knows where the service is.
     """
     action = _Fence(opts, site, pair)
-    done = action.drill(confirm)
+    done = action.with_warnings(action.drill(confirm))
     return action.with_verdict(done, done["by"]) if confirm else done
 
 
@@ -261,7 +263,7 @@ class _Fence(Drilling):
         host = self.host_of[name]
         if name in report["service"]["nodes"]:
             self.warn_of_next_start(report, self.peer_of(name))
-        self.warn(next_start.warn_of_fencing(report))
+        self.warn_of(*next_start.warn_of_fencing(report))
         if host == own_host.find(self.master.opts, self.pair):
             is_left_off = name in self.pair["leaves_off"]
             when = (
@@ -269,12 +271,12 @@ class _Fence(Drilling):
                 if is_left_off
                 else f"When {host} is up again,"
             )
-            self.warn(
-                [
-                    f"warning: salt-master runs on {host}, so this command powers off its own host, and "
-                    f"ends without a report. {when} run: {commands.recover(self.site)} confirm=True"
-                ]
+            text = (
+                f"salt-master runs on {host}, so this command powers off its own host, and ends "
+                "without a report"
             )
+            advice = f"{when} run: {commands.recover(self.site)} confirm=True"
+            self.warn_of(Finding("master-on-pair", WARNING, text, advice, host, separator=". "))
         return {"notes": self.overridden} if self.overridden else {}
 
     def _way_back(self, host, name):

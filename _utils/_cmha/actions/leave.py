@@ -64,10 +64,12 @@ class _Leave(Pair):
             elif active != peer:
                 outage = next_start.describe_outage(self.pair, report, peer)
                 then = f"the move would cause {outage}; {then}"
-            done["next"] = join([*pacemaker_versions.mixed(report["pacemaker"], staying), then])
+            mixed = list(pacemaker_versions.mixed(report["pacemaker"], staying))
+            self.warnings += mixed
+            done["next"] = join([*mixed, then])
         except HostError as error:
             done.update(error.to_report())
-        return {**done, **self.managed.summary()}
+        return self.with_warnings({**done, **self.managed.summary()})
 
     def _what_now(self, host, peer, way_back):
         by_itself = (

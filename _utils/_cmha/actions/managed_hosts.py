@@ -72,7 +72,7 @@ class Watch:
             times = [each["last"] for each in report["served"].values() if each["last"]]
             self._last_served = max(times, default=None)
 
-    def look_before_stop(self, report: Report, *, is_way_back: bool = False) -> list[str]:
+    def look_before_stop(self, report: Report, *, is_way_back: bool = False) -> list[Finding]:
         """Notes who reports, and returns warnings. Nobody waits for the API of a server without a page."""
         serving = _list_serving(report)
         if not self.is_on or not serving:

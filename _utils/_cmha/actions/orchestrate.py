@@ -10,7 +10,14 @@ import time
 import salt.utils.state
 
 from _cmha.actions import certify as cmha_qdevice
-from _cmha.actions import orchestrated_stop, orchestration_notes, recording, start, step_words
+from _cmha.actions import (
+    orchestrated_stop,
+    orchestration_notes,
+    recording,
+    start,
+    step_findings,
+    step_words,
+)
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import postponed as cmha_postponed
 from _cmha.actions import reconfigure as cmha_reconfigure
@@ -25,6 +32,7 @@ from _cmha.master import lock as cmha_lock
 from _cmha.master.client import HostError, Interrupted, Master, busy, line_on
 from _cmha.master.progress import Words, announced, printed
 from _cmha.util import state_returns
+from _cmha.util.findings import ERROR, WARNING, Finding, join
 
 # In this one hosts wait for each other: it is begun on both, or on none.
 _MEET = "cmha.start"
@@ -48,6 +56,9 @@ _BROKEN = (Exception, KeyboardInterrupt, SystemExit)
 _FRESH = 60
 # and that it has found nothing wrong: with a batch, a site's turn may come hours later
 _STANDS = 300
+
+
+_STILL_RUNNING = Finding("interrupted", ERROR, "interrupted, but still running")
 
 
 class _Refused(HostError):
@@ -114,7 +125,7 @@ class _AtSites:
         try:
             return do(self._opts, step)
         except _BROKEN as error:
-            return _failed(step, line_on(error))
+            return _failed_by(step, error)
 
     def _goes_on(self):
         return not self._fail_fast or self._broken < self._fail_fast
@@ -126,14 +137,15 @@ class _AtSites:
                 warnings = _looked_at_again(site)
                 steps = self._steps_of(site)
             except _BROKEN as error:
-                done = _failed(site["steps"][0], line_on(error))
+                done = _failed_by(site["steps"][0], error)
                 return self._ended_by(name, site["steps"][0], done, not isinstance(error, _Refused))
             for step in steps:
                 # who interrupts it twice doesn't wait for it
-                self._steps[step["name"]] = _failed(step, "interrupted, but still running")
-                done = _failed(step, str(busy)) if busy else self._do(step)
+                self._steps[step["name"]] = _failed(step, _STILL_RUNNING.line, [_STILL_RUNNING])
+                done = _failed(step, str(busy), [busy]) if busy else self._do(step)
                 if warnings and step is steps[0]:
-                    done = {**done, "warnings": [*warnings, *done.get("warnings", ())]}
+                    lines = [*map(str, warnings), *done.get("warnings", ())]
+                    done = step_findings.add({**done, "warnings": lines}, warnings)
                 self._steps[step["name"]] = done
                 if done["result"] is False:
                     return self._ended_by(name, step, done, not busy)
@@ -166,12 +178,36 @@ def _looked_at_again(site):
         return []
     wrong, warnings = cmha_postponed.looked_at(site["site"])
     if wrong:
-        raise _Refused("; ".join(wrong))
-    return warnings if site.get("late") else []
+        raise _Refused(join(wrong), findings=_as_findings(wrong, ERROR))
+    return _as_findings(warnings, WARNING) if site.get("late") else []
 
 
-def _failed(step, why):
-    return {"name": step["name"], "result": False, "changes": {}, "comment": why}
+def _as_findings(found, severity):
+    """A look that somebody else has put off may give lines."""
+    code = "step-failed" if severity == ERROR else "state-warning"
+    return [each if isinstance(each, Finding) else Finding(code, severity, each) for each in found]
+
+
+def _failed(step, why, findings):
+    ret = {"name": step["name"], "result": False, "changes": {}, "comment": why}
+    return _completed(step, step_findings.add(ret, findings))
+
+
+def _failed_by(step, error):
+    why = line_on(error)
+    code = "internal-error" if isinstance(error, Exception) else "interrupted"
+    return _failed(
+        step, why, error.findings if isinstance(error, HostError) else [Finding(code, ERROR, why)]
+    )
+
+
+def _completed(step, ret):
+    """A step that is idle names its place only if it stands for the verification."""
+    arguments = step.get("arguments", {})
+    place = arguments.get("verified") or {}
+    if "pair" in arguments:
+        place = {"site": arguments["site"], "pair": arguments["pair"]["pair"]}
+    return step_findings.complete(ret, place.get("site"), place.get("pair"))
 
 
 def _summary(well, number, failed, under_way, left, refused):  # noqa: PLR0917
@@ -210,8 +246,12 @@ def do(opts, step):
     step
         See ``cmha_steps.of_site``.
 
-    Returns the return of a state.
+    Returns the return of a state; with ``findings``, if it has a warning or an error.
     """
+    return _completed(step, _take(opts, step))
+
+
+def _take(opts, step):
     arguments = step["arguments"]
     run = functools.partial(_FUNCTIONS[step["function"]], opts, step["name"], **arguments)
     if step["function"] == "idle":
@@ -283,6 +323,8 @@ def _started(opts, name, pair, hosts, sls, site):  # noqa: PLR0917
                 raise HostError(ret["comment"])
     except HostError as error:
         is_over = isinstance(error, Interrupted)
+        # a state that has failed has its findings already
+        ret = ret if "findings" in ret else step_findings.add(ret, error.findings)
         return {**ret, "result": False, "comment": str(error), "interrupted": is_over}
     return ret
 
@@ -349,20 +391,22 @@ def _as_seen(opts, site, pair, ret):
         orchestration_notes.note_verified(opts, pair, report)
     except HostError as error:  # it was interrupted
         return {
-            **ret,
+            **step_findings.add(ret, error.findings),
             "result": False,
             "comment": f"{ret['comment']}. {error}",
             "interrupted": True,
         }
     warnings = cmha_status.warnings(report)
     if report["maintenance"] == "cmha" and not opts["test"]:  # SBD has kept it there
+        ret = step_findings.add(ret, [cmha_outlook.MAINTENANCE["cmha"].with_severity(ERROR)])
         return {**ret, "result": False, "comment": ". ".join([ret["comment"], *warnings])}
     if service_state.read(report["service"]).phase is Phase.ON_BOTH_HOSTS:
         return {
-            **ret,
+            **step_findings.add(ret, report["findings"][:1]),
             "result": False,
             "comment": ". ".join([ret["comment"], report["problems"][0]]),
         }
+    ret = step_findings.add(ret, (each.with_severity(WARNING) for each in report["findings"]))
     if warnings:
         ret["warnings"] = [*ret.get("warnings", []), *warnings]
     return {**ret, "comment": ". ".join([ret["comment"], *cmha_outlook.outlook(report)])}
@@ -384,7 +428,8 @@ def _without_device(opts, pair, ret):
     if not cmha_qdevice.was_set_up(opts, pair):
         return ret
     line = f"{ret['comment']}. The pair continues without the vote of its quorum device"
-    return {**ret, "result": True, "comment": line, "warnings": [line]}
+    passed = {**ret, "result": True, "comment": line, "warnings": [], "findings": []}
+    return step_findings.warn(passed, [Finding("qdevice-left-out", WARNING, line)])
 
 
 def _guarded(opts, pair, ret):
@@ -467,7 +512,7 @@ def _applied(opts, name, hosts, sls):
             master.need_rest(left)
     except HostError as error:  # it was interrupted, or others don't end
         ended = {"interrupted": isinstance(error, Interrupted)}
-        return {**_ret(opts, name, answers, str(error)), **ended}
+        return {**step_findings.add(_ret(opts, name, answers, str(error)), error.findings), **ended}
     return _ret(opts, name, answers, None, comments)
 
 
@@ -488,12 +533,18 @@ def _ret(opts, name, answers, wrong, comments=()):
         said, result = [f"Run failed on minions: {', '.join(failed)}", *failed.values()], False
     else:
         said, result = [_went(answers, changed)], None if opts["test"] and changed else True
-    return {
+    ret = {
         "name": name,
         "result": result,
         "changes": {"out": "highstate", "ret": kept} if kept else {},
         "comment": ". ".join([*comments, *said]),
     }
+    for host, why in failed.items():
+        answer, of_state = answers[host], Finding("state-failed", ERROR, why, host=host)
+        ret = step_findings.add(
+            ret, answer.findings if isinstance(answer, HostError) else [of_state]
+        )
+    return ret
 
 
 def _went(answers, changed):

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from _cmha.actions import orchestration_notes
+from _cmha.actions import orchestration_notes, step_findings
 from _cmha.actions.pair import Pair
 from _cmha.master import progress
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
+from _cmha.util.findings import WARNING, Finding
 
 Return = dict[str, Any]
 
@@ -22,13 +23,7 @@ def is_foreseen(action: Pair, plan: dict[str, Any]) -> bool:
     return any(each["what"] == action.resource for each in crm_simulate.disruptive(plan["effects"]))
 
 
-def list_warnings(action: Pair) -> list[str]:
-    return [
-        line.removeprefix("warning: ") for line in action.managed.look_before_stop(action.health())
-    ]
-
-
-def list_doubts(action: Pair, plan: dict[str, Any]) -> list[str]:
+def list_doubts(action: Pair, plan: dict[str, Any]) -> list[Finding]:
     """For ``cmha.plan``: what the API and status have to say before the stop that it foresees."""
     report = action.health()
     moves = any(
@@ -36,10 +31,8 @@ def list_doubts(action: Pair, plan: dict[str, Any]) -> list[str]:
     )
     where = report["service"]["nodes"]
     nodes = [node for node in action.host_of if (node in where) != moves]
-    lines = action.managed.look_before_stop(report) if action.managed.is_on else []
-    return [
-        line.removeprefix("warning: ") for line in (*lines, *action.list_doubts(report, *nodes))
-    ]
+    of_api = action.managed.look_before_stop(report) if action.managed.is_on else []
+    return [*of_api, *action.list_doubts(report, *nodes)]
 
 
 def around(opts: dict[str, Any], step: dict[str, Any], run: Callable[[], Return]) -> Return:
@@ -56,17 +49,17 @@ def around(opts: dict[str, Any], step: dict[str, Any], run: Callable[[], Return]
     ret: Return = {"name": step["name"], "changes": {}}
     try:
         if may_stop and not action and (action := _find_stopping(opts, site, pair)):
-            warnings = list_warnings(action)
-        for line in () if opts["test"] else warnings:
-            progress.warn(opts, f"{site} {pair['pair']}: warning: {line}")
-        ret = _with_warnings(run(), warnings)
+            warnings = action.managed.look_before_stop(action.health())
+        for each in () if opts["test"] else warnings:
+            progress.warn(opts, f"{site} {pair['pair']}: warning: {each}")
+        ret = step_findings.warn(run(), warnings)
         if action and ret["result"] is not False:
             if step["function"] != "verified":
                 _stopping[place] = action
             elif not opts["test"]:
                 ret = _with_hosts(action, ret)
     except HostError as error:  # it was interrupted
-        return {**ret, "result": False, "comment": str(error)}
+        return step_findings.add({**ret, "result": False, "comment": str(error)}, error.findings)
     return ret
 
 
@@ -83,11 +76,7 @@ def _with_hosts(action: Pair, ret: Return) -> Return:
         action.managed.follow(node, report["silent"])
     for each in action.managed.summary().get("managed_hosts", ()):
         if each["missing"]:
-            return _with_warnings(ret, [each["line"]])
+            return step_findings.warn(ret, [Finding("hosts-not-reporting", WARNING, each["line"])])
         orchestration_notes.note_remark(action.pair, each["line"])
         return {**ret, "comment": f"{ret['comment']}. {each['line']}"}
     return ret
-
-
-def _with_warnings(ret: Return, lines: list[str]) -> Return:
-    return {**ret, "warnings": [*ret.get("warnings", ()), *lines]} if lines else ret

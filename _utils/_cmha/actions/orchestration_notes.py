@@ -18,6 +18,7 @@ from _cmha.corosync.conf import RELOAD
 from _cmha.master.client import Master
 from _cmha.screens import pair_before
 from _cmha.screens.orchestration_run import PairRun, Run
+from _cmha.util.findings import Finding
 
 Opts = dict[str, Any]
 Pair = Mapping[str, Any]
@@ -53,6 +54,11 @@ def note_sites(
             for site in sites
             for pair in site["pairs"]
         }
+
+
+def note_warnings(warnings: Sequence[Finding]) -> None:
+    if run := get_run():
+        run.warnings = list(warnings)
 
 
 def note_idle(pair: Pair, report: dict[str, Any]) -> None:

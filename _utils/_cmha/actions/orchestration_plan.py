@@ -15,7 +15,7 @@ from _cmha.actions import (
 from _cmha.master import arguments, fileserver, lock, lookup, terminal
 from _cmha.pillar import selection, site_list
 from _cmha.util import code_digest, repeated_lines
-from _cmha.util.findings import lines
+from _cmha.util.findings import ERROR, WARNING, Finding, to_plain
 
 Opts = dict[str, Any]
 Plan = dict[str, Any]
@@ -30,28 +30,35 @@ def for_template(opts: Opts, typed: tuple[Any, Any, Any], alone: bool, synced: b
     run, only = orchestration_notes.begin(opts), None
     try:
         only, pair, pace = lookup.meant(opts, *typed)
-        plan = for_sites(opts, only, pair, pace, alone=alone, ours=ours)
+        plan = _plan(opts, only, pair, pace, alone=alone, ours=ours)
     except ValueError as error:
-        plan = _refusal(str(error))
+        plan = _refusal(Finding("bad-argument", ERROR, str(error)))
     except BaseException as error:  # Salt would make a text of it, and the orchestration go on
         if not preflight.is_interrupted(error):
             raise
         run = orchestration_notes.begin(opts)
-        plan = _refusal("interrupted while preflight checked the hosts; nothing was done")
+        text = "interrupted while preflight checked the hosts; nothing was done"
+        plan = _refusal(Finding("interrupted", ERROR, text))
     names_site = bool(only) or len(plan["sites"]) > 1
     # only a test run takes no lock
     orchestration_output.take_over(opts, run, is_test=not alone, names_site=names_site)
     is_printed = terminal.is_printed(opts, *terminal.ORCHESTRATIONS)
-    warnings = repeated_lines.merge(plan["warnings"]) if is_printed else plan["warnings"]
-    return {**plan, "high": steps.high({**plan, "warnings": warnings})}
+    merged = {"warnings": repeated_lines.merge(plan["warnings"])} if is_printed else {}
+    plain: Plan = to_plain(plan)
+    return {**plain, "high": steps.high({**plain, **merged})}
 
 
 def for_sites(opts: Opts, only: object, pair: object, pace: dict[str, Any], **how: Any) -> Plan:
     """What the runner's ``fit_sites`` returns. ``pace``: how fast it goes on, see ``selection.meant``."""
+    plain: Plan = to_plain(_plan(opts, only, pair, pace, **how))
+    return plain
+
+
+def _plan(opts: Opts, only: object, pair: object, pace: dict[str, Any], **how: Any) -> Plan:
     checked = preflight.preflighted(
         opts, arguments.names(only), pair, all_answer=True, deep=True, **how
     )
-    errors, refused = lines(checked.errors), checked.refused
+    errors, refused = list(checked.errors), checked.refused
     fit = [
         site_list.outline({**each["site"], "pairs": each["pairs"]})
         for each in checked.sites
@@ -61,16 +68,17 @@ def for_sites(opts: Opts, only: object, pair: object, pace: dict[str, Any], **ho
     names = [*(site["site"] for site in fit), *refused]
     canary = site_list.called(pace.get("canary"), names)
     if canary and canary not in with_pairs:
-        errors.append(selection.no_canary(canary, names, refused))
+        errors.append(Finding("bad-argument", ERROR, selection.no_canary(canary, names, refused)))
         fit, refused = [], []  # a summary would count the refused ones alone
-    warnings = lines(checked.warnings) + [
-        f"site {site['site']} has no pair {pair}, and is left out"
+    warnings = checked.warnings + [
+        Finding("name-unknown", WARNING, f"site {site['site']} has no pair {pair}, and is left out")
         for site in fit
         if with_pairs and not site["pairs"]
     ]
     warnings += _useless_fail_fast(pace, len(with_pairs) - bool(canary))
     looks = {each["site"]["site"]: each for each in checked.sites}
     orchestration_notes.note_sites(fit, looks, refused)
+    orchestration_notes.note_warnings(warnings)
     sites = _with_steps(opts, fit, looks)
     summary, states = steps.states(
         [site for site in sites if site["steps"]],
@@ -84,6 +92,7 @@ def for_sites(opts: Opts, only: object, pair: object, pace: dict[str, Any], **ho
         "states": states,
         "errors": errors,
         "warnings": warnings,
+        **({"findings": [*errors, *warnings]} if errors or warnings else {}),
     }
 
 
@@ -103,18 +112,18 @@ def _with_steps(
     ]
 
 
-def _useless_fail_fast(pace: dict[str, Any], number: int) -> list[str]:
+def _useless_fail_fast(pace: dict[str, Any], number: int) -> list[Finding]:
     """``number``: of the sites after the canary."""
     if not pace.get("fail_fast") or number < 2:
         return []
     at_once = orchestrate.at_once(pace.get("batch"), number)
     if at_once is not None and at_once < number:
         return []
-    return [
-        f"cmha_only:fail_fast has no effect: all {number} sites run in parallel; set a smaller "
-        "batch, so that the remaining sites are skipped after a failure"
-    ]
+    text = f"cmha_only:fail_fast has no effect: all {number} sites run in parallel"
+    advice = "set a smaller batch, so that the remaining sites are skipped after a failure"
+    return [Finding("pillar-ignored", WARNING, text, advice, path="cmha_only:fail_fast")]
 
 
-def _refusal(line: str) -> Plan:
-    return {"sites": [], "summary": [], "states": [], "warnings": [], "errors": [line]}
+def _refusal(why: Finding) -> Plan:
+    nothing: Plan = {"sites": [], "summary": [], "states": [], "warnings": []}
+    return {**nothing, "errors": [why], "findings": [why]}

@@ -18,7 +18,7 @@ from _cmha.master.client import HostError, Interrupted, Master
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import known_pause, server_version
 from _cmha.util import refused_logins, tcp
-from _cmha.util.findings import ERROR, Concern, Finding, join, summarize
+from _cmha.util.findings import ERROR, Concern, Finding, join, summarize, to_warnings
 
 log = logging.getLogger(__name__)
 
@@ -250,7 +250,9 @@ class Pair:
         self.lacks_server = []
         # Lines on what ``force`` has overridden, and warnings
         self.overridden = []
-        # Warnings that the next step prints before it begins
+        # What the outcome has in ``warnings``, see ``with_warnings``
+        self.warnings = []
+        # Lines that the next step prints before it begins
         self._unprinted = []
         self._lookups = {}  # see second_look.await_names
         self._mysql_hosts = set()
@@ -301,20 +303,28 @@ class Pair:
         (address,) = (each["address"] for each in self.pair["nodes"] if each["id"] == host)
         return tcp.why_unreachable(address, self.pair["port"] or AGENT_PORT, 2) is None
 
+    def warn_of(self, *warnings: Finding) -> list[str]:
+        """Keeps warnings for the outcome, and returns the lines of those that are new."""
+        self.warnings += warnings
+        return self.warn(next_start.to_lines(self.resource, warnings))
+
+    def with_warnings(self, outcome: dict) -> dict:
+        return {**outcome, **to_warnings(self.warnings)}
+
     def warn(self, lines: list[str]) -> list[str]:
-        """Adds warnings to ``overridden``, and returns those that are new. A report comes too late for a
-        person who would press Ctrl-C, so the next step prints them first."""
+        """Adds lines to ``overridden``, and returns those that are new. A report comes too late for a person
+        who would press Ctrl-C, so the next step prints them first. A line has no code: call ``warn_of``."""
         new = [line for line in lines if line not in self.overridden]
         self.overridden += new
         self._unprinted += new
         return new
 
     def warn_of_next_start(self, report: dict, *nodes: str) -> list[str]:
-        """Before each stop of the service. ``nodes``: where it is to start afterwards. See ``warn``."""
+        """Before each stop of the service. ``nodes``: where it is to start afterwards. See ``warn_of``."""
         doubts = self.list_doubts(report, *nodes)
-        return self.warn([*self.managed.look_before_stop(report), *doubts])
+        return self.warn_of(*self.managed.look_before_stop(report), *doubts)
 
-    def list_doubts(self, report: dict, *nodes: str) -> list[str]:
+    def list_doubts(self, report: dict, *nodes: str) -> list[Finding]:
         """Status's warnings on a stop, and on a start on these nodes; also those of the site's other pair."""
         doubts = next_start.list_doubts(report, *(self.host_of[node] for node in nodes))
         if set(nodes) - set(report["service"]["nodes"]):
@@ -322,12 +332,12 @@ class Pair:
                 doubts += self._list_doubts_of_agents(agents, report)
         return doubts
 
-    def _list_doubts_of_agents(self, agents: dict, report: dict) -> list[str]:
+    def _list_doubts_of_agents(self, agents: dict, report: dict) -> list[Finding]:
         # their silent hosts mustn't hold the server's move up
         answers = {_known(agents): _ask_hosts(self.master.hurried(), agents)}
         server_host = site_server.find_host([(self.pair, report)])
         theirs = _judged(self.site, {**agents, "server_host": server_host}, answers)
-        return next_start.to_lines(theirs, next_start.select(theirs, Concern.SERVER_MOVE))
+        return next_start.select(theirs, Concern.SERVER_MOVE)
 
     def refuse_if_database_refuses(self, active: str, target: str) -> None:
         """Just before a confirmed move, and at no other time: MySQL counts it against the host."""
@@ -414,7 +424,7 @@ class Pair:
         self.refuse_unless_it_works(report, self._stays_on(active), target, *back)
         self._refuse_unless_foreseen(report, active, target)
         self.refuse_unless_it_stays(active, target)
-        self.warn(gate.warn_of_hang(report, active, self.host_of[active]))
+        self.warn_of(*gate.warn_of_hang(report, active, self.host_of[active]))
 
     def _stays_on(self, active):
         return f"refused, {self.resource} stays on {active}: "
@@ -448,6 +458,10 @@ class Pair:
         if doubts and not self.force:
             error = HostError.of(*doubts, lead=lead)
             raise error.retold(f"{error}{standby.ways_around(doubts, self.force is not None)}")
+        self.note_overridden(doubts)
+
+    def note_overridden(self, doubts: list[Finding]) -> None:
+        self.warnings += doubts
         self.overridden += [f"overridden by force=True: {each.text}" for each in doubts]
 
     def _refuse_unless_foreseen(self, report, active, target):

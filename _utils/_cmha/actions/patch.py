@@ -27,7 +27,7 @@ from _cmha.master import caller, own_host, progress
 from _cmha.master.client import HostError, environment, is_outdated, is_silent
 from _cmha.reports import patch_runs
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, Finding
+from _cmha.util.findings import ERROR, WARNING, Finding, read_warnings
 
 _TIMEOUTS = {"patch": 3600, "reboot": 1800}
 # How long a host holds back its answer for the end of its patch
@@ -64,7 +64,7 @@ def patch(opts: dict[str, Any], site: str, pair: dict[str, Any], options: Option
         entry.end(outcome["error"], summary)
     done = {"done": action.told.list_done(), "verified": action.verified}
     return {
-        **outcome,
+        **action.with_warnings(outcome),
         "hosts": action.results,
         "notes": action.notes,
         **(done if options.confirm else {}),
@@ -228,15 +228,12 @@ class _Patch(Stepwise):
             starts.append(origin)
         if starts:
             self._look_before_stop(report)
-        self._say(self.list_doubts(report, *starts))
+        self._warn(self.list_doubts(report, *starts))
         host = self._masters_host
         if host and host in due and self._may_reboot(host):
-            self._say(
-                [
-                    f"warning: salt-master runs on {host}, so this command stops before a reboot of {host}. "
-                    f"Reboot {host} yourself then, and when it is up again, run: {self._command()}"
-                ]
-            )
+            text = f"salt-master runs on {host}, so this command stops before a reboot of {host}"
+            advice = f"Reboot {host} yourself then, and when it is up again, run: {self._command()}"
+            self._warn([Finding("master-on-pair", WARNING, text, advice, host, separator=". ")])
 
     def _may_reboot(self, host: str) -> bool:
         return self._needs_reboot(host) or (
@@ -254,7 +251,7 @@ class _Patch(Stepwise):
             raise HostError.of(finding, lead=self._stays_out(host))
 
     def _look_before_stop(self, report: Report) -> None:
-        self._say(line for line in self.managed.look_before_stop(report) if line not in self.notes)
+        self._warn(self.managed.look_before_stop(report))
 
     def _move(self, before: Report, source: str, target: str) -> None:
         self._look_before_stop(before)  # the last look may be an hour old
@@ -376,8 +373,13 @@ class _Patch(Stepwise):
                 **dict.fromkeys(() if sls else survey["waiting"], "not installed"),
                 **survey["left"],
             }
-            self._say(
-                f"keep={each} matches no package on {host}"
+            self._remark(
+                Finding(
+                    "patch-keeps-nothing",
+                    WARNING,
+                    f"keep={each} matches no package on {host}",
+                    host=host,
+                )
                 for each in survey["unknown"]
                 if each in self.options.keep
             )
@@ -390,7 +392,7 @@ class _Patch(Stepwise):
                 "rebooted": False,
             }
         found += patch_plan.judge_java(surveys)
-        self._say(each.line for each in found if each.severity != ERROR)
+        self._remark(each for each in found if each.severity != ERROR)
         if errors := [each for each in found if each.severity == ERROR]:
             raise HostError.of(
                 *(each for each in errors if each.host == errors[0].host), lead="refused: "
@@ -406,7 +408,8 @@ class _Patch(Stepwise):
             if isinstance(surveys[host], HostError):
                 if not self.options.state:  # a state may mend the repository
                     raise surveys[host]
-                self._say([f"cmha can't list the remaining updates: {surveys[host]}"])
+                text = f"cmha can't list the remaining updates: {surveys[host]}"
+                self._remark([Finding("patch-updates-unknown", WARNING, text, host=host)])
                 surveys[host] = dict(_NO_SURVEY)
         return {host: surveys[host] for host in hosts}
 
@@ -420,6 +423,17 @@ class _Patch(Stepwise):
             "keep": [*self.pair.get("keep", ()), *self.options.keep],
             "salt": salt.version.__version__,
         }
+
+    def _warn(self, warnings: list[Finding]) -> None:
+        self.warnings += warnings
+        lines = next_start.to_lines(self.resource, warnings)
+        self._say(line for line in lines if line not in self.notes)
+
+    def _remark(self, warnings: Iterable[Finding]) -> None:
+        """On the packages and the run. Their lines have no label."""
+        for each in warnings:
+            self.warnings.append(each)
+            self._say([each.line])
 
     def _say(self, notes: Iterable[str]) -> None:
         """In the report, and at once to who watches the run."""
@@ -437,7 +451,10 @@ class _Patch(Stepwise):
             self.progress.replaced[earlier], self.progress.done = rest, []
         self.progress.replaced.pop(self._command(), None)
         lead = "this run replaces an unfinished run that had other arguments"
-        self._say(f"{lead}: {command}. {rest}" for command, rest in self.progress.replaced.items())
+        self._remark(
+            Finding("patch-replaces-run", WARNING, f"{lead}: {command}. {rest}")
+            for command, rest in self.progress.replaced.items()
+        )
 
     def _wait_for_roles(self, host: str) -> None:
         """Hadoop may have the two of a kind on just these hosts."""
@@ -623,6 +640,7 @@ class _Patch(Stepwise):
         done = action(
             self.opts, self.site, managed_hosts.without_api(self.pair), *arguments, **options
         )
+        self.warnings += read_warnings(done)
         if done["error"]:
             raise HostError(done["error"], findings=done["findings"])
         return done

@@ -16,6 +16,7 @@ from _cmha.cib import holder, pause_mark
 from _cmha.master.client import HostError
 from _cmha.reports import known_pause
 from _cmha.util import commands
+from _cmha.util.findings import WARNING, Finding
 
 Opts = dict[str, Any]
 Report = dict[str, Any]
@@ -92,7 +93,7 @@ class _Pause(PlannedWork):
             line = "convert the maintenance mode that was set by hand into a pause"
         if stop:
             running = [self.host_of[node] for node in report["service"]["seen"]]
-            self.steps += self.warn(standby.warn_of_last_start(report, running))
+            self.steps += self.warn_of(*standby.warn_of_last_start(report, running))
             # at the resume, the other host gets it if the start fails
             self.steps += self.warn_of_next_start(report, *self.host_of) if running else []
         if not report["paused"]:
@@ -137,11 +138,11 @@ class _Pause(PlannedWork):
             return
         service = report["service"]
         if any(service["answers"].get(node) is False for node in service["seen"]):
-            line = (
-                f"warning: this stops the first start of {self.resource}, which may be upgrading the "
+            text = (
+                f"this stops the first start of {self.resource}, which may be upgrading the "
                 "database; the database may then need a restore"
             )
-            self.steps += self.warn([line])
+            self.steps += self.warn_of(Finding("first-start-at-risk", WARNING, text))
         if self.confirm:
             self.master.need([host], "cmha_pause.note_change")
 

@@ -6,11 +6,12 @@ from _cmha.actions import agents, orchestrated_stop, preflight, reports
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
+from _cmha.checks import next_start
 from _cmha.master.client import HostError
 from _cmha.pacemaker import crm_simulate
 from _cmha.pillar import site_list
 from _cmha.screens import pair_before
-from _cmha.util.findings import ERROR, Finding, lines
+from _cmha.util.findings import ERROR, WARNING, Finding, lines, read_warnings, to_warnings
 
 
 def report(opts, only, pair, verbose=False):
@@ -35,6 +36,7 @@ def report(opts, only, pair, verbose=False):
         new = [finding for finding in own if finding not in known]  # a lost host is lost to both
         sites[site][name] = {
             **_without_told(planned, [each for each in told if each.site == site]),
+            **to_warnings(each.at(site, name) for each in read_warnings(planned)),
             "before": pair_before.describe(outline, facts[site]),
             "findings": known + new,
         }
@@ -72,7 +74,7 @@ def plans(opts, pairs):
     ``result``, ``changes`` and ``comment``; ``restart``, what a reload or a restart would apply to the
     running cluster, and how (see ``cmha_reconfigure``); ``cluster``, see ``crm.plan``, with ``disruptive``,
     whether something that runs would stop or move; ``error``, a line, or ``None``, and with it
-    ``findings``.
+    ``findings``; perhaps ``warnings``, those of ``cluster`` as findings.
     """
     return cmha_pair.side_by_side(opts, pairs, lambda site, pair: _Plan(opts, site, pair).run())
 
@@ -104,7 +106,7 @@ class _Plan(cmha_pair.Pair):
                 raise HostError.of(*lost)
         except HostError as error:
             planned.update(error.to_report())
-        return planned
+        return self.with_warnings(planned)
 
     def _changes(self, host, states):
         if not isinstance(states, dict):
@@ -131,6 +133,10 @@ class _Plan(cmha_pair.Pair):
         host = next((each for each in hosts if running[each]), hosts[0])
         plan = self.master.need([host], "cmha_host.plan")[host]
         if orchestrated_stop.is_foreseen(self, plan):
-            doubts = orchestrated_stop.list_doubts(self, plan)
-            plan = {**plan, "warnings": [*doubts, *plan["warnings"]]}
+            self.warnings += orchestrated_stop.list_doubts(self, plan)
+        self.warnings += [
+            Finding("cib-doubtful", WARNING, line) for line in plan.get("warnings", ())
+        ]
+        if told := [next_start.describe(self.resource, each) for each in self.warnings]:
+            plan = {**plan, "warnings": list(dict.fromkeys(told))}
         return {**plan, "disruptive": bool(crm_simulate.disruptive(plan["effects"]))}

@@ -12,7 +12,7 @@ from _cmha.reports import history
 from _cmha.reports import metrics as prometheus
 from _cmha.reports import page as html_page
 from _cmha.util import path_walk, private_file
-from _cmha.util.findings import ERROR, Finding, lines
+from _cmha.util.findings import ERROR, WARNING, Finding, lines
 
 # In the master's cache directory, where no path is given
 PAGE = "cmha-report.html"
@@ -31,7 +31,7 @@ def metrics(opts: dict[str, Any], only: list[str] | None, path: object) -> repor
     text = prometheus.render(health, only, asked)
     if path is None:
         return reports.make("metrics", 0, errors=[], text=text)
-    return _write("metrics", str(path), text, health["errors"])
+    return _write("metrics", str(path), text, health)
 
 
 def page(opts: dict[str, Any], only: list[str] | None, path: object) -> reports.Report:
@@ -44,7 +44,7 @@ def page(opts: dict[str, Any], only: list[str] | None, path: object) -> reports.
     health = status.report(opts, only, None, False)
     past = history.read(opts, only)
     text = html_page.render(health, past.entries, lines(past.warnings), asked)
-    return _write("report", str(path), text, health["errors"])
+    return _write("report", str(path), text, health)
 
 
 def _check_path(path: object) -> Finding | None:
@@ -67,7 +67,7 @@ def _check_path(path: object) -> Finding | None:
     return None
 
 
-def _write(kind: str, path: str, text: str, warnings: list[str]) -> reports.Report:
+def _write(kind: str, path: str, text: str, health: reports.Report) -> reports.Report:
     path = os.path.expanduser(path)
     try:
         with private_file.writing(path_walk.follow_own_links(path), _MODE) as file:
@@ -77,7 +77,11 @@ def _write(kind: str, path: str, text: str, warnings: list[str]) -> reports.Repo
         if error.errno == errno.ELOOP:
             advice = "check the symlink, and specify the real path of the directory"
         return _failure(kind, _not_written(path, error.strerror or str(error), advice))
-    return reports.make(kind, 0, errors=[], path=os.path.abspath(path), warnings=warnings)
+    warnings = health["errors"]
+    report = reports.make(kind, 0, errors=[], path=os.path.abspath(path), warnings=warnings)
+    # status lists the faults of sites and pillar first, one for each of its errors
+    found = health["findings"][: len(warnings)]
+    return {**report, "findings": [{**each, "severity": WARNING} for each in found]}
 
 
 def _not_written(path: str, why: str, advice: str) -> Finding:

@@ -5,7 +5,7 @@ start, and SBD, which starts with it, and packages of another version.
 
 import contextlib
 
-from _cmha.actions import orchestration_notes, start
+from _cmha.actions import orchestration_notes, start, step_findings
 from _cmha.actions.pair import Pair, in_our_maintenance
 from _cmha.checks import pause
 from _cmha.corosync.conf import ONE_BY_ONE, RELOAD, TOGETHER
@@ -52,7 +52,9 @@ def attempt(opts, site, pair, test=False):
     try:
         done = reconfigure(opts, site, pair, test)
     except HostError as error:
-        return {"result": False, "changes": {}, "comment": str(error)}
+        return step_findings.add(
+            {"result": False, "changes": {}, "comment": str(error)}, error.findings
+        )
     return {"result": None if test and done["changes"] else True, **done}
 
 

@@ -24,6 +24,7 @@ from _cmha.master import lock
 from _cmha.master.client import HostError, Interrupted
 from _cmha.pacemaker import crm_mon
 from _cmha.reports import history, incidents
+from _cmha.util.findings import Finding, to_warnings
 
 # Which of a plan's steps are meant
 Aim = Callable[[Plan], tuple[Step, ...]]
@@ -111,7 +112,8 @@ class _Recover(Recovering):
         self.was_wrong: list[str] = []
         self.happened: list[str] = []
         self.results: list[dict[str, Any]] = []
-        self.doubts: list[str] = []
+        # By line; None for one that only says why a step was left out
+        self.doubts: dict[str, Finding | None] = {}
         self.taken: list[Step] = []
         self.error: HostError | None = None
 
@@ -158,7 +160,7 @@ class _Recover(Recovering):
                 self._hadoop.count(service["nodes"][0], gone, only_if_missing=is_idle)
 
     def _warn_of_commands(self) -> None:
-        self._api_warnings += self.warn(self._hadoop.look_before_stop(self.report))
+        self._api_warnings += self.warn_of(*self._hadoop.look_before_stop(self.report))
 
     def outcome(self, confirm: bool) -> Outcome:
         seen, plan = self.seen, self.plan
@@ -174,7 +176,7 @@ class _Recover(Recovering):
         ]
         # only now, since a failover may have ended while this run has waited
         faults = history.list_recent_faults(self.opts, self.site, self.pair)
-        doubts = self.doubts if confirm else recover_lines.tell_doubts(self, steps)
+        doubts = self.doubts if confirm else recover_lines.list_doubts(self, steps)
         return {
             "health": self.report["health"],
             "service": self.report["service"],
@@ -185,6 +187,7 @@ class _Recover(Recovering):
             "happened": was_wrong + self.happened if steps else [],
             "causes": self.happened if steps else [],
             "notes": [*self._api_warnings, *doubts],
+            **to_warnings([*self.warnings, *filter(None, doubts.values())]),
             "steps": [each.line for each in steps],
             "results": self.results,
             "left": left,
@@ -231,7 +234,7 @@ class _Recover(Recovering):
         if step.kind in _STOPS:
             self._warn_of_commands()
         earlier = self.doubts
-        self.doubts = list(dict.fromkeys(earlier + recover_lines.tell_doubts(self, [step])))
+        self.doubts = {**earlier, **recover_lines.list_doubts(self, [step])}
         try:
             self._note_taken(recover_steps.take(self, step))
         except HostError:
@@ -239,10 +242,8 @@ class _Recover(Recovering):
             self.results.append(recover_lines.tell_failure(step))
             raise
         if step.kind in _STOPS and not step.is_among(self.taken) and self.seen.is_whole:
-            self.doubts = [
-                *earlier,
-                f"{self.resource} passed a second check, so it wasn't stopped",
-            ]
+            line = f"{self.resource} passed a second check, so it wasn't stopped"
+            self.doubts = {**earlier, line: None}
         else:
             self.look_at_hosts()
 

@@ -11,7 +11,7 @@ from _cmha.checks import brief, next_start, recovery
 from _cmha.checks.recovery import Kind, Step
 from _cmha.master.client import HostError, Interrupted
 from _cmha.util import ages
-from _cmha.util.findings import Finding
+from _cmha.util.findings import WARNING, Finding
 
 # Of findings: the report has to fit on a screen
 _SHOWN = 3
@@ -65,14 +65,18 @@ def tell_failure(step: Step) -> dict[str, Any]:
     return {"ok": False, "line": step.line}
 
 
-def tell_doubts(action: Recovering, steps: Sequence[Step]) -> list[str]:
-    """About the start that follows where one of these steps stops the service, and about what a second
-    service may have done."""
+def list_doubts(action: Recovering, steps: Sequence[Step]) -> dict[str, Finding]:
+    """By their lines: warnings about what a second service may have done, and about the start that follows
+    where one of these steps stops the service."""
     nodes = [each.node for each in steps if each.kind in (Kind.MOVE, Kind.RESTART)]
-    of_overlap = _tell_overlap(action) if any(each.kind is Kind.STOP for each in steps) else []
+    of_overlap = _find_overlap(action) if any(each.kind is Kind.STOP for each in steps) else []
     fences = any(each.kind is Kind.FENCE for each in steps)
     of_fencing = next_start.warn_of_fencing(action.report) if fences else []
-    return of_overlap + of_fencing + action.list_doubts(action.report, *nodes)
+    of_start = of_fencing + action.list_doubts(action.report, *nodes)
+    return {
+        **{each.line: each for each in of_overlap},
+        **{next_start.to_line(action.resource, each): each for each in of_start},
+    }
 
 
 def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:
@@ -95,17 +99,21 @@ def tell_what_is_left(action: Recovering, has_failed: bool) -> list[str]:
     return told
 
 
-def _tell_overlap(action: Recovering) -> list[str]:
+def _find_overlap(action: Recovering) -> list[Finding]:
     seconds, ran = _ask_for_overlap(action), f"{action.resource} has run on both hosts"
     if seconds is None:
-        told = [f"it is unknown for how long {ran}; see salt-run cmha.history"]
+        text, advice = f"it is unknown for how long {ran}", "see salt-run cmha.history"
+        found = [Finding("service-ran-twice", WARNING, text, advice)]
     else:
-        told = [f"{ran} for at least {ages.duration(seconds)}"]
+        found = [
+            Finding("service-ran-twice", WARNING, f"{ran} for at least {ages.duration(seconds)}")
+        ]
     if action.pair["role"] == "agent":
-        told.append(
-            "the roles' stores may be damaged; check each role's health and log in Cloudera Manager"
+        advice = "check each role's health and log in Cloudera Manager"
+        found.append(
+            Finding("stores-in-doubt", WARNING, "the roles' stores may be damaged", advice)
         )
-    return told
+    return found
 
 
 def _ask_for_overlap(action: Recovering) -> float | None:

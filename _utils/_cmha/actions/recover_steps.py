@@ -16,6 +16,7 @@ from _cmha.checks.recovery import Kind, Step
 from _cmha.checks.situation import Situation
 from _cmha.master.client import HostError, Interrupted
 from _cmha.reports import patch_runs
+from _cmha.util.findings import read_warnings
 
 # The outcome of a step: what was really done. Empty if a closer look has spoken against the step.
 Taken = list[Step]
@@ -186,6 +187,7 @@ def _restart(action: Recovering, step: Step) -> Taken:
     """If the new process doesn't start, the standby may still serve."""
     is_due = partial(action.is_still_due, step)
     done = restart.restart_if(action.opts, action.site, action.pair, is_due)
+    action.warnings += read_warnings(done)
     if not done["error"]:
         return [step] if done["steps"] else []
     if any(each.code == Interrupted.code for each in done["findings"]):

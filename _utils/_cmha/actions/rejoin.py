@@ -117,7 +117,7 @@ class Rejoin(Pair):
             done.update(error.to_report())
             if self.joining.has_tried_start:  # the error has the newer log lines
                 done["causes"] = {**done["causes"], "logs": {}}
-        return {**done, **self.managed.summary()}
+        return self.with_warnings({**done, **self.managed.summary()})
 
     def _check_move(self, report, name, peer, done):
         lead = f"refused, Pacemaker would move {self.resource} away from {peer}, and "

@@ -20,7 +20,7 @@ from _cmha.master.client import HostError, Interrupted
 from _cmha.pacemaker import crm_mon, crm_simulate
 from _cmha.reports import history, known_pause, server_version
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, Concern, Finding
+from _cmha.util.findings import ERROR, WARNING, Concern, Finding
 from _cmha.util.host_facts import Pause
 
 _REFUSED = "refused, the pair stays in maintenance mode: "
@@ -189,7 +189,10 @@ class Resume(PlannedWork):
         if any(each.code == Interrupted.code for each in done.get("findings", ())):
             raise Interrupted(done["error"])
         if done["error"]:  # no reason to keep the service down
-            self.steps += self.warn([f"warning: {node} can't rejoin its cluster: {done['error']}"])
+            text = f"{node} can't rejoin its cluster: {done['error']}"
+            self.steps += self.warn_of(
+                Finding("node-stopped", WARNING, text, host=self.host_of[node])
+            )
         else:
             self.note_done(
                 line, f"brought {node} back into its cluster, which it had left during the pause"
@@ -228,12 +231,16 @@ class Resume(PlannedWork):
         if service["answers"].get(node) and package_change.has_changed_since_start(
             self.pair, report, node
         ):
-            line = (
-                f"warning: {self.resource} on {node} has not been restarted since its packages changed, so "
-                f"its next start upgrades the database. To upgrade it now, run "
-                f"{pause_checks.stop_of_site(self.site)}, and resume again"
+            text = (
+                f"{self.resource} on {node} has not been restarted since its packages changed, so "
+                "its next start upgrades the database"
             )
-            self.steps += self.warn([line])
+            advice = (
+                f"To upgrade it now, run {pause_checks.stop_of_site(self.site)}, and resume again"
+            )
+            self.steps += self.warn_of(
+                Finding("first-start-due", WARNING, text, advice, starter, separator=". ")
+            )
         if not service["seen"]:
             self._warn_of_start(report, node)
         if self.confirm and change.is_new_version:
@@ -248,11 +255,11 @@ class Resume(PlannedWork):
     def _leave_first_start_to_pacemaker(self, report: Report) -> None:
         """The mark of the pause is the only record that the new version is meant, and it is about to go."""
         if not report["service"]["seen"]:
-            line = (
-                f"warning: Pacemaker makes the first start of the new {self.resource}, and may end it if "
+            text = (
+                f"Pacemaker makes the first start of the new {self.resource}, and may end it if "
                 "the upgrade of the database takes long"
             )
-            self.steps += self.warn([line])
+            self.steps += self.warn_of(Finding("first-start-at-risk", WARNING, text))
         installed = [each.get("cloudera", {}) for each in report["hosts"].values()]
         is_agreed = all(each == installed[0] for each in installed)
         if self.confirm and is_agreed and "cachedir" in self.master.opts:
@@ -261,7 +268,7 @@ class Resume(PlannedWork):
     def _warn_of_start(self, report: Report, node: str) -> None:
         doubts = next_start.select(report, Concern.START)
         there = [each for each in doubts if each.host == self.host_of[node]]
-        self.steps += self.warn(next_start.to_lines(report, there))
+        self.steps += self.warn_of(*there)
 
     def _tell_pacemaker(self, host: str, what: str) -> None:
         probe = partial(self.master.need, [host], "cmha_pause.probe", self.resource)
@@ -338,7 +345,7 @@ class Resume(PlannedWork):
         self._refuse(obstacles)
         self.managed.before = known_pause.load_hosts(*self.memory)
         if obstacles or not all(crm_mon.is_in(report["nodes"][node]) for node in service["seen"]):
-            self.steps += self.warn(self.managed.look_before_stop(report))
+            self.steps += self.warn_of(*self.managed.look_before_stop(report))
         if choice and report["nodes"][choice.node] != "online":
             choice = None
         if choice:

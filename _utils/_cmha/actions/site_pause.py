@@ -11,6 +11,7 @@ from _cmha.actions import resume as pair_resume
 from _cmha.actions.stepwise import Outcome
 from _cmha.checks import pause as pause_checks
 from _cmha.util import commands
+from _cmha.util.findings import read_warnings, to_warnings
 
 Pair = dict[str, Any]
 # Runs an action on a pair, with options
@@ -127,6 +128,7 @@ def _summarize(site: str, pairs: list[Pair], done: dict[str, Outcome]) -> Outcom
         if steps
         else last.get("next"),
     }
+    outcome.update(to_warnings(found for each in done.values() for found in read_warnings(each)))
     for key in ("done", "notes"):
         if any(key in each for each in done.values()):
             outcome[key] = [

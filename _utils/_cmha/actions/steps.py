@@ -112,17 +112,38 @@ def high(found):
 
     found
         A mapping with ``summary`` and ``states``, see ``states``; and ``errors`` and ``warnings``, lists of
-        lines.
+        lines; and perhaps ``findings``, the same with their codes.
     """
+    summary, steps = found["summary"], found["states"]
+    # Salt's own states can't return them, so the first of cmha's does
+    if found.get("findings") and summary:
+        summary = _with_findings(summary, found["findings"])
+    elif found.get("findings"):
+        steps = _with_findings(steps or [_NOTHING_BEGUN], found["findings"])
     return {
-        **_by_id(found["summary"]),
+        **_by_id(summary),
         **{line: {"test.fail_without_changes": [{"failhard": False}]} for line in found["errors"]},
         **{
             f"warning: {line}": {"test.show_notification": [{"text": line}]}
             for line in found["warnings"]
         },
-        **_by_id(found["states"]),
+        **_by_id(steps),
     }
+
+
+_NOTHING_BEGUN = {
+    "name": "cmha preflight",
+    "function": "idle",
+    "arguments": [{"comment": "no step was begun"}],
+}
+
+
+def _with_findings(states_, findings):
+    first, *others = states_
+    return [
+        {**first, "arguments": [*first["arguments"], {"findings": json.dumps(findings)}]},
+        *others,
+    ]
 
 
 def _by_id(states_):

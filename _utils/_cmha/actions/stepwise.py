@@ -14,7 +14,7 @@ from _cmha.util.findings import ERROR, Finding
 
 Report = dict[str, Any]
 # ``steps``, lines on what is, or would be, done; ``next``, a line on what to do now; ``error``, a line, or
-# ``None``, and with it ``findings``
+# ``None``, and with it ``findings``; perhaps ``warnings``
 Outcome = dict[str, Any]
 
 # A stop, a start that fails, and a start on the other host
@@ -45,8 +45,10 @@ class Stepwise(Pair):
                 work(self.health()) or "nothing was touched; to take these steps, add confirm=True"
             )
         except HostError as error:
-            return {"steps": self.steps, "next": None, **error.to_report()}
-        return {"steps": self.steps, "next": then, "error": None, **self.managed.summary()}
+            return self.with_warnings({"steps": self.steps, "next": None, **error.to_report()})
+        return self.with_warnings(
+            {"steps": self.steps, "next": then, "error": None, **self.managed.summary()}
+        )
 
     def take(self, line: str, hosts: list[str], step: Callable[[], object]) -> None:
         if self.confirm:

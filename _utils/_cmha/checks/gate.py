@@ -18,7 +18,7 @@ from typing import Any
 
 from _cmha.checks import standby
 from _cmha.cloudera import faults_of_software
-from _cmha.util.findings import Finding
+from _cmha.util.findings import WARNING, Finding
 
 Report = Mapping[str, Any]
 
@@ -119,12 +119,15 @@ def find_hangs(report: Report, host: str) -> list[Finding]:
     return [each for each in standby.why_unfit(report, host) if each.code == "mount-hangs"]
 
 
-def warn_of_hang(report: Report, node: str, host: str) -> list[str]:
-    """Lines before a move away from that node, which a person has asked for."""
+def warn_of_hang(report: Report, node: str, host: str) -> list[Finding]:
+    """Before a move away from that node, which a person has asked for."""
     then = {
         Fencing.WORKS: f"in which case {host} is fenced",
         Fencing.OFF: "in which case, without fencing, the service stays down until the mount responds again",
         Fencing.FAILS: f"in which case the service stays down, because {host} can't be fenced",
     }[read_fencing(report, node)]
     hangs = find_hangs(report, host)
-    return [f"warning: {each.text}, so the stop may fail, {then}" for each in hangs[:1]]
+    return [
+        Finding("mount-hangs", WARNING, f"{each.text}, so the stop may fail, {then}", host=host)
+        for each in hangs[:1]
+    ]

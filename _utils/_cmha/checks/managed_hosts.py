@@ -11,7 +11,7 @@ from typing import Any
 
 from _cmha.cloudera.api_inventory import Host, Inventory
 from _cmha.util import ages
-from _cmha.util.findings import ERROR, Finding
+from _cmha.util.findings import ERROR, WARNING, Finding
 
 # The screen names so many hosts, or commands
 _NAMED = 10
@@ -208,20 +208,20 @@ def select(
     return Selection(expected, silent, in_maintenance)
 
 
-def warn_before_stop(seen: Inventory) -> list[str]:
-    lines = []
+def warn_before_stop(seen: Inventory) -> list[Finding]:
+    found = []
     if seen["commands"]:
-        lines.append(
-            "warning: commands are running in Cloudera Manager, and may fail when the server stops: "
-            + _list_some(seen["commands"])
+        text = "commands are running in Cloudera Manager, and may fail when the server stops"
+        found.append(
+            Finding("commands-running", WARNING, f"{text}: {_list_some(seen['commands'])}")
         )
     if seen["fault"]:
-        lines.append(
-            f"warning: cmha can't list the Hadoop hosts and running commands before the stop: {seen['fault']}"
-        )
+        text = "cmha can't list the Hadoop hosts and running commands before the stop"
+        found.append(Finding("api-failed", WARNING, f"{text}: {seen['fault']}"))
     elif seen["commands_fault"]:
-        lines.append(f"warning: cmha can't list all running commands: {seen['commands_fault']}")
-    return lines
+        text = "cmha can't list all running commands"
+        found.append(Finding("api-failed", WARNING, f"{text}: {seen['commands_fault']}"))
+    return found
 
 
 def _is_node(host: Host, node: Mapping[str, str]) -> bool:

@@ -16,7 +16,7 @@ from _cmha.util.host_facts import ClouderaFacts
 Report = Mapping[str, Any]
 
 
-def list_doubts(report: Report, *hosts: str) -> list[str]:
+def list_doubts(report: Report, *hosts: str) -> list[Finding]:
     """Status's warnings on a stop after which the service starts on these hosts. A certain fault is no doubt:
     that is refused."""
     if not hosts:
@@ -27,11 +27,11 @@ def list_doubts(report: Report, *hosts: str) -> list[str]:
     found = select(report, *concerns)
     for host in hosts:
         found += [each for each in select(report, Concern.START) if each.host == host]
-    return to_lines(report, found)
+    return list(dict.fromkeys(found))
 
 
-def warn_of_fencing(report: Report) -> list[str]:
-    return to_lines(report, select(report, Concern.FENCING))
+def warn_of_fencing(report: Report) -> list[Finding]:
+    return select(report, Concern.FENCING)
 
 
 def select(report: Report, *concerns: Concern) -> list[Finding]:
@@ -40,10 +40,13 @@ def select(report: Report, *concerns: Concern) -> list[Finding]:
     return [each for each in found if each.concerns.intersection(concerns)]
 
 
-def to_lines(report: Report, warnings: Iterable[Finding]) -> list[str]:
-    """For a plan, each once."""
-    resource = report["service"]["resource"]
-    return list(dict.fromkeys(f"warning: {describe(resource, each)}" for each in warnings))
+def to_lines(resource: str, warnings: Iterable[Finding]) -> list[str]:
+    """As they stand among a command's steps, each once."""
+    return list(dict.fromkeys(to_line(resource, each) for each in warnings))
+
+
+def to_line(resource: str, warning: Finding) -> str:
+    return f"warning: {describe(resource, warning)}"
 
 
 def describe(resource: str, warning: Finding) -> str:

@@ -107,12 +107,13 @@ def find_last_start(
     return replace(own, severity=WARNING, text=text, host=None), _as_warnings([own, its])
 
 
-def warn_of_last_start(report: Report, running: Collection[str]) -> list[str]:
-    """Lines before a stop on these hosts that a person has asked for."""
+def warn_of_last_start(report: Report, running: Collection[str]) -> list[Finding]:
+    """Before a stop on these hosts that a person has asked for."""
     faults = [fault for host in running for fault in why_unfit(report, host)]
     if not faults or not all(why_unfit(report, host) for host in report["hosts"]):
         return []
-    return [f"warning: the service may not start again on either host: {faults[0].text}"]
+    text = f"the service may not start again on either host: {faults[0].text}"
+    return [Finding(faults[0].code, WARNING, text, subject=faults[0].subject)]
 
 
 def compares_databases(facts: Facts) -> bool:

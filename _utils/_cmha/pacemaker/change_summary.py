@@ -9,9 +9,6 @@ import json
 from _cmha.pacemaker import crm_simulate
 from _cmha.util import printable
 
-# How the first line begins if a running resource would stop or move
-INTERRUPTS = "would stop or move what runs: "
-
 
 def lines(changes, effects):
     """
@@ -32,7 +29,7 @@ def lines(changes, effects):
     described = crm_simulate.described
     said = []
     if disruptive:
-        said.append(INTERRUPTS + ", ".join(map(described, disruptive)))
+        said.append("would stop or move what runs: " + ", ".join(map(described, disruptive)))
     said += [_change_line(path, change) for path, change in changes.items()]
     if rest:
         said.append(f"and then: {', '.join(map(described, rest))}")

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from _cmha.screens.layout import Line
 from _cmha.util import ages, enumeration, repeated_lines
+from _cmha.util.findings import Finding
 
 _IRREGULAR = {"leave": "left", "set": "set", "set up": "set up", "unset": "unset", "write": "wrote"}
 
@@ -52,7 +53,7 @@ def to_lines(
     return lines
 
 
-def tell_faults(warnings: Iterable[str], errors: Iterable[str]) -> list[Line]:
+def tell_faults(warnings: Iterable[Finding], errors: Iterable[str]) -> list[Line]:
     """Each with its label. A warning that holds for several pairs stands once."""
     labelled = [(f"warning: {line}", "poor") for line in repeated_lines.merge(warnings)]
     labelled += [(f"error: {line}", "bad") for line in errors]

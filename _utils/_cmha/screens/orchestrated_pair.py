@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from _cmha.checks import service_state
-from _cmha.pacemaker import change_summary
 from _cmha.screens import change_list, cluster_changes, failed_states, host_changes
 from _cmha.screens.change_list import Change
 from _cmha.screens.layout import Line
@@ -144,10 +143,7 @@ class OrchestratedPair:
     def _list_forecasts(self) -> Iterator[str]:
         """What a test of the cluster's configuration says beside its changes."""
         for _, state in self._list_changed():
-            lines = str(state["comment"]).splitlines()
-            for line in lines if state.get("__sls__") in _CLUSTER_FILES else ():
-                if line.startswith((change_summary.INTERRUPTS, "warning: ")):
-                    yield line.removeprefix("warning: ")
+            yield from (each["text"] for each in state.get("findings", ()))
 
     def _tell_after_failure(self, failed_step: str) -> str:
         steps, at = self.run.steps, f'in the step "{self._name_step(failed_step)}"'

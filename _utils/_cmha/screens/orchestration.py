@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from _cmha.checks import next_start
-from _cmha.screens import layout
+from _cmha.screens import layout, parts
 from _cmha.screens.change_list import tell_faults
 from _cmha.screens.layout import Line
 from _cmha.screens.orchestrated_pair import OrchestratedPair
@@ -33,13 +33,11 @@ def to_lines(run: Run, states: States) -> list[Line]:
     errors = [*_select_names(states, "fail_without_changes")]
     errors += filter(None, (pair.tell_error() for pair in pairs))
     has_failed = any(each["result"] is False for each in states.values())
-    warnings = [
-        each.removeprefix("warning: ") for each in _select_names(states, "show_notification")
-    ]
+    warnings = [*run.warnings]
     warnings += [
-        f"site {pair.run.site}, pair {pair.run.name}: {' '.join(each.split())}"
+        parts.without_code(" ".join(line.split())).at(pair.run.site, pair.run.name)
         for pair in pairs
-        for each in pair.list_warnings()
+        for line in pair.list_warnings()
     ]
     verdict = [
         *_list_rows(run, pairs),

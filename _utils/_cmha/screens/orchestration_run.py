@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from _cmha.screens.pair_before import Before
+from _cmha.util.findings import Finding
 
 
 @dataclass
@@ -36,6 +37,8 @@ class Run:
     # By minion id of a pair's first host
     pairs: dict[str, PairRun] = field(default_factory=dict)
     refused_sites: list[str] = field(default_factory=list)
+    # Of preflight, and on what was typed
+    warnings: list[Finding] = field(default_factory=list)
     # Whether its screen takes the place of Salt's
     is_shown: bool = False
     is_test: bool = False

@@ -4,10 +4,30 @@ from _cmha.checks import service_state
 from _cmha.checks.service_state import Phase
 from _cmha.reports import incidents
 from _cmha.util import ages
+from _cmha.util.findings import WARNING, Finding
 
 
 def with_times(found):
     return [(ages.for_people(line), health) for line, health in found]
+
+
+def list_warnings(data):
+    """The findings of a report whose ``warnings`` are lines. An action tells its warnings among its steps."""
+    lines = data.get("warnings")
+    if not isinstance(lines, list):
+        return []
+    # JSON doesn't have what stands between text and advice
+    by_line = {
+        finding.line: finding
+        for each in data.get("findings", ())
+        for finding in (Finding(**each), Finding(**each, separator=". "))
+    }
+    return [by_line.get(line) or without_code(line) for line in lines]
+
+
+def without_code(line):
+    """A warning of which a screen has only the line."""
+    return Finding("state-warning", WARNING, line)
 
 
 def notes(done, indent=""):

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from _cmha.pacemaker import crm_simulate
-from _cmha.screens import change_list, cluster_changes, host_changes
+from _cmha.screens import change_list, cluster_changes, host_changes, parts
 from _cmha.screens.change_list import Change
 from _cmha.screens.layout import Line
 from _cmha.util import enumeration, state_returns
@@ -37,7 +37,7 @@ def to_lines(report: Mapping[str, Any]) -> list[Line]:
     ]
     errors = report.get("errors", [])
     lines = [line for pair in pairs for line in pair.to_lines()]
-    lines += change_list.tell_faults(report.get("warnings", []), errors)
+    lines += change_list.tell_faults(parts.list_warnings(report), errors)
     return [*lines, _sum_up(pairs, len(errors) + sum(len(pair.failures) for pair in pairs))]
 
 
@@ -188,11 +188,11 @@ def _sum_up(pairs: Sequence[_Pair], errors: int) -> Line:
         "unchanged": len(planned) - new - changed,
         "not planned": len(pairs) - len(planned),
     }
-    parts = [
+    counts = [
         f"{enumeration.count(number, 'pair')} {what}" for what, number in numbers.items() if number
     ]
     interruptions = _count_interruptions(planned)
-    said = f"Plan: {', '.join([*parts, *interruptions])}"
+    said = f"Plan: {', '.join([*counts, *interruptions])}"
     if errors:
         return f"{said}; fix {enumeration.count(errors, 'error')} before you orchestrate.", "bad"
     return (f"{said}.", "poor") if interruptions else (f"{said}, no service interrupted.", "good")

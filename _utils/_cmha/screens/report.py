@@ -33,7 +33,7 @@ def to_lines(data):
     first = [(line, "bad") for line in [*data.get("errors", []), data.get("error")] if line]
     if data["report"] == "preflight":
         first = [(f"error: {line}", health) for line, health in first]
-    warnings = repeated_lines.merge(data.get("warnings", []))
+    warnings = repeated_lines.merge(parts.list_warnings(data))
     first += [(f"warning: {line}", "poor") for line in warnings]
     first = parts.with_times([(ages.shorten_since(line), health) for line, health in first])
     body = _REPORTS[data["report"]](data) + parts.managed_hosts(data) + parts.verdict_of_drill(data)

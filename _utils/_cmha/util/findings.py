@@ -122,6 +122,17 @@ def lines(findings: Iterable[Finding]) -> list[str]:
     return [finding.line for finding in findings]
 
 
+def to_warnings(findings: Iterable[Finding]) -> dict[str, Any]:
+    """The key ``warnings`` of a report, with each finding once; nothing where there are none."""
+    warnings = list(dict.fromkeys(each.with_severity(WARNING) for each in findings))
+    return {"warnings": {"findings": warnings}} if warnings else {}
+
+
+def read_warnings(report: Mapping[str, Any]) -> list[Finding]:
+    """What ``to_warnings`` has put into a report."""
+    return list(report.get("warnings", {}).get("findings", ()))
+
+
 def join(findings: Iterable[object]) -> str:
     """The lines of several findings in one."""
     return "; ".join(map(str, findings))

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
-# How ``Finding.line`` begins
-_OF_A_PAIR = re.compile(r"site ([^\s,]+), pair ([^\s,]+): (.*)", re.DOTALL)
+from _cmha.util.findings import Finding
 
 
-def merge(lines: Iterable[str]) -> list[str]:
+def merge(findings: Iterable[Finding]) -> list[str]:
     """The lines of findings in their order; those that differ only in site and pair become one."""
     places: dict[tuple[str, bool], dict[str, list[str]]] = {}
-    for line in dict.fromkeys(lines):
-        found = _OF_A_PAIR.fullmatch(line)
-        if found:
-            site, pair, text = found.groups()
-            places.setdefault((text, True), {}).setdefault(site, []).append(pair)
+    for each in {each.line: each for each in findings}.values():
+        if each.site and each.pair:
+            text = replace(each, site=None, pair=None).line
+            places.setdefault((text, True), {}).setdefault(each.site, []).append(each.pair)
         else:
-            places[line, False] = {}
+            places[each.line, False] = {}
     return [f"{_name(pairs)}: {text}" if pairs else text for (text, _), pairs in places.items()]
 
 

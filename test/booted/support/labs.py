@@ -234,6 +234,8 @@ class Orchestration:
         data = json.loads(done.stdout[start:])["data"]
         (steps,) = (by_id(states) for states in data.values())
         self.warnings = [name for name in steps if name.startswith("warning: ")]
+        self.findings = [each for step in steps.values() for each in step.get("findings", ())]
+        steps.pop("cmha preflight", None)  # of a run without steps, it only carries the findings
         self.steps = {name: steps[name] for name in steps if name not in self.warnings}
 
     @property

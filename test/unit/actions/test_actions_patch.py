@@ -598,10 +598,15 @@ def test_missing_hosts_stop_a_patch_before_the_second_host(patch, cm, pair):
     assert (again.did, counts(vars(again))) == (ACTIVE, [("cms2", 3, ["worker2"])])
 
 
+def told(done):
+    """All but ``warnings``, which has them once more for scripts."""
+    return str({**vars(done), "warnings": None})
+
+
 def test_a_patch_names_running_commands_once_and_counts_after_each_move(patch, cm):
     cm.commands = ["RollingRestart"]
     for done in (patch(confirm=False, back=True), patch(back=True)):
-        assert (done.error, str(done).count("RollingRestart")) == (None, 1)
+        assert (done.error, told(done).count("RollingRestart")) == (None, 1)
     assert done.did == f"{ALL}, move-to h1"
     assert counts(vars(done)) == [("cms2", 3, []), ("cms1", 3, [])]
 
@@ -620,4 +625,4 @@ def test_a_host_that_falls_silent_while_the_standby_is_patched_does_not_count(pa
 def test_a_refused_login_costs_a_patch_one_line(patch, cm):
     cm.faults["cms1"] = Fault("refuses the login")
     done = patch()
-    assert (done.did, str(done).count("refuses the login"), len(cm.askers)) == (ALL, 1, 1)
+    assert (done.did, told(done).count("refuses the login"), len(cm.askers)) == (ALL, 1, 1)

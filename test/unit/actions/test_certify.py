@@ -154,7 +154,9 @@ def test_a_device_that_does_not_sign(on):
     device = Device()
     device.answers["cmha_qnetd.sign"] = refuses
     certify, _ = on(device)
-    assert certify() == {
+    done = certify()
+    assert [each["code"] for each in done.pop("findings")] == ["host-error"]
+    assert done == {
         "result": False,
         "changes": {},
         "comment": "third: corosync-qnetd-certutil doesn't sign: no",

@@ -421,5 +421,8 @@ def test_an_orchestration_that_stops_the_server_warns_and_counts(stops, cm, monk
         orchestrate.do({"test": test}, step)
         for step in steps.of_site({"site": "east", "pairs": [WITH_API]})
     )
-    assert (str(first).count("RollingRestart"), last["result"]) == (stops, True)
+    lines = [line for each in first for line in each.get("warnings", ())]
+    codes = [found["code"] for each in first for found in each.get("findings", ())]
+    assert (str(lines).count("RollingRestart"), last["result"]) == (stops, True)
+    assert codes == ["commands-running"] * stops
     assert ("missing: worker2" in str(last.get("warnings"))) == (stops and not test)

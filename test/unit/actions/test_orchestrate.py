@@ -7,6 +7,8 @@ import time
 
 import pytest
 
+from _cmha.util.findings import ERROR, Finding
+
 CMS = {"pair": "cms", "nodes": [{"id": "h1"}, {"id": "h2"}]}
 GOOD, BAD = (
     {"a": {"__id__": "a", "result": result, "changes": {}, "comment": "why"}}
@@ -110,7 +112,10 @@ def applied(module, sls="cmha.host", what="prepare", *, test=False, hosts=("h1",
 )
 def test_a_step(orchestration, answers, result, comment, kept):
     orchestration.answers = [answers]
-    assert applied(orchestration, ["cmha.host", "cmha.corosync"]) == {
+    ret = applied(orchestration, ["cmha.host", "cmha.corosync"])
+    codes = {each["code"] for each in ret.pop("findings", ())}
+    assert codes == (set() if result else {"state-failed"})
+    assert ret == {
         "name": "east cms: prepare",
         "result": result,
         "comment": comment,
@@ -310,6 +315,7 @@ def test_a_verified_pair_that_would_not_survive_is_a_warning(
         "device": {},
         "fencing": {"unable": {}, "unclean": []},
         "drift": {},
+        "findings": [],
     }
     monkeypatch.setattr(orchestration.cmha_pair, "health", lambda opts, pairs: [report])
     orchestration.answers = [{"h1": answer}]
@@ -328,6 +334,7 @@ def test_a_pair_whose_hosts_cannot_fence_each_other_is_a_warning(orchestration, 
         "fencing": {"unable": {"h1": ["no device can fence cms2"]}, "unclean": []},
         # as Pacemaker's fencer, which may go on with a device that was renamed
         "drift": {"h2": ["Pacemaker would fence with old"]},
+        "findings": [],
     }
     monkeypatch.setattr(orchestration.cmha_pair, "health", lambda opts, pairs: [report])
     ret = orchestration.verify(OPTS, "east cms: v", "east", CMS, ["h1"], "cmha.verify")
@@ -489,7 +496,9 @@ def test_what_was_not_begun_spares_no_other(orchestration, monkeypatch):
     done = orchestration.at_sites(OPTS, steps, batch=1, fail_fast=1)
     assert done["comment"] == "1 failed: a; 2 of 3 sites went well"
     monkeypatch.setattr(
-        orchestration.cmha_lock, "held", lambda *names: contextlib.nullcontext("root is at work")
+        orchestration.cmha_lock,
+        "held",
+        lambda *names: contextlib.nullcontext(Finding("site-locked", ERROR, "root is at work")),
     )
     done = orchestration.at_sites(OPTS, [site("b"), site("c")], batch=1, fail_fast=1)
     assert done["comment"] == "2 failed: b, c; 0 of 2 sites went well"
@@ -520,6 +529,9 @@ def test_a_defect_at_one_site_is_no_other_ones_concern(orchestration, monkeypatc
 
     monkeypatch.setattr(orchestration, "do", do)
     done = orchestration.at_sites(OPTS, [site(name) for name in "abc"], batch=1, fail_fast=1)
+    (finding,) = done["steps"]["b cms: 1"].pop("findings")
+    codes = {KeyError: "internal-error", KeyboardInterrupt: "interrupted"}
+    assert (finding["code"], finding["text"]) == (codes.get(type(error), "host-error"), said)
     assert done["steps"]["b cms: 1"] == {
         "name": "b cms: 1",
         "result": False,

@@ -113,7 +113,9 @@ def test_a_reload_that_is_refused(on):
     pair = both({**WAITS, "way": "reload"})
     pair.answers["cmha_corosync.reload"] = refuses("h1: Corosync doesn't reload")
     run, actions = on(pair)
-    assert run() == {"result": False, "changes": {}, "comment": "h1: Corosync doesn't reload"}
+    done = run()
+    assert [each["code"] for each in done.pop("findings")] == ["host-error"]
+    assert done == {"result": False, "changes": {}, "comment": "h1: Corosync doesn't reload"}
     assert actions == ["cmha_corosync.reload h1"]
 
 

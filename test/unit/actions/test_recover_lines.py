@@ -5,6 +5,7 @@ from played import facts_of, faults, stage
 
 from _cmha.checks import next_start
 from _cmha.master.client import HostError
+from _cmha.util.findings import WARNING, Finding
 
 CRASH, OFF, DARK = faults.LOSSES
 NO_FILER, MASKED = "the host crashes, and boots before the filer", "the unit is masked"
@@ -124,12 +125,13 @@ def test_a_pair_that_only_waits_is_said_to_go_on_by_itself(played, fault, goes_o
 
 
 @pytest.mark.parametrize(
-    ("made", "warnings"), [({"active": OFF, "standby": CRASH}, ["hasty"]), ({"both": CRASH}, [])]
+    ("made", "warnings"),
+    [({"active": OFF, "standby": CRASH}, ["warning: hasty"]), ({"both": CRASH}, [])],
 )
 def test_only_a_plan_that_fences_has_the_warnings_about_fencing(
     played, monkeypatch, made, warnings
 ):
-    monkeypatch.setattr(next_start, "warn_of_fencing", lambda _: ["hasty"])
+    monkeypatch.setattr(next_start, "warn_of_fencing", lambda _: [Finding("x", WARNING, "hasty")])
     done = played.after(**made).recover(confirm=False)
     assert (bool(done.steps), done.pairs["cms"]["notes"]) == (True, warnings)
 

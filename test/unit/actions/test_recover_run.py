@@ -7,6 +7,7 @@ from _cmha.actions import recover
 from _cmha.checks import next_start
 from _cmha.master.client import Interrupted
 from _cmha.reports import store
+from _cmha.util.findings import WARNING, Finding
 
 CRASH, OFF, DARK = faults.LOSSES
 HANG, FAILING, MASKED = "the service hangs", "each start fails", "the unit is masked"
@@ -123,13 +124,19 @@ def test_an_error_fails_the_run_though_clients_are_served(played):
 def test_a_stop_comes_with_the_doubts_about_the_next_start(
     played, monkeypatch, made, hosts, confirm
 ):
-    monkeypatch.setattr(next_start, "list_doubts", lambda _, *asked: list(asked))
-    assert played.after(**made).recover(confirm=confirm).pairs["cms"]["notes"] == hosts
+    monkeypatch.setattr(next_start, "list_doubts", lambda _, *asked: as_warnings(*asked))
+    assert played.after(**made).recover(confirm=confirm).pairs["cms"]["notes"] == [
+        f"warning: {host}" for host in hosts
+    ]
+
+
+def as_warnings(*texts):
+    return [Finding("x", WARNING, text) for text in texts]
 
 
 def test_the_doubts_are_those_from_before_the_stop(played, monkeypatch):
-    monkeypatch.setattr(next_start, "list_doubts", lambda report, *_: [report["health"]])
-    assert played.after(active=HANG).recover().pairs["cms"]["notes"] == ["bad"]
+    monkeypatch.setattr(next_start, "list_doubts", lambda report, *_: as_warnings(report["health"]))
+    assert played.after(active=HANG).recover().pairs["cms"]["notes"] == ["warning: bad"]
 
 
 def test_only_a_plan_is_refused_while_the_site_is_locked(played, monkeypatch):

@@ -57,6 +57,14 @@ def test_a_refusal_of_the_server_leaves_the_management_service_running(site):
     assert [(each["code"], each["pair"]) for each in report["findings"]] == [("no-dc", "cms")]
 
 
+@pytest.mark.parametrize("stop", [False, True])
+def test_the_server_is_checked_for_the_pause_that_is_meant(site, stop):
+    """Some refusals hold only for a stop."""
+    site.outcomes["check cms"] = refusal()
+    site.pause(site="east", stop=stop, confirm=True)
+    assert site.options == {"cms": {"stop": stop}}
+
+
 @pytest.mark.parametrize("outcome", [refusal(), KeyboardInterrupt()])
 def test_a_pause_that_ends_half_way_does_not_invite_to_the_work(site, outcome):
     site.outcomes["pause cms"] = outcome

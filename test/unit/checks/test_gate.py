@@ -78,7 +78,7 @@ def test_a_failover_warns_of_a_hang_by_the_device_of_that_host(fencing, cause, t
         "survival": {"a": {"why": [Finding(cause, ERROR, "")] if cause else []}},
         "fitness": {"h1": {"findings": [NO_DRIVER, HANG]}},
     }
-    (line,) = gate.warn_of_hang(report, "a", "h1")
+    (line,) = map(str, gate.warn_of_hang(report, "a", "h1"))
     assert (HANG.text in line, then in line) == (True, True)
 
 

@@ -251,7 +251,8 @@ def test_each_warning_in_the_source_has_its_case(formula):
     warning = [each for each in sources if re.search(r"^def _?warn|\.concerning\(|warnings=", each)]
     codes = {code for each in warning for code in re.findall(r"Finding\('([\w-]+)'", each)}
     assert len(codes) > 15
-    assert codes <= {*WARNINGS, *PROBLEMS, "drill-failed"}
+    of_commands = {"commands-running", "mount-hangs"}  # status doesn't have them as warnings
+    assert codes <= {*WARNINGS, *PROBLEMS, "drill-failed", *of_commands}
 
 
 def test_a_healthy_pair_has_no_warning_and_only_its_forecast(site):

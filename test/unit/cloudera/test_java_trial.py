@@ -266,7 +266,8 @@ def test_the_empty_list_of_an_older_host_proves_nothing(world):
 
 def plan(world, host):
     """What a command says before it starts the server there."""
-    return "\n".join(next_start.list_doubts(status.judge(world.pair, world.facts, {}), host))
+    doubts = next_start.list_doubts(status.judge(world.pair, world.facts, {}), host)
+    return "\n".join(next_start.to_lines(world.pair["resource"], doubts))
 
 
 def add_key(*hosts):

@@ -93,10 +93,10 @@ def test_status_says_for_how_long(printed):
 
 def test_a_warning_is_said_once_with_its_pairs():
     def line(text, *place):
-        return Finding("x", WARNING, text, "do so").at(*place).line
+        return Finding("x", WARNING, text, "do so").at(*place)
 
     both = [line("a", site, pair) for site in ("e", "w", "n") for pair in ("cms", "mgmt")]
-    lines = [line("b", "e", "cms"), *both, line("a", "s", "cms"), line("a", "s"), "a; do so"]
+    lines = [line("b", "e", "cms"), *both, line("a", "s", "cms"), line("a", "s"), line("a", None)]
     assert repeated_lines.merge(lines) == [
         "site e, pair cms: b; do so",
         "sites e, w and n, pairs cms and mgmt; site s, pair cms: a; do so",

@@ -14,6 +14,7 @@ import played_orchestration as played
 import pytest
 import salt.utils.yaml
 from pillars import SITE, site_like
+from screens import list_codes_of_warnings
 
 from _cmha.actions import orchestration_notes
 from _cmha.cib import declaration
@@ -218,6 +219,31 @@ def test_whether_the_service_was_restarted_is_what_pacemaker_has_done(at, change
     assert site.progress[0] == "east cms: configure the cluster cmf"
 
 
+@pytest.mark.parametrize("can_restart", [False, True])
+def test_only_a_failure_before_any_restart_is_said_to_have_restarted_nothing(
+    at, monkeypatch, can_restart
+):
+    site = at().build()
+    site.cms.corosync, site.cms.way = TOKEN, "together"
+    if can_restart:
+        monkeypatch.setattr(played.Host, "_cmha_corosync_stop", lambda *_: "ERROR: it hangs")
+    else:
+        site.cms.failing = {("cms1", "cmha.prepare"): NO_PACKAGE}
+    told = row(site.orchestrate(), "east cms")
+    assert ("reload or restart" if can_restart else "prepare") in told
+    assert ("was not restarted" in told, "cmha.status" in told) == (not can_restart, can_restart)
+
+
+def test_no_drill_is_advised_for_a_new_pair_that_is_not_good(at, monkeypatch):
+    health, drift = played.Host._cmha_host_health, {"drift": ["corosync.conf differs from pillar"]}
+    monkeypatch.setattr(played.Host, "_cmha_host_health", lambda *given: health(*given) | drift)
+    site = at()
+    screen = site.orchestrate()
+    assert row(screen, "east cms").startswith("east cms built")
+    assert screen[-1] == "next: salt-run cmha.status"
+    assert "pillar-drift" in list_codes_of_warnings(screen, site.returned)
+
+
 def test_a_host_that_cannot_tell_is_not_taken_for_no_restart(at, monkeypatch):
     site = at()
     site.cms.active = "cms1"
@@ -388,6 +414,50 @@ def test_the_return_and_the_events_are_the_same_for_people_and_programs(at):
     assert begun in told
 
 
+def list_codes(site, severity):
+    (states,) = site.returned["data"].values()
+    found = [each for state in states.values() for each in state.get("findings", ())]
+    return {(each["code"], each["pair"]) for each in found if each["severity"] == severity}
+
+
+@pytest.mark.parametrize("sites", [[SITE], [SITE, site_like("west", "w")]])
+def test_the_return_has_the_code_of_each_warning(at, sites):
+    site = at(*sites)
+    assert "no-fencing" in list_codes_of_warnings(site.orchestrate(), site.returned)
+    assert {("no-fencing", "cms"), ("no-fencing", "mgmt")} <= list_codes(site, "warning")
+
+
+def test_the_return_of_a_dry_run_has_the_code_of_an_interruption(at):
+    site = at().build()
+    site.cms.cib, site.cms.effects = PARAMETER, effect("Restart", "cms1")
+    screen = site.orchestrate(test=True)
+    assert "change-would-interrupt" in list_codes_of_warnings(screen, site.returned)
+
+
+def test_the_return_has_the_code_of_a_failed_step(at):
+    site = at()
+    site.cms.failing = {("cms2", "cmha.prepare"): NO_PACKAGE}
+    site.orchestrate()
+    assert list_codes(site, "error") == {("state-failed", "cms")}
+
+
+def test_the_return_has_the_code_of_a_refusal(at):
+    site = at()
+    site.silent = {"cms2"}
+    site.orchestrate()
+    assert {code for code, _ in list_codes(site, "error")} == {"host-silent"}
+
+
+@pytest.mark.parametrize("verbose", [False, True])
+def test_the_plan_has_the_code_of_each_warning(at, monkeypatch, verbose):
+    planned = played.Host._cmha_host_plan
+    doubt = {"warnings": ["a doubt of Pacemaker's"]}
+    monkeypatch.setattr(played.Host, "_cmha_host_plan", lambda *given: planned(*given) | doubt)
+    site = at()
+    codes = list_codes_of_warnings(site.plan(verbose=verbose), site.returned)
+    assert {"no-fencing", "cib-doubtful"} <= codes
+
+
 def test_a_defect_of_the_screen_costs_no_result(at, monkeypatch, caplog):
     monkeypatch.setattr(orchestration_screen, "to_lines", lambda *_: 1 / 0)
     monkeypatch.setattr(salt_internals, "format_as_usual", lambda data, _: data["outputter"])
@@ -451,6 +521,13 @@ def test_an_interruption_is_the_first_line_and_in_the_sum(at, changes, effects, 
     site.cms.cib, site.cms.effects = changes, effects
     screen = site.plan()
     assert (screen[0], screen[-1].endswith(", 1 service interrupted.")) == (said, True)
+
+
+def test_a_fencing_counts_as_an_interruption(at):
+    site = at().build()
+    site.cms.cib = STICKINESS
+    site.cms.effects = [{**effect("Fence", "reboot")[0], "what": "cms1"}]
+    assert "1 service interrupted" in site.plan()[-1]
 
 
 def test_a_restart_of_another_resource_is_none_of_the_service(at):

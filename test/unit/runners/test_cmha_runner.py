@@ -384,6 +384,9 @@ def test_who_means_less_than_all_gets_no_more(master_of, fitness, said, keys, li
     """Whatever is mistyped there would orchestrate every site."""
     runner = master_of(of(SITE), **{"cmha_host.fitness": fitness})
     found = runner.orchestration(said=said, keys=keys)
+    (finding,) = found.pop("findings")
+    assert (finding["code"], finding["text"]) == ("bad-argument", f"pillar {line}")
+    assert list(found["high"].pop("cmha preflight")) == ["cmha.idle"]
     assert found == {
         **{"sites": [], "summary": [], "states": []},
         **{"errors": [f"pillar {line}"], "warnings": []},
