@@ -7,8 +7,10 @@ from _cmha.fencing.short_form import (
     layer,
     mapping,
     names,
-    nearest,
 )
 from _cmha.util.errors import (
     SiteError,
+)
+from _cmha.released.cmha_fence_short import (
+    nearest,
 )

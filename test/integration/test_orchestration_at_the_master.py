@@ -68,6 +68,7 @@ def test_a_wrong_pillar_is_one_line(orchestrate):
     assert failed == [
         "site east: pillar cmha:pairs:cms:role: is 'sever', but must be server or agent; did you mean server?"
     ]
+    assert '"code": "pillar-invalid"' in printed and '"advice": "did you mean server?"' in printed
     assert "Traceback" not in printed
 
 

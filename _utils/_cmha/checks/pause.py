@@ -38,15 +38,21 @@ def of_view(view: Health | None) -> Pause | None:
 
 def describe(pause: Pause) -> str:
     """As ``paused by root since 2026-11-24T12:00:00Z (upgrade)``, in one line."""
-    reason = " ".join((pause["reason"] or "").split())
-    if len(reason) > _REASON_SHOWN:
-        reason = f"{reason[:_REASON_SHOWN]}…"
+    reason = show_reason(pause)
     words = [
         f"paused by {pause['by'] or 'somebody'}",
         f"since {pause['since']}" if pause["since"] else "",
         f"({reason})" if reason else "",
     ]
     return str(printable.data(" ".join(filter(None, words))))
+
+
+def show_reason(pause: Pause) -> str:
+    """A person's words, as ``describe`` has them."""
+    reason = " ".join((pause["reason"] or "").split())
+    if len(reason) > _REASON_SHOWN:
+        reason = f"{reason[:_REASON_SHOWN]}…"
+    return str(printable.data(reason))
 
 
 def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Finding:

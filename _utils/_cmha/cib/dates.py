@@ -77,7 +77,9 @@ def span(least, most):
         first = int(found["first"]) if found["first"] else least
         last = int(found["last"]) if found["last"] else most if found["to"] else first
         if first > last:
-            raise InvalidCib(path, f"is {said!r}, an empty range; write the lower number first")
+            raise InvalidCib(
+                path, f"is {said!r}, an empty range", advice="write the lower number first"
+            )
         if last < least or first > most or (found["first"] and first < least):
             raise InvalidCib(path, f"is {said!r}, but must be from {least} to {most}")
         return said

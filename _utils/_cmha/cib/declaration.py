@@ -69,7 +69,7 @@ def check(declared, path=""):
     declared = cib_values.mapping(declared, path)
     if excess := limits.excess(declared, limits.ANSWER):  # what a state or a command declares, too
         raise InvalidCib(
-            path, f"the declared configuration {excess.text}; see docs/pillar.md, Limits"
+            path, f"the declared configuration {excess.text}", advice="see docs/pillar.md, Limits"
         )
     beside = (cib_export.LEFT_OUT, pacemaker_words.ALLOW)
     cib_values.known_keys(declared, [*_BY_KEY, *beside], path, "section", pacemaker_words.place)
@@ -126,7 +126,8 @@ def _refuse_masks(value, path):
     elif masking.is_masked(value):
         raise InvalidCib(
             path,
-            "contains a masked secret instead of the real value; export the configuration with secrets=True",
+            "contains a masked secret instead of the real value",
+            advice="export the configuration with secrets=True",
         )
 
 
@@ -244,5 +245,6 @@ def refuse_both(declared, absent, path=""):
             if name in declared[key] and not isinstance(names, dict):
                 raise InvalidCib(
                     at(path, at(key, name)),
-                    "is declared, but is also listed under absent; remove one of the two entries",
+                    "is declared, but is also listed under absent",
+                    advice="remove one of the two entries",
                 )

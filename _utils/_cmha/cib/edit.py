@@ -59,7 +59,8 @@ class Edit:
             if self.document.with_id(each.get("id")) is each and _is_hollow(each):
                 raise InvalidCib(
                     _kind(each).path_of(each),
-                    "would be left without any resource; list it under absent, or declare its members",
+                    "would be left without any resource",
+                    advice="list it under absent, or declare its members",
                 )
 
     def remove_if_hollow(self, collection):
@@ -98,7 +99,8 @@ class Edit:
         raise InvalidCib(
             at(kind.path_of(level), "devices"),
             f"{identifier} is listed under absent, but this fencing level uses it together with other "
-            "devices; declare the level with the remaining devices",
+            "devices",
+            advice="declare the level with the remaining devices",
         )
 
     def index_references(self):

@@ -179,7 +179,8 @@ class Nvpairs:
                 if self._is_borrowed(each):
                     raise InvalidCib(
                         name,
-                        f"is defined in the shared set {each.get('id-ref')}; remove it from that set",
+                        f"is defined in the shared set {each.get('id-ref')}",
+                        advice="remove it from that set",
                     )
                 self._document.remove(pair)
                 if not self._pairs(each) and not self._document.is_referred_to(each):

@@ -57,7 +57,8 @@ class Values:
             if old in checked and new in checked:
                 raise InvalidCib(
                     at(path, new),
-                    f"is the newer name of {old}, which is also set; remove one of the two",
+                    f"is the newer name of {old}, which is also set",
+                    advice="remove one of the two",
                 )
             if new in checked:
                 checked[old] = checked.pop(new)
@@ -133,8 +134,8 @@ class Sets:
             if not apart and cib_values.rank(each.get("score", "0")) == 0:
                 raise InvalidCib(
                     at(path, identifier),
-                    "needs a rule, or a score other than 0; otherwise declare its values directly, without "
-                    "a set",
+                    "needs a rule, or a score other than 0",
+                    advice="otherwise declare its values directly, without a set",
                 )
 
     @staticmethod
@@ -255,7 +256,8 @@ def _checked_value(name, value, path):
     if said == cib_values.MASK and cib_values.masked("", name):
         raise InvalidCib(
             path,
-            "is a masked secret instead of the real value; export the configuration with secrets=True",
+            "is a masked secret instead of the real value",
+            advice="export the configuration with secrets=True",
         )
     return said
 

@@ -347,8 +347,8 @@ class TemplateKind(ResourceKind):
         if made:
             raise InvalidCib(
                 self.path_of(element),
-                f"is listed under absent, but this template is still used by {' and '.join(made)}; remove "
-                "each resource that uses it, or give that resource its own agent",
+                f"is listed under absent, but this template is still used by {' and '.join(made)}",
+                advice="remove each resource that uses it, or give that resource its own agent",
             )
         super()._take_away(edit, element)
 

@@ -83,7 +83,7 @@ class Operations:
             for number, each in enumerate(value if several else [value])
         ]
         if not operations:
-            raise InvalidCib(path, "is an empty list; remove this operation")
+            raise InvalidCib(path, "is an empty list", advice="remove this operation")
         identities = [cib_values.operation_identity(operation) for operation in operations]
         if len(set(identities)) < len(identities):
             raise InvalidCib(path, "has two operations with the same interval and role")
@@ -103,8 +103,8 @@ class Operations:
             if key in operation:
                 raise InvalidCib(
                     at(path, key),
-                    "can't be set, because cmha derives it from the key of the operation; remove this "
-                    "setting",
+                    "can't be set, because cmha derives it from the key of the operation",
+                    advice="remove this setting",
                 )
         if name == "monitor" and "interval" not in operation:
             raise InvalidCib(
@@ -117,7 +117,8 @@ class Operations:
         if name in _ONCE and _recurs(operation):
             raise InvalidCib(
                 at(path, "interval"),
-                f"Pacemaker never repeats a {name} operation; remove the interval",
+                f"Pacemaker never repeats a {name} operation",
+                advice="remove the interval",
             )
         if name == "stop" and operation.get("on-fail", "").lower() in _NOT_OF_A_STOP:
             raise InvalidCib(
@@ -238,7 +239,8 @@ class Operations:
         if len(edit.changes) > before and element.find("operations[@id-ref]") is not None:
             raise InvalidCib(
                 at(path, name),
-                "is shared through an id-ref; change the operation where it is defined",
+                "is shared through an id-ref",
+                advice="change the operation where it is defined",
             )
 
     def _add(self, edit, element, name, wanted):

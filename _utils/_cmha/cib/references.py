@@ -186,7 +186,8 @@ def refuse_taken(document, declared, only, allowed):
         if name not in allowed:
             raise InvalidCib(
                 path,
-                f"{name} is already the name of a resource or node; give the guest node a unique name",
+                f"{name} is already the name of a resource or node",
+                advice="give the guest node a unique name",
             )
 
 

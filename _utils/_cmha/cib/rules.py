@@ -132,19 +132,21 @@ def _comparison(words, said, path):
         if {"and", "or"} & {word.lower() for word in words[2:]}:
             raise InvalidCib(
                 path,
-                f"{said!r} contains several comparisons; write each as a separate entry of expressions, and "
-                "combine them with boolean-op",
+                f"{said!r} contains several comparisons",
+                advice="write each as a separate entry of expressions, and combine them with boolean-op",
             )
         if words[0] == "date":
             raise InvalidCib(
                 path,
-                f"{said!r} would compare a node attribute named date; use date_expression to compare dates",
+                f"{said!r} would compare a node attribute named date",
+                advice="use date_expression to compare dates",
             )
         return {"attribute": words[0], "operation": words[1], "value": value}
     raise InvalidCib(
         path,
-        f"{said!r} is not a valid comparison; write ATTRIBUTE OPERATION VALUE with one of the operations "
-        f"{', '.join(_COMPARISONS)}, or write {' or '.join(_TESTS)} ATTRIBUTE",
+        f"{said!r} is not a valid comparison",
+        advice=f"write ATTRIBUTE OPERATION VALUE with one of the operations {', '.join(_COMPARISONS)}, or "
+        f"write {' or '.join(_TESTS)} ATTRIBUTE",
     )
 
 
@@ -191,14 +193,16 @@ def _check_comparison(expression, path):
     if attribute in _OWN_ALONE:
         raise InvalidCib(
             at(path, "attribute"),
-            f"there is no node attribute {attribute}; did you mean '#{attribute}', in quotes?",
+            f"there is no node attribute {attribute}",
+            advice=f"did you mean '#{attribute}', in quotes?",
         )
     if attribute.startswith("#") and not _OWN_ATTRIBUTE.fullmatch(attribute):
         near = cib_values.nearest(attribute, ["#uname", "#id", "#kind", "#is_dc", "#site-name"])
         if near:  # else it may be one of a later version
             raise InvalidCib(
                 at(path, "attribute"),
-                f"{attribute} isn't a built-in node attribute; did you mean {near}?",
+                f"{attribute} isn't a built-in node attribute",
+                advice=f"did you mean {near}?",
             )
 
 

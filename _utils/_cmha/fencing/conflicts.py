@@ -50,17 +50,22 @@ def params(said, path):
     for name in said:
         if isinstance(name, int) and not isinstance(name, bool):
             raise SiteError(
-                path(), f"has the number {name} as a key; check for a comma in place of a dot"
+                path(),
+                f"has the number {name} as a key",
+                advice="check for a comma in place of a dot",
             )
         if not isinstance(name, str):
             raise SiteError(
                 path(),
-                f"has a key that YAML reads as {name!r}; write the name in quotes, such as 'on'",
+                f"has a key that YAML reads as {name!r}",
+                advice="write the name in quotes, such as 'on'",
             )
     for name in fence_device.ADDRESSES:
         if "://" in str(said.get(name)):
             raise SiteError(
-                path(name), "is a URL; give only the fence device's host name or IP address"
+                path(name),
+                "is a URL",
+                advice="give only the fence device's host name or IP address",
             )
         if (
             name in said
@@ -88,15 +93,18 @@ def other_than_meant(agent, name, value, path):
     ):
         raise SiteError(
             path,
-            "must be one line of text; write a password in quotes if it looks like a number (the value "
-            "isn't shown here)",
+            "must be one line of text",
+            advice="write a password in quotes if it looks like a number (the value isn't shown here)",
         )
     if name in _TEXTS and isinstance(value, (bool, float)):
-        raise SiteError(path, f"YAML reads this value as {_kind(value)}; write the value in quotes")
+        raise SiteError(
+            path, f"YAML reads this value as {_kind(value)}", advice="write the value in quotes"
+        )
     if name in _DIGITS and not isinstance(value, str):
         raise SiteError(
             path,
-            "YAML doesn't read this value as text, and may change it (0123 becomes 83); write it in quotes",
+            "YAML doesn't read this value as text, and may change it (0123 becomes 83)",
+            advice="write it in quotes",
         )
     if (
         name in fence_agents.PLUGS
@@ -107,8 +115,8 @@ def other_than_meant(agent, name, value, path):
     ):
         raise SiteError(
             path,
-            f"YAML reads this outlet as the number {value} (1:3, for example, becomes 63); write the outlet "
-            "in quotes",
+            f"YAML reads this outlet as the number {value} (1:3, for example, becomes 63)",
+            advice="write the outlet in quotes",
         )
 
 
@@ -162,8 +170,8 @@ def shared(devices):
             if owner != host:
                 raise SiteError(
                     path,
-                    f"the fence devices of {owner} and {host} both control the same machine ({which[0]}); "
-                    f"give each host its own address or plug{network_port(said)}",
+                    f"the fence devices of {owner} and {host} both control the same machine ({which[0]})",
+                    advice=f"give each host its own address or plug{network_port(said)}",
                 )
 
 
@@ -242,7 +250,8 @@ def _refuse_two_names(agent, said, path):
             raise SiteError(
                 path(older),
                 f"is an older name for {name}, which is set to another value, and the fence agent may use "
-                f"either value; remove {older}{hint}",
+                "either value",
+                advice=f"remove {older}{hint}",
             )
 
 
@@ -252,7 +261,8 @@ def _refuse_switching_questions(said, path):
             raise SiteError(
                 path(name),
                 f"is {said[name]}, so each routine check of the fence device would switch the power of a "
-                "host; remove this parameter",
+                "host",
+                advice="remove this parameter",
             )
 
 
@@ -271,7 +281,8 @@ def _refuse_odd_limits(values, path):
             raise SiteError(
                 path(name),
                 f"is {said // 1000} s, so a fence device that doesn't answer would delay a failover for "
-                "that long (a number without a unit is seconds); set 120s",
+                "that long (a number without a unit is seconds)",
+                advice="set 120s",
             )
 
 
@@ -280,8 +291,9 @@ def _refuse_misread_map(said, path):
     if wrong:
         raise SiteError(
             path,
-            f"Pacemaker would misread {described(wrong)}; write NAME:PLUG for each host, without spaces, as "
-            "in cms1:3;cms2:4, and put a backslash before a colon within a plug",
+            f"Pacemaker would misread {described(wrong)}",
+            advice="write NAME:PLUG for each host, without spaces, as in cms1:3;cms2:4, and put a "
+            "backslash before a colon within a plug",
         )
 
 
@@ -300,7 +312,8 @@ def _refuse_long_delay(delay_, path):
         raise SiteError(
             path,
             f"is {delay_ // 1000} s, so fencing and failover may be delayed for that long (a number "
-            "without a unit is seconds); set 5s",
+            "without a unit is seconds)",
+            advice="set 5s",
         )
 
 
@@ -324,7 +337,8 @@ def unused(pair, devices, at):
         raise SiteError(
             at("properties", "startup-fencing"),
             f"is false, so at startup the cluster wouldn't fence a missing host, and {pair['service']} may "
-            "run on both hosts; remove this property",
+            "run on both hosts",
+            advice="remove this property",
         )
     if not devices:
         return
@@ -362,19 +376,19 @@ def _refuse_for_others(name, device, names, pacemaker, at):
         if not said:
             raise SiteError(
                 where,
-                "has pcmk_host_check: static-list but no pcmk_host_list, so this device fences no "
-                "node; add pcmk_host_list",
+                "has pcmk_host_check: static-list but no pcmk_host_list, so this device fences no node",
+                advice="add pcmk_host_list",
             )
         raise SiteError(
             where,
-            f"this device is set to fence {described(said)}, but the pair's nodes are "
-            f"{' and '.join(names)}; use their names in pcmk_host_list or pcmk_host_map",
+            f"this device is set to fence {described(said)}, but the pair's nodes are {' and '.join(names)}",
+            advice="use their names in pcmk_host_list or pcmk_host_map",
         )
     if device["own"] and device["own"] not in device["nodes"]:
         raise SiteError(
             where,
-            f"{name} is the fence device of {device['own']}, but these parameters exclude {device['own']}; "
-            "remove pcmk_host_list and pcmk_host_map here",
+            f"{name} is the fence device of {device['own']}, but these parameters exclude {device['own']}",
+            advice="remove pcmk_host_list and pcmk_host_map here",
         )
 
 
@@ -392,7 +406,8 @@ def _fault(pacemaker, name, node, names, at):
     if keys:
         return SiteError(
             at(*keys),
-            f"is Stopped, so Pacemaker can't fence {node} with {name}; remove this setting",
+            f"is Stopped, so Pacemaker can't fence {node} with {name}",
+            advice="remove this setting",
         )
     others = [each for each in names if each != node]
     bans = [_ban(pacemaker, name, each) for each in others]
@@ -400,14 +415,15 @@ def _fault(pacemaker, name, node, names, at):
         return SiteError(
             at("locations", bans[0]),
             f"this constraint bans {name} from {' and '.join(others)}, which needs that device to fence "
-            f"{node}; remove the constraint",
+            f"{node}",
+            advice="remove the constraint",
         )
     if not _is_invited(pacemaker, name, others):
         return SiteError(
             at("properties", "symmetric-cluster"),
             "is false, so a resource runs only where a location constraint allows it, and "
-            f"{' or '.join(others)} can't use {name} to fence {node}; add a location constraint for {name} "
-            f"on {' or '.join(others)}",
+            f"{' or '.join(others)} can't use {name} to fence {node}",
+            advice=f"add a location constraint for {name} on {' or '.join(others)}",
         )
     return None
 
@@ -449,8 +465,9 @@ def _refuse_levels(pacemaker, devices, names, at):
             raise SiteError(
                 at("fencing_levels", name, "index"),
                 f"the level {first} has the same target and index, so Pacemaker would drop one of the two "
-                "levels or merge them; use another index for a fallback, or, if all devices are needed, "
-                f"one level with devices: {pacemaker['fencing_levels'][first]['devices']},{level['devices']}",
+                "levels or merge them",
+                advice="use another index for a fallback, or, if all devices are needed, one level with "
+                f"devices: {pacemaker['fencing_levels'][first]['devices']},{level['devices']}",
             )
         target = next(
             (each for each in names if each.lower() == str(level.get("target")).lower()), None
@@ -458,13 +475,14 @@ def _refuse_levels(pacemaker, devices, names, at):
         if level.get("target") and not target and not _has_remote_nodes(pacemaker):
             raise SiteError(
                 at("fencing_levels", name, "target"),
-                f"{described(level['target'])} isn't a node of this pair; use {' or '.join(names)}",
+                f"{described(level['target'])} isn't a node of this pair",
+                advice=f"use {' or '.join(names)}",
             )
         for each in fence_agents.of_level(level):
             if target and each in devices and target not in devices[each]["nodes"]:
                 whom = " and ".join(devices[each]["nodes"]) or "other nodes"
                 raise SiteError(
                     at("fencing_levels", name),
-                    f"this level is for {target}, but its device {each} fences only {whom}; name a "
-                    f"device that fences {target}",
+                    f"this level is for {target}, but its device {each} fences only {whom}",
+                    advice=f"name a device that fences {target}",
                 )

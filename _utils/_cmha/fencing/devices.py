@@ -148,8 +148,8 @@ def refuse_turned_off(pair, path):
     key, what = ("nodes", "fence devices") if declared["devices"] else ("sbd", "SBD")
     raise SiteError(
         path(key),
-        f"declares {what}, but pacemaker:properties:stonith-enabled turns fencing off; remove one of the "
-        "two settings",
+        f"declares {what}, but pacemaker:properties:stonith-enabled turns fencing off",
+        advice="remove one of the two settings",
     )
 
 

@@ -36,13 +36,15 @@ _a_disk = matching(_DEVICE, "a disk, such as /dev/disk/by-id/scsi-3600a0b80")
 
 def _disk(value, path):
     if _NO_DISK.fullmatch(_a_disk(value, path)):
-        raise SiteError(path, f"{value} isn't a disk; name a shared disk in /dev/disk/by-id")
+        raise SiteError(
+            path, f"{value} isn't a disk", advice="name a shared disk in /dev/disk/by-id"
+        )
     if _COUNTED.fullmatch(value):
         raise SiteError(
             path,
             f"the name {value} may refer to a different disk after a reboot or on the peer, and Corosync "
-            "doesn't start without the SBD disk; use the name of the disk in /dev/disk/by-id or "
-            "/dev/disk/by-path",
+            "doesn't start without the SBD disk",
+            advice="use the name of the disk in /dev/disk/by-id or /dev/disk/by-path",
         )
     return value
 

@@ -9,7 +9,7 @@ from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
-from _cmha.util.errors import SiteError, nearest
+from _cmha.util.errors import SiteError, suggest
 from _cmha.util.mappings import mapping
 
 # A device that failed is stopped. So it is watched again by itself, when its BMC answers again
@@ -42,14 +42,15 @@ def layer(settings, nodes, foreign, path):
         return {}
     if "agent" not in fencing:
         raise SiteError(
-            path("agent"), "is missing; set it to a fence agent, for example fence_ipmilan"
+            path("agent"), "is missing", advice="set it to a fence agent, for example fence_ipmilan"
         )
     if "nodes" not in fencing:
         # where another agent is named, an outer layer's nodes don't count
         raise SiteError(
             f"{path('agent').rpartition(':')[0]}:nodes",
-            f"is missing; list each node's fence device, for example {{{nodes[0]['id']}: "
-            f"{{ip: 198.51.100.11}}, …}}",
+            "is missing",
+            advice=f"list each node's fence device, for example {{{nodes[0]['id']}: {{ip: 198.51.100.11}}, "
+            "…}",
         )
     devices = _each_with_its_params(fencing, nodes, foreign, path)
     agent = fencing["agent"]
@@ -107,21 +108,25 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         if each not in ids and each in foreign and place.startswith(_OF_A_PAIR):
             raise SiteError(
                 place,
-                "is a node of another pair; declare its fence device under that pair, or move the whole "
-                "fencing section directly under cmha",
+                "is a node of another pair",
+                advice="declare its fence device under that pair, or move the whole fencing section "
+                "directly under cmha",
             )
         if each not in (*ids, *foreign):
             meant = [node["id"] for node in nodes if node["name"] == each]
             if meant:
-                raise SiteError(place, f"is a node name; use the minion id {meant[0]} instead")
-            near = nearest(each, [*ids, *foreign])
-            raise SiteError(place, f"isn't a node of this site{near}")
+                raise SiteError(
+                    place, "is a node name", advice=f"use the minion id {meant[0]} instead"
+                )
+            raise SiteError(
+                place, "isn't a node of this site", advice=suggest(each, [*ids, *foreign])
+            )
     for each in ids:
         if each not in own:
             raise SiteError(
                 path("nodes", each),
-                "is missing, but each node of a pair needs a fence device; if only one pair has fence "
-                "devices, move the fencing section under that pair",
+                "is missing, but each node of a pair needs a fence device",
+                advice="if only one pair has fence devices, move the fencing section under that pair",
             )
     common = fencing.get("params", {})
     agent = fencing["agent"]
@@ -134,8 +139,8 @@ def _each_with_its_params(fencing, nodes, foreign, path):
         if twice:
             raise SiteError(
                 path("nodes", node["id"]),
-                f"has {' and '.join(twice)}, each of which sets the password of the fence device; remove all "
-                "but one",
+                f"has {' and '.join(twice)}, each of which sets the password of the fence device",
+                advice="remove all but one",
             )
         found[node["name"]] = params
     return found
@@ -147,7 +152,7 @@ def _check(agent, params, path):
     secret = {*cmha_fence_passwords.said(), *cmha_fence_passwords.reading()}
     for name, value in params.items():
         if cib_values.is_nearly_secret(name) or _is_meant_for_password(name):
-            raise SiteError(path(name), "unknown parameter; did you mean password?")
+            raise SiteError(path(name), "unknown parameter", advice="did you mean password?")
         cmha_fence_refusals.other_than_meant(agent, name, value, path(name))
         # agents read both spellings
         if name not in secret and name.replace("-", "_") in secret:
@@ -157,25 +162,30 @@ def _check(agent, params, path):
             continue
         own_word = cmha_fence_passwords.called(agent, name)
         if own_word != name:
-            raise SiteError(path(name), f"{agent} calls this parameter {own_word}; use that name")
+            raise SiteError(
+                path(name), f"{agent} calls this parameter {own_word}", advice="use that name"
+            )
         if params[name] == cib_values.MASK:
             raise SiteError(
                 path(name),
-                "is the mask that cmha prints in place of a password; set the real password",
+                "is the mask that cmha prints in place of a password",
+                advice="set the real password",
             )
     for name in cmha_fence_passwords.reading():
         if cmha_fence_passwords.is_there(params.get(name, "")):
             place = cmha_fence_passwords.place()
             raise SiteError(
                 path(name),
-                f"is in {place}, where cmha deletes files that it didn't create; use another directory",
+                f"is in {place}, where cmha deletes files that it didn't create",
+                advice="use another directory",
             )
     for name in _WHOM:
         if name in params:
             raise SiteError(
                 path(name),
                 "can't be set under fencing, because each device there fences only the node that it is "
-                "listed for; remove this parameter",
+                "listed for",
+                advice="remove this parameter",
             )
 
 
@@ -198,7 +208,8 @@ def _refuse_alike(agent, devices, path):
         raise SiteError(
             path("nodes"),
             f"the fence devices of {' and '.join(devices)} have the same parameters, so both would control "
-            "the same machine; give each host its own address or plug",
+            "the same machine",
+            advice="give each host its own address or plug",
         )
     cmha_fence_refusals.shared(
         [(node, agent, params, path("nodes")) for node, params in devices.items()]

@@ -11,7 +11,7 @@ import re
 
 from _cmha.pacemaker import vocabulary as pacemaker_table
 from _cmha.util import key_path, printable
-from _cmha.util.errors import Mistake
+from _cmha.util.errors import Mistake, with_advice
 from _cmha.util.masking import (  # noqa: F401
     MASK,
     has_secrets,
@@ -54,8 +54,10 @@ _NOT_IN_XML = re.compile("[\x00-\x08\x0b-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
 class InvalidCib(Mistake):
     """What was declared can't be configured; the message begins with the path of the fault."""
 
-    def __init__(self, path, message):
-        message = without_secrets(path, message)
+    def __init__(self, path, message, advice=None):
+        self.problem = without_secrets(path, message)
+        self.advice = advice and without_secrets(path, advice)
+        message = with_advice(self.problem, self.advice)
         super().__init__(path, printable.line(f"{path}: {message}" if path else message, 5000))
         self.message = message
 
@@ -218,7 +220,7 @@ def agent(value, path):
     )
     if str(value).startswith("ocf:stonith:"):
         raise InvalidCib(
-            path, f"{value!r} is not a fence agent; write {value.removeprefix('ocf:')}"
+            path, f"{value!r} is not a fence agent", advice=f"write {value.removeprefix('ocf:')}"
         )
     return _matching(_AGENT, value, path, "a resource agent", rule)
 
@@ -226,7 +228,9 @@ def agent(value, path):
 def _matching(pattern, value, path, word, rule):
     if not isinstance(value, str):
         raise InvalidCib(
-            path, f"is {kind(value)} ({value!r}), but {word} must be text; write it in quotes"
+            path,
+            f"is {kind(value)} ({value!r}), but {word} must be text",
+            advice="write it in quotes",
         )
     if not pattern.fullmatch(value):
         raise InvalidCib(path, f"{value!r} is not {word}; {rule}")
@@ -260,8 +264,8 @@ def one_of(*words):
         found = next((word for word in words if role(word) == role(said)), None)
         if found is None:
             near = nearest(said, words)
-            hint = f"; did you mean {near}?" if near else ""
-            raise InvalidCib(path, f"is {said!r}, but must be one of {', '.join(words)}{hint}")
+            advice = f"did you mean {near}?" if near else None
+            raise InvalidCib(path, f"is {said!r}, but must be one of {', '.join(words)}", advice)
         return found
 
     return check

@@ -40,12 +40,13 @@ def _username(value: object, path: str) -> str:
 
 def _password(value: object, path: str) -> str:
     if not isinstance(value, str) or not value:
-        raise SiteError(path, "must be text; put the password in quotes")
+        raise SiteError(path, "must be text", advice="put the password in quotes")
     if "-----BEGIN PGP MESSAGE-----" in value:
         raise SiteError(
             path,
-            "is still encrypted; make #!yaml|gpg the first line of its pillar file, and check that this "
-            "master has the GPG key",
+            "is still encrypted",
+            advice="make #!yaml|gpg the first line of its pillar file, and check that this master has the "
+            "GPG key",
         )
     return value
 
@@ -75,7 +76,8 @@ def read(pillar: Any) -> Login | None:
     if login.ca_file and not login.has_tls:
         raise SiteError(
             f"{_PATH}:url",
-            f"doesn't use TLS, although ca_file is set; use an https URL, such as {_EXAMPLE}",
+            "doesn't use TLS, although ca_file is set",
+            advice=f"use an https URL, such as {_EXAMPLE}",
         )
     return login
 

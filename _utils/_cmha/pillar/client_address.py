@@ -17,7 +17,7 @@ _WITH_PORT = re.compile(r"(?:\[(?P<ipv6>[^]]+)\]|(?P<name>[^:]+))(?::(?P<port>[0
 def check(value: Any, path: str) -> str:
     """The rule of the key."""
     if isinstance(value, str) and re.search("[/@]", value):  # a URL may hold a password
-        raise SiteError(path, "must not be a URL or a network; write NAME or NAME:PORT")
+        raise SiteError(path, "must not be a URL or a network", advice="write NAME or NAME:PORT")
     host, port = _split(value) if isinstance(value, str) else (None, None)
     try:
         validators.host(host, path)

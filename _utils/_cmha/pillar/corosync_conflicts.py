@@ -27,15 +27,17 @@ def beside(pillar):
     cmha = mapping(pillar.get("cmha"))
     if "cmha" in pillar and not cmha and any(str(key).startswith("\xa0") for key in pillar):
         raise SiteError(
-            "cmha", "is empty, because its keys are indented with no-break spaces; use plain spaces"
+            "cmha",
+            "is empty, because its keys are indented with no-break spaces",
+            advice="use plain spaces",
         )
     layers = [cmha, *mapping(cmha.get("roles")).values(), *mapping(cmha.get("pairs")).values()]
     for key, is_ours in _OURS.items():
         if is_ours(pillar.get(key)) and not any(key in mapping(layer) for layer in layers):
             raise SiteError(
                 key,
-                "is at the top level of the pillar, where cmha ignores it; indent it so that it becomes "
-                f"cmha:{key}",
+                "is at the top level of the pillar, where cmha ignores it",
+                advice=f"indent it so that it becomes cmha:{key}",
             )
 
 
@@ -65,7 +67,7 @@ def alike(names):
                 if same == name
                 else f"differs only in case from {same}, which is used by {before}"
             )
-            raise SiteError(path, f"{name} {problem}; use a unique name")
+            raise SiteError(path, f"{name} {problem}", advice="use a unique name")
 
 
 def shared_names(checked):
@@ -124,13 +126,14 @@ def votes(pair, at):
     if device and quorum.get("allow_downscale"):
         raise SiteError(
             at("quorum", "allow_downscale"),
-            "can't be combined with a quorum device, because Corosync would fail to start; remove this "
-            "setting",
+            "can't be combined with a quorum device, because Corosync would fail to start",
+            advice="remove this setting",
         )
     if device and "expected_votes" in quorum and "votes" not in device:
         raise SiteError(
             at("quorum", "device", "votes"),
-            "is missing, but Corosync requires it when expected_votes is set; remove expected_votes",
+            "is missing, but Corosync requires it when expected_votes is set",
+            advice="remove expected_votes",
         )
     all_votes = sum(of_nodes) + (device.get("votes", 1) if device else 0)
     expected = quorum.get("expected_votes", all_votes)
@@ -138,7 +141,8 @@ def votes(pair, at):
         raise SiteError(
             at("quorum", "expected_votes"),
             f"is {expected}, but the votes of the nodes{' and the device' if device else ''} add up to "
-            f"{all_votes}; remove this setting",
+            f"{all_votes}",
+            advice="remove this setting",
         )
     alone = quorum.get("two_node") and not device and not quorum.get("auto_tie_breaker")
     for node, count in zip(pair["nodes"], of_nodes):
@@ -146,7 +150,8 @@ def votes(pair, at):
             why = "two_node" if alone else "a quorum device"
             raise SiteError(
                 f"cmha:pairs:{pair['pair']}:nodes:{node['id']}:quorum_votes",
-                f"can't be combined with {why}, which requires one vote for each node; remove this setting",
+                f"can't be combined with {why}, which requires one vote for each node",
+                advice="remove this setting",
             )
 
 
@@ -164,18 +169,21 @@ def reserved(section, path):
     if MAINTENANCE_MARK in said:
         raise SiteError(
             f"{path}:properties:{MAINTENANCE_MARK}",
-            "is reserved: cmha sets this property while a change is in progress; remove it from pillar",
+            "is reserved: cmha sets this property while a change is in progress",
+            advice="remove it from pillar",
         )
     for where, names in (("properties", said), ("absent:properties", absent)):
         if PAUSE_MARK in names:
             raise SiteError(
                 f"{path}:{where}:{PAUSE_MARK}",
-                "is reserved: salt-run cmha.pause sets this property; remove it from pillar",
+                "is reserved: salt-run cmha.pause sets this property",
+                advice="remove it from pillar",
             )
         if MAINTENANCE in names:
             raise SiteError(
                 f"{path}:{where}:{MAINTENANCE}",
-                "don't set maintenance-mode in pillar; use cmha.pause",
+                "don't set maintenance-mode in pillar",
+                advice="use cmha.pause",
             )
 
 
@@ -198,8 +206,8 @@ def own_alert(name, alert, default, at):
         if said != default[key]:
             raise SiteError(
                 at("alerts", name, key),
-                "can't be changed, because cmha uses this alert to receive cluster events; remove this "
-                "setting, and give your own alert a different name",
+                "can't be changed, because cmha uses this alert to receive cluster events",
+                advice="remove this setting, and give your own alert a different name",
             )
 
 
@@ -217,8 +225,9 @@ def left_alone(pair, at):
     if quorum.get("auto_tie_breaker"):
         raise SiteError(
             at("quorum", "auto_tie_breaker"),
-            f"gives quorum to one fixed node, and no-quorum-policy is {policy}: if that node dies, its peer "
-            "can't start the service; remove auto_tie_breaker, or declare a quorum device",
+            f"gives quorum to one fixed node, and no-quorum-policy is {policy}: if that node dies, its "
+            "peer can't start the service",
+            advice="remove auto_tie_breaker, or declare a quorum device",
         )
     if quorum.get("two_node"):
         return
@@ -227,7 +236,8 @@ def left_alone(pair, at):
         raise SiteError(
             at("quorum", "two_node"),
             f"is 0, and no-quorum-policy is {policy}: if one node fails, the surviving node loses quorum "
-            "and can't start the service; remove two_node, or declare a quorum device",
+            "and can't start the service",
+            advice="remove two_node, or declare a quorum device",
         )
 
 
@@ -247,7 +257,8 @@ def alone_at_start(pair, at):
         raise SiteError(
             at("quorum", "wait_for_all"),
             "is 0, so a host that boots while the network between the hosts is cut would fence the active "
-            "host; remove this setting",
+            "host",
+            advice="remove this setting",
         )
 
 
@@ -296,7 +307,8 @@ def tie_breakers(pair, at):
                 known = " and ".join(map(str, ids))
                 raise SiteError(
                     at(*keys),
-                    f"no node of this pair has the nodeid {each}; use one of the nodeids {known}",
+                    f"no node of this pair has the nodeid {each}",
+                    advice=f"use one of the nodeids {known}",
                 )
 
 
@@ -335,13 +347,15 @@ def device(pair, at):
         raise SiteError(
             at("quorum", "device", "votes"),
             "must be 1: the quorum device of a pair has one vote, even with the algorithm "
-            f"{net.get('algorithm', 'ffsplit')}; remove this setting",
+            f"{net.get('algorithm', 'ffsplit')}",
+            advice="remove this setting",
         )
     if pair["qnetd"] and net.get("port", corosync_totem.QNETD_PORT) != corosync_totem.QNETD_PORT:
         raise SiteError(
             at("quorum", "device", "net", "port"),
             f"must be {corosync_totem.QNETD_PORT}, the port of the corosync-qnetd that cmha sets up (see "
-            "the key qnetd); remove this setting",
+            "the key qnetd)",
+            advice="remove this setting",
         )
 
 
@@ -360,7 +374,8 @@ def heuristics(pair, at):
         if masking.is_masked(declared[key]):
             raise SiteError(
                 at("quorum", "device", "heuristics", key),
-                "contains a masked secret instead of the real value; copy the command from corosync.conf",
+                "contains a masked secret instead of the real value",
+                advice="copy the command from corosync.conf",
             )
     if len(commands) > _MOST_COMMANDS:
         raise SiteError(
@@ -382,8 +397,8 @@ def rings(pair, at):
             if ring in heard and corosync_totem.meet(each, heard[ring]):
                 raise SiteError(
                     at("interface", number, "mcastport"),
-                    f"the address {each[0]} and port {each[1]} conflict with those of interface {ring}; use "
-                    "ports that differ by at least 2",
+                    f"the address {each[0]} and port {each[1]} conflict with those of interface {ring}",
+                    advice="use ports that differ by at least 2",
                 )
 
 

@@ -214,7 +214,8 @@ def _check_links(pair, major, said):
     if major == 3 and count > 1 and transport != "knet":
         raise SiteError(
             at,
-            f"has {count} addresses, but transport {transport} supports only one link; use transport knet",
+            f"has {count} addresses, but transport {transport} supports only one link",
+            advice="use transport knet",
         )
     if major < 3 and count > _RINGS:
         raise SiteError(

@@ -44,13 +44,13 @@ def _mistakes(nodes, first, second, path):
         if "nodeid" not in node:
             yield SiteError(f"{at}:nodeid", "is missing; for example nodeid: 1")
         if ("address" in node) == ("addresses" in node):
-            problem = (
-                "can't be combined with addresses; set either address (one link) or addresses (a list, "
-                "one entry for each link)"
-                if "address" in node
-                else "is missing; set address (one link) or addresses (a list, one entry for each link)"
-            )
-            yield SiteError(f"{at}:address", problem)
+            keys = "address (one link) or addresses (a list, one entry for each link)"
+            if "address" in node:
+                yield SiteError(
+                    f"{at}:address", "can't be combined with addresses", advice=f"set either {keys}"
+                )
+            else:
+                yield SiteError(f"{at}:address", "is missing", advice=f"set {keys}")
     at, taken = (
         f"{path}:{second['id']}",
         f"is also used by {first['id']}; give each node a different value",
@@ -58,10 +58,11 @@ def _mistakes(nodes, first, second, path):
     one, other = len(first["addresses"]), len(second["addresses"])
     if one and other and one != other:
         problem = (
-            f"the nodes have different numbers of addresses ({other} here, {one} on {first['id']}); give "
-            "each node one address for each link"
+            f"the nodes have different numbers of addresses ({other} here, {one} on {first['id']})"
         )
-        yield SiteError(f"{at}:addresses", problem)
+        yield SiteError(
+            f"{at}:addresses", problem, advice="give each node one address for each link"
+        )
     if "nodeid" in second and first.get("nodeid") == second["nodeid"]:
         yield SiteError(f"{at}:nodeid", f"{second['nodeid']} {taken}")
     for peers, own in zip(first["addresses"], second["addresses"]) if one == other else ():

@@ -59,7 +59,8 @@ def second_manager(pairs, place_of):
         raise SiteError(
             f"cmha:pairs:{others[0]}:role",
             f"is server, but pair {owner} already has that role, and a site can have only one Cloudera "
-            "Manager Server; set the role to agent, or move one of the pairs to a separate site",
+            "Manager Server",
+            advice="set the role to agent, or move one of the pairs to a separate site",
         )
     for pair in pairs:
         for name, each in pair["pacemaker"]["primitives"].items():
@@ -67,7 +68,8 @@ def second_manager(pairs, place_of):
                 raise SiteError(
                     place_of(pair)("primitives", name),
                     f"is the service of pair {owner}, but would also run in the cluster of pair "
-                    f"{pair['pair']}; move this resource under cmha:pairs:{owner}",
+                    f"{pair['pair']}",
+                    advice=f"move this resource under cmha:pairs:{owner}",
                 )
 
 
@@ -100,8 +102,9 @@ def held_twice(pairs, place_of):
                 if not by_rules and without.setdefault(name, pair["pair"]) != pair["pair"]:
                     raise SiteError(
                         place_of(pair)("primitives", name),
-                        f"has no params:{_ADDRESSES[agent]}; set the address, and declare the resource "
-                        f"under the one pair that needs it, such as cmha:pairs:{without[name]}:pacemaker",
+                        f"has no params:{_ADDRESSES[agent]}",
+                        advice="set the address, and declare the resource under the one pair that needs "
+                        f"it, such as cmha:pairs:{without[name]}:pacemaker",
                     )
                 continue
             address = _address(params.get(_ADDRESSES[agent]))
@@ -109,14 +112,15 @@ def held_twice(pairs, place_of):
                 raise SiteError(
                     place_of(pair)("primitives", name),
                     f"uses {address}, the address of the host {hosts[address]}, which would lose that "
-                    "address when the resource stops; use an address that no host has",
+                    "address when the resource stops",
+                    advice="use an address that no host has",
                 )
             other = held.setdefault(address, pair["pair"])
             if other != pair["pair"]:
                 raise SiteError(
                     place_of(pair)("primitives", name),
-                    f"would bring up the address {address} in both pair {pair['pair']} and pair {other}; "
-                    f"declare the resource under only one pair, such as cmha:pairs:{other}:pacemaker",
+                    f"would bring up the address {address} in both pair {pair['pair']} and pair {other}",
+                    advice=f"declare the resource under only one pair, such as cmha:pairs:{other}:pacemaker",
                 )
 
 
@@ -165,8 +169,8 @@ def _threshold(pair, at):
         raise SiteError(
             at(*keys),
             "is 1, so Cloudera Manager would stay stopped after a host crash: the server exits while the "
-            "crashed host still locks the database, and Pacemaker counts that as a failure; remove this "
-            "setting, or set it to 3",
+            "crashed host still locks the database, and Pacemaker counts that as a failure",
+            advice="remove this setting, or set it to 3",
         )
 
 
@@ -190,8 +194,9 @@ def _requires(pair, at):
     if said == "nothing" or (said == "quorum" and fences):
         raise SiteError(
             at(*keys),
-            f"is {said}, so Pacemaker starts {pair['service']} without waiting until a lost host is fenced, "
-            "and the service could run on both hosts; remove this setting",
+            f"is {said}, so Pacemaker starts {pair['service']} without waiting until a lost host is "
+            "fenced, and the service could run on both hosts",
+            advice="remove this setting",
         )
 
 
@@ -203,14 +208,15 @@ def _watched(pair, at):
         if each in (None, "", {}, []):
             raise SiteError(
                 at("primitives", resource, "operations", name),
-                "is empty; remove this operation, or set a timeout",
+                "is empty",
+                advice="remove this operation, or set a timeout",
             )
     monitors = operations(pair, "monitor", at)
     if not monitors:
         raise SiteError(
             at("primitives", resource, "operations"),
-            f"has no monitor operation, so Pacemaker wouldn't detect a failure of {pair['service']}; add "
-            "monitor: {interval: 30s}",
+            f"has no monitor operation, so Pacemaker wouldn't detect a failure of {pair['service']}",
+            advice="add monitor: {interval: 30s}",
         )
     unseen = [_why_unseen(each, pair["service"]) for each, _ in monitors]
     if all(unseen):
@@ -221,7 +227,8 @@ def _watched(pair, at):
             raise SiteError(
                 place_of("on-fail"),
                 f"is ignore, so after a failed stop Pacemaker would start {pair['service']} on the peer "
-                "while the service is still running; remove this setting",
+                "while the service is still running",
+                advice="remove this setting",
             )
 
 
@@ -250,14 +257,14 @@ def _own_service(pair, of_setting):
     if service == _OF_THE_OTHER_ROLE[pair["role"]]:
         raise SiteError(
             of_setting("service"),
-            f"is {service}, which doesn't match the role {pair['role']} of pair {pair['pair']}; set it only "
-            "under the pair that runs this service",
+            f"is {service}, which doesn't match the role {pair['role']} of pair {pair['pair']}",
+            advice="set it only under the pair that runs this service",
         )
     if runs == _OF_THE_OTHER_ROLE[pair["role"]]:
         raise SiteError(
             of_setting("resource"),
-            f"runs {runs}, but the service of this pair is {service}; check cmha:pairs:{pair['pair']}:role "
-            "and the pair's service setting",
+            f"runs {runs}, but the service of this pair is {service}",
+            advice=f"check cmha:pairs:{pair['pair']}:role and the pair's service setting",
         )
     if runs != service and {runs, service} <= {*_OF_THE_OTHER_ROLE.values()}:
         raise SiteError(
@@ -341,8 +348,8 @@ def _second_server(pair, at):
         if is_for_it and name != resource and resource in declared["primitives"]:
             raise SiteError(
                 at("primitives", name),
-                f"runs {service}, which the resource {resource} already runs; remove one of the two "
-                "resources",
+                f"runs {service}, which the resource {resource} already runs",
+                advice="remove one of the two resources",
             )
 
 

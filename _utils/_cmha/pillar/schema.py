@@ -107,7 +107,7 @@ def _mapping_of(key_rule, value_rule):
     def rule(value, path):
         need_mapping(value, path)
         if not value:
-            raise SiteError(path, "is empty; add at least one entry")
+            raise SiteError(path, "is empty", advice="add at least one entry")
         found = {key_rule(key, below(path, key)): item for key, item in value.items()}
         if len(found) < len(value):
             raise SiteError(path, "has the same key twice, once as a number and once as text")
@@ -175,7 +175,8 @@ def _pairs(value, path):
         if name in _SETTINGS and not is_pair:
             raise SiteError(
                 below(path, name),
-                f"is a setting, but is indented like a pair; indent it less, so that it becomes cmha:{name}",
+                "is a setting, but is indented like a pair",
+                advice=f"indent it less, so that it becomes cmha:{name}",
             )
     return _mapping_of(pillar_values.name, _PAIR)(value, path)
 
@@ -199,14 +200,17 @@ def _section(value, path):
         beside = f"{path.rpartition(':')[0]}:fencing"
         raise SiteError(
             below(path, "fencing"),
-            f"doesn't belong under pacemaker; indent it less, so that it becomes {beside}",
+            "doesn't belong under pacemaker",
+            advice=f"indent it less, so that it becomes {beside}",
         )
     # what the roles' own are laid over
     primitives = below(path, "primitives")
     need_mapping(section.get("primitives", {}), primitives)
     for name, each in section.get("primitives", {}).items():
         if each is None:
-            raise SiteError(below(primitives, name), "is empty; remove it, or set its agent")
+            raise SiteError(
+                below(primitives, name), "is empty", advice="remove it, or set its agent"
+            )
         if not isinstance(each, str):  # an agent, in short
             need_mapping(each, below(primitives, name))
     # Before the layers become one: by whichever name pillar calls a property, it overrides the default
@@ -241,7 +245,7 @@ def _repository(value, path):
         said = (
             f"is {described(value['name'])}, but must be text" if "name" in value else "is missing"
         )
-        raise SiteError(f"{path}:name", f"{said}; see Salt's pkgrepo.managed")
+        raise SiteError(f"{path}:name", f"{said}", advice="see Salt's pkgrepo.managed")
     for key, each in value.items():
         # they become lines of a file of the host
         for text in each if isinstance(each, list) else [each]:

@@ -126,7 +126,7 @@ def _typed(said):
 
 def _need_spelling(key):
     if key not in ("cmha", "cmha_only") and _is_like_ours(str(key).lower()):
-        raise SiteError(key, "unknown key; did you mean cmha_only? nothing was done")
+        raise SiteError(key, "unknown key", advice="did you mean cmha_only? nothing was done")
 
 
 def _is_like_ours(key):

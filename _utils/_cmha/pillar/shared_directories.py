@@ -24,16 +24,18 @@ def _check_one(value: Any, path: str) -> str:
         )
     validators.need_printable(value, path)
     if len(value.encode()) > _LONGEST_BYTES:
-        raise SiteError(path, f"has a path of more than {_LONGEST_BYTES} bytes; use a shorter one")
+        raise SiteError(
+            path, f"has a path of more than {_LONGEST_BYTES} bytes", advice="use a shorter one"
+        )
     names = [name for name in value.split("/") if name not in ("", ".")]
     if ".." in names:
-        raise SiteError(path, f"contains {value!r}; write the path without a .. component")
+        raise SiteError(path, f"contains {value!r}", advice="write the path without a .. component")
     directory = "/" + "/".join(names)
     if directory in disks.OF_THE_SYSTEM or names[0] in _OF_THE_KERNEL:
         raise SiteError(
             path,
-            f"contains {directory}, a system directory that hosts can't share; use the service's own "
-            "directory",
+            f"contains {directory}, a system directory that hosts can't share",
+            advice="use the service's own directory",
         )
     return directory
 

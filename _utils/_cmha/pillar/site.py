@@ -26,7 +26,7 @@ from _cmha.pillar import validators as pillar_values
 from _cmha.pillar.mistakes import Mistakes
 from _cmha.pillar.validators import SiteError
 from _cmha.util import limits
-from _cmha.util.errors import refuse_all
+from _cmha.util.errors import refuse_all, suggest
 from _cmha.util.key_path import parts_of
 from _cmha.util.mappings import mapping, overlaid
 
@@ -61,12 +61,12 @@ def site(pillar, defaults, check_cib):
     """
     if pillar in (None, "", {}):
         raise SiteError(
-            "cmha", "is missing; describe the site under this key, as in pillar.example"
+            "cmha", "is missing", advice="describe the site under this key, as in pillar.example"
         )
     if excess := limits.excess(pillar, limits.PILLAR):
         path = functools.reduce(pillar_values.below, excess.keys, "cmha")
         raise SiteError(
-            path, f"{excess.text}, which exceeds cmha's limits; see docs/pillar.md, Limits"
+            path, f"{excess.text}, which exceeds cmha's limits", advice="see docs/pillar.md, Limits"
         )
     pillar, tolerated_by_layer = tolerated.put_right(spelling.normalize(pillar))
     mistakes = Mistakes([])
@@ -189,14 +189,14 @@ def pair_of(site_model, minion_id):
             if node["id"].lower() == minion_id.lower():
                 raise SiteError(
                     f"cmha:pairs:{pair['pair']}:nodes:{node['id']}",
-                    f"differs in case from the minion id {minion_id}; write the id exactly as the minion "
-                    "has it",
+                    f"differs in case from the minion id {minion_id}",
+                    advice="write the id exactly as the minion has it",
                 )
     known = [node["id"] for pair in site_model["pairs"] for node in pair["nodes"]]
     raise SiteError(
         "cmha:pairs",
-        f"no pair lists this minion, {minion_id}{pillar_values.nearest(minion_id, known)}; add the minion "
-        "to the nodes of a pair, or don't assign cmha to this minion",
+        f"no pair lists this minion, {minion_id}{pillar_values.nearest(minion_id, known)}",
+        advice="add the minion to the nodes of a pair, or don't assign cmha to this minion",
     )
 
 
@@ -376,8 +376,8 @@ def _pair(name, checked, defaults, mistakes):
             return None
         raise SiteError(
             f"{path}:resource",
-            f"{merged['resource']} isn't a primitive of this "
-            f"pair{pillar_values.nearest(merged['resource'], primitives)}",
+            f"{merged['resource']} isn't a primitive of this pair",
+            advice=suggest(merged["resource"], primitives),
         )
     default = defaults["roles"][role]["resource"]
     _watch_like(primitives.get(default), primitives[merged["resource"]])
@@ -499,7 +499,7 @@ def _refuse_mistyped(primitives, at):
     for name in primitives:
         meant = name not in there and cib_values.nearest(name, there, 0.8)
         if meant:
-            raise SiteError(at("primitives", name), f"has no agent; did you mean {meant}?")
+            raise SiteError(at("primitives", name), "has no agent", advice=f"did you mean {meant}?")
 
 
 # A name that one place allows may stand in another
@@ -526,7 +526,9 @@ def _in_pillar(check, section, path, to_pillar_path):
         return check(section, path)
     except ValueError as error:  # InvalidCib, of whoever has imported that
         found = getattr(error, "mistakes", [error])
-        refuse_all(SiteError(to_pillar_path(each.path), each.message) for each in found)
+        refuse_all(
+            SiteError(to_pillar_path(each.path), each.problem, advice=each.advice) for each in found
+        )
 
 
 def _of_corosync(pair):

@@ -76,8 +76,7 @@ def read(pillars, defaults, only=None, unread=None):
             models.append(_site(minions, pillars, defaults, unread or {}))
         except SiteError as error:
             for each in error.mistakes:
-                invalid = from_line("pillar-invalid", ERROR, each.line)
-                errors.append(replace(invalid, path=each.path).at(name))
+                errors.append(_to_finding(each).at(name))
         except ValueError as error:
             errors.append(from_line("pillar-inconsistent", ERROR, str(error)).at(name))
         except Exception as error:
@@ -334,6 +333,13 @@ def did_you_mean(said, sites):
 def name_in(pillar):
     """The name of the site in the pillar ``cmha``, which isn't checked yet."""
     return str(pillar.get("site")).strip()
+
+
+def _to_finding(mistake):
+    if mistake.advice:
+        return Finding("pillar-invalid", ERROR, mistake.text, mistake.advice, path=mistake.path)
+    # a rule that the hosts share, such as one on Corosync's keys, gives a finished line
+    return replace(from_line("pillar-invalid", ERROR, mistake.line), path=mistake.path)
 
 
 def _by_site(pillars):

@@ -16,7 +16,7 @@ from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar.forms import takes
 from _cmha.util import masking, posix_regex
-from _cmha.util.errors import SiteError, described, matching, nearest
+from _cmha.util.errors import SiteError, described, matching, nearest, suggest
 
 _NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
 _LONGEST_NAME = 255  # of a host in DNS; site, pair and cluster have no longer one
@@ -54,20 +54,23 @@ def authkey(value, path):
     if isinstance(value, str) and "-----BEGIN PGP MESSAGE-----" in value:
         raise SiteError(
             path,
-            "is still encrypted; make #!yaml|gpg the first line of its pillar file, and check that this "
-            "master has the GPG key (see Salt's gpg renderer)",
+            "is still encrypted",
+            advice="make #!yaml|gpg the first line of its pillar file, and check that this master has the "
+            "GPG key (see Salt's gpg renderer)",
         )
     try:
         # as corosync-keygen's output is folded by base64(1)
         key = base64.b64decode("".join(value.split()), validate=True)
     except (AttributeError, ValueError, binascii.Error):
-        raise SiteError(path, "isn't valid base64; make a key with salt-run cmha.keygen") from None
+        raise SiteError(
+            path, "isn't valid base64", advice="make a key with salt-run cmha.keygen"
+        ) from None
     low, high = corosync_totem.KEY_SIZES
     if not low <= len(key) <= high:
         raise SiteError(
             path,
-            f"is a key of {len(key)} bytes, but must have {low} to {high} bytes; make a key with salt-run "
-            "cmha.keygen",
+            f"is a key of {len(key)} bytes, but must have {low} to {high} bytes",
+            advice="make a key with salt-run cmha.keygen",
         )
     return key
 
@@ -115,8 +118,8 @@ def need_values(value, path):
             raise SiteError(
                 path,
                 f"key number {number} has no value (its name is hidden, because it may be part of a "
-                "password that YAML split at a comma); write the password in quotes, or give that key a "
-                "value",
+                "password that YAML split at a comma)",
+                advice="write the password in quotes, or give that key a value",
             )
         for item in each if isinstance(each, list) else [each]:
             if isinstance(item, dict):
@@ -141,7 +144,9 @@ def name(value, path):
     """Of a site, a pair, a node, a cluster or a service."""
     if isinstance(value, (int, float)) and _NAME.fullmatch(str(value)):
         raise SiteError(
-            path, f"YAML reads this name as {value!r}, not as text; write the name in quotes"
+            path,
+            f"YAML reads this name as {value!r}, not as text",
+            advice="write the name in quotes",
         )
     if not isinstance(value, str) or not _NAME.fullmatch(value):
         raise SiteError(
@@ -223,12 +228,14 @@ def file(value, path):
     if (parts[1] in _OF_THE_SYSTEM and not own) or any(each.startswith(".") for each in parts):
         raise SiteError(
             path,
-            f"{value} is in a system or hidden location, where cmha doesn't write; use /etc/corosync for a "
-            "key, or /var/log for a log",
+            f"{value} is in a system or hidden location, where cmha doesn't write",
+            advice="use /etc/corosync for a key, or /var/log for a log",
         )
     if parts[1:3] == ["etc", "corosync"] and parts[3] in _NOT_A_KEY:
         raise SiteError(
-            path, f"Corosync already uses {value} for another purpose; use a different path"
+            path,
+            f"Corosync already uses {value} for another purpose",
+            advice="use a different path",
         )
     return value
 
@@ -248,7 +255,9 @@ def log(value, path):
     parts = file(value, path).split("/")
     if parts[1] == "etc":
         raise SiteError(
-            path, f"{value} is under /etc, which is for configuration; use /var/log for a log"
+            path,
+            f"{value} is under /etc, which is for configuration",
+            advice="use /var/log for a log",
         )
     return value
 
@@ -265,7 +274,8 @@ def pattern(value, path):
     if value.startswith("-"):
         raise SiteError(
             path,
-            f"{value!r} begins with a dash, which grep would read as an option; write the dash as [-]",
+            f"{value!r} begins with a dash, which grep would read as an option",
+            advice="write the dash as [-]",
         )
     if len(value) > _LONGEST_PATTERN:
         raise SiteError(
@@ -287,8 +297,8 @@ def pattern(value, path):
     if unknown:
         raise SiteError(
             path,
-            f"{value!r} contains {unknown[1]}, which grep -E doesn't support; use a bracket expression, "
-            "such as [0-9]",
+            f"{value!r} contains {unknown[1]}, which grep -E doesn't support",
+            advice="use a bracket expression, such as [0-9]",
         )
     if any(map(matches, _VARIABLES)):
         raise SiteError(
@@ -385,7 +395,7 @@ def addresses(value, path):
         )
     addresses = [address(each, path) for each in value]
     if len(set(addresses)) < len(addresses):
-        raise SiteError(path, "lists an address twice; give each link its own address")
+        raise SiteError(path, "lists an address twice", advice="give each link its own address")
     return addresses
 
 
@@ -443,8 +453,8 @@ def command(value, path):
     if len(value.encode()) > _LONGEST_VALUE:
         raise SiteError(
             path,
-            f"has {len(value.encode())} bytes, but at most {_LONGEST_VALUE} are allowed; put the command "
-            "into a script",
+            f"has {len(value.encode())} bytes, but at most {_LONGEST_VALUE} are allowed",
+            advice="put the command into a script",
         )
     if not value.lstrip().startswith("/"):
         raise SiteError(
@@ -516,7 +526,8 @@ def one_of(*words):
         if value not in words or isinstance(value, bool):
             raise SiteError(
                 path,
-                f"is {described(value)}, but must be {cib_values.alternatives(words)}{nearest(value, words)}",
+                f"is {described(value)}, but must be {cib_values.alternatives(words)}",
+                advice=suggest(value, words),
             )
         return value
 

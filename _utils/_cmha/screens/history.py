@@ -2,6 +2,7 @@
 
 from _cmha.reports import time_away
 from _cmha.screens import layout
+from _cmha.util import ages
 
 
 def to_lines(data):
@@ -11,9 +12,14 @@ def to_lines(data):
         return [] if data["errors"] else [(f"the history has no entry{more}", None)]
     rows = layout.columns([_history_row(each) for each in entries])
     return [
-        (f"{row}: {each['cause']}", "bad" if each["ok"] is False else None)
+        (layout.Finished(f"{row}: {_cause(each)}"), "bad" if each["ok"] is False else None)
         for row, each in zip(rows, entries)
     ]
+
+
+def _cause(entry):
+    """That of a pause is the reason that a person has typed."""
+    return entry["cause"] if entry["kind"] == "pause" else ages.for_people(entry["cause"])
 
 
 def _history_row(entry):
@@ -30,4 +36,11 @@ def _history_row(entry):
     elif not entry["ok"] and kind not in ("death", "loss", "outage", "duplicate"):
         kind += " (failed)"
     place = f"{entry['site']} {entry['pair']}"
-    return entry["time"], place, kind, where, time_away.in_words(entry) or "", f"by {entry['by']}"
+    return (
+        ages.for_people(entry["time"]),
+        place,
+        kind,
+        where,
+        time_away.in_words(entry) or "",
+        f"by {entry['by']}",
+    )

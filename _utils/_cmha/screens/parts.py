@@ -3,12 +3,16 @@
 from _cmha.checks import service_state
 from _cmha.checks.service_state import Phase
 from _cmha.reports import incidents
+from _cmha.screens.layout import Finished
 from _cmha.util import ages
 from _cmha.util.findings import WARNING, Finding
 
 
 def with_times(found):
-    return [(ages.for_people(line), health) for line, health in found]
+    return [
+        (line if isinstance(line, Finished) else ages.for_people(line), health)
+        for line, health in found
+    ]
 
 
 def list_warnings(data):
@@ -56,7 +60,8 @@ def list_pairs(data):
 
 
 def since(moment):
-    return ages.shorten_since(f"since {moment}")
+    passed = ages.age(moment)
+    return f"for {passed}" if passed else f"since {moment}"
 
 
 def next_steps(data):

@@ -1,6 +1,6 @@
 """What a person reads of ``cmha.status``: a row for each pair, the worst first. Pure."""
 
-from _cmha.checks import service_state
+from _cmha.checks import pause, service_state
 from _cmha.checks.service_state import Phase
 from _cmha.screens import layout, parts
 from _cmha.util import ages
@@ -35,7 +35,18 @@ def to_lines(data):
             found += [(f"      {line}", None) for line in _fencing(report["fencing"])]
     if data.get("verbose") and "version" in data:
         found.append((f"cmha {data['version']} on this master", None))
-    return found + parts.next_steps(data)
+    return list(_keep_reasons(found + parts.next_steps(data), pairs))
+
+
+def _keep_reasons(found, pairs):
+    """The reason of a pause is a person's words, so a time within it stays as it was typed."""
+    reasons = {pause.show_reason(each["paused"]) for _, _, each in pairs if each.get("paused")}
+    quoted = [f"({reason})" for reason in reasons if reason]
+    for line, health in found:
+        if words := next((each for each in quoted if each in line), None):
+            yield layout.Finished(words.join(map(ages.for_people, line.split(words)))), health
+        else:
+            yield line, health
 
 
 def _ago(moment):

@@ -22,6 +22,7 @@ class Mistake(ValueError):
 
     rest: Any = None  # the part of the input that is right
     spoils = ""  # the path whose value is unknown for this mistake, if not its own
+    advice: str | None = None  # what to do; the line ends with it
 
     def __init__(self, path: str, line: str) -> None:
         super().__init__(line)
@@ -31,14 +32,21 @@ class Mistake(ValueError):
 class SiteError(Mistake):
     """The pillar is wrong: a line for each mistake says where (the pillar path), what, and what to do."""
 
-    def __init__(self, path: str, problem: str, spoils: str = "") -> None:
-        problem = masking.without_secrets(path, problem)
-        line = printable.line(f"pillar {path}: {problem}", 5000)
-        super().__init__(str(path), line + _name_invisible(line))
-        self.spoils = spoils
+    def __init__(
+        self, path: str, problem: str, spoils: str = "", advice: str | None = None
+    ) -> None:
+        text = printable.line(f"pillar {path}: {masking.without_secrets(path, problem)}", 5000)
+        advice = advice and printable.line(masking.without_secrets(path, advice), 5000)
+        advice = with_advice(advice, _name_invisible(with_advice(text, advice)))
+        super().__init__(str(path), with_advice(text, advice))
+        self.text, self.advice, self.spoils = text, advice or None, spoils
 
     def __str__(self) -> str:
         return "\n".join(each.line for each in self.mistakes)
+
+
+def with_advice(text: str | None, advice: str | None) -> str:
+    return "; ".join(filter(None, (text, advice)))
 
 
 def refuse_all(mistakes: Iterable[Mistake], rest: Any = None) -> None:
@@ -68,7 +76,7 @@ def _name_invisible(line: str) -> str:
     if not found:
         return ""
     name = unicodedata.name(chr(int(found[0][2:], 16))).lower()
-    return f"; {found[0]} is a {name}: delete it, or replace it with a plain space"
+    return f"{found[0]} is a {name}: delete it, or replace it with a plain space"
 
 
 def in_pillar(path: str, finding: Finding) -> Finding:
@@ -103,10 +111,16 @@ def nearest(key: object, known: Iterable[object]) -> str:
     known
         The names that there are.
     """
+    question = suggest(key, known)
+    return f"; {question}" if question else ""
+
+
+def suggest(key: object, known: Iterable[object]) -> str | None:
+    """As ``nearest``, for a mistake's advice."""
     names = [str(name) for name in known]
     in_full = [name for name in names if name.startswith(f"{key}.")]  # of a host
     near = in_full[0] if len(in_full) == 1 else masking.nearest(key, names)
-    return f"; did you mean {near}?" if near else ""
+    return f"did you mean {near}?" if near else None
 
 
 def matching(pattern: re.Pattern[str], what: str, more: str = "") -> Callable[[object, str], str]:

@@ -22,8 +22,8 @@ WARNING: Final = "warning"
 _JSON_KEYS = ("code", "severity", "site", "pair", "host", "path", "subject", "text", "advice")
 # A line may join several faults, or quote a tool. Only an order or a command after "; " is advice.
 _BEFORE_ADVICE = re.compile(
-    r"; (?=(?:add|check|did you mean|fix|give|if|install|leave|let|make|mend|name|once|remove|run|say|see"
-    r"|set|use|when|write|salt(?:-run)?|systemctl|(?:crm_\w+|cibadmin|stonith_admin)(?= -)) )"
+    r"; (?=(?:add|check|declare|did you mean|fix|give|if|install|leave|let|make|mend|name|once|remove|run"
+    r"|say|see|set|use|when|write|salt(?:-run)?|systemctl|(?:crm_\w+|cibadmin|stonith_admin)(?= -)) )"
 )
 
 

@@ -241,6 +241,15 @@ def test_the_last_fault_costs_status_no_job(cms):
     assert {each[0] for each in cms.played.master.asked} == {"cmha_host.health"}
 
 
+@pytest.mark.parametrize("command", ["status", "history"])
+def test_a_time_in_the_reason_of_a_pause_stays_as_it_was_typed(cms, command):
+    reason = "until 2027-01-03T08:00:00+01:00"
+    cms.type("pause", "cms", reason=reason, confirm=True)
+    shown = "\n".join(cms.type(command))
+    assert shown.count("until 2027") == shown.count(reason) > 0
+    assert not NOT_FOR_PEOPLE.search(shown.replace(reason, ""))
+
+
 # --- preflight -----------------------------------------------------------------------------------
 
 
