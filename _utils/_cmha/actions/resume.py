@@ -65,6 +65,15 @@ class Resume(PlannedWork):
             choice = self._choose_host(report, holders[0])
             self._refuse(self._obstacles(report, host, [], choice=choice))
 
+    def member(self, report: Report) -> str:
+        """If the only host that answers has the pause in a cluster that is stopped, the refusal says what
+        to do about the silent one."""
+        silent = [host for host, why in report["silent"].items() if why.code == "host-silent"]
+        saved = [each.get("saved") or {} for each in report["hosts"].values()]
+        if silent and any(each.get("is_paused") for each in saved):
+            self.more.update(needs_off=silent, next=advise_on_dead_hosts(self.site, silent))
+        return super().member(report)
+
     def _is_cluster_stopped(self, report: Report) -> bool:
         """A resume of the site is refused then."""
         # the cluster of a silent host may run, and be paused

@@ -91,3 +91,10 @@ def test_status_advises_to_continue_a_patch_only_once_its_host_is_up():
     told, serving = walk("patch", Mishap(DIES, 0, "cms2", during=2), is_careful=True)
     assert "once cms2 is up and the service runs on the peer, continue with" in told
     assert serving == ("cms1", "mgmt1")
+
+
+@pytest.mark.parametrize("dead", ["cms1", "mgmt2"])
+def test_resume_asks_whether_a_host_is_off_also_where_no_cluster_runs(dead):
+    told, serving = walk("upgrade", Mishap(POWER, 3), Mishap(DIES, 7, dead), reads_from_top=True)
+    assert f"bring {dead} back, or, if you have verified that {dead} has no power" in told
+    assert len(serving) == 2
