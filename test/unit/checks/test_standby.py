@@ -425,6 +425,6 @@ def test_a_port_that_is_silent_on_the_standby_alone(world, silent, is_told):
 @pytest.mark.parametrize("role", ["server", "agent"])
 def test_needs_has_the_declared_fields_and_no_others(world, role):
     world.status(role, [])
-    needs, of_master = world.needs["a"], {"filtered", "sought_java", "replaced"}
+    needs, of_master = world.needs["a"], {"filtered", "sought_java", "replaced", "while_stopped"}
     assert shapes.NEEDS.keys() - needs.keys() == of_master, "fill it in cloudera/needs.py"
     assert shapes.undeclared(needs, shapes.NEEDS) == set(), "declare it in util/host_facts.py"
