@@ -76,7 +76,7 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
         status = f"salt-run cmha.status site={commands.argument(site)}"
         outcome["next"] += f", but {' and '.join(bad)} {verb} bad. Next: {status}"
     elif ways_in := pair_resume.list_ways_in(site, earlier):
-        outcome["next"] += f", but {'. '.join(ways_in)}"
+        outcome["next"] += f", but {'; '.join(ways_in)}"
     return outcome
 
 
