@@ -158,7 +158,9 @@ def _judged(site, pair, answers):
     silent = {host: each for host, each in here.items() if isinstance(each, HostError)}
     try:
         servers = _judge_servers(site, pair, answers)
-        place.update({"server_host": site_server.find_host(servers)} if servers else {})
+        if servers:
+            place["server_host"] = site_server.find_host(servers)
+            place["is_server_unknown"] = site_server.is_unknown(servers)
         return cmha_status.judge(place, _answered(here), silent, site_server.find_down(servers))
     except Exception as error:
         log.exception("site %s, pair %s: the hosts' answers can't be evaluated", site, pair["pair"])

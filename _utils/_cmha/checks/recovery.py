@@ -419,6 +419,9 @@ def _note_on_pause(pair: Situation) -> Note:
         why = f"has been {pause.describe(mark)}"
     place = {"site": pair.site, "pair": pair.pair, "is_site_paused": pair.known.is_site_paused}
     when = f"to resume it: {pause.name_resume(place)}"
+    # the resume of a whole site brings the server back itself
+    if "server-down" in pair.codes and not pair.known.is_site_paused:
+        when = f"when Cloudera Manager Server runs again, resume it: {pause.name_resume(place)}"
     # without the mark of a pause in a cluster that runs, nothing can keep a person's word that a host is off
     for node in pair.nodes if not pair.paused else ():
         if node.may_be_off and (node.is_listed_active or not pair.members):

@@ -107,13 +107,10 @@ def _missing(pair: Pair, facts: Facts, host: str, name: str, seen: Roles) -> Ite
     else:
         text, on_purpose = f"no role of the Management Service runs on {name}", _SKIP
     if left > 0:
-        yield Finding(
-            "roles-missing",
-            WARNING,
-            text,
-            f"the roles may still be starting, so wait up to {left} s",
-            host,
-        )
+        advice = f"the roles may still be starting, so wait up to {left} s"
+        if pair.get("is_server_unknown"):
+            advice = "no role starts without Cloudera Manager Server, and it is unknown whether that runs"
+        yield Finding("roles-missing", WARNING, text, advice, host)
     else:
         advice = f"{_SEE_THERE}. If the roles aren't meant to run there: {on_purpose}"
         yield Finding("roles-missing", ERROR, text, advice, host)

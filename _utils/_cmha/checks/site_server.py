@@ -37,6 +37,12 @@ def find_host(servers: Sequence[tuple[Pair, Report]]) -> str | None:
     return hosts[0] if len(hosts) == 1 else None
 
 
+def is_unknown(servers: Sequence[tuple[Pair, Report]]) -> bool:
+    """Whether nobody can tell if the site's server runs."""
+    phases = {service_state.read(report["service"]).phase for _, report in servers}
+    return phases == {Phase.UNKNOWN}
+
+
 def find_down(servers: Sequence[tuple[Pair, Report]]) -> list[Finding]:
     """One finding, or none. A server whose hosts can't be asked isn't down, nor is one that may yet start."""
     if not servers or not all(_is_down(*each) for each in servers):

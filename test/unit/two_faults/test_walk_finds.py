@@ -98,3 +98,18 @@ def test_resume_asks_whether_a_host_is_off_also_where_no_cluster_runs(dead):
     told, serving = walk("upgrade", Mishap(POWER, 3), Mishap(DIES, 7, dead), reads_from_top=True)
     assert f"bring {dead} back, or, if you have verified that {dead} has no power" in told
     assert len(serving) == 2
+
+
+def test_no_wait_for_the_roles_is_advised_while_nobody_knows_whether_the_server_runs():
+    reboot = Mishap("{host} reboots", 2, "mgmt2", during=7)
+    more = {"on_second": ("mgmt",), "is_careful": True}
+    told, _ = walk("leave and rejoin", Mishap(DIES, 1, "cms2"), reboot, **more)
+    assert "no role of the Management Service runs on mgmt1; no role starts without" in told
+    assert "so wait up to" not in told
+
+
+def test_the_resume_of_mgmt_is_advised_only_for_when_the_server_is_back():
+    lost_file = Mishap("{host} loses a file that the service needs", 3, "cms2")
+    told, serving = walk("restore", Mishap(DIES, 1, "cms1"), lost_file, reads_from_top=True)
+    assert "when Cloudera Manager Server runs again, resume it: salt-run cmha.resume mgmt" in told
+    assert serving == ("cms2", "mgmt1")

@@ -72,6 +72,8 @@ def list_advice(screen, typed, truth, from_top):
             is_for_later = _COMMAND.search(before) and _THEN.search(before)
             if "the service runs on the peer" in before:
                 is_for_later = not truth[pair_of(re.findall(_HOST, before)[-1])].serving
+            if "when Cloudera Manager Server runs again" in before:
+                is_for_later = not truth["cms"].serving
             if not is_for_later and _are_conditions_met(before, command[0], on):
                 host = _find_host(line, command, truth)
                 found.append(typed if command["again"] else to_advice(command[0], host))
