@@ -19,16 +19,20 @@ from walks import scripts
 # Seconds without a change: where all is as it may stay; and where a monitor or healing may still act
 _SETTLED_SECONDS, _QUIET_SECONDS, _LONGEST_SECONDS = 6, 40, 180
 _PROGRESS = re.compile(r"^ *[\d.]+ s  ")
-# Progress that is printed only because it takes long is no step
-_STEP = re.compile(r"lab \w+: (?!status|wait until the load balancer|wait for the roles)")
+# Neither a warning is a step, nor progress that is printed only because it takes long
+_STEP = re.compile(
+    r"lab \w+: (?!status|warning|wait until the load balancer|wait for the roles|.*\(waiting for )"
+)
 
 
 class BootedGround:
+    """``remarks``: where the story hasn't gone as it was drawn."""
+
     site = "lab"
 
     def __init__(self, lab):
         self._lab, self._began, self._truth = lab, time.monotonic(), None
-        self._gone, self._is_at_work = set(), False
+        self._gone, self._is_at_work, self.remarks = set(), False, []
         # By CMS host that has the new packages, since when; and when the database was last restored
         self._new_since, self._restored = {}, 0
 
@@ -69,6 +73,8 @@ class BootedGround:
                         (mishap or self._press_ctrl_c)()
         if steps and mishap:  # the command had fewer steps
             mishap()
+        elif steps:
+            self.remarks.append("the command had ended before its Ctrl-C")
         self._truth = None
         self._play_upgrade_of_schema()
         return Screen(typed.returncode, lines)
@@ -98,6 +104,8 @@ class BootedGround:
             if time.monotonic() - since > quiet:
                 break
             time.sleep(2)
+        else:
+            self.remarks.append(f"the site hasn't come to rest in {_LONGEST_SECONDS} s")
         self._wait_for_minions()
         self._play_upgrade_of_schema()
 
@@ -216,7 +224,8 @@ class BootedGround:
         self._truth = None
         if host in self._gone:
             return
-        if host != "master" and "at-work" in self._look_at(host):
+        of_pair = () if host == "master" else set(HOSTS[pair_of(host)]) - self._gone
+        if any("at-work" in self._look_at(each) for each in of_pair):
             self.rest()
         self._lab.on(host, "sh", "-ec", script, "sh", *words)
 

@@ -37,6 +37,7 @@ def list_seeds(words):
 def list_shortfalls(booted, played):
     """Of two outcomes of one story. Between equal hosts, Pacemaker may choose either."""
     short = [f"rule {demand.value}: {why}" for demand, why in booted.broken.items()]
+    short += [f"played, rule {demand.value}: {why}" for demand, why in played.broken.items()]
     served = [sorted(map(pair_of, each.serving)) for each in (booted, played)]
     if served[0] != served[1]:
         short.append(f"these pairs serve in the end: {served[0]}; in the played world: {served[1]}")
@@ -82,12 +83,14 @@ class Campaign:
         began, story, lines = time.monotonic(), stories.draw(seed), []
         try:
             played = played_ground.play(story)
-            booted = outcomes.go_through(story, _prepare(lab, story))
+            ground = _prepare(lab, story)
+            booted = outcomes.go_through(story, ground)
             short = list_shortfalls(booted, played)
             lines += booted.tell(with_screens=bool(short)).splitlines()[1:]
             if booted.list_commands() != played.list_commands():
                 lines += ["in the played world, these were typed:", *played.list_commands()]
             lines += [f"excused: {each}" for each in booted.excuses]
+            lines += [f"remark: {each}" for each in ground.remarks]
         except _BROKEN as error:
             short = [f"{type(error).__name__}: {error}"]
         if short:

@@ -21,7 +21,10 @@ MOVE_DATABASE = f"""if systemctl -q is-active postgresql@15-main; then
     {_AS_POSTGRES} {_LOAD.format("old")}
     systemctl stop postgresql@15-main
 fi"""
-UPGRADE_SCHEMA = f"""{_AS_POSTGRES} psql -qc "UPDATE cm_version SET version = '{NEW}'" scm"""
+# In the middle of a restore there is no table
+UPGRADE_SCHEMA = f"""{_AS_POSTGRES} psql -q --cluster 15/main -v ON_ERROR_STOP=1 scm <<'END'
+DO $$ BEGIN UPDATE cm_version SET version = '{NEW}'; EXCEPTION WHEN undefined_table THEN END $$
+END"""
 
 # --- on a host of a pair ---
 
@@ -42,7 +45,7 @@ case $(systemctl is-active "$1") in active | activating | deactivating) printf '
 if cib=$(timeout 5 cibadmin --query 2>/dev/null) && pidof -q corosync; then
     printf 'member '
     state=$(timeout 5 crm_mon -1 --inactive | grep -v 'Last [uc]')
-    ! echo "$state" | grep -Eq 'Starting|Stopping|DC: NONE|: pending' || printf 'at-work '
+    ! echo "$state" | grep -Eq 'Starting|Stopping|DC: NONE|: pending|pending: client' || printf 'at-work '
 else
     cib=$(cat /var/lib/pacemaker/cib/cib.xml)
 fi
@@ -67,14 +70,16 @@ def _missing(path):
     return Fault(f"[ ! -e {path} ] || mv {path} /root/missing", f"mv /root/missing {path}")
 
 
-def _setting(pair, line):
+def _setting(pair, *lines):
+    """Each on its own line and without a comment, as both a shell and systemd read it."""
     file = f"/etc/default/{SERVICES[pair]}"
-    return Fault(f"echo '{line} # damage' >>{file}", f"sed -i '/# damage$/d' {file}")
+    make = "; ".join(f"echo '{line}' >>{file}" for line in lines)
+    return Fault(make, "; ".join(f"sed -i '/^{line}$/d' {file}" for line in lines))
 
 
 # By damage and pair
 DAMAGES = {
-    (Damage.START_FAILS, "cms"): _setting("cms", "DIES_AFTER=3; START_DELAY=9999"),
+    (Damage.START_FAILS, "cms"): _setting("cms", "DIES_AFTER=3", "START_DELAY=9999"),
     (Damage.START_FAILS, "mgmt"): _setting("mgmt", "FAIL_START=yes"),
     (Damage.RESET, "cms"): _reset(_PROPERTIES, "com.cloudera.cmf.db.setupType=INIT\\n"),
     (Damage.RESET, "mgmt"): _reset(

@@ -286,7 +286,7 @@ class Walk:
         if self.story.is_careful and advice.function:
             self._rest()
             plan = self._run(advice, advice.command + ("" if has_confirm else " test=True"))
-        self.judge.before_command(advice)
+        self.judge.before_command()
         during, before = None, self.ground.look()
         if mishap:
             self.told.append(f"# at step {mishap.during} of the next command: {mishap}")

@@ -59,7 +59,7 @@ class Judge:
         self._story, self._ground, self.broken = story, ground, {}
         # By pair: how often it had been started when its pause stopped it; where the screens have it
         self._stopped, self._homes, self._commands = {}, story.active, Counter()
-        self._screens = []
+        self._screens, self._has_drilled = [], False
 
     def object(self, demand, evidence):
         self.broken.setdefault(demand, evidence)
@@ -70,14 +70,18 @@ class Judge:
         if not self._ground.look()[pair].is_paused or host not in self._ground.look()[pair].on:
             self._homes[pair] = None if self._homes[pair] == host else self._homes[pair]
 
-    def before_command(self, advice):
+    def before_command(self):
         self._judge_pauses()
-        if advice.function == "resume":
-            self._stopped = {it: n for it, n in self._stopped.items() if not advice.concerns(it)}
 
     def after_command(self, advice, screen):
         truth = self._ground.look()
         self._screens.append(screen)
+        self._has_drilled |= "drill=" in advice.command
+        if advice.function == "resume":
+            # one that has started nothing, as after a refusal, leaves the pause as it was
+            resumed = (it for it in self._stopped if advice.concerns(it))
+            for pair in [it for it in resumed if _has_left_stop(truth[it], self._stopped[it])]:
+                del self._stopped[pair]
         if advice.function == "pause" and "stop=True" in advice.command and not screen.code:
             paused = filter(advice.concerns, HOSTS)
             self._stopped.update({pair: len(truth[pair].starts) for pair in paused})
@@ -157,9 +161,14 @@ class Judge:
 
     def _list_earned_warnings(self):
         earned = set() if self._story.is_fenced else {"no-fencing"}
-        if any(mishaps.BY_NAME[each.name].strike for each in self._story.mishaps):
+        is_struck = any(mishaps.BY_NAME[each.name].strike for each in self._story.mishaps)
+        if is_struck and self._has_drilled:
             earned.add("drill-failed")
         return earned
+
+
+def _has_left_stop(truth, starts):
+    return not truth.is_paused or len(truth.starts) > starts
 
 
 def _agrees(said, pair, truth):
