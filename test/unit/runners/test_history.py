@@ -530,6 +530,8 @@ UNREACHED = {"out": "highstate", "ret": {"h1": False}}
 def test_an_orchestration_gets_one_entry_if_it_changes_something(  # noqa: PLR0917
     ask, opts, monkeypatch, test, steps, expected
 ):
+    # an unfinished orchestration of another test would go on, in that test's cache
+    monkeypatch.setattr(recording, "_orchestrations", {})
     for number, (result, changes) in enumerate(steps):
         function = "verified" if number == len(steps) - 1 else "step"
         ret = {"result": result, "changes": changes, "comment": "comment"}
