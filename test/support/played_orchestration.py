@@ -3,6 +3,7 @@ Hosts that are played in memory, for the real plan, the real steps of the orches
 
 What their states change is in ``data/first_run.json``: the first orchestration of README's pillar on the
 lab's Debian 12, applied and as a test run, without the states that changed nothing and with fewer packages.
+``booted/smoke/test_main_job.py`` records it, and fails when it is out of date.
 Salt's part, which runs the steps in their order and skips those after a failure, is played too.
 """
 

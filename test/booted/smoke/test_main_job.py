@@ -11,6 +11,7 @@ import activity
 import administrator
 import pytest
 import recipes
+import recorded_first_run
 from cmhalab import cloudera
 from day_two import SERVER, active_node, moved, peer
 from guide import wait_for
@@ -95,9 +96,27 @@ def assert_never_on_two_hosts(lab):
     assert activity.overlaps(by_pair) == []
 
 
-def test_the_orchestration_builds_both_pairs(lab):
+def assert_as_recorded(applied, tested):
+    """The golden screens of a first orchestration rest on that recording."""
+    if tested:
+        recorded_first_run.write(PAIRS, applied=applied, tested=tested)
+    for pair, hosts in PAIRS.items():
+        changed = [(sls, key) for sls, key, _ in recorded_first_run.list_changes(applied, hosts)]
+        hint = "if that is meant, run this test with CMHA_GOLDEN=write, and then test/unit/output"
+        assert changed == recorded_first_run.list_recorded_states(pair), hint
+
+
+def test_the_orchestration_builds_both_pairs(lab, case):
+    is_recorded = case == CASES["cm7-3008"]
+    tested = (
+        lab.orchestrate("test=True")
+        if is_recorded and recorded_first_run.IS_TO_BE_WRITTEN
+        else None
+    )
     screen = Screen(lab, *administrator.SUDO)
     assert changed_steps(screen) > 0
+    if is_recorded:
+        assert_as_recorded(screen.returned(), tested)
     nodes = active_nodes(lab)
     assert_served_only_by(lab, nodes)
     for pair, host in nodes.items():
