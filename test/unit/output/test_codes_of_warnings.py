@@ -9,6 +9,7 @@ from screens import at_terminal, list_codes_of_warnings
 from sites_at_master import of
 
 from _cmha.actions import pair as pair_actions
+from _cmha.master import journals
 from _cmha.util.findings import ERROR, WARNING, Concern, Finding
 
 OF_A_STOP = Finding("data-not-shared", WARNING, "its data are local", "share them")
@@ -29,9 +30,9 @@ CASES = [
     ("clean", {"pair": "cms", "keep": "cms2"}, None, {STOP, START}),
     ("pause", {"pair": "cms", "stop": True}, None, {STOP, START}),
     ("pause", {"site": "east", "stop": True}, None, {STOP, START}),
-    ("resume", {"pair": "cms"}, "pause", set()),
-    ("resume", {"site": "east"}, "pause", set()),
-    ("rejoin", {"node": "cms1"}, "leave", set()),
+    ("resume", {"pair": "cms"}, "pause on cms2", {START}),
+    ("resume", {"site": "east"}, "pause on cms2", {START}),
+    ("rejoin", {"node": "cms2"}, "the preferred cms2 leaves", {START}),
     ("recover", {}, "hang", {STOP}),
 ]
 # Their lines are in ``warnings``, and their codes in ``findings``
@@ -73,10 +74,12 @@ def test_each_warning_of_a_command_has_its_code(  # noqa: PLR0917
 ):
     if "master-on-pair" in codes:
         cms.played.master.runs_on = "cms1"
-    if before == "pause":
+    if before == "pause on cms2":
+        cms.type("failover", "cms")
         cms.type("pause", "cms", stop=True, confirm=True)
-    elif before == "leave":
-        cms.type("leave", "cms1", confirm=True)
+    elif before == "the preferred cms2 leaves":
+        cms.type("leave", "cms2", confirm=True)
+        cms.played.site.find("cms2")[1].is_preferred = True
     elif before == "hang":
         cms.played.after(active="the service hangs")
     confirm = confirm and command != "clean"  # played hosts can't give up their cluster
@@ -115,6 +118,22 @@ def test_a_fault_of_the_api_has_its_code(cms, monkeypatch):
 def test_a_command_without_warnings_has_no_such_key(cms):
     cms.type("leave", "cms2")
     assert (cms.report["error"], "warnings" in cms.report) == (None, False)
+
+
+def test_each_warning_of_status_has_its_code(load_file, monkeypatch, capsys):
+    """Status gives its warnings no label, so they are the lines that a fault adds to a good pair's screen."""
+    with at_terminal("cms", load_file, monkeypatch, capsys) as terminal:
+        without = terminal.type("status")
+        terminal.played.after(active="the service is killed")
+        screen = terminal.type("status")
+    warnings = [f"warning: {line}" for line in screen[1:] if line not in without]
+    assert screen[0].startswith("good")
+    assert list_codes_of_warnings(warnings, terminal.report) == {"service-died"}
+
+
+def test_each_warning_of_the_history_has_its_code(cms, monkeypatch):
+    monkeypatch.setattr(journals, "ask_if_behind", lambda *_: ({}, ["cms2"]))
+    assert list_codes_of_warnings(cms.type("history"), cms.report) == {"history-incomplete"}
 
 
 def test_each_warning_of_preflight_has_its_code(master_of, fitness, load_file):
