@@ -170,8 +170,8 @@ def mapping(defaults, platforms, pillar=None):
 
     ``states`` has the names by which state files call cmha's state modules on this host.
 
-    If pillar is invalid or the platform is unknown, the mapping has only the key ``error``, a message that
-    names the pillar path.
+    If pillar is invalid or the platform is unknown, the mapping has the key ``error`` in their place, a
+    message that names the pillar path; and perhaps ``mistakes``, the same as findings.
 
     CLI Example: ``salt '*' cmha.mapping "$(cat defaults.json)" "$(cat platforms.json)"``
     """

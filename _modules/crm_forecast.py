@@ -66,7 +66,7 @@ def unfenced(node):
 
     CLI Example: ``salt cms1 crm_forecast.unfenced cms2``
     """
-    return crm_forecast.unfenced(node)
+    return [str(line) for line in crm_forecast.unfenced(node)]
 
 
 doors.add_old_names(globals())

@@ -39,8 +39,9 @@ from _cmha.master import lookup as cmha_known
 from _cmha.master import site_cache as cmha_memory
 from _cmha.pillar import selection as cmha_only
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.util import printable, release, salt_internals
-from _cmha.util.findings import ERROR, Finding, from_line, lines, summarize
+from _cmha.util import advised, printable, release, salt_internals
+from _cmha.util.advised import Advised
+from _cmha.util.findings import ERROR, Finding, lines, summarize
 
 log = logging.getLogger(__name__)
 
@@ -274,7 +275,7 @@ def orchestrate(*_, **__):
         salt-run state.orch cmha.orchestrate pillar='{cmha_only: {sites: [east], pair: cms}}'
     """
     terminal.prepare_exit(__opts__)
-    line = "nothing was done; did you mean salt-run state.orch cmha.orchestrate?"
+    line = Advised("nothing was done", "did you mean salt-run state.orch cmha.orchestrate?")
     return _with_exit_code(_bad_argument("preflight", line))
 
 
@@ -854,17 +855,15 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
         salt-run cmha.keygen gpg=salt-master@example.com
     """
     if __opts__.get("__cli") != "salt-run":
-        return _bad_argument(
-            "keygen",
-            "keygen prints a secret, so only salt-run may call it; run salt-run cmha.keygen",
-        )
+        text = "keygen prints a secret, so only salt-run may call it"
+        return _bad_argument("keygen", Advised(text, "run salt-run cmha.keygen"))
     if generation is not None:
         log.warning("generation=%s is an older name; use major=%s", generation, generation)
         major = generation
     try:
         print(cmha_key.made(major, gpg, gnupghome), end="", flush=True)
     except ValueError as error:
-        return _refused("keygen", from_line("keygen-failed", ERROR, str(error)))
+        return _refused("keygen", advised.to_finding("keygen-failed", ERROR, str(error)))
     return reports.make("keygen", 0)
 
 
@@ -894,7 +893,7 @@ def _explain(name):
     if name not in texts:
         near = difflib.get_close_matches(name, texts, 1)
         advice = f"did you mean {near[0]}?" if near else "salt-run cmha.help lists the commands"
-        return _bad_argument("help", f"cmha has no command {name}; {advice}")
+        return _bad_argument("help", Advised(f"cmha has no command {name}", advice))
     return reports.make("help", 0, version=release.VERSION, command=name, text=texts[name])
 
 
@@ -915,7 +914,7 @@ def _refused(function, finding):
 
 
 def _bad_argument(function, line):
-    return _refused(function, from_line("bad-argument", ERROR, line))
+    return _refused(function, advised.to_finding("bad-argument", ERROR, line))
 
 
 def _opts(saltenv, pillarenv):

@@ -8,7 +8,6 @@ from _cmha.actions.fence import (
     SILENT,
     drill,
     fence,
-    from_line,
     is_silent,
     not_online,
     refusal,
@@ -19,6 +18,9 @@ from _cmha.util.findings import (
 )
 from _cmha.released.cmha_pair import (
     Pair,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

@@ -5,7 +5,6 @@ _cmha.refresh()
 
 from _cmha.checks.preflight_fencing import (
     forgotten,
-    from_line,
     missing_devices,
     off,
     only_host,
@@ -19,6 +18,9 @@ from _cmha.util.findings import (
     ERROR,
     Finding,
     WARNING,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

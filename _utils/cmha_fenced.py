@@ -4,7 +4,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.checks.status_fencing import (
-    from_line,
     is_history,
     line,
     problems,
@@ -14,6 +13,9 @@ from _cmha.checks.status_fencing import (
 from _cmha.util.findings import (
     Finding,
     WARNING,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

@@ -10,7 +10,6 @@ from _cmha.actions.preflight import (
     ask,
     each,
     fitness,
-    from_line,
     how_many,
     in_pillar,
     is_interrupted,
@@ -30,6 +29,9 @@ from _cmha.util.findings import (
 )
 from _cmha.released.cmha_master import (
     Master,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

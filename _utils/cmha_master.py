@@ -11,7 +11,6 @@ from _cmha.master.client import (
     ask,
     busy,
     environment,
-    from_line,
     is_late,
     is_master_down,
     is_outdated,
@@ -33,4 +32,7 @@ from _cmha.released.cmha_master import (
     shown,
     tell,
     told,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )

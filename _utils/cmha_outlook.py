@@ -13,7 +13,6 @@ from _cmha.checks.outlook import (
     daemon_faults,
     doom_findings,
     doomed,
-    from_line,
     harmless,
     join,
     lost,
@@ -30,6 +29,9 @@ from _cmha.util.findings import (
 )
 from _cmha.released.cmha_outlook import (
     after_fencing,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

@@ -4,7 +4,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.checks.preflight import (
-    from_line,
     ignorable,
     is_unheard,
     judge,
@@ -14,6 +13,9 @@ from _cmha.util.findings import (
     ERROR,
     Finding,
     WARNING,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

@@ -7,7 +7,6 @@ from _cmha.pillar.site_list import (
     OUTLINED,
     called,
     did_you_mean,
-    from_line,
     is_glob,
     is_meant,
     lost,
@@ -27,6 +26,9 @@ from _cmha.util.findings import (
 )
 from _cmha.util.errors import (
     SiteError,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released.cmha_sites import (
     known,

@@ -5,7 +5,6 @@ _cmha.refresh()
 
 from _cmha.checks.status import (
     UNKNOWN,
-    from_line,
     judge,
     lines,
     only_host,
@@ -15,6 +14,9 @@ from _cmha.util.findings import (
     ERROR,
     Finding,
     WARNING,
+)
+from _cmha.checks.lines_without_code import (
+    from_line,
 )
 from _cmha.released import lines as _lines
 

@@ -21,7 +21,6 @@ from _cmha.pillar.validators import (
     matching,
     multicast,
     name,
-    nearest,
     need_mapping,
     need_printable,
     need_values,
@@ -44,4 +43,7 @@ from _cmha.pillar.validators import (
 )
 from _cmha.util.errors import (
     SiteError,
+)
+from _cmha.released.pillar_values import (
+    nearest,
 )

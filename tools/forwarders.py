@@ -152,6 +152,7 @@ SHARED = {
     "ValueSection": "released.cib_objects",
     "Values": "cib.nvsets",
     "WARNING": "util.findings",
+    "from_line": "checks.lines_without_code",
 }
 
 

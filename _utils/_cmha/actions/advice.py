@@ -65,6 +65,8 @@ def advise(
     troubled = []
     for pair, report in with_findings:
         seen = situation.read(site, pair, report, recall(opts, site, pair))
+        if seen.known.pause and not report["paused"]:
+            report["last_pause"] = seen.known.pause
         troubled.append(_Troubled(pair["pair"], report, recovery.plan(seen)))
     advice = _of_site(site, troubled)
     for (pair, _), (name, report, plan) in zip(with_findings, troubled):

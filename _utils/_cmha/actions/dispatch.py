@@ -13,7 +13,9 @@ from _cmha.checks.site_server import with_servers
 from _cmha.master import arguments, lock, lookup, own_host
 from _cmha.master.client import HostError
 from _cmha.pillar import site_list
-from _cmha.util.findings import ERROR, Finding, from_line, join, read_warnings, to_warnings
+from _cmha.util import advised
+from _cmha.util.advised import Advised
+from _cmha.util.findings import ERROR, Finding, join, read_warnings, to_warnings
 
 Opts = dict[str, Any]
 Pairs = dict[str, list[dict[str, Any]]]  # by site
@@ -37,7 +39,7 @@ def run_on_node(
     known, found = lookup.sought(opts, arguments.names(site), "node", node)
     if len({name for name, *_ in found}) == 1 < len(found):
         return reports.failure(
-            kind, from_line("name-ambiguous", ERROR, arguments.ambiguous(node, found))
+            kind, advised.to_finding("name-ambiguous", ERROR, arguments.ambiguous(node, found))
         )
     if len(found) != 1 or known.get("unsure"):
         return reports.failure(kind, *_why_not_one("node", node, known, found))
@@ -202,7 +204,7 @@ def run_recovery(
             return reports.failure(
                 "recover",
                 *errors,
-                from_line("name-ambiguous" if places else "name-unknown", ERROR, line),
+                advised.to_finding("name-ambiguous" if places else "name-unknown", ERROR, line),
             )
 
     def work(site: str) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -292,11 +294,15 @@ def _why_not_one(what: str, name: object, known: dict[str, Any], found: list[Any
     sites, others = [site for site, *_ in found], lookup.names(known, what)
     line = arguments.not_one(what, name, sites, others)
     if len(sites) == 1:
-        line = f"that site may have a {what} {name} too, as {sites[0]} has; name the site with site=NAME"
+        text = f"that site may have a {what} {name} too, as {sites[0]} has"
+        line = Advised(text, "name the site with site=NAME")
     unreadable = [*known["hidden"], *known["seen_anyway"].values()]
     if unreadable and not others:  # of sites that nobody has found, there is nothing more to say
         return unreadable
-    return [*unreadable, from_line("name-ambiguous" if sites else "name-unknown", ERROR, line)]
+    return [
+        *unreadable,
+        advised.to_finding("name-ambiguous" if sites else "name-unknown", ERROR, line),
+    ]
 
 
 def _entry(kind: str, action: Action, options: dict[str, Any]) -> tuple[str, str]:

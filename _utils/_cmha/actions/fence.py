@@ -12,11 +12,12 @@ from _cmha.checks import next_start, standby, start_times
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import pause as pause_checks
 from _cmha.checks.host_state import SILENT
+from _cmha.checks.lines_without_code import from_line
 from _cmha.master import own_host
 from _cmha.master.client import HostError, is_silent
 from _cmha.reports import known_pause
 from _cmha.util import commands
-from _cmha.util.findings import ERROR, WARNING, Finding, from_line
+from _cmha.util.findings import ERROR, WARNING, Finding
 
 _ONLINE = "online"
 _NOT_FENCED = "refused, nothing was fenced: "

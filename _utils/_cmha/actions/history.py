@@ -11,7 +11,8 @@ from _cmha.actions import reports
 from _cmha.master import arguments
 from _cmha.pillar import site_list
 from _cmha.reports import entries, history
-from _cmha.util.findings import ERROR, Finding, from_line
+from _cmha.util import advised
+from _cmha.util.findings import ERROR, Finding
 
 _DAY = 86400
 _UNIT_SECONDS = {
@@ -34,7 +35,7 @@ def report(
     try:
         first = parse_since(since)
     except ValueError as error:
-        return _refused(from_line("bad-argument", ERROR, str(error)))
+        return _refused(advised.to_finding("bad-argument", ERROR, str(error)))
     known = history.known_pairs(opts)
     sites = [site for site, _ in known]
     for name in only or ():
@@ -45,7 +46,7 @@ def report(
     if pair and not meant:
         others = [name for _, name in history.select(known, only, None)]
         return _refused(
-            from_line("name-unknown", ERROR, arguments.not_one("pair", pair, [], others))
+            advised.to_finding("name-unknown", ERROR, arguments.not_one("pair", pair, [], others))
         )
     found = history.of_pairs(opts, meant, first)
     begins = None if first is None else entries.format_time(first)

@@ -17,6 +17,7 @@ from _cmha.master.client import HostError
 from _cmha.reports import known_pause
 from _cmha.util import commands
 from _cmha.util.findings import WARNING, Finding
+from _cmha.util.host_facts import Pause
 
 Opts = dict[str, Any]
 Report = dict[str, Any]
@@ -35,7 +36,8 @@ def pause(
     """Put a pair's cluster in maintenance mode, and note who did and why. ``stop``: then stop the service.
     Returns what ``PlannedWork`` does."""
     action = _Pause(opts, site, pair, confirm)
-    return action.run(lambda report: action.pause(report, by, reason, stop))
+    outcome = action.run(lambda report: action.pause(report, by, reason, stop))
+    return {**outcome, "paused": action.earlier_pause} if action.earlier_pause else outcome
 
 
 def check(opts: Opts, site: str, pair: dict[str, Any], *, stop: bool) -> Outcome:
@@ -79,10 +81,12 @@ def resume(
 
 class _Pause(PlannedWork):
     action = "pause"
+    earlier_pause: Pause | None = None
 
     def pause(self, report: Report, by: str, reason: str | None, stop: bool) -> str | None:
         way_back = f"When the work is done: {commands.on_pair('resume', self.place)} confirm=True"
         if report["paused"] and not stop:
+            self.earlier_pause = report["paused"]
             said = pause_checks.describe(report["paused"])
             return f"nothing to do: the pair has already been {said}. {way_back}"
         self.refuse_if_unsafe(report, stop)

@@ -24,10 +24,10 @@ from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites
 from _cmha.reports import known_pause, server_version
+from _cmha.util import advised, salt_internals
 from _cmha.util import code_digest as cmha_code
-from _cmha.util import salt_internals
 from _cmha.util.errors import in_pillar
-from _cmha.util.findings import ERROR, WARNING, Finding, from_line, lines, summarize
+from _cmha.util.findings import ERROR, WARNING, Finding, lines, summarize
 
 Preflighted = namedtuple("Preflighted", "sites errors warnings refused")
 Preflighted.__doc__ = """
@@ -363,7 +363,8 @@ def _taken_at_device(site, pairs, models):
     problems = {pair["pair"]: quorum_device.taken_for_another(site, pair, models) for pair in pairs}
     return [
         in_pillar(
-            f"cmha:pairs:{name}:cluster_name", from_line("cluster-name-taken", ERROR, problem)
+            f"cmha:pairs:{name}:cluster_name",
+            advised.to_finding("cluster-name-taken", ERROR, problem),
         ).at(site, name)
         for name, problem in problems.items()
         if problem

@@ -191,6 +191,7 @@ class _Recover(Recovering):
             "steps": [each.line for each in steps],
             "results": self.results,
             "left": left,
+            **({"paused": paused} if (paused := seen.paused or seen.known.pause) else {}),
             "needs_off": plan.needs_off,
             "error": self.error and str(self.error),
             "findings": found,

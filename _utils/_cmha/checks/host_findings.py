@@ -1,8 +1,9 @@
 """
-The findings in a host's answer to ``cmha_host.health``.
+The findings in a host's answer to ``cmha_host.health`` or ``cmha_host.fitness``.
 
 A host says its faults as lines, each kind in a field of its own, which every release of the master reads. In
-``findings`` it adds the code of each line. A host that has not been synced since an update sends lines alone.
+``findings`` it adds the code and the advice of each line. A host that has not been synced since an update
+sends lines alone.
 """
 
 from __future__ import annotations
@@ -14,7 +15,9 @@ from typing import Any
 from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import lines_without_code
-from _cmha.util.findings import WARNING, Finding, from_line
+from _cmha.util import advised
+from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding
 from _cmha.util.host_facts import SentFinding
 
 
@@ -28,6 +31,18 @@ def read(
         of_line.get(line) or lines_without_code.to_finding(field, line)
         for line in (answer.get(field, ()) if lines is None else lines)
     ]
+
+
+def with_advice(answer: Mapping[str, Any], lines: Iterable[str]) -> list[Advised]:
+    """Lines of an answer whose code the reader knows, each with the advice that the host has sent for it."""
+    sent = (Advised(each["text"], each["advice"]) for each in answer.get("findings", ()))
+    of_line = {str(each): each for each in sent}
+    return [of_line.get(line) or lines_without_code.find_advice(line) for line in lines]
+
+
+def of_lines(code: str, lines: Iterable[str]) -> list[Finding]:
+    """On a host: the findings of its rules' lines."""
+    return [advised.to_finding(code, WARNING, line) for line in lines]
 
 
 def to_json(findings: Iterable[Finding]) -> list[dict[str, str | None]]:
@@ -50,4 +65,4 @@ def catch(findings: list[Finding], minion_id: str) -> Iterator[None]:
         yield
     except CommandExecutionError as error:
         line = str(error).removeprefix(f"{minion_id}: ")
-        findings.append(from_line("check-failed", WARNING, line))
+        findings.append(lines_without_code.from_line("check-failed", WARNING, line))

@@ -1,20 +1,37 @@
 """
-The codes of what a host says that has the modules of a release without findings.
+The code and the advice of what a host says only as a line. This is the one place that reads a line's words.
 
-Status syncs no host, so this is what it gets right after an update. It is the one place that reads a line's
-words: those of released modules, which don't change.
+Status syncs no host, so right after an update it gets the lines of released modules, which don't change. And
+Salt hands over an error, or the return of a function that was released as giving lines, as bare text.
 """
 
 from __future__ import annotations
 
 import re
 
-from _cmha.util.findings import WARNING, Finding, from_line
+from _cmha.util import advised
+from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding, Severity
 
+# A line may join several faults, or quote a tool. Only an order or a command after "; " is advice.
+_BEFORE_ADVICE = re.compile(
+    r"; (?=(?:add|check|declare|did you mean|fix|give|if|install|leave|let|make|mend|name|once|remove|run"
+    r"|say|see|set|use|when|write|salt(?:-run)?|systemctl|(?:crm_\w+|cibadmin|stonith_admin)(?= -)) )"
+)
 _STOPPED = re.compile(r"([a-z-]+) hangs: it is stopped")
 _HANGS = re.compile(r"([a-z-]+) hangs: .*")
 _NOT_ONLINE = re.compile(r"(\S+) is (unclean|offline|pending|shutting down)")
 _OF_FENCING = re.compile(r"\bfenc(e|es|ing)\b")
+
+
+def find_advice(line: str) -> Advised:
+    """The same line, wherever its advice begins."""
+    return Advised(*_BEFORE_ADVICE.split(line, maxsplit=1))
+
+
+def from_line(code: str, severity: Severity, line: str, host: str | None = None) -> Finding:
+    """The caller knows the code from what it has asked."""
+    return advised.to_finding(code, severity, find_advice(line), host)
 
 
 def to_finding(field: str, line: str) -> Finding:

@@ -7,7 +7,8 @@ Pure functions. The facts are ``cmha_host.health``'s, a report is ``cmha_status.
 from dataclasses import replace
 
 from _cmha.checks import host_findings, pause, start_times
-from _cmha.util.findings import WARNING, Finding, from_line, join, summarize
+from _cmha.util import advised
+from _cmha.util.findings import WARNING, Finding, join, summarize
 
 MAINTENANCE = {
     "cmha": Finding(
@@ -187,10 +188,10 @@ def cannot_start(fact):
     of_failures = {each.line for each in sent if each.code == "resource-failed"}
     return [
         replace(
-            from_line("service-cannot-start", WARNING, line),
+            advised.to_finding("service-cannot-start", WARNING, line),
             subject=FAILURES if line in of_failures else None,
         )
-        for line in fact["unable"]
+        for line in host_findings.with_advice(fact, fact["unable"])
     ]
 
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
 from _cmha.checks import service_state
-from _cmha.util import commands, printable
+from _cmha.util import ages, commands, printable
 from _cmha.util.findings import ERROR, WARNING, Finding, Severity
 from _cmha.util.host_facts import Health, Pause
 
@@ -36,23 +36,22 @@ def of_view(view: Health | None) -> Pause | None:
     return view.get("pause") if view and mode and mode["on"] and not mode["ours"] else None
 
 
-def describe(pause: Pause) -> str:
+def describe(pause: Pause, tell_since: Callable[[str], str] = ages.since) -> str:
     """As ``paused by root since 2026-11-24T12:00:00Z (upgrade)``, in one line."""
-    reason = show_reason(pause)
+    reason = _shorten_reason(pause)
     words = [
         f"paused by {pause['by'] or 'somebody'}",
-        f"since {pause['since']}" if pause["since"] else "",
+        tell_since(pause["since"]) if pause["since"] else "",
         f"({reason})" if reason else "",
     ]
     return str(printable.data(" ".join(filter(None, words))))
 
 
-def show_reason(pause: Pause) -> str:
-    """A person's words, as ``describe`` has them."""
+def _shorten_reason(pause: Pause) -> str:
     reason = " ".join((pause["reason"] or "").split())
     if len(reason) > _REASON_SHOWN:
         reason = f"{reason[:_REASON_SHOWN]}…"
-    return str(printable.data(reason))
+    return reason
 
 
 def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Finding:
@@ -61,6 +60,7 @@ def to_finding(pair: Pair, pause: Pause, severity: Severity = WARNING) -> Findin
         severity,
         f"the pair has been {describe(pause)}: nothing fails over",
         f"when that work is done: {name_resume(pair)}",
+        facts={"paused": pause},
     )
 
 

@@ -31,9 +31,9 @@ from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import commands
+from _cmha.util import advised, commands
 from _cmha.util import versions as version_order
-from _cmha.util.findings import ERROR, WARNING, Finding, from_line, only_host
+from _cmha.util.findings import ERROR, WARNING, Finding, only_host
 
 # The guide's. Before it, crm_resource can't take back what a move leaves in the CIB.
 _OLDEST_PACEMAKER = "1.1.10"
@@ -509,7 +509,7 @@ def _clocks(case):
 
 
 def _heard_by_others(case):
-    return [from_line("multicast-shared", WARNING, line) for line in case.pair["heard_by"]]
+    return [advised.to_finding("multicast-shared", WARNING, line) for line in case.pair["heard_by"]]
 
 
 def _unknown_platforms(case):

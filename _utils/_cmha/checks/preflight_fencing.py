@@ -4,10 +4,12 @@ What preflight finds about a pair's fencing.
 Pure functions. Each gets a case of ``cmha_preflight``, a pair and its hosts' facts, and returns findings.
 """
 
+from _cmha.checks import host_findings
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import values as cib_values
-from _cmha.util.findings import ERROR, WARNING, Finding, from_line, only_host
+from _cmha.util import advised
+from _cmha.util.findings import ERROR, WARNING, Finding, only_host
 
 
 def off(case):
@@ -60,8 +62,12 @@ def weak(case):
 
 def open_passwords(case):
     """Those that everybody may read, though an agent can read them from a file."""
-    left = {line for each in case.facts.values() for line in each.get("open_passwords", ())}
-    return [from_line("fence-password-in-cib", WARNING, line) for line in sorted(left)] + [
+    left = {
+        line
+        for each in case.facts.values()
+        for line in host_findings.with_advice(each, each.get("open_passwords", ()))
+    }
+    return [advised.to_finding("fence-password-in-cib", WARNING, line) for line in sorted(left)] + [
         Finding(
             "fence-password-in-cib",
             WARNING,
@@ -136,9 +142,9 @@ def strangers(case):
 
 def _said_by_hosts(case, fact, code):
     return [
-        from_line(code, ERROR, line).on(host)
+        advised.to_finding(code, ERROR, line).on(host)
         for host, each in case.facts.items()
-        for line in each.get(fact, ())
+        for line in host_findings.with_advice(each, each.get(fact, ()))
     ]
 
 

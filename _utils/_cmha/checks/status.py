@@ -10,6 +10,7 @@ from _cmha.checks import api as api_checks
 from _cmha.checks import (
     database_change,
     failed_start,
+    host_findings,
     layout,
     ring,
     site_server,
@@ -33,8 +34,9 @@ from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon
 from _cmha.pacemaker import feature_sets as pacemaker_versions
 from _cmha.pillar import site as cmha_site
+from _cmha.util import advised
 from _cmha.util import commands as cmha_advice
-from _cmha.util.findings import ERROR, UNKNOWN, WARNING, Finding, from_line, lines, only_host
+from _cmha.util.findings import ERROR, UNKNOWN, WARNING, Finding, lines, only_host
 
 # By the severity of the worst finding, the worst first
 _HEALTH = {ERROR: "bad", UNKNOWN: "unknown", WARNING: "poor"}
@@ -356,16 +358,20 @@ def _poor(pair, report, silent, view, of_node, bad):  # noqa: PLR0917
             )
         )
     # both hosts say the same
-    duels = dict.fromkeys(line for each in of_node.values() for line in each.get("duel", []))
-    found += [from_line("fence-race", WARNING, line) for line in duels]
+    duels = dict.fromkeys(
+        line
+        for each in of_node.values()
+        for line in host_findings.with_advice(each, each.get("duel", ()))
+    )
+    found += [advised.to_finding("fence-race", WARNING, line) for line in duels]
     found += cmha_sbd.two_disks({name: each.get("disks", {}) for name, each in of_node.items()})
     found += _unsure(report, view, of_node)
     found += cmha_service.untold(pair, of_node)
     found += _databases(pair, of_node)
     found += [
-        from_line("pillar-invalid", WARNING, line).on(host)
+        advised.to_finding("pillar-invalid", WARNING, line).on(host)
         for host, text in report["wrong"].items()
-        for line in text.splitlines()
+        for line in host_findings.with_advice(of_node[names[host]], text.splitlines())
     ]
     found += _nodes_that_are_out(report, host_of, of_node)
     found += [

@@ -7,8 +7,10 @@ Pure functions. The facts are ``crm.status``'s.
 import datetime
 import re
 
+from _cmha.checks import host_findings
 from _cmha.pacemaker import fence_agents
-from _cmha.util.findings import WARNING, Finding, from_line
+from _cmha.util import advised
+from _cmha.util.findings import WARNING, Finding
 
 _CLOCK_SKEW_SECONDS = 5
 
@@ -45,7 +47,10 @@ def seen(cluster, facts=()):
     last = {}
     for event in cluster.get("fencings", []):  # the newest comes first
         last.setdefault(event["node"], {key: event[key] for key in event if key != "node"})
-    lines = {host: facts[host].get("unfenced") for host in facts}
+    lines = {
+        host: host_findings.with_advice(facts[host], facts[host].get("unfenced", ()))
+        for host in facts
+    }
     unable = {host: each for host, each in lines.items() if each}
     unclean = {name: node for name, node in cluster["nodes"].items() if node["unclean"]}
     in_vain = [name for name in unclean if _has_failed(name, cluster.get("fencings", []))]
@@ -164,7 +169,7 @@ def unable(fencing):
     Returns a list of findings.
     """
     return [
-        from_line("cannot-fence", WARNING, why).on(host)
+        advised.to_finding("cannot-fence", WARNING, why).on(host)
         for host, all_ in fencing["unable"].items()
         for why in all_
     ]

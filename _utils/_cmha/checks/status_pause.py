@@ -34,7 +34,7 @@ def _retell_one(report: Report, state: ServiceState, error: Finding) -> Finding:
     resource = report["service"]["resource"]
     if error.code in GONE and state.phase is Phase.STOPPED_IN_PAUSE:
         text = f"{resource} is stopped: the pair has been {pause.describe(report['paused'])}"
-        return replace(error, text=text, advice=None)
+        return replace(error, text=text, advice=None, facts={"paused": report["paused"]})
     if error.code == "active-node-lost":
         lost = " and ".join(report["service"]["lost"])
         text = f"{lost}, which had {resource}, is lost, and nothing fails over during the pause"

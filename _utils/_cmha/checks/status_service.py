@@ -12,6 +12,7 @@ from _cmha.checks import lines_without_code, service_state, status_life, stop_by
 from _cmha.checks.service_state import Phase
 from _cmha.cloudera import http_check
 from _cmha.pacemaker import crm_mon
+from _cmha.util import ages
 from _cmha.util import commands as cmha_advice
 from _cmha.util.findings import ERROR, WARNING, Finding
 
@@ -388,7 +389,8 @@ def _not_served(pair, node, fact, service, found, instead):  # noqa: PLR0917
         return [Finding("service-dead", ERROR, text, look_there, host)]
     if fact["answers"] is False:
         text, advice = _why_silent(pair, node, fact, service, mend)
-        return [Finding("service-not-answering", ERROR, text, advice, host)]
+        facts = {"running_since": service["since"]} if service["since"] else {}
+        return [Finding("service-not-answering", ERROR, text, advice, host, facts=facts)]
     return []
 
 
@@ -409,7 +411,7 @@ def _why_silent(pair, node, fact, service, mend):
         return f"{silent}, and may still be starting", advice
     if state.phase is Phase.STARTING and life and life["began"]:
         return status_life.tell_start(resource, node, life), f"wait, and watch {logs} on that host"
-    began = f" since {since}" if since else ""
+    began = f" {ages.since(since)}" if since else ""
     text = f"{silent}; it has been running{began} and may still be starting"
     return text, f"see {logs} there; if it hangs: {mend}"
 

@@ -148,7 +148,7 @@ def refuse_nowhere(document, declared, only, allowed):
             near = cib_values.nearest(name, known)
             there = ", ".join(sorted(known)) or "none"
             hint = f"did you mean {near}?" if near else f"available: {there}"
-            raise InvalidCib(path, f"the cluster has no {what} {name}; {hint}")
+            raise InvalidCib(path, f"the cluster has no {what} {name}", hint)
 
 
 def taken(document, declared, only=None):

@@ -56,7 +56,8 @@ def refuse_never(document, declared, only, allowed):
         if resource not in allowed:
             raise InvalidCib(
                 path,
-                f"{resource} can never be promoted, because it isn't in a promotable clone{why}",
+                f"{resource} can never be promoted, because it isn't in a promotable clone",
+                advice=why.removeprefix("; "),
             )
 
 

@@ -10,6 +10,7 @@ the nodelist), ``key``, a secret that has no place in a file that everyone may r
 """
 
 from _cmha.util import versions as version_order
+from _cmha.util.advised import Advised
 
 ALL, ONLY_1, ONLY_2, ONLY_3 = (1, 2, 3), (1,), (2,), (3,)
 UNTIL_2, SINCE_2 = (1, 2), (2, 3)
@@ -257,10 +258,10 @@ def unknown(major, section, key, value, version=None):
     majors, rule = keys[key]
     if major not in majors:
         instead = INSTEAD.get((section, key, major))
-        return f"Corosync {major}.x doesn't support this key{f'; use {instead}' if instead else ''}"
+        return Advised(f"Corosync {major}.x doesn't support this key", instead and f"use {instead}")
     if isinstance(rule, dict) and major not in rule.get(str(value), ()):
         known = ", ".join(word for word, those in rule.items() if major in those)
-        return f"Corosync {major}.x doesn't support {value}; use one of {known}"
+        return Advised(f"Corosync {major}.x doesn't support {value}", f"use one of {known}")
     for what, name in (((section, key), "this key"), ((section, key, str(value)), value)):
         since = SINCE.get(what, {}).get(major)
         if since and version_order.is_before(version, since):

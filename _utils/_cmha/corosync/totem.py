@@ -6,6 +6,7 @@ Pure functions. Sources: ``corosync.conf(5)``, ``corosync-keygen(8)``, Corosync'
 """
 
 from _cmha.util import versions as version_order
+from _cmha.util.advised import Advised
 
 # Bytes: the least and the most that Corosync takes; and what 1.x and 2.x read, whatever the file has
 KEY_SIZES = (128, 4096)
@@ -144,11 +145,11 @@ def _wrong_times(said, major):
     hold = said.get("hold", int(retransmit * 0.8 - 10))
     if retransmit < _LEAST or hold < _LEAST_HOLD[major]:
         key = "token" if "token" in said else "token_retransmits_before_loss_const"
-        yield (
-            key,
+        text = (
             f"leaves only {retransmit} ms for each of {times} token retransmits, which is too short for "
-            "Corosync; set a longer token timeout",
+            "Corosync"
         )
+        yield key, Advised(text, "set a longer token timeout")
     consensus = said.get("consensus", token * 1.2)
     if consensus < said.get("join", _JOIN):
         yield "join", f"is {said['join']} ms, but must not exceed consensus ({int(consensus)} ms)"
@@ -183,9 +184,10 @@ def wrong_ping(link, totem, version):
     if interval < timeout:
         return None
     said = "knet_ping_interval" if link.get("knet_ping_interval") else "knet_ping_timeout"
-    return said, (
+    return said, Advised(
         f"knet would ping every {interval} ms but time out after {timeout} ms, so a healthy link would go "
-        "down; remove both settings, or set knet_ping_timeout to twice knet_ping_interval (in milliseconds)"
+        "down",
+        "remove both settings, or set knet_ping_timeout to twice knet_ping_interval (in milliseconds)",
     )
 
 

@@ -236,9 +236,8 @@ def _devices(pacemaker):
 
 def _refuse_impossible(agent, path):
     if not fence_agents.is_possible(agent):
-        raise SiteError(
-            path, f"there is no fence agent {described(agent)}{cmha_fence_packages.spelled(agent)}"
-        )
+        advice = cmha_fence_packages.suggest_spelling(agent)
+        raise SiteError(path, f"there is no fence agent {described(agent)}", advice=advice)
 
 
 def _refuse_two_names(agent, said, path):
@@ -274,8 +273,8 @@ def _refuse_odd_limits(values, path):
         if said < _SHORTEST:
             raise SiteError(
                 path(name),
-                f"is {said / 1000:g} s, which is too short for any device to fence a host; set at least "
-                f"{_SHORTEST // 1000}s, or remove this timeout",
+                f"is {said / 1000:g} s, which is too short for any device to fence a host",
+                advice=f"set at least {_SHORTEST // 1000}s, or remove this timeout",
             )
         if said > _LONGEST_LIMIT:
             raise SiteError(

@@ -14,6 +14,7 @@ from _cmha.fencing import risks as cmha_fence_doubts
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import node_names
+from _cmha.util.advised import Advised
 from _cmha.util.errors import SiteError, in_pillar
 from _cmha.util.findings import ERROR, Finding, lines
 from _cmha.util.mappings import mapping
@@ -253,7 +254,8 @@ def duel(configuration, nodes, times=None):
         "nodes": [{"name": name} for name in nodes],
         "fencing": {"devices": []},
     }
-    return [finding.line for _, finding in cmha_fence_race.at_once(pair, _for_whom(pair), times)]
+    found = cmha_fence_race.at_once(pair, _for_whom(pair), times)
+    return [Advised(finding.text, finding.advice) for _, finding in found]
 
 
 def narrow_race(pair):

@@ -63,8 +63,13 @@ def meant(program):
     program
         The agent's program, or ``None``.
     """
+    return _as_ending(suggest(program))
+
+
+def suggest(program):
+    """As ``meant``, for a mistake's advice."""
     name = (program or "").removeprefix("fence_")
-    return "" if name in _KNOWN else _did_you_mean("", name)
+    return None if name in _KNOWN else _did_you_mean("", name)
 
 
 def spelled(agent):
@@ -74,13 +79,22 @@ def spelled(agent):
     agent
         As in a primitive: ``stonith:apc_snmp``, ``stonith:fence-ipmilan``.
     """
+    return _as_ending(suggest_spelling(agent))
+
+
+def suggest_spelling(agent):
+    """As ``spelled``, for a mistake's advice."""
     name = agent.removeprefix("stonith:").lower().replace("-", "_")
     return _did_you_mean("stonith:", name.lstrip(":_").removeprefix("fence_"))
 
 
 def _did_you_mean(standard, name):
     near = cib_values.nearest(name, sorted(_KNOWN), _NEAR)
-    return f"; did you mean {standard}fence_{near}?" if near else ""
+    return f"did you mean {standard}fence_{near}?" if near else None
+
+
+def _as_ending(question):
+    return f"; {question}" if question else ""
 
 
 def by_program(agents, of_agents, of_plugins, sbd=False):

@@ -10,6 +10,7 @@ from collections import namedtuple
 
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
+from _cmha.util.advised import Advised
 from _cmha.util.mappings import mapping, overlaid
 
 _PLACE = cib_values.PLACE_OF_PASSWORDS
@@ -168,8 +169,11 @@ def left(primitives):
     Returns a list of lines, each with the command that takes one away.
     """
     return [
-        f"the password of {name} is no longer needed in the CIB, where every member of the group haclient "
-        f"can read it; remove it with crm_resource --resource {name} --delete-parameter {way.param}"
+        Advised(
+            f"the password of {name} is no longer needed in the CIB, where every member of the group "
+            "haclient can read it",
+            f"remove it with crm_resource --resource {name} --delete-parameter {way.param}",
+        )
         for name, each in primitives.items()
         for way in _FENCE_AGENTS
         if way.param in each.get("params", {}) and is_there(each["params"].get(way.reads, ""))

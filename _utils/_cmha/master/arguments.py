@@ -9,6 +9,8 @@ from collections.abc import Callable, Container, Iterable
 
 import salt.utils.args
 
+from _cmha.util import advised
+from _cmha.util.advised import Advised
 from _cmha.util.mappings import mapping
 from _cmha.util.node_names import names_of
 
@@ -27,6 +29,7 @@ _LISTS = {"patch": ("keep",), "recover": ("is_off", "use")}
 _OF_OTHER_CLIENTS = ("arg", "full_return", "print_event", "timeout")
 
 _LONGEST_REASON = 10_000
+_GIVE_A_VALUE = "give it a value, or omit it; nothing was done"
 
 _FLAGS = ("back", "confirm", "force", "is_off", "stop", "secrets", "test", "verbose")
 _WORDS = {**dict.fromkeys(_FLAGS, "True or False"), "drill": "True, False or fence"}
@@ -145,7 +148,7 @@ def typed_null(opts: dict, function: str, first: tuple[str, ...]) -> "str | None
     hasn't found. Left out, each of these means all."""
     for option, word in _typed_texts(opts, function, first):
         if option in (*first, "keep") and salt.utils.args.yamlify_arg(word) is None:
-            return f"{option} is {word}; give it a value, or omit it; nothing was done"
+            return Advised(f"{option} is {word}", _GIVE_A_VALUE)
     return None
 
 
@@ -236,15 +239,15 @@ def mistyped(options, texts=()):
         return f"site is {site}, but must be the name of a site ({meant}); nothing was done"
     empty = [option for option, said in options.items() if said in ("", [])]
     if empty:
-        return f"{empty[0]} is empty; give it a value, or omit it; nothing was done"
+        return Advised(f"{empty[0]} is empty", _GIVE_A_VALUE)
     if len(str(options.get("reason"))) > _LONGEST_REASON:
         return f"reason is too long: the limit is {_LONGEST_REASON} characters; nothing was done"
     for option in _NAMES:
         said = options.get(option)
         if any(isinstance(each, float) for each in (said if isinstance(said, list) else [said])):
-            return (
-                f"Salt parsed {option} as the number {said}, and can't tell a name such as 1.10 from 1.1; "
-                f"use two levels of quotes, as in {option}='\"1.10\"'; nothing was done"
+            return Advised(
+                f"Salt parsed {option} as the number {said}, and can't tell a name such as 1.10 from 1.1",
+                f"use two levels of quotes, as in {option}='\"1.10\"'; nothing was done",
             )
     return next(
         (
@@ -289,8 +292,10 @@ def misunderstood(function, known, needed, positional, named):
     unknown = [name for name in named if name not in known]
     if unknown:
         near = difflib.get_close_matches(unknown[0].replace("-", "_"), known, 1)
-        meant = f"; did you mean {near[0]}?" if near else f"; it takes {', '.join(known)}."
-        return f"{unknown[0]} isn't an argument of {command}{meant} Nothing was done"
+        text = f"{unknown[0]} isn't an argument of {command}"
+        if near:
+            return Advised(text, f"did you mean {near[0]}? Nothing was done")
+        return f"{text}; it takes {', '.join(known)}. Nothing was done"
     twice = [name for name in known[: len(positional)] if name in named]
     if twice:
         return _given_twice(twice[0], function)
@@ -322,7 +327,7 @@ def ambiguous(node, found):
             "the name is the node name of one host and the minion id of the other; "
             "rename one of the nodes in pillar"
         )
-    return f"the site {found[0][0]} has two nodes named {node}: {said}; {remedy}"
+    return Advised(f"the site {found[0][0]} has two nodes named {node}: {said}", remedy)
 
 
 def not_one(kind, said, sites, others):
@@ -339,12 +344,11 @@ def not_one(kind, said, sites, others):
         Names of that kind that there are.
     """
     if not sites:
-        return f"no site has a {kind} named {said}; {_what_there_is(said, others)}"
-    which = f"a {kind} named {said}; choose one with site=NAME"
+        return advised.prefix(f"no site has a {kind} named {said}; ", _what_there_is(said, others))
+    which = f"the sites {' and '.join(sites)} have a {kind} named {said}"
     if len(sites) > 3:
-        which = f"a {kind} named {said} ({', '.join(sites[:3])}, …); choose one with site=NAME"
-        return f"{len(sites)} sites have {which}"
-    return f"the sites {' and '.join(sites)} have {which}"
+        which = f"{len(sites)} sites have a {kind} named {said} ({', '.join(sites[:3])}, …)"
+    return Advised(which, "choose one with site=NAME")
 
 
 def _what_there_is(said, others):
@@ -354,4 +358,4 @@ def _what_there_is(said, others):
         return f"known names: {', '.join(there) or 'none'}"
     near = difflib.get_close_matches(said, there, 3)
     among = f", among them {', '.join(near)}" if near else ""
-    return f"there are {len(there)} known names{among}; salt-run cmha.sites lists them"
+    return Advised(f"there are {len(there)} known names{among}", "salt-run cmha.sites lists them")

@@ -11,6 +11,7 @@ from salt.exceptions import SaltException
 
 from _cmha import OLDEST_PYTHON
 from _cmha.checks import host_state as cmha_presence
+from _cmha.checks.lines_without_code import from_line
 from _cmha.master import answers as cmha_answers
 from _cmha.master import batching as cmha_together
 from _cmha.master import bus as cmha_bus
@@ -18,7 +19,7 @@ from _cmha.master import older_hosts
 from _cmha.master import progress as cmha_progress
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import limits, printable, salt_internals, state_returns
-from _cmha.util.findings import ERROR, Finding, from_line, join, only_host
+from _cmha.util.findings import ERROR, Finding, join, only_host
 
 # How Salt says that a function has been called with arguments that it doesn't have
 _OTHER_ARGUMENTS = ("Passed invalid arguments", "keyword arguments are not valid")

@@ -37,6 +37,8 @@ from _cmha.pacemaker.vocabulary import (
     THRESHOLD,
     TIMEOUT,
 )
+from _cmha.util import advised
+from _cmha.util.advised import Advised
 from _cmha.util.errors import refuse_all
 from _cmha.util.versions import is_before
 
@@ -58,7 +60,7 @@ def check(declared, path, earlier=()):
         Where the sections stand, as a prefix for messages.
     """
     hint = f" (to skip this check, add the name to {ALLOW})"
-    found = (InvalidCib(at(path, key), why + hint) for key, why in faults(declared))
+    found = (InvalidCib(at(path, key), advised.extend(why, hint)) for key, why in faults(declared))
     refuse_all([*earlier, *found])
 
 
@@ -224,9 +226,9 @@ def _without_score(colocation):
     ]
     if all(re.fullmatch("[+-]?0*", each) for each in scores):
         said = "is 0" if scores else "is missing"
-        return (
-            f"{said}, so Pacemaker would ignore the colocation; set INFINITY "
-            "to keep the resources together"
+        return Advised(
+            f"{said}, so Pacemaker would ignore the colocation",
+            "set INFINITY to keep the resources together",
         )
     return None
 
@@ -260,11 +262,8 @@ def _in_parameters(path, params, fences):
     for name, value in params.items() if isinstance(params, dict) else ():
         meant = {"true": "on", "false": "off"}.get(str(value).lower())
         if meant and _FENCING_ACTION.fullmatch(name):
-            yield (
-                path,
-                name,
-                f"is {value!r}, because YAML reads on and off as booleans; write '{meant}' in quotes",
-            )
+            text = f"is {value!r}, because YAML reads on and off as booleans"
+            yield path, name, Advised(text, f"write '{meant}' in quotes")
         elif (_CUTS.fullmatch(name) or (fences and name == "action")) and str(
             value
         ).lower() in _CUT_NO_POWER:
@@ -279,7 +278,7 @@ def _in_parameters(path, params, fences):
 def _in_operations(path, operations, judge):
     for name, said in (operations or {}).items():
         if name not in ACTIONS:
-            yield path, name, f"unknown action{_nearest(name, ACTIONS)}"
+            yield path, name, Advised("unknown action", _nearest(name, ACTIONS))
         several = said if isinstance(said, list) else [said]
         yield path, name, _run_by_nobody(several)
         for operation in several:
@@ -293,7 +292,7 @@ def _in_operation(path, operation, judge):
         elif not isinstance(value, dict):
             # a parameter may have any name but one that is meant to be an attribute's
             near = _nearest(key, list(OPERATION), 0.8)
-            yield path, key, near and f"unknown operation attribute{near}"
+            yield path, key, near and Advised("unknown operation attribute", near)
     checked_by = OPERATION, "operation option", judge
     yield from _in_values(at(path, "meta"), operation.get("meta"), *checked_by)
     yield from _in_sets(at(path, "meta_sets"), operation.get("meta_sets"), *checked_by)
@@ -345,23 +344,23 @@ def _unknown(name, words, what):
         return None
     place = next((place for known, place in _PLACES if name in known and known is not words), None)
     if place and words in (PROPERTIES, CLONE_META, OPERATION):
-        return f"is not a valid {what}; it belongs under {place}"
-    return f"unknown {what}{_nearest(name, list(words))}"
+        return Advised(f"is not a valid {what}", f"it belongs under {place}")
+    return Advised(f"unknown {what}", _nearest(name, list(words)))
 
 
 def _fault(name, value, words, what):
     if name not in words:
         return _unknown(name, words, what)
     if words is PROPERTIES and name in WRITTEN_BY_ITSELF:
-        return "is set by Pacemaker itself; remove this property"
+        return Advised("is set by Pacemaker itself", "remove this property")
     kind = words[name]
     if isinstance(kind, tuple):
         same = {cib_values.role(word): word for word in kind}
         if cib_values.role(value) in same or value in kind or value == "#default":
             return None
         read = value == "false" and "off" in kind
-        hint = "; write 'off', in quotes" if read else _nearest(value, kind)
-        return f"is {value!r}, but must be {cib_values.alternatives(kind)}{hint}"
+        hint = "write 'off', in quotes" if read else _nearest(value, kind)
+        return Advised(f"is {value!r}, but must be {cib_values.alternatives(kind)}", hint)
     if _KINDS[kind](value) or value == "#default":
         return None
     fraction = kind in (DURATION, TIMEOUT, SPAN) and _FRACTION.search(value)
@@ -406,4 +405,4 @@ def _nearest(said, known, cutoff=0.6):
     # a name with underscores is meant to have hyphens
     plain = {each.replace("_", "-").lower(): each for each in known}
     near = plain.get(cib_values.nearest(said.replace("_", "-").lower(), plain, cutoff))
-    return f"; did you mean {near}?" if near and near != said else ""
+    return f"did you mean {near}?" if near and near != said else None

@@ -10,7 +10,7 @@ import math
 import re
 
 from _cmha.pacemaker import vocabulary as pacemaker_table
-from _cmha.util import key_path, printable
+from _cmha.util import advised, key_path, printable
 from _cmha.util.errors import Mistake, with_advice
 from _cmha.util.masking import (  # noqa: F401
     MASK,
@@ -55,6 +55,7 @@ class InvalidCib(Mistake):
     """What was declared can't be configured; the message begins with the path of the fault."""
 
     def __init__(self, path, message, advice=None):
+        message, advice = advised.split(advised.add_advice(message, advice))
         self.problem = without_secrets(path, message)
         self.advice = advice and without_secrets(path, advice)
         message = with_advice(self.problem, self.advice)
@@ -152,7 +153,7 @@ def known_keys(value, known, path, word, elsewhere=None):
             place = elsewhere and elsewhere(key)
             hint = f"did you mean {near}?" if near else f"the valid names are {', '.join(known)}"
             hint = f"it belongs under {place}" if place else hint
-            raise InvalidCib(at(path, key), f"unknown {word}; {hint}")
+            raise InvalidCib(at(path, key), f"unknown {word}", hint)
 
 
 # What crmsh, pcs and the CIB itself call a key that has another name here
@@ -233,7 +234,7 @@ def _matching(pattern, value, path, word, rule):
             advice="write it in quotes",
         )
     if not pattern.fullmatch(value):
-        raise InvalidCib(path, f"{value!r} is not {word}; {rule}")
+        raise InvalidCib(path, f"{value!r} is not {word}", rule)
     return value
 
 

@@ -70,7 +70,9 @@ def read(pillar: Any) -> Login | None:
         raise SiteError(_PATH, f"must be a mapping with the keys {', '.join(RULES)}")
     for key in ("url", "username", "password"):
         if key not in said:
-            raise SiteError(f"{_PATH}:{key}", "is missing; api needs url, username and password")
+            raise SiteError(
+                f"{_PATH}:{key}", "is missing", advice="api needs url, username and password"
+            )
     api = {key: RULES[key](value, f"{_PATH}:{key}") for key, value in said.items()}
     login = Login(api["url"], api["username"], api["password"], api.get("ca_file"))
     if login.ca_file and not login.has_tls:

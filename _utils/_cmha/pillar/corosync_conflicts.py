@@ -11,6 +11,7 @@ from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
 from _cmha.pillar.validators import SiteError
 from _cmha.util import masking
+from _cmha.util.advised import Advised
 from _cmha.util.mappings import mapping
 
 _MOST_COMMANDS = 32
@@ -425,9 +426,11 @@ def heard_by_others(pairs):
             )
             if met:
                 lines.setdefault(pair["pair"], []).append(
-                    f"Corosync of pair {other['pair']} also uses the address {met[0]} and port {met[1]}, so "
-                    "on a shared network the two pairs would merge into one cluster; give the pairs "
-                    "mcastport values that differ by at least 2"
+                    Advised(
+                        f"Corosync of pair {other['pair']} also uses the address {met[0]} and port {met[1]}, "
+                        "so on a shared network the two pairs would merge into one cluster",
+                        "give the pairs mcastport values that differ by at least 2",
+                    )
                 )
     return lines
 

@@ -98,9 +98,9 @@ class _Said:
     def says(self, *keys):
         return ":".join(map(str, keys)) in self.places
 
-    def wrong(self, keys, problem):
+    def wrong(self, keys, problem, advice=None):
         path = ":".join(map(str, keys))
-        return SiteError(place_of(self.places, self.pair, path), problem)
+        return SiteError(place_of(self.places, self.pair, path), problem, advice=advice)
 
     def of_node(self, node, key):
         return f"cmha:pairs:{self.pair}:nodes:{node['id']}:{key}"
@@ -248,7 +248,8 @@ def _check_families(pair, said):
             if version == ("ipv4" if ":" in address else "ipv6"):
                 raise said.wrong(
                     ("totem", "ip_version"),
-                    f"is {version}, but {node['id']} has the address {address}; remove this setting",
+                    f"is {version}, but {node['id']} has the address {address}",
+                    "remove this setting",
                 )
     for number, settings in corosync.get("interface", {}).items():
         address, group = pair["nodes"][0]["addresses"][number], settings.get("mcastaddr", "")
@@ -267,7 +268,8 @@ def _check_family_of_device(quorum, said):
     if (forced == "4" and is_six) or (forced == "6" and is_four):
         raise said.wrong(
             ("quorum", "device", "net", "force_ip_version"),
-            f"is {forced}, which doesn't match the address {host} of the quorum device; remove this setting",
+            f"is {forced}, which doesn't match the address {host} of the quorum device",
+            "remove this setting",
         )
 
 
@@ -282,8 +284,8 @@ def _check_interfaces(corosync, major, version, said):
             if key == "bindnetaddr" and major > 2:
                 raise said.wrong(
                     keys,
-                    f"isn't needed, because Corosync {major}.x binds to the address of the node; remove "
-                    "this setting",
+                    f"isn't needed, because Corosync {major}.x binds to the address of the node",
+                    "remove this setting",
                 )
             if key.startswith("knet_") and transport != "knet":
                 raise said.wrong(keys, f"requires transport knet, but the transport is {transport}")
@@ -302,7 +304,8 @@ def _check_broadcast(corosync, major, version, said):
             raise said.wrong(
                 ("interface", number, "mcastaddr"),
                 f"can't be combined with broadcast on ring {loud[0]}, because Corosync "
-                f"{version or f'{major}.x'} then broadcasts on all rings; remove this setting",
+                f"{version or f'{major}.x'} then broadcasts on all rings",
+                "remove this setting",
             )
 
 
@@ -316,7 +319,8 @@ def _check_multicast(pair, said):
         if "mcastaddr" not in settings and settings.get("broadcast") != "yes":
             raise said.wrong(
                 ("interface", number, "mcastaddr"),
-                "is missing; transport udp needs a multicast address, for example 239.255.1.1",
+                "is missing",
+                "transport udp needs a multicast address, for example 239.255.1.1",
             )
 
 
@@ -344,8 +348,8 @@ def _check_key(size, major, said):
     if size and major < 3 and size != wanted:
         raise said.wrong(
             ("authkey",),
-            f"is a key of {size} bytes, but Corosync {major}.x requires {wanted} bytes; make a new key with "
-            f"salt-run cmha.keygen major={major}",
+            f"is a key of {size} bytes, but Corosync {major}.x requires {wanted} bytes",
+            f"make a new key with salt-run cmha.keygen major={major}",
         )
 
 
@@ -368,12 +372,13 @@ def _check_quorum(quorum, said):
     if quorum.get("auto_tie_breaker") and quorum.get("two_node"):
         raise said.wrong(
             ("quorum", "two_node"),
-            "can't be combined with auto_tie_breaker; set only one of the two",
+            "can't be combined with auto_tie_breaker",
+            "set only one of the two",
         )
     if "device" not in quorum:
         return
     for key in ("two_node", "auto_tie_breaker", "last_man_standing"):
         if quorum.get(key):
             raise said.wrong(
-                ("quorum", key), "can't be combined with a quorum device; remove this setting"
+                ("quorum", key), "can't be combined with a quorum device", "remove this setting"
             )

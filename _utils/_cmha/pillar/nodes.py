@@ -6,7 +6,8 @@ Pure functions.
 
 from _cmha.pillar import corosync_conflicts as cmha_refusals
 from _cmha.pillar.validators import SiteError
-from _cmha.util import ip_addresses
+from _cmha.util import advised, ip_addresses
+from _cmha.util.advised import Advised
 from _cmha.util.errors import refuse_all
 
 
@@ -42,7 +43,7 @@ def _mistakes(nodes, first, second, path):
     for minion_id, node in nodes.items():
         at = f"{path}:{minion_id}"
         if "nodeid" not in node:
-            yield SiteError(f"{at}:nodeid", "is missing; for example nodeid: 1")
+            yield SiteError(f"{at}:nodeid", "is missing", advice="for example nodeid: 1")
         if ("address" in node) == ("addresses" in node):
             keys = "address (one link) or addresses (a list, one entry for each link)"
             if "address" in node:
@@ -53,7 +54,7 @@ def _mistakes(nodes, first, second, path):
                 yield SiteError(f"{at}:address", "is missing", advice=f"set {keys}")
     at, taken = (
         f"{path}:{second['id']}",
-        f"is also used by {first['id']}; give each node a different value",
+        Advised(f"is also used by {first['id']}", "give each node a different value"),
     )
     one, other = len(first["addresses"]), len(second["addresses"])
     if one and other and one != other:
@@ -64,7 +65,7 @@ def _mistakes(nodes, first, second, path):
             f"{at}:addresses", problem, advice="give each node one address for each link"
         )
     if "nodeid" in second and first.get("nodeid") == second["nodeid"]:
-        yield SiteError(f"{at}:nodeid", f"{second['nodeid']} {taken}")
+        yield SiteError(f"{at}:nodeid", advised.prefix(f"{second['nodeid']} ", taken))
     for peers, own in zip(first["addresses"], second["addresses"]) if one == other else ():
         if ip_addresses.family(peers) != ip_addresses.family(own):
             problem = (
@@ -74,7 +75,7 @@ def _mistakes(nodes, first, second, path):
             yield SiteError(f"{at}:addresses", problem)
         elif own in first["addresses"]:
             key = "address" if "address" in nodes[second["id"]] else "addresses"
-            yield SiteError(f"{at}:{key}", f"{own} {taken}")
+            yield SiteError(f"{at}:{key}", advised.prefix(f"{own} ", taken))
 
 
 def refuse_shared(pairs):

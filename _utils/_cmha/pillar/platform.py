@@ -4,6 +4,7 @@ The platform model: what ``cmha/platforms.yaml`` says about the host that report
 Pure functions. Which layers there are, and which one wins, is written at the head of that file.
 """
 
+from _cmha.util.errors import SiteError
 from _cmha.util.mappings import overlaid
 
 
@@ -112,9 +113,10 @@ def need_place_to_save(platform, backend, save):
     Raises ValueError.
     """
     if save and backend == "iptables" and not platform["iptables_saved"]:
-        raise ValueError(
-            f"pillar cmha:firewall:save: can't be true, because {platform['platform']} loads no iptables "
-            "rules file at boot; set it to false"
+        raise SiteError(
+            "cmha:firewall:save",
+            f"can't be true, because {platform['platform']} loads no iptables rules file at boot",
+            advice="set it to false",
         )
 
 

@@ -12,6 +12,7 @@ import re
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar.validators import SiteError
+from _cmha.util.advised import Advised
 from _cmha.util.errors import check_each
 from _cmha.util.mappings import mapping
 
@@ -240,8 +241,8 @@ def _in_time(pair, at):
             if isinstance(said, int) and said < _SHORTEST_TIMEOUT:
                 raise SiteError(
                     place_of("timeout"),
-                    f"is {said / 1000:g} s, too short for a {name} of {pair['service']}; set at least 5s, "
-                    "or remove this setting",
+                    f"is {said / 1000:g} s, too short for a {name} of {pair['service']}",
+                    advice="set at least 5s, or remove this setting",
                 )
 
 
@@ -303,15 +304,15 @@ def operations(pair, name, at):
 def _why_unseen(monitor, service):
     """Why a monitor does nothing about a dead service: the key that says so, and a line; or ``None``."""
     if not _recurs(monitor):
-        return "", (
-            f"isn't a recurring operation, so Pacemaker wouldn't detect a failure of {service}; set an "
-            "interval, such as 30s"
+        return "", Advised(
+            f"isn't a recurring operation, so Pacemaker wouldn't detect a failure of {service}",
+            "set an interval, such as 30s",
         )
     said = str(monitor.get("on-fail")).lower()
     if said == "ignore":
-        return (
-            "on-fail",
-            f"is {said}, so Pacemaker wouldn't restart {service} after a failure; remove this setting",
+        return "on-fail", Advised(
+            f"is {said}, so Pacemaker wouldn't restart {service} after a failure",
+            "remove this setting",
         )
     return None
 

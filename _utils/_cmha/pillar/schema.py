@@ -21,13 +21,12 @@ from _cmha.pillar.validators import (
     SiteError,
     below,
     described,
-    nearest,
     need_mapping,
     need_printable,
     need_values,
 )
 from _cmha.util import masking
-from _cmha.util.errors import check_each
+from _cmha.util.errors import check_each, suggest
 
 # Beside preflight's own checks, a site may have it only warn of this (cmha:preflight:ignore): it is found out
 # when a change is ready, which is then refused.
@@ -95,7 +94,7 @@ def _mapping(value, rules, path):
     def check_key(key):
         if key not in rules:
             hint, meant = _belongs(key, value[key], rules, path)
-            raise SiteError(below(path, key), f"unknown key{hint}", meant)
+            raise SiteError(below(path, key), "unknown key", meant, advice=hint)
         return _checked(value[key], rules[key], below(path, key))
 
     need_mapping(value, path)
@@ -130,10 +129,10 @@ def _belongs(key, value, rules, path):
     """A hint on where an unknown key belongs, or on the nearest known one; and the path that was meant."""
     first, *inner = str(key).split(":")
     if inner and first in rules:  # as paths are written in messages
-        return f"; write {first}: {'{' + ': {'.join(inner)}: …{'}' * len(inner)}", below(path, key)
+        return f"write {first}: {'{' + ': {'.join(inner)}: …{'}' * len(inner)}", below(path, key)
     if key in _LONG_FORM and rules is _SETTINGS["fencing"]:
         return (
-            f"; write it as pacemaker:{_LONG_FORM[key]} (see docs/fencing.md, More devices)",
+            f"write it as pacemaker:{_LONG_FORM[key]} (see docs/fencing.md, More devices)",
             path,
         )
     near, plain = masking.nearest(key, list(rules)), str(key).replace("-", "_")
@@ -144,17 +143,17 @@ def _belongs(key, value, rules, path):
         places = ["cmha", "pairs:PAIR"]
     if places and plain not in rules:
         setting = re.sub("^(cmha|pairs:PAIR):|:(NODE|NUMBER):.*", "", f"{places[0]}:{key}")
-        return f"; it belongs under {' or '.join(places)}", f"cmha:{setting}"
+        return f"it belongs under {' or '.join(places)}", f"cmha:{setting}"
     # an unknown mapping may be a part of any neighbour, wrongly indented
     is_stray = isinstance(value, dict) and not masking.nearest(key, list(rules), 0.8)
-    return nearest(key, rules) or _all_of(rules), path if is_stray else below(path, near or key)
+    return suggest(key, rules) or _all_of(rules), path if is_stray else below(path, near or key)
 
 
 def _all_of(rules):
     known = sorted(map(str, rules))
     if len(known) > _MOST_IN_A_LINE:
-        return "; pillar.example lists the keys"
-    return f"; the valid keys are {', '.join(known)}"
+        return "pillar.example lists the keys"
+    return f"the valid keys are {', '.join(known)}"
 
 
 def _heuristics(value, path):

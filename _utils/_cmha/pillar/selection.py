@@ -7,7 +7,8 @@ Pure functions.
 import re
 
 from _cmha.pillar import site_list as cmha_sites
-from _cmha.pillar.validators import SiteError, nearest
+from _cmha.pillar.validators import SiteError
+from _cmha.util.errors import nearest, suggest, with_advice
 
 
 def meant(said, keys, of_site=()):
@@ -41,8 +42,8 @@ def meant(said, keys, of_site=()):
         )
     for key in said:
         if key not in _MEANT:
-            near = nearest(key, _MEANT)
-            raise SiteError(f"cmha_only:{key}", f"unknown key{near}; nothing was done")
+            advice = with_advice(suggest(key, _MEANT), "nothing was done")
+            raise SiteError(f"cmha_only:{key}", "unknown key", advice=advice)
     said = {key: _typed(value) if key in _NAMES else value for key, value in said.items()}
     sites = said.get("sites")
     sites = [sites] if isinstance(sites, str) else sites

@@ -26,7 +26,7 @@ from _cmha.pillar import validators as pillar_values
 from _cmha.pillar.mistakes import Mistakes
 from _cmha.pillar.validators import SiteError
 from _cmha.util import limits
-from _cmha.util.errors import refuse_all, suggest
+from _cmha.util.errors import refuse_all, suggest, with_advice
 from _cmha.util.key_path import parts_of
 from _cmha.util.mappings import mapping, overlaid
 
@@ -193,11 +193,11 @@ def pair_of(site_model, minion_id):
                     advice="write the id exactly as the minion has it",
                 )
     known = [node["id"] for pair in site_model["pairs"] for node in pair["nodes"]]
-    raise SiteError(
-        "cmha:pairs",
-        f"no pair lists this minion, {minion_id}{pillar_values.nearest(minion_id, known)}",
-        advice="add the minion to the nodes of a pair, or don't assign cmha to this minion",
+    advice = with_advice(
+        suggest(minion_id, known),
+        "add the minion to the nodes of a pair, or don't assign cmha to this minion",
     )
+    raise SiteError("cmha:pairs", f"no pair lists this minion, {minion_id}", advice=advice)
 
 
 def digest(pillar):
@@ -308,7 +308,7 @@ _NEEDED_BY_PAIR = {
 
 def _need_keys(given, examples, path):
     refuse_all(
-        SiteError(f"{path}:{key}", f"is missing; for example {example}")
+        SiteError(f"{path}:{key}", "is missing", advice=f"for example {example}")
         for key, example in examples.items()
         if key not in given
     )

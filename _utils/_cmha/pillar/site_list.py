@@ -8,16 +8,17 @@ import fnmatch
 import logging
 import re
 import time
-from dataclasses import replace
 
 from _cmha.cib import declaration as cib_declared
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import site as cmha_site
+from _cmha.util import advised
 from _cmha.util import commands as cmha_advice
+from _cmha.util.advised import Advised
 from _cmha.util.errors import SiteError
-from _cmha.util.findings import ERROR, Finding, from_line, only_host
+from _cmha.util.findings import ERROR, Finding, only_host
 from _cmha.util.mappings import mapping
 
 log = logging.getLogger(__name__)
@@ -67,18 +68,18 @@ def read(pillars, defaults, only=None, unread=None):
     errors = []
     for said in (each for each in only or [] if not _matching(wanted, each)):
         is_pair = any(said in mapping(each.get("pairs")) for each in pillars.values())
-        hint = f"; did you mean pair={said}?" if is_pair else did_you_mean(said, by_site)
-        unknown = from_line("site-unknown", ERROR, _unnamed(said) + hint)
-        errors.append(replace(unknown, subject=said))
+        hint = f"did you mean pair={said}?" if is_pair else _suggest_site(said, by_site)
+        errors.append(Finding("site-unknown", ERROR, _unnamed(said), hint, subject=said))
     models = []
     for name, minions in wanted.items():
         try:
             models.append(_site(minions, pillars, defaults, unread or {}))
         except SiteError as error:
             for each in error.mistakes:
-                errors.append(_to_finding(each).at(name))
+                errors.append(each.to_finding().at(name))
         except ValueError as error:
-            errors.append(from_line("pillar-inconsistent", ERROR, str(error)).at(name))
+            line = advised.of_error(error)
+            errors.append(advised.to_finding("pillar-inconsistent", ERROR, line).at(name))
         except Exception as error:
             # the other sites go on, and whoever reads the log can tell why
             log.exception("can't read the pillar of site %s", name)
@@ -323,23 +324,21 @@ def did_you_mean(said, sites):
     sites
         The names that there are.
     """
+    question = _suggest_site(said, sites)
+    return f"; {question}" if question else ""
+
+
+def _suggest_site(said, sites):
     if "," in said:
-        return f"; write several sites as a list: [{', '.join(re.findall('[^, ]+', said))}]"
+        return f"write several sites as a list: [{', '.join(re.findall('[^, ]+', said))}]"
     of_lower = {name.lower(): name for name in sites}
     near = cib_values.nearest(said.lower(), of_lower, _NEAR)
-    return f"; did you mean {of_lower[near]}?" if near else ""
+    return f"did you mean {of_lower[near]}?" if near else None
 
 
 def name_in(pillar):
     """The name of the site in the pillar ``cmha``, which isn't checked yet."""
     return str(pillar.get("site")).strip()
-
-
-def _to_finding(mistake):
-    if mistake.advice:
-        return Finding("pillar-invalid", ERROR, mistake.text, mistake.advice, path=mistake.path)
-    # a rule that the hosts share, such as one on Corosync's keys, gives a finished line
-    return replace(from_line("pillar-invalid", ERROR, mistake.line), path=mistake.path)
 
 
 def _by_site(pillars):
@@ -361,15 +360,14 @@ def _site(minions, pillars, defaults, unread):
         if node["id"] not in pillars:
             listed = {each["id"] for each in nodes(site)}
             near = cib_values.nearest(node["id"].lower(), sorted({*minions} - listed))
+            where = f"{node['id']} is listed in pair {node['pair']}"
             if near:
-                raise ValueError(
-                    f"{node['id']} is listed in pair {node['pair']}, but no minion of that name has this "
-                    f"pillar; did you mean {near}?"
-                )
-            raise ValueError(
-                f"{node['id']} is listed in pair {node['pair']}, but its own pillar has no cmha key; assign "
-                "the site's pillar to this minion, and check that its Salt key is accepted"
+                text = f"{where}, but no minion of that name has this pillar"
+                raise ValueError(Advised(text, f"did you mean {near}?"))
+            advice = (
+                "assign the site's pillar to this minion, and check that its Salt key is accepted"
             )
+            raise ValueError(Advised(f"{where}, but its own pillar has no cmha key", advice))
         other = name_in(pillars[node["id"]])
         if other != site["site"]:
             raise ValueError(
@@ -378,10 +376,8 @@ def _site(minions, pillars, defaults, unread):
             )
     for minion in minions:
         if pillars[minion] != pillar:
-            raise ValueError(
-                f"{minions[0]} and {minion} have different cmha pillars; give all hosts of a site the same "
-                "pillar"
-            )
+            text = f"{minions[0]} and {minion} have different cmha pillars"
+            raise ValueError(Advised(text, "give all hosts of a site the same pillar"))
         if minion not in {pair["qnetd"] for pair in site["pairs"]}:
             cmha_site.pair_of(site, minion)
     return site

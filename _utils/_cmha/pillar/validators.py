@@ -15,8 +15,9 @@ from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import passwords as cmha_fence_passwords
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar.forms import takes
-from _cmha.util import masking, posix_regex
-from _cmha.util.errors import SiteError, described, matching, nearest, suggest
+from _cmha.util import advised, masking, posix_regex
+from _cmha.util.advised import Advised
+from _cmha.util.errors import SiteError, described, matching, suggest, with_advice
 
 _NAME = re.compile(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
 _LONGEST_NAME = 255  # of a host in DNS; site, pair and cluster have no longer one
@@ -133,7 +134,7 @@ def _word_of(text):
 
 def _no_space(text):
     what = "a no-break space" if text.partition(":")[2].startswith("\xa0") else "no space"
-    return f"has {what} after its colon; write NAME: VALUE"
+    return Advised(f"has {what} after its colon", "write NAME: VALUE")
 
 
 # Neither a URL nor an address of IPv6
@@ -163,7 +164,7 @@ def name(value, path):
 
 # The platform that a host is like, as cmha/platforms.yaml names it
 platform = matching(
-    _PLATFORM, "a platform, such as RedHat 9 or Debian 12", "; see docs/platforms.md"
+    _PLATFORM, "a platform, such as RedHat 9 or Debian 12", advice="see docs/platforms.md"
 )
 
 
@@ -329,14 +330,16 @@ def address(value, path):
     """Of a node: an address that its peer can reach."""
     is_name = isinstance(value, str) and re.fullmatch(r"[0-9_.-]*[A-Za-z][\w.-]*", value)
     hint = (
-        "; host names are not accepted, because a host may resolve its own name to a loopback address"
+        "host names are not accepted, because a host may resolve its own name to a loopback address"
         if is_name
         else ""
     )
     address = _ip_address(value, path, hint)
     for is_such, what in _NO_NODES.items():
         if is_such(address):
-            raise SiteError(path, f"{value} can't be reached from the peer: it is {what}")
+            raise SiteError(
+                path, advised.prefix(f"{value} can't be reached from the peer: it is ", what)
+            )
     return str(address)
 
 
@@ -348,14 +351,15 @@ def _ip_address(value, path, hint=""):
     except ValueError:
         raise SiteError(
             path,
-            f"is {described(value)}, but must be an IP address, such as 192.0.2.11{_surplus(value) or hint}",
+            f"is {described(value)}, but must be an IP address, such as 192.0.2.11",
+            advice=_surplus(value) or hint,
         ) from None
 
 
 def _surplus(value):
     """What stands beside an address, or in it, and doesn't belong there."""
     found = (why for form, why in _SURPLUS.items() if re.fullmatch(form, str(value)))
-    return next((f"; {why}" for why in found), "")
+    return next(found, "")
 
 
 _SURPLUS = {
@@ -376,8 +380,8 @@ _NO_NODES = {
     lambda address: address in ipaddress.ip_network("0.0.0.0/8"): "in the reserved range 0.0.0.0/8",
     # of IPv4 it may be a cable between the two hosts
     lambda address: address.version == 6 and address.is_link_local: "a link-local address",
-    lambda address: getattr(address, "ipv4_mapped", None) is not None: (
-        "an IPv4-mapped address; write the IPv4 address"
+    lambda address: getattr(address, "ipv4_mapped", None) is not None: Advised(
+        "an IPv4-mapped address", "write the IPv4 address"
     ),
     lambda address: address.is_reserved: "in a reserved range",
 }
@@ -578,11 +582,12 @@ def package(value, path):
     """The name of a package, and not that of one of the cluster's misspelt."""
     any_package(value, path)
     if not is_of_the_cluster(value) and masking.nearest(value, _PACKAGES, 0.7):
-        raise SiteError(
-            below(path, value),
-            f"isn't a cluster package{nearest(value, _PACKAGES)}; cmha only manages the version of "
-            f"{cib_values.alternatives(_PACKAGES)}, or of a related package",
+        known = (
+            f"cmha only manages the version of {cib_values.alternatives(_PACKAGES)}, or of a related "
+            "package"
         )
+        advice = with_advice(suggest(value, _PACKAGES), known)
+        raise SiteError(below(path, value), "isn't a cluster package", advice=advice)
     return value
 
 

@@ -10,6 +10,8 @@ from typing import Any
 
 import salt.utils.args
 
+from _cmha.util.findings import to_plain
+
 log = logging.getLogger(__name__)
 
 Door = dict[str, Any]
@@ -102,7 +104,7 @@ def _internal(place: str, name: str) -> Function:
 
     @functools.wraps(getattr(module, name))
     def forward(*arguments: Any, **named: Any) -> Any:
-        return getattr(module, name)(*arguments, **salt.utils.args.clean_kwargs(**named))
+        return to_plain(getattr(module, name)(*arguments, **salt.utils.args.clean_kwargs(**named)))
 
     forward.__doc__ = f"Internal to cmha; see _utils/_cmha/host/{place.replace('.', '/')}.py."
     return forward

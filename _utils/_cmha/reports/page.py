@@ -11,6 +11,7 @@ from _cmha.reports import incidents, page_timeline, pair_state
 from _cmha.reports.markup import document, element
 from _cmha.reports.page_style import STYLE
 from _cmha.reports.pair_state import HEALTHS, Report
+from _cmha.reports.readable_times import ReadableTimes
 from _cmha.util import ages
 
 # Its site, its name, its report
@@ -128,6 +129,7 @@ def _card(site: str, name: str, pair: Report) -> Element:
         element("span", f"{drill}: {_when(pair.get('last_drill'))}"),
         element("span", f"Last failover: {_when(pair.get('last_failover'))}"),
     )
+    readable = ReadableTimes(pair, with_ages=False)
     return element(
         f"article.card.{pair['health']}",
         _title(f"{site} {name}", pair["health"]),
@@ -135,7 +137,7 @@ def _card(site: str, name: str, pair: Report) -> Element:
         _incident(pair),
         _hosts(pair),
         _pause(pair.get("paused")),
-        *(element("p.soft", ages.for_people(line)) for line in shown["outlook"]),
+        *(element("p.soft", readable.write(line)) for line in shown["outlook"]),
         times,
         _findings(shown["findings"]) if shown["findings"] else None,
     )
@@ -191,13 +193,13 @@ def _pause(paused: Report | None) -> Element | None:
 
 
 def _findings(findings: Sequence[Report], with_site: bool = False) -> Element:
-    items = []
+    items, readable = [], ReadableTimes(findings, with_ages=False)
     for each in findings:
         place = " ".join(filter(None, [each["site"], each["pair"]])) if with_site else ""
         item = element(
             "li",
             element("p.soft", f"{each['severity']}: {each['code']}"),
-            element("p", f"{place}: " if place else None, ages.for_people(each["text"])),
+            element("p", f"{place}: " if place else None, readable.write(each["text"])),
             element("code.advice", each["advice"]) if each["advice"] else None,
         )
         items.append(item)

@@ -9,7 +9,7 @@ from xml.etree.ElementTree import Element
 from _cmha.reports import time_away
 from _cmha.reports.markup import element
 from _cmha.reports.pair_state import Report
-from _cmha.util import ages
+from _cmha.reports.readable_times import tell_cause
 
 MOST_ENTRIES = 100
 
@@ -41,8 +41,7 @@ def _item(entry: Report) -> Element:
     is_marked = entry["kind"] in _INCIDENTS or entry["ok"] is False
     place = " ".join(filter(None, [entry["site"], entry["pair"]]))
     who = entry["by"] and f"by {entry['by']}"
-    details = "; ".join(filter(None, [time_away.in_words(entry), who, entry["cause"]]))
-    details = ages.for_people(details)
+    details = "; ".join(filter(None, [time_away.in_words(entry), who, tell_cause(entry)]))
     body = element(
         "div.marked" if is_marked else "div",
         element("p", f"{place}: ", element("b", entry["kind"]), _nodes(entry), ending),

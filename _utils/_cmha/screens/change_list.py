@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from _cmha.screens.layout import Line
-from _cmha.util import ages, enumeration, repeated_lines
+from _cmha.util import enumeration, repeated_lines
 from _cmha.util.findings import Finding
 
 _IRREGULAR = {"leave": "left", "set": "set", "set up": "set up", "unset": "unset", "write": "wrote"}
@@ -55,9 +55,8 @@ def to_lines(
 
 def tell_faults(warnings: Iterable[Finding], errors: Iterable[str]) -> list[Line]:
     """Each with its label. A warning that holds for several pairs stands once."""
-    labelled = [(f"warning: {line}", "poor") for line in repeated_lines.merge(warnings)]
-    labelled += [(f"error: {line}", "bad") for line in errors]
-    return [(ages.for_people(ages.shorten_since(line)), health) for line, health in labelled]
+    labelled: list[Line] = [(f"warning: {line}", "poor") for line in repeated_lines.merge(warnings)]
+    return labelled + [(f"error: {line}", "bad") for line in errors]
 
 
 def _to_sentences(changes: Sequence[Change], is_done: bool) -> list[str]:

@@ -32,7 +32,7 @@ def shorten(comment: str, returns: Mapping[str, Any]) -> str:
             whole = str(state.get("comment"))
             first, *rest = whole.strip().splitlines() or [""]
             short = f"{first} (see above)" if rest else first
-            quoted = f"{host}: {state.get('__id__')}: {whole}"
+            quoted = f"{host}: {state_returns.quote(state)}"
             if quoted in comment:
                 comment = comment.replace(
                     quoted, f"{host}: {'the same' if whole in told else short}"

@@ -1,6 +1,7 @@
 """What a person reads of ``cmha.history``: a row for each entry. Pure."""
 
 from _cmha.reports import time_away
+from _cmha.reports.readable_times import tell_cause
 from _cmha.screens import layout
 from _cmha.util import ages
 
@@ -8,18 +9,17 @@ from _cmha.util import ages
 def to_lines(data):
     entries = data.get("entries")
     if not entries:
-        more = f" after {data['since']}; since=all goes further back" if data.get("since") else ""
+        more = (
+            f" after {ages.for_people(data['since'])}; since=all goes further back"
+            if data.get("since")
+            else ""
+        )
         return [] if data["errors"] else [(f"the history has no entry{more}", None)]
     rows = layout.columns([_history_row(each) for each in entries])
     return [
-        (layout.Finished(f"{row}: {_cause(each)}"), "bad" if each["ok"] is False else None)
+        (f"{row}: {tell_cause(each)}", "bad" if each["ok"] is False else None)
         for row, each in zip(rows, entries)
     ]
-
-
-def _cause(entry):
-    """That of a pause is the reason that a person has typed."""
-    return entry["cause"] if entry["kind"] == "pause" else ages.for_people(entry["cause"])
 
 
 def _history_row(entry):

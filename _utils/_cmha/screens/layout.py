@@ -9,10 +9,6 @@ from typing import Any
 Line = tuple[str, Any]
 
 
-class Finished(str):
-    """A line whose screen has written its times already. What else looks like a time is a person's words."""
-
-
 def columns(rows: Sequence[Sequence[str]]) -> list[str]:
     """A line for each row. A text with nothing to its right doesn't widen its column."""
     widths: dict[int, int] = {}

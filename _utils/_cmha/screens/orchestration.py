@@ -39,10 +39,11 @@ def to_lines(run: Run, states: States) -> list[Line]:
         for pair in pairs
         for line in pair.list_warnings()
     ]
+    reports = [pair.run.report for pair in pairs]
     verdict = [
         *_list_rows(run, pairs),
         *((f"{pair.place}: {each}", None) for pair in pairs for each in pair.run.remarks),
-        *tell_faults(warnings, errors),
+        *parts.with_times(tell_faults(warnings, errors), warnings, reports, states),
         *_sum_up_sites(states),
         (f"next: {_advise(run, pairs, has_failed)}", None),
     ]

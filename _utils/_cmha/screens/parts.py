@@ -3,16 +3,14 @@
 from _cmha.checks import service_state
 from _cmha.checks.service_state import Phase
 from _cmha.reports import incidents
-from _cmha.screens.layout import Finished
+from _cmha.reports.readable_times import ReadableTimes
 from _cmha.util import ages
 from _cmha.util.findings import WARNING, Finding
 
 
-def with_times(found):
-    return [
-        (line if isinstance(line, Finished) else ages.for_people(line), health)
-        for line, health in found
-    ]
+def with_times(found, *reports):
+    times = ReadableTimes(*reports)
+    return [(times.write(line), health) for line, health in found]
 
 
 def list_warnings(data):
@@ -59,11 +57,6 @@ def list_pairs(data):
     ]
 
 
-def since(moment):
-    passed = ages.age(moment)
-    return f"for {passed}" if passed else f"since {moment}"
-
-
 def next_steps(data):
     is_one_site = len(data.get("sites", ())) == 1
     return [
@@ -83,7 +76,7 @@ def locate(service):
     line = service_state.describe(resource, state)
     if state.phase is not Phase.SERVES:
         return line, "bad"
-    return f"{line} {since(state.since)}" if state.since else line, "good"
+    return f"{line} {ages.for_how_long(state.since)}" if state.since else line, "good"
 
 
 def verdict_of_drill(done):

@@ -37,7 +37,7 @@ def to_lines(report: Mapping[str, Any]) -> list[Line]:
     ]
     errors = report.get("errors", [])
     lines = [line for pair in pairs for line in pair.to_lines()]
-    lines += change_list.tell_faults(parts.list_warnings(report), errors)
+    lines += parts.with_times(change_list.tell_faults(parts.list_warnings(report), errors), report)
     return [*lines, _sum_up(pairs, len(errors) + sum(len(pair.failures) for pair in pairs))]
 
 

@@ -3,11 +3,10 @@
 from _cmha.checks import service_state
 from _cmha.checks.service_state import Phase
 from _cmha.screens import parts, stepwise
-from _cmha.util import ages
 
 
 def to_lines(data):
-    then = data.get("next") and ages.shorten_since(data["next"])
+    then = data.get("next")
     if "done" in data:
         found = _story_of_work(data) + ([(then, None)] if then else [])
     else:

@@ -3,7 +3,6 @@
 from _cmha.checks import service_state
 from _cmha.checks.service_state import Phase
 from _cmha.screens import parts
-from _cmha.util import ages
 
 
 def to_lines(data):
@@ -28,7 +27,7 @@ def _story_of_recovery(done, is_confirmed):
     story = [
         (f"  {label}: {line}", None) for line in done["happened"] if line not in done["causes"]
     ]
-    story += [(f"  {ages.shorten_since(line)}", "poor") for line in done["left"]]
+    story += [(f"  {line}", "poor") for line in done["left"]]
     story += parts.notes(done, "  ")
     if is_confirmed:
         story += [

@@ -18,10 +18,10 @@ from _cmha.screens import (
     status,
     stepwise,
 )
-from _cmha.util import ages, repeated_lines
+from _cmha.util import repeated_lines
 
-# Reports that quote files, logs or examples, whose times stay as they are
-_QUOTING = ("plan", "rejoin", "help")
+# Reports that quote files, logs, examples or people, whose times stay as they are
+_QUOTING = ("plan", "rejoin", "help", "history")
 
 
 def to_lines(data):
@@ -35,9 +35,9 @@ def to_lines(data):
         first = [(f"error: {line}", health) for line, health in first]
     warnings = repeated_lines.merge(parts.list_warnings(data))
     first += [(f"warning: {line}", "poor") for line in warnings]
-    first = parts.with_times([(ages.shorten_since(line), health) for line, health in first])
     body = _REPORTS[data["report"]](data) + parts.managed_hosts(data) + parts.verdict_of_drill(data)
-    found = first + (body if data["report"] in _QUOTING else parts.with_times(body))
+    found = parts.with_times(first, data)
+    found += body if data["report"] in _QUOTING else parts.with_times(body, data)
     if data.get("test") is True and not data.get("error") and not data.get("errors"):
         found.append(("this was a dry run; to act, leave out test=True", None))
     return found

@@ -1,6 +1,6 @@
 """What a person reads of ``cmha.status``: a row for each pair, the worst first. Pure."""
 
-from _cmha.checks import pause, service_state
+from _cmha.checks import service_state
 from _cmha.checks.service_state import Phase
 from _cmha.screens import layout, parts
 from _cmha.util import ages
@@ -24,7 +24,7 @@ def to_lines(data):
         problems = (
             line.removesuffix(f"; {then}").removesuffix(f". {then}") for line in shown["problems"]
         )
-        told = [*map(ages.shorten_since, problems), *shown["outlook"]]
+        told = [*problems, *shown["outlook"]]
         found += [(f"      {line}", None) for line in told]
         if report.get("last_drill") and (report["health"] != "bad" or data.get("verbose")):
             drill = "last drill that passed" if report.get("last_failed_drill") else "last drill"
@@ -35,18 +35,7 @@ def to_lines(data):
             found += [(f"      {line}", None) for line in _fencing(report["fencing"])]
     if data.get("verbose") and "version" in data:
         found.append((f"cmha {data['version']} on this master", None))
-    return list(_keep_reasons(found + parts.next_steps(data), pairs))
-
-
-def _keep_reasons(found, pairs):
-    """The reason of a pause is a person's words, so a time within it stays as it was typed."""
-    reasons = {pause.show_reason(each["paused"]) for _, _, each in pairs if each.get("paused")}
-    quoted = [f"({reason})" for reason in reasons if reason]
-    for line, health in found:
-        if words := next((each for each in quoted if each in line), None):
-            yield layout.Finished(words.join(map(ages.for_people, line.split(words)))), health
-        else:
-            yield line, health
+    return found + parts.next_steps(data)
 
 
 def _ago(moment):
@@ -55,7 +44,7 @@ def _ago(moment):
 
 
 def _host(host, seen):
-    facts = [f"up {parts.since(seen['booted'])}" if seen["booted"] else ""]
+    facts = [f"up {ages.for_how_long(seen['booted'])}" if seen["booted"] else ""]
     facts += [f"{name} {seen[name.lower()] or 'unknown'}" for name in ("Corosync", "Pacemaker")]
     return f"{host}: {', '.join(filter(None, facts))}"
 
@@ -100,7 +89,7 @@ def _status_columns(report):
         for name, how in report["nodes"].items()
     )
     quorum = {True: "quorum", False: "no quorum", None: "no cluster"}[report["quorum"]]
-    since = parts.since(state.since) if state.since else ""
+    since = ages.for_how_long(state.since) if state.since else ""
     return _location(report["service"]["resource"], state), since, nodes, quorum
 
 

@@ -7,8 +7,6 @@ import email.utils
 import re
 import time
 
-_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
-_SINCE = re.compile(rf"\bsince ({_TIME})")
 # As cmha and Pacemaker write a time with its zone. One after "=" is an argument, and has to stay as it is.
 _ZONED = re.compile(
     r"(?<![=\w/.-])(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z| ?[+-]\d\d:?\d\d)(?![\w/])"
@@ -48,14 +46,18 @@ def duration(seconds: float) -> str:
     return f"{seconds / 60:.0f} min" if seconds < 7200 else f"{seconds / 3600:.1f} h"
 
 
-def shorten_since(line: str, now: float | None = None) -> str:
-    """A line with ``for 3 h`` in place of its first ``since TIME``. A later one may be a person's words."""
+def since(moment: str) -> str:
+    return f"since {moment}"
 
-    def shorten(found: re.Match[str]) -> str:
-        passed = age(found[1], now)
-        return f"for {passed}" if passed else found[0]
 
-    return _SINCE.sub(shorten, line, count=1)
+def for_how_long(moment: str) -> str:
+    """``for 3 h``, of a time in ISO 8601 and UTC; the time itself, where it has no age."""
+    passed = age(moment)
+    return f"for {passed}" if passed else since(for_people(moment))
+
+
+def has_time(text: str) -> bool:
+    return bool(_ZONED.search(text) or _IN_WORDS.search(text))
 
 
 def for_people(text: str) -> str:

@@ -9,8 +9,8 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any
 
-from _cmha.util import masking, printable
-from _cmha.util.findings import Finding
+from _cmha.util import advised, masking, printable
+from _cmha.util.findings import ERROR, Finding
 
 # As ``repr`` writes them
 _INVISIBLE = re.compile(r"\\(?:xa0|xad|u200[0-9a-f]|u202f|u2060|u3000|ufeff)")
@@ -35,6 +35,7 @@ class SiteError(Mistake):
     def __init__(
         self, path: str, problem: str, spoils: str = "", advice: str | None = None
     ) -> None:
+        problem, advice = advised.split(advised.add_advice(problem, advice))
         text = printable.line(f"pillar {path}: {masking.without_secrets(path, problem)}", 5000)
         advice = advice and printable.line(masking.without_secrets(path, advice), 5000)
         advice = with_advice(advice, _name_invisible(with_advice(text, advice)))
@@ -43,6 +44,10 @@ class SiteError(Mistake):
 
     def __str__(self) -> str:
         return "\n".join(each.line for each in self.mistakes)
+
+    def to_finding(self) -> Finding:
+        """Of this mistake alone."""
+        return Finding("pillar-invalid", ERROR, self.text, self.advice, path=self.path)
 
 
 def with_advice(text: str | None, advice: str | None) -> str:
@@ -123,12 +128,14 @@ def suggest(key: object, known: Iterable[object]) -> str | None:
     return f"did you mean {near}?" if near else None
 
 
-def matching(pattern: re.Pattern[str], what: str, more: str = "") -> Callable[[object, str], str]:
-    """A rule for text of a pattern; what it is, and what else to say of another text."""
+def matching(
+    pattern: re.Pattern[str], what: str, more: str = "", advice: str | None = None
+) -> Callable[[object, str], str]:
+    """A rule for text of a pattern; what it is, what else to say of another text, and what to do."""
 
     def rule(value: object, path: str) -> str:
         if not isinstance(value, str) or not pattern.fullmatch(value):
-            raise SiteError(path, f"is {described(value)}, but must be {what}{more}")
+            raise SiteError(path, f"is {described(value)}, but must be {what}{more}", advice=advice)
         return value
 
     return rule

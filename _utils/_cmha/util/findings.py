@@ -6,7 +6,6 @@ Each code has a row in docs/codes.md. Scripts and alerts go by codes, so a code 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
@@ -20,11 +19,6 @@ UNKNOWN: Final = "unknown"
 WARNING: Final = "warning"
 
 _JSON_KEYS = ("code", "severity", "site", "pair", "host", "path", "subject", "text", "advice")
-# A line may join several faults, or quote a tool. Only an order or a command after "; " is advice.
-_BEFORE_ADVICE = re.compile(
-    r"; (?=(?:add|check|declare|did you mean|fix|give|if|install|leave|let|make|mend|name|once|remove|run"
-    r"|say|see|set|use|when|write|salt(?:-run)?|systemctl|(?:crm_\w+|cibadmin|stonith_admin)(?= -)) )"
-)
 
 
 class Concern(Enum):
@@ -55,6 +49,8 @@ class Finding:
         What stands between text and advice in the line.
     concerns
         Before which actions it is a warning, see ``concerning``.
+    facts
+        Data that the text tells and that a screen writes in its own way, see ``reports.readable_times``.
     """
 
     code: str
@@ -68,6 +64,7 @@ class Finding:
     pair: str | None = None
     separator: str = "; "
     concerns: frozenset[Concern] = field(default=frozenset(), compare=False, repr=False)
+    facts: Mapping[str, Any] = field(default_factory=dict, compare=False, repr=False)
 
     @property
     def line(self) -> str:
@@ -99,18 +96,10 @@ class Finding:
     def with_severity(self, severity: Severity) -> Finding:
         return replace(self, severity=severity)
 
-    def to_json(self) -> dict[str, str | None]:
+    def to_json(self) -> dict[str, Any]:
         """The finding in a report, or in a host's answer."""
-        return {key: getattr(self, key) for key in _JSON_KEYS}
-
-
-def from_line(code: str, severity: Severity, line: str, host: str | None = None) -> Finding:
-    """
-    A finding of a fault that comes as a finished line, as execution functions return them. The caller knows
-    the code from what it has asked. The finding's line is the given one, wherever its advice begins.
-    """
-    text, *advice = _BEFORE_ADVICE.split(line, maxsplit=1)
-    return Finding(code, severity, text, advice[0] if advice else None, host)
+        fields = {key: getattr(self, key) for key in _JSON_KEYS}
+        return {**fields, "facts": dict(self.facts)} if self.facts else fields
 
 
 def only_host(hosts: Sequence[str]) -> str | None:
@@ -142,7 +131,8 @@ def summarize(lead: str, causes: Sequence[Finding]) -> Finding:
     """One finding that tells a consequence, ``lead``, and then its causes. It has the first one's code."""
     *others, last = causes
     text = lead + join([*others, last.text])
-    return replace(causes[0], text=text, advice=last.advice, separator=last.separator)
+    facts = {key: value for each in causes for key, value in each.facts.items()}
+    return replace(causes[0], text=text, advice=last.advice, separator=last.separator, facts=facts)
 
 
 def to_plain(value: Any) -> Any:
@@ -152,6 +142,8 @@ def to_plain(value: Any) -> Any:
     """
     if isinstance(value, Finding):
         return value.line
+    if isinstance(value, str):
+        return str(value)  # YAML can't write a subclass, such as ``Advised``
     if isinstance(value, Mapping):
         return {key: _plain_field(key, each) for key, each in value.items()}
     if isinstance(value, list):

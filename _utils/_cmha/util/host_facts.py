@@ -261,6 +261,7 @@ class Fitness(ClouderaFacts):
     fence_devices: Lately[list[str]]  # their names in the CIB
     open_passwords: Lately[list[str]]  # see fencing.passwords.left
     no_agent: Lately[list[str]]  # see cmha_fencing.strangers
+    findings: Lately[list[SentFinding]]  # of the lines in watchdog, open_passwords and no_agent
     misunderstood: Lately[list[str]]  # see crm_agents.misunderstood
     in_our_maintenance: Lately[bool]  # the cluster is in an orchestration's maintenance mode
     paused: Lately[Optional[Pause]]  # see cib.pause_mark.in_force

@@ -48,7 +48,12 @@ def why_failed(states, is_real=False):
     first = _first_failure(states)
     if not first and is_real and (tested := _first_failure(states, None)):
         return f"{tested.get('__id__')} was only tested, not applied: {tested.get('comment')}"
-    return first and f"{first.get('__id__')}: {first.get('comment')}"
+    return first and quote(first)
+
+
+def quote(state):
+    """A state's id and comment, as ``why_failed`` has them."""
+    return f"{state.get('__id__')}: {state.get('comment')}"
 
 
 def first_failed(states):

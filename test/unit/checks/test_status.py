@@ -110,6 +110,7 @@ def test_each_field_is_documented(judge, facts, formula):
         "drill_lost_hosts",
         "incident",
         "is_built",
+        "last_pause",
     }
     only_with_new_options = {"unproven"}  # see test_java_trial.py
     fields = {*judge(facts, device="h3"), *added_at_the_master, *only_with_new_options}

@@ -24,6 +24,7 @@ from asked_host import (
 from facts import NEEDS
 from salt.exceptions import CommandExecutionError, SaltClientError
 
+from _cmha.checks import host_findings
 from _cmha.util.findings import WARNING, Finding
 
 # --- several answers at once ---------------------------------------------------------------------
@@ -173,6 +174,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "started": [],
         "outside": True,
         "no_agent": [],
+        "findings": [],
         "misunderstood": [],
         "in_our_maintenance": False,
         "paused": None,
@@ -826,7 +828,9 @@ def test_a_pillar_that_is_wrong_about_another_pair_only_is_told_and_compared_wit
     for other in ({}, None, {"nodes": 7}, {**there.pillar["pairs"]["mgmt"], "role": "sever"}):
         there.pillar["pairs"]["mgmt"] = other
         found = host.health(KNOWN)
-        assert "cmha:pairs:mgmt" in found.pop("wrong")
+        wrong, mistakes = found.pop("wrong"), host_findings.from_json(found.pop("findings"))
+        assert "cmha:pairs:mgmt" in wrong
+        assert [each.line for each in mistakes] == wrong.splitlines()
         assert found.pop("pillar") != good["pillar"]
         assert found == {key: good[key] for key in found}
         assert host.pending(planned=True)["corosync"] == {}

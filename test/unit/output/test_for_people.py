@@ -12,6 +12,7 @@ from pillars import SITE
 from sites_at_master import of
 
 from _cmha.master import terminal
+from _cmha.reports.readable_times import ReadableTimes
 from _cmha.util import ages, repeated_lines
 from _cmha.util.findings import WARNING, Finding
 
@@ -39,7 +40,7 @@ def typed(function, **more):
 @pytest.mark.parametrize(
     ("seconds", "said"),
     [
-        (-3600, f"since {NOON}"),
+        (-3600, "since 2026-11-24 12:00:00 UTC"),
         (-5, "for 0 s"),
         (59, "for 59 s"),
         (60, "for 1 min"),
@@ -48,14 +49,22 @@ def typed(function, **more):
         (400 * 86400, "for 400 d"),
     ],
 )
-def test_an_age(seconds, said):
-    assert ages.shorten_since(f"up since {NOON}", AT_NOON + seconds) == f"up {said}"
+def test_an_age(monkeypatch, seconds, said):
+    monkeypatch.setattr("time.time", lambda: AT_NOON + seconds)
+    assert ages.for_how_long(NOON) == said
 
 
-def test_what_is_no_time_or_comes_later_in_a_line_stays():
-    assert ages.shorten_since("since 2026-13-45T12:00:00Z") == "since 2026-13-45T12:00:00Z"
-    line = f"paused since {NOON} (down since {NOON})"
-    assert ages.shorten_since(line, AT_NOON) == f"paused for 0 s (down since {NOON})"
+def test_what_is_no_time_has_no_age():
+    assert ages.for_how_long("2026-13-45T12:00:00Z") == "since 2026-13-45T12:00:00Z"
+
+
+def test_only_the_time_that_a_report_has_as_data_becomes_an_age(monkeypatch):
+    monkeypatch.setattr("time.time", lambda: AT_NOON)
+    times = ReadableTimes({"paused": {"by": "ann", "since": NOON, "reason": f"down since {NOON}"}})
+    line = f"paused by ann since {NOON} (down since {NOON}); silent since {NOON}"
+    assert times.write(line) == (
+        f"paused by ann for 0 s (down since {NOON}); silent since {ages.for_people(NOON)}"
+    )
 
 
 @pytest.mark.parametrize(
@@ -78,7 +87,8 @@ def test_status_says_for_how_long(printed):
     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 3.5 * 3600))
     pair = {
         "health": "poor",
-        "problems": [f"paused since {since}"],
+        "problems": [f"paused by ann since {since}"],
+        "paused": {"by": "ann", "since": since, "reason": None},
         "dc": None,
         "quorum": True,
         "nodes": {"cms1": "online"},
@@ -87,7 +97,7 @@ def test_status_says_for_how_long(printed):
     }
     assert printed({"report": "status", "sites": {"east": {"cms": pair}}}) == [
         "poor  east cms  cm on cms1  for 3 h  cms1 online  quorum",
-        "      paused for 3 h",
+        "      paused by ann for 3 h",
     ]
 
 

@@ -241,11 +241,24 @@ def test_the_last_fault_costs_status_no_job(cms):
     assert {each[0] for each in cms.played.master.asked} == {"cmha_host.health"}
 
 
-@pytest.mark.parametrize("command", ["status", "history"])
-def test_a_time_in_the_reason_of_a_pause_stays_as_it_was_typed(cms, command):
-    reason = "until 2027-01-03T08:00:00+01:00"
-    cms.type("pause", "cms", reason=reason, confirm=True)
-    shown = "\n".join(cms.type(command))
+@pytest.mark.parametrize("stop", [False, True])
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "status",
+        "history",
+        "pause cms",
+        "failover cms",
+        "restart cms",
+        "leave cms1",
+        "patch",
+        "recover",
+    ],
+)
+def test_a_time_in_the_reason_of_a_pause_stays_as_it_was_typed(cms, typed, stop):
+    reason = "until 2027-01-03T08:00:00+01:00, down since 2027-01-02T08:00:00Z"
+    cms.type("pause", "cms", reason=reason, stop=stop, confirm=True)
+    shown = "\n".join(cms.type(*typed.split()))
     assert shown.count("until 2027") == shown.count(reason) > 0
     assert not NOT_FOR_PEOPLE.search(shown.replace(reason, ""))
 

@@ -25,7 +25,10 @@ def codes_given(node):
         function, *arguments = (
             node.args if name_of(node.func) == "partial" else [node.func, *node.args]
         )
-        if name_of(function) in ("Finding", "from_line", "refusal") and arguments:
+        if (
+            name_of(function) in ("Finding", "from_line", "to_finding", "of_lines", "refusal")
+            and arguments
+        ):
             return literals(arguments[0])
     if isinstance(node, ast.keyword) and node.arg == "code":
         return literals(node.value)

@@ -4,8 +4,9 @@ import dataclasses
 
 import pytest
 
+from _cmha.checks.lines_without_code import from_line
 from _cmha.util.errors import in_pillar
-from _cmha.util.findings import ERROR, WARNING, Finding, from_line, summarize, to_plain
+from _cmha.util.findings import ERROR, WARNING, Finding, summarize, to_plain
 
 SKEW = Finding("clock-skew", ERROR, "its clock is off", "see NTP")
 

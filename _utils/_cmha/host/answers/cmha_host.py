@@ -14,6 +14,7 @@ import salt.utils.network
 from salt.exceptions import CommandExecutionError, SaltException
 
 from _cmha.checks import host_findings, takeover
+from _cmha.checks.lines_without_code import from_line
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import guard_tag, heal_constraint, pause_mark
 from _cmha.cloudera import api as scm_api
@@ -68,8 +69,8 @@ from _cmha.pillar import platform as cmha_platform
 from _cmha.pillar import site as cmha_site
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
-from _cmha.util import refused_logins, salt_internals
-from _cmha.util.findings import WARNING, Finding, from_line
+from _cmha.util import findings, refused_logins, salt_internals
+from _cmha.util.findings import WARNING, Finding
 
 # Seconds in which a tool that a look needs has to answer; and all of them
 _FOR_EACH, _FOR_ALL = 4, 10
@@ -78,6 +79,14 @@ _API_SECONDS = 4
 _NO_ANSWER = ("cib", "waits")
 # The items of preflight:skip that connect, log in or run agents: without pillar, nobody knows that they may
 _ONLY_WITH_PILLAR = ("database", "database login", "server", "dependencies")
+
+
+class _WrongPillar(CommandExecutionError):
+    """``mistakes``: the finding of each of its lines, as a host sends them."""
+
+    def __init__(self, lines, mistakes):
+        super().__init__(lines)
+        self.mistakes = mistakes
 
 
 # --- facts ---------------------------------------------------------------------------------------
@@ -105,6 +114,9 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
     package = None
     if not versions["pacemaker"]:
         package = pacemaker_package.seek(__salt__, cmha["crmsh"], other_states)
+    unfit_sbd = host_findings.of_lines("sbd-unfit", _sbd_unfit(cmha, running, cib))
+    passwords = host_findings.of_lines("fence-password-in-cib", _open_passwords(cib))
+    no_agent = host_findings.of_lines("fence-agent-missing", _missing_fence_agents(cmha))
     return {
         "pillar": cmha_site.digest(pillar),
         "time": now,
@@ -151,17 +163,13 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "protection": scm_settings.protection(cmha["service"]) if is_server else None,
         **scm_database.as_answer(_database() if is_server else None),
         "needs": _needs_for_preflight(cmha, cib, running),
-        "watchdog": _sbd_unfit(cmha, running, cib),
+        "watchdog": findings.lines(unfit_sbd),
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
         "fenced": cmha_fencing.on(cib),
         "fence_devices": cib_fencing.devices(cib),
-        "open_passwords": cmha_fence_passwords.left(
-            cib_configuration.model(cib, ["primitives"])["primitives"]
-        ),
-        # who names a package has it installed
-        "no_agent": []
-        if cmha["fencing"]["packages"]
-        else cmha_fencing.strangers(cmha["fence_devices"], bool(cmha["fence_plugins"])),
+        "open_passwords": findings.lines(passwords),
+        "no_agent": findings.lines(no_agent),
+        "findings": host_findings.to_json(unfit_sbd + passwords + no_agent),
         "misunderstood": crm_agents.misunderstood(cmha["pacemaker"], cib),
         "in_our_maintenance": maintenance["on"] and maintenance["ours"],
         "paused": pause_mark.in_force(cib),
@@ -174,6 +182,16 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "upgraders": site_salt.find_upgrading_states(other_states)
         + automatic_reboots.find_settings(__grains__.get("os_family")),
     }
+
+
+def _open_passwords(cib):
+    return cmha_fence_passwords.left(cib_configuration.model(cib, ["primitives"])["primitives"])
+
+
+def _missing_fence_agents(cmha):
+    if cmha["fencing"]["packages"]:  # who names a package has it installed
+        return []
+    return cmha_fencing.strangers(cmha["fence_devices"], bool(cmha["fence_plugins"]))
 
 
 def _why_rules_are_not_loaded(cmha):
@@ -223,6 +241,8 @@ def health(known=None, saltenv=None, pillarenv=None):
             has_page_failed = bool(here["service"]["running"]) and here["answers"] is False
             compared = _compared(seen, wanted)
             drift = compared["drift"]
+            mistakes = wrong.mistakes if isinstance(wrong, _WrongPillar) else []
+            own_findings = host_findings.to_json(drift) + mistakes
             facts = {
                 **{key: each for key, each in seen.items() if key not in _NO_ANSWER},
                 **here,
@@ -230,7 +250,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 **life,
                 "roles": roles,
                 "api": _api(pillar, wanted) if here["service"]["running"] else None,
-                "wrong": wrong,
+                "wrong": str(wrong) if wrong else None,
                 "saved": None
                 if seen["cluster"] or seen["waits"]
                 else _saved(given.get("resource")),
@@ -243,7 +263,7 @@ def health(known=None, saltenv=None, pillarenv=None):
                 "pillar": pillar and cmha_site.digest(pillar),
                 **compared,
                 "drift": [finding.line for finding in drift],
-                "findings": seen["findings"] + here["findings"] + host_findings.to_json(drift),
+                "findings": seen["findings"] + here["findings"] + own_findings,
             }
             failures = (seen["cluster"] or {}).get("failures", ())
             cmha_failed_start.note_failures(given.get("resource"), failures)
@@ -351,7 +371,7 @@ def _declared(saltenv, pillarenv, digest_):
     try:
         pillar = _pillar(saltenv, pillarenv)
     except CommandExecutionError as error:
-        return None, None, str(error)
+        return None, None, error
     return pillar, *_wanted(pillar, saltenv, digest_)
 
 
@@ -360,7 +380,7 @@ def _wanted(pillar, saltenv, digest_):
     try:
         return _mapping(pillar, saltenv, digest_), None
     except CommandExecutionError as error:
-        wrong = str(error)
+        wrong = error
     try:
         return _mapping(_of_this_host(pillar), saltenv), wrong
     except CommandExecutionError:
@@ -393,11 +413,11 @@ def _compared(seen, cmha):
     if seen["cluster"] and seen["cluster"]["fencing"]:
         with host_findings.catch(drift, __grains__["id"]):
             drift += _unconfigured_devices(seen["cib"])
-            drift += map(_of_sbd, sbd_devices.missing(seen["cib"]))
+            drift += host_findings.of_lines("sbd-unfit", sbd_devices.missing(seen["cib"]))
             properties = _properties(seen["cib"])
-            drift += map(_of_sbd, cmha_sbd.problems(properties, starts=True))
+            drift += host_findings.of_lines("sbd-unfit", cmha_sbd.problems(properties, starts=True))
             quick = device and cmha_sbd.too_quick(properties, quorum_device.sync_timeout(device))
-            drift += [from_line("watchdog-timeout-too-short", WARNING, quick)] if quick else []
+            drift += host_findings.of_lines("watchdog-timeout-too-short", [quick] if quick else [])
     if seen["corosync"]:
         with host_findings.catch(drift, __grains__["id"]):
             drift += [
@@ -415,10 +435,6 @@ def _compared(seen, cmha):
         "device": cmha_qdevice.status() if device else None,
         "disks": cmha_sbd.disks_found(cmha["fencing"]["sbd"]),
     }
-
-
-def _of_sbd(line):
-    return from_line("sbd-unfit", WARNING, line)
 
 
 def pending(planned=False, saltenv=None, pillarenv=None):
@@ -519,7 +535,7 @@ def _mapping(pillar, saltenv, digest_=None):
         lambda: formula_map.mapping(*tables, pillar=pillar),
     )
     if "error" in cmha:
-        raise CommandExecutionError(cmha["error"])
+        raise _WrongPillar(cmha["error"], cmha.get("mistakes", []))
     return {**cmha, "saltenv": saltenv}
 
 

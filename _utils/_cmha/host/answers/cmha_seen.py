@@ -10,7 +10,7 @@ import time
 import salt.utils.systemd
 from salt.exceptions import CommandExecutionError
 
-from _cmha.checks import host_findings
+from _cmha.checks import host_findings, lines_without_code
 from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import pause_mark
 from _cmha.cloudera import database as scm_database
@@ -24,6 +24,7 @@ from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import cmha_resource_agent, crm
 from _cmha.host.system import cmha_daemons, uptime
 from _cmha.pacemaker import values as cib_values
+from _cmha.util import findings
 from _cmha.util import versions as version_order
 from _cmha.util.findings import WARNING, Finding
 from _cmha.util.processes import is_being_started
@@ -125,6 +126,10 @@ def service(seen, resource, service, port, seconds):
     started = min(filter(None, since.values()), default=None)
     is_starting = cluster and known and not here and is_being_started("/proc", resource)
     stopped_by_hand = cmha_life.find_stop_by_hand()
+    faults = [agent_says["fault"]] if known and agent_says["fault"] else []
+    unable = host_findings.of_lines("service-cannot-start", faults) + hindered
+    unfenced = host_findings.of_lines("cannot-fence", _unfenced(cluster, here) if cluster else [])
+    duel = host_findings.of_lines("fence-race", _duel(cluster, cib) if cluster else [])
     return {
         "since": since,
         "service": {
@@ -143,20 +148,17 @@ def service(seen, resource, service, port, seconds):
         **scm_database.as_answer(scm_settings.database() if port else None),
         "frozen": agent_says["frozen"],
         "frozen_pid": agent_says.get("frozen_pid"),
-        "unable": [
-            *([agent_says["fault"]] if known and agent_says["fault"] else []),
-            *(each.line for each in hindered),
-        ],
+        "unable": findings.lines(unable),
         "survival": {
             node: {key: each[key] for key in ("takes_over", "why")}
             for node, each in survival.items()
         },
         "findings": [cause for each in survival.values() for cause in each.get("findings", ())]
-        + [each.to_json() for each in hindered],
+        + host_findings.to_json(unable + unfenced + duel),
         "twice": twice,
         "depends": depends,
-        "unfenced": _unfenced(cluster, here) if cluster else [],
-        "duel": _duel(cluster, cib) if cluster else [],
+        "unfenced": findings.lines(unfenced),
+        "duel": findings.lines(duel),
         "unsure": unsure,
     }
 
@@ -181,7 +183,7 @@ def as_lines(lines):
     except CommandExecutionError as error:
         own = f"{__grains__['id']}: "
         said = str(error)
-        lines.append(said[len(own) :] if said.startswith(own) else said)
+        lines.append(lines_without_code.find_advice(said.removeprefix(own)))
 
 
 def _page(port, seconds, is_started):

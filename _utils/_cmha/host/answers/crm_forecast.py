@@ -23,21 +23,23 @@ from _cmha.host.sbd import cmha_sbd, sbd_devices
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import crm_mon, crm_simulate, fence_agents
+from _cmha.util import advised
 from _cmha.util import versions as version_order
-from _cmha.util.findings import WARNING, Finding, from_line
+from _cmha.util.advised import Advised
+from _cmha.util.findings import WARNING, Finding
 
 # Seconds for a fence device
 _FOR_A_DEVICE = 25
 # What sbd does: with two_node half of the nodes has quorum for Corosync, and not for sbd
-_LEFT_ALONE = (
+_LEFT_ALONE = Advised(
     "SBD runs without a disk: when one host fails, the watchdog also resets the surviving host, because "
-    "SBD ignores Corosync's two_node; give the pair a quorum device, or give SBD a disk, or stop using SBD "
-    "(docs/fencing.md)"
+    "SBD ignores Corosync's two_node",
+    "give the pair a quorum device, or give SBD a disk, or stop using SBD (docs/fencing.md)",
 )
 _WAITS_FOR_WATCHDOGS = "2.1.8"
-_GIVES_UP = (
-    "fencing times out before stonith-watchdog-timeout has passed, so a lost host never counts as "
-    "reset; set a longer stonith-timeout in pillar"
+_GIVES_UP = Advised(
+    "fencing times out before stonith-watchdog-timeout has passed, so a lost host never counts as reset",
+    "set a longer stonith-timeout in pillar",
 )
 # The words have changed, the sense hasn't
 _NO_DEVICE = re.compile(
@@ -318,7 +320,7 @@ def _without(dead, xml, seen, resource):
         first = _fences(seen, xml) and _waits_for_fencing(xml, resource, nodes[dead]["id"], left)
         why = _not_fenced(dead, nodes, xml, others) if first else []
         if why:
-            return None, [from_line("cannot-fence", WARNING, line) for line in why]
+            return None, host_findings.of_lines("cannot-fence", why)
         return found, [
             Finding(
                 "dependency-starts-nowhere",
@@ -375,8 +377,9 @@ def _not_fenced(dead, nodes, xml, others):
     lines = _unfenced(dead, xml, others, _is_up(nodes[dead]))
     for name, each in nodes.items():
         if name != dead and each["unclean"] and not each["remote"]:
+            advice = f"if {name} is no longer a node, run crm_node --force --remove {each['id']}"
             lines += [
-                f"{line}; if {name} is no longer a node, run crm_node --force --remove {each['id']}"
+                advised.add_advice(line, advice)
                 for line in _unfenced(name, xml, others, online=False)
             ]
     return lines
@@ -398,13 +401,14 @@ def _unfenced(dead, xml, others, online=True):
         is_late = cib_fencing.gives_watchdog_up(xml)
         old = version_order.is_before(crm.version(), _WAITS_FOR_WATCHDOGS)
         return [_GIVES_UP] if is_late and old else []
+    look = f"see stonith_admin --list {dead}"
     answer = cmha_bounded.run(["stonith_admin", "--list", dead])
     if answer.get("late"):  # it asks the devices themselves, and some take their time
         with cmha_bounded.patience():
             answer = cmha_bounded.run(["stonith_admin", "--list", dead], seconds=_FOR_A_DEVICE)
     said = answer["stdout"] + answer["stderr"]
     if answer.get("late"):
-        line = f"no responding fence device can fence {dead}; see stonith_admin --list {dead}"
+        line = Advised(f"no responding fence device can fence {dead}", look)
         return [line] if device_check.are_all_down() else []
     if answer["retcode"] != 0 and not _NO_DEVICE.search(said):
         lines = " ".join(said.split())[:300]
@@ -412,7 +416,7 @@ def _unfenced(dead, xml, others, online=True):
             f"{__grains__['id']}: stonith_admin --list {dead} failed: {lines}"
         )
     if _NO_DEVICE.search(said):
-        return [f"no running fence device can fence {dead}; see stonith_admin --list {dead}"]
+        return [Advised(f"no running fence device can fence {dead}", look)]
     devices = _devices(xml, answer["stdout"])
     silent = _silent(dead, devices, xml, online)
     levels = cib_fencing.fencing_levels(xml, dead)
@@ -420,7 +424,11 @@ def _unfenced(dead, xml, others, online=True):
     helps = {name for name, each in devices.items() if fence_agents.asks_the_network(each["agent"])}
     why = _lacking(dead, levels, works, helps)
     if not levels and silent and not works:
-        why = [f"no responding fence device can fence {dead}: {'; '.join(silent.values())}"]
+        *faults, last = silent.values()
+        lead = f"no responding fence device can fence {dead}: " + "".join(
+            f"{each}; " for each in faults
+        )
+        why = [advised.prefix(lead, last)]
     return why
 
 
@@ -444,13 +452,13 @@ def _silent(dead, devices, xml, online):
             continue
         fault = device_check.find_fault(name, device, dead, xml, _FOR_A_DEVICE, is_online=online)
         if fault:
-            silent[name] = f"{name}: {fault}"
+            silent[name] = advised.prefix(f"{name}: ", fault)
             continue
         params = device.get("params", {})
         time = fence_agents.time_for(params, properties)
         useless = sbd_devices.useless(device["agent"], params, time)
         if useless:
-            silent[name] = f"{name}: {useless}"
+            silent[name] = advised.prefix(f"{name}: ", useless)
     return silent
 
 
@@ -468,9 +476,8 @@ def _lacking(dead, levels, running, helps=frozenset()):
     said = ", ".join(
         f"level {index} is missing {' and '.join(each)}" for index, each in lacks.items()
     )
-    return [
-        f"no level of the fencing topology can fence {dead}: {said}; see stonith_admin --list {dead}"
-    ]
+    text = f"no level of the fencing topology can fence {dead}: {said}"
+    return [Advised(text, f"see stonith_admin --list {dead}")]
 
 
 def _why_not(node, dead, state, xml, takes_over):

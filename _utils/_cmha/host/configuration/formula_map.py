@@ -39,6 +39,8 @@ from _cmha.pillar import site as cmha_site
 from _cmha.util import code_digest as cmha_code
 from _cmha.util import commands as cmha_advice
 from _cmha.util import versions as version_order
+from _cmha.util.errors import SiteError
+from _cmha.util.findings import to_plain
 
 # The last part of Salt's root directory on a host where salt-ssh runs it
 _OF_SALT_SSH = "running_data"
@@ -117,11 +119,15 @@ def _mapping(defaults, platforms, pillar):
         packages = cmha_platform.packages(platform, crmsh, backend, has_device, for_fencing)
         daemons = _services(cmha_site.daemons(has_device))
         _need_systemd_for_sbd(pair)
+    except SiteError as error:
+        mistakes = [each.to_finding().to_json() for each in error.mistakes]
+        return {"error": str(error), "mistakes": mistakes}
     except (ValueError, CommandExecutionError) as error:
         return {"error": str(error)}
     cmha = {
         **platform,
         **pair,
+        "heard_by": to_plain(pair["heard_by"]),
         "platform": platform["platform"],
         "saltenv": __opts__.get("saltenv") or "base",
         "site": site["site"],

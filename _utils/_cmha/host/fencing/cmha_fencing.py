@@ -29,8 +29,9 @@ from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import meta_attributes as cib_meta
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import spelling
-from _cmha.util import masking, private_file
+from _cmha.util import advised, masking, private_file
 from _cmha.util import versions as version_order
+from _cmha.util.advised import Advised
 
 # Of an agent's status
 _ON, _OFF = 0, 2
@@ -282,7 +283,7 @@ def strangers(devices, has_plugins=True):
         if not cmha_fence_packages.knows(each["agent"])
     }
     lines = [
-        f"{name}: {_there_is_no(program)}"
+        advised.prefix(f"{name}: ", _there_is_no(program))
         for name, program in found.items()
         if program and not salt.utils.path.which(program)
     ]
@@ -294,17 +295,21 @@ def _unsupported_plugins(devices):
         return []  # somebody has brought them
     plugin = fence_agents.plugin
     return [
-        f"{name}: {plugin(each['agent'])} is an agent of cluster-glue, which this distribution's Pacemaker "
-        "doesn't support; use an agent of fence-agents, such as fence_ipmilan"
+        Advised(
+            f"{name}: {plugin(each['agent'])} is an agent of cluster-glue, which this distribution's "
+            "Pacemaker doesn't support",
+            "use an agent of fence-agents, such as fence_ipmilan",
+        )
         for name, each in devices.items()
         if plugin(each["agent"])
     ]
 
 
 def _there_is_no(agent):
-    meant = cmha_fence_packages.meant(agent)
-    and_then = f"{meant} Otherwise," if meant else ";"
-    return f"the fence agent {agent} isn't installed{and_then} name its package in cmha:fencing:packages"
+    question = cmha_fence_packages.suggest(agent)
+    advice = "name its package in cmha:fencing:packages"
+    advice = f"{question} Otherwise, {advice}" if question else advice
+    return Advised(f"the fence agent {agent} isn't installed", advice)
 
 
 def _judged(said, params, target, online):
@@ -337,9 +342,10 @@ def _takes():
 
 def _twice_line(params, sent):
     (own,) = {"port", "plug"} - {sent}
-    return (
+    return Advised(
         f"the device has {own}={params[own]}, and Pacemaker would also send the node's name as {sent}, so "
-        f"the agent may switch the wrong machine; add pcmk_host_argument: {own} to the device's params"
+        "the agent may switch the wrong machine",
+        f"add pcmk_host_argument: {own} to the device's params",
     )
 
 

@@ -8,6 +8,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from _cmha.checks import lines_without_code
 from _cmha.cib import configuration
 from _cmha.fencing import passwords
 from _cmha.host.fencing import cmha_fencing
@@ -36,7 +37,7 @@ def find_fault(
     account = refused_logins.Account(f"device-{name}", login, refused_logins.is_backing_off())
     refusal = account.recall_refusal()
     if refusal and _last_start(cib, name, target) < int(refusal.at):
-        return refusal.text
+        return lines_without_code.find_advice(refusal.text)  # a note has only the line
 
     began = time.monotonic()
     with cmha_bounded.patience():
@@ -44,11 +45,12 @@ def find_fault(
     if answer["works"] is not False:
         account.note_success()
         return None
+    why: str = answer["why"]
     if answer["late"]:  # a cloud may take its time, and work all the same
-        return str(answer["why"]) if _has_failed(crm.status(), name) else None
+        return why if _has_failed(crm.status(), name) else None
     if time.monotonic() - began < _REFUSAL_SECONDS:
-        account.note_refusal(answer["why"])
-    return str(answer["why"])
+        account.note_refusal(why)
+    return why
 
 
 def are_all_down() -> bool:

@@ -14,6 +14,7 @@ from _cmha.cloudera.host_files import USER
 from _cmha.host.dunders import __grains__
 from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.util import processes, regular_file
+from _cmha.util.advised import Advised
 from _cmha.util.processes import read_stat
 
 # Pacemaker's OCF_ROOT; the path is the guide's.
@@ -267,7 +268,7 @@ def _fault(agent, params, unit, said):
         return f"{agent} is missing: systemd has no unit {name}"
     # init scripts, too, pass on to systemd
     if unit["masked"]:
-        return f"{unit['name']} is masked; run systemctl unmask {unit['name']}"
+        return Advised(f"{unit['name']} is masked", f"run systemctl unmask {unit['name']}")
     return unit.get("late")
 
 

@@ -15,7 +15,8 @@ from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import sbd_disk
 from _cmha.host.system import cmha_bounded, cmha_services, started_with
 from _cmha.pacemaker import values as cib_values
-from _cmha.util import environment_file, shell_variables
+from _cmha.util import advised, environment_file, shell_variables
+from _cmha.util.advised import Advised
 from _cmha.util.processes import cluster_pids
 
 # Where a distribution keeps its settings, and where its process says that it runs
@@ -61,15 +62,20 @@ def problems(properties, starts=False):
     if not there:
         doing = "start with Corosync" if starts else "run"
         return [
-            f"{name} is {value}, but SBD doesn't {doing} on this host, so Pacemaker would shut down; set up "
-            f"SBD (docs/fencing.md, SBD), or set {name}: 0 while the cluster runs"
+            Advised(
+                f"{name} is {value}, but SBD doesn't {doing} on this host, so Pacemaker would shut down",
+                f"set up SBD (docs/fencing.md, SBD), or set {name}: 0 while the cluster runs",
+            )
         ]
     needs = _watchdogs_time()
     if isinstance(wanted, int) and isinstance(needs, int) and 0 < wanted <= needs:
         return [
-            f"{name} is {value}, but SBD's watchdog needs {needs / 1000:g} s to reset this host "
-            "(SBD_WATCHDOG_TIMEOUT), so Pacemaker would shut down, or start the service on the peer while "
-            f"the service still runs here; set {name}: {2 * needs / 1000:g}s"
+            Advised(
+                f"{name} is {value}, but SBD's watchdog needs {needs / 1000:g} s to reset this host "
+                "(SBD_WATCHDOG_TIMEOUT), so Pacemaker would shut down, or start the service on the peer "
+                "while the service still runs here",
+                f"set {name}: {2 * needs / 1000:g}s",
+            )
         ]
     return []
 
@@ -89,12 +95,14 @@ def unfit(wanted):
     found = [sbd_disk.unfit(disk, wanted["timeout"]) for disk in wanted["disks"]]
     lines = [line for line in found if line]
     if len(lines) < len(found):
-        lines = [f"{line}; {_WITHOUT_IT}" for line in lines]
+        lines = [advised.add_advice(line, _WITHOUT_IT) for line in lines]
     if not _is_watchdog(watchdog) and not _loads_driver():
         lines.append(
-            f"SBD needs a watchdog, and {watchdog} is missing or isn't a watchdog device; run modprobe "
-            "with the watchdog's driver, or modprobe softdog if the host has no hardware watchdog. To "
-            "load the driver at boot, see docs/fencing.md, SBD"
+            Advised(
+                f"SBD needs a watchdog, and {watchdog} is missing or isn't a watchdog device",
+                "run modprobe with the watchdog's driver, or modprobe softdog if the host has no hardware "
+                "watchdog. To load the driver at boot, see docs/fencing.md, SBD",
+            )
         )
     return lines
 
@@ -176,11 +184,11 @@ def too_quick(properties, sync_timeout):
     ):
         return None
     least = cmha_sbd.least_timeout(sync_timeout)
-    return (
+    return Advised(
         f"SBD's watchdog resets this host after {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT), but Corosync "
         f"waits up to {sync_timeout / 1000:g} s for the quorum device when a host is lost, so the surviving "
-        f"host may be reset too; set SBD_WATCHDOG_TIMEOUT={least // 1000} on both hosts, see "
-        "docs/fencing.md, SBD"
+        "host may be reset too",
+        f"set SBD_WATCHDOG_TIMEOUT={least // 1000} on both hosts, see docs/fencing.md, SBD",
     )
 
 
@@ -266,13 +274,19 @@ def in_the_way(properties, has_device):
     disks = watched()
     if not disks and not has_device and not timeout(properties):
         return [
-            "SBD is enabled on this host with neither a disk nor a quorum device, so SBD would reset this "
-            "host as soon as the peer is lost; add one of the two, or see docs/fencing.md, Stop using SBD"
+            Advised(
+                "SBD is enabled on this host with neither a disk nor a quorum device, so SBD would reset "
+                "this host as soon as the peer is lost",
+                "add one of the two, or see docs/fencing.md, Stop using SBD",
+            )
         ]
     if disks and not any(map(_head, disks)):
         return [
-            f"SBD is enabled on this host, but {' and '.join(disks)} is missing or not prepared for SBD, so "
-            "Corosync can't start; fix the disk, or turn SBD off: systemctl disable sbd"
+            Advised(
+                f"SBD is enabled on this host, but {' and '.join(disks)} is missing or not prepared for "
+                "SBD, so Corosync can't start",
+                "fix the disk, or turn SBD off: systemctl disable sbd",
+            )
         ]
     return []
 

@@ -15,15 +15,18 @@ from _cmha.host.sbd import cmha_sbd, sbd_disk
 from _cmha.host.system import cmha_services
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
+from _cmha.util import advised
+from _cmha.util.advised import Advised
 
-_NOT_BY_QUORUM = (
+_NOT_BY_QUORUM = Advised(
     "Pacemaker expects the watchdog to reset a host that is cut off (stonith-watchdog-timeout), but SBD "
-    "keeps this host running as long as its disk answers, so both hosts would run the service; use fence "
-    "devices, and set pacemaker: {properties: {stonith-watchdog-timeout: 0}}"
+    "keeps this host running as long as its disk answers, so both hosts would run the service",
+    "use fence devices, and set pacemaker: {properties: {stonith-watchdog-timeout: 0}}",
 )
-_DOES_NOT_RUN = (
+_DOES_NOT_RUN = Advised(
     "SBD doesn't run on this host, so the host would ignore a reset request on the SBD disk, and both hosts "
-    "would run the service; see docs/fencing.md, SBD, for how to start SBD with Corosync"
+    "would run the service",
+    "see docs/fencing.md, SBD, for how to start SBD with Corosync",
 )
 
 
@@ -73,10 +76,10 @@ def unwatched(agent, params):
     others = _others(named, watched)
     if not others:
         return None
-    return (
+    return Advised(
         f"the device writes to {' and '.join(others)}, but SBD on this host watches "
-        f"{' and '.join(watched) or 'no disk'} (SBD_DEVICE), so the host would keep running when fenced; "
-        "name the same disks for the device and for SBD"
+        f"{' and '.join(watched) or 'no disk'} (SBD_DEVICE), so the host would keep running when fenced",
+        "name the same disks for the device and for SBD",
     )
 
 
@@ -102,9 +105,10 @@ def too_slow(agent, params, time):
     waits = max((_msgwait(disk) for disk in disks), default=0)
     if waits * 1000 < time:
         return None
-    return (
+    return Advised(
         f"SBD gives a host {waits} s to reset (msgwait of {', '.join(disks)}), but Pacemaker gives up after "
-        f"{time / 1000:g} s, so no host could be fenced; set pcmk_reboot_timeout: {2 * waits}s"
+        f"{time / 1000:g} s, so no host could be fenced",
+        f"set pcmk_reboot_timeout: {2 * waits}s",
     )
 
 
@@ -131,8 +135,11 @@ def left_behind(xml, wanted, pacemaker):
         *pacemaker.get("absent", {}).get("primitives", ()),
     ]
     return [
-        f"{name} fences through a disk that SBD would no longer watch, so a host would keep running when "
-        f"fenced; remove the device with pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair"
+        Advised(
+            f"{name} fences through a disk that SBD would no longer watch, so a host would keep running "
+            "when fenced",
+            f"remove the device with pacemaker: {{absent: {{primitives: [{name}]}}}} for this pair",
+        )
         for name, agent, params in _on_disks(xml)
         if name not in declared and _others(_disks_of(agent, params), disks)
     ]
@@ -162,11 +169,14 @@ def foreseen(xml, wanted, pacemaker, node):
         return [_NOT_BY_QUORUM]
     if on_disks and not starts:
         return [
-            "SBD doesn't start with Corosync on this host, so the host would ignore a reset request on "
-            "the SBD disk, and both hosts would run the service; run systemctl enable sbd"
+            Advised(
+                "SBD doesn't start with Corosync on this host, so the host would ignore a reset request on "
+                "the SBD disk, and both hosts would run the service",
+                "run systemctl enable sbd",
+            )
         ]
     found = {name: _for_another_name(params, node) for name, _, params in on_disks}
-    return [f"{name}: {why}" for name, why in found.items() if why]
+    return [advised.prefix(f"{name}: ", why) for name, why in found.items() if why]
 
 
 def _as_declared(xml, pacemaker):
@@ -198,7 +208,7 @@ def missing(xml):
     if on_disks and not cmha_sbd.running():
         return [_DOES_NOT_RUN]
     found = {name: misses(agent, params) for name, agent, params in on_disks}
-    return [f"{name}: {why}" for name, why in found.items() if why]
+    return [advised.prefix(f"{name}: ", why) for name, why in found.items() if why]
 
 
 def _is_left_to_the_watchdog(xml, on_disks):
@@ -239,9 +249,10 @@ def _unread(agent, params):
     is_heard = len(_others(read, named)) < len(read)
     if is_heard or not read:
         return None
-    return (
+    return Advised(
         f"the device writes to {' and '.join(named) or 'no disk'}, but SBD on this host still reads "
-        f"{' and '.join(read)} until it restarts, so the host would keep running when fenced; {_restart()}"
+        f"{' and '.join(read)} until it restarts, so the host would keep running when fenced",
+        _restart(),
     )
 
 
@@ -270,10 +281,10 @@ def _for_another_name(params, node):
     plug, slot = _plug(params, node), cmha_sbd.slot()
     if not plug or plug.lower() == slot.lower():
         return None
-    return (
+    return Advised(
         f"the device writes to the slot {plug} of SBD's disk, but this host reads the slot {slot} (uname "
-        f"-n), and would keep running when fenced; set the host's name to {plug}, or set plug: {slot} on "
-        "the device"
+        "-n), and would keep running when fenced",
+        f"set the host's name to {plug}, or set plug: {slot} on the device",
     )
 
 
@@ -282,9 +293,10 @@ def _for_a_name_since_the_start(params, node):
     taken = plug and cmha_sbd.slot_taken()
     if not taken or plug.lower() == taken.lower():
         return None
-    return (
+    return Advised(
         f"the device writes to the slot {plug} of SBD's disk, but this host still reads the slot {taken} "
-        f"until SBD restarts, and would keep running when fenced; {_restart()}"
+        f"until SBD restarts, and would keep running when fenced",
+        _restart(),
     )
 
 

@@ -8,7 +8,9 @@ import stat
 
 from salt.exceptions import CommandExecutionError
 
+from _cmha.checks import lines_without_code
 from _cmha.host.system import cmha_bounded
+from _cmha.util.advised import Advised
 
 # All that SBD writes lies in this, and so does what tells that a disk holds something: a table of
 # partitions, a file system, a volume of LVM
@@ -67,17 +69,18 @@ def unfit(disk, watchdog=None):
     try:
         there = head(disk)
         if there is None and not is_empty(disk):
-            return (
-                f"{disk} has data on it, and isn't prepared for SBD; if the data is no longer needed, run "
-                f"sbd -d {disk} create"
+            return Advised(
+                f"{disk} has data on it, and isn't prepared for SBD",
+                f"if the data is no longer needed, run sbd -d {disk} create",
             )
     except CommandExecutionError as error:
-        return str(error)
+        return lines_without_code.find_advice(str(error))
     if there and watchdog not in (None, there["watchdog"]):
-        return (
+        return Advised(
             f"SBD uses the watchdog timeout that is stored on {disk}, {there['watchdog']} s, but pillar's "
-            f"SBD_WATCHDOG_TIMEOUT is {watchdog}; remove that key, or stop the cluster on both hosts and "
-            f"run {' '.join(_create(disk, watchdog))}"
+            f"SBD_WATCHDOG_TIMEOUT is {watchdog}",
+            "remove that key, or stop the cluster on both hosts and "
+            f"run {' '.join(_create(disk, watchdog))}",
         )
     return None
 
