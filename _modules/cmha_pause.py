@@ -38,7 +38,7 @@ def end() -> bool:
     return cmha_pause.end()
 
 
-def end_and_start(resource: str, node: str, timeout: int) -> bool:
+def end_and_start(resource: str, node: str, timeout: int, probes: bool = False) -> bool:
     """
     As ``end``, for a stopped service. Until Pacemaker has started it, a constraint prefers a node by the
     service's stickiness. The constraint is removed also if nobody waits for this job any more.
@@ -49,12 +49,14 @@ def end_and_start(resource: str, node: str, timeout: int) -> bool:
         Where the service was.
     timeout
         The most seconds for which the constraint stays.
+    probes
+        Begin with what ``probe`` does.
 
     Returns whether there was a mark of a pause. Raises ``CommandExecutionError``.
 
     CLI Example: none; ``salt-run cmha.resume`` is what a person types.
     """
-    return preferred_start.end_pause(resource, node, timeout)
+    return preferred_start.end_pause(resource, node, timeout, probes)
 
 
 def stop(resource: str, service: str, role: str) -> bool:

@@ -91,3 +91,23 @@ def test_the_survivor_becomes_the_holder(paused, salt_modules, replaced):
     mark = holder.find_mark(paused.text())
     assert (mark.holder, pause_mark.decode_off(mark.value)) == ("cms1", "cms2")
     assert pause_mark.decode(mark.value)["by"] == "ann"
+
+
+def test_the_one_probe_comes_when_nobody_may_start_the_service_any_more(
+    paused, salt_modules, replaced
+):
+    marks = []
+    replaced("cmha_pause.probe", lambda _: marks.append(holder.find_mark(paused.text())))
+    replaced("crm_resource.wait", lambda _: None)
+    salt_modules["cmha_pause.end_and_start"]("cm", "cms2", 5, True)
+    assert ([each.holder for each in marks], holder.find_mark(paused.text())) == ([None], None)
+
+
+def test_a_probe_that_fails_leaves_the_pause_and_its_holder(paused, salt_modules, replaced):
+    def fail(_):
+        raise CommandExecutionError("no")
+
+    replaced("cmha_pause.probe", fail)
+    with pytest.raises(CommandExecutionError):
+        salt_modules["cmha_pause.end_and_start"]("cm", "cms2", 5, True)
+    assert (holder.find_mark(paused.text()).holder, list_constraints(paused)) == ("cms2", [])

@@ -53,8 +53,10 @@ def pair(pair, monkeypatch):
     def begin(host, mark):
         pair.mark, pair.maintenance = mark, {"on": True, "ours": False}
 
-    def end(host, resource=None, node="cms1", seconds=None):
+    def end(host, resource=None, node="cms1", seconds=None, probes=False):
         """Left to itself, Pacemaker takes the first host that it has."""
+        if probes:
+            probe(host, resource)
         pair.mark, pair.maintenance = None, {"on": False, "ours": False}
         if not pair.where:
             able = [each for each in sorted(pair.running) if NAMES[each] not in pair.failing]

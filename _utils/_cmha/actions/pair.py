@@ -74,10 +74,10 @@ def seen(opts, pairs):
     return _judge_all(master, pairs, answers), digests
 
 
-def _facts(master, pairs):
+def _facts(master, pairs, given=None):
     """What hosts say, by what is known of their pair: a host may be in two while it goes from one to another.
     Those of which the same is known are one job: each host returns what it was asked, so that mustn't grow
-    with the number of pairs."""
+    with the number of pairs. ``given``: what another look has just returned; those hosts aren't asked."""
     of_known = {}
     for _, pair in pairs:
         for each in (*pair.get("servers", ()), pair):
@@ -95,8 +95,9 @@ def _facts(master, pairs):
             master.opts,
             None,
             of_known,
-            lambda known, hosts: master.ask(
-                list(hosts), "cmha_host.health", dict(zip(_KNOWN, known), **more)
+            lambda known, hosts: (
+                (given or {}).get(known)
+                or master.ask(list(hosts), "cmha_host.health", dict(zip(_KNOWN, known), **more))
             ),
         )
         role_notes.pass_on(master, (_of_pair(pair, answers) for _, pair in pairs))
@@ -250,6 +251,8 @@ class Pair:
         # By the last look: by node that can tell, the roles that run; all that either host has seen
         self.roles, self.known_roles = {}, []
         self.lacks_server = []
+        # The hosts' answers at the last look; and those of another pair's look, which save the next one a job
+        self.answers, self.given_answers = {}, {}
         # Lines on what ``force`` has overridden, and warnings
         self.overridden = []
         # What the outcome has in ``warnings``, see ``with_warnings``
@@ -263,7 +266,8 @@ class Pair:
         self.host_of = {node["name"]: node["id"] for node in pair["nodes"]}
 
     def health(self):
-        answers = _facts(self.master, [(self.site, self.pair)])
+        answers = _facts(self.master, [(self.site, self.pair)], self.given_answers)
+        self.answers, self.given_answers = answers, {}
         facts = _answered(_of_pair(self.pair, answers))
         second_look.await_names(self.master, self.pair, facts, self._lookups)
         (report,) = _judge_all(self.master, [(self.site, self.pair)], answers)

@@ -21,6 +21,7 @@ from _cmha.util.host_facts import Pause
 
 Opts = dict[str, Any]
 Report = dict[str, Any]
+Answers = dict[Any, Any]  # see ``Pair.answers``
 
 
 def pause(
@@ -46,11 +47,16 @@ def check(opts: Opts, site: str, pair: dict[str, Any], *, stop: bool) -> Outcome
     return action.run(lambda report: action.refuse_if_unsafe(report, stop))
 
 
-def check_resume(opts: Opts, site: str, pair: dict[str, Any], *, force: bool) -> Outcome:
-    """Only those refusals of ``resume`` that are known before the site's server is back."""
+def check_resume(
+    opts: Opts, site: str, pair: dict[str, Any], *, force: bool, answers: Answers
+) -> Outcome:
+    """Only those refusals of ``resume`` that are known before the site's server is back. What the hosts have
+    said, the server's too, is added to ``answers``."""
     action = Resume(opts, site, pair, False, force)
     action.with_site = action.is_server_due = True
-    return {**action.run(action.check), **action.more}
+    outcome = action.run(action.check)
+    answers.update(action.answers)
+    return {**outcome, **action.more}
 
 
 def resume(
@@ -62,12 +68,13 @@ def resume(
     confirm: bool,
     with_site: bool = False,
     is_server_due: bool = False,
+    answers: Answers | None = None,
 ) -> Outcome:
     """
     End a pair's maintenance mode. ``force``: whatever speaks against that.
 
     ``with_site``: the site's other pairs are resumed too. ``is_server_due``: in a dry run, the site's server
-    would have been resumed by now.
+    would have been resumed by now. ``answers``: those that ``check_resume`` has just got.
 
     Beside what ``PlannedWork`` returns: perhaps ``outside``, the hosts that are out of their cluster, and
     ``left``, those of them that a person has taken out, and ``silent``, those that don't answer;
@@ -76,6 +83,7 @@ def resume(
     """
     action = Resume(opts, site, pair, confirm, force)
     action.with_site, action.is_server_due = with_site, is_server_due
+    action.given_answers = answers or {}
     return {**action.run(action.resume), **action.more}
 
 

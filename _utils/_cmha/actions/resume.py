@@ -361,7 +361,8 @@ class Resume(PlannedWork):
             self._warn_of_start(report, choice.node)
         with self._telling_choice_at_error(choice), self.watching(report) as proven:
             self._release(report)
-            self._prepare(report, host)
+            self._stop_what_is_unseen(report)
+            self._tell_where_it_is(report, host, choice)
             mode = _name_mode(report)
             line = f"end {mode}: {self._what_follows(service['seen'], effects, obstacles, choice)}"
             self._ending = line
@@ -397,20 +398,32 @@ class Resume(PlannedWork):
         )
 
     def _end(self, report: Report, host: str, choice: Choice | None) -> None:
-        has_two_hosts = all(each == "online" for each in report["nodes"].values())
-        if choice and has_two_hosts:
-            # the peer outlives a crash of the starting host, and then removes the constraint
-            peer, seconds = (
-                self.host_of[self.peer_of(choice.node)],
-                self.pair["timeouts"]["started"],
-            )
-            with self.showing_what_is_awaited(peer):
-                paused_pair.call_after_sync(
-                    self, peer, "cmha_pause.end_and_start", self.resource, choice.node, seconds
-                )
+        if choice and _has_two_hosts(report):
+            self._end_and_start(report, choice)
         else:
             self.master.need([host], "cmha_pause.end")
         known_pause.forget(*self.memory)
+
+    def _end_and_start(self, report: Report, choice: Choice) -> None:
+        # the peer outlives a crash of the starting host, and then removes the constraint
+        peer, probes = (
+            self.host_of[self.peer_of(choice.node)],
+            self._ends_with_probe(report, choice),
+        )
+        arguments = (self.resource, choice.node, self.pair["timeouts"]["started"], probes)
+        try:
+            with self.showing_what_is_awaited(peer):
+                paused_pair.call_after_sync(self, peer, "cmha_pause.end_and_start", *arguments)
+        except HostError as error:
+            if probes and not isinstance(error, Interrupted) and self._is_still_paused(peer):
+                self._refuse(error.findings)
+            raise
+        if probes:
+            self.note_done(*self._name_probe(report))
+
+    def _is_still_paused(self, host: str) -> bool:
+        mode = self.master.ask([host], "cmha_maintenance.status")[host]
+        return not isinstance(mode, HostError) and bool(mode["on"])
 
     def _tell_where(self, report: Report, choice: Choice | None) -> None:
         """``report`` is the look after the start."""
@@ -437,8 +450,8 @@ class Resume(PlannedWork):
         if self.confirm and outside:
             self.master.ask(outside, "cmha_pause.release")
 
-    def _prepare(self, report: Report, host: str) -> None:
-        """Pacemaker has to know where the service is. What it can't see, it would start a second time."""
+    def _stop_what_is_unseen(self, report: Report) -> None:
+        """What Pacemaker can't see, it would start a second time."""
         service = report["service"]
         for node in (*service["seen"], *service.get("left", ())):
             stop, there = partial(stop_service, self, [self.host_of[node]]), [self.host_of[node]]
@@ -448,15 +461,24 @@ class Resume(PlannedWork):
             elif node not in service["seen"]:
                 what = f"any remaining processes of {self.resource} on {node}"
                 self.do(f"stop {what}", f"stopped {what}", there, partial(self._attempt, stop))
-        if not service["seen"] or service["seen"] != service["nodes"]:
-            # else its first monitor would fail, which counts against the host
-            what = (
-                f"where {self.resource} runs"
-                if service["seen"]
-                else f"that {self.resource} is stopped"
-            )
-            probe = partial(self._probe, report, host)
-            self.do(f"tell Pacemaker {what}", f"told Pacemaker {what}", [host], probe)
+
+    def _tell_where_it_is(self, report: Report, host: str, choice: Choice | None) -> None:
+        """Else Pacemaker's first monitor would fail, which counts against the host."""
+        service = report["service"]
+        is_known = service["seen"] and service["seen"] == service["nodes"]
+        if not is_known and not (self.confirm and self._ends_with_probe(report, choice)):
+            self.do(*self._name_probe(report), [host], partial(self._probe, report, host))
+
+    def _ends_with_probe(self, report: Report, choice: Choice | None) -> bool:
+        """Whether the job that ends the pause also probes. ``force`` has to get past a probe that fails."""
+        return bool(choice) and _has_two_hosts(report) and not self.force
+
+    def _name_probe(self, report: Report) -> tuple[str, str]:
+        """The step, and its past tense."""
+        what = f"that {self.resource} is stopped"
+        if report["service"]["seen"]:
+            what = f"where {self.resource} runs"
+        return f"tell Pacemaker {what}", f"told Pacemaker {what}"
 
     def _probe(self, report: Report, host: str) -> None:
         if self._attempt(partial(self.master.need, [host], "cmha_pause.probe", self.resource)):
@@ -600,6 +622,10 @@ def _is_off(report: Report, node: str) -> bool:
 
 def _name_pause(pause: Pause) -> str:
     return f"the pause that {pause['by'] or 'somebody'} began"
+
+
+def _has_two_hosts(report: Report) -> bool:
+    return all(each == "online" for each in report["nodes"].values())
 
 
 def _name_mode(report: Report) -> str:

@@ -41,8 +41,9 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
     """``options`` are those of ``pause.resume``."""
     pairs = _servers_first(pairs)
     # the server's first start upgrades the database, so a refusal of a later pair has to come before it
+    answers: pair_pause.Answers = {}
     for pair in pairs[1:]:
-        checked = run(pair_pause.check_resume, pair, force=options["force"])
+        checked = run(pair_pause.check_resume, pair, force=options["force"], answers=answers)
         if checked["error"]:
             first = run(
                 pair_pause.resume, pairs[0], with_site=True, **{**options, "confirm": False}
@@ -52,9 +53,9 @@ def resume(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
 
     def resume_pair(pair: Pair) -> Outcome:
         is_server_due = not options["confirm"] and any(each["steps"] for each in earlier)
-        earlier.append(
-            run(pair_pause.resume, pair, with_site=True, is_server_due=is_server_due, **options)
-        )
+        # only for the first pair are they still fresh
+        more = {"is_server_due": is_server_due, "answers": None if earlier else answers}
+        earlier.append(run(pair_pause.resume, pair, with_site=True, **more, **options))
         return earlier[-1]
 
     outcome = _in_turn(site, pairs, resume_pair)

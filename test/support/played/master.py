@@ -365,7 +365,9 @@ class _Jobs:
         self.pair.is_paused = False
         return had_mark
 
-    def cmha_pause_end_and_start(self, _resource, node, seconds):
+    def cmha_pause_end_and_start(self, resource, node, seconds, probes):
+        if probes:
+            self.cmha_pause_probe(resource)
         self.pair.moves_to = self.pair.host(node)
         had_mark = self.cmha_pause_end()
         self.crm_resource_wait(seconds)

@@ -47,7 +47,9 @@ def pair(pair):
             }
         return bool(was)
 
-    def end_and_start(host, resource, node, seconds):
+    def end_and_start(host, resource, node, seconds, probes):
+        if probes:
+            pair.answers["cmha_pause.probe"](host, resource)
         pair.chosen = node
         return end(host)
 
@@ -60,6 +62,7 @@ def pair(pair):
             "cmha_host.health": health,
             "cmha_pause.end": end,
             "cmha_pause.end_and_start": end_and_start,
+            "cmha_maintenance.status": lambda host: pair.maintenance,
             "cmha_pause.stop": stop,
             "cmha_pause.probe": lambda host, resource: setattr(pair, "is_told", True),
             "cmha_restart.restart": lambda *_: pair.more.get("h1", {}).pop("answers", None),
@@ -200,8 +203,10 @@ def test_a_resume(paused, resume, actions):
 
 def test_pacemaker_is_told_of_a_service_that_was_stopped(paused, resume, actions):
     paused.services["h1"] = "stopped"
-    assert resume()["error"] is None
-    assert actions[:2] == ["cmha_pause.probe h1", "cmha_pause.end_and_start h2"]
+    done = resume()
+    assert (done["error"], done["done"][0]) == (None, "told Pacemaker that cm is stopped")
+    # clients wait for each job, so the one that ends the pause does that
+    assert (paused.is_told, actions[0]) == (True, "cmha_pause.end_and_start h2")
 
 
 def needs(version):
@@ -267,11 +272,9 @@ def test_roles_that_outlive_their_agent_keep_no_pair_paused(paused, resume, acti
     paused.services["h1"], paused.more = "stopped", {"h1": LEFT}
     done = resume(force=force)
     assert (done["error"], done["steps"][0]) == (None, "stop any remaining processes of cm on cms1")
-    assert actions[:3] == [
-        "cmha_pause.stop h1",
-        "cmha_pause.probe h1",
-        "cmha_pause.end_and_start h2",
-    ]
+    probe = ["cmha_pause.probe h1"] if force else []
+    assert actions[:-1] == ["cmha_pause.stop h1", *probe, "cmha_pause.end_and_start h2"]
+    assert paused.is_told
 
 
 @pytest.mark.parametrize("step", ["cmha_pause.stop", "cmha_pause.probe", "crm.plan"])

@@ -106,7 +106,7 @@ def test_a_host_without_the_new_function_is_synchronized(stopped, master):
     end = stopped.answers["cmha_pause.end_and_start"]
 
     def end_once_synced(*arguments):
-        if (["h1"], ["cmha_pause.probe h1", "cmha_pause.end_and_start h1"]) not in master.synced:
+        if (["h1"], ["cmha_pause.end_and_start h1"]) not in master.synced:
             raise HostError.of(Finding("modules-outdated", ERROR, "it is unknown"))
         return end(*arguments)
 
@@ -227,5 +227,5 @@ def test_the_check_of_the_agents_counts_on_a_server_that_is_still_starting(
     stopped, monkeypatch, code
 ):
     with_finding(monkeypatch, Finding(code, ERROR, "connection refused", host="h1"))
-    assert pauses.check_resume({}, "east", PAIR, force=False)["error"] is None
+    assert pauses.check_resume({}, "east", PAIR, force=False, answers={})["error"] is None
     assert codes(resume()) == [code]

@@ -61,7 +61,7 @@ def test_a_version_may_have_an_epoch():
 
 def test_without_a_change_pacemaker_starts_the_server(stopped, actions):
     assert resume()["error"] is None
-    assert actions == ["cmha_pause.probe h1", "cmha_pause.end_and_start h1", "cmha.verify h1+h2"]
+    assert actions == ["cmha_pause.end_and_start h1", "cmha.verify h1+h2"]
 
 
 def test_a_new_version_is_started_on_the_holder_before_the_pause_ends(upgraded, actions):
@@ -76,7 +76,7 @@ def test_a_dry_run_lists_the_same_steps(upgraded, actions):
 
 def test_new_agents_get_the_state_and_no_first_start(upgraded, actions):
     resume(outline={**PAIR, "role": "agent"})
-    assert actions[:3] == ["cmha h1+h2", "cmha_pause.probe h1", "cmha_pause.end_and_start h1"]
+    assert actions[:2] == ["cmha h1+h2", "cmha_pause.end_and_start h1"]
 
 
 def test_a_standby_that_catches_up_needs_no_first_start(pair, actions):
@@ -89,7 +89,7 @@ def test_a_standby_that_catches_up_needs_no_first_start(pair, actions):
 
 def test_a_unit_that_a_package_has_enabled_gets_the_state(stopped, actions):
     stopped.more = {"h1": {"at_boot": [PAIR["service"]]}}
-    assert (resume()["error"], actions[:2]) == (None, ["cmha h1+h2", "cmha_pause.probe h1"])
+    assert (resume()["error"], actions[:2]) == (None, ["cmha h1+h2", "cmha_pause.end_and_start h1"])
 
 
 def test_nothing_is_done_until_both_hosts_are_upgraded(stopped, actions):

@@ -413,3 +413,14 @@ def test_help_begins_with_the_daily_commands(cms, golden):
     assert re.findall(r"cmha\.(\w+)", str(lines))[:2] == ["status", "recover"]
     assert "cmha.help NAME" in version and "keep=NODE" in str(lines)
     assert "cmha.clean PAIR keep=KEEP" in cms.report["commands"]
+
+
+def test_the_server_waits_for_only_one_look_at_its_hosts(load_file, monkeypatch, capsys):
+    with at_terminal("mgmt", load_file, monkeypatch, capsys) as site:
+        site.type("pause", site="east", stop=True, confirm=True)
+        site.played.master.asked.clear()
+        site.type("resume", site="east", confirm=True)
+        asked = [(function, *rest[:1]) for function, *rest in site.played.master.asked]
+    before_start = asked[: [each[0] for each in asked].index("cmha_pause.end_and_start")]
+    looks = [each[1]["resource"] for each in before_start if each[0] == "cmha_host.health"]
+    assert sorted(looks) == ["cloudera-scm-agent", "cloudera-scm-server"]

@@ -47,7 +47,11 @@ def test_what_is_typed_after_a_screen(name):
 
 
 def let_pacemaker_choose(patch):
-    patch(master._Jobs, "cmha_pause_end_and_start", lambda jobs, *_: jobs.cmha_pause_end())
+    def end(jobs, resource, *_):
+        jobs.cmha_pause_probe(resource)
+        return jobs.cmha_pause_end()
+
+    patch(master._Jobs, "cmha_pause_end_and_start", end)
     patch(reading, "tells_move", lambda *_: False)
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from salt.exceptions import CommandExecutionError
 
-from _cmha.cib import configuration, holder, pause_mark
+from _cmha.cib import configuration, holder, pause_mark, probes
 from _cmha.cib.objects import MAINTENANCE
 from _cmha.host.actions import service_holder
 from _cmha.host.configuration import crm_change
@@ -19,8 +19,11 @@ from _cmha.host.pacemaker import cmha_resource_agent, crm, crm_resource
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli
 from _cmha.pacemaker.vocabulary import MAINTENANCE_MARK, PAUSE_MARK
+from _cmha.util import polling
 
 _SETTLE_SECONDS = 120
+# What a probe usually takes at most
+_PROBE_SECONDS = 8
 # As the resource agents advise it to Pacemaker
 _START_SECONDS, _STOP_SECONDS = 900, 300
 _AGENTS = "/usr/lib/ocf/resource.d/cm"
@@ -103,12 +106,19 @@ def stop(resource: str, service: str, role: str) -> bool:
 
 def probe(resource: str) -> bool:
     """Have Pacemaker forget what it knows of a resource, and ask its agent on each node."""
+    before = probes.list_results(crm.query(), resource)
     answer = cmha_bounded.run(["crm_resource", "--refresh", "--resource", resource])
     if answer["retcode"] != 0:
         raise CommandExecutionError(
             f"{__grains__['id']}: the probe of {resource} failed: {cli.said(answer)}"
         )
-    _wait_until_settled()
+
+    def is_probed() -> bool:
+        return probes.are_renewed(before, probes.list_results(crm.query(), resource))
+
+    # ``crm_resource --wait`` sleeps for 2 s before each look, and clients wait meanwhile
+    if not polling.until(is_probed, _PROBE_SECONDS, pause=0.2):
+        _wait_until_settled()
     return True
 
 

@@ -10,15 +10,19 @@ from xml.etree import ElementTree
 from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration
-from _cmha.host.actions import cmha_pause
+from _cmha.host.actions import cmha_pause, service_holder
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_resource
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import cli
 
 
-def end_pause(resource: str, node: str, seconds: int) -> bool:
+def end_pause(resource: str, node: str, seconds: int, probes: bool = False) -> bool:
     """See ``cmha_pause.end_and_start``."""
+    if probes:
+        # in this order one probe is enough, and clients wait for each
+        with service_holder.taken_back():
+            cmha_pause.probe(resource)
     with _preferring(resource, node):
         had_mark = cmha_pause.end()
         # the master tells of a start that doesn't end

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterator
 
 from salt.exceptions import CommandExecutionError
 
@@ -46,6 +47,21 @@ def take_back() -> None:
         # a cluster that never settles has to get out of maintenance mode too
         with contextlib.suppress(CommandExecutionError):
             crm_resource.wait(_PROBE_SECONDS)
+
+
+@contextlib.contextmanager
+def taken_back() -> Iterator[None]:
+    """As ``take_back``, for a body that probes all nodes itself. If it fails, the holder is named again."""
+    mark = holder.find_mark(crm.query())
+    if not mark or not mark.holder:
+        yield
+        return
+    _write(mark, None)
+    try:
+        yield
+    except CommandExecutionError:
+        _write(mark, mark.holder)
+        raise
 
 
 def release() -> bool:
