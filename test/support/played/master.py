@@ -408,6 +408,9 @@ class _Jobs:
         self._need_cluster()
         self.pair.probe()
 
+    def cmha_maintenance_status(self):
+        return {"on": bool(self.host.maintenance), "ours": self.host.maintenance == "cmha"}
+
     def cmha_maintenance_leave(self):
         self.pair.set_maintenance(None)
 
