@@ -1,5 +1,6 @@
 """A pause and a resume of a whole site: their order, their end after an error, and their last lines."""
 
+import golden
 import pytest
 from pillars import SITE
 from sites_at_master import of
@@ -156,3 +157,64 @@ def test_a_host_that_has_left_is_told_to_rejoin(site):
     site.outcomes["resume cms"] = {"outside": ["cms2"], "left": ["cms2"]}
     then = site.resume(site="east", confirm=True)["next"]
     assert ("cmha.rejoin node=cms2 confirm=True" in then, "recover" in then) == (True, False)
+
+
+# --- the lines of the whole site -----------------------------------------------------------------
+
+IDLE = {"steps": [], "next": "nothing to do"}
+COUNTED = {"done": ["it"], "notes": ["a doubt"], "managed_hosts": [{"line": "3 hosts"}]}
+# The command, its arguments, and the pairs' outcomes
+SITES = {
+    "a pause": ("pause", {}, {}),
+    "a pause with a stop": ("pause", {"stop": True}, {"pause cms": COUNTED}),
+    "a pause that is refused at once": ("pause", {}, {"pause mgmt": refusal()}),
+    "a pause that ends half way": ("pause", {}, {"pause cms": refusal()}),
+    "a pause of a paused site": ("pause", {}, {"pause mgmt": IDLE, "pause cms": IDLE}),
+    "a resume": ("resume", {}, {}),
+    "a resume whose server is back": ("resume", {}, {"resume cms": IDLE}),
+    "a resume whose server fails": ("resume", {}, {"resume cms": refusal()}),
+    "a resume whose last pair fails": ("resume", {}, {"resume mgmt": refusal()}),
+    "a resume with two bad pairs": (
+        "resume",
+        {},
+        {key: {**IDLE, "is_bad": True} for key in ("resume cms", "resume mgmt")},
+    ),
+    "a resume of which both pairs are refused": (
+        "resume",
+        {},
+        {"check_resume mgmt": refusal(), "resume cms": refusal(steps=["a step"])},
+    ),
+}
+
+
+@pytest.mark.parametrize("case", SITES)
+def test_the_lines_of_a_site(site, case):
+    command, arguments, site.outcomes = SITES[case]
+    keys, lines = ("error", "steps", "done", "notes", "managed_hosts", "next", "next_steps"), []
+    for confirm in (False, True):
+        site.done.clear()
+        report = getattr(site, command)(site="east", confirm=confirm, **arguments)
+        lines += [f"confirm={confirm}: {', '.join(site.done)}"]
+        lines += [f"  {key}: {report[key]}" for key in keys if key in report]
+    golden.assert_case("site-cases", case, lines)
+
+
+def test_a_dry_run_counts_on_no_server_that_is_back_already(site):
+    site.outcomes["resume cms"] = IDLE
+    site.resume(site="east")
+    assert site.options["mgmt"]["is_server_due"] is False
+
+
+def test_only_the_server_gets_the_answers_of_the_check(site):
+    site.resume(site="east", confirm=True)
+    assert (site.options["cms"]["answers"], site.options["mgmt"]["answers"]) == ({}, None)
+
+
+def test_each_host_that_is_out_gets_the_one_advice_that_works(site):
+    site.outcomes = {
+        "resume cms": {"outside": ["cms1", "cms2"], "left": ["cms2"], "silent": ["cms2"]},
+        "resume mgmt": {"outside": ["mgmt1"]},
+    }
+    then = site.resume(site="east", confirm=True)["next"]
+    assert "cms1 and mgmt1 are out" in then and "cms2 doesn't answer" in then
+    assert "taken out" not in then
