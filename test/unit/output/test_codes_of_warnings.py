@@ -132,8 +132,11 @@ def test_each_warning_of_status_has_its_code(load_file, monkeypatch, capsys):
 
 
 def test_each_warning_of_the_history_has_its_code(cms, monkeypatch):
-    monkeypatch.setattr(journals, "ask_if_behind", lambda *_: ({}, ["cms2"]))
-    assert list_codes_of_warnings(cms.type("history"), cms.report) == {"history-incomplete"}
+    # the terminal has replaced that function too, and has to be the last to put it back
+    with monkeypatch.context() as patches:
+        patches.setattr(journals, "ask_if_behind", lambda *_: ({}, ["cms2"]))
+        screen = cms.type("history")
+    assert list_codes_of_warnings(screen, cms.report) == {"history-incomplete"}
 
 
 def test_each_warning_of_preflight_has_its_code(master_of, fitness, load_file):
