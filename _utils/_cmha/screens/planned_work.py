@@ -6,11 +6,10 @@ from _cmha.screens import parts, stepwise
 
 
 def to_lines(data):
-    then = data.get("next")
     if "done" in data:
-        found = _story_of_work(data) + ([(then, None)] if then else [])
+        found = _story_of_work(data) + ([(data["next"], None)] if data.get("next") else [])
     else:
-        found = stepwise.to_lines({**data, "next": then})
+        found = stepwise.to_lines(data)
     steps = enumerate(data.get("next_steps", ()), 1)
     return found + [(f"  {number}. {step}", None) for number, step in steps]
 

@@ -8,11 +8,11 @@ import copy
 import os
 import re
 import sys
-from pathlib import Path
 
 import played_orchestration as played
 import pytest
 import salt.utils.yaml
+from golden import SCREENS
 from pillars import SITE, site_like
 from screens import list_codes_of_warnings
 
@@ -25,7 +25,6 @@ from _cmha.screens import host_changes
 from _cmha.screens import orchestration as orchestration_screen
 from _cmha.util import code_digest, salt_internals
 
-SCREENS = Path(__file__).parents[2] / "data/screens"
 SERVER = "cloudera-scm-server"
 TOKEN = {"totem.token": {"old": None, "new": "5000"}}
 STICKINESS = {"rsc_defaults:resource-stickiness": {"old": "100", "new": "200"}}
