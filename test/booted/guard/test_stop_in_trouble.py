@@ -99,6 +99,23 @@ def test_a_stop_after_failed_starts_names_the_pause_which_keeps_healing_from_a_r
 
 
 @pytest.mark.parametrize("pair", PAIRS)
+def test_a_pause_succeeds_though_a_start_fails_after_it_has_begun(lab, pair):
+    active, hosts = begin(lab, pair), healing.PAIRS[pair]
+    is_paused = "crm_attribute --query --name maintenance-mode | grep -q value=true"
+    fails_then = f"ExecStartPre=+/bin/sh -c 'until {is_paused}; do sleep 0.2; done; exit 1'"
+    with drop_in(lab, hosts, f"[Service]\n{fails_then}\n"):
+        lab.on(active, agent_of(active), "stop")
+        lab.on(active, "crm_resource", "--refresh", "--resource", service_of(active))
+        wait_for(lab, active, "crm_mon -1 | grep -q Starting")
+        code, _, report = acted(lab, "pause", pair, "stop=True")
+        assert "FAILED" in lab.on(active, "crm_mon", "-1")
+    resumed = acted(lab, "resume", pair)[0]
+    assert code == 0, report["error"]
+    assert resumed == 0
+    wait_for_service(lab, active_node(lab, pair))
+
+
+@pytest.mark.parametrize("pair", PAIRS)
 def test_a_stop_on_the_standby_says_where_the_service_keeps_running(lab, pair):
     active = begin(lab, pair)
     standby, process = peer(active), show(lab, active, "InvocationID")

@@ -159,7 +159,64 @@ def test_clear_all(crm_resource, cluster):
 
 def test_wait(crm_resource, cluster):
     assert crm_resource.wait(30)
-    assert resource_commands(cluster) == [["--wait", "--timeout=30s"]]
+    assert resource_commands(cluster) == [["--wait", "--timeout=10s"]]
+
+
+def be_busy(cluster, clock, seconds, code=124):
+    """`crm_resource --wait` finds an action pending until then, and takes the time that it is given."""
+
+    def wait(command, _stdin):
+        given = int(command[-1].removeprefix("--timeout=").removesuffix("s"))
+        assert given > 0, "Pacemaker takes 0 for an hour"
+        clock.sleep(min(given, seconds - clock.monotonic()))
+        return (0, "") if clock.monotonic() >= seconds else (code, "Timeout occurred")
+
+    cluster._crm_resource = wait
+
+
+@pytest.mark.parametrize("code", [124, 62], ids=["Pacemaker 2", "Pacemaker 1.1"])
+def test_a_wait_ends_though_a_start_has_failed_in_maintenance_mode(
+    crm_resource, cluster, clock, code
+):
+    cluster.mon = cluster.mon.replace('managed="true"', 'managed="false" failed="true"')
+    be_busy(cluster, clock, 3600, code)
+    assert crm_resource.wait(120) is True
+    assert clock.monotonic() <= 10
+
+
+@pytest.mark.parametrize(
+    ("resource", "controller"),
+    [
+        ('managed="false" failed="true"', "S_TRANSITION_ENGINE"),
+        ('managed="true" failed="true"', "S_IDLE"),
+        ('managed="false"', "S_IDLE"),
+    ],
+    ids=["an operation is under way", "a recovery is due", "nothing has failed"],
+)
+def test_any_other_wait_lasts_as_long_as_an_action_is_pending(
+    crm_resource, cluster, clock, resource, controller
+):
+    cluster.mon, cluster.controller = cluster.mon.replace('managed="true"', resource), controller
+    be_busy(cluster, clock, 95)
+    with pytest.raises(CommandExecutionError, match="^cms1: waiting 25 s for .*Timeout occurred"):
+        crm_resource.wait(25)
+    assert clock.monotonic() == 25
+    assert crm_resource.wait(120) is True
+    assert clock.monotonic() == 95
+
+
+def test_a_wait_outlasts_a_status_that_cannot_be_read(crm_resource, cluster, clock):
+    cluster._crm_mon = lambda *_: (102, "Transport endpoint is not connected")
+    be_busy(cluster, clock, 35)
+    assert crm_resource.wait(120) is True
+    assert clock.monotonic() == 35
+
+
+def test_a_wait_ends_at_an_error_of_the_tool(crm_resource, cluster, clock):
+    be_busy(cluster, clock, 3600, code=102)
+    with pytest.raises(CommandExecutionError, match="^cms1: waiting 120 s"):
+        crm_resource.wait(120)
+    assert len(resource_commands(cluster)) == 1
 
 
 @pytest.mark.parametrize(

@@ -21,6 +21,9 @@ _PATIENCE = 10
 # Seconds that crm_resource has beside those that it was told itself
 _USUAL = 30
 
+# How ``crm_resource --wait`` ends while an action is pending: from Pacemaker 2.0 on, and before
+_WAIT_TIMEOUT_CODES = (124, 62)
+
 # Exit codes of a monitor, from the OCF resource agent API 1.1
 _NOT_RUNNING = 7
 _RUNNING_CODES = {0: True, _NOT_RUNNING: False, 8: True}
@@ -102,10 +105,11 @@ def wait(timeout=600):
     crm.without_cluster()
     end = time.monotonic() + int(timeout)
     doing = f"waiting {timeout} s for the cluster to become idle"
-    # it has its own limit, and says what it waited for
-    answer = cmha_bounded.run(
-        ["crm_resource", "--wait", f"--timeout={int(timeout)}s"], seconds=int(timeout) + _USUAL
-    )
+    answer = _wait_until(end)
+    while answer["retcode"] in _WAIT_TIMEOUT_CODES and time.monotonic() < end:
+        if _rests_with_unmanaged_failure():
+            return True
+        answer = _wait_until(end)
     if crm_commands.is_unknown(answer):
         # before Pacemaker 1.1.13
         while not crm.settled():
@@ -117,6 +121,24 @@ def wait(timeout=600):
     elif answer["retcode"] != 0:
         _raise_failed(doing, answer)
     return True
+
+
+def _wait_until(end):
+    """One turn of ``crm_resource --wait``, which has its own limit, and says what it waited for."""
+    seconds = max(1, min(_PATIENCE, round(end - time.monotonic())))  # 0 would mean an hour
+    return cmha_bounded.run(
+        ["crm_resource", "--wait", f"--timeout={seconds}s"], seconds=seconds + _USUAL
+    )
+
+
+def _rests_with_unmanaged_failure():
+    """After a failed start of an unmanaged resource, as in maintenance mode, ``crm_resource --wait`` waits
+    for another start, which the cluster never makes."""
+    try:
+        resources = crm.status()["resources"].values()
+    except CommandExecutionError:
+        return False
+    return any(each["failed"] and not each["managed"] for each in resources) and crm.settled()
 
 
 def comes_up(resource, node, timeout=600):
