@@ -20,7 +20,7 @@ import older_formula
 import whole_site
 from day_two import orchestrated
 
-RELEASE = "ed84369b"
+RELEASE = "f5937e2a"
 RUNS = int(os.environ.get("RUNS") or 9)
 # Two calls of one command differ by more than the 10 % that are to be seen
 COMMAND_RUNS = int(os.environ.get("RUNS") or 24)
