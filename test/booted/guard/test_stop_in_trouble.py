@@ -310,6 +310,8 @@ def test_neither_host_keeps_start_failed_after_both_have_died_at_once(lab):
 def test_a_stop_on_a_host_that_has_not_rejoined_after_a_boot_is_answered(lab):
     standby = peer(begin(lab, "cms"))
     lab.run("crash", standby)
+    # a container boots faster than Corosync notices its crash
+    wait_for(lab, peer(standby), f"crm_mon -1 | grep -q 'OFFLINE: . {standby} .'")
     lab.run("boot", standby)
     try:
         wait_for_watch(lab, standby)
