@@ -33,4 +33,6 @@ def serve(lab, place, archive=None):
         "-c",
         f"echo '{roots}' > /etc/salt/master.d/formula.conf && systemctl restart salt-master",
     )
+    # unchanged Salt lists the files of the former place for another 20 s
+    lab.on("master", "salt-run", "fileserver.clear_file_list_cache")
     lab.wait_for_minions()
