@@ -8,7 +8,18 @@ import healing
 import pytest
 from cmhalab.settings import LAB
 from cms_hosts import JAVA, clean_up, settings
-from day_two import AGENT, SERVER, acted, active_node, at_rest, faults, peer, served, status
+from day_two import (
+    AGENT,
+    SERVER,
+    acted,
+    active_node,
+    at_rest,
+    crash_until_noticed,
+    faults,
+    peer,
+    served,
+    status,
+)
 from guide import wait_for
 from labs import CMS, booted, own_name
 from mgmt_hosts import AGENT_PROCESS, SUPERVISOR_PROCESS, processes, wait_for_roles
@@ -309,9 +320,7 @@ def test_neither_host_keeps_start_failed_after_both_have_died_at_once(lab):
 
 def test_a_stop_on_a_host_that_has_not_rejoined_after_a_boot_is_answered(lab):
     standby = peer(begin(lab, "cms"))
-    lab.run("crash", standby)
-    # a container boots faster than Corosync notices its crash
-    wait_for(lab, peer(standby), f"crm_mon -1 | grep -q 'OFFLINE: . {standby} .'")
+    crash_until_noticed(lab, standby)
     lab.run("boot", standby)
     try:
         wait_for_watch(lab, standby)

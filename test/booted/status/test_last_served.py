@@ -11,6 +11,7 @@ from day_two import (
     active_node,
     at_rest,
     back,
+    crash_until_noticed,
     peer,
     served,
     status,
@@ -125,7 +126,7 @@ def test_a_fault_that_nobody_foresaw_is_named_as_a_change(lab, name):
 
 def test_a_crash_a_rejoin_and_a_highstate_are_no_change(lab):
     standby = peer(active_node(lab))
-    lab.run("crash", standby)
+    crash_until_noticed(lab, standby)
     back(lab, standby)
     lab.salt([standby], "state.apply", "cmha")
     it_is_proven(lab)

@@ -180,6 +180,12 @@ def is_poor_until_a_drill(lab, host, pair="cms"):
     assert faults(lab, pair) == []
 
 
+def crash_until_noticed(lab, host):
+    """Of a pair without fencing. Unlike a machine, a container boots before Corosync notices its crash."""
+    lab.run("crash", host)
+    wait_for(lab, peer(host), f"crm_mon -1 | grep -q 'OFFLINE: . {host} .'")
+
+
 def rejoined(lab, host):
     """What was fenced or crashed is switched on by now, or gets its power; then a person has it back."""
     lab.run("boot", host)
