@@ -1,11 +1,13 @@
 """Each command on a whole site whose standby's firewall keeps clients out: the exit code tells the truth, and
 clients are served afterwards wherever there is a way back. The tests of a pair tell one story."""
 
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
 import whole_site
 from day_two import acted, active_node, at_rest, peer, status
+from guide import wait_for
 from whole_site import SERVICES, is_served
 
 pytestmark = pytest.mark.lab
@@ -15,6 +17,7 @@ PORTS = {"cms": "7180,7182", "mgmt": "9000,7184,9995"}
 ONE_PORT = {"cms": "7182", "mgmt": "9995"}
 UNSERVED = (1, ["client-address-not-served"])
 DONE = (0, [])
+STICKINESS = 100
 # For the agent, test_actions_clients.py has these
 of_the_server = pytest.mark.parametrize("pair", ["cms"], indirect=True, scope="module")
 
@@ -105,11 +108,23 @@ def test_a_restart_needs_no_standby(lab, pair, here):
 
 
 @of_the_server
-def test_a_resume_that_starts_it_on_the_standby_brings_it_back(lab, pair, here):
-    with preferring(lab, pair, peer(here), 50):
+def test_a_resume_starts_it_where_it_was_though_the_standby_is_mildly_preferred(lab, pair, here):
+    with preferring(lab, pair, peer(here), STICKINESS // 2):
         assert acted(lab, "pause", pair, "stop=True")[:2] == DONE
         assert not is_served(lab, pair)
-        assert acted(lab, "resume", pair)[:2] == UNSERVED
+        assert acted(lab, "resume", pair)[:2] == DONE
+    assert_served_by(lab, pair, here)
+
+
+@of_the_server
+def test_a_resume_that_starts_it_on_the_standby_brings_it_back(lab, pair, here):
+    """The constraint goes once the server runs there, since it would also undo the move back."""
+    assert acted(lab, "pause", pair, "stop=True")[:2] == DONE
+    with ThreadPoolExecutor() as pool:
+        with preferring(lab, pair, peer(here), STICKINESS * 2):
+            resumed = pool.submit(acted, lab, "resume", pair)
+            wait_for(lab, peer(here), f"systemctl is-active --quiet {SERVICES[pair]}")
+        assert resumed.result()[:2] == UNSERVED
     assert_served_by(lab, pair, here)
 
 
