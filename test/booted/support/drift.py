@@ -128,6 +128,7 @@ def functions_of(chunks):
 def idle(lab, pair):
     """Whether the orchestration would do nothing at a pair."""
     (site,) = lab.runner("cmha.fit_sites", f"pair={pair}")[1]["sites"]
+    print(*(f"{step['function']}: {step['label']}" for step in site["steps"]), sep="\n")
     return {step["function"] for step in site["steps"]} == {"idle"}
 
 
