@@ -21,7 +21,7 @@ def campaign(rounds, **words):
         "ROUNDS": str(rounds),
         "SEED": str(SEED),
         "LAB": own_name("rounds"),
-        "PYTHONPATH": f"{HERE}:{tests}/support:{tests}/booted/support",
+        "PYTHONPATH": f"{HERE}:{tests}/support:{tests}/booted/support:{tests.parent}/_utils",
     }
     done = subprocess.run(
         [sys.executable, str(tests / "campaign")],
