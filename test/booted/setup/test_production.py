@@ -29,6 +29,8 @@ def lab(ready):
     with whole_site.with_fencing("prod") as lab:
         finish_auto_tls(lab)
         programs.install(lab, "master", "gnupg")
+        for host in HOSTS:
+            lab.on(host, "apt-get", "-qq", "install", "iptables-persistent")
         names = f"{BALANCER} cms.example.com mgmt.example.com"
         lab.on("master", "sh", "-c", f"echo {names} >>/etc/hosts")
         yield lab
