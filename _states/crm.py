@@ -19,7 +19,7 @@ from _cmha.cloudera import heal_note
 from _cmha.host.cloudera import cmha_page
 from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync, cmha_logs
-from _cmha.host.pacemaker import crm, crm_resource
+from _cmha.host.pacemaker import crm, crm_resource, crm_scheduler
 from _cmha.host.system import cmha_bounded
 from _cmha.pacemaker import crm_mon, crm_simulate
 from _cmha.pillar import tolerated
@@ -467,8 +467,8 @@ def started(name, nodes=None, port=None, timeout=600):
     """
     Verify that a resource is started on exactly one node, and check that on this host: on the active node the
     service must answer on its port, and on any other node its resource agent must report it as stopped. The
-    state waits while the service is starting or the cluster is busy. It fails early if the cluster is idle,
-    or has given up on starting the resource. Reports no change.
+    state waits while the service is starting, and while Pacemaker is about to restart or move it. It fails
+    early if the cluster is idle, or has given up on starting the resource. Reports no change.
 
     name
         Id of the resource.
@@ -555,7 +555,7 @@ def _fault_of_the_resource(name, nodes, port):
             return None, f"{name} has failed on {where[0]}{_failures(name, seen)}"
         if nodes is not None and where[0] not in nodes:
             return None, f"{name} is started on {where[0]}, which isn't one of {', '.join(nodes)}"
-        return where[0], _fault_here(name, where[0] == crm.node(), port)
+        return where[0], _fault_here(name, where[0] == crm.node(), port) or _coming_action(name)
     except CommandExecutionError as error:
         return None, str(error)
 
@@ -577,6 +577,15 @@ def _fault_here(name, is_here, port):
     if is_here:
         return f"{name} is started here, but its resource agent doesn't report it as running {said}"
     return f"{name} {'runs here too' if here['running'] else 'may run here too'} {said}"
+
+
+def _coming_action(name):
+    """After a change of the configuration, the resource goes on answering until Pacemaker has acted on it."""
+    if crm.settled():
+        return None
+    effects = crm_scheduler.effects(crm.query_unmasked()[0])
+    coming = [crm_simulate.described(each) for each in effects if each["what"] == name]
+    return _MayYetCome(f"Pacemaker has an action pending: {coming[0]}") if coming else None
 
 
 def _answers(port):

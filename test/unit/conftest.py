@@ -282,12 +282,13 @@ def left():
 
 
 @pytest.fixture
-def state(load_file, crm, crm_resource, members, clock, left):  # noqa: PLR0917
+def state(load_file, crm, crm_resource, beside, members, clock, left):  # noqa: PLR0917
     """The state, on the module, on the cluster in memory. ``state.opts["test"]`` may be set."""
-    functions = "dc given_up node query running settled started status".split()
+    functions = "dc given_up node query query_unmasked running settled started status".split()
     salt = {f"crm.{name}": getattr(crm, name) for name in functions}
     salt |= {f"crm_change.{name}": getattr(crm, name) for name in ("apply", "differences", "plan")}
     salt["crm_resource.check"] = crm_resource.check
+    salt["crm_scheduler.effects"] = beside(crm, "crm_scheduler")["crm_scheduler"].effects
     salt["cmha_corosync.members"] = lambda: members
     salt["cmha_corosync.leave"] = lambda: left.append("cmha_corosync.leave")
     salt["cmha_page.answers"] = lambda port: port == 7180

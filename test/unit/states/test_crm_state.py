@@ -365,6 +365,50 @@ def test_a_cluster_that_is_busy_is_waited_for(state, cluster):
     assert "after 100 s" in state.started("cm", NODES, port=7180, timeout=100)["comment"]
 
 
+@pytest.mark.parametrize(
+    ("line", "said"),
+    [
+        ("Restart  cm  ( cms1 )  due to resource definition change", "Restart cm (cms1)"),
+        ("Move  cm  ( cms1 -> cms2 )", "Move cm (cms1 -> cms2)"),
+        ("Start  cm  ( cms1 )", "Start cm (cms1)"),
+    ],
+)
+def test_a_service_that_answers_just_before_its_restart_is_not_verified(state, cluster, line, said):
+    """Pacemaker takes a second to act on a change, and the next step may come sooner."""
+    cluster.controller = "S_POLICY_ENGINE"
+    cluster.simulated = f"Transition Summary:\n  * {line}\n"
+    result = state.started("cm", NODES, port=7180, timeout=30)
+    assert result["result"] is False
+    assert "after 30 s" in result["comment"]
+    assert said in result["comment"]
+
+
+def test_the_service_is_verified_once_its_restart_is_over(state, cluster, monkeypatch):
+    cluster.controller = "S_POLICY_ENGINE"
+    cluster.simulated = "Transition Summary:\n  * Restart  cm  ( cms1 )\n"
+    monkeypatch.setattr(
+        state.time, "sleep", lambda seconds: setattr(cluster, "controller", "S_IDLE"), raising=False
+    )
+    assert state.started("cm", NODES, port=7180)["result"] is True
+    assert cluster.controller == "S_IDLE"
+
+
+@pytest.mark.parametrize(
+    ("controller", "simulated"),
+    [
+        ("S_TRANSITION_ENGINE", "Transition Summary:\n  * Restart  other  ( cms1 )\n"),
+        ("S_TRANSITION_ENGINE", "Transition Summary:\n  * Fence (reboot) cms2 'peer is lost'\n"),
+        ("S_TRANSITION_ENGINE", "crm_simulate has failed"),
+        ("S_IDLE", "Transition Summary:\n  * Restart  cm  ( cms1 )  blocked\n"),
+    ],
+)
+def test_what_the_cluster_does_not_do_to_the_service_is_not_waited_for(
+    state, cluster, controller, simulated
+):
+    cluster.controller, cluster.simulated = controller, simulated
+    assert state.started("cm", NODES, port=7180, timeout=0)["result"] is True
+
+
 def test_a_page_that_may_yet_come_is_waited_for(state):
     result = state.started("cm", NODES, port=7181, timeout=100)
     assert "after 100 s: cm is started here, but nothing answers on port 7181" in result["comment"]
