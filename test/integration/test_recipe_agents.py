@@ -1,6 +1,7 @@
 """The state of docs/one-server.md that points agents at the balancer, applied by a real Salt."""
 
 import copy
+import gc
 import os
 
 import one_server_page as page
@@ -35,10 +36,12 @@ def apply(minion_opts, tmp_path, monkeypatch):
         opts = copy.deepcopy(minion_opts)
         opts.update(id=host, file_roots={"base": [str(tmp_path)]}, cachedir=str(tmp_path / "cache"))
         opts["grains"].update(id=host, shell="/bin/sh")
+        # Salt's finalizers import. If one of an earlier test runs while Salt loads a module, that load fails
+        gc.collect()
         modules = salt.loader.minion_mods(opts, utils=salt.loader.utils(opts))
         states = modules["state.sls"]("agents", pillar={} if "worker" in host else {"cmha": SITE})
         # without any state, the command salt would fail
-        assert {each["result"] for each in states.values()} == {True}
+        assert {each["result"] for each in states.values()} == {True}, states
         return config.read_text() if config.exists() else None, calls.read_text().splitlines()
 
     return on_host
