@@ -86,7 +86,10 @@ class Recovering(Pair):
             if node.may_be_off and (is_out or not (seen.active or is_fencing_already)):
                 signs[node.name] = life_signs.find(self, self.report, node.name, is_thorough=is_out)
         found = {node: sign for node, sign in signs.items() if sign}
-        is_reached = bool(found) and not seen.active and life_signs.are_clients_served(self.pair)
+        # in a pause, Pacemaker doesn't check the service where the master can't either
+        unchecked = (each for each in seen.nodes if each.name in seen.service.unchecked)
+        is_hidden = bool(found) or any(not each.may_be_off for each in unchecked)
+        is_reached = is_hidden and not seen.active and life_signs.are_clients_served(self.pair)
         self.learn(signs_of_life=found, is_reached=is_reached)
 
     def is_taken_out(self, node: str) -> bool:

@@ -41,6 +41,7 @@ KNOWN = {
     "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
     "a stop fails after the standby is lost with its BMC": (case("cms", "the host loses power with its BMC, standby", "a stop fails on a mount, which then is back, active")._replace(is_in_turn=True), "active"),
     "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),
+    "the active host's minion is down in a pause": (case("cms", "salt-minion is down, active", "a needed file is missing, standby", "pause"), "active"),
 }
 # fmt: on
 
