@@ -11,6 +11,7 @@ import served
 from cmhalab import settings
 from cmhalab.settings import CHECKOUT_ON_MASTER, FORMULA, FORMULA_ON_MASTER, FORMULAS_CODE
 from labs import booted, own_name
+from orchestration_screen import Screen
 
 from booted.smoke import test_main_job as main_job
 
@@ -84,5 +85,5 @@ def lab(ready, request):
 
 
 def test_the_main_job(lab):
-    main_job.test_the_orchestration_builds_both_pairs(lab)
+    main_job.assert_both_pairs_are_built(lab, Screen(lab, *administrator.SUDO))
     assert main_job.salt_run(lab, "cmha.status").count("good  lab") == 2

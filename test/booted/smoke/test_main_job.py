@@ -106,17 +106,8 @@ def assert_as_recorded(applied, tested):
         assert changed == recorded_first_run.list_recorded_states(pair), hint
 
 
-def test_the_orchestration_builds_both_pairs(lab, case):
-    is_recorded = case == CASES["cm7-3008"]
-    tested = (
-        lab.orchestrate("test=True")
-        if is_recorded and recorded_first_run.IS_TO_BE_WRITTEN
-        else None
-    )
-    screen = Screen(lab, *administrator.SUDO)
+def assert_both_pairs_are_built(lab, screen):
     assert changed_steps(screen) > 0
-    if is_recorded:
-        assert_as_recorded(screen.returned(), tested)
     nodes = active_nodes(lab)
     assert_served_only_by(lab, nodes)
     for pair, host in nodes.items():
@@ -125,6 +116,19 @@ def test_the_orchestration_builds_both_pairs(lab, case):
         assert service.endswith(f" on {host}, started")
     assert any("docs/fencing.md" in line for line in screen.last("warning: "))
     assert screen.lines[-1].endswith("salt-run cmha.failover cms drill=True")
+
+
+def test_the_orchestration_builds_both_pairs(lab, case):
+    is_recorded = case == CASES["cm7-3008"]
+    tested = (
+        lab.orchestrate("test=True")
+        if is_recorded and recorded_first_run.IS_TO_BE_WRITTEN
+        else None
+    )
+    screen = Screen(lab, *administrator.SUDO)
+    assert_both_pairs_are_built(lab, screen)
+    if is_recorded:
+        assert_as_recorded(screen.returned(), tested)
 
 
 def test_preflight_warns_only_where_there_is_no_crm(lab):
