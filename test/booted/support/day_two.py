@@ -1,7 +1,7 @@
 """What the tests of day two ask of a pair, and do with it."""
 
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager, suppress
 
 import pytest
@@ -90,7 +90,10 @@ def lost_in_its_installation(lab, host, orchestrate=None):
     )
     with ThreadPoolExecutor() as pool:
         orchestration = pool.submit(orchestrate or lab.orchestrate)
-        wait_for(lab, host, "pgrep -x -f 'sleep 7777'")
+        # No deadline: after one, the pool would wait for an orchestration that nothing ends
+        while lab.code(host, "pgrep", "-x", "-f", "sleep 7777"):
+            assert not orchestration.done(), f"nothing was installed on {host}"
+            wait([orchestration], timeout=1)
         lab.on(host, "mv", "/root/apt-get", apt_get)
         lab.run("crash", host)
         return orchestration.result()
