@@ -9,6 +9,7 @@ import yaml
 RELEASE = re.compile(
     r"(?P<version>\d+-\d+) \((?P<date>\d{4}-\d\d-\d\d), commit (?P<commit>[0-9a-f]+)\)"
 )
+NEWEST = re.compile(r"(?P<version>\d+-\d+) \((?P<date>\d{4}-\d\d-\d\d)\)")
 KINDS = ["What to do", "Added", "Changed", "Fixed", "Removed"]
 
 
@@ -25,11 +26,22 @@ def versions(headings):
     return {each["commit"]: each["version"] for each in found.values()}
 
 
+@pytest.fixture(scope="module")
+def newest(headings):
+    found = NEWEST.fullmatch(headings[0])
+    assert found, "write the newest heading as: 202612-2 (2026-12-30)"
+    return found
+
+
 def test_the_newest_section_has_the_formulas_version_and_no_other_has(
-    formula_yaml, headings, versions
+    formula_yaml, newest, versions
 ):
-    assert headings[0] == "{version}-{release}".format(**formula_yaml("FORMULA"))
-    assert headings[0] not in versions.values(), "raise the release in FORMULA"
+    assert newest["version"] == "{version}-{release}".format(**formula_yaml("FORMULA"))
+    assert newest["version"] not in versions.values(), "raise the release in FORMULA"
+
+
+def test_the_newest_section_is_not_dated_before_the_last_release(headings, newest):
+    assert newest["date"] >= RELEASE.fullmatch(headings[1])["date"]
 
 
 def test_the_sections_are_those_of_the_releases_that_are_tested(formula, versions):
