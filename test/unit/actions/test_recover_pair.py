@@ -63,6 +63,12 @@ def test_served_clients_show_that_the_silent_host_has_the_service(ask, peer, is_
     assert (known.signs_of_life, known.is_reached) == ({"b": "a ping"}, is_reached)
 
 
+@pytest.mark.parametrize(("host", "is_reached"), [(ONLINE, True), (SILENT, False)])
+def test_in_a_pause_served_clients_count_for_a_member_whose_minion_is_silent(ask, host, is_reached):
+    _, known = ask(down(ONLINE, host, service={"unchecked": ("b",)}))
+    assert known.is_reached is is_reached
+
+
 @pytest.mark.parametrize(("code", "hosts"), [("modules-outdated", ["h2"]), ("minion-silent", [])])
 def test_a_host_with_old_modules_is_synced_first(monkeypatch, code, hosts):
     monkeypatch.setattr(advice, "recall", lambda *_: Known())

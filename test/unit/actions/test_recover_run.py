@@ -6,7 +6,7 @@ from played import faults, stage
 from _cmha.actions import recover
 from _cmha.checks import next_start
 from _cmha.master.client import Interrupted
-from _cmha.reports import store
+from _cmha.reports import known_pause, store
 from _cmha.util.findings import WARNING, Finding
 
 CRASH, OFF, DARK = faults.LOSSES
@@ -294,3 +294,19 @@ def test_ctrl_c_during_the_wait_for_the_balancer_ends_the_run(played):
     played.master.answers["cmha_clients.ask"] = interrupt
     done = played.after(active="the firewall shuts clients out", standby=CRASH).recover()
     assert (done.told, len(played.pair.members)) == ("interrupted", 1)
+
+
+@pytest.mark.parametrize(
+    ("choice", "fault", "is_paused"),
+    [("none", {}, False), ("pause", {}, True), ("pause", {"both": CRASH}, True)],
+)
+def test_the_outcome_names_a_pause_also_while_no_cluster_runs(played, choice, fault, is_paused):
+    played.choose(choice)
+    outcome = played.after(**fault).recover(confirm=False).pairs["cms"]
+    assert ("paused" in outcome) is is_paused
+
+
+def test_the_outcome_names_a_pause_that_this_master_does_not_remember(played):
+    played.choose("pause")
+    known_pause.forget(played.opts, stage.SITE, "cms")
+    assert "paused" in played.recover(confirm=False).pairs["cms"]

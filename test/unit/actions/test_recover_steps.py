@@ -194,6 +194,33 @@ def test_maintenance_mode_stays_if_its_end_would_stop_the_service(played):
     assert (played.pair.maintenance, "would then stop it" in done.told) == ("cmha", True)
 
 
+# --- a pause -------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("survivor", [{}, {"standby": CRASH}], ids=["runs", "has booted"])
+def test_a_pause_keeps_the_word_that_a_host_is_off_and_resume_relies_on_it(played, survivor):
+    played.choose("pause")
+    played.after(active=DARK, **survivor)
+    assert played.resume()["needs_off"] == ["cms1"]
+    played.recover(is_off=["cms1"])
+    assert "cmha_pause.note_off cms2" in played.master.actions
+    assert (played.pair.maintenance, played.is_served) == ("pause", False)
+    assert played.resume()["error"] is None
+    assert (played.is_served, played.pair.where.name) == (True, "cms2")
+
+
+def test_a_host_that_has_only_left_is_not_noted_as_off_in_a_pause(played):
+    played.choose("pause and left")
+    done = played.after(active=CRASH).recover()
+    assert done.steps == ["start the cluster on cms1 alone: the cluster is stopped on cms2"]
+    assert asked(played, "cmha_pause.note_off") == []
+
+
+def test_without_a_pause_the_word_that_a_host_is_off_is_not_kept(played):
+    done = played.after(active=DARK).recover(is_off=["cms1"])
+    assert (done.code, asked(played, "cmha_pause.note_off")) == (0, [])
+
+
 # --- mounts, starts and returns ------------------------------------------------------------------
 
 

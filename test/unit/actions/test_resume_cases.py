@@ -11,6 +11,7 @@ from paused_pair_at_master import ENDED, NAMES, NEW, OLD, pair, pause  # noqa: F
 
 from _cmha.actions import pause as pauses
 from _cmha.actions import rejoin
+from _cmha.actions.resume import list_ways_in
 from _cmha.checks import host_state, package_change
 from _cmha.master.client import HostError, Interrupted
 from _cmha.reports import history, known_pause, server_version
@@ -387,3 +388,16 @@ def test_a_resume_begins_with_the_answers_of_that_check(stage, master):
     master.asked.clear()
     pauses.resume(stage.opts, "east", PAIR, force=False, confirm=False, answers=answers)
     assert [function for function, *_ in master.asked] == ["cmha_pause.read_notes", "crm.plan"]
+
+
+def test_a_host_that_was_taken_out_and_is_silent_is_named_once():
+    outcome = {"outside": ["h1"], "left": ["h1"], "silent": ["h1"]}
+    assert list_ways_in("east", [outcome]) == [
+        "h1 doesn't answer. When it is back: salt-run cmha.rejoin node=h1 confirm=True"
+    ]
+
+
+def test_the_standbys_of_both_pairs_come_back_by_one_recover():
+    assert list_ways_in("east", [{"outside": ["h1"]}, {"outside": ["h3"]}]) == [
+        "h1 and h3 are out of the cluster. Next: salt-run cmha.recover site=east"
+    ]

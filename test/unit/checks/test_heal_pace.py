@@ -83,3 +83,10 @@ def test_a_standby_that_was_unfit_waits_with_its_next_check(next_check, state):
         heal_retry.decide(View(cluster(**STANDBY, failures=START), memory, Installed({}, []))).state
         is state
     )
+
+
+@pytest.mark.parametrize("runs", [False, True])
+def test_a_service_that_runs_past_pacemaker_is_taken_over_without_a_pause(runs):
+    memory = Memory.from_json({"now": 100, "last_active": 100})
+    view = View(cluster(**DOWN, failures=START), memory, Installed({}, []), runs_unknown=runs)
+    assert heal_retry.decide(view).cleans_up is runs

@@ -44,6 +44,10 @@ NEWER, MASTER = {**ONLINE, "suits_database": False}, {"carries_master": True}
 LOOP, STARTING = {"has_crash_loop": True}, {"is_starting": True, "is_young": True}
 SERVED = {**LOOP, "has_served": True}
 WAITED = {"has_waited_in_vain": True}
+IN_PAUSE = {"maintenance": "somebody", "paused": PAUSE}
+A_UNCHECKED = {"service": {"unchecked": ("a",)}}
+DEAD_HOLDER = {**SILENT, "is_listed_active": True}
+OTHER_VERSION = {"suits_database": False}
 
 # By name: the pair, its state, the steps, and a part of each note
 # fmt: off
@@ -83,6 +87,20 @@ CASES = {
     "the active host dies in a pause": (down({**SILENT, "is_listed_active": True}, ONLINE, maintenance="somebody"), State.PAUSED, "", "if a is powered off: .* force=True"),
     "a stop by hand": (pair({**ONLINE, "is_listed_active": True}, STOPPED, ["service-stopped-by-hand"], service={"stopped_by_hand_on": "a"}), State.STOPPED_BY_HAND, ""),
     "the standby dies in a pause": (pair(ACTIVE, SILENT, maintenance="somebody"), State.PAUSED, "", "to resume it"),
+    "a host that may have the service dies in a pause": (down(DEAD_HOLDER, ONLINE, **IN_PAUSE, **A_UNCHECKED), State.PAUSED, "? ha", "paused by ann; to resume it"),
+    "that host is declared off": (down(DEAD_HOLDER, ONLINE, **IN_PAUSE, **A_UNCHECKED, known={"off": ["a"]}), State.PAUSED, "alone b", "paused by ann; to resume it"),
+    "that host answers a ping": (down({**DEAD_HOLDER, "sign_of_life": "a ping"}, ONLINE, **IN_PAUSE, **A_UNCHECKED), State.PAUSED, "", "a is powered on .a ping.", "to resume it"),
+    "that host carries the master": (down({**DEAD_HOLDER, **MASTER}, ONLINE, **IN_PAUSE, **A_UNCHECKED), State.PAUSED, "", "start salt-minion on this machine", "to resume it"),
+    "that host dies, and the other one runs the service": (pair(SILENT, ACTIVE, **IN_PAUSE, **A_UNCHECKED), State.PAUSED, "", "to resume it"),
+    "that host dies in maintenance mode by hand": (down(DEAD_HOLDER, ONLINE, maintenance="somebody", **A_UNCHECKED), State.PAUSED, "", "if a is powered off: .* force=True"),
+    "a host that can't have the service dies in a pause": (down(SILENT, ONLINE, **IN_PAUSE), State.PAUSED, "", "to resume it"),
+    "only the minion of a paused host is silent": (down(ONLINE, STOPPED, **IN_PAUSE, **A_UNCHECKED), State.PAUSED, "", "to resume it"),
+    "both hosts are upgraded in a pause": (down(NEWER, NEWER, **IN_PAUSE), State.PAUSED, "", "to resume it"),
+    "a host is upgraded in maintenance mode by hand": (down(NEWER, ONLINE, maintenance="somebody"), State.PAUSED, "", "doesn't match the database's version", "to resume it"),
+    "both upgraded hosts have booted in a pause": (down({**PAUSED, **OTHER_VERSION}, {**PAUSED, **OTHER_VERSION}, known={"pause": PAUSE}), State.CLUSTER_STOPPED, "start a"),
+    "an upgraded host that doesn't know of the pause has booted": (down(PAUSED, {**STOPPED, **OTHER_VERSION}, known={"pause": PAUSE}), State.CLUSTER_STOPPED, "alone a", "on hb doesn't match the database's version"),
+    "the roles are paused, and the server is down": (down(ONLINE, ONLINE, warnings=["server-down"], **IN_PAUSE), State.PAUSED, "", "when Cloudera Manager Server runs again, resume it"),
+    "the server is down in a pause of the whole site": (down(ONLINE, ONLINE, warnings=["server-down"], **IN_PAUSE, known={"is_site_paused": True}), State.PAUSED, "", "to resume it: salt-run cmha.resume site=east confirm"),
     "both hosts have booted in a pause": (down(PAUSED, STOPPED), State.CLUSTER_STOPPED, "start a"),
     "the paused host boots, and its peer has left": (down(PAUSED, STOPPED, known={**LEFT_B, "pause": PAUSE}), State.CLUSTER_STOPPED, "alone a", "took b out"),
     "the paused host boots, and its peer is silent": (down(PAUSED, SILENT), State.CLUSTER_STOPPED, "? hb"),

@@ -93,6 +93,12 @@ def test_a_fact_is_read_for_its_node_alone(fact, parts, holds):
     assert [bool(each) for each in of_both(fact, **parts)] == [holds, False]
 
 
+@pytest.mark.parametrize(("phase", "node"), [(Phase.STOPPED_BY_HAND, "cms1"), (Phase.SERVES, None)])
+def test_only_a_stop_by_hand_names_the_node_on_which_it_holds(phase, node):
+    state = ServiceState(phase, nodes=("cms1",)).to_json()
+    assert read(service={"state": state}).service.stopped_by_hand_on == node
+
+
 def test_only_a_directory_in_use_counts_as_unmounted():
     hosts = {"h1": {"unmounted": {"/used": True, "/unused": True}}}
     fitness = unfit("directory-not-mounted", subject="/used")
