@@ -84,7 +84,7 @@ CASES = {
 
     "a pause": (down(ONLINE, STOPPED, maintenance="somebody", paused=PAUSE), State.PAUSED, "", "paused by ann; to resume it"),
     "maintenance mode by hand": (pair(ACTIVE, ONLINE, maintenance="somebody", known={"pause": PAUSE}), State.PAUSED, "", "maintenance mode, which was set outside cmha; to resume"),
-    "the active host dies in a pause": (down({**SILENT, "is_listed_active": True}, ONLINE, maintenance="somebody"), State.PAUSED, "", "if a is powered off: .* force=True"),
+    "the active host dies in a pause": (down(DEAD_HOLDER, ONLINE, maintenance="somebody"), State.PAUSED, "", "if a is powered off: .* force=True"),
     "a stop by hand": (pair({**ONLINE, "is_listed_active": True}, STOPPED, ["service-stopped-by-hand"], service={"stopped_by_hand_on": "a"}), State.STOPPED_BY_HAND, ""),
     "the standby dies in a pause": (pair(ACTIVE, SILENT, maintenance="somebody"), State.PAUSED, "", "to resume it"),
     "a host that may have the service dies in a pause": (down(DEAD_HOLDER, ONLINE, **IN_PAUSE, **A_UNCHECKED), State.PAUSED, "? ha", "paused by ann; to resume it"),
