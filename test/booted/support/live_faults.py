@@ -27,8 +27,7 @@ def _until(condition):
 def _fuse(name, path, program):
     daemon = shlex.quote(f"exec 3<>/dev/fuse; {_FUSE} {name} {path}; exec {program}")
     mounted = _until(f"grep -q 'fuse {name}' /proc/self/mountinfo")
-    device = "[ -e /dev/fuse ] || mknod /dev/fuse c 10 229"
-    return f"{device}; systemd-run -u {name}-mount sh -ec {daemon}; {mounted}"
+    return f"systemd-run -u {name}-mount sh -ec {daemon}; {mounted}"
 
 
 def _unmount(path):

@@ -30,7 +30,7 @@ class HostsBmc(Bmc):
         return "off" if orders.ask(self.lab, "hosts")[self.host]["state"] == "off" else "on"
 
     def power_off(self):
-        orders.ask(self.lab, "crash", self.host)
+        orders.ask(self.lab, "crash", self.host, by="bmc")
 
     def power_on(self):
         orders.ask(self.lab, "boot", self.host)

@@ -6,6 +6,8 @@ They are directories of the kernel's, so a killed keeper leaves them behind, emp
 import errno
 from pathlib import Path
 
+from .settings import LabError
+
 
 def of(lab, host):
     """The cgroups of one host, one in each hierarchy that systemd uses."""
@@ -21,6 +23,23 @@ def enter(lab, host):
     """Moves this process into the host's cgroups."""
     for group in of(lab, host):
         (group / "cgroup.procs").write_text("0")
+
+
+def freeze(lab, host, is_frozen):
+    """Stops all of a host's processes, or lets them go on. None of them is told."""
+    (_unified(lab, host) / "cgroup.freeze").write_text(str(int(is_frozen)))
+
+
+def kill(lab, host):
+    """Ends the processes of a host that is frozen."""
+    (_unified(lab, host) / "cgroup.kill").write_text("1")
+
+
+def _unified(lab, host):
+    for group in of(lab, host):
+        if (group / "cgroup.kill").exists():
+            return group
+    raise LabError("to freeze a host, the lab needs cgroup v2 and Linux 5.14 or later")
 
 
 def remove(lab):

@@ -76,6 +76,16 @@ def crash(words):
     _order("crash", words)
 
 
+def freeze(words):
+    """freeze HOST: stuns the host like a virtual machine, until `thaw HOST`."""
+    _order("freeze", words)
+
+
+def thaw(words):
+    """thaw HOST: lets it go on. If its watchdog's time is over by then, it is reset."""
+    _order("thaw", words)
+
+
 def boot(words):
     """boot HOST: switches a host on, and waits until it is up and Salt reaches it."""
     _expect(words, 1, "boot HOST")

@@ -41,6 +41,7 @@ class Disk:
             shutil.copytree(LAB / "cloudera", self.root / STAND_INS_ON_HOST.lstrip("/"))
         self._name(host, settings.addresses())
         self._link_salt()
+        self._replace_modprobe()
         self._make_room_for_settings()
         self._start_salt_at_boot(host, init)
         if saved.exists():
@@ -88,6 +89,11 @@ class Disk:
     def _link_salt(self):
         for program in Path(self.base.venv).glob("bin/salt*"):
             (self.root / "usr/local/bin" / program.name).symlink_to(program)
+
+    def _replace_modprobe(self):
+        modprobe = self.root / "sbin/modprobe"
+        modprobe.unlink()
+        modprobe.symlink_to("/usr/local/sbin/modprobe-stand-in")
 
     def _make_room_for_settings(self):
         """As Salt's packages do."""

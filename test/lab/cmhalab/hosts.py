@@ -1,11 +1,14 @@
 """The hosts of a lab as a whole: switched on, reached by Salt, shut down in order."""
 
+from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
 from . import inside, orders, waiting
 from .settings import MASTER
 
 BOOT_TIME = 600
+
+Reset = namedtuple("Reset", "at by")
 
 
 def boot(lab, hosts):
@@ -34,12 +37,23 @@ def boots(lab, host):
     return orders.ask(lab, "hosts")[host]["boots"]
 
 
+def resets(lab, host):
+    """When (time.monotonic) and by what a host was reset since it got its disk, the earliest first:
+
+    watchdog  its timer expired
+    panic     reboot(2) while the watchdog was armed, as SBD calls it
+    reboot    any other reboot of its own
+    bmc       its BMC cut the power
+    """
+    return [Reset(*each) for each in orders.ask(lab, "hosts")[host]["resets"]]
+
+
 def reachable(lab, among):
     """Those hosts whose minions the master can reach."""
     fine = [
         host
         for host, is_ in orders.ask(lab, "hosts").items()
-        if is_["state"] == "up" and not is_["cut"]
+        if is_["state"] == "up" and not is_["cut"] and not is_["frozen"]
     ]
     return [host for host in among if host in fine and host != MASTER] if MASTER in fine else []
 

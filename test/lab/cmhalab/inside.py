@@ -4,7 +4,7 @@ import os
 import subprocess
 
 from . import orders
-from .settings import LabError
+from .settings import WITHHELD, LabError
 
 # What a person who logs in has, whatever the machine's own settings are.
 LOGIN = {
@@ -44,9 +44,11 @@ def attempt(lab, host, *command, stdin=""):
 
 
 def _entering(lab, host, command):
+    without = ",".join(f"-{name}" for name in WITHHELD)
     return [
         *("nsenter", "--target", str(orders.leader(lab, host))),
         *("--mount", "--uts", "--ipc", "--net", "--pid", "--root", "--wd"),
-        *("setpriv", "--pdeathsig", "KILL", "--"),  # who ends us ends the command
+        *("setpriv", f"--bounding-set={without}", f"--inh-caps={without}"),
+        *("--pdeathsig", "KILL", "--"),  # who ends us ends the command
         *command,
     ]

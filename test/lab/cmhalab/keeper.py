@@ -164,25 +164,50 @@ class Keeper:
         machine.bmc_takes = takes
 
     def boot(self, machine):
-        """Boots a host that is off, and boots it again whenever it reboots."""
+        """Boots a host that is off, and boots it again whenever it reboots, or its watchdog expires."""
         if machine.state != "off":
             return
         machine.boot()
         process = machine.process
+
+        def ended():
+            if machine.process is process and machine.ended():
+                self.boot(machine)
+
+        self._at_end(process, ended)
+        self._at_end(machine.watchdog.process, lambda: self._mind_watchdog(machine))
+
+    def _at_end(self, process, action):
         fd = os.pidfd_open(process.pid)
 
         def ended():
             self.loop.unregister(fd)
             os.close(fd)
-            if machine.process is process and machine.ended():
-                self.boot(machine)
+            action()
 
         self._on(fd, ended)
+
+    def _mind_watchdog(self, machine):
+        """softdog is a timer of the host's own kernel, so it does nothing to a host that is frozen."""
+        if not machine.is_frozen:
+            self._reset_if_expired(machine)
+
+    def _reset_if_expired(self, machine):
+        if machine.state != "off" and machine.watchdog.has_expired():
+            machine.crash(by="watchdog")
+            self.boot(machine)
+
+    def thaw(self, machine):
+        """The host's clock jumps, so a timer that is overdue expires before any process runs."""
+        self._reset_if_expired(machine)
+        machine.thaw()
 
 
 _OF_A_HOST = {
     "boot": lambda keeper, machine, _: keeper.boot(machine),
-    "crash": lambda _, machine, __: machine.crash(),
+    "crash": lambda _, machine, message: machine.crash(message.get("by")),
+    "freeze": lambda _, machine, __: machine.freeze(),
+    "thaw": lambda keeper, machine, _: keeper.thaw(machine),
     "reset": lambda keeper, machine, message: keeper.reset(machine, message),
     "save": lambda _, machine, message: machine.save(message["into"]),
     "cut": lambda _, machine, __: machine.cut(),

@@ -5,6 +5,7 @@ import os
 import signal
 import socket
 import subprocess
+import time
 from pathlib import Path
 
 from . import cgroups, network
@@ -15,14 +16,17 @@ from .settings import (
     FORMULA_ON_MASTER,
     FORMULAS_CODE,
     MASTER,
+    WITHHELD,
     LabError,
 )
+from .watchdog import Watchdog
 
-# systemd-nspawn --boot ends with this status when a host that it can't restart itself rebooted.
+# systemd-nspawn ends with this status when a host that it can't restart itself rebooted.
 REBOOTED = 133
 
 # Beyond nspawn's own set: firewall rules; Corosync's locked memory.
 CAPABILITIES = "CAP_NET_ADMIN,CAP_IPC_LOCK"
+INIT = "/usr/local/sbin/lab-init"
 
 
 class Machine:
@@ -35,8 +39,11 @@ class Machine:
         self.bridge = network.BRIDGE
         self.bmc_takes = 0  # seconds
         self.boots = 0  # how often it was powered on or rebooted
+        self.resets = []  # when, and by what: see hosts.resets
         self.state = "off"
+        self.is_frozen = False
         self.process = None
+        self.watchdog = None
         self.leader = None  # the host's pid 1, as the keeper counts pids
         self.base = base
         self.shared_disk = shared_disk
@@ -51,7 +58,9 @@ class Machine:
         return {
             "state": self.state,
             "boots": self.boots,
+            "resets": self.resets,
             "cut": self.is_cut,
+            "frozen": self.is_frozen,
             "bmc_takes": self.bmc_takes,
         }
 
@@ -59,13 +68,18 @@ class Machine:
         self._plug_in()
         if self.is_cut:
             network.cut(self.name)
+        self.watchdog = Watchdog(self.disk.place.with_name(f"{self.name}.softdog"))
         with open(self.settings.directory / f"{self.name}.console", "ab") as console:
             self.process = subprocess.Popen(
                 self._nspawn(),
                 stdin=subprocess.DEVNULL,
                 stdout=console,
                 stderr=console,
-                env={**os.environ, "NOTIFY_SOCKET": self.news.getsockname()},
+                env={
+                    **os.environ,
+                    "NOTIFY_SOCKET": self.news.getsockname(),
+                    "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "no",  # /sys and /proc/sys are the machine's
+                },
                 preexec_fn=self._enter_cgroups,  # noqa: PLW1509  # the keeper has no threads
             )
         self.boots += 1
@@ -88,20 +102,49 @@ class Machine:
         except OSError:
             raise LabError(f"{self.name} is off: test/lab/boot {self.name}") from None
 
-    def crash(self):
-        """Power loss: the cable goes dead, then the processes, none of which is told."""
+    def crash(self, by=None):
+        """Power loss: the cable goes dead, then the processes, none of which is told. ``by``: what has reset
+        the host so."""
         if self.state == "off":
             return
         victim = self.leader or self.process.pid
         self._off()
         with contextlib.suppress(ProcessLookupError):  # it was about to end by itself
             os.kill(victim, signal.SIGKILL)
+        if by:
+            self._note_reset(by)
+        if self.is_frozen:
+            cgroups.kill(self.settings.name, self.name)  # else some would run before they die
+            self._set_frozen(False)
         self.process.wait()
+        self.watchdog.remove()
+
+    def _note_reset(self, by):
+        self.resets.append((time.monotonic(), by))
+
+    def freeze(self):
+        """As a virtual machine that is stunned: no process runs, and its kernel answers nobody."""
+        if self.state != "up":
+            raise LabError(f"{self.name} is {self.state}: only a host that is up can be frozen")
+        self._set_frozen(True)
+        network.cut(self.name)
+
+    def thaw(self):
+        if not self.is_frozen:
+            return
+        if not self.is_cut:
+            network.heal(self.name, self.namespace)
+        self._set_frozen(False)
+
+    def _set_frozen(self, is_frozen):
+        cgroups.freeze(self.settings.name, self.name, is_frozen)
+        self.is_frozen = is_frozen
 
     def reset(self, layer=None, base=None):
         """Back to a bare disk, perhaps of another base, or to a saved one, powered off, its cable whole."""
         self.crash()
         self.is_cut = False
+        self.resets = []
         self.disk.base = base or self.base
         if layer is None:
             self.disk.make(self.name, self.settings)
@@ -121,7 +164,7 @@ class Machine:
 
     def heal(self):
         self.is_cut = False
-        if self.state != "off":
+        if self.state != "off" and not self.is_frozen:
             network.heal(self.name, self.namespace)
 
     def move(self, bridge):
@@ -144,7 +187,10 @@ class Machine:
         status = self.process.wait()
         if self.state == "off":  # it crashed, and we know
             return False
+        if status == REBOOTED:
+            self._note_reset("panic" if self.watchdog.is_armed() else "reboot")
         self._off()
+        self.watchdog.remove()
         return status == REBOOTED
 
     def _off(self):
@@ -163,6 +209,8 @@ class Machine:
         binds = [
             *(f"--bind-ro={venv}" for venv in self.disk.base[1:] if venv),
             f"--bind={self.settings.shared}:/mnt/cm-shared",
+            "--bind-ro=/dev/fuse",  # for a mount that hangs; its mode is the machine's
+            *self.watchdog.binds(),
             *(self.shared_disk.binds() if self.shared_disk else ()),
         ]
         if self.name == MASTER:
@@ -178,7 +226,6 @@ class Machine:
         return [
             "systemd-nspawn",
             "--quiet",
-            "--boot",
             "--register=no",
             "--keep-unit",
             "--notify-ready=yes",
@@ -191,7 +238,9 @@ class Machine:
             f"--directory={self.disk.root}",
             f"--network-namespace-path={self.namespace}",
             f"--capability={CAPABILITIES}",
+            *(f"--drop-capability=CAP_{name.upper()}" for name in WITHHELD),
             *binds,
+            INIT,
         ]
 
 

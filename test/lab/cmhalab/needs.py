@@ -37,6 +37,8 @@ def check():
         raise LabError("this machine's kernel makes no network bridge")
     if not _has_overlayfs():
         raise LabError("this machine's kernel has no overlayfs")
+    if not os.path.exists("/dev/fuse"):
+        raise LabError("this machine has no /dev/fuse, by which hosts get their watchdogs")
 
 
 def _has_overlayfs():

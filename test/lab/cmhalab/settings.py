@@ -21,6 +21,9 @@ ADDRESSES = {MASTER: 2, "cms1": 11, "cms2": 12, "mgmt1": 21, "mgmt2": 22}
 FIRST_FREE_ADDRESS = 31  # for hosts of any other name
 CLUSTER_HOSTS = "cms1 cms2 mgmt1 mgmt2"
 
+# Capabilities by which a host could load a module into the machine's kernel, or make a node for its watchdog
+WITHHELD = ("sys_module", "mknod")
+
 MASTER_SUITE = "bookworm"
 LOOK_ALIKES = tuple(sorted(path.stem for path in LAB.glob("look-alikes/*.toml")))
 SUITES = ("bullseye", "bookworm", "trixie", *LOOK_ALIKES)
