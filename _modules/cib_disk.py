@@ -6,7 +6,6 @@ _cmha.refresh()
 
 from _cmha.host.cloudera import cmha_served
 from _cmha.host.pacemaker import cib_disk
-from _cmha.released import doors
 
 
 def save():
@@ -38,6 +37,3 @@ def begin() -> bool:
     """
     cmha_served.begin()
     return cib_disk.begin()
-
-
-doors.add_old_names(globals())

@@ -19,7 +19,6 @@ try:
     from _cmha.corosync import conf as corosync_conf
     from _cmha.host.configuration import formula_map, one_server_map
     from _cmha.host.system import cmha_bounded
-    from _cmha.released import doors
 
     _LIBRARY_MISSING = None
 except ModuleNotFoundError as missing:
@@ -168,15 +167,12 @@ def mapping(defaults, platforms, pillar=None):
     authentication key is not included. ``alerts`` is always false with Pacemaker before 1.1.15, which has no
     alerts.
 
-    ``states`` has the names by which state files call cmha's state modules on this host.
-
     If pillar is invalid or the platform is unknown, the mapping has the key ``error`` in their place, a
     message that names the pillar path; and perhaps ``mistakes``, the same as findings.
 
     CLI Example: ``salt '*' cmha.mapping "$(cat defaults.json)" "$(cat platforms.json)"``
     """
-    made = formula_map.mapping(defaults, platforms, pillar)
-    return made if "error" in made else {**made, "states": doors.state_names(__opts__)}
+    return formula_map.mapping(defaults, platforms, pillar)
 
 
 def data(value, sort_keys=False):

@@ -6,7 +6,6 @@ _cmha.refresh()
 
 from _cmha.host.answers import cmha_causes
 from _cmha.host.system import uptime
-from _cmha.released import doors
 
 
 def causes(lines=10, saltenv=None, pillarenv=None):
@@ -49,6 +48,3 @@ def up():
     CLI Example: ``salt cms1 cmha_causes.up``
     """
     return uptime.up()
-
-
-doors.add_old_names(globals())

@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_conf
-from _cmha.released import doors
 
 
 def text(cmha):
@@ -28,6 +27,3 @@ def in_use():
     CLI Example: ``salt cms1 cmha_conf.in_use``
     """
     return cmha_conf.in_use()
-
-
-doors.add_old_names(globals())

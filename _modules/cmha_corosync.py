@@ -5,7 +5,11 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_corosync
-from _cmha.released import doors
+from _cmha.util import namesakes
+
+
+def __init__(_opts):
+    globals()["__virtual_aliases__"] = namesakes.claim_alias("corosync")
 
 
 def members():
@@ -86,6 +90,3 @@ def leave():
     CLI Example: ``salt cms1 cmha_corosync.leave``
     """
     return cmha_corosync.leave()
-
-
-doors.add_old_names(globals())

@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.system import cmha_daemons
-from _cmha.released import doors
 
 
 def not_in_repositories(versions):
@@ -21,6 +20,3 @@ def not_in_repositories(versions):
     CLI Example: ``salt cms1 cmha_daemons.not_in_repositories '{corosync: "3.1.7-1+deb12u1"}'``
     """
     return cmha_daemons.not_in_repositories(versions)
-
-
-doors.add_old_names(globals())

@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.fencing import cmha_fencing
-from _cmha.released import doors
 
 
 def on(xml=None):
@@ -62,6 +61,3 @@ def missing_passwords():
     CLI Example: ``salt cms1 cmha_fencing.missing_passwords``
     """
     return cmha_fencing.missing_passwords()
-
-
-doors.add_old_names(globals())

@@ -6,7 +6,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.answers import cmha_highstate
-from _cmha.released import doors
 
 
 def course(cmha):
@@ -61,6 +60,3 @@ def for_orchestration(cmha, text=None, key=None):
     CLI Example: ``salt cms1 cmha_highstate.for_orchestration "$(cat mapping.json)"``
     """
     return cmha_highstate.for_orchestration(cmha, text, key)
-
-
-doors.add_old_names(globals())

@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.answers import cmha_host
-from _cmha.released import doors
 
 
 def fitness(saltenv=None, pillarenv=None):
@@ -125,6 +124,3 @@ def service(saltenv=None, pillarenv=None):
     CLI Example: ``salt cms1 cmha_host.service``
     """
     return cmha_host.service(saltenv, pillarenv)
-
-
-doors.add_old_names(globals())

@@ -7,7 +7,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_logs
-from _cmha.released import doors
 
 
 def try_start(name: str) -> list[str]:
@@ -20,6 +19,3 @@ def try_start(name: str) -> list[str]:
     CLI Example: ``salt qnetd cmha_logs.try_start corosync-qnetd``
     """
     return cmha_logs.try_start(name)
-
-
-doors.add_old_names(globals())

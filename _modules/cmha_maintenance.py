@@ -5,7 +5,11 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.actions import cmha_maintenance
-from _cmha.released import doors
+from _cmha.util import namesakes
+
+
+def __init__(_opts):
+    globals()["__virtual_aliases__"] = namesakes.claim_alias("maintenance")
 
 
 def status():
@@ -49,6 +53,3 @@ def ends(resource):
     CLI Example: ``salt cms1 cmha_maintenance.ends cloudera-scm-server``
     """
     return cmha_maintenance.ends(resource)
-
-
-doors.add_old_names(globals())

@@ -9,7 +9,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.cloudera import cmha_needs
-from _cmha.released import doors
 
 
 def java(home: str) -> dict[str, str | None] | None:
@@ -69,6 +68,3 @@ def names(role: str) -> dict[str, Any]:
     CLI Example: ``salt cms2 cmha_needs.names server``
     """
     return cmha_needs.names(role)
-
-
-doors.add_old_names(globals())

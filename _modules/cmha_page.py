@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.cloudera import cmha_page
-from _cmha.released import doors
 
 
 def agent_port(port):
@@ -19,6 +18,3 @@ def agent_port(port):
     CLI Example: ``salt cms1 cmha_page.agent_port 7180``
     """
     return cmha_page.agent_port(port)
-
-
-doors.add_old_names(globals())

@@ -6,7 +6,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_qdevice
-from _cmha.released import doors
 
 
 def certified(cluster_name, authority=None):
@@ -80,6 +79,3 @@ def status():
     CLI Example: ``salt cms1 cmha_qdevice.status``
     """
     return cmha_qdevice.status()
-
-
-doors.add_old_names(globals())

@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_qnetd
-from _cmha.released import doors
 
 
 def authority():
@@ -34,6 +33,3 @@ def sign(request, cluster_name):
     CLI Example: ``salt qnetd.example.com cmha_qnetd.sign MIIC… cmf``
     """
     return cmha_qnetd.sign(request, cluster_name)
-
-
-doors.add_old_names(globals())

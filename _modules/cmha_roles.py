@@ -9,7 +9,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.cloudera import cmha_roles
-from _cmha.released import doors
 
 
 def wait(
@@ -55,6 +54,3 @@ def forget() -> list[str]:
     CLI Example: ``salt -L mgmt1,mgmt2 cmha_roles.forget``
     """
     return cmha_roles.forget()
-
-
-doors.add_old_names(globals())

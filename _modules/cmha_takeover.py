@@ -9,7 +9,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.answers import cmha_takeover
-from _cmha.released import doors
 
 
 def refusal(cmha: dict[str, Any]) -> str | None:
@@ -38,6 +37,3 @@ def survey() -> dict[str, Any]:
     CLI Example: ``salt cms1 cmha_takeover.survey``
     """
     return cmha_takeover.survey()
-
-
-doors.add_old_names(globals())

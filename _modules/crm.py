@@ -7,7 +7,11 @@ _cmha.refresh()
 
 from _cmha.host.configuration import crm_change
 from _cmha.host.pacemaker import crm
-from _cmha.released import doors
+from _cmha.util import namesakes
+
+
+def __init__(_opts):
+    namesakes.yield_without_pillar("crm")  # salt-shaptools has a crm.status, too
 
 
 def installed():
@@ -280,6 +284,3 @@ def export(secrets=False):
     CLI Example: ``salt 'cms1*' crm.export --out=json``
     """
     return crm.export(secrets)
-
-
-doors.add_old_names(globals())

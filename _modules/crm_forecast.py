@@ -5,7 +5,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.answers import crm_forecast
-from _cmha.released import doors
 
 
 def after_move(resource, node):
@@ -67,6 +66,3 @@ def unfenced(node):
     CLI Example: ``salt cms1 crm_forecast.unfenced cms2``
     """
     return [str(line) for line in crm_forecast.unfenced(node)]
-
-
-doors.add_old_names(globals())

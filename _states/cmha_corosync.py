@@ -15,7 +15,6 @@ from _cmha.checks import takeover
 from _cmha.corosync import log_rotation
 from _cmha.host.corosync import cmha_conf, cmha_corosync, corosync_authkey
 from _cmha.host.system import cmha_bounded
-from _cmha.released import doors
 
 # What a run of states has done so far. Salt sets it when it calls a state itself, and only then
 __running__ = {}
@@ -37,7 +36,7 @@ def no_other_cluster(name, nodes):
     .. code-block:: yaml
 
         cmf:
-          corosync.no_other_cluster:
+          cmha_corosync.no_other_cluster:
             - nodes:
               - {name: cms1, address: 192.0.2.11}
               - {name: cms2, address: 192.0.2.12}
@@ -68,7 +67,7 @@ def packaged_cluster_absent(name, nodes):
     .. code-block:: yaml
 
         cmf:
-          corosync.packaged_cluster_absent:
+          cmha_corosync.packaged_cluster_absent:
             - nodes:
               - {name: cms1, address: 192.0.2.11}
               - {name: cms2, address: 192.0.2.12}
@@ -105,7 +104,7 @@ def authkey(name, needed=False):
     .. code-block:: yaml
 
         /etc/corosync/authkey:
-          corosync.authkey:
+          cmha_corosync.authkey:
             - needed: true
     """
     ret = {"name": name, "result": True, "changes": {}}
@@ -173,7 +172,7 @@ def forgotten(name, key_file):
     .. code-block:: yaml
 
         the cluster is forgotten:
-          corosync.forgotten:
+          cmha_corosync.forgotten:
             - key_file: /etc/corosync/authkey
     """
     ret = {"name": name, "result": True, "changes": {}}
@@ -237,7 +236,7 @@ def rotated(name, logging):
     .. code-block:: yaml
 
         /etc/logrotate.d/cmha:
-          corosync.rotated:
+          cmha_corosync.rotated:
             - logging: {logfile: /var/log/cluster/corosync.log}
     """
     rule = log_rotation.make_rule(Path(name), log_rotation.list_logs(logging))
@@ -248,6 +247,3 @@ def rotated(name, logging):
 
 def _described(nodes):
     return " and ".join(f"{node['name']} ({node['address']})" for node in nodes)
-
-
-doors.add_old_names(globals())

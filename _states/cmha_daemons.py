@@ -17,7 +17,6 @@ from _cmha.host.answers import cmha_journal
 from _cmha.host.cloudera import cmha_served
 from _cmha.host.corosync import cmha_logs
 from _cmha.host.system import cmha_daemons, cmha_services
-from _cmha.released import doors
 from _cmha.util import replaced_file
 
 
@@ -50,7 +49,7 @@ def installed(name, pkgs, daemons, command=None, versions=None):
     .. code-block:: yaml
 
         cmha packages:
-          daemons.installed:
+          cmha_daemons.installed:
             - pkgs: [corosync, pacemaker, crmsh]
             - daemons: [corosync, pacemaker]
             - command: crm
@@ -148,7 +147,7 @@ def upgraded_by_people(name, option, packages, instead_of=None):
     .. code-block:: yaml
 
         /etc/dnf/automatic.conf:
-          daemons.upgraded_by_people:
+          cmha_daemons.upgraded_by_people:
             - option: excludepkgs
             - packages: [corosync*, pacemaker*]
     """
@@ -383,6 +382,3 @@ def _started(daemons):
 def _doesnt_run(command):
     fault = command and cmha_daemons.doesnt_run(command)
     return [fault] if fault else []
-
-
-doors.add_old_names(globals())

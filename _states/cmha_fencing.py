@@ -15,7 +15,6 @@ from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import sbd_devices
 from _cmha.pacemaker import fence_device
-from _cmha.released import doors
 
 
 def __virtual__():
@@ -44,7 +43,7 @@ def proven(name, devices, nodes=(), absent=(), purged=False):
     .. code-block:: yaml
 
         cmf:
-          fencing.proven:
+          cmha_fencing.proven:
             - devices:
                 fence-cms2:
                   agent: stonith:fence_ipmilan
@@ -119,7 +118,7 @@ def delayed(name, delays, nodes):
     .. code-block:: yaml
 
         cmf:
-          fencing.delayed:
+          cmha_fencing.delayed:
             - delays: {primitives: {fence-cms1: {pcmk_delay_base: 5s}}}
             - nodes: [cms1, cms2]
     """
@@ -155,7 +154,7 @@ def passwords_kept(name):
     .. code-block:: yaml
 
         cmf:
-          fencing.passwords_kept: []
+          cmha_fencing.passwords_kept: []
     """
     ret = {
         "name": name,
@@ -260,6 +259,3 @@ def _left_lines(left):
         f"--resource {device} --delete-parameter {param}, or add the parameter to pillar"
         for device, param, is_password in left
     ]
-
-
-doors.add_old_names(globals())

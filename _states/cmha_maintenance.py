@@ -15,7 +15,6 @@ from _cmha.host.fencing import cmha_fencing
 from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import sbd_devices
 from _cmha.pacemaker import cli as crm_commands
-from _cmha.released import doors
 
 _PAUSE = 1
 # Looks in a row by which a cluster that rests has found out where the resource runs
@@ -47,7 +46,7 @@ def left(name, nodes, timeout=120, with_sbd=False):
     .. code-block:: yaml
 
         cloudera-scm-server:
-          maintenance.left:
+          cmha_maintenance.left:
             - nodes: [cms1.example.com, cms2.example.com]
     """
     return _left(name, lambda: _wait_until_well(name, nodes, timeout), with_sbd)
@@ -65,7 +64,7 @@ def left_with_sbd(name):
     .. code-block:: yaml
 
         cloudera-scm-server:
-          maintenance.left_with_sbd: []
+          cmha_maintenance.left_with_sbd: []
     """
     return _left(name, lambda: None, with_sbd=True)
 
@@ -81,7 +80,7 @@ def entered_for_sbd(name):
     .. code-block:: yaml
 
         cloudera-scm-server:
-          maintenance.entered_for_sbd: []
+          cmha_maintenance.entered_for_sbd: []
     """
     ret = {
         "name": name,
@@ -194,6 +193,3 @@ def _way_back(resource):
         "the host, then run the orchestration again: if it succeeds, the cluster leaves maintenance mode. "
         + crm_commands.by_hand_out_of_maintenance()
     )
-
-
-doors.add_old_names(globals())

@@ -18,7 +18,6 @@ _cmha.refresh()
 
 from _cmha.host.configuration import formula_map
 from _cmha.host.system import cmha_bounded
-from _cmha.released import doors
 
 # In __context__: the running minion's beacons, and the file client of the run of states in which it was asked
 _RUNNING = "cmha.beacons"
@@ -40,7 +39,7 @@ def present(name, settings):
     .. code-block:: yaml
 
         cmha_alerts:
-          minion_beacon.present:
+          cmha_minion_beacon.present:
             - settings: {site: east, pair: cms, spool: /var/spool/cmha/alerts, interval: 2}
     """
     if formula_map.by_ssh():
@@ -142,6 +141,3 @@ def _add(name, wanted):
     __salt__["saltutil.refresh_beacons"]()
     is_there = name in __salt__["beacons.list"](return_yaml=False)
     return __salt__["beacons.modify" if is_there else "beacons.add"](name, wanted)
-
-
-doors.add_old_names(globals())

@@ -17,7 +17,6 @@ _cmha.refresh()
 
 from _cmha.host.corosync import cmha_packet_filter
 from _cmha.host.system import cmha_bounded, cmha_services
-from _cmha.released import doors
 from _cmha.util import replaced_file
 
 _SCRIPT = "/etc/cmha/nftables.sh"
@@ -53,7 +52,7 @@ def allowed(name, backend, rule):
     .. code-block:: yaml
 
         cmha firewall INPUT cms2:
-          packet_filter.allowed:
+          cmha_packet_filter.allowed:
             - backend: nftables
             - rule: {chain: INPUT, family: ipv4, match: {proto: udp, source: 192.0.2.12, dports: '5405'}}
     """
@@ -70,7 +69,7 @@ def absent(name, backend, rule):
     .. code-block:: yaml
 
         cmha no firewall INPUT cms2:
-          packet_filter.absent:
+          cmha_packet_filter.absent:
             - backend: nftables
             - rule: {chain: INPUT, family: ipv4, match: {proto: udp, source: 192.0.2.12, dports: '5405'}}
     """
@@ -102,7 +101,7 @@ def kept(name, backend, rules, save, saved):
     .. code-block:: yaml
 
         cmha firewall at boot:
-          packet_filter.kept:
+          cmha_packet_filter.kept:
             - backend: iptables
             - rules: [{chain: INPUT, family: ipv4, match: {proto: udp, source: 192.0.2.12, dports: '5405'}}]
             - save: true
@@ -135,7 +134,7 @@ def not_kept(name, backend, rules, save, saved):
     .. code-block:: yaml
 
         cmha no firewall at boot:
-          packet_filter.not_kept:
+          cmha_packet_filter.not_kept:
             - backend: iptables
             - rules: [{chain: INPUT, family: ipv4, match: {proto: udp, source: 192.0.2.12, dports: '5405'}}]
             - save: true
@@ -272,6 +271,3 @@ def _saved(ret, rules, saved, is_outdated):
     if __opts__["test"]:
         return {**ret, "result": None, "changes": changes, "comment": f"would be {comment}"}
     return {**ret, "changes": changes, "comment": comment}
-
-
-doors.add_old_names(globals())

@@ -9,7 +9,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.corosync import cmha_qdevice
-from _cmha.released import doors
 
 
 def __virtual__():
@@ -29,7 +28,7 @@ def certified(name, made=False):
     .. code-block:: yaml
 
         cmf:
-          qdevice.certified:
+          cmha_qdevice.certified:
             - made: true
     """
     ret = {"name": name, "result": True, "changes": {}}
@@ -67,7 +66,7 @@ def reached(name, port, timeout=10):
     .. code-block:: yaml
 
         192.0.2.2:
-          qdevice.reached:
+          cmha_qdevice.reached:
             - port: 5403
     """
     ret = {"name": name, "result": True, "changes": {}}
@@ -109,7 +108,7 @@ def votes(name, port=None, timeout=120):
     .. code-block:: yaml
 
         192.0.2.2:
-          qdevice.votes:
+          cmha_qdevice.votes:
             - port: 5403
             - timeout: 120
     """
@@ -144,6 +143,3 @@ def _asked_until(is_good, timeout, function, *arguments):
     while not is_good(answer := function(*arguments)) and time.monotonic() < end:
         time.sleep(1)
     return answer
-
-
-doors.add_old_names(globals())

@@ -9,7 +9,6 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.pacemaker import cmha_resource_agent
-from _cmha.released import doors
 
 
 def __virtual__():
@@ -45,6 +44,3 @@ def answers(name, params=None):
             }
         return {**ret, "result": False, "comment": str(error)}
     return {**ret, "comment": f"the resource agent {name} works, and reports: {seen}"}
-
-
-doors.add_old_names(globals())

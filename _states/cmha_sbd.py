@@ -10,7 +10,6 @@ _cmha.refresh()
 
 from _cmha.host.fencing import watchdog_timeout
 from _cmha.host.sbd import cmha_sbd, sbd_disk
-from _cmha.released import doors
 
 
 def __virtual__():
@@ -29,7 +28,7 @@ def can_run(name, wanted):
     .. code-block:: yaml
 
         cmf:
-          sbd.can_run:
+          cmha_sbd.can_run:
             - wanted: {settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}
     """
     wrong = cmha_sbd.unfit(wanted)
@@ -56,7 +55,7 @@ def configured(name, settings):
     .. code-block:: yaml
 
         /etc/default/sbd:
-          sbd.configured:
+          cmha_sbd.configured:
             - settings: {SBD_DEVICE: '"/dev/disk/by-id/scsi-3600a0b80"', SBD_WATCHDOG_TIMEOUT: '5'}
     """
     how = {"key_values": settings, "separator": "=", "uncomment": "#", "append_if_not_found": True}
@@ -99,7 +98,7 @@ def disks_prepared(name, disks, watchdog=None, here=True):
     .. code-block:: yaml
 
         cmf:
-          sbd.disks_prepared:
+          cmha_sbd.disks_prepared:
             - disks: [/dev/disk/by-id/scsi-3600a0b80]
     """
     ret = {
@@ -127,6 +126,3 @@ def disks_prepared(name, disks, watchdog=None, here=True):
         "result": None if __opts__["test"] else True,
         "changes": {disk: {"old": "empty", "new": "prepared for SBD"} for disk in new},
     }
-
-
-doors.add_old_names(globals())

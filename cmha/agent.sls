@@ -34,5 +34,5 @@ cmha ocf agent:
     - require:
       - sls: cmha.packages
     - require_in:
-      - {{ cmha.states.resource_agent }}: cmha resource agent answers
+      - cmha_resource_agent: cmha resource agent answers
 {% endif %}

@@ -55,7 +55,7 @@ cmha alert spool:
       - file: cmha spool
 
 cmha alert beacon:
-  {{ cmha.states.minion_beacon }}.present:
+  cmha_minion_beacon.present:
     - name: cmha_alerts
     - settings:
         site: {{ data(cmha.site) }}
@@ -66,7 +66,7 @@ cmha alert beacon:
       - file: cmha alert spool
 
 cmha watch beacon:
-  {{ cmha.states.minion_beacon }}.present:
+  cmha_minion_beacon.present:
     - name: cmha_watch
     - settings:
         resource: {{ data(cmha.resource) }}

@@ -22,7 +22,7 @@ cmha START=yes:
 {# cmha.patch has a host reboot outside its cluster: one that came up without a way to its peer would fence that #}
 {% set how = 'at boot' if daemon in cmha.at_boot and not pillar.get('cmha_stay_out') else 'not at boot' %}
 cmha {{ daemon }} {{ how }}:
-  {{ cmha.states.daemons }}.{{ how | replace(' ', '_') }}:
+  cmha_daemons.{{ how | replace(' ', '_') }}:
     - name: {{ data(daemon) }}
     - from_package: true
     - require:
@@ -31,7 +31,7 @@ cmha {{ daemon }} {{ how }}:
 {% for daemon in cmha.idle_daemons %}
 # It was once a part of the cluster, and would pull Corosync up.
 cmha {{ daemon }} not at boot:
-  {{ cmha.states.daemons }}.not_at_boot:
+  cmha_daemons.not_at_boot:
     - name: {{ data(daemon) }}
     - may_be_missing: true
     - require:
@@ -39,7 +39,7 @@ cmha {{ daemon }} not at boot:
 {% endfor %}
 {% for service in [cmha.service] + cmha.get('supervisors', []) %}
 cmha {{ service }} not at boot:
-  {{ cmha.states.daemons }}.not_at_boot:
+  cmha_daemons.not_at_boot:
     - name: {{ data(service) }}
     - require:
       - sls: cmha.packages

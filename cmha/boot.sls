@@ -33,14 +33,14 @@ cmha {{ path }}:
     - require:
       - file: cmha boot directory
     - require_in:
-      - {{ cmha.states.daemons }}: cmha pacemaker is known as its files say
+      - cmha_daemons: cmha pacemaker is known as its files say
 {% endfor %}
 cmha start after a clean shutdown:
-  {{ cmha.states.daemons }}.at_boot:
+  cmha_daemons.at_boot:
     - name: cmha-boot
     - from_package: true
     - require:
-      - {{ cmha.states.daemons }}: cmha pacemaker is known as its files say
+      - cmha_daemons: cmha pacemaker is known as its files say
 {% if '/etc/init.d/cmha-boot' in cmha.boot_files %}
 # Red Hat's rc stops at shutdown what left a lock here when it was started: the first shutdown counts too. Where
 # the directory isn't root's alone, as elsewhere, the lock could be somebody's link.
@@ -50,11 +50,11 @@ cmha lock of cmha-boot:
     - replace: false
     - onlyif: find /var/lock/subsys -maxdepth 0 -type d -user root ! -perm /022 | grep -q .
     - require:
-      - {{ cmha.states.daemons }}: cmha start after a clean shutdown
+      - cmha_daemons: cmha start after a clean shutdown
 {% endif %}
 
 cmha pacemaker is known as its files say:
-  {{ cmha.states.daemons }}.known:
+  cmha_daemons.known:
     - name: pacemaker
     - require:
       - sls: cmha.packages

@@ -13,7 +13,7 @@ include:
   - cmha.no_hold
 
 cmha cluster is stopped before:
-  {{ cmha.states.corosync }}.stopped:
+  cmha_corosync.stopped:
     - require_in:
       - sls: cmha.no_alerts
 {% if salt['file.file_exists']('/usr/lib/cmha/heal') %}
@@ -27,23 +27,23 @@ cmha cluster is stopped before:
 {% endif %}
 
 cmha cluster is forgotten:
-  {{ cmha.states.corosync }}.forgotten:
+  cmha_corosync.forgotten:
     - key_file: {{ data(cmha.key_file) }}
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
 {% for rule in cmha.rules %}
 cmha no firewall {{ rule.id }}:
-  {{ cmha.states.packet_filter }}.absent:
+  cmha_packet_filter.absent:
     - backend: {{ data(cmha.firewall.backend) }}
     - rule: {{ data(rule) }}
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
     - require_in:
-      - {{ cmha.states.packet_filter }}: cmha no firewall at boot
+      - cmha_packet_filter: cmha no firewall at boot
 {% endfor %}
 {% if cmha.rules %}
 cmha no firewall at boot:
-  {{ cmha.states.packet_filter }}.not_kept:
+  cmha_packet_filter.not_kept:
     - backend: {{ data(cmha.firewall.backend) }}
     - rules: {{ data(cmha.rules) }}
     - save: {{ data(cmha.firewall.save) }}
@@ -53,38 +53,38 @@ cmha no ocf agent:
   file.absent:
     - name: {{ cmha.ocf_root }}/resource.d/cm/{{ cmha.role }}
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
 cmha no passwords of fence devices:
   file.absent:
     - name: {{ data(cmha.fence_passwords) }}
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
 {% for path in cmha.unattended.values() | list + ([cmha.log_rule] if cmha.log_rule is defined else []) %}
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
 {% endfor %}
 {% for daemon in cmha.daemons | reverse %}
 cmha no {{ daemon }} at boot:
-  {{ cmha.states.daemons }}.not_at_boot:
+  cmha_daemons.not_at_boot:
     - name: {{ data(daemon) }}
     - may_be_missing: true
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
     - require_in:
       - sls: cmha.no_boot
 {% endfor %}
 {% for service in [cmha.service] + cmha.get('supervisors', []) %}
 cmha {{ service }} at boot:
 {% if salt['pillar.get']('cmha_clean:keep') == cmha.node.id %}
-  {{ cmha.states.daemons }}.at_boot:
+  cmha_daemons.at_boot:
 {% else %}
-  {{ cmha.states.daemons }}.not_at_boot:
+  cmha_daemons.not_at_boot:
 {% endif %}
     - name: {{ data(service) }}
     - require:
-      - {{ cmha.states.corosync }}: cmha cluster is stopped before
+      - cmha_corosync: cmha cluster is stopped before
 {% endfor %}
 {% endif %}

@@ -19,7 +19,7 @@ cmha corosync.conf is refused:
     - require_in:
       - file: cmha corosync.conf
 {% if cmha.authenticated or cmha.key_size %}
-      - {{ cmha.states.corosync }}: cmha corosync key
+      - cmha_corosync: cmha corosync key
 {% endif %}
 {% endif %}
 {% endif %}
@@ -36,7 +36,7 @@ cmha log directory:
 {% endif %}
 {% if cmha.log_rule is defined %}
 cmha log is rotated:
-  {{ cmha.states.corosync }}.rotated:
+  cmha_corosync.rotated:
     - name: {{ data(cmha.log_rule) }}
     - logging: {{ data(cmha.corosync.logging) }}
     - require:
@@ -66,7 +66,7 @@ cmha log file is a directory:
 {% if cmha.authenticated or cmha.key_size %}
 # Before corosync.conf, whose check reads it.
 cmha corosync key:
-  {{ cmha.states.corosync }}.authkey:
+  cmha_corosync.authkey:
     - name: {{ data(cmha.key_file) }}
     - needed: {{ data(cmha.authenticated) }}
     - require:
@@ -86,9 +86,7 @@ cmha corosync.conf:
 {% if cmha.conf_check %}
     - check_cmd: {{ data(cmha.conf_check) }}
 {% endif %}
-{# a host that hasn't synced since 067bcce has only the short name #}
-{% set module = 'cmha_corosync' if 'cmha_corosync.shows_key' in salt else 'corosync' %}
-{% if salt[module ~ '.shows_key']() %}
+{% if salt['cmha_corosync.shows_key']() %}
 # The file that is there has a secret in it, which no diff may show and no copy may keep.
     - show_changes: false
 {% else %}
@@ -108,7 +106,7 @@ cmha corosync.conf waits for the next start:
     - onchanges:
       - file: cmha corosync.conf
 {% if cmha.key_size %}
-      - {{ cmha.states.corosync }}: cmha corosync key
+      - cmha_corosync: cmha corosync key
 {% endif %}
 {% endif %}
 {% endif %}

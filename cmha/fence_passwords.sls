@@ -5,6 +5,6 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha passwords of fence devices:
-  {{ cmha.states.fencing }}.passwords_kept:
+  cmha_fencing.passwords_kept:
     - name: {{ data(cmha.cluster_name) }}
 {% endif %}

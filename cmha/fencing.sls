@@ -5,7 +5,7 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha fence devices answer:
-  {{ cmha.states.fencing }}.proven:
+  cmha_fencing.proven:
     - name: {{ data(cmha.cluster_name) }}
     - devices: {{ data(cmha.fence_devices) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}

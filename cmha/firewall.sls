@@ -7,17 +7,17 @@ include:
   - cmha.packages
 {% for rule in cmha.rules %}
 cmha firewall {{ rule.id }}:
-  {{ cmha.states.packet_filter }}.allowed:
+  cmha_packet_filter.allowed:
     - backend: {{ data(cmha.firewall.backend) }}
     - rule: {{ data(rule) }}
     - require:
       - sls: cmha.packages
     - require_in:
-      - {{ cmha.states.packet_filter }}: cmha firewall at boot
+      - cmha_packet_filter: cmha firewall at boot
 {% endfor %}
 {% if cmha.rules %}
 cmha firewall at boot:
-  {{ cmha.states.packet_filter }}.kept:
+  cmha_packet_filter.kept:
     - backend: {{ data(cmha.firewall.backend) }}
     - rules: {{ data(cmha.rules) }}
     - save: {{ data(cmha.firewall.save) }}

@@ -4,7 +4,7 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha whose cluster is here:
-  {{ cmha.states.corosync }}.no_other_cluster:
+  cmha_corosync.no_other_cluster:
     - name: {{ data(cmha.cluster_name) }}
     - nodes: {{ data(cmha.nodes) }}
 {% endif %}

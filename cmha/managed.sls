@@ -6,16 +6,16 @@
 
 {% if cmha.fence_delays %}
 cmha fence devices wait for each other:
-  {{ cmha.states.fencing }}.delayed:
+  cmha_fencing.delayed:
     - name: {{ data(cmha.cluster_name) }}
     - delays: {{ data(cmha.fence_delays) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
     - require_in:
-      - {{ cmha.states.maintenance }}: cmha cluster manages {{ cmha.resource }}
+      - cmha_maintenance: cmha cluster manages {{ cmha.resource }}
 {% endif %}
 
 cmha cluster manages {{ cmha.resource }}:
-  {{ cmha.states.maintenance }}.left:
+  cmha_maintenance.left:
     - name: {{ data(cmha.resource) }}
     - nodes: {{ data(cmha.nodes | map(attribute='name') | list) }}
     - timeout: {{ data(cmha.timeouts.online) }}
@@ -24,17 +24,17 @@ cmha cluster manages {{ cmha.resource }}:
 
 # A pair that was stopped has had no restart, and so no maintenance mode.
 cmha cluster counts on no SBD that would end nobody:
-  {{ cmha.states.maintenance }}.entered_for_sbd:
+  cmha_maintenance.entered_for_sbd:
     - name: {{ data(cmha.resource) }}
     - require:
-      - {{ cmha.states.maintenance }}: cmha cluster manages {{ cmha.resource }}
+      - cmha_maintenance: cmha cluster manages {{ cmha.resource }}
 
 # If SBD has got other disks, that is after cmha.cluster, which changes the fence devices.
 cmha cluster manages {{ cmha.resource }} with SBD:
-  {{ cmha.states.maintenance }}.left_with_sbd:
+  cmha_maintenance.left_with_sbd:
     - name: {{ data(cmha.resource) }}
     - order: last
     - require:
-      - {{ cmha.states.maintenance }}: cmha cluster manages {{ cmha.resource }}
+      - cmha_maintenance: cmha cluster manages {{ cmha.resource }}
 {% endif %}
 {% endif %}

@@ -4,7 +4,7 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 {% for beacon in ['cmha_alerts', 'cmha_watch'] %}
 cmha no beacon {{ beacon }}:
-  {{ cmha.states.minion_beacon }}.absent:
+  cmha_minion_beacon.absent:
     - name: {{ beacon }}
 {% endfor %}
 {% for path in [cmha.alert.agent, cmha.alert.spool, cmha.alert.spool ~ '.journal'] %}
@@ -12,7 +12,7 @@ cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}
     - require:
-      - {{ cmha.states.minion_beacon }}: cmha no beacon cmha_alerts
-      - {{ cmha.states.minion_beacon }}: cmha no beacon cmha_watch
+      - cmha_minion_beacon: cmha no beacon cmha_alerts
+      - cmha_minion_beacon: cmha no beacon cmha_watch
 {% endfor %}
 {% endif %}

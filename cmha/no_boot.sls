@@ -4,7 +4,7 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha no start after a clean shutdown:
-  {{ cmha.states.daemons }}.not_at_boot:
+  cmha_daemons.not_at_boot:
     - name: cmha-boot
     - may_be_missing: true
 
@@ -12,13 +12,13 @@ cmha no lock of cmha-boot:
   file.absent:
     - name: /var/lock/subsys/cmha-boot
     - require:
-      - {{ cmha.states.daemons }}: cmha no start after a clean shutdown
+      - cmha_daemons: cmha no start after a clean shutdown
 
 cmha no mark of a clean shutdown:
   file.absent:
     - name: /var/lib/cmha
     - require:
-      - {{ cmha.states.daemons }}: cmha no start after a clean shutdown
+      - cmha_daemons: cmha no start after a clean shutdown
 {% for path in cmha.boot_files %}
 cmha no {{ path }}:
   file.absent:
@@ -26,9 +26,9 @@ cmha no {{ path }}:
     - require:
       - file: cmha no mark of a clean shutdown
     - require_in:
-      - {{ cmha.states.daemons }}: cmha pacemaker is known without them
+      - cmha_daemons: cmha pacemaker is known without them
 {% endfor %}
 cmha pacemaker is known without them:
-  {{ cmha.states.daemons }}.known:
+  cmha_daemons.known:
     - name: pacemaker
 {% endif %}

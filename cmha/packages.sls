@@ -15,10 +15,10 @@ cmha crmsh repository:
     - require:
       - sls: cmha.identity
     - require_in:
-      - {{ cmha.states.daemons }}: cmha packages
+      - cmha_daemons: cmha packages
 {% endif %}
 cmha packages:
-  {{ cmha.states.daemons }}.installed:
+  cmha_daemons.installed:
     - pkgs: {{ data(cmha.packages) }}
     - daemons: {{ data(cmha.daemons) }}
 {% if cmha.crmsh.install %}

@@ -29,20 +29,7 @@
 #   ocf_root            Pacemaker's own, below which resource agents are
 #   corosync_major      which Corosync the distribution has, 1, 2 or 3 (.x), so which corosync.conf to write.
 #                       What is installed, or would be by the host's package manager, decides before it.
-#   corosync_generation the same, for hosts that still have the modules of ca57d25.
-#   states              for a host that still has the modules of 067bcce, which copy it into the mapping: what
-#                       state files call cmha's state modules. Today's modules find that out on the host.
 default:
-  states:
-    corosync: corosync
-    daemons: daemons
-    fencing: fencing
-    maintenance: maintenance
-    minion_beacon: minion_beacon
-    packet_filter: packet_filter
-    qdevice: qdevice
-    resource_agent: resource_agent
-    sbd: sbd
   packages:
     cluster: [corosync, pacemaker]
     crmsh: [crmsh]
@@ -59,7 +46,6 @@ default:
   automatic: {}
   ocf_root: /usr/lib/ocf
   corosync_major: 3
-  corosync_generation: 3
 
 Debian:
   # pacemaker only recommends the tools, which converge the CIB; elsewhere it brings them
@@ -84,9 +70,9 @@ Debian:
 Ubuntu:
   family: Debian
   releases:
-    14: {service_manager: upstart, corosync_major: 2, corosync_generation: 2}
-    16: {corosync_major: 2, corosync_generation: 2}
-    18: {corosync_major: 2, corosync_generation: 2}
+    14: {service_manager: upstart, corosync_major: 2}
+    16: {corosync_major: 2}
+    18: {corosync_major: 2}
     20: {}
     22: {}
     24: *one_for_each_agent
@@ -111,12 +97,10 @@ RedHat:
     6:
       service_manager: upstart
       corosync_major: 1
-      corosync_generation: 1
       fence_agents: fence-agents
       automatic: {settings: /etc/yum/yum-cron.conf, option: exclude, instead_of: /etc/yum.conf}
     7:
       corosync_major: 2
-      corosync_generation: 2
       automatic: {settings: /etc/yum/yum-cron.conf, option: exclude, instead_of: /etc/yum.conf}
     8: {crmsh_from: pillar}
     9:
@@ -134,11 +118,11 @@ Suse:
   knet_plugins: libknet1-{kind}-{model}-plugin
   defaults_file: /etc/sysconfig/corosync
   releases:
-    11: {service_manager: sysvinit, corosync_major: 1, corosync_generation: 1}
-    12: {corosync_major: 2, corosync_generation: 2}
-    15: {corosync_major: 2, corosync_generation: 2}
+    11: {service_manager: sysvinit, corosync_major: 1}
+    12: {corosync_major: 2}
+    15: {corosync_major: 2}
     16: &suse_16 {firewall_backend: nftables, fence_agents: 'fence-agents-{agent}', fence_plugins: null}
-    42: {corosync_major: 2, corosync_generation: 2}  # openSUSE Leap 42, which is SLES 12
+    42: {corosync_major: 2}  # openSUSE Leap 42, which is SLES 12
     20150101: {<<: *suse_16, rolling: Tumbleweed}
 
 # Where service managers differ, by the grain init: the host's own, whatever its distribution starts with.

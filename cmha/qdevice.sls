@@ -5,7 +5,7 @@
 
 {% if cmha.corosync.quorum.device is defined %}
 cmha quorum device answers:
-  {{ cmha.states.qdevice }}.reached:
+  cmha_qdevice.reached:
     - name: {{ data(cmha.corosync.quorum.device.net.host) }}
     - port: {{ data(cmha.device_port) }}
 {% endif %}

@@ -9,7 +9,7 @@ include:
   - cmha.packages
 
 cmha resource agent answers:
-  {{ cmha.states.resource_agent }}.answers:
+  cmha_resource_agent.answers:
     - name: {{ data(primitive.agent) }}
     - params: {{ data(primitive.get('params', {})) }}
     - require:

@@ -11,44 +11,44 @@ include:
 
 # First of all: where SBD can't run, its package alone would keep Corosync from starting.
 cmha SBD can run here:
-  {{ cmha.states.sbd }}.can_run:
+  cmha_sbd.can_run:
     - name: {{ data(cmha.cluster_name) }}
     - wanted: {{ data(sbd) }}
     - require:
       - sls: cmha.packages
 
 cmha SBD's packages:
-  {{ cmha.states.daemons }}.installed:
+  cmha_daemons.installed:
     - pkgs: {{ data(cmha.sbd_packages) }}
     - daemons: {{ data(cmha.daemons + ['sbd']) }}
     - require:
-      - {{ cmha.states.sbd }}: cmha SBD can run here
+      - cmha_sbd: cmha SBD can run here
 {% if sbd.disks %}
 
 cmha SBD's disks:
-  {{ cmha.states.sbd }}.disks_prepared:
+  cmha_sbd.disks_prepared:
     - name: {{ data(cmha.cluster_name) }}
     - disks: {{ data(sbd.disks) }}
     - watchdog: {{ data(sbd.timeout) }}
     - here: {{ data(cmha.node == cmha.nodes[0]) }}
     - require:
-      - {{ cmha.states.daemons }}: cmha SBD's packages
+      - cmha_daemons: cmha SBD's packages
     - require_in:
-      - {{ cmha.states.sbd }}: cmha SBD's settings
+      - cmha_sbd: cmha SBD's settings
 {% endif %}
 
 cmha SBD's settings:
-  {{ cmha.states.sbd }}.configured:
+  cmha_sbd.configured:
     - name: {{ data(cmha.sbd_settings) }}
     - settings: {{ data(sbd.settings) }}
     - require:
-      - {{ cmha.states.daemons }}: cmha SBD's packages
+      - cmha_daemons: cmha SBD's packages
 
 cmha SBD starts with Corosync:
-  {{ cmha.states.daemons }}.at_boot:
+  cmha_daemons.at_boot:
     - name: sbd
     - from_package: true
     - require:
-      - {{ cmha.states.sbd }}: cmha SBD's settings
+      - cmha_sbd: cmha SBD's settings
 {% endif %}
 {% endif %}

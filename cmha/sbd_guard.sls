@@ -5,6 +5,6 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha cluster counts on no SBD that would not end this host:
-  {{ cmha.states.maintenance }}.entered_for_sbd:
+  cmha_maintenance.entered_for_sbd:
     - name: {{ data(cmha.resource) }}
 {% endif %}

@@ -44,5 +44,5 @@ cmha ocf server agent:
       - sls: cmha.packages
       - pkg: cmha server agent asks by
     - require_in:
-      - {{ cmha.states.resource_agent }}: cmha resource agent answers
+      - cmha_resource_agent: cmha resource agent answers
 {% endif %}

@@ -6,28 +6,28 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
 
 cmha packaged cluster:
-  {{ cmha.states.corosync }}.packaged_cluster_absent:
+  cmha_corosync.packaged_cluster_absent:
     - name: {{ data(cmha.cluster_name) }}
     - nodes: {{ data(cmha.nodes) }}
 
 {% if cmha.wants_certificate %}
 
 cmha certificate for the quorum device:
-  {{ cmha.states.qdevice }}.certified:
+  cmha_qdevice.certified:
     - name: {{ data(cmha.cluster_name) }}
     - made: {{ data(cmha.qnetd is not none) }}
     - require_in:
-      - {{ cmha.states.daemons }}: cmha corosync runs
+      - cmha_daemons: cmha corosync runs
 {% endif %}
 {% if cmha.fence_devices %}
 
 cmha passwords before the start:
-  {{ cmha.states.fencing }}.passwords_present:
+  cmha_fencing.passwords_present:
     - name: {{ data(cmha.cluster_name) }}
     - require:
-      - {{ cmha.states.corosync }}: cmha packaged cluster
+      - cmha_corosync: cmha packaged cluster
     - require_in:
-      - {{ cmha.states.daemons }}: cmha corosync runs
+      - cmha_daemons: cmha corosync runs
 {% endif %}
 {% for daemon in cmha.daemons %}
 {% if loop.last %}
@@ -38,19 +38,19 @@ cmha both nodes have joined:
     - nodes: {{ data(cmha.nodes) }}
     - timeout: {{ data(cmha.timeouts.online) }}
     - require:
-      - {{ cmha.states.daemons }}: cmha {{ loop.previtem }} runs
+      - cmha_daemons: cmha {{ loop.previtem }} runs
 {% endif %}
 
 cmha {{ daemon }} runs:
-  {{ cmha.states.daemons }}.running:
+  cmha_daemons.running:
     - name: {{ data(daemon) }}
     - require:
 {% if loop.first %}
-      - {{ cmha.states.corosync }}: cmha packaged cluster
+      - cmha_corosync: cmha packaged cluster
 {% elif loop.last %}
       - crm: cmha both nodes have joined
 {% else %}
-      - {{ cmha.states.daemons }}: cmha {{ loop.previtem }} runs
+      - cmha_daemons: cmha {{ loop.previtem }} runs
 {% endif %}
 {% endfor %}
 
@@ -61,15 +61,15 @@ cmha two nodes online:
     - timeout: {{ data(cmha.timeouts.online) }}
     - require:
 {% for daemon in cmha.daemons %}
-      - {{ cmha.states.daemons }}: cmha {{ daemon }} runs
+      - cmha_daemons: cmha {{ daemon }} runs
 {% endfor %}
 
 cmha corosync.conf is applied:
-  {{ cmha.states.corosync }}.applied:
+  cmha_corosync.applied:
     - name: {{ data(cmha.cluster_name) }}
     # what runs already may wait for a restart
     - onchanges:
-      - {{ cmha.states.daemons }}: cmha corosync runs
+      - cmha_daemons: cmha corosync runs
     - require:
       - crm: cmha two nodes online
 {% endif %}

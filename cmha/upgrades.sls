@@ -11,7 +11,7 @@ include:
 {% if cmha.automatic %}
 
 cmha no automatic upgrade:
-  {{ cmha.states.daemons }}.upgraded_by_people:
+  cmha_daemons.upgraded_by_people:
     - name: {{ data(cmha.automatic.settings) }}
     - option: {{ data(cmha.automatic.option) }}
     - instead_of: {{ data(cmha.automatic.instead_of) }}
@@ -19,7 +19,7 @@ cmha no automatic upgrade:
     - require:
       - sls: cmha.identity
     - require_in:
-      - {{ cmha.states.daemons }}: cmha packages
+      - cmha_daemons: cmha packages
 {% endif %}
 {% if cmha.unattended %}
 
@@ -38,7 +38,7 @@ cmha no unattended upgrade:
     - require:
       - sls: cmha.identity
     - require_in:
-      - {{ cmha.states.daemons }}: cmha packages
+      - cmha_daemons: cmha packages
 
 cmha no unattended restart:
   file.managed:
@@ -53,6 +53,6 @@ cmha no unattended restart:
     - require:
       - sls: cmha.identity
     - require_in:
-      - {{ cmha.states.daemons }}: cmha packages
+      - cmha_daemons: cmha packages
 {% endif %}
 {% endif %}

@@ -6,7 +6,7 @@
 
 {% if cmha.corosync.quorum.device is defined and not pillar.get('cmha_as_it_is') %}
 cmha quorum device votes:
-  {{ cmha.states.qdevice }}.votes:
+  cmha_qdevice.votes:
     - name: {{ data(cmha.corosync.quorum.device.net.host) }}
     - port: {{ data(cmha.device_port) }}
     - timeout: {{ data(cmha.timeouts.online) }}

@@ -1,11 +1,13 @@
 """Pacemaker's own tools and crmsh, unpacked but not installed, on a CIB in a file."""
 
+import functools
 import os
 import shutil
 import subprocess
 import tempfile
 from pathlib import Path
 
+import host_library
 import pytest
 import salt.config
 import salt.loader
@@ -107,6 +109,12 @@ def salt_utils(minion_opts):
 def salt_modules(minion_opts, salt_utils):
     """Execution modules as Salt's own loader gives them to a minion."""
     return salt.loader.minion_mods(minion_opts, utils=salt_utils)
+
+
+@pytest.fixture(scope="session")
+def library(salt_modules):
+    """Calls a function of the host's side, as ``crm_forecast.survival``, with what Salt's loader gives."""
+    return functools.partial(salt_modules.run, host_library.call)
 
 
 @pytest.fixture

@@ -65,11 +65,11 @@ class Host:
 
 
 def not_at_boot(name, **options):
-    return {"state": "daemons.not_at_boot", "arguments": {"name": name}, **options}
+    return {"state": "cmha_daemons.not_at_boot", "arguments": {"name": name}, **options}
 
 
 def at_boot(name):
-    return {"state": "daemons.at_boot", "arguments": {"name": name}}
+    return {"state": "cmha_daemons.at_boot", "arguments": {"name": name}}
 
 
 @pytest.fixture(scope="module")

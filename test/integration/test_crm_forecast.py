@@ -8,6 +8,7 @@ import pytest
 from salt.exceptions import CommandExecutionError
 
 from _cmha.host.answers import crm_forecast
+from _cmha.host.system import cmha_bounded
 
 OPERATION = (
     '<lrm_rsc_op id="cm_last_0" operation_key="cm_{0}_0" operation="{0}" crm_feature_set="3.16.1" '
@@ -57,9 +58,9 @@ FENCED = cib().replace('"stonith-enabled" value="false"', '"stonith-enabled" val
 
 
 @pytest.fixture
-def survival(cib_file, salt_modules):
+def survival(cib_file, library):
     cib_file.path.write_text(cib())
-    return lambda: salt_modules["crm_forecast.survival"]("cm")["cms1"]
+    return lambda: library("crm_forecast.survival", "cm")["cms1"]
 
 
 def test_a_pair_that_survives(survival):
@@ -372,10 +373,10 @@ def test_a_node_that_is_not_there(survival, cib_file):
     assert survival() == {"takes_over": None, "why": ["cms2 is offline"]}
 
 
-def test_a_service_that_runs_nowhere_has_nothing_to_survive(cib_file, salt_modules):
-    assert salt_modules["crm_forecast.survival"]("cm") == {}
+def test_a_service_that_runs_nowhere_has_nothing_to_survive(cib_file, library):
+    assert library("crm_forecast.survival", "cm") == {}
     cib_file.path.write_text(cib().replace('operation="start"', 'operation="stop"'))
-    assert salt_modules["crm_forecast.survival"]("cm") == {}
+    assert library("crm_forecast.survival", "cm") == {}
 
 
 GROUP = {"primitives": {"ip": {"agent": "ocf:pacemaker:Dummy"}}, "groups": {"all": ["ip", "cm"]}}
@@ -390,9 +391,9 @@ CIRCLE = cib().replace("</resources>", "".join(
 
 
 @pytest.fixture
-def foreseen(salt_modules):
+def foreseen(library, salt_modules):
     return lambda: [
-        salt_modules["crm_forecast.survival"]("cm"),
+        library("crm_forecast.survival", "cm"),
         salt_modules["crm_forecast.after_move"]("cm", "cms2"),
     ]
 
@@ -412,7 +413,7 @@ def test_the_scheduler_says_what_crm_mon_says_of_its_outcome(
     """Before Pacemaker 2.1 it doesn't say it as data, and the outcome is asked for."""
     began_with(*case)
     found, refused = foreseen(), []
-    run = salt_modules["cmha_bounded.run"].func.__wrapped__
+    run = cmha_bounded.run
 
     def older(command, *arguments, **named):
         if command[0] == "crm_simulate" and "--output-as=xml" in command:
@@ -775,7 +776,7 @@ def test_of_two_nodes_the_one_that_is_left_has_quorum(load_file, gone, joined, q
 
 
 @pytest.fixture
-def goes_on(salt_modules, monkeypatch, tmp_path):
+def goes_on(library, monkeypatch, tmp_path):
     """Whether cms1 goes on alone, when corosync-quorumtool says this of votes."""
 
     def asked(votes):
@@ -783,7 +784,7 @@ def goes_on(salt_modules, monkeypatch, tmp_path):
         tool.write_text(f"#!/bin/sh\nprintf '{votes}'\n")
         tool.chmod(0o755)
         monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-        return salt_modules["crm_forecast.stays"]("cms1", "cm")
+        return library("crm_forecast.stays", "cms1", "cm")
 
     return asked
 
@@ -833,14 +834,14 @@ def test_who_is_fenced_by_what_ends_nobody_goes_on(cib_file, goes_on, agent, sta
 
 @pytest.mark.parametrize("requires", ["quorum", "nothing"])
 def test_what_does_not_wait_for_fencing_runs_twice_until_then(
-    cib_file, salt_modules, goes_on, requires
+    library, cib_file, salt_modules, goes_on, requires
 ):
     """And it is started elsewhere, whatever the devices answer."""
     device = '<resources><primitive id="f" class="stonith" type="fence_ipmilan"/>'
     cib_file.path.write_text(FENCED.replace("<resources>", device, 1))
     salt_modules["crm.apply"](meta(requires=requires))
     assert goes_on(TWO_NODE) is True
-    assert salt_modules["crm_forecast.survival"]("cm")["cms1"]["takes_over"] == "cms2"
+    assert library("crm_forecast.survival", "cm")["cms1"]["takes_over"] == "cms2"
 
 
 def test_a_node_that_only_the_configuration_knows_has_to_be_fenced_first(load_file, monkeypatch):
@@ -885,13 +886,13 @@ def test_a_fencer_that_takes_its_time_is_waited_for(load_file):
 
 
 @pytest.fixture
-def of_cms1(salt_modules, tmp_path, monkeypatch):
-    """The modules where crm_node has a name for this host."""
+def of_cms1(library, tmp_path, monkeypatch):
+    """The library where crm_node has a name for this host."""
     tool = tmp_path / "crm_node"
     tool.write_text("#!/bin/sh\necho cms1\n")
     tool.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    return salt_modules
+    return library
 
 
 VIP = {
@@ -951,7 +952,7 @@ def test_why_it_runs_nowhere(cib_file, declare, of_cms1, declared, why):
     cib_file.path.write_text(nowhere)
     if declared:
         declare(declared)
-    found = of_cms1["crm_forecast.hindered"]("cm")
+    found = of_cms1("crm_forecast.hindered", "cm")
     assert len(found) == len(why)
     assert all(line.startswith(said) for line, said in zip(found, why))
 
@@ -1090,7 +1091,7 @@ def test_the_death_of_the_standby(began_with, of_cms1, goes_on, declared, votes,
     text = with_histories(cib(), runs("db", ("monitor", 7), ("start", 0)))
     began_with(text, declared)
     goes_on({"TWO_NODE": TWO_NODE, "MAJORITY": MAJORITY}[votes])
-    assert of_cms1["crm_forecast.dependent"]("cm") == [
+    assert of_cms1("crm_forecast.dependent", "cm") == [
         f"if cms2 dies, cm stops on cms1, too: {each}" for each in why
     ]
 
@@ -1125,7 +1126,7 @@ def watched(monitor=MONITOR, **values):
 def test_a_service_that_dies(cib_file, of_cms1, declare, declared, restarts):
     cib_file.path.write_text(cib())
     declare(*declared)
-    assert of_cms1["crm_forecast.restarts"]("cm", 30) is restarts
+    assert of_cms1("crm_forecast.restarts", "cm", 30) is restarts
 
 
 def test_the_standby_may_take_the_services_place_when_it_dies(cib_file, of_cms1):
@@ -1144,7 +1145,7 @@ def test_the_standby_may_take_the_services_place_when_it_dies(cib_file, of_cms1)
             "</lrm_resource></lrm_resources>", f"</lrm_resource>{DB_RUNS}</lrm_resources>", 2
         ).replace(DB_RUNS, DB_STOPPED, 1)
     )
-    assert of_cms1["crm_forecast.dependent"]("cm") == [
+    assert of_cms1("crm_forecast.dependent", "cm") == [
         "if cms2 dies, cm stops on cms1, too: a resource from that node would displace it"
     ]
 
@@ -1251,7 +1252,7 @@ def test_what_is_to_come_anyway_is_no_changes_doing(began_with, salt_modules):
 
 def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
     began_with(cib())
-    run = salt_modules["cmha_bounded.run"].func.__wrapped__
+    run = cmha_bounded.run
 
     def hangs(command, *arguments, **named):
         if command[0] == "crm_simulate":

@@ -1,5 +1,6 @@
 """The recipe "A floating IP" before Pacemaker's real scheduler, and what cmha foresees of it."""
 
+import functools
 import re
 
 import pytest
@@ -89,8 +90,8 @@ def test_the_service_follows_an_address_that_can_not_stay(pair):
     assert pair.run() == pair.moved()
 
 
-def test_status_foresees_a_failover_only_where_the_address_can_follow(pair):
-    survival = pair.modules["crm_forecast.survival"]
+def test_status_foresees_a_failover_only_where_the_address_can_follow(pair, library):
+    survival = functools.partial(library, "crm_forecast.survival")
     assert survival(pair.service) == {"one": {"takes_over": "two", "why": []}}
     # so the standby's check validates the address
     assert Dependencies(pair.file.path.read_text()).needed_by(pair.service) == {pair.address}

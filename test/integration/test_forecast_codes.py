@@ -22,9 +22,9 @@ BAN = {"locations": {"ban": {"rsc": "cm", "node": "cms2", "score": "-INFINITY"}}
     ],
     ids=lambda value: value if isinstance(value, str) and "<" not in value else "",
 )
-def test_why_nobody_takes_over(cib_file, salt_modules, pure, xml, declared, code):  # noqa: PLR0917
+def test_why_nobody_takes_over(cib_file, library, pure, xml, declared, code):  # noqa: PLR0917
     cib_file.path.write_text(pure("cib.configuration").difference(xml, declared)["xml"] or xml)
-    foreseen = salt_modules["crm_forecast.survival"]("cm", True)["cms1"]
+    foreseen = library("crm_forecast.survival", "cm", True)["cms1"]
     (finding,), (line,) = foreseen["findings"], foreseen["why"]
     assert (foreseen["takes_over"], finding["code"]) == (None, code)
     assert line == "; ".join(filter(None, (finding["text"], finding["advice"])))

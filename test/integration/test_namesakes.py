@@ -1,4 +1,4 @@
-"""A user's modules with the names that cmha's once had, in another file root, after a real sync."""
+"""A user's modules with the short names of cmha's, in another file root, after a real sync."""
 
 import ast
 import os
@@ -11,12 +11,18 @@ import salt.client
 import salt.config
 from pillars import SITE
 
-from _cmha.released.doors import SHORT_NAMES
-
 pytestmark = pytest.mark.usefixtures("no_programs")
 
 PATH = os.environ["PATH"]
 THEIRS = "the user's"
+# What a user may well call a module
+SHORT_NAMES = {
+    "modules": ("corosync", "daemons", "fencing", "maintenance", "page", "qdevice", "qnetd"),
+    "states": (
+        "corosync", "daemons", "fencing", "maintenance", "minion_beacon", "packet_filter", "qdevice",
+        "resource_agent", "sbd",
+    ),
+}  # fmt: skip
 FENCED = {
     **SITE,
     "start_on_boot": "after_clean_shutdown",
@@ -72,7 +78,6 @@ def with_all_names(request, formula, file_root, tmp_path_factory):
         for kind, names in SHORT_NAMES.items()
         for name in names
     }
-    files["_utils/mappings.py"] = source(["mapping", "overlaid"])
     roots = ([], [file_root]) if request.param.startswith("user") else ([file_root], [])
     return synced(tmp_path_factory.mktemp("minion"), *roots, files)
 
@@ -114,44 +119,35 @@ def test_cmhas_code_calls_none_by_its_short_name(formula):
         for pattern in ((call, state) if path.suffix == ".sls" else (call,))
         for each in pattern.findall(path.read_text())
     ]
-    assert not found, "write cmha_NAME.function, and in state files {{ cmha.states.NAME }}"
+    assert not found, "write cmha_NAME.function"
 
 
-@pytest.fixture(scope="module")
-def with_some_names(file_root, tmp_path_factory):
-    files = {
-        "_modules/maintenance.py": source(["window"]),
-        "_modules/web.py": source(
-            ["answers"], '__virtualname__ = "page"\n__virtual__ = lambda: "page"\n'
-        ),
-        "_modules/sbd.py": 'def __virtual__():\n    return False, "no watchdog here"\n',
-        "_states/mine.py": source(["present"], 'def __virtual__():\n    return "daemons"\n'),
-        "_states/other.py": source(["stopped"], 'def __virtual__():\n    return "corosync"\n'),
-    }
-    return synced(tmp_path_factory.mktemp("minion"), [file_root], [], files)
+@pytest.fixture
+def modules_beside(file_root, tmp_path):
+    """The execution modules of a minion that also has this one file of the user's."""
+
+    def load(name, text):
+        return synced(tmp_path, [file_root], [], {f"_modules/{name}.py": text})().sminion.functions
+
+    return load
 
 
-def test_an_old_name_answers_where_nobody_else_has_it(with_some_names):
-    modules = with_some_names().sminion.functions
-    assert modules["services.there"].__module__.endswith(".cmha_services")
+def test_a_short_name_answers_where_nobody_else_has_it(modules_beside):
+    modules = modules_beside("maintenance", source(["window"]))
+    assert modules["corosync.leave"].__module__.endswith(".cmha_corosync")
     assert modules["maintenance.status"].__module__.endswith(".cmha_maintenance")
     assert modules["maintenance.window"]() == THEIRS
 
 
-def test_a_module_that_takes_the_name_by_itself_is_not_hidden(with_some_names):
-    modules = with_some_names().sminion.functions
-    assert modules["cmha_page.answers"].__module__.endswith(".cmha_page")
-    assert modules["page.answers"]() == THEIRS
+def test_a_module_that_takes_the_name_by_itself_is_not_hidden(modules_beside):
+    head = '__virtualname__ = "maintenance"\n__virtual__ = lambda: "maintenance"\n'
+    modules = modules_beside("windows", source(["status"], head))
+    assert modules["cmha_maintenance.status"].__module__.endswith(".cmha_maintenance")
+    assert modules["maintenance.status"]() == THEIRS
 
 
-def test_one_that_cannot_be_loaded_keeps_its_name(with_some_names):
-    modules = with_some_names().sminion.functions
-    assert "cmha_sbd.running" in modules
-    assert "sbd.running" not in modules
-    assert "no watchdog here" in modules.missing_fun_string("sbd.running")
-
-
-def test_states_keep_the_names_that_requisites_spell_unless_another_would_run(with_some_names):
-    shown = with_some_names().cmd("state.show_sls", "cmha.start", pillar={"cmha": SITE})
-    assert "daemons" in shown["cmha corosync runs"]
-    assert "cmha_corosync" in shown["cmha packaged cluster"]
+def test_one_that_cannot_be_loaded_keeps_its_name(modules_beside):
+    modules = modules_beside("corosync", 'def __virtual__():\n    return False, "no ring here"\n')
+    assert "cmha_corosync.leave" in modules
+    assert "corosync.leave" not in modules
+    assert "no ring here" in modules.missing_fun_string("corosync.leave")

@@ -6,9 +6,10 @@ import subprocess
 import sys
 
 import pytest
+import releases
 from pillars import SITE
 
-# In a process of its own: the modules of 067bcce import each other by names that today's forwarders have
+# In a process of its own: this one has imported today's library
 RENDER = """
 import json, sys
 import salt.client, salt.config
@@ -21,12 +22,9 @@ print(json.dumps({sls: list(each)[:1] if isinstance(each, dict) else each for sl
 """
 
 
-@pytest.mark.parametrize(
-    ("release", "host"), [("067bcce", "cms1"), ("067bcce", "mgmt1"), ("ed84369b", "mgmt1")]
-)
-def test_the_modules_of_the_last_release_render_todays_state_files(
-    formula, tmp_path, release, host
-):
+@pytest.mark.parametrize("host", ["cms1", "mgmt1"])
+def test_the_modules_of_the_last_release_render_todays_state_files(formula, tmp_path, host):
+    release = releases.LAST
     command = ["git", "archive", release, "_modules", "_states", "_utils"]
     archive = subprocess.run(command, cwd=formula, capture_output=True, check=False)
     if archive.returncode:

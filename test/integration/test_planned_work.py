@@ -44,16 +44,16 @@ def actions(effects):
     return [(each["action"], each["what"], each["where"]) for each in effects]
 
 
-def test_a_restart_is_foreseen_in_its_place(started, salt_modules):
+def test_a_restart_is_foreseen_in_its_place(library, started, salt_modules):
     before = started.text()
-    assert salt_modules["crm_scheduler.effects"](before) == []
+    assert library("crm_scheduler.effects", before) == []
     assert actions(salt_modules["cmha_restart.effects"]("cm")) == [("Restart", "cm", "cms2")]
     assert started.text() == before
 
 
-def test_what_a_restart_writes_makes_pacemaker_restart(started, salt_modules, replaced):
+def test_what_a_restart_writes_makes_pacemaker_restart(library, started, salt_modules, replaced):
     def pacemaker_acts():
-        foreseen.extend(salt_modules["crm_scheduler.effects"](started.text()))
+        foreseen.extend(library("crm_scheduler.effects", started.text()))
         started.path.write_text(started.text().replace(last_operation.OUTDATED, "1" * 32))
 
     foreseen = []

@@ -210,7 +210,7 @@ def test_knets_plugin_is_installed_with_the_cluster(
 
 def packages_of(minion, platform, pillar):
     files = show(minion(reports(platform)[0]), pillar, ["cmha.packages"])
-    return set(files["cmha.packages"]["cmha packages"]["daemons.installed"]["pkgs"])
+    return set(files["cmha.packages"]["cmha packages"]["cmha_daemons.installed"]["pkgs"])
 
 
 @cache
@@ -336,7 +336,7 @@ def test_the_readmes_pillar_is_enough(minion, platform):
     for host in HOSTS:
         files = show(minion(reports(platform)[0], f"{host}.example.com"), pillar)
         assert "test.fail_without_changes" not in as_text(files)
-        packages = files["cmha.packages"]["cmha packages"]["daemons.installed"]
+        packages = files["cmha.packages"]["cmha packages"]["cmha_daemons.installed"]
         has_crmsh = platform not in WITHOUT_CRMSH
         assert ("crmsh" in packages["pkgs"], "command" in packages) == (has_crmsh, has_crmsh)
 
@@ -373,7 +373,7 @@ def test_nobody_has_to_have_crmsh(minion, platform):
     pillar = with_("crmsh:install", False)
     states = show(minion(reports(platform)[0]), pillar, "cmha.packages")["cmha.packages"]
     assert list(states) == ["cmha packages"]
-    packages = states["cmha packages"]["daemons.installed"]
+    packages = states["cmha packages"]["cmha_daemons.installed"]
     assert "crmsh" not in packages["pkgs"]
     assert "command" not in packages
 
@@ -419,7 +419,9 @@ def test_start_on_boot(minion, platform, started_by):
     for file in (each for each in files.values() if "source" in each):
         assert modules["cp.get_file_str"](file["source"]).count("# Written by Salt (cmha)") == 1
     assert (
-        after_clean["cmha.boot"]["cmha start after a clean shutdown"]["daemons.at_boot"]["name"]
+        after_clean["cmha.boot"]["cmha start after a clean shutdown"]["cmha_daemons.at_boot"][
+            "name"
+        ]
         == "cmha-boot"
     )
     lock = files.pop("/var/lock/subsys/cmha-boot", None)
@@ -445,7 +447,9 @@ def test_how_sbd_is_set_up(minion, case):
         pillar["crmsh"] = {"install": False}
         files = show(minion(reports(platform)[0]), pillar, ["cmha.sbd"])
         packages = (
-            files.get("cmha.packages", {}).get("cmha packages", {}).get("daemons.installed", {})
+            files.get("cmha.packages", {})
+            .get("cmha packages", {})
+            .get("cmha_daemons.installed", {})
         )
         found[platform] = files["cmha.sbd"] | {"packages": packages.get("pkgs")}
     base = found[BASE]

@@ -91,7 +91,7 @@ def test_a_key_is_placed_before_the_file_and_shown_nowhere(show, minion, formula
     (arguments,) = (
         {key: value for item in parts if isinstance(item, dict) for key, value in item.items()}
         for name, parts in shown["cmha corosync key"].items()
-        if name == "corosync"
+        if name == "cmha_corosync"
     )
     assert (arguments["name"], arguments["needed"]) == ("/etc/corosync/authkey", True)
     assert arguments["require_in"] == [{"file": "cmha corosync.conf"}]
@@ -120,7 +120,7 @@ def test_only_one_file_starts_anything_of_a_cluster(formula):
     starting = {
         path.name
         for path in (formula / "cmha").rglob("*.sls")
-        if "daemons }}.running" in path.read_text() or "service.running" in path.read_text()
+        if "cmha_daemons.running" in path.read_text() or "service.running" in path.read_text()
     }
     # qnetd is for a host of no cluster, and cmha-heal waits for one
     assert starting == {"start.sls", "qnetd.sls", "heal.sls"}
@@ -139,27 +139,19 @@ def test_only_one_file_starts_anything_of_a_cluster(formula):
 )
 def test_alerts_are_deployed_or_taken_away(show, alerts, beacon, file):
     shown = show(with_("alerts", alerts))
-    for (name, function), module in ((beacon, "minion_beacon"), (file, "file")):
+    for (name, function), module in ((beacon, "cmha_minion_beacon"), (file, "file")):
         assert function in shown[name][module]
 
 
-@pytest.mark.parametrize(
-    "text",
-    [
-        "{% from 'cmha/map.jinja' import cmha with context %}\nSTATE",
-        "{% extends 'cmha/step.jinja' %}{% block states %}\nSTATE{% endblock %}",
-    ],
-)
-def test_a_state_file_of_ones_own_gets_the_map(show, file_root, request, text):
-    state = (
-        "{{ cmha.pair }} on {{ cmha.node.name }} with Corosync {{ cmha.generation }}: test.nop\n"
+def test_a_state_file_of_ones_own_gets_the_map(show, file_root, request):
+    own = file_root / "own.sls"
+    own.write_text(
+        "{% from 'cmha/map.jinja' import cmha with context %}\n"
+        "{{ cmha.role }} at {{ cmha.node.address }}: test.nop\n"
     )
-    own = file_root / f"own{len(text)}.sls"
-    own.write_text(text.replace("STATE", state))
     request.addfinalizer(own.unlink)
-    assert list(show(SITE, own.stem)) == ["cms on cms1 with Corosync 3"]
-    if "step" in text:
-        assert "cmha:site" in only_error(show(with_("site", 7), own.stem))
+    address = SITE["pairs"]["cms"]["nodes"]["cms1"]["address"]
+    assert list(show(SITE, own.stem)) == [f"server at {address}"]
 
 
 def test_a_host_names_each_mistake_in_a_line(show):

@@ -84,7 +84,6 @@ GROUPS = {
     "salt": _booted("salt"),
     "mixed": _booted("upgrades", "mixed"),
     "next": _booted("upgrades", "next"),
-    "released": _booted("upgrades", "released"),
     "rollback": _booted("upgrades", "rollback"),
     "upgrade": _booted("upgrades"),
     "lab": _booted("harness"),
@@ -111,7 +110,7 @@ for _group, (_pattern, *_) in GROUPS.items():
     if _pattern.startswith("test/booted/"):
         ROWS.setdefault(_pattern.split("/")[2], []).append(_group)
 # These names were released with tests that lie in other folders
-ROWS["changes"] += ["status", "cleanups", "server-checks", "environments", "released"]
+ROWS["changes"] += ["status", "cleanups", "server-checks", "environments"]
 ROWS["sites"] = ["sites", "drift"]
 
 # What `make test-quick` leaves out of test/unit: files that wait in real time, for processes, sockets or

@@ -132,7 +132,7 @@ class Host(simulated_minions.Host):
             diff = "".join(f"+    {name}: {each['new']}\n" for name, each in truth.corosync.items())
             found.append(state("cmha.corosync", key, {"diff": diff}, result))
         if truth.in_maintenance:
-            key = f"maintenance_|-cmha cluster manages {truth.resource}_|-{truth.resource}_|-left"
+            key = f"cmha_maintenance_|-cmha cluster manages {truth.resource}_|-{truth.resource}_|-left"
             marks = {"properties:cmha-maintenance": {"old": "unset", "new": None}}
             found.append(state("cmha.managed", key, marks, result))
         if truth.cib:

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+LAST = "1a355788"
 _ROOT = Path(__file__).parents[2]
 
 

@@ -24,11 +24,17 @@ pytestmark = pytest.mark.lab
 
 # What a pair with fence devices has
 FENCED = {
-    "fencing.proven": sh("crm_resource --resource fence-cms2 --set-parameter username -v other"),
-    "fencing.delayed": sh("crm_resource --resource fence-cms1 --delete-parameter pcmk_delay_base"),
-    "fencing.passwords_kept": sh(f'for file in {PLACE_OF_PASSWORDS}/*; do echo >>"$file"; done'),
+    "cmha_fencing.proven": sh(
+        "crm_resource --resource fence-cms2 --set-parameter username -v other"
+    ),
+    "cmha_fencing.delayed": sh(
+        "crm_resource --resource fence-cms1 --delete-parameter pcmk_delay_base"
+    ),
+    "cmha_fencing.passwords_kept": sh(
+        f'for file in {PLACE_OF_PASSWORDS}/*; do echo >>"$file"; done'
+    ),
 }
-FENCED_LOOKS = {"fencing.passwords_present": "before a start only: see test_replaced_host.py"}
+FENCED_LOOKS = {"cmha_fencing.passwords_present": "before a start only: see test_replaced_host.py"}
 
 # On the host of a quorum device
 AT_DEVICE = {

@@ -8,10 +8,10 @@ pytestmark = pytest.mark.lab(begins="converged cms")
 
 # What only a pair with everything has that pillar can ask of a host
 MORE = {
-    "corosync.authkey": sh('echo mine >>"$1"'),
-    "daemons.installed": sh("dpkg --remove --force-depends sbd"),
-    "sbd.configured": sh('echo SBD_WATCHDOG_TIMEOUT=99 >>"$1"'),
-    "qdevice.certified": sh("rm -r /etc/corosync/qdevice/net/nssdb"),
+    "cmha_corosync.authkey": sh('echo mine >>"$1"'),
+    "cmha_daemons.installed": sh("dpkg --remove --force-depends sbd"),
+    "cmha_sbd.configured": sh('echo SBD_WATCHDOG_TIMEOUT=99 >>"$1"'),
+    "cmha_qdevice.certified": sh("rm -r /etc/corosync/qdevice/net/nssdb"),
 }
 WITH_EVERYTHING = """cluster_name: cmf
       qnetd: master

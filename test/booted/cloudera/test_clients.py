@@ -113,7 +113,8 @@ def test_salts_own_states_make_the_guides_earlier_steps(lab):
             lab.on(peer(host), "findmnt", "--fstab", each)
             lab.on(host, "touch", f"{each}/seen")
             lab.on(peer(host), "rm", f"{each}/seen")
-    for host, needs in lab.salt(MGMT, "cmha_needs.gather", "agent").items():
+    for host in MGMT:
+        needs = lab.library(host, "cmha_needs.gather", "agent")
         assert needs["reach"] == {"to": "cms.example.com:7182", "fault": None}, host
         assert (needs["listening"]["name"], needs["listening"]["is_own"]) == (
             "mgmt.example.com",

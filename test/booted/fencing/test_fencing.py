@@ -166,7 +166,7 @@ def test_highstate_declares_no_level_by_which_a_host_could_not_be_fenced(lab):
 
 @pytest.mark.parametrize("agent", recipes.fencing())
 def test_the_agents_know_what_the_recipes_say(lab, agent):
-    known = lab.salt(["cms1"], "crm_agents.parameters", f"stonith:{agent}")["cms1"]
+    known = lab.library("cms1", "crm_agents.parameters", f"stonith:{agent}")
     assert recipes.parameters(recipes.fencing()[agent]) - set(known) == set()
 
 

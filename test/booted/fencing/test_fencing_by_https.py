@@ -41,8 +41,7 @@ def ask(lab, *minions_environment, port=PORT):
         "ssl_insecure": 1,
     }
     call = ("cmha_fencing.ask", "stonith:fence_redfish", json.dumps(params), "cms2")
-    printed = lab.on(HOST, "env", *minions_environment, "salt-call", "--out=json", *call)
-    return json.loads(printed)["local"]
+    return lab.library(HOST, *call, environment=minions_environment)
 
 
 def restart_or_stop_pacemaker(lab, verb):

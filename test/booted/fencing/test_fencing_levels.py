@@ -303,7 +303,5 @@ def test_the_passwords_of_devices_go_after_them_in_the_same_run(lab, site):
     ],
 )
 def test_agents_of_cluster_glue_that_are_no_scripts_are_asked_too(lab, agent, params, works):
-    assert (
-        lab.salt(["cms1"], "cmha_fencing.ask", f"stonith:{agent}", params, "cms2")["cms1"]["works"]
-        is works
-    )
+    answer = lab.library("cms1", "cmha_fencing.ask", f"stonith:{agent}", params, "cms2")
+    assert answer["works"] is works

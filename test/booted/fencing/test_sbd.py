@@ -109,7 +109,7 @@ def test_a_device_that_pacemaker_would_give_up_is_one_line(lab):
             "lab cms: see that cms1 and cms2 can fence each other",
         )
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])
-    assert lab.salt(CMS, "cmha_sbd.running") == dict.fromkeys(CMS, True)
+    assert [lab.library(host, "cmha_sbd.running") for host in CMS] == [True, True]
     lab.write_pillar(site, CMS)
 
 
@@ -199,7 +199,7 @@ def test_so_it_does_when_the_host_had_that_name_at_the_start_of_sbd(lab):
 
 def test_and_when_the_running_sbd_reads_another_disk_than_its_settings_name(lab):
     """They were changed by hand, and so was the device."""
-    (disk,) = lab.salt(["cms2"], "cmha_sbd.read_disks")["cms2"]
+    (disk,) = lab.library("cms2", "cmha_sbd.read_disks")
 
     def name(old, new):
         lab.on("cms2", "sed", "-i", f"s,{old},{new},", "/etc/default/sbd")

@@ -33,7 +33,7 @@ def test_a_running_pair_gets_a_device_and_watchdogs_at_once(lab):
     with lab.client() as seen:
         orchestrated(lab)
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])
-    assert lab.salt(CMS, "cmha_sbd.running") == dict.fromkeys(CMS, True)
+    assert [lab.library(host, "cmha_sbd.running") for host in CMS] == [True, True]
     assert orchestrated(lab).changed == {}
     it_is_good(lab)
     assert status(lab)[1]["twice"] == []
@@ -118,5 +118,5 @@ def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):
     for text in (with_device, without):
         lab.write_pillar(text, [*CMS, "master"])
         orchestrated(lab)
-    assert lab.salt(CMS, "cmha_sbd.running", check=False) == dict.fromkeys(CMS, False)
+    assert [lab.library(host, "cmha_sbd.running") for host in CMS] == [False, False]
     it_is_good(lab)

@@ -164,8 +164,8 @@ def test_from_bare_hosts_to_verified_pairs(lab, platform, orchestrated):
     assert (orchestrated.code, orchestrated.failed) == (0, []), orchestrated.printed
     assert len(orchestrated.steps) == 5 * len(platform.pairs)
     assert all(step["result"] is True for step in orchestrated.steps.values())
-    for host, version in lab.salt(platform.hosts, "cmha_corosync.version").items():
-        assert (host, version) == (host, platform.corosync)
+    for host in platform.hosts:
+        assert (host, lab.library(host, "cmha_corosync.version")) == (host, platform.corosync)
     for host, version in lab.salt(platform.hosts, "crm.version").items():
         assert (host, version) == (host, platform.pacemaker)
 

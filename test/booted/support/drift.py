@@ -39,68 +39,68 @@ iptables -A OUTPUT -d 203.0.113.99 -j DROP
 # By function, how what it cares for is changed by somebody. PEER's daemons, so that the service stays.
 CHANGES = {
     "file.managed": sh('echo "# mine" >>"$1"'),
-    "corosync.rotated": sh('rm "$1"'),
+    "cmha_corosync.rotated": sh('rm "$1"'),
     "file.directory": sh('[ ! -e "$1" ] || mv "$1" "$1.away"'),  # or it went with its parent
     "file.absent": sh('mkdir -p "$(dirname "$1")"; touch "$1"'),
     "file.replace": sh('echo START=no >"$1"', only_if='[ -e "$1" ]'),
     "pkg.installed": sh("dpkg --remove --force-depends curl", only_if='[ "$1" = curl ]'),
     "service.running": sh('systemctl stop "$1"'),
-    "daemons.installed": sh("dpkg --remove --force-depends crmsh"),
-    "daemons.at_boot": sh('systemctl disable "$1"'),
-    "daemons.not_at_boot": sh('systemctl enable "$1"', only_if='systemctl cat "$1"'),
-    "daemons.known": sh('touch "$(systemctl show --property=FragmentPath --value "$1")"'),
-    "daemons.running": sh("systemctl stop pacemaker corosync", PEER),
+    "cmha_daemons.installed": sh("dpkg --remove --force-depends crmsh"),
+    "cmha_daemons.at_boot": sh('systemctl disable "$1"'),
+    "cmha_daemons.not_at_boot": sh('systemctl enable "$1"', only_if='systemctl cat "$1"'),
+    "cmha_daemons.known": sh('touch "$(systemctl show --property=FragmentPath --value "$1")"'),
+    "cmha_daemons.running": sh("systemctl stop pacemaker corosync", PEER),
     "crm.joined": sh("systemctl stop pacemaker corosync", PEER),
     "crm.online": sh("systemctl stop pacemaker", PEER),
     "crm.configured": sh("crm_attribute --name dc-deadtime --update 7s"),
-    "maintenance.left": sh("salt-call --local maintenance.enter"),
-    "minion_beacon.present": sh('salt-call beacons.delete "$1"'),
-    "packet_filter.allowed": sh(FILTERS),
+    "cmha_maintenance.left": sh("salt-call --local maintenance.enter"),
+    "cmha_minion_beacon.present": sh('salt-call beacons.delete "$1"'),
+    "cmha_packet_filter.allowed": sh(FILTERS),
 }
 
 # What only looks, at what another one cares for or Pacemaker does by itself
 LOOKS = {
     "cmd.run": "follows a change of the files of systemd, which are states of their own",
-    "corosync.no_other_cluster": "of a stranger's cluster preflight tells",
-    "corosync.packaged_cluster_absent": "the packages' own cluster runs where the pair's doesn't",
-    "corosync.authkey": "there is no key in the lab's pillar",
-    "corosync.applied": "after a start only; what waits for one is asked apart",
-    "packet_filter.kept": "no rules are loaded at boot here: see test_firewalls.py",
-    "resource_agent.answers": "an ocf agent's file is a state of its own, an init script is its package's",
+    "cmha_corosync.no_other_cluster": "of a stranger's cluster preflight tells",
+    "cmha_corosync.packaged_cluster_absent": "the packages' own cluster runs where the pair's doesn't",
+    "cmha_corosync.authkey": "there is no key in the lab's pillar",
+    "cmha_corosync.applied": "after a start only; what waits for one is asked apart",
+    "cmha_packet_filter.kept": "no rules are loaded at boot here: see test_firewalls.py",
+    "cmha_resource_agent.answers": "an ocf agent's file has a state of its own, an init script a package",
     "crm.started": "the cluster starts it again by itself; one that does not answer has a test below",
     "test.show_notification": "says something",
 }
 
 
 MORE_LOOKS = {
-    "maintenance.left_with_sbd": "goes on where maintenance.left has stayed",
-    "maintenance.entered_for_sbd": "where status has a fault, which is asked apart",
+    "cmha_maintenance.left_with_sbd": "goes on where maintenance.left has stayed",
+    "cmha_maintenance.entered_for_sbd": "where status has a fault, which is asked apart",
     "pkg.installed": "curl is in the lab's image, and in none of its repositories",
-    "qdevice.reached": "of its own host",
-    "qdevice.votes": "the daemons are states of their own",
-    "sbd.disks_prepared": "hosts share a disk in test_sbd.py",
-    "sbd.can_run": "of a host without a watchdog preflight tells",
+    "cmha_qdevice.reached": "of its own host",
+    "cmha_qdevice.votes": "the daemons are states of their own",
+    "cmha_sbd.disks_prepared": "hosts share a disk in test_sbd.py",
+    "cmha_sbd.can_run": "of a host without a watchdog preflight tells",
 }
 
 # By function, a round of its own: these changes would hide others, or take their files away
 ALONE = {
     "file.directory": "directories",
-    "daemons.known": "units",
-    "daemons.running": "cluster",
+    "cmha_daemons.known": "units",
+    "cmha_daemons.running": "cluster",
     "crm.joined": "cluster",
     "crm.online": "pacemaker",
-    "maintenance.left": "maintenance",
-    "corosync.authkey": "key",
-    "qdevice.certified": "certificate",
-    "sbd.configured": "sbd",
-    "daemons.at_boot": "sbd",
-    "fencing.proven": "device",
+    "cmha_maintenance.left": "maintenance",
+    "cmha_corosync.authkey": "key",
+    "cmha_qdevice.certified": "certificate",
+    "cmha_sbd.configured": "sbd",
+    "cmha_daemons.at_boot": "sbd",
+    "cmha_fencing.proven": "device",
     "cmd.run": "authority",
     "service.running": "qnetd",
 }
 # A test run says nothing of these: a step of the orchestration makes the certificate, and writes the key
 # during a restart. Each has a round of its own, which shows that the orchestration sees the change.
-SEEN_APART = ("qdevice.certified", "corosync.authkey")
+SEEN_APART = ("cmha_qdevice.certified", "cmha_corosync.authkey")
 
 
 def outline(lab, name):

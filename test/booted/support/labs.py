@@ -15,6 +15,7 @@ from cmhalab import inside, minions, orders, settings, states
 from cmhalab.minions import WARM
 
 HERE = settings.LAB
+HOST_LIBRARY = Path(__file__).parents[2] / "support/host_library.py"
 CMS = ["cms1", "cms2"]
 MGMT = ["mgmt1", "mgmt2"]
 HOSTS = CMS + MGMT
@@ -141,6 +142,17 @@ class Lab:
         return {
             host: each for line in lines.splitlines() for host, each in json.loads(line).items()
         }
+
+    def library(self, host, function, *arguments, environment=()):
+        """What a function of the host's side of the library returns there, as ``cmha_sbd.running``."""
+        folder = "/root/test-modules"
+        self.on(host, "mkdir", "-p", folder)
+        self.write(host, f"{folder}/host_library.py", HOST_LIBRARY.read_text())
+        call = ("salt-call", "--out=json", f"--module-dirs={folder}")
+        printed = self.on(
+            host, "env", *environment, *call, "host_library.call", function, *arguments
+        )
+        return json.loads(printed)["local"]
 
     def _salt_run(self, *words):
         return self._attempt("master", (WARM, "salt-run", *words))

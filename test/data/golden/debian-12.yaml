@@ -14,7 +14,7 @@ cms1:
         require:
         - {sls: cmha.packages}
         require_in:
-        - {resource_agent: cmha resource agent answers}
+        - {cmha_resource_agent: cmha resource agent answers}
         source: salt://cmha/files/agent.jinja
         template: jinja
         user: root
@@ -39,7 +39,7 @@ cms1:
         - {sls: cmha.packages}
         user: root
     cmha alert beacon:
-      minion_beacon.present:
+      cmha_minion_beacon.present:
         name: cmha_alerts
         require:
         - {file: cmha alert spool}
@@ -62,7 +62,7 @@ cms1:
         - {sls: cmha.packages}
         user: root
     cmha watch beacon:
-      minion_beacon.present:
+      cmha_minion_beacon.present:
         name: cmha_watch
         require:
         - {file: cmha alert spool}
@@ -79,116 +79,116 @@ cms1:
         require:
         - {sls: cmha.packages}
     cmha cloudera-scm-server not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         name: cloudera-scm-server
         require:
         - {sls: cmha.packages}
     cmha corosync not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         from_package: true
         name: corosync
         require:
         - {sls: cmha.packages}
     cmha corosync-qdevice.service not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice.service
         require:
         - {sls: cmha.packages}
     cmha pacemaker not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         from_package: true
         name: pacemaker
         require:
         - {sls: cmha.packages}
   cmha.clean:
     cmha cloudera-scm-server at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         name: cloudera-scm-server
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha cluster is forgotten:
-      corosync.forgotten:
+      cmha_corosync.forgotten:
         key_file: /etc/corosync/authkey
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha cluster is stopped before:
-      corosync.stopped:
+      cmha_corosync.stopped:
         require_in:
         - {sls: cmha.no_alerts}
     cmha no /etc/apt/apt.conf.d/52cmha:
       file.absent:
         name: /etc/apt/apt.conf.d/52cmha
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no /etc/logrotate.d/cmha:
       file.absent:
         name: /etc/logrotate.d/cmha
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no /etc/needrestart/conf.d/cmha.conf:
       file.absent:
         name: /etc/needrestart/conf.d/cmha.conf
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no corosync at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
         - {sls: cmha.no_boot}
     cmha no firewall INPUT cms1:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT cms1
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
     cmha no firewall INPUT cms2:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT cms2
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
     cmha no firewall OUTPUT cms1:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
           match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
     cmha no firewall OUTPUT cms2:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
           match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         backend: iptables
         rules:
         - chain: INPUT
@@ -218,20 +218,20 @@ cms1:
       file.absent:
         name: /usr/lib/ocf/resource.d/cm/server
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no pacemaker at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: pacemaker
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
         - {sls: cmha.no_boot}
     cmha no passwords of fence devices:
       file.absent:
         name: /etc/cmha/fencing
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
   cmha.cluster:
     cmha cluster:
       crm.configured:
@@ -326,7 +326,7 @@ cms1:
         require_in:
         - {file: cmha corosync.conf}
     cmha log is rotated:
-      corosync.rotated:
+      cmha_corosync.rotated:
         logging: {debug: 'off', fileline: 'off', logfile: /var/log/cluster/corosync.log, timestamp: 'on',
           to_logfile: 'yes', to_syslog: 'yes'}
         name: /etc/logrotate.d/cmha
@@ -334,65 +334,65 @@ cms1:
         - {sls: cmha.packages}
   cmha.fence_passwords:
     cmha passwords of fence devices:
-      fencing.passwords_kept: {name: cmf}
+      cmha_fencing.passwords_kept: {name: cmf}
   cmha.fencing:
     cmha fence devices answer:
-      fencing.proven:
+      cmha_fencing.proven:
         absent: []
         devices: {}
         name: cmf
         nodes: [cms1, cms2]
   cmha.firewall:
     cmha firewall INPUT cms1:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT cms1
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.11}
     cmha firewall INPUT cms2:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT cms2
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.12}
     cmha firewall OUTPUT cms1:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms1
           match: {destination: 192.0.2.11, dports: '5404,5405', proto: udp}
     cmha firewall OUTPUT cms2:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT cms2
           match: {destination: 192.0.2.12, dports: '5404,5405', proto: udp}
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         backend: iptables
         rules:
         - chain: INPUT
@@ -469,7 +469,7 @@ cms1:
       cmd.run: {name: systemctl daemon-reload}
   cmha.identity:
     cmha whose cluster is here:
-      corosync.no_other_cluster:
+      cmha_corosync.no_other_cluster:
         name: cmf
         nodes:
         - address: 192.0.2.11
@@ -484,7 +484,7 @@ cms1:
           nodeid: 2
   cmha.managed:
     cmha cluster manages cloudera-scm-server:
-      maintenance.left:
+      cmha_maintenance.left:
         name: cloudera-scm-server
         nodes: [cms1, cms2]
         timeout: 120
@@ -493,24 +493,24 @@ cms1:
       file.absent:
         name: /usr/lib/cmha/alert
         require:
-        - {minion_beacon: cmha no beacon cmha_alerts}
-        - {minion_beacon: cmha no beacon cmha_watch}
+        - {cmha_minion_beacon: cmha no beacon cmha_alerts}
+        - {cmha_minion_beacon: cmha no beacon cmha_watch}
     cmha no /var/spool/cmha/alerts:
       file.absent:
         name: /var/spool/cmha/alerts
         require:
-        - {minion_beacon: cmha no beacon cmha_alerts}
-        - {minion_beacon: cmha no beacon cmha_watch}
+        - {cmha_minion_beacon: cmha no beacon cmha_alerts}
+        - {cmha_minion_beacon: cmha no beacon cmha_watch}
     cmha no /var/spool/cmha/alerts.journal:
       file.absent:
         name: /var/spool/cmha/alerts.journal
         require:
-        - {minion_beacon: cmha no beacon cmha_alerts}
-        - {minion_beacon: cmha no beacon cmha_watch}
+        - {cmha_minion_beacon: cmha no beacon cmha_alerts}
+        - {cmha_minion_beacon: cmha no beacon cmha_watch}
     cmha no beacon cmha_alerts:
-      minion_beacon.absent: {name: cmha_alerts}
+      cmha_minion_beacon.absent: {name: cmha_alerts}
     cmha no beacon cmha_watch:
-      minion_beacon.absent: {name: cmha_watch}
+      cmha_minion_beacon.absent: {name: cmha_watch}
   cmha.no_boot:
     cmha no /etc/systemd/system/cmha-boot.service:
       file.absent:
@@ -518,38 +518,38 @@ cms1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf:
       file.absent:
         name: /etc/systemd/system/pacemaker.service.d/cmha.conf
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /usr/lib/cmha/pacemaker-stopped:
       file.absent:
         name: /usr/lib/cmha/pacemaker-stopped
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no lock of cmha-boot:
       file.absent:
         name: /var/lock/subsys/cmha-boot
         require:
-        - {daemons: cmha no start after a clean shutdown}
+        - {cmha_daemons: cmha no start after a clean shutdown}
     cmha no mark of a clean shutdown:
       file.absent:
         name: /var/lib/cmha
         require:
-        - {daemons: cmha no start after a clean shutdown}
+        - {cmha_daemons: cmha no start after a clean shutdown}
     cmha no start after a clean shutdown:
-      daemons.not_at_boot: {may_be_missing: true, name: cmha-boot}
+      cmha_daemons.not_at_boot: {may_be_missing: true, name: cmha-boot}
     cmha pacemaker is known without them:
-      daemons.known: {name: pacemaker}
+      cmha_daemons.known: {name: pacemaker}
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         command: crm
         daemons: [corosync, pacemaker]
         pkgs: [corosync, pacemaker, pacemaker-cli-utils, crmsh, iptables]
@@ -586,14 +586,14 @@ cms1:
         - {cmd: cmha qnetd authority}
   cmha.resource:
     cmha resource agent answers:
-      resource_agent.answers:
+      cmha_resource_agent.answers:
         name: lsb:cloudera-scm-server
         params: {}
         require:
         - {sls: cmha.packages}
   cmha.sbd_guard:
     cmha cluster counts on no SBD that would not end this host:
-      maintenance.entered_for_sbd: {name: cloudera-scm-server}
+      cmha_maintenance.entered_for_sbd: {name: cloudera-scm-server}
   cmha.server:
     cmha ocf server agent:
       file.managed:
@@ -608,7 +608,7 @@ cms1:
         - {sls: cmha.packages}
         - {pkg: cmha server agent asks by}
         require_in:
-        - {resource_agent: cmha resource agent answers}
+        - {cmha_resource_agent: cmha resource agent answers}
         source: salt://cmha/files/server.jinja
         template: jinja
         user: root
@@ -630,27 +630,27 @@ cms1:
           name: cms2
           nodeid: 2
         require:
-        - {daemons: cmha corosync runs}
+        - {cmha_daemons: cmha corosync runs}
         timeout: 120
     cmha corosync runs:
-      daemons.running:
+      cmha_daemons.running:
         name: corosync
         require:
-        - {corosync: cmha packaged cluster}
+        - {cmha_corosync: cmha packaged cluster}
     cmha corosync.conf is applied:
-      corosync.applied:
+      cmha_corosync.applied:
         name: cmf
         onchanges:
-        - {daemons: cmha corosync runs}
+        - {cmha_daemons: cmha corosync runs}
         require:
         - {crm: cmha two nodes online}
     cmha pacemaker runs:
-      daemons.running:
+      cmha_daemons.running:
         name: pacemaker
         require:
         - {crm: cmha both nodes have joined}
     cmha packaged cluster:
-      corosync.packaged_cluster_absent:
+      cmha_corosync.packaged_cluster_absent:
         name: cmf
         nodes:
         - address: 192.0.2.11
@@ -678,8 +678,8 @@ cms1:
           name: cms2
           nodeid: 2
         require:
-        - {daemons: cmha corosync runs}
-        - {daemons: cmha pacemaker runs}
+        - {cmha_daemons: cmha corosync runs}
+        - {cmha_daemons: cmha pacemaker runs}
         timeout: 120
   cmha.stopped:
     cmha cluster is stopped:
@@ -700,7 +700,7 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
         user: root
     cmha no unattended upgrade:
       file.managed:
@@ -716,7 +716,7 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
         user: root
   cmha.verify:
     cmha cloudera-scm-server runs once:
@@ -747,7 +747,7 @@ mgmt1:
         require:
         - {sls: cmha.packages}
         require_in:
-        - {resource_agent: cmha resource agent answers}
+        - {cmha_resource_agent: cmha resource agent answers}
         source: salt://cmha/files/agent.jinja
         template: jinja
         user: root
@@ -772,7 +772,7 @@ mgmt1:
         - {sls: cmha.packages}
         user: root
     cmha alert beacon:
-      minion_beacon.present:
+      cmha_minion_beacon.present:
         name: cmha_alerts
         require:
         - {file: cmha alert spool}
@@ -795,7 +795,7 @@ mgmt1:
         - {sls: cmha.packages}
         user: root
     cmha watch beacon:
-      minion_beacon.present:
+      cmha_minion_beacon.present:
         name: cmha_watch
         require:
         - {file: cmha alert spool}
@@ -812,116 +812,116 @@ mgmt1:
         require:
         - {sls: cmha.packages}
     cmha cloudera-scm-agent not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         name: cloudera-scm-agent
         require:
         - {sls: cmha.packages}
     cmha corosync not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         from_package: true
         name: corosync
         require:
         - {sls: cmha.packages}
     cmha corosync-qdevice.service not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice.service
         require:
         - {sls: cmha.packages}
     cmha pacemaker not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         from_package: true
         name: pacemaker
         require:
         - {sls: cmha.packages}
   cmha.clean:
     cmha cloudera-scm-agent at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         name: cloudera-scm-agent
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha cluster is forgotten:
-      corosync.forgotten:
+      cmha_corosync.forgotten:
         key_file: /etc/corosync/authkey
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha cluster is stopped before:
-      corosync.stopped:
+      cmha_corosync.stopped:
         require_in:
         - {sls: cmha.no_alerts}
     cmha no /etc/apt/apt.conf.d/52cmha:
       file.absent:
         name: /etc/apt/apt.conf.d/52cmha
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no /etc/logrotate.d/cmha:
       file.absent:
         name: /etc/logrotate.d/cmha
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no /etc/needrestart/conf.d/cmha.conf:
       file.absent:
         name: /etc/needrestart/conf.d/cmha.conf
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no corosync at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
         - {sls: cmha.no_boot}
     cmha no firewall INPUT mgmt1:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt1
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
     cmha no firewall INPUT mgmt2:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt2
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
     cmha no firewall OUTPUT mgmt1:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
           match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
     cmha no firewall OUTPUT mgmt2:
-      packet_filter.absent:
+      cmha_packet_filter.absent:
         backend: iptables
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
-        - {packet_filter: cmha no firewall at boot}
+        - {cmha_packet_filter: cmha no firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
           match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         backend: iptables
         rules:
         - chain: INPUT
@@ -951,20 +951,20 @@ mgmt1:
       file.absent:
         name: /usr/lib/ocf/resource.d/cm/agent
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no pacemaker at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: pacemaker
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
         require_in:
         - {sls: cmha.no_boot}
     cmha no passwords of fence devices:
       file.absent:
         name: /etc/cmha/fencing
         require:
-        - {corosync: cmha cluster is stopped before}
+        - {cmha_corosync: cmha cluster is stopped before}
   cmha.cluster:
     cmha cluster:
       crm.configured:
@@ -1068,7 +1068,7 @@ mgmt1:
         require_in:
         - {file: cmha corosync.conf}
     cmha log is rotated:
-      corosync.rotated:
+      cmha_corosync.rotated:
         logging: {debug: 'off', fileline: 'off', logfile: /var/log/cluster/corosync.log, timestamp: 'on',
           to_logfile: 'yes', to_syslog: 'yes'}
         name: /etc/logrotate.d/cmha
@@ -1076,65 +1076,65 @@ mgmt1:
         - {sls: cmha.packages}
   cmha.fence_passwords:
     cmha passwords of fence devices:
-      fencing.passwords_kept: {name: mgmt}
+      cmha_fencing.passwords_kept: {name: mgmt}
   cmha.fencing:
     cmha fence devices answer:
-      fencing.proven:
+      cmha_fencing.proven:
         absent: []
         devices: {}
         name: mgmt
         nodes: [mgmt1, mgmt2]
   cmha.firewall:
     cmha firewall INPUT mgmt1:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt1
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.21}
     cmha firewall INPUT mgmt2:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: INPUT
           family: ipv4
           id: INPUT mgmt2
           match: {dports: '5404,5405', proto: udp, source: 192.0.2.22}
     cmha firewall OUTPUT mgmt1:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt1
           match: {destination: 192.0.2.21, dports: '5404,5405', proto: udp}
     cmha firewall OUTPUT mgmt2:
-      packet_filter.allowed:
+      cmha_packet_filter.allowed:
         backend: iptables
         require:
         - {sls: cmha.packages}
         require_in:
-        - {packet_filter: cmha firewall at boot}
+        - {cmha_packet_filter: cmha firewall at boot}
         rule:
           chain: OUTPUT
           family: ipv4
           id: OUTPUT mgmt2
           match: {destination: 192.0.2.22, dports: '5404,5405', proto: udp}
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         backend: iptables
         rules:
         - chain: INPUT
@@ -1291,7 +1291,7 @@ mgmt1:
           cmha-hold@cloudera-scm-agent.service; fi'}
   cmha.identity:
     cmha whose cluster is here:
-      corosync.no_other_cluster:
+      cmha_corosync.no_other_cluster:
         name: mgmt
         nodes:
         - address: 192.0.2.21
@@ -1306,7 +1306,7 @@ mgmt1:
           nodeid: 2
   cmha.managed:
     cmha cluster manages cloudera-scm-agent:
-      maintenance.left:
+      cmha_maintenance.left:
         name: cloudera-scm-agent
         nodes: [mgmt1, mgmt2]
         timeout: 120
@@ -1315,24 +1315,24 @@ mgmt1:
       file.absent:
         name: /usr/lib/cmha/alert
         require:
-        - {minion_beacon: cmha no beacon cmha_alerts}
-        - {minion_beacon: cmha no beacon cmha_watch}
+        - {cmha_minion_beacon: cmha no beacon cmha_alerts}
+        - {cmha_minion_beacon: cmha no beacon cmha_watch}
     cmha no /var/spool/cmha/alerts:
       file.absent:
         name: /var/spool/cmha/alerts
         require:
-        - {minion_beacon: cmha no beacon cmha_alerts}
-        - {minion_beacon: cmha no beacon cmha_watch}
+        - {cmha_minion_beacon: cmha no beacon cmha_alerts}
+        - {cmha_minion_beacon: cmha no beacon cmha_watch}
     cmha no /var/spool/cmha/alerts.journal:
       file.absent:
         name: /var/spool/cmha/alerts.journal
         require:
-        - {minion_beacon: cmha no beacon cmha_alerts}
-        - {minion_beacon: cmha no beacon cmha_watch}
+        - {cmha_minion_beacon: cmha no beacon cmha_alerts}
+        - {cmha_minion_beacon: cmha no beacon cmha_watch}
     cmha no beacon cmha_alerts:
-      minion_beacon.absent: {name: cmha_alerts}
+      cmha_minion_beacon.absent: {name: cmha_alerts}
     cmha no beacon cmha_watch:
-      minion_beacon.absent: {name: cmha_watch}
+      cmha_minion_beacon.absent: {name: cmha_watch}
   cmha.no_boot:
     cmha no /etc/systemd/system/cmha-boot.service:
       file.absent:
@@ -1340,38 +1340,38 @@ mgmt1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf:
       file.absent:
         name: /etc/systemd/system/pacemaker.service.d/cmha.conf
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /usr/lib/cmha/pacemaker-stopped:
       file.absent:
         name: /usr/lib/cmha/pacemaker-stopped
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no lock of cmha-boot:
       file.absent:
         name: /var/lock/subsys/cmha-boot
         require:
-        - {daemons: cmha no start after a clean shutdown}
+        - {cmha_daemons: cmha no start after a clean shutdown}
     cmha no mark of a clean shutdown:
       file.absent:
         name: /var/lib/cmha
         require:
-        - {daemons: cmha no start after a clean shutdown}
+        - {cmha_daemons: cmha no start after a clean shutdown}
     cmha no start after a clean shutdown:
-      daemons.not_at_boot: {may_be_missing: true, name: cmha-boot}
+      cmha_daemons.not_at_boot: {may_be_missing: true, name: cmha-boot}
     cmha pacemaker is known without them:
-      daemons.known: {name: pacemaker}
+      cmha_daemons.known: {name: pacemaker}
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         command: crm
         daemons: [corosync, pacemaker]
         pkgs: [corosync, pacemaker, pacemaker-cli-utils, crmsh, iptables]
@@ -1408,14 +1408,14 @@ mgmt1:
         - {cmd: cmha qnetd authority}
   cmha.resource:
     cmha resource agent answers:
-      resource_agent.answers:
+      cmha_resource_agent.answers:
         name: ocf:cm:agent
         params: {}
         require:
         - {sls: cmha.packages}
   cmha.sbd_guard:
     cmha cluster counts on no SBD that would not end this host:
-      maintenance.entered_for_sbd: {name: cloudera-scm-agent}
+      cmha_maintenance.entered_for_sbd: {name: cloudera-scm-agent}
   cmha.server:
     cmha ocf server agent:
       file.managed:
@@ -1431,7 +1431,7 @@ mgmt1:
         - {sls: cmha.packages}
         - {pkg: cmha server agent asks by}
         require_in:
-        - {resource_agent: cmha resource agent answers}
+        - {cmha_resource_agent: cmha resource agent answers}
         source: salt://cmha/files/server.jinja
         template: jinja
         user: root
@@ -1453,27 +1453,27 @@ mgmt1:
           name: mgmt2
           nodeid: 2
         require:
-        - {daemons: cmha corosync runs}
+        - {cmha_daemons: cmha corosync runs}
         timeout: 120
     cmha corosync runs:
-      daemons.running:
+      cmha_daemons.running:
         name: corosync
         require:
-        - {corosync: cmha packaged cluster}
+        - {cmha_corosync: cmha packaged cluster}
     cmha corosync.conf is applied:
-      corosync.applied:
+      cmha_corosync.applied:
         name: mgmt
         onchanges:
-        - {daemons: cmha corosync runs}
+        - {cmha_daemons: cmha corosync runs}
         require:
         - {crm: cmha two nodes online}
     cmha pacemaker runs:
-      daemons.running:
+      cmha_daemons.running:
         name: pacemaker
         require:
         - {crm: cmha both nodes have joined}
     cmha packaged cluster:
-      corosync.packaged_cluster_absent:
+      cmha_corosync.packaged_cluster_absent:
         name: mgmt
         nodes:
         - address: 192.0.2.21
@@ -1501,8 +1501,8 @@ mgmt1:
           name: mgmt2
           nodeid: 2
         require:
-        - {daemons: cmha corosync runs}
-        - {daemons: cmha pacemaker runs}
+        - {cmha_daemons: cmha corosync runs}
+        - {cmha_daemons: cmha pacemaker runs}
         timeout: 120
   cmha.stopped:
     cmha cluster is stopped:
@@ -1523,7 +1523,7 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
         user: root
     cmha no unattended upgrade:
       file.managed:
@@ -1539,7 +1539,7 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
         user: root
   cmha.verify:
     cmha cloudera-scm-agent runs once:

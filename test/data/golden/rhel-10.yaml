@@ -6,15 +6,15 @@ cms1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall INPUT cms1:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall INPUT cms2:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall OUTPUT cms1:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall OUTPUT cms2:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         backend: nftables
         saved:
           ipv4: /etc/sysconfig/iptables
@@ -24,15 +24,15 @@ cms1:
           plugin: isn't there
   cmha.firewall:
     cmha firewall INPUT cms1:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall INPUT cms2:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall OUTPUT cms1:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall OUTPUT cms2:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         backend: nftables
         saved:
           ipv4: /etc/sysconfig/iptables
@@ -48,13 +48,13 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, nftables]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: null
         name: /etc/dnf/automatic.conf
         option: excludepkgs
@@ -62,7 +62,7 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there
 mgmt1:
@@ -73,15 +73,15 @@ mgmt1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall INPUT mgmt1:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall INPUT mgmt2:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall OUTPUT mgmt1:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall OUTPUT mgmt2:
-      packet_filter.absent: {backend: nftables}
+      cmha_packet_filter.absent: {backend: nftables}
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         backend: nftables
         saved:
           ipv4: /etc/sysconfig/iptables
@@ -91,15 +91,15 @@ mgmt1:
           plugin: isn't there
   cmha.firewall:
     cmha firewall INPUT mgmt1:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall INPUT mgmt2:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall OUTPUT mgmt1:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall OUTPUT mgmt2:
-      packet_filter.allowed: {backend: nftables}
+      cmha_packet_filter.allowed: {backend: nftables}
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         backend: nftables
         saved:
           ipv4: /etc/sysconfig/iptables
@@ -115,13 +115,13 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, nftables]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: null
         name: /etc/dnf/automatic.conf
         option: excludepkgs
@@ -129,6 +129,6 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there

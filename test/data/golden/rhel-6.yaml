@@ -7,7 +7,7 @@ cms1:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
     cmha corosync-qdevice not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice
         require:
@@ -17,7 +17,7 @@ cms1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -72,13 +72,13 @@ cms1:
               ver: 1
           }
     cmha log is rotated:
-      corosync.rotated:
+      cmha_corosync.rotated:
         logging:
           logger_subsys:
             AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -93,17 +93,17 @@ cms1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: /etc/yum.conf
         name: /etc/yum/yum-cron.conf
         option: exclude
@@ -111,7 +111,7 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there
 mgmt1:
@@ -123,7 +123,7 @@ mgmt1:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
     cmha corosync-qdevice not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice
         require:
@@ -133,7 +133,7 @@ mgmt1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -188,13 +188,13 @@ mgmt1:
               ver: 1
           }
     cmha log is rotated:
-      corosync.rotated:
+      cmha_corosync.rotated:
         logging:
           logger_subsys:
             AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -213,13 +213,13 @@ mgmt1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.server:
     cmha ocf server agent:
@@ -227,7 +227,7 @@ mgmt1:
         context: {pause_command: isn't there, resource: isn't there}
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: /etc/yum.conf
         name: /etc/yum/yum-cron.conf
         option: exclude
@@ -235,6 +235,6 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there

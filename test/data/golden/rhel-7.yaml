@@ -6,7 +6,7 @@ cms1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -20,7 +20,7 @@ cms1:
           exec corosync -t'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -29,11 +29,11 @@ cms1:
           plugin: isn't there
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: /etc/yum.conf
         name: /etc/yum/yum-cron.conf
         option: exclude
@@ -41,7 +41,7 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there
 mgmt1:
@@ -52,7 +52,7 @@ mgmt1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -66,7 +66,7 @@ mgmt1:
           exec corosync -t'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -75,11 +75,11 @@ mgmt1:
           plugin: isn't there
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: /etc/yum.conf
         name: /etc/yum/yum-cron.conf
         option: exclude
@@ -87,6 +87,6 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there

@@ -6,7 +6,7 @@ cms1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -15,7 +15,7 @@ cms1:
           plugin: isn't there
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -30,13 +30,13 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables-nft]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: null
         name: /etc/dnf/automatic.conf
         option: excludepkgs
@@ -44,7 +44,7 @@ cms1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there
 mgmt1:
@@ -55,7 +55,7 @@ mgmt1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -64,7 +64,7 @@ mgmt1:
           plugin: isn't there
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved:
           ipv4: /etc/sysconfig/iptables
           ipv6: /etc/sysconfig/ip6tables
@@ -79,13 +79,13 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables-nft]
   cmha.upgrades:
     cmha no automatic upgrade:
-      daemons.upgraded_by_people:
+      cmha_daemons.upgraded_by_people:
         instead_of: null
         name: /etc/dnf/automatic.conf
         option: excludepkgs
@@ -93,6 +93,6 @@ mgmt1:
         require:
         - {sls: cmha.identity}
         require_in:
-        - {daemons: cmha packages}
+        - {cmha_daemons: cmha packages}
     cmha no unattended restart: isn't there
     cmha no unattended upgrade: isn't there

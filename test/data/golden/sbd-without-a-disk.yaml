@@ -1,7 +1,7 @@
 debian-11: {}
 debian-12:
   cmha SBD can run here:
-    sbd.can_run:
+    cmha_sbd.can_run:
       name: cmf
       require:
       - {sls: cmha.packages}
@@ -10,33 +10,33 @@ debian-12:
         settings: {SBD_DEVICE: '""', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /dev/watchdog, SBD_WATCHDOG_TIMEOUT: '5'}
         timeout: null
   cmha SBD starts with Corosync:
-    daemons.at_boot:
+    cmha_daemons.at_boot:
       from_package: true
       name: sbd
       require:
-      - {sbd: cmha SBD's settings}
+      - {cmha_sbd: cmha SBD's settings}
   cmha SBD's packages:
-    daemons.installed:
+    cmha_daemons.installed:
       daemons: [corosync, pacemaker, sbd]
       pkgs: [sbd]
       require:
-      - {sbd: cmha SBD can run here}
+      - {cmha_sbd: cmha SBD can run here}
   cmha SBD's settings:
-    sbd.configured:
+    cmha_sbd.configured:
       name: /etc/default/sbd
       require:
-      - {daemons: cmha SBD's packages}
+      - {cmha_daemons: cmha SBD's packages}
       settings: {SBD_DEVICE: '""', SBD_PACEMAKER: 'yes', SBD_WATCHDOG_DEV: /dev/watchdog, SBD_WATCHDOG_TIMEOUT: '5'}
   packages: [corosync, pacemaker, pacemaker-cli-utils, iptables]
 debian-13: {}
 debian-14: {}
 leap-42:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 rhel-10:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 rhel-6:
   cmha SBD can run here: isn't there
@@ -49,15 +49,15 @@ rhel-6:
   packages: null
 rhel-7:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 rhel-8:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 rhel-9:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables-nft]
 sles-11:
   cmha SBD can run here: isn't there
@@ -70,19 +70,19 @@ sles-11:
   packages: null
 sles-12:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 sles-15:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, iptables]
 sles-16:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 tumbleweed:
   cmha SBD's settings:
-    sbd.configured: {name: /etc/sysconfig/sbd}
+    cmha_sbd.configured: {name: /etc/sysconfig/sbd}
   packages: [corosync, pacemaker, nftables]
 ubuntu-14.04:
   cmha SBD can run here: isn't there

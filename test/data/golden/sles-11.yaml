@@ -7,7 +7,7 @@ cms1:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
     cmha corosync-qdevice not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice
         require:
@@ -17,7 +17,7 @@ cms1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.cluster:
@@ -68,13 +68,13 @@ cms1:
               ver: 1
           }
     cmha log is rotated:
-      corosync.rotated:
+      cmha_corosync.rotated:
         logging:
           logger_subsys:
             AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.guard: isn't there
@@ -85,13 +85,13 @@ cms1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.upgrades: isn't there
 mgmt1:
@@ -103,7 +103,7 @@ mgmt1:
     cmha START=yes:
       file.replace: {name: /etc/sysconfig/corosync}
     cmha corosync-qdevice not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice
         require:
@@ -113,7 +113,7 @@ mgmt1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.cluster:
@@ -164,13 +164,13 @@ mgmt1:
               ver: 1
           }
     cmha log is rotated:
-      corosync.rotated:
+      cmha_corosync.rotated:
         logging:
           logger_subsys:
             AMF: {debug: 'off'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.guard: isn't there
@@ -185,13 +185,13 @@ mgmt1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.server:
     cmha ocf server agent:

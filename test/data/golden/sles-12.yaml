@@ -6,7 +6,7 @@ cms1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.corosync:
@@ -16,12 +16,12 @@ cms1:
           exec corosync -t'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.upgrades: isn't there
 mgmt1:
@@ -32,7 +32,7 @@ mgmt1:
     cmha no /etc/apt/apt.conf.d/52cmha: isn't there
     cmha no /etc/needrestart/conf.d/cmha.conf: isn't there
     cmha no firewall at boot:
-      packet_filter.not_kept:
+      cmha_packet_filter.not_kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.corosync:
@@ -42,11 +42,11 @@ mgmt1:
           exec corosync -t'}
   cmha.firewall:
     cmha firewall at boot:
-      packet_filter.kept:
+      cmha_packet_filter.kept:
         saved: {ipv4: isn't there, ipv6: isn't there, loaded_by: isn't there, package: isn't there, plugin: isn't
             there}
   cmha.packages:
     cmha packages:
-      daemons.installed:
+      cmha_daemons.installed:
         pkgs: [corosync, pacemaker, crmsh, iptables]
   cmha.upgrades: isn't there

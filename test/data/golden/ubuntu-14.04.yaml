@@ -5,7 +5,7 @@ cms1:
         context: {agent_stop: hard_stop_confirmed}
   cmha.autostart:
     cmha corosync-qdevice not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice
         require:
@@ -27,7 +27,7 @@ cms1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there
@@ -38,7 +38,7 @@ mgmt1:
         context: {agent_stop: hard_stop_confirmed, pause_command: isn't there, resource: isn't there}
   cmha.autostart:
     cmha corosync-qdevice not at boot:
-      daemons.not_at_boot:
+      cmha_daemons.not_at_boot:
         may_be_missing: true
         name: corosync-qdevice
         require:
@@ -64,7 +64,7 @@ mgmt1:
         require:
         - {file: cmha no mark of a clean shutdown}
         require_in:
-        - {daemons: cmha pacemaker is known without them}
+        - {cmha_daemons: cmha pacemaker is known without them}
     cmha no /etc/systemd/system/cmha-boot.service: isn't there
     cmha no /etc/systemd/system/pacemaker.service.d/cmha.conf: isn't there
     cmha no /usr/lib/cmha/pacemaker-stopped: isn't there

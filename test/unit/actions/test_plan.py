@@ -27,7 +27,7 @@ def plan(master, pair, monkeypatch):
         {
             "state.apply": lambda host, sls, test: {
                 "file_|-a": state(None, {"diff": "+x"}, 2, "second"),
-                "packet_filter_|-b": state(None, {"line": "x"}, 1, "first"),
+                "cmha_packet_filter_|-b": state(None, {"line": "x"}, 1, "first"),
                 "pkg_|-c": state(True, {}, 3),
                 "pkg_|-d": state(None, {}, 4),
                 "pkg_|-e": state(False, {}, 5, "fails"),

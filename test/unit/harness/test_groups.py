@@ -97,7 +97,7 @@ def test_a_folder_stands_for_all_its_tests(formula):
         ("sites", "salt/sites changes/nothing_to_do changes/option_drift"),
         (
             "changes",
-            "cloudera/claim commands/clean salt/environments status/look upgrades/released",
+            "cloudera/claim commands/clean salt/environments status/look",
         ),
     ],
 )

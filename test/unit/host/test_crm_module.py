@@ -5,7 +5,6 @@ import tempfile
 from xml.etree import ElementTree
 
 import pytest
-import salt.minion
 from salt.exceptions import CommandExecutionError
 
 DECLARED = {"properties": {"no-quorum-policy": "ignore"}, "primitives": {"cm": "lsb:cm"}}
@@ -715,19 +714,6 @@ def test_pacemaker_is_not_told_to_count_on_a_watchdog_that_is_not_there(crm, clu
     assert cluster.writes() == []
     # what is there already is not this change's
     assert crm.apply(DECLARED)["changes"]
-
-
-def test_what_is_crm_resources_now_is_still_found(load_file, crm_resource, caplog):
-    """Somebody's own states and scripts may call it by its old name."""
-    crm = load_file("_modules/crm.py", salt=crm_resource.__salt__)
-    words = ["cm", {"node": "cms2", "__kwarg__": True}]
-    arguments, named = salt.minion.load_args_and_kwargs(
-        crm.move, words, {"jid": "1", "fun": "crm.move"}
-    )
-    assert crm.move(*arguments, **named) == ["cms2"]
-    assert "crm.move is crm_resource.move now" in caplog.text
-    for name in ("begin_move", "check", "cleanup", "clear", "move", "wait"):
-        assert f"``crm_resource.{name}``" in getattr(crm, name).__doc__
 
 
 def test_a_second_resource_for_the_same_service_is_refused(crm, cluster):

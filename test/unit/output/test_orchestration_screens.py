@@ -38,7 +38,7 @@ PREFERENCE = {"locations:home": {"old": None, "new": {"rsc": SERVER, "node": "cm
 NO_PACKAGE = [
     played.state(
         "cmha.packages",
-        "daemons_|-cmha packages_|-cmha packages_|-installed",
+        "cmha_daemons_|-cmha packages_|-cmha packages_|-installed",
         {"corosync": {"old": "", "new": "3.1.7-1"}},
         False,
         "Problem encountered installing package(s). Additional info follows:\n\nerrors:\n"

@@ -44,10 +44,6 @@ def test_the_newest_section_is_not_dated_before_the_last_release(headings, newes
     assert newest["date"] >= RELEASE.fullmatch(headings[1])["date"]
 
 
-def test_the_sections_are_those_of_the_releases_that_are_tested(formula, versions):
-    assert set(versions) == {path.stem for path in formula.glob("test/data/released/*.json")}
-
-
 def test_a_section_has_the_version_of_its_commit(formula, versions):
     for commit, version in versions.items():
         command = ["git", "show", f"{commit}:FORMULA"]

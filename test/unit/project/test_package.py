@@ -1,9 +1,8 @@
-"""The library as a package: its forwarders, what uses it, and how a running process gets new code."""
+"""The library as a package: what uses it, and how a running process gets new code."""
 
 import ast
 import os
 import re
-import runpy
 import shutil
 import subprocess
 import sys
@@ -15,44 +14,8 @@ DOORS = ("_beacons", "_modules", "_output", "_runners", "_states")
 
 
 @pytest.fixture(scope="module")
-def generator(formula):
-    return runpy.run_path(str(formula / "tools/forwarders.py"))
-
-
-@pytest.fixture(scope="module")
 def doors(formula):
     return [path for folder in DOORS for path in (formula / folder).glob("*.py")]
-
-
-def imported_by(path):
-    for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.Import):
-            yield from (each.name for each in node.names)
-        elif isinstance(node, ast.ImportFrom):
-            yield node.module
-
-
-def test_the_forwarders_are_current(formula, generator):
-    there = {path.stem: path.read_text() for path in formula.glob("_utils/*.py")}
-    wanted = {name: generator["forwarder"](name) for name in generator["PLACES"]}
-    assert there == wanted, "run tools/forwarders.py"
-
-
-def test_a_new_function_of_the_library_is_in_no_forwarder(formula, monkeypatch):
-    monkeypatch.setattr("_cmha.util.mappings.brand_new", lambda: None, raising=False)
-    assert "brand_new" not in runpy.run_path(str(formula / "_utils/mappings.py"))
-
-
-def test_the_generator_names_a_released_function_that_is_gone(generator, monkeypatch):
-    monkeypatch.delattr("_cmha.checks.status.judge")
-    with pytest.raises(SystemExit, match="judge.*released/cmha_status.py"):
-        generator["forwarder"]("cmha_status")
-
-
-def test_nothing_of_the_formula_uses_a_forwarder(formula, generator, doors):
-    for path in [*doors, *formula.glob("_utils/_cmha/**/*.py")]:
-        assert not set(imported_by(path)) & set(generator["PLACES"]), path
-        assert "__utils__[" not in path.read_text(), path
 
 
 def test_the_hosts_side_calls_itself_by_imports(formula):

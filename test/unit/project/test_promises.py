@@ -293,6 +293,7 @@ def test_what_stands_in_a_line_of_text_is_pillar_too(docs):
 
 
 FOLDERS = ("_modules", "_utils", "_states", "_runners", "_beacons", "_output")
+SECOND_NAME = re.compile(r"^from (_cmha[\w.]+) import ([a-z]\w+) as (\w+)$", re.MULTILINE)
 
 
 def names_in(path):
@@ -318,11 +319,17 @@ def test_every_function_and_file_that_is_named_is_there(formula, docs):
         for path in [*formula.glob("_*/**/*.py"), *formula.glob("cmha/*")]
         if path.is_file()
     }
+    for folder, module, alias in set(SECOND_NAME.findall("\n".join(texts.values()))):
+        path = formula / "_utils" / folder.replace(".", "/") / f"{module}.py"
+        rooms_.setdefault(alias, set()).update(names_in(path))
+    # two docstrings call this module so
+    rooms_["cmha_corosync"].update(names_in(formula / "_utils/_cmha/pillar/corosync_settings.py"))
     lost = []
     for path, text in {**texts, **docs}.items():
         for room, name in re.findall(r"`(\w+)\.(\w+)[`(]", text):
             is_state_file = room == "cmha" and list(formula.glob(f"cmha/{name}*"))
-            if room in rooms_ and name not in rooms_[room] and name != "py" and not is_state_file:
+            is_file = is_state_file or name in ("py", "yml")
+            if room in rooms_ and name not in rooms_[room] and not is_file:
                 lost.append(f"{path.name}: {room}.{name}")
         known = {*rooms_, "cmha_only"}
         lost += [
