@@ -1,7 +1,7 @@
 """Booted hosts for the tests. Without what they need, the tests say so and are skipped.
 
 A file says from which state of the lab its tests begin: ``pytestmark = pytest.mark.lab(begins="converged")``.
-With ``cloudera="7"`` it gets a lab of its own with that Cloudera Manager.
+With ``cloudera="7"``, ``third="yes"`` or ``domain="example.com"`` it gets a lab of its own with these settings.
 """
 
 import os
@@ -11,6 +11,8 @@ import subprocess
 import pytest
 import times
 from labs import HERE, Lab, booted, own, own_name
+
+VARIABLES = {"cloudera": "LAB_CM", "third": "LAB_THIRD", "domain": "LAB_DOMAIN"}
 
 # what they ask of a pair is shown when it isn't so, as a test's own
 pytest.register_assert_rewrite("cms_hosts", "day_two", "drift", "guide")
@@ -41,10 +43,9 @@ def standing(ready):
 def lab(standing, request):
     """The lab, put back to the state from which the tests of this file begin."""
     wanted = request.node.get_closest_marker("lab").kwargs
-    if "cloudera" in wanted:
-        with booted(
-            own_name("release"), *wanted["begins"].split(), LAB_CM=wanted["cloudera"]
-        ) as its:
+    environment = {variable: wanted[key] for key, variable in VARIABLES.items() if key in wanted}
+    if environment:
+        with booted(own_name("release"), *wanted["begins"].split(), **environment) as its:
             yield its
         return
     standing.put_back(*wanted["begins"].split())

@@ -39,7 +39,7 @@ class Disk:
             shutil.copytree(tree, self.root, dirs_exist_ok=True, symlinks=True)
         if service_of(host):
             shutil.copytree(LAB / "cloudera", self.root / STAND_INS_ON_HOST.lstrip("/"))
-        self._name(host, settings.addresses())
+        self._name(host, settings)
         self._link_salt()
         self._replace_modprobe()
         self._make_room_for_settings()
@@ -80,10 +80,13 @@ class Disk:
             self.held = os.open(Path(layer).parent, os.O_RDONLY)
             fcntl.flock(self.held, fcntl.LOCK_SH)
 
-    def _name(self, host, addresses):
+    def _name(self, host, settings):
         (self.root / "etc/hostname").write_text(f"{host}\n")
-        (self.root / "etc/salt/minion_id").write_text(f"{host}\n")
-        names = "".join(f"{address} {name}\n" for name, address in addresses.items())
+        (self.root / "etc/salt/minion_id").write_text(f"{settings.minion_id(host)}\n")
+        names = "".join(
+            f"{address} {' '.join(dict.fromkeys([settings.minion_id(name), name]))}\n"
+            for name, address in settings.addresses().items()
+        )
         (self.root / "etc/hosts").write_text(f"127.0.0.1 localhost\n{names}")
 
     def _link_salt(self):

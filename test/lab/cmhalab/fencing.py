@@ -1,5 +1,7 @@
 """What the lab's pillar says of fencing, where each host has a BMC: docs/fencing.md's own recipe."""
 
+import re
+
 from .settings import BMC_PASSWORD, BMC_USER
 
 
@@ -7,7 +9,8 @@ def declared(lab, site, password=BMC_PASSWORD, packages=None):
     """The site's pillar, with a device for each host, and no packages but those named, if any are."""
     named = f"\n    packages: {packages}" if packages else ""
     nodes = "".join(
-        f"\n      {host}: {{ip: {lab.bmc_addresses(host)[0]}}}" for host in lab.side_addresses()
+        f"\n      {lab.minion_id(host)}: {{ip: {lab.bmc_addresses(host)[0]}}}"
+        for host in lab.side_addresses()
     )
     fencing = f"""fencing:{named}
     agent: fence_ipmilan
@@ -23,4 +26,4 @@ def for_a_busy_machine(lab, site):
 
 def with_longer_delay(site):
     """On a busy machine the fence agent is too slow for cmha's own delay, which status rightly says."""
-    return site.replace("1: {ip:", "1: {pcmk_delay_base: 15s, ip:")
+    return re.sub(r"(1(?:\.[\w.-]+)?: \{)ip:", r"\1pcmk_delay_base: 15s, ip:", site)

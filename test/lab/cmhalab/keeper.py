@@ -23,7 +23,7 @@ from . import network
 from .disk import Base
 from .machine import Machine
 from .orders import SIZE, listen
-from .settings import MASTER, LabError, Settings
+from .settings import LabError, Settings
 from .shared_disk import SharedDisk
 from .shell import run
 
@@ -42,7 +42,7 @@ class Keeper:
         self._make_rooms()
         disk = SharedDisk(settings.directory / "cluster-disk") if settings.disk == "yes" else None
         self.machines = {
-            name: Machine(name, settings, base, None if name == MASTER else disk)
+            name: Machine(name, settings, base, disk if name in settings.nodes else None)
             for name, base in zip(settings.everyone, bases, strict=True)
         }
         for machine in self.machines.values():

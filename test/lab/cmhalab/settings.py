@@ -13,6 +13,7 @@ FORMULAS_CODE = "cmha _beacons _modules _output _runners _states _utils".split()
 LABS = Path("/run/cmha-lab")  # one directory a lab
 
 MASTER = "master"
+THIRD = "third"  # for the quorum device: a minion that belongs to no pair
 NETWORK = "192.0.2"  # TEST-NET-1 of RFC 5737
 SIDE_NETWORK = "198.51.100"  # TEST-NET-2: with LAB_BMC the hosts, above 100 and 200 their BMCs
 BMC_USER, BMC_PASSWORD = "fencer", "fencers word"
@@ -45,6 +46,7 @@ CLOUDERA = {"5": {"status": ("host", "ubuntu", "redhat", "pidfile")}, "6": _UNIT
 GUIDES_CLOUDERA = "5 status=pidfile"
 
 NAME = re.compile(r"[a-z][a-z0-9-]{0,14}")  # a network interface's name has 15 characters
+DOMAIN = re.compile(r"[a-z0-9-]+(\.[a-z0-9-]+)*")
 
 
 class LabError(Exception):
@@ -82,6 +84,7 @@ class Settings:
     disk: str  # yes: the cluster's hosts share a disk
     bmc: str  # yes: each host of the cluster has a BMC, and a second cable by which others reach it
     cloudera: str  # the version, and its switches: "6 pulls=Wants"
+    domain: str = ""  # of the minion ids of the pairs' hosts; `uname -n` stays short
     checkout: str = str(FORMULA)  # whose files the master serves, and whose digest a snapshot has
 
     @property
@@ -98,6 +101,11 @@ class Settings:
         return (MASTER, *self.hosts)
 
     @property
+    def nodes(self):
+        """The hosts but the third."""
+        return tuple(host for host in self.hosts if host != THIRD)
+
+    @property
     def pairs(self):
         """The pairs that it has a host of."""
         return [pair for pair in PAIRS if self.only(pair).hosts]
@@ -105,6 +113,15 @@ class Settings:
     def only(self, pair):
         """The part of it that is a pair's; all of it, if none is named."""
         return replace(self, hosts=tuple(each for each in self.hosts if each.startswith(pair)))
+
+    def without_other_pair(self, pair):
+        """What stays on when a pair is put back alone."""
+        kept = (*self.only(pair).hosts, THIRD)
+        return replace(self, hosts=tuple(each for each in self.hosts if each in kept))
+
+    def minion_id(self, host):
+        """Which is also the name of its node."""
+        return f"{host}.{self.domain}" if self.domain and host in self.nodes else host
 
     def suite_of(self, host):
         first, *single = self.suite.split()
@@ -124,7 +141,7 @@ class Settings:
         return {
             host: address.replace(NETWORK, SIDE_NETWORK, 1)
             for host, address in self.addresses().items()
-            if self.bmc == "yes" and host != MASTER
+            if self.bmc == "yes" and host in self.nodes
         }
 
     def bmc_addresses(self, host):
@@ -142,6 +159,10 @@ class Settings:
 
 def from_environment(environment=os.environ):
     hosts = tuple(environment.get("LAB_HOSTS", CLUSTER_HOSTS).split())
+    third = environment.get("LAB_THIRD", "no")
+    _one_of("LAB_THIRD", third, SWITCH)
+    if third == "yes" and THIRD not in hosts:
+        hosts += (THIRD,)
     salt = environment.get("LAB_SALT", "3008")
     init = environment.get("LAB_INIT", "systemd")
     settings = Settings(
@@ -155,6 +176,7 @@ def from_environment(environment=os.environ):
         disk=environment.get("LAB_DISK", "no"),
         bmc=environment.get("LAB_BMC", "no"),
         cloudera=environment.get("LAB_CM") or ("7" if init == "systemd" else "5"),
+        domain=environment.get("LAB_DOMAIN", ""),
     )
     _check_suites(settings)
     _one_of("LAB_INIT", settings.init, INITS)
@@ -162,6 +184,8 @@ def from_environment(environment=os.environ):
     check_cloudera(settings.cloudera, settings.init, "LAB_CM")
     _one_of("LAB_DISK", settings.disk, SWITCH)
     _one_of("LAB_BMC", settings.bmc, SWITCH)
+    if settings.domain and not DOMAIN.fullmatch(settings.domain):
+        raise LabError(f"LAB_DOMAIN={settings.domain!r}: should be a domain such as example.com")
     if settings.bmc == "yes" and any(len(host) > 13 for host in hosts):
         raise LabError("LAB_BMC=yes: a host's name has at most 13 characters")
     for name in (settings.name, *hosts):

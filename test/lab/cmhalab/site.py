@@ -40,7 +40,7 @@ def provide(lab):
     inside.run(lab, MASTER, "sh", "-ec", script, "sh", haproxy_recipe())
     for host in lab.only("cms").hosts:
         install(lab, host, "python3-psycopg2")
-    for host in lab.hosts:
+    for host in lab.nodes:
         make_fit(lab, host)
         # the image has it masked, and a boot would mount nothing
         inside.run(lab, host, "rm", "/etc/systemd/system-generators/systemd-fstab-generator")

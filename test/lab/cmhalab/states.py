@@ -23,6 +23,7 @@ from .settings import (
     MASTER,
     MASTER_SUITE,
     PAIRS,
+    THIRD,
     LabError,
     UsageError,
     check_suite,
@@ -57,12 +58,13 @@ LOOKS = {
 
 def put_back(lab, state="bare", pair=""):
     """Puts a lab back to a state, which is made first where nobody has made it. With ``pair`` that one is all
-    that there is: the other's hosts are off, and neither pillar nor master knows of them."""
+    that there is: the other's hosts are off, and neither pillar nor master knows of them. The third
+    host stays."""
     if state not in STATES or pair not in ("", *PAIRS):
         raise UsageError(USAGE)
     if pair and pair not in lab.pairs:
         raise LabError(f"the lab {lab.name!r} has no host of the pair {pair}")
-    snapshot, part = _snapshot(lab, state), lab.only(pair)
+    snapshot, part = _snapshot(lab, state), lab.without_other_pair(pair)
     name = f"{snapshot.path} {pair}"
     if _is_untouched(lab, name) and not _differences(_saved(snapshot, part), _look(part)):
         return
@@ -83,7 +85,9 @@ def put_back(lab, state="bare", pair=""):
         cloudera.install(part, part.hosts)
     _wake(part, snapshot)
     if gone:
-        inside.run(lab, MASTER, minions.WARM, "salt-key", "--yes", f"--delete={','.join(gone)}")
+        inside.run(
+            lab, MASTER, minions.WARM, "salt-key", "--yes", f"--delete={minions.target(lab, gone)}"
+        )
     _mark(lab).write_text(name)
 
 
@@ -164,7 +168,15 @@ def _make_bare(lab):
 
 def _make_prepared(lab):
     _make_bare(lab)
-    _salt(lab, "salt", "--timeout=60", "-L", ",".join(lab.hosts), "state.apply", "cmha.packages")
+    _salt(
+        lab,
+        "salt",
+        "--timeout=60",
+        "-L",
+        minions.target(lab, lab.nodes),
+        "state.apply",
+        "cmha.packages",
+    )
 
 
 def _make_converged(lab):
@@ -228,10 +240,16 @@ def pair_alone(site, pair):
 
 
 def _keep_pillar_to(lab):
-    """Where the lab has the hosts of one pair only, its pillar has no other."""
+    """The pillar names no pair and no third host that the lab lacks, and each node by its minion's id."""
+    pillar = lab.directory / "pillar" / "cmha.sls"
+    text = pillar.read_text()
     if len(lab.pairs) == 1:
-        pillar = lab.directory / "pillar" / "cmha.sls"
-        pillar.write_text(pair_alone(pillar.read_text(), *lab.pairs))
+        text = pair_alone(text, *lab.pairs)
+    if THIRD not in lab.hosts:
+        text = re.sub(rf"^ *qnetd: {THIRD}\b.*\n", "", text, flags=re.MULTILINE)
+    for host in lab.nodes:
+        text = text.replace(f" {host}: {{", f" {lab.minion_id(host)}: {{")
+    pillar.write_text(text)
 
 
 def _serve(lab, origin):

@@ -1,4 +1,4 @@
-"""The pillar of a lab that has one pair only."""
+"""The pillar of a lab that lacks hosts, or gives them a domain."""
 
 import jinja2
 import pytest
@@ -12,17 +12,32 @@ def rendered(text):
     return yaml.safe_load(jinja2.Template(text).render(grains={"os_family": "Debian"}))["cmha"]
 
 
+def of_a_lab(site, tmp_path, monkeypatch, **environment):
+    monkeypatch.setattr(settings, "LABS", tmp_path)
+    lab = settings.from_environment(environment)
+    pillar = lab.directory / "pillar/cmha.sls"
+    pillar.parent.mkdir(parents=True)
+    pillar.write_text(site)
+    states._keep_pillar_to(lab)
+    return rendered(pillar.read_text())
+
+
 @pytest.mark.parametrize(
     ("hosts", "pairs"),
     [("cms1 cms2", ["cms"]), ("mgmt1 mgmt2 third", ["mgmt"]), ("cms1 mgmt1", ["cms", "mgmt"])],
 )
 def test_it_has_the_pairs_that_the_lab_has_hosts_of(hosts, pairs, tmp_path, monkeypatch):
-    monkeypatch.setattr(settings, "LABS", tmp_path)
-    lab = settings.from_environment({"LAB_HOSTS": hosts})
-    pillar = lab.directory / "pillar/cmha.sls"
-    pillar.parent.mkdir(parents=True)
-    pillar.write_text(SITE)
-    states._keep_pillar_to(lab)
     whole = rendered(SITE)
     kept = {pair: whole["pairs"][pair] for pair in pairs}
-    assert rendered(pillar.read_text()) == {**whole, "pairs": kept}
+    assert of_a_lab(SITE, tmp_path, monkeypatch, LAB_HOSTS=hosts) == {**whole, "pairs": kept}
+
+
+@pytest.mark.parametrize(("third", "qnetd"), [("yes", "third"), ("no", None)])
+def test_it_names_the_third_host_only_where_the_lab_has_one(third, qnetd, tmp_path, monkeypatch):
+    site = "cmha:\n  qnetd: third\n  site: lab\n"
+    assert of_a_lab(site, tmp_path, monkeypatch, LAB_THIRD=third).get("qnetd") == qnetd
+
+
+def test_its_nodes_have_the_domain(tmp_path, monkeypatch):
+    pairs = of_a_lab(SITE, tmp_path, monkeypatch, LAB_DOMAIN="example.com")["pairs"]
+    assert list(pairs["mgmt"]["nodes"]) == ["mgmt1.example.com", "mgmt2.example.com"]
