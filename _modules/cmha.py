@@ -32,7 +32,7 @@ _OF_SALT_SSH = "running_data"
 
 
 def __virtual__():
-    if _LIBRARY_MISSING and not by_ssh():
+    if _LIBRARY_MISSING and not _is_under_salt_ssh():
         return False, _LIBRARY_MISSING
     return True
 
@@ -91,16 +91,8 @@ def refused(error):
     return data({"cmha pillar": {"test.fail_without_changes": [{"comment": error}, *named]}})
 
 
-def by_ssh():
-    """
-    Return whether this call runs under salt-ssh, rather than under a minion or ``salt-call``.
-
-    CLI Example:
-
-    .. code-block:: bash
-
-        salt-ssh '*' cmha.by_ssh
-    """
+def _is_under_salt_ssh():
+    """Rather than under a minion or ``salt-call``."""
     return os.path.basename(__opts__.get("root_dir") or "") == _OF_SALT_SSH
 
 
@@ -215,37 +207,6 @@ def shows_secret(text):
     return corosync_conf.shows_key(text)
 
 
-def declared(secrets=False):
-    """
-    Return the Pacemaker configuration that pillar and the defaults declare for this host's cluster.
-
-    secrets
-        Show secrets unmasked. In a call from the command line, they are then stored in the job cache.
-
-    Returns a mapping by section, plus ``absent`` and ``purge``. Raises ``CommandExecutionError`` with the
-    pillar path if pillar is invalid.
-
-    CLI Example: ``salt '*' cmha.declared``
-    """
-    _refuse_ssh()
-    return formula_map.declared(secrets)
-
-
-def blind_spot(agent, service):
-    """
-    Return which failure of the server a resource agent can't detect on this host: ``death``, ``crash loop``
-    or ``None``.
-
-    agent
-        The resource agent, as written in a primitive.
-    service
-        Name of the service.
-
-    CLI Example: ``salt cms1 cmha.blind_spot lsb:cloudera-scm-server cloudera-scm-server``
-    """
-    return formula_map.blind_spot(agent, service)
-
-
 def _refuse_ssh():
     """As the library does, which salt-ssh may not have brought."""
     if _is_rendered_by_ssh():
@@ -253,7 +214,7 @@ def _refuse_ssh():
 
 
 def _is_rendered_by_ssh():
-    return by_ssh() and not __pillar__
+    return _is_under_salt_ssh() and not __pillar__
 
 
 def _not_by_ssh():

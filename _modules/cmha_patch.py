@@ -24,15 +24,6 @@ def __virtual__() -> bool:
     return True
 
 
-def waiting(pinned: list[str] | None = None) -> dict[str, str]:
-    """
-    Refresh the package index, and return the updates by name, without Cloudera's packages and the ``pinned``.
-
-    CLI Example: ``salt cms1 cmha_patch.waiting '[corosync]'``
-    """
-    return dict(survey({"pinned": pinned or []})["waiting"])
-
-
 def survey(order: dict[str, Any]) -> dict[str, Any]:
     """
     Refresh the package index, and report what a patch would do. Returns ``waiting``, the updates to install;

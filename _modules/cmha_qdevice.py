@@ -66,16 +66,3 @@ def accept(certificate, cluster_name):
     CLI Example: ``salt cms1 cmha_qdevice.accept MIID… cmf``
     """
     return cmha_qdevice.accept(certificate, cluster_name)
-
-
-def status():
-    """
-    Return the status of the quorum device, as this node sees it.
-
-    Returns a mapping: ``state`` (``Connected``, another state from corosync-qdevice-tool(8), or why the state
-    is unknown), ``tls`` (whether the connection is encrypted) and ``votes`` (whether Corosync counts its vote
-    for this node).
-
-    CLI Example: ``salt cms1 cmha_qdevice.status``
-    """
-    return cmha_qdevice.status()

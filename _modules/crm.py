@@ -14,15 +14,6 @@ def __init__(_opts):
     namesakes.yield_without_pillar("crm")  # salt-shaptools has a crm.status, too
 
 
-def installed():
-    """
-    Whether Pacemaker's command line tools are installed on this host.
-
-    CLI Example: ``salt '*' crm.installed``
-    """
-    return crm.installed()
-
-
 def version():
     """
     The version of the installed Pacemaker, as text, or ``None`` when it isn't installed or doesn't say.
@@ -51,16 +42,6 @@ def running():
     CLI Example: ``salt '*' crm.running``
     """
     return crm.running()
-
-
-def dc():
-    """
-    Name of the designated controller (DC), or ``None`` while none is elected or no cluster runs
-    here.
-
-    CLI Example: ``salt '*' crm.dc``
-    """
-    return crm.dc()
 
 
 def node():
@@ -97,15 +78,6 @@ def query():
     return crm.query()
 
 
-def nodes():
-    """
-    The cluster nodes that the CIB knows: a mapping of node name to node id.
-
-    CLI Example: ``salt 'cms1*' crm.nodes``
-    """
-    return crm.nodes()
-
-
 def status(file=None):
     """
     Status of the cluster as data: DC, quorum, nodes, resources and failures.
@@ -136,28 +108,6 @@ def started(resource, seen=None):
     CLI Example: ``salt 'cms1*' crm.started cloudera-scm-server``
     """
     return crm.started(resource, seen)
-
-
-def settled():
-    """
-    Return whether the cluster is idle, that is, whether the controller on the DC has no actions to run.
-
-    CLI Example: ``salt 'cms1*' crm.settled``
-    """
-    return crm.settled()
-
-
-def given_up(resource):
-    """
-    Return whether the cluster has given up on a resource: its start failed on every node that could run it,
-    and the cluster has settled. It then makes no further attempt until someone cleans these failures up.
-
-    resource
-        Id of a primitive.
-
-    CLI Example: ``salt 'cms1*' crm.given_up cloudera-scm-server``
-    """
-    return crm.given_up(resource)
 
 
 def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
@@ -198,24 +148,6 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     return crm_change.plan(declared, absent, purge, serves, nodes)
 
 
-def disrupted(resource, declared=None, absent=None, purge=None):
-    """
-    List how a change would interrupt a running resource, the resources tied to it (such as its IP address),
-    or another resource for the same service. Includes interruptions that would happen only after maintenance
-    mode or standby ends.
-
-    resource
-        Id of the resource.
-    declared, absent, purge
-        See ``plan``. An invalid declaration interrupts nothing, because ``apply`` refuses it.
-
-    Returns a list of lines. Raises ``CommandExecutionError`` if the effect can't be predicted.
-
-    CLI Example: ``salt 'cms1*' crm.disrupted cloudera-scm-server``
-    """
-    return crm_change.disrupted(resource, declared, absent, purge)
-
-
 def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
     """
     Apply the declared configuration to the running cluster, in one transaction.
@@ -253,22 +185,6 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
         salt 'cms1*' crm.apply '{rsc_defaults: {resource-stickiness: 100}}' nodes='[cms1, cms2]'
     """
     return crm_change.apply(declared, absent, purge, nodes, serves)
-
-
-def differences(declared=None, absent=None, purge=None, nodes=None):
-    """
-    Show what ``apply`` would change in the running cluster's configuration. Unlike ``plan``, this doesn't
-    predict how the cluster would react.
-
-    declared, absent, purge, nodes
-        See ``apply``.
-
-    Returns ``{path: {'old': …, 'new': …}}``, secrets masked. Raises ``CommandExecutionError`` when no cluster
-    runs here, or the nodes differ from ``nodes``.
-
-    CLI Example: ``salt 'cms1*' crm.differences``
-    """
-    return crm_change.differences(declared, absent, purge, nodes)
 
 
 def export(secrets=False):

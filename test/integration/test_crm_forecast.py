@@ -1219,38 +1219,38 @@ def test_where_it_is_when_a_node_is_there_again(  # noqa: PLR0917
     ],
 )
 def test_what_a_change_ends_when_nobody_works_there_any_more(
-    began_with, salt_modules, for_now, change, ends
+    began_with, library, for_now, change, ends
 ):
     began_with(cib(), *for_now)
-    assert salt_modules["crm.disrupted"]("cm", change) == ends
+    assert library("crm_change.disrupted", "cm", change) == ends
 
 
-def test_what_a_change_ends_of_its_address_counts_too(began_with, salt_modules):
+def test_what_a_change_ends_of_its_address_counts_too(began_with, library):
     began_with(cib().replace("</lrm_resources>", VIP_RUNS, 1), VIP)
     change = {
         "primitives": {"vip": {"agent": "ocf:pacemaker:Dummy", "meta": {"target-role": "Stopped"}}}
     }
-    (line,) = salt_modules["crm.disrupted"]("cm", change)
+    (line,) = library("crm_change.disrupted", "cm", change)
     assert line.startswith("Stop vip (cms1)")
 
 
-def test_another_resource_for_its_service_is_the_service_too(cib_file, salt_modules):
+def test_another_resource_for_its_service_is_the_service_too(cib_file, library):
     """Pillar gives it another name."""
     server = 'class="lsb" type="cloudera-scm-server"'
     text = cib().replace('class="ocf" provider="pacemaker" type="Dummy"', server)
     cib_file.path.write_text(text)
     change = {"primitives": {"new": "lsb:cloudera-scm-server"}}
-    ends = salt_modules["crm.disrupted"]("new", change, {"primitives": ["cm"]})
+    ends = library("crm_change.disrupted", "new", change, {"primitives": ["cm"]})
     assert [line.split()[:2] for line in ends] == [["Stop", "cm"]]
 
 
-def test_what_is_to_come_anyway_is_no_changes_doing(began_with, salt_modules):
+def test_what_is_to_come_anyway_is_no_changes_doing(began_with, library):
     """A constraint draws it there, and maintenance mode keeps it here."""
     began_with(cib(), location("away", node="cms1"), properties(maintenance_mode=True))
-    assert salt_modules["crm.disrupted"]("cm", {"rsc_defaults": {"priority": 5}}) == []
+    assert library("crm_change.disrupted", "cm", {"rsc_defaults": {"priority": 5}}) == []
 
 
-def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
+def test_a_scheduler_that_says_nothing(began_with, salt_modules, library, replaced):
     began_with(cib())
     run = cmha_bounded.run
 
@@ -1261,7 +1261,7 @@ def test_a_scheduler_that_says_nothing(began_with, salt_modules, replaced):
 
     replaced("cmha_bounded.run", hangs)
     with pytest.raises(CommandExecutionError, match="crm_simulate gave no result: it hangs"):
-        salt_modules["crm.disrupted"]("cm", {"rsc_defaults": {"priority": 5}})
+        library("crm_change.disrupted", "cm", {"rsc_defaults": {"priority": 5}})
     plan = salt_modules["crm.plan"]({"rsc_defaults": {"priority": 5}})
     assert (plan["effects"], plan["is_predicted"]) == ([], False)
 

@@ -19,7 +19,7 @@ from _cmha.master import fileserver as cmha_served
 from _cmha.master import lock as cmha_lock
 from _cmha.master import lookup as cmha_known
 from _cmha.master import own_host
-from _cmha.master.batching import each, how_many  # noqa: F401 (cmha_fit has released it)
+from _cmha.master.batching import each
 from _cmha.master.client import HostError, Interrupted, Master, ask, fitness, is_late, is_silent
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list as cmha_sites

@@ -118,20 +118,8 @@ def finding(state, host, **words):
     return replace(template, text=text, advice=advice, host=host)
 
 
-def of_another_cluster(host, seen):
-    """
-    The line on a host that has a cluster, and not its pair's.
-
-    host
-        Minion id.
-    seen
-        What shows that, see ``corosync.cluster``.
-    """
-    return foreign_cluster(host, seen).line
-
-
 def foreign_cluster(host, seen):
-    """As ``of_another_cluster``, a finding."""
+    """A host has a cluster, and not its pair's. ``seen``: what shows that, see ``cmha_corosync.cluster``."""
     return Finding(
         "foreign-cluster",
         findings.ERROR,

@@ -72,18 +72,8 @@ def suggest(program):
     return None if name in _KNOWN else _did_you_mean("", name)
 
 
-def spelled(agent):
-    """
-    A question after the agent that was meant by what can be the name of none.
-
-    agent
-        As in a primitive: ``stonith:apc_snmp``, ``stonith:fence-ipmilan``.
-    """
-    return _as_ending(suggest_spelling(agent))
-
-
 def suggest_spelling(agent):
-    """As ``spelled``, for a mistake's advice."""
+    """A question after the agent that was meant by a name such as ``stonith:apc_snmp``, or ``None``."""
     name = agent.removeprefix("stonith:").lower().replace("-", "_")
     return _did_you_mean("stonith:", name.lstrip(":_").removeprefix("fence_"))
 

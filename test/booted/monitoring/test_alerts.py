@@ -94,7 +94,7 @@ def test_a_move_is_a_stop_and_a_start_and_nothing_else(lab, bus):
     (first,) = lab.started("cms1", SERVICE)
     (second,) = set(CMS) - {first}
     for target in (second, first):
-        lab.salt(["cms1"], "crm_resource.move", SERVICE, target)
+        lab.library("cms1", "crm_resource.move", SERVICE, target)
     wanted = [
         operation(first, "stop"),
         operation(second, "start"),
@@ -128,7 +128,7 @@ def test_a_second_server_is_told_and_that_it_is_over(lab, bus):
 def test_a_lost_node_and_its_fencing_are_told_by_the_one_that_is_left(lab, bus):
     for command in FENCING:
         lab.on("cms1", "sh", "-c", command)
-    lab.salt(["cms1"], "crm_resource.move", SERVICE, "cms2")
+    lab.library("cms1", "crm_resource.move", SERVICE, "cms2")
     lab.run("crash", "cms2")
     lost = {"host": "cms1", "kind": "node", "node": "cms2", "text": "lost"}
     fenced = {"host": "cms1", "kind": "fencing", "node": "cms2", "rc": 0}
@@ -168,7 +168,7 @@ def test_a_minion_that_starts_anew_goes_on(lab, bus):
         assert not any(state["changes"] for state in states.values()), states
     (first,) = lab.started("cms1", SERVICE)
     (second,) = set(CMS) - {first}
-    lab.salt(["cms1"], "crm_resource.move", SERVICE, second)
+    lab.library("cms1", "crm_resource.move", SERVICE, second)
     bus.wait_for(operation(first, "stop"), operation(second, "start"))
 
 

@@ -96,7 +96,7 @@ def test_the_standby_lacks_the_interface_of_a_floating_ip(lab):
         it_is_unfit(lab, "dependency-cannot-start", "vip", "IPaddr2")
 
         # The host's own function asks nobody first, so this move is made, and fails.
-        move = ("salt-call", "crm_resource.move", SERVER, peer(here), "120")
+        move = (*lab.prepare_library(peer(here)), "crm_resource.move", SERVER, peer(here), "120")
         said = lab.run("on", peer(here), *move, check=False)
         assert f"it runs on {here} again" in said.stdout + said.stderr
         at_rest(lab, here, 120)

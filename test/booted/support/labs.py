@@ -145,14 +145,16 @@ class Lab:
 
     def library(self, host, function, *arguments, environment=()):
         """What a function of the host's side of the library returns there, as ``cmha_sbd.running``."""
+        command = self.prepare_library(host)
+        printed = self.on(host, "env", *environment, *command, function, *arguments)
+        return json.loads(printed)["local"]
+
+    def prepare_library(self, host):
+        """Returns the command that calls such a function there; its name and its arguments follow."""
         folder = "/root/test-modules"
         self.on(host, "mkdir", "-p", folder)
         self.write(host, f"{folder}/host_library.py", HOST_LIBRARY.read_text())
-        call = ("salt-call", "--out=json", f"--module-dirs={folder}")
-        printed = self.on(
-            host, "env", *environment, *call, "host_library.call", function, *arguments
-        )
-        return json.loads(printed)["local"]
+        return ("salt-call", "--out=json", f"--module-dirs={folder}", "host_library.call")
 
     def _salt_run(self, *words):
         return self._attempt("master", (WARM, "salt-run", *words))

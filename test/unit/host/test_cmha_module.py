@@ -60,7 +60,7 @@ FENCE = {"agent": "stonith:fence_ipmilan", "params": {"secret_key": "hunter2", "
 
 def test_defaults_and_pillar_become_one(cmha):
     pillar = with_("pacemaker:properties:no-quorum-policy", "stop")
-    declared = cmha("mgmt2", pillar).declared()
+    declared = cmha("mgmt2", pillar).formula_map.declared()
     assert declared["properties"] == {
         "no-quorum-policy": "stop",
         "stonith-enabled": "false",
@@ -71,7 +71,7 @@ def test_defaults_and_pillar_become_one(cmha):
 
 
 def test_a_new_fence_device_is_declared_with_a_timeout_for_its_stop(cmha):
-    primitives = cmha("cms1", with_(OF_CMS, IPMI)).declared()["primitives"]
+    primitives = cmha("cms1", with_(OF_CMS, IPMI)).formula_map.declared()["primitives"]
     devices = [each for each in primitives.values() if each["agent"].startswith("stonith:")]
     stops = [each["operations"].get("stop") for each in devices]
     assert stops == [[{"interval": "0s", "timeout": "300s"}]] * 2
@@ -97,21 +97,24 @@ def test_the_healer_gets_the_shared_directories_of_pillar(cmha, defaults, formul
 def test_where_pacemaker_counts_votes_one_host_alone_goes_on(cmha, corosync, said, policy):
     """With Corosync 1.x; else it would fence the other, and start nothing."""
     pillar = with_("pairs:cms:pacemaker", {"primitives": {"f": FENCE}, "properties": said})
-    declared = cmha("cms1", pillar, corosync=corosync).declared()
+    declared = cmha("cms1", pillar, corosync=corosync).formula_map.declared()
     assert declared["properties"]["no-quorum-policy"] == policy
 
 
 def test_secrets_are_masked_unless_asked_for(cmha):
     minion = cmha("cms1", with_("pairs:cms:pacemaker:primitives:fence", FENCE))
-    params = minion.declared()["primitives"]["fence"]["params"]
+    params = minion.formula_map.declared()["primitives"]["fence"]["params"]
     assert params == {"secret_key": "********", "ip": "10.0.0.9"}
-    assert minion.declared(secrets=True)["primitives"]["fence"]["params"] == FENCE["params"]
+    assert (
+        minion.formula_map.declared(secrets=True)["primitives"]["fence"]["params"]
+        == FENCE["params"]
+    )
 
 
 def test_what_shall_go(cmha):
     pillar = with_("pacemaker:absent", {"primitives": ["old"]})
-    assert cmha("cms1", pillar).declared()["absent"] == {"primitives": ["old"]}
-    assert "tags" in cmha("cms1", with_("pacemaker:purge", True)).declared()["purge"]
+    assert cmha("cms1", pillar).formula_map.declared()["absent"] == {"primitives": ["old"]}
+    assert "tags" in cmha("cms1", with_("pacemaker:purge", True)).formula_map.declared()["purge"]
 
 
 @pytest.mark.parametrize(
@@ -133,7 +136,7 @@ def test_what_shall_go(cmha):
 )
 def test_a_wrong_pillar_is_one_line(cmha, minion, pillar, message):
     with pytest.raises(CommandExecutionError, match=message):
-        cmha(minion, pillar).declared()
+        cmha(minion, pillar).formula_map.declared()
 
 
 SBD = {"sbd": {"SBD_WATCHDOG_TIMEOUT": 5}}
@@ -197,7 +200,7 @@ def test_only_a_pacemaker_that_knows_alerts_gets_one(
     minion = cmha("cms1", SITE, pacemaker)
     mapping = minion.mapping(defaults, formula_yaml("cmha/platforms.yaml"))
     assert mapping["alerts"] is alerts
-    assert mapping["pacemaker"] == minion.declared()
+    assert mapping["pacemaker"] == minion.formula_map.declared()
     assert ("cmha" in mapping["pacemaker"]["alerts"]) is alerts
     assert mapping["pacemaker"]["absent"] == ({} if alerts else {"alerts": ["cmha"]})
 
@@ -390,7 +393,7 @@ def agent(host):
     """By which agent the server is run on a host with these files, in a cluster with this CIB."""
 
     def found(init, *files, pillar=SITE, cib=EMPTY):
-        primitives = host("cms1", init, files, pillar, cib=cib).declared()["primitives"]
+        primitives = host("cms1", init, files, pillar, cib=cib).formula_map.declared()["primitives"]
         return primitives["cloudera-scm-server"]["agent"]
 
     return found
@@ -452,25 +455,25 @@ def test_what_else_pillar_says_of_the_server_leaves_the_agent_to_the_host(agent)
 def test_a_script_that_hides_a_death_is_not_for_a_new_pair(host, tmp_path, there, chosen):
     module = host("cms1", "systemd", [SERVER_SCRIPT], cib=cib_with(there) if there else EMPTY)
     (tmp_path / SERVER_SCRIPT).write_text(". /lib/lsb/init-functions\n")
-    assert module.declared()["primitives"]["cloudera-scm-server"]["agent"] == chosen
+    assert module.formula_map.declared()["primitives"]["cloudera-scm-server"]["agent"] == chosen
 
 
 @pytest.mark.parametrize("cib", [EMPTY, cib_with(OCF)])
 def test_the_chosen_agent_is_declared_as_if_pillar_named_it_and_its_failures_expire(host, cib):
     own = {"cloudera-scm-server": {"operations": {"stop": {"timeout": "77s"}}}}
     pillar = with_("pairs:cms:pacemaker", {"primitives": own})
-    chosen = host("cms1", "systemd", [SERVER_UNIT], pillar, cib=cib).declared()
+    chosen = host("cms1", "systemd", [SERVER_UNIT], pillar, cib=cib).formula_map.declared()
     pillar["pairs"]["cms"]["resource"] = OCF
     primitives = pillar["pairs"]["cms"]["pacemaker"]["primitives"]
     primitives["cloudera-scm-server"]["meta"] = {"failure-timeout": "10min"}
-    assert chosen == host("cms1", "systemd", [], pillar, cib=cib).declared()
+    assert chosen == host("cms1", "systemd", [], pillar, cib=cib).formula_map.declared()
 
 
 def test_another_resource_has_the_agent_that_pillar_gives_it(host):
     pillar = with_("pairs:cms:resource", "cm")
     pillar["pairs"]["cms"]["pacemaker"] = {"primitives": {"cm": {"agent": LSB}}}
     module = host("cms1", "systemd", [SERVER_UNIT], pillar)
-    primitives = module.declared()["primitives"]
+    primitives = module.formula_map.declared()["primitives"]
     assert primitives["cm"]["agent"] == LSB
     assert list(primitives) == ["cm"]  # and not the default's, which would be a second server
 
@@ -635,10 +638,9 @@ def test_tables_that_are_the_masters_are_not_fetched_again(cmha, tmp_path, kept,
     assert len(fetched) == is_fetched + 1
 
 
-@pytest.mark.parametrize("function", ["tables", "declared"])
-def test_salt_ssh_is_told_what_works_though_it_brings_no_library(load_file, function):
+def test_salt_ssh_is_told_what_works_though_it_brings_no_library(load_file):
     opts = {"root_dir": "/var/tmp/salt/running_data"}
     door = load_file("_modules/cmha.py", opts=opts, pillar={}, grains={"id": "cms1"})
     del door.formula_map
     with pytest.raises(CommandExecutionError, match="only the whole state cmha can be applied"):
-        getattr(door, function)()
+        door.tables()

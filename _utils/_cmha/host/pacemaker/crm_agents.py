@@ -67,7 +67,7 @@ def misunderstood(declared, xml=None):
     What the agents on this host wouldn't understand of what a declared configuration would change here.
 
     declared
-        As ``cmha.declared`` gives it.
+        As ``formula_map.declared`` gives it.
     xml
         The CIB as text, secrets masked, for whoever has it already.
 
