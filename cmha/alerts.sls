@@ -2,7 +2,9 @@
 # No step of the guide: Pacemaker's alerts become events of Salt. The alert itself is part of the cluster's
 # configuration (pacemaker:alerts:cmha); here is what it calls on each host, and what that leads to.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
+{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% else %}
 
 include:
   - cmha.packages

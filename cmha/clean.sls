@@ -3,7 +3,9 @@
 # Its files are set aside, not deleted. The service keeps running where it runs; it starts at boot again
 # on the host that keeps it (pillar cmha_clean:keep), and on no other.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
+{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% else %}
 
 include:
   - cmha.no_alerts

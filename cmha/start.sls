@@ -3,7 +3,9 @@
 # started … crm reports two nodes". The only file that starts the cluster; both hosts of a pair run it
 # at the same time, since each waits for the other.
 {% set cmha, data = salt['cmha.mapped'](saltenv), salt['cmha.data'] %}
-{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}{% else %}
+{% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
+{% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
+{% else %}
 
 cmha packaged cluster:
   cmha_corosync.packaged_cluster_absent:

@@ -17,22 +17,28 @@ def start():
     return salt.client.Caller(mopts=salt.config.minion_config(sys.argv[1]))
 start().cmd("saltutil.sync_all")
 minion, pillar = start(), {"cmha": json.loads(sys.argv[2])}
-shown = {sls: minion.cmd("state.show_sls", sls, pillar=pillar) for sls in sys.argv[3:]}
-print(json.dumps({sls: list(each)[:1] if isinstance(each, dict) else each for sls, each in shown.items()}))
+print(json.dumps({sls: minion.cmd("state.show_sls", sls, pillar=pillar) for sls in sys.argv[3:]}))
 """
+# Those that the manual has a person apply, and two steps of the orchestration
+FILES = [
+    *("cmha", "cmha.clean", "cmha.cluster", "cmha.start", "cmha.alerts", "cmha.firewall"),
+    *("cmha.managed", "cmha.verify"),
+]
 
 
-@pytest.mark.parametrize("host", ["cms1", "mgmt1"])
-def test_the_modules_of_the_last_release_render_todays_state_files(formula, tmp_path, host):
-    release = releases.LAST
-    command = ["git", "archive", release, "_modules", "_states", "_utils"]
-    archive = subprocess.run(command, cwd=formula, capture_output=True, check=False)
-    if archive.returncode:
-        pytest.skip(f"this clone doesn't reach back to {release}")
-    shutil.copytree(formula / "cmha", tmp_path / "files/cmha")
-    subprocess.run(["tar", "-x", "-C", tmp_path / "files"], input=archive.stdout, check=True)
-    (tmp_path / "minion").write_text(
-        f"""
+@pytest.fixture
+def render(formula, tmp_path):
+    """By state file, its states on a host with the modules of a release; or Salt's list of errors."""
+
+    def render(release, host, files):
+        command = ["git", "archive", release, "_modules", "_states", "_utils"]
+        archive = subprocess.run(command, cwd=formula, capture_output=True, check=False)
+        if archive.returncode:
+            pytest.skip(f"this clone doesn't reach back to {release}")
+        shutil.copytree(formula / "cmha", tmp_path / "files/cmha")
+        subprocess.run(["tar", "-x", "-C", tmp_path / "files"], input=archive.stdout, check=True)
+        (tmp_path / "minion").write_text(
+            f"""
 id: {host}
 root_dir: {tmp_path}
 file_client: local
@@ -40,13 +46,25 @@ file_roots: {{base: ['{tmp_path}/files']}}
 pillar_roots: {{base: ['{tmp_path}/pillar']}}
 grains: {{os: Debian, os_family: Debian, osmajorrelease: 12, init: systemd}}
 """
-    )
-    files = ["cmha", "cmha.start", "cmha.cluster", "cmha.managed", "cmha.verify", "cmha.clean"]
-    command = [sys.executable, "-c", RENDER, tmp_path / "minion", json.dumps(SITE), *files]
-    shown = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
+        )
+        command = [sys.executable, "-c", RENDER, tmp_path / "minion", json.dumps(SITE), *files]
+        return json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
+
+    return render
+
+
+@pytest.mark.parametrize("host", ["cms1", "mgmt1"])
+def test_the_modules_of_the_last_release_render_todays_state_files(render, host):
     faults = {
-        sls: [line.splitlines()[0] for line in each]
-        for sls, each in shown.items()
-        if not each[0].startswith("cmha ") or each == ["cmha pillar"]
+        sls: states
+        for sls, states in render(releases.LAST, host, FILES).items()
+        if not isinstance(states, dict) or "cmha pillar" in states
     }
-    assert not faults, f"a state file may use only what {release}'s mapping has, or a default"
+    assert not faults, "a state file may use only what that release's mapping has, or a default"
+
+
+@pytest.mark.parametrize("release", ["067bcce", "f5937e2a"])
+def test_a_host_with_older_modules_is_told_to_sync(render, release):
+    for sls, states in render(release, "cms1", FILES[:6]).items():
+        assert len(states) == 1, sls
+        assert "salt cms1 saltutil.sync_all" in str(states), (sls, states)

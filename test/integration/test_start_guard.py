@@ -338,7 +338,8 @@ def test_the_live_cib_outweighs_a_saved_one_that_is_outdated(pair):
 def test_a_pause_ends_while_the_holder_is_asked(pair, afterwards, answer):
     host, _ = pair(cib("started", "stopped", **PAUSE))
     host.write("afterwards.xml", afterwards)
-    host.play("attrd_updater", "cp afterwards.xml var/lib/pacemaker/cib/cib.xml")
+    saved = "var/lib/pacemaker/cib/cib.xml"
+    host.play("cibadmin", f"cat {saved} && cp afterwards.xml {saved}")
     assert host.ask() == answer
 
 
@@ -408,21 +409,6 @@ def test_an_agent_starts_where_its_roles_run(pair, case):
     assert host.ask() == answer
     host.write("peers-port", "connected")
     assert (host.ask(), WAY_OUT in host.journal) == (REFUSES, False)
-
-
-@pytest.mark.parametrize(
-    ("peer_says", "pacemaker_saw", "answer"),
-    [
-        ("running", "started", REFUSES),
-        ("stopped", "started", ALLOWS),  # the peer refuses, since Pacemaker has it here
-        ("stopped", "stopped", REFUSES),  # the peer would allow a start too
-        ("unwatched", "stopped", ALLOWS),
-    ],
-)
-def test_a_holder_heeds_the_older_guard_of_its_peer(pair, peer_says, pacemaker_saw, answer):
-    host, _ = pair(cib(pacemaker_saw, "stopped", **PAUSE))
-    host.write("peers-attribute", peer_says)
-    assert host.ask() == answer
 
 
 def test_a_restart_just_after_a_cleanup_waits_for_the_probe(pair):

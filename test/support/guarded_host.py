@@ -30,7 +30,6 @@ _PLAYED = {
             list-jobs) cat jobs ;;
         esac""",
     "systemd-run": 'shift && echo "$@" >expiry',
-    "attrd_updater": 'value=$(cat peers-attribute) && echo "name=\\"$2\\" value=\\"$value\\""',
     "bash": "cat peers-port",
     "logger": 'echo "$4" | sed -n s/^MESSAGE=//p >>journal',
     "chroot": 'shift 2 && exec "$@"',
@@ -58,7 +57,6 @@ class Host:
             **{"failover": "salt-run cmha.failover cms", "recover": "salt-run cmha.recover"},
             **{"alert_agent": "bin/alert", "spool": "spool"},
             "roles_agent": "bin/roles-agent" if has_roles else "",
-            "update_peer": f"salt {peer} state.apply cmha",
         }
         text = (_FILES / "guard/guard.jinja").read_text()
         for path in ("/run/", "/var/"):

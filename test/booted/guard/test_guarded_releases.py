@@ -1,7 +1,6 @@
-"""The guard with each release of Cloudera Manager and the stand-ins' switches, and under an earlier cmha. The
-tests tell one story, in their order."""
+"""The guard with each release of Cloudera Manager and the stand-ins' switches. The tests tell one story,
+in their order."""
 
-import older_formula
 import pytest
 from day_two import acted, active_node, at_rest, peer, served
 from guide import AGENT_FILE
@@ -101,16 +100,3 @@ def test_each_release_after_its_upgrade(with_ocf_agents, release):
 def test_an_ordinary_supervisor_is_not_guarded_once_release_6_has_gone(lab):
     found = lab.on("mgmt1", "sh", "-c", "cd /etc/systemd/system && dirname */cmha-guard.conf")
     assert found.split() == ["cloudera-scm-agent.service.d", "cloudera-scm-supervisord.service.d"]
-
-
-def test_an_earlier_cmha_moves_the_services_and_cleans_up(lab):
-    older_formula.serve(lab, older_formula.ON_MASTER, older_formula.archive("32ead11b"))
-    lab.on("master", "salt-run", "saltutil.sync_all")
-    assert lab.orchestrate().failed == []
-    assert "cmha-guard" not in lab.on("mgmt1", "cat", AGENT_FILE)
-    for pair in ("cms", "mgmt"):
-        assert acted(lab, "failover", pair)[0] == 0
-    assert lab.runner("cmha.history")[0] == 0
-    kept = active_node(lab)
-    assert acted(lab, "clean", "cms", f"keep={kept}")[0] == 0
-    assert is_allowed(lab, kept, "restart")

@@ -39,7 +39,6 @@ def with_files(cmha: dict[str, Any]) -> dict[str, Any]:
             "outdated_files": [
                 path for path in start_guard.find_drop_ins() if path not in unit_files
             ],
-            "watch_files": start_guard.find_watch_files(),
         }
     return {**cmha, "guard": guard, "guard_files": start_guard.find_files()}
 
@@ -60,6 +59,5 @@ def _quote_settings(cmha: dict[str, Any], services: list[str]) -> dict[str, str]
         "spool": cmha["alert"]["spool"],
         "failover": commands.on_pair("failover", cmha),
         "recover": commands.recover(cmha["site"]),
-        "update_peer": f"salt {peer['id']} state.apply cmha",
     }
     return {name: shlex.quote(value) for name, value in settings.items()}

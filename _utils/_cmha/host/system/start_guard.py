@@ -15,8 +15,6 @@ _SCRIPT = "/usr/lib/cmha/guard"
 _NOTES = "/run/cmha-guard"
 _UNITS = "/etc/systemd/system"
 _OWN_UNIT = "cmha-guard.service"
-# The service by which the guard of 202701-1 tells its peer whether the pair's service runs
-_WATCH = "cmha-guard-watch.service"
 _DROP_IN = "cmha-guard.conf"
 _FIRST_SYSTEMD = 219
 _FIRST_WITH_UNCHECKED_RESTARTS = 254
@@ -53,16 +51,9 @@ def find_services() -> list[str]:
     return [each.removesuffix(".service.d") for each in directories]
 
 
-def find_watch_files() -> list[str]:
-    """What this host has of the service that the guard of 202701-1 needed."""
-    notes = [f"{_NOTES}/{name}" for name in ("state", "seen", "lock")]
-    unit = f"{_UNITS}/{_WATCH}"
-    return [*notes, unit] if os.path.lexists(unit) else []
-
-
 def find_files() -> list[str]:
     """All that this host has of the guard."""
-    others = [*name_unit_files([]), f"{_UNITS}/{_WATCH}", _SCRIPT, _NOTES]
+    others = [*name_unit_files([]), _SCRIPT, _NOTES]
     return [*find_drop_ins(), *filter(os.path.lexists, others)]
 
 
@@ -74,7 +65,6 @@ def release_hold() -> None:
     with contextlib.suppress(OSError):  # a guard that can't write there allows every start
         notes.mkdir(0o700, exist_ok=True)
         (notes / "released").touch()
-        (notes / "state").unlink(missing_ok=True)  # by which the guard of 202701-1 allows a start
 
 
 def inspect(service: str | None, is_expected: bool) -> StartGuard | None:
