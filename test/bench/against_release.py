@@ -17,10 +17,10 @@ import time
 import booted
 import figures
 import older_formula
+import releases
 import whole_site
 from day_two import orchestrated
 
-RELEASE = "f5937e2a"
 RUNS = int(os.environ.get("RUNS") or 9)
 # Two calls of one command differ by more than the 10 % that are to be seen
 COMMAND_RUNS = int(os.environ.get("RUNS") or 24)
@@ -55,14 +55,14 @@ def compare(labs, measure, subject, runs=RUNS):
     turns = [take_turn(labs, measure, subject, number) for number in range(runs + 1)]
     print(subject, *(f"{new:.2f}/{old:.2f}" for new, old in turns[1:]), file=sys.stderr)
     seconds, before = map(statistics.median, zip(*turns[1:]))
-    return figures.row(seconds, RELEASE, before)
+    return figures.row(seconds, releases.LAST, before)
 
 
 def measure_both(current, released):
     labs = current, released
     for lab in labs:
         lab.run("up", "--die-with", str(os.getpid()))
-    older_formula.serve(released, older_formula.ON_MASTER, older_formula.archive(RELEASE))
+    older_formula.serve(released, older_formula.ON_MASTER, older_formula.archive(releases.LAST))
     released.on("master", "salt-run", "saltutil.sync_all")
     for lab in labs:
         orchestrated(lab)
@@ -78,7 +78,7 @@ def measure_both(current, released):
 
 
 def in_lab(name, measure):
-    return booted.measured(measure, f"the difference from {RELEASE} isn't", name, LAB_CM="7")
+    return booted.measured(measure, f"the difference from {releases.LAST} isn't", name, LAB_CM="7")
 
 
 def main():
@@ -86,7 +86,7 @@ def main():
     if rows is None:
         return
     figures.keep(**rows)
-    print(f"\nagainst the last release: median seconds, those of {RELEASE}, ratio")
+    print(f"\nagainst the last release: median seconds, those of {releases.LAST}, ratio")
     figures.show(**rows)
 
 

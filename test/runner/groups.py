@@ -83,7 +83,7 @@ GROUPS = {
     "environments": _booted("salt", "environments"),
     "salt": _booted("salt"),
     "mixed": _booted("upgrades", "mixed"),
-    "next": _booted("upgrades", "next"),
+    "next": _booted("upgrades", "next", "*_release"),
     "rollback": _booted("upgrades", "rollback"),
     "upgrade": _booted("upgrades"),
     "lab": _booted("harness"),
