@@ -454,7 +454,7 @@ cms1:
         context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover cms site=east''',
           node: cms1, peer: cms2, peers_port: 192.0.2.12/7180, recover: '''salt-run cmha.recover site=east''',
           resource: cloudera-scm-server, roles_agent: '''''', service: cloudera-scm-server, spool: /var/spool/cmha/alerts,
-          units: cloudera-scm-server, update_peer: '''salt cms2 state.apply cmha'''}
+          units: cloudera-scm-server}
         dir_mode: '0755'
         group: root
         makedirs: true
