@@ -1196,8 +1196,7 @@ mgmt1:
         context: {alert_agent: /usr/lib/cmha/alert, failover: '''salt-run cmha.failover mgmt site=east''',
           node: mgmt1, peer: mgmt2, peers_port: 192.0.2.22/9000, recover: '''salt-run cmha.recover site=east''',
           resource: cloudera-scm-agent, roles_agent: /usr/lib/ocf/resource.d/cm/agent, service: cloudera-scm-agent,
-          spool: /var/spool/cmha/alerts, units: cloudera-scm-agent, update_peer: '''salt mgmt2 state.apply
-            cmha'''}
+          spool: /var/spool/cmha/alerts, units: cloudera-scm-agent}
         dir_mode: '0755'
         group: root
         makedirs: true
