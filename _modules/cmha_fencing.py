@@ -4,7 +4,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.fencing import cmha_fencing
+from _cmha.host.fencing import cmha_fencing, watchdog_timeout
 
 
 def on(xml=None):
@@ -52,6 +52,18 @@ def confirm_off(node):
     CLI Example: ``salt cms2 cmha_fencing.confirm_off cms1``
     """
     return cmha_fencing.confirm_off(node)
+
+
+def give_up_watchdogs():
+    """
+    Replace fencing by watchdog with manual fencing, so that the cluster can start without SBD.
+
+    Returns ``True``.
+
+    CLI Example: none; the orchestration calls it.
+    """
+    watchdog_timeout.give_up()
+    return True
 
 
 def missing_passwords():

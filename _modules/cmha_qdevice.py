@@ -5,7 +5,7 @@ import _cmha
 
 _cmha.refresh()
 
-from _cmha.host.corosync import cmha_qdevice
+from _cmha.host.corosync import cmha_qdevice, device_address
 
 
 def certified(cluster_name, authority=None):
@@ -20,6 +20,25 @@ def certified(cluster_name, authority=None):
     CLI Example: ``salt cms1 cmha_qdevice.certified cmf``
     """
     return cmha_qdevice.certified(cluster_name, authority)
+
+
+def choose_address(minion, addresses, own, keep=False):
+    """
+    Choose the address at which this node reaches the quorum device, and return it as ``old`` and ``new``.
+
+    minion, addresses
+        The quorum device's minion id, and a list of its addresses.
+    own
+        An address of the pair.
+    keep
+        Use the address in corosync.conf from now on.
+
+    CLI Example: none; the orchestration calls it.
+    """
+    old, new = device_address.read(minion), device_address.choose(minion, addresses, own)
+    if keep and new != old:
+        device_address.keep(minion, new)
+    return {"old": old, "new": new}
 
 
 def trusted():

@@ -125,6 +125,29 @@ def verified(name, site, pair, hosts, sls, what=None):  # noqa: PLR0917
     )
 
 
+def located(name, site, pair, findings=None):
+    """
+    Give the nodes of a pair the address of its quorum device, and let them through that host's firewall.
+
+    name
+        What is done, with site and pair.
+    site
+        The site's name.
+    pair
+        The pair, as the runner ``cmha.sites`` lists it.
+    findings
+        What preflight has found, as JSON. The return has it in ``findings``.
+
+    .. code-block:: yaml
+
+        'east cms: find the address of the quorum device qnetd':
+          cmha.located:
+            - site: east
+            - pair: {pair: cms, qnetd: qnetd, nodes: [...]}
+    """
+    return _with_findings(_do("located", name, {"site": site, "pair": pair}), findings)
+
+
 def certified(name, site, pair):
     """
     Ensure that each node of a pair has a certificate for the pair's quorum device.

@@ -9,7 +9,7 @@ import _cmha
 _cmha.refresh()
 
 from _cmha.host.fencing import watchdog_timeout
-from _cmha.host.sbd import cmha_sbd, sbd_disk
+from _cmha.host.sbd import cmha_sbd, sbd_disk, watchdog
 
 
 def __virtual__():
@@ -18,20 +18,22 @@ def __virtual__():
 
 def can_run(name, wanted):
     """
-    Check that SBD's watchdog and disks are available on this host. Changes nothing.
+    Check that SBD's watchdog and disks are available on this host. Changes nothing, but loads softdog.
 
     name
         The cluster_name.
     wanted
-        SBD's settings, disks and timeout, as in the example.
+        SBD's settings, disks and times, as in the example.
 
     .. code-block:: yaml
 
         cmf:
           cmha_sbd.can_run:
-            - wanted: {settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: null}
+            - wanted: {settings: {SBD_WATCHDOG_DEV: /dev/watchdog}, disks: [], timeout: 5, sync_timeout: null}
     """
     wrong = cmha_sbd.unfit(wanted)
+    if not wrong and not __opts__["test"]:
+        wrong = list(filter(None, [watchdog.load(wanted["settings"]["SBD_WATCHDOG_DEV"])]))
     return {
         "name": name,
         "result": not wrong,
@@ -40,7 +42,7 @@ def can_run(name, wanted):
     }
 
 
-def configured(name, settings):
+def configured(name, settings, waits=False):
     """
     Write settings to SBD's configuration file, and keep its other lines. A running SBD keeps its old settings
     until the cluster restarts on this host. If the cluster relies on watchdogs and needs a longer
@@ -51,6 +53,8 @@ def configured(name, settings):
         The file.
     settings
         Mapping of names to text, as the file has them.
+    waits
+        Only raise that property, and leave the file unchanged.
 
     .. code-block:: yaml
 
@@ -68,6 +72,9 @@ def configured(name, settings):
             return {"name": name, "result": True, "changes": {}, "comment": said}
     except CommandExecutionError as error:
         return {"name": name, "result": False, "changes": {}, "comment": str(error)}
+    if waits:
+        said = "SBD gets its settings when Corosync has got its own"
+        return {"name": name, "result": True, "changes": {}, "comment": said}
     if __opts__["test"]:
         # its package may be yet to come
         return __states__["file.keyvalue"](name, ignore_if_missing=True, **how)
@@ -82,16 +89,14 @@ def configured(name, settings):
     return __states__["file.keyvalue"](name, **how)
 
 
-def disks_prepared(name, disks, watchdog=None, here=True):
+def disks_prepared(name, wanted, here=True):
     """
     Initialize empty disks for SBD. If a disk holds other data, it is left unchanged and the state fails.
 
     name
         The cluster_name.
-    disks
-        A list of files, as ``/dev/disk/by-id/scsi-3600a0b80``.
-    watchdog
-        Seconds after which the watchdog resets a host that has lost the disk; the default is SBD's.
+    wanted
+        See ``can_run``.
     here
         Whether this host initializes the disks; only one host of a pair does.
 
@@ -99,8 +104,9 @@ def disks_prepared(name, disks, watchdog=None, here=True):
 
         cmf:
           cmha_sbd.disks_prepared:
-            - disks: [/dev/disk/by-id/scsi-3600a0b80]
+            - wanted: {disks: [/dev/disk/by-id/scsi-3600a0b80], timeout: null, sync_timeout: null}
     """
+    disks = wanted["disks"]
     ret = {
         "name": name,
         "result": True,
@@ -108,7 +114,7 @@ def disks_prepared(name, disks, watchdog=None, here=True):
         "comment": f"{' and '.join(disks)}: prepared for SBD",
     }
     try:
-        wrong = [why for disk in disks if (why := sbd_disk.unfit(disk, watchdog))]
+        wrong = [why for disk in disks if (why := sbd_disk.unfit(disk, wanted))]
         if wrong:
             return {**ret, "result": False, "comment": "; ".join(wrong)}
         new = [disk for disk in disks if sbd_disk.head(disk) is None]
@@ -118,7 +124,7 @@ def disks_prepared(name, disks, watchdog=None, here=True):
             return {**ret, "comment": f"the other host prepares {' and '.join(new)}"}
         if not __opts__["test"]:
             for disk in new:
-                sbd_disk.create(disk, watchdog)
+                sbd_disk.create(disk, wanted)
     except CommandExecutionError as error:
         return {**ret, "result": False, "comment": str(error)}
     return {

@@ -13,11 +13,15 @@ include:
   - cmha.no_guard
   - cmha.no_heal
   - cmha.no_hold
+  - cmha.no_sbd
 
 cmha cluster is stopped before:
   cmha_corosync.stopped:
     - require_in:
       - sls: cmha.no_alerts
+{% if salt['file.file_exists']('/etc/systemd/system/sbd.service.d/cmha.conf') %}
+      - sls: cmha.no_sbd
+{% endif %}
 {% if salt['file.file_exists']('/usr/lib/cmha/heal') %}
       - service: cmha no healer
 {% endif %}
@@ -61,7 +65,8 @@ cmha no passwords of fence devices:
     - name: {{ data(cmha.fence_passwords) }}
     - require:
       - cmha_corosync: cmha cluster is stopped before
-{% for path in cmha.unattended.values() | list + ([cmha.log_rule] if cmha.log_rule is defined else []) %}
+{% set of_fencing = ['/usr/sbin/fence_cmha_manual', '/var/lib/cmha-qnetd.json'] %}
+{% for path in cmha.unattended.values() | list + of_fencing + ([cmha.log_rule] if cmha.log_rule is defined else []) %}
 cmha no {{ path }}:
   file.absent:
     - name: {{ data(path) }}

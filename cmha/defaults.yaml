@@ -1,4 +1,4 @@
-# What the guide asks for, unless pillar says otherwise. pillar.example explains every key.
+# What a pair has unless pillar says otherwise. pillar.example explains every key.
 corosync:
   totem:
     version: 2
@@ -19,6 +19,11 @@ corosync:
 with_device:
   pacemaker: {properties: {no-quorum-policy: stop}}
 
+# Where the watchdogs fence, which have to outlast the wait for the device's vote. With Corosync's own 10 s and
+# 30 s, a failover would take half a minute longer.
+with_watchdog:
+  corosync: {quorum: {device: {timeout: 5000, sync_timeout: 15000}}}
+
 firewall:
   enabled: true
   backend: auto
@@ -28,7 +33,7 @@ firewall:
 pacemaker:
   properties:
     no-quorum-policy: ignore
-    stonith-enabled: false
+    stonith-enabled: true
   rsc_defaults:
     resource-stickiness: 100
   op_defaults: {}

@@ -11,6 +11,7 @@ include:
 {% if cmha.fencing.sbd %}
   - cmha.sbd
 {% endif %}
+  - cmha.manual_fencing
   - cmha.boot
   - cmha.firewall
 {% if cmha.role == 'agent' %}

@@ -8,6 +8,8 @@
 include:
   - cmha.packages
 {% if sbd %}
+{# With the old corosync.conf, a host that boots would be reset when its peer is lost. cmha.start does the rest. #}
+{% set waits = salt['cmha_highstate.corosync_files'](cmha) != 'cmha.corosync' %}
 
 # First of all: where SBD can't run, its package alone would keep Corosync from starting.
 cmha SBD can run here:
@@ -28,21 +30,53 @@ cmha SBD's packages:
 cmha SBD's disks:
   cmha_sbd.disks_prepared:
     - name: {{ data(cmha.cluster_name) }}
-    - disks: {{ data(sbd.disks) }}
-    - watchdog: {{ data(sbd.timeout) }}
+    - wanted: {{ data(sbd) }}
     - here: {{ data(cmha.node == cmha.nodes[0]) }}
     - require:
       - cmha_daemons: cmha SBD's packages
     - require_in:
       - cmha_sbd: cmha SBD's settings
 {% endif %}
+{% for path, source in cmha.sbd_files.items() %}
+
+cmha {{ path }}:
+  file.managed:
+    - name: {{ data(path) }}
+    - source: salt://cmha/files/sbd/{{ source }}
+{% if '.' in source %}
+    - template: jinja
+    - context: {{ data(dict(sbd.unit, daemons=cmha.daemons)) }}
+{% endif %}
+    - user: root
+    - group: root
+    - mode: '0644'
+    - dir_mode: '0755'
+    - makedirs: true
+    - require:
+      - cmha_daemons: cmha SBD's packages
+    - require_in:
+      - cmha_daemons: cmha SBD is known as its files say
+{% endfor %}
+
+cmha SBD is known as its files say:
+  cmha_daemons.known:
+    - name: sbd
+
+cmha start after a reset:
+  cmha_daemons.{{ 'at_boot' if sbd.starts_after_reset else 'not_at_boot' }}:
+    - name: cmha-reset
+    - from_package: true
+    - require:
+      - cmha_daemons: cmha SBD is known as its files say
 
 cmha SBD's settings:
   cmha_sbd.configured:
     - name: {{ data(cmha.sbd_settings) }}
     - settings: {{ data(sbd.settings) }}
+    - waits: {{ data(waits) }}
     - require:
-      - cmha_daemons: cmha SBD's packages
+      - cmha_daemons: cmha SBD is known as its files say
+{% if not waits %}
 
 cmha SBD starts with Corosync:
   cmha_daemons.at_boot:
@@ -50,5 +84,6 @@ cmha SBD starts with Corosync:
     - from_package: true
     - require:
       - cmha_sbd: cmha SBD's settings
+{% endif %}
 {% endif %}
 {% endif %}

@@ -6,6 +6,13 @@
 {% if cmha.error is defined %}{{ salt['cmha.refused'](cmha.error) }}
 {% elif 'cmha.one_server_site' not in salt %}{% include 'cmha/outdated.jinja' %}
 {% else %}
+{# Both are certain to suit corosync.conf only now #}
+{% set sbd = 'cmha.sbd' if cmha.fencing.sbd else 'cmha.no_sbd' if cmha.sbd_can_go else none %}
+{% if sbd %}
+
+include:
+  - {{ sbd }}
+{% endif %}
 
 cmha packaged cluster:
   cmha_corosync.packaged_cluster_absent:
@@ -49,6 +56,9 @@ cmha {{ daemon }} runs:
     - require:
 {% if loop.first %}
       - cmha_corosync: cmha packaged cluster
+{% if sbd %}
+      - sls: {{ sbd }}
+{% endif %}
 {% elif loop.last %}
       - crm: cmha both nodes have joined
 {% else %}

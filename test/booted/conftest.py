@@ -1,7 +1,7 @@
 """Booted hosts for the tests. Without what they need, the tests say so and are skipped.
 
 A file says from which state of the lab its tests begin: ``pytestmark = pytest.mark.lab(begins="converged")``.
-With ``cloudera="7"``, ``third="yes"`` or ``domain="example.com"`` it gets a lab of its own that has these.
+With ``cloudera="7"``, ``third="yes"`` or ``domain="example.com"`` it gets such a lab of its own.
 """
 
 import os

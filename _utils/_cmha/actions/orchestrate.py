@@ -17,6 +17,7 @@ from _cmha.actions import (
     start,
     step_findings,
     step_words,
+    third_host,
 )
 from _cmha.actions import pair as cmha_pair
 from _cmha.actions import postponed as cmha_postponed
@@ -488,6 +489,7 @@ _FUNCTIONS = {
     "idle": idle,
     "step": apply,
     "verified": verify,
+    "located": third_host.locate,
     "certified": certify,
     "reconfigured": reconfigure,
 }

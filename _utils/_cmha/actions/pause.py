@@ -129,7 +129,11 @@ class _Pause(PlannedWork):
             recording.note_stop(node)
             self.state = ServiceState(Phase.STOPPED_IN_PAUSE, (node,))
         stopped = f", and {self.resource} is stopped" if stop else ""
-        return f"the pair is paused{stopped}. {way_back}" if self.confirm else None
+        told = (
+            f"the pair is paused{stopped}",
+            pause_checks.advise_on_network(self.site, [self.pair]),
+        )
+        return ". ".join(filter(None, (*told, way_back))) if self.confirm else None
 
     def refuse_if_unsafe(self, report: Report, stop: bool) -> None:
         self.member(report)

@@ -8,7 +8,7 @@ import time
 from collections import namedtuple
 
 from _cmha.actions import postponed as cmha_postponed
-from _cmha.actions import start
+from _cmha.actions import start, third_host
 from _cmha.actions import steps as cmha_steps
 from _cmha.checks import host_state as cmha_presence
 from _cmha.checks import preflight as cmha_preflight
@@ -409,6 +409,8 @@ def _preflight(opts, site, pillar, pairs, ours, deep, longest):  # noqa: PLR0917
                 _judge(
                     site, known, answers, (digest, asked, answered, opts.get("cmha_test")), found
                 )
+                namesakes = third_host.find_namesake(opts, pair, _of_pair(pair, answers)[0])
+                found["wrong"] += [each.at(site, pair["pair"]) for each in namesakes]
                 on_master = own_host.find_for_preflight(opts, pair)
                 found["warnings"] += [each.at(site, pair["pair"]) for each in on_master]
         found["silent"].update(

@@ -126,7 +126,10 @@ class _Reconfiguration(Pair):
             in_cluster = [host for host in running if pending[host]["pacemaker"]]
             # one that is left alone, or was left half-way, can't wait for the other
             at_once = how == TOGETHER or len(in_cluster) < len(self.hosts)
-            self._restart(running if at_once else concerned, in_cluster, at_once, unwritten)
+            ends_sbd = any(map(_ends_sbd, pending.values()))
+            self._restart(
+                running if at_once else concerned, in_cluster, at_once, unwritten, ends_sbd
+            )
         return {"changes": changes, "comment": f"applied by {_said(how, concerned)}"}
 
     def _refuse_return(self, pending):
@@ -183,7 +186,7 @@ class _Reconfiguration(Pair):
                 lead="the change needs a restart of the cluster, but nothing was restarted: ",
             )
 
-    def _restart(self, hosts, in_cluster, at_once, unwritten):
+    def _restart(self, hosts, in_cluster, at_once, unwritten, ends_sbd):
         self._need_packages(hosts)
         self._need_way_back()
         self._need_mtu()
@@ -197,6 +200,8 @@ class _Reconfiguration(Pair):
         self.master.need_rest(self.hosts)
         self._enter_maintenance(in_cluster[0])
         self._left = f"is left running on {active}" if active else "is left as it is"
+        if ends_sbd:
+            self.master.need(in_cluster[:1], "cmha_fencing.give_up_watchdogs")
         if at_once:
             self._stop(hosts, unwritten)
             return
@@ -444,6 +449,10 @@ _KINDS = ("corosync", "packages", "sbd")
 
 def _something(pending):
     return any(pending.get(kind) for kind in _KINDS)
+
+
+def _ends_sbd(pending):
+    return pending.get("sbd", {}).get("SBD", {}).get("new", True) is None
 
 
 def _how(pendings):

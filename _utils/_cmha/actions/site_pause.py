@@ -33,7 +33,9 @@ def pause(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
     elif not outcome["error"] and options["confirm"]:
         stopped = ", and its services are stopped" if options["stop"] else ""
         outcome["next"] = f"the site {site} is paused{stopped}. Nothing fails over. Next steps:"
-        outcome["next_steps"] = _list_next_steps(site, pairs, options["stop"])
+        of_network = pause_checks.advise_on_network(site, _servers_first(pairs))
+        first = [of_network] if of_network else []
+        outcome["next_steps"] = [*first, *_list_next_steps(site, pairs, options["stop"])]
     return outcome
 
 

@@ -179,6 +179,8 @@ def _of_pair(pair):
     """What is done, by which function, with which arguments beside site and pair."""
     ids = [node["id"] for node in pair["nodes"]]
     both, device, cluster = " and ".join(ids), pair["qnetd"], pair["cluster_name"]
+    if device and pair["finds_device"]:
+        yield f"find the address of the quorum device {device}", "located", {}
     yield f"prepare {both}", "step", {"hosts": ids, "sls": ["cmha.prepare"]}
     if device:
         yield (

@@ -9,11 +9,12 @@ A test run that doesn't look at something, and calls it well, would be a lie her
 """
 
 from _cmha.actions import certify as cmha_qdevice
-from _cmha.actions import orchestration_notes
+from _cmha.actions import orchestration_notes, third_host
 from _cmha.actions import reconfigure as cmha_reconfigure
 from _cmha.actions import steps as cmha_steps
 from _cmha.checks import outlook as cmha_outlook
 from _cmha.checks import status as cmha_status
+from _cmha.checks import status_fencing
 from _cmha.master.batching import each
 from _cmha.master.client import HostError, Interrupted, Master
 from _cmha.util import state_returns
@@ -110,7 +111,9 @@ def _said(opts, pair, seen):
             else None
         )
     report = cmha_status.judge(pair, health, {})
-    if report["health"] != "good" or not _device_has_nothing_to_do(opts, pair, answers):
+    if not status_fencing.is_good_or_manual(report) or not _device_has_nothing_to_do(
+        opts, pair, answers
+    ):
         return None
     orchestration_notes.note_idle(pair, report)
     return {
@@ -139,7 +142,9 @@ def _device_has_nothing_to_do(opts, pair, answers):
         # one that is busy with other states isn't waited for: the steps do that
         master = Master(opts, longest=_AT_DEVICE)
         states = master.ask_once([device], "state.apply", "cmha.qnetd", test=True)[device]
-        return state_returns.to_do(states) == [] and _is_certified(master, pair, answers)
+        facts = [answer["fitness"] for answer in answers.values()]
+        is_set_up = state_returns.to_do(states) == [] and _is_certified(master, pair, answers)
+        return is_set_up and third_host.is_located(master, pair, facts)
     except Interrupted:
         raise
     except HostError:  # the steps will say it

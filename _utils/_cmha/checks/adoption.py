@@ -12,7 +12,7 @@ from typing import Any
 from _cmha.checks import takeover
 from _cmha.cib import configuration, declaration, document, guard_tag, heal_constraint, hold_tag
 from _cmha.corosync import conf, meaning, nodelist, render
-from _cmha.fencing import devices
+from _cmha.fencing import devices, manual
 from _cmha.pacemaker import fence_device, values
 from _cmha.pillar import corosync_settings, site
 from _cmha.util import masking
@@ -319,6 +319,15 @@ def _pacemaker(cib: str, defaults: Data, major: int, notes: list[str]) -> Data:
     properties.pop("stop-all-resources", None)  # for a while, too
     if values.said_property(effective, "stonith-enabled")[1] is None:
         properties["stonith-enabled"] = True
+    if manual.is_all(cib) and values.fences(effective):  # what a silent pillar gives
+        properties.pop("stonith-enabled", None)
+    found.get("primitives", {}).pop(manual.ID, None)
+    if not values.fences(effective):
+        notes.append(
+            "Fencing is off (stonith-enabled), so both hosts run the service if the network between them is "
+            "cut. To make the pair safe, orchestrate first. Then remove stonith-enabled and "
+            "no-quorum-policy, add qnetd: MINION, with the minion id of a third host, and orchestrate again."
+        )
     if major > 1:
         properties.setdefault("no-quorum-policy", values.quorum_policy(effective))
     found.get("locations", {}).pop(heal_constraint.ID, None)

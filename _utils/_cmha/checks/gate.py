@@ -110,7 +110,11 @@ def read_fencing(report: Report, node: str) -> Fencing:
         return Fencing.OFF
     causes = report["survival"].get(node, {}).get("why", ())
     has_no_device = any(each.code == "cannot-fence" for each in causes)
-    if has_no_device or node in report["fencing"].get("in_vain", ()):
+    if (
+        has_no_device
+        or report["fencing"].get("is_manual")
+        or node in report["fencing"].get("in_vain", ())
+    ):
         return Fencing.FAILS
     return Fencing.WORKS
 

@@ -171,7 +171,8 @@ def after_fencing(report, node):
     others = causes_beside_fencing(report, node)
     if others:
         return f"Pacemaker can't start the service on any node, even after {node} is fenced: {join(others)}"
-    return f"Pacemaker starts the service on the peer once {node} is fenced"
+    how = "confirmed to be off" if report["fencing"].get("is_manual") else "fenced"
+    return f"Pacemaker starts the service on the peer once {node} is {how}"
 
 
 def causes_beside_fencing(report, node):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -87,6 +87,19 @@ def name_stop(pair: Pair) -> str:
 
 def stop_of_site(site: str) -> str:
     return f"salt-run cmha.pause site={commands.argument(site)} stop=True confirm=True"
+
+
+def advise_on_network(site: str, pairs: Sequence[Mapping[str, Any]]) -> str | None:
+    """SBD heeds no maintenance mode. It only lets go of a host whose cluster has stopped."""
+    guarded = [pair for pair in pairs if pair.get("resets_without_quorum")]
+    hosts = ",".join(node["id"] for pair in guarded for node in pair["nodes"])
+    if not hosts:
+        return None
+    return (
+        "The watchdog still resets a host that loses the network. Before work on the network, stop the "
+        f"cluster software, which stops no service: salt -L {hosts} cmha_corosync.stop. After that work, "
+        f"start it again: {commands.recover(site)} confirm=True"
+    )
 
 
 def resume_of_site(site: str) -> str:

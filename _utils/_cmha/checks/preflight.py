@@ -29,6 +29,7 @@ from _cmha.checks import server as server_checks
 from _cmha.checks import status_service as cmha_service
 from _cmha.cloudera import database as scm_database
 from _cmha.corosync import quorum_device
+from _cmha.fencing import devices as fence_devices
 from _cmha.pacemaker import cli as crm_commands
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import advised, commands
@@ -609,13 +610,19 @@ def _policy(case):
 
 
 def _a_vote_for_nothing(case):
-    if not quorum_device.declared(case.pair) or _policy(case) != "ignore":
+    pair = case.pair
+    goes_on = _policy(case) in ("ignore", "freeze") and not fence_devices.resets_without_quorum(
+        pair
+    )
+    if not quorum_device.declared(pair) or not goes_on:
         return []
+    if _policy(case) == "freeze" and cib_values.fences(pair["pacemaker"]["properties"]):
+        return []  # the host without the vote fences nobody
     return [
         Finding(
             "qdevice-no-effect",
             WARNING,
-            "the vote of the quorum device has no effect, since no-quorum-policy is ignore",
+            f"the vote of the quorum device has no effect, since no-quorum-policy is {_policy(case)}",
             "set no-quorum-policy: stop",
         )
     ]

@@ -7,6 +7,8 @@ Pure functions. Each gets a case of ``cmha_preflight``, a pair and its hosts' fa
 from _cmha.checks import host_findings
 from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
+from _cmha.fencing import manual
+from _cmha.fencing.sbd import SOFTDOG
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import advised
 from _cmha.util.findings import ERROR, WARNING, Finding, only_host
@@ -15,6 +17,8 @@ from _cmha.util.findings import ERROR, WARNING, Finding, only_host
 def off(case):
     """What a cut network then does."""
     properties = case.pair["pacemaker"]["properties"]
+    if case.pair["fencing"]["is_manual"]:
+        return [advised.to_finding("cannot-fence", WARNING, manual.WAITS)]
     if cib_values.fences(properties):
         return []
     stops = cib_values.quorum_policy(properties) not in ("ignore", "freeze")
@@ -34,7 +38,7 @@ def off(case):
             WARNING,
             "fencing is off (stonith-enabled): in a network partition, both hosts would run the service "
             "(split brain)",
-            "set up fencing, see docs/fencing.md",
+            "remove stonith-enabled from pillar, and add qnetd: MINION; see docs/fencing.md",
         )
     ]
 
@@ -47,14 +51,14 @@ def weak(case):
     found = cmha_fencing.narrow_race(pair)
     sbd = pair["fencing"]["sbd"]
     watchdog = sbd and sbd["settings"]["SBD_WATCHDOG_DEV"]
-    if watchdog and "watchdog" not in watchdog:
+    if watchdog and watchdog != SOFTDOG and "watchdog" not in watchdog:
         found.append(
             Finding(
                 "no-watchdog",
                 WARNING,
                 f"{watchdog} isn't a watchdog (fencing:sbd:SBD_WATCHDOG_DEV): nothing resets a host that "
                 "hangs, so its service may keep running after the other host has taken over",
-                "load a watchdog driver (see docs/fencing.md, SBD)",
+                "remove that key, so that SBD uses softdog",
             )
         )
     return found
@@ -110,22 +114,28 @@ def others(case):
 
 
 def forgotten(case):
-    """A cluster that was set up by hand: the guide's settings would take its fencing away."""
+    """Devices that were set up by hand, or that pillar has lost: nobody has tested them."""
+    pacemaker = case.pair["pacemaker"]
     running = {host: each for host, each in case.facts.items() if each["running"]}
+    is_purged = pacemaker["purge"] is True or "primitives" in (pacemaker["purge"] or ())
     # what a stopped host has is as old as its last run: a peer that runs knows better
-    fenced = [host for host, each in (running or case.facts).items() if each.get("fenced")]
-    is_on = cib_values.fences(case.pair["pacemaker"]["properties"])
-    if is_on or "stonith-enabled" in case.pair["fencing"]["said"] or not fenced:
+    by_host = {
+        host: sorted({*each["fence_devices"]} - {*pacemaker["absent"].get("primitives", ())})
+        for host, each in (running or case.facts).items()
+    }
+    hosts = [host for host, names in by_host.items() if names]
+    if not case.pair["fencing"]["is_default"] or is_purged or not hosts:
         return []
+    names = by_host[hosts[0]]
     return [
         Finding(
             "fencing-not-in-pillar",
             ERROR,
-            f"fencing is on in the cluster of {' and '.join(fenced)}, but isn't configured in pillar, so "
-            "cmha would turn it off",
-            "add the fence devices to pillar (salt-run cmha.export shows them), or set stonith-enabled: "
-            "false in pillar",
-            only_host(fenced),
+            f"the cluster of {' and '.join(hosts)} has the fence device{'s' * (len(names) > 1)} "
+            f"{' and '.join(names)}, but pillar doesn't configure fencing",
+            "add the fence devices to pillar (salt-run cmha.export shows them), or remove them with "
+            f"pacemaker: {{absent: {{primitives: [{', '.join(names)}]}}}}",
+            only_host(hosts),
         )
     ]
 

@@ -6,8 +6,11 @@ Pure functions. The facts are ``crm.status``'s.
 
 import datetime
 import re
+from collections.abc import Mapping
+from dataclasses import replace
 
 from _cmha.checks import host_findings
+from _cmha.fencing import manual
 from _cmha.pacemaker import fence_agents
 from _cmha.util import advised
 from _cmha.util.findings import WARNING, Finding
@@ -32,21 +35,24 @@ def seen(cluster, facts=()):
     fenced; ``to_be_ended``, those of them that are in the cluster, where something didn't stop; ``unable``,
     by minion id why the host, where the service is, couldn't fence the other, a list of lines; perhaps
     ``in_vain``, the unclean nodes whose last fencing that has ended has failed; and ``starting``, the devices
-    that Pacemaker is starting, or is about to start.
+    that Pacemaker is starting, or is about to start; ``is_manual``, if the pair has manual fencing.
     """
     if not cluster:
         cluster, facts = {"resources": {}, "nodes": {}}, ()
     of_them = {
         name: each
         for name, each in cluster["resources"].items()
-        if fence_agents.is_one(each.get("agent"))
+        if fence_agents.can_fence(each.get("agent"))
     }
     stopped = [
         name for name, each in of_them.items() if str(each.get("target_role")).lower() == "stopped"
     ]
     last = {}
+    is_manual = cluster.get("fencing") and cluster.get("is_manual")
     for event in cluster.get("fencings", []):  # the newest comes first
-        last.setdefault(event["node"], {key: event[key] for key in event if key != "node"})
+        # manual fencing is meant to fail
+        if not is_manual or event["status"] == "success":
+            last.setdefault(event["node"], {key: event[key] for key in event if key != "node"})
     lines = {
         host: host_findings.with_advice(facts[host], facts[host].get("unfenced", ()))
         for host in facts
@@ -59,6 +65,7 @@ def seen(cluster, facts=()):
     return {
         **({"in_vain": in_vain} if in_vain else {}),
         **({"starting": starting} if starting else {}),
+        **({"is_manual": True} if is_manual else {}),
         "on": cluster.get("fencing"),
         "devices": {name: each["started"] for name, each in of_them.items()},
         "stopped": stopped,
@@ -67,6 +74,24 @@ def seen(cluster, facts=()):
         "to_be_ended": [name for name, node in unclean.items() if node["online"]],
         "unable": unable,
     }
+
+
+def with_wait_for_person(report: dict) -> dict:
+    """A report's ``survival``, in which a standby that only waits for manual fencing takes nothing over."""
+    if not report["fencing"].get("is_manual") or report["twice"]:
+        return report["survival"]
+    waits = replace(advised.to_finding("cannot-fence", WARNING, manual.WAITS), subject=manual.ID)
+    return {
+        node: {"takes_over": None, "why": [waits, *each["why"]]} if each["takes_over"] else each
+        for node, each in report["survival"].items()
+    }
+
+
+def is_good_or_manual(report: Mapping) -> bool:
+    """Whether nothing is wrong with a pair that its pillar doesn't ask for."""
+    causes = [cause for each in report["survival"].values() for cause in each["why"]]
+    is_manual = [cause.subject for cause in causes] == [manual.ID]
+    return report["health"] == "good" or (is_manual and len(report["findings"]) == 1)
 
 
 def _has_failed(node, events):

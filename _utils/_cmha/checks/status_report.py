@@ -131,6 +131,7 @@ def build(
         report["survival"] = {}  # no node has the service, so no crash can move it
     report["fitness"] = standby.judge_hosts(pair, facts, lacks, standby.active_hosts(pair, report))
     report["survival"] = standby.correct_survival(pair, report)
+    report["survival"] = cmha_fenced.with_wait_for_person(report)
     if roles := role_checks.by_node(pair, facts):
         report["service"]["roles"] = roles
     if node := api_checks.asking_node(pair, facts, report["service"]):

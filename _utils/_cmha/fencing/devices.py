@@ -49,7 +49,7 @@ def with_devices(*layers):
         for _, agent in _agents(section, "primitives")
     ]
     watchdogs = [_property(layer_, "stonith-watchdog-timeout") for layer_ in layers]
-    if any(fence_agents.is_one(agent) for agent in agents) or any(
+    if any(map(fence_agents.can_fence, agents)) or any(
         said is not None and cib_values.duration(str(said)) for said in watchdogs
     ):
         return {"pacemaker": {"properties": dict(_WITH_DEVICES)}}
@@ -210,12 +210,16 @@ def _needs(pair, declared, at):
         for device in fence_agents.of_level(level)
         if device not in declared
     ]
-    if not declared and not cmha_fence_doubts.has_watchdog(pair):
+    if (
+        not declared
+        and not cmha_fence_doubts.has_watchdog(pair)
+        and not pair["fencing"]["is_manual"]
+    ):
         none = Finding(
             "no-fence-device",
             ERROR,
             "enables fencing, but there is no fence device, so Pacemaker wouldn't start any resource",
-            "declare a fence device, see docs/fencing.md",
+            "declare a fence device (see docs/fencing.md), or remove this property",
         )
         found.append((None, in_pillar(at("properties", "stonith-enabled"), none)))
     return found
@@ -394,7 +398,7 @@ def devices(pair, node):
         base = primitive["agent"].removeprefix("@")
         template = fence_device.template(primitive, pacemaker["templates"])
         agent = template.get("agent", primitive["agent"])
-        if fence_agents.is_one(agent):
+        if fence_agents.can_fence(agent):
             params = {**template.get("params", {}), **primitive.get("params", {})}
             found[name] = {
                 "agent": agent,
@@ -446,8 +450,15 @@ def proves_devices(pair):
     pair
         A pair of a site's model.
     """
-    turned_on = cib_values.fences(pair["pacemaker"]["properties"])
+    turned_on = (
+        cib_values.fences(pair["pacemaker"]["properties"]) and not pair["fencing"]["is_manual"]
+    )
     return has_devices(pair) or (turned_on and not cmha_fence_doubts.has_watchdog(pair))
+
+
+def resets_without_quorum(pair: dict) -> bool:
+    """Whether SBD resets a host that has lost its quorum, also in maintenance mode."""
+    return bool(cmha_fence_doubts.has_watchdog(pair))
 
 
 def leaves_off(pair):

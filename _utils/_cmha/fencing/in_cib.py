@@ -132,7 +132,7 @@ def devices(xml):
 
 def fence_devices(xml):
     """
-    The cluster's fence devices by name, each with what its template says.
+    The cluster's fence devices by name, each with what its template says. That of manual fencing is none.
 
     xml
         A CIB as text.
@@ -141,7 +141,9 @@ def fence_devices(xml):
         ("primitives", each.get("id")) for each in ElementTree.fromstring(xml).iter("primitive")
     ]
     found = cib.with_templates(xml, names).items()
-    return {name: each for (_, name), each in found if each and fence_agents.is_one(each["agent"])}
+    return {
+        name: each for (_, name), each in found if each and fence_agents.can_fence(each["agent"])
+    }
 
 
 def concerned(xml, declared, changes):

@@ -51,10 +51,6 @@ _PAUSES = 2
 _SHORT = 2
 
 _WATCHDOG = "stonith-watchdog-timeout"
-_ENDS_BOTH = (
-    "is too short for a pair with a quorum device: after one host is lost, the watchdog may reset the "
-    "surviving host while Corosync still waits for the device's vote"
-)
 
 
 def lines(pair, devices, at):
@@ -452,47 +448,10 @@ def _nodes_without(pair, devices):
 
 
 def _watchdog(pair):
-    device = quorum_device.declared(pair)
-    if not has_watchdog(pair):
-        sbd = pair["fencing"]["sbd"]
-        if sbd and not sbd["disks"] and not device:
-            yield (
-                ("properties", _WATCHDOG),
-                Finding(
-                    "sbd-needs-qdevice",
-                    ERROR,
-                    "is 0, but fencing:sbd still runs SBD without a disk. Without a quorum device, SBD "
-                    "then resets the surviving host as soon as the other host is lost",
-                    "Add a quorum device or a disk, or remove fencing:sbd",
-                    separator=". ",
-                ),
-            )
-        return
+    device, sbd = quorum_device.declared(pair), pair["fencing"]["sbd"]
     if device:
-        # SBD's own time, which has to be longer than this, is on the hosts, and half of the property
-        least = 2 * cmha_sbd.least_timeout(quorum_device.sync_timeout(device))
-        own = (pair["fencing"]["sbd"] or {}).get("timeout")
-        if 0 < cib_values.milliseconds(_property(pair, _WATCHDOG)) < least:
-            yield (
-                ("properties", _WATCHDOG),
-                Finding(
-                    "watchdog-timeout-too-short",
-                    ERROR,
-                    _ENDS_BOTH,
-                    f"set {least // 1000}s, and SBD_WATCHDOG_TIMEOUT={least // 2000} on both hosts",
-                ),
-            )
-        elif own and own * 2000 < least:
-            yield (
-                ("properties", _WATCHDOG),
-                Finding(
-                    "watchdog-timeout-too-short",
-                    ERROR,
-                    f"relies on SBD_WATCHDOG_TIMEOUT: {own}, which {_ENDS_BOTH}",
-                    f"set fencing:sbd:SBD_WATCHDOG_TIMEOUT to {least // 2000}, or remove that key",
-                ),
-            )
-    else:
+        yield from _watchdog_times(pair, quorum_device.sync_timeout(device))
+    elif has_watchdog(pair):
         yield (
             ("properties", _WATCHDOG),
             Finding(
@@ -503,6 +462,48 @@ def _watchdog(pair):
                 "Add a quorum device (docs/fencing.md), or remove this property, which SBD with a disk "
                 "doesn't need",
                 separator=". ",
+            ),
+        )
+    elif sbd and not sbd["disks"]:
+        yield (
+            ("properties", _WATCHDOG),
+            Finding(
+                "sbd-needs-qdevice",
+                ERROR,
+                "is 0, but fencing:sbd still runs SBD without a disk. Without a quorum device, SBD "
+                "then resets the surviving host as soon as the other host is lost",
+                "Add a quorum device or a disk, or remove fencing:sbd",
+                separator=". ",
+            ),
+        )
+
+
+def _watchdog_times(pair, sync_timeout):
+    """The time of an SBD that pillar doesn't set up is on the hosts, and has to be the least one at least."""
+    least = cmha_sbd.least_timeout(sync_timeout)
+    own = (pair["fencing"]["sbd"] or {}).get("timeout") or least
+    wait = cmha_sbd.least_wait(own, sync_timeout)
+    if own < least:
+        yield (
+            ("properties", _WATCHDOG),
+            Finding(
+                "watchdog-timeout-too-short",
+                ERROR,
+                f"relies on SBD_WATCHDOG_TIMEOUT: {own}, but Corosync waits up to {sync_timeout / 1000:g} s "
+                "for the quorum device, so SBD wouldn't trust the quorum, and may reset a healthy host",
+                f"set fencing:sbd:SBD_WATCHDOG_TIMEOUT to {least}, or remove that key",
+            ),
+        )
+    elif 0 < cib_values.milliseconds(_property(pair, _WATCHDOG)) < wait * 1000:
+        yield (
+            ("properties", _WATCHDOG),
+            Finding(
+                "watchdog-timeout-too-short",
+                ERROR,
+                "is too short for a pair with a quorum device: the standby may start the service before "
+                "the watchdog has reset its peer",
+                f"set {wait}s, and stonith-timeout: {wait + cmha_sbd.MORE}s, with "
+                f"SBD_WATCHDOG_TIMEOUT={own} on both hosts",
             ),
         )
 

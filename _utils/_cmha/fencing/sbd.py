@@ -9,6 +9,7 @@ import math
 import re
 
 from _cmha.corosync import quorum_device
+from _cmha.pacemaker import fence_device
 from _cmha.util.errors import SiteError, matching
 from _cmha.util.findings import WARNING, Finding
 
@@ -28,6 +29,10 @@ _USUAL_LIMIT = 60
 MORE = 10
 # Milliseconds for SBD to see that Corosync has the quorum device's vote
 _MARGIN = 5000
+# Seconds for a host to learn that it has no quorum, and for SBD to act on that
+_TO_REACT = 10
+# The link that cmha/files/sbd/softdog makes
+SOFTDOG = "/run/cmha-softdog"
 
 
 device = matching(_DEVICE, "a device, such as /dev/watchdog")
@@ -128,24 +133,27 @@ def listed(said):
     return re.findall(r"[^\s,;]+", str(said))
 
 
-def as_devices(fencing, nodes):
+def as_devices(pair, nodes):
     """
     What a pair's ``fencing`` says, with a fence device for each node by SBD's disks. Where pillar names
     another agent, that fences, and SBD is only set up.
 
-    fencing
-        The setting ``fencing`` of the pair.
+    pair
+        The settings of a pair.
     nodes
         The pair's nodes.
     """
+    fencing = pair["fencing"]
     shared = fencing.get("sbd", {}).get("SBD_DEVICE")
     if not shared or fencing.get("agent", _AGENT).removeprefix("stonith:") != _AGENT:
         return fencing
     own = fencing.get("nodes", {})
+    # before fence-agents 4.7, the agent gives up after power_timeout, by default 20 s, whatever msgwait is
+    params = {"devices": ",".join(shared), "power_timeout": _limit(fencing["sbd"], pair)}
     return {
         **fencing,
         "agent": _AGENT,
-        "params": {"devices": ",".join(shared), **fencing.get("params", {})},
+        "params": {**params, **fencing.get("params", {})},
         # by this name a host has its place on the disk
         "nodes": {
             **own,
@@ -166,56 +174,88 @@ def layer(pair):
     sbd = pair["fencing"].get("sbd")
     if sbd is None:
         return {}
-    wait = 2 * _timeout(sbd, pair)
-    by_disk = "SBD_DEVICE" in sbd
-    times = {"stonith-watchdog-timeout": "0" if by_disk else f"{wait}s"}
-    if not by_disk or wait + MORE > _USUAL_LIMIT:
-        times["stonith-timeout"] = f"{max(wait + MORE, _USUAL_LIMIT)}s"
+    by_disk, limit = "SBD_DEVICE" in sbd, _limit(sbd, pair)
+    times = {"stonith-watchdog-timeout": "0" if by_disk else f"{_wait(sbd, pair)}s"}
+    if not by_disk or limit > _USUAL_LIMIT:
+        times["stonith-timeout"] = f"{limit}s"
     return {"pacemaker": {"properties": times}}
 
 
-def set_up(pair):
+def set_up(pair, nodes, stays_out=False):
     """
     How SBD is set up on the hosts of a pair.
 
     pair
-        The settings of a pair.
+        The settings of a pair, with ``fencing`` as ``as_devices`` makes it.
+    nodes
+        The pair's nodes.
+    stays_out
+        Whether pillar itself says that no cluster starts at boot.
 
-    Returns a mapping: ``settings``, as its file has them; ``disks``, a list; ``timeout``, the seconds that
-    these shall have, or ``None`` for SBD's own. ``None`` where pillar leaves SBD alone.
+    Returns a mapping: ``settings``, as its file has them; ``names``, by minion id the name that SBD goes by;
+    ``disks``, a list; ``timeout``, the seconds that pillar gives the watchdog, or ``None``; ``sync_timeout``,
+    the quorum device's milliseconds, or ``None``; ``starts_after_reset``. ``None`` where pillar leaves SBD
+    alone.
     """
     sbd = pair["fencing"].get("sbd")
     if sbd is None:
         return None
     shared = sbd.get("SBD_DEVICE", [])
+    by_disk = shared and pair["fencing"].get("agent") == _AGENT
+    own = pair["fencing"]["nodes"] if by_disk else {}
     return {
         "settings": {
             "SBD_DEVICE": f'"{";".join(shared)}"',
             "SBD_PACEMAKER": "yes",
-            "SBD_WATCHDOG_DEV": sbd.get("SBD_WATCHDOG_DEV", "/dev/watchdog"),
+            "SBD_WATCHDOG_DEV": sbd.get("SBD_WATCHDOG_DEV", SOFTDOG),
             "SBD_WATCHDOG_TIMEOUT": str(_timeout(sbd, pair)),
+        },
+        "names": {
+            each["id"]: fence_device.plug(own.get(each["id"], {})) or each["name"] for each in nodes
         },
         "disks": shared,
         "timeout": sbd.get("SBD_WATCHDOG_TIMEOUT"),
+        "sync_timeout": _sync_timeout(pair),
+        "starts_after_reset": not shared and not stays_out,
     }
 
 
 def least_timeout(sync_timeout):
     """
-    Milliseconds that a watchdog has to wait at least, or it ends the host that is left, too, while Corosync
-    waits for the vote of the quorum device.
+    Seconds that a watchdog has to wait at least. A host may learn only after ``sync_timeout`` that it has
+    lost its quorum, so with a shorter time SBD doesn't trust the quorum.
 
     sync_timeout
         Milliseconds, see ``quorum_device.sync_timeout``.
     """
-    return sync_timeout + _MARGIN
+    return math.ceil((sync_timeout + _MARGIN) / 1000)
+
+
+def least_wait(watchdog: int, sync_timeout: int) -> int:
+    """Seconds after which a host that has lost its quorum is certain to be reset."""
+    return math.ceil(sync_timeout / 1000) + watchdog + _TO_REACT
+
+
+def usual_wait(watchdog: int, sync_timeout: "int | None") -> int:
+    """Seconds that cmha gives a host to reset itself. Twice the watchdog's time is SBD's own rule."""
+    return max(2 * watchdog, least_wait(watchdog, sync_timeout) if sync_timeout else 0)
+
+
+def _sync_timeout(pair):
+    voter = quorum_device.declared(pair)
+    return quorum_device.sync_timeout(voter) if voter else None
 
 
 def _timeout(sbd, pair):
     """Seconds."""
-    if "SBD_WATCHDOG_TIMEOUT" in sbd:
-        return sbd["SBD_WATCHDOG_TIMEOUT"]
-    voter = quorum_device.declared(pair)
-    if "SBD_DEVICE" in sbd or not voter:
-        return _USUAL
-    return math.ceil(least_timeout(quorum_device.sync_timeout(voter)) / 1000)
+    sync_timeout = _sync_timeout(pair)
+    return sbd.get("SBD_WATCHDOG_TIMEOUT", least_timeout(sync_timeout) if sync_timeout else _USUAL)
+
+
+def _wait(sbd, pair):
+    return usual_wait(_timeout(sbd, pair), _sync_timeout(pair))
+
+
+def _limit(sbd, pair):
+    """Seconds for a whole fencing."""
+    return max(_wait(sbd, pair) + MORE, _USUAL_LIMIT)

@@ -23,6 +23,7 @@ KEPT_BY_PACEMAKER = "lrm://"
 _LISTS, _BY_ITSELF = ("hostname", "hostlist"), "AUTO"
 _DYNAMIC = "dynamic"  # a plug that is the node's after all
 _OWN = "fence_watchdog"  # Pacemaker's
+MANUAL = "stonith:fence_cmha_manual"  # see fencing/manual.py
 
 
 # What ends no host: it cuts a disk or a network off, asks the host itself or a person, or does nothing
@@ -71,6 +72,11 @@ def is_possible(agent):
         As in a primitive.
     """
     return bool(program(agent) or plugin(agent) or agent.removeprefix(_STONITH) == _OWN)
+
+
+def can_fence(agent: "str | None") -> bool:
+    """Whether an agent is a fence device's, and not that of manual fencing."""
+    return bool(is_one(agent)) and agent != MANUAL
 
 
 def is_one(agent):

@@ -254,7 +254,10 @@ def alone_at_start(pair, at):
     alone = (
         quorum.get("two_node") and not quorum.get("device") and said is not None and not int(said)
     )
-    if alone and cib_values.fences(pair["pacemaker"]["properties"]):
+    can_fence = (
+        cib_values.fences(pair["pacemaker"]["properties"]) and not pair["fencing"]["is_manual"]
+    )
+    if alone and can_fence:
         raise SiteError(
             at("quorum", "wait_for_all"),
             "is 0, so a host that boots while the network between the hosts is cut would fence the active "
@@ -326,11 +329,6 @@ def device(pair, at):
         raise SiteError(
             f"cmha:pairs:{pair['pair']}:qnetd",
             f"{pair['qnetd']} is a node of this pair, but the quorum device must be a third host",
-        )
-    if pair["qnetd"] and declared is None:
-        raise SiteError(
-            f"cmha:pairs:{pair['pair']}:qnetd",
-            "names the host of a quorum device, but corosync:quorum:device is missing",
         )
     if declared is None:
         return

@@ -42,6 +42,7 @@ def of_pair(pair: Pair, checked: dict[str, Any]) -> list[Finding]:
     doubts = (
         *_of_settings(pair, of_setting),
         *_of_cluster_name(pair, checked),
+        *_of_third_host(pair, checked, of_setting),
         *_of_corosync_times(pair["corosync"], of_corosync),
         *_of_votes(pair, of_corosync),
         *_of_threshold(pair, paths.of_pacemaker(checked, pair)),
@@ -91,6 +92,20 @@ def _of_cluster_name(pair: Pair, checked: dict[str, Any]) -> Iterator[Doubt]:
             "clusters"
         )
         yield f"cmha:pairs:{pair['pair']}:cluster_name", text, "give each pair its own cluster name"
+
+
+def _of_third_host(pair: Pair, checked: dict[str, Any], at: Place) -> Iterator[Doubt]:
+    """A rack or a hypervisor usually holds one host of each pair."""
+    third = pair["qnetd"]
+    for name, other in checked["pairs"].items():
+        if third in other.get("nodes", ()):
+            ids = " or ".join(node["id"] for node in pair["nodes"])
+            text = (
+                f"{third} is a host of the pair {name}. If {third} is lost together with {ids}, as in one "
+                f"rack, the remaining host of {pair['pair']} has no quorum, and stops its service. With the "
+                "quorum devices of both pairs in that rack, its loss stops both services"
+            )
+            yield at("qnetd"), text, "name a host outside both pairs, such as the database's"
 
 
 def _of_corosync_times(corosync: dict[str, Any], at: Place) -> Iterator[Doubt]:

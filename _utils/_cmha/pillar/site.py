@@ -8,10 +8,10 @@ import functools
 import hashlib
 import json
 
-from _cmha.corosync import quorum_device
 from _cmha.fencing import conflicts as cmha_fence_refusals
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import passwords as cmha_fence_passwords
+from _cmha.fencing import protection
 from _cmha.fencing import sbd as cmha_sbd
 from _cmha.fencing import short_form as cmha_fence_short
 from _cmha.pacemaker import fence_agents
@@ -56,6 +56,7 @@ def site(pillar, defaults, check_cib):
     the size: ``key_size`` in bytes, ``None`` without a key (see ``authkey``). ``places`` has the pillar path
     of all that pillar says of Corosync, for ``cmha_corosync.for_version``; ``heard_by`` a list of lines on
     other pairs that would hear it; ``doubts`` the warnings on its pillar, each a finding as a mapping.
+    ``finds_device`` says that the quorum device's ``host`` is only its minion id, for want of an address.
 
     Raises SiteError, a ValueError, with each mistake that doesn't follow from another.
     """
@@ -329,8 +330,7 @@ def _pair(name, checked, defaults, mistakes):
         cmha_pillar.settings(own),
     ]
     by_default = [cmha_pillar.settings(defaults), defaults["roles"][role]]
-    if any(map(quorum_device.declared, declared)):
-        by_default.append(defaults["with_device"])
+    by_default += protection.list_defaults(declared, defaults)
     none = {"pair": name, "port": None, "qnetd": None, "platform": None}
     merged, layers = _merged(none, *by_default, *declared)
     of_agent = defaults["agents"].get(str(_agent(merged["resource"], merged)))
@@ -342,7 +342,7 @@ def _pair(name, checked, defaults, mistakes):
             }
         )
         merged, layers = _merged(none, *by_default, *declared)
-    fencing = cmha_sbd.as_devices(merged["fencing"], nodes)
+    fencing = cmha_sbd.as_devices(merged, nodes)
     foreign = [minion for pair in checked["pairs"].values() for minion in _listed_nodes(pair)]
     at = functools.partial(cmha_places.of_fencing, checked, role, name)
     # the site's fencing may list the nodes of another pair, which may be the wrong ones
@@ -355,13 +355,10 @@ def _pair(name, checked, defaults, mistakes):
     if with_devices:
         by_default += [devices, with_devices]
         merged, layers = _merged(none, *by_default, *declared)
-    # its parameters are secrets
-    merged["fencing"] = {
-        "packages": cmha_fencing.packages(declared),
-        "devices": cmha_fence_short.names(fencing, nodes),
-        "said": cmha_fencing.said(declared),
-        "sbd": cmha_sbd.set_up(merged),
-    }
+    merged["fencing"] = _fencing({**merged, "fencing": fencing}, nodes, declared)
+    merged["finds_device"] = bool(merged["qnetd"]) and not any(
+        _at(each, "corosync", "quorum", "device", "net", "host") for each in declared
+    )
     merged.update(role=role, cluster_name=own.get("cluster_name", name), nodes=nodes)
     if "shared_directories" in own:
         merged["shared_directories"] = own["shared_directories"]
@@ -388,6 +385,21 @@ def _pair(name, checked, defaults, mistakes):
         merged["resource"], layers[: len(by_default)], layers[len(by_default) :]
     )
     return merged
+
+
+def _fencing(pair, nodes, declared):
+    """What the model keeps of a pair's ``fencing``, whose parameters are secrets."""
+    is_default = protection.is_left_to_cmha(declared)
+    is_boot_said = any("start_on_boot" in each for each in declared)
+    sbd = cmha_sbd.set_up(pair, nodes, stays_out=is_boot_said and pair["start_on_boot"] == "never")
+    return {
+        "packages": cmha_fencing.packages(declared),
+        "devices": cmha_fence_short.names(pair["fencing"], nodes),
+        "said": cmha_fencing.said(declared),
+        "sbd": sbd,
+        "is_default": is_default,
+        "is_manual": is_default and not sbd,
+    }
 
 
 def _for_role(layer, role, defaults):

@@ -26,7 +26,7 @@ log = logging.getLogger(__name__)
 # What the runner tells of a pair, and what its like work with
 _OUTLINE = (
     "pair", "role", "cluster_name", "nodes", "resource", "service", "port", "timeouts", "qnetd",
-    "start_on_boot",
+    "start_on_boot", "finds_device",
 )  # fmt: skip
 _NEAR = 0.8
 _DERIVED = {
@@ -34,6 +34,8 @@ _DERIVED = {
     "wants_certificate": quorum_device.wants_certificate,
     "has_fence_devices": cmha_fencing.proves_devices,
     "leaves_off": cmha_fencing.leaves_off,
+    "resets_without_quorum": cmha_fencing.resets_without_quorum,
+    "opens_firewall": lambda pair: pair["firewall"]["enabled"],
     "clients": lambda pair: pair.get("clients"),
     "api_hosts": lambda pair: pair.get("api_hosts", []),
     "pinned": lambda pair: sorted(pair.get("versions", ())),

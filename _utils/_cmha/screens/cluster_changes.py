@@ -8,6 +8,7 @@ from typing import Any
 
 from _cmha.cib import heal_constraint
 from _cmha.corosync.conf import ONE_BY_ONE, RELOAD, TOGETHER
+from _cmha.fencing import manual
 from _cmha.screens import change_list
 from _cmha.screens.change_list import Change
 from _cmha.util import enumeration
@@ -38,6 +39,7 @@ _OBJECTS = {
 # What cmha adds by itself is named by its purpose
 _OWN = {
     f"locations:{heal_constraint.ID}": "the constraint for self-healing",
+    f"primitives:{manual.ID}": "manual fencing, with which the standby waits for a person after a crash",
     "alerts:cmha": "the alert for events",
     "tags:cmha-start-guard": "the tag for the start guard",
     "tags:cmha-hold": "the tag for stop_by_hand",

@@ -23,6 +23,8 @@ _PROGRAMS = {
     "cmha.hold": "the units for stop_by_hand",
     "cmha.boot": "the service cmha-boot",
     "cmha.qnetd": "corosync-qnetd",
+    "cmha.sbd": "the units and scripts for SBD",
+    "cmha.manual_fencing": "the agent for manual fencing",
 }
 _OF_FILES = {
     "cmha.no_alerts": Change("remove", "the alert agent"),
@@ -30,6 +32,7 @@ _OF_FILES = {
     "cmha.no_guard": Change("remove", "the start guard"),
     "cmha.no_hold": Change("remove", "the units for stop_by_hand"),
     "cmha.no_boot": Change("remove", "the service cmha-boot"),
+    "cmha.no_sbd": Change("remove", "the units and scripts for SBD"),
     "cmha.upgrades": Change(
         "exclude", "the cluster's and Cloudera's packages", " from automatic upgrades"
     ),
@@ -92,11 +95,15 @@ def _of_pending(pending: Mapping[str, Any]) -> Iterator[Change]:
         else:
             yield change_list.of_value(key, change, " in corosync.conf")
     for key, change in pending.get("sbd", {}).items():
-        if key == "SBD":
+        if key == "SBD" and not change["new"]:
+            yield Change("stop", "sbd")
+        elif key == "SBD":
             yield Change("restart" if change["old"] else "start", "sbd")
         else:
             yield change_list.of_value(key, change, " for SBD")
     yield from _of_packages(pending.get("packages", {}))
+    if "device" in pending:
+        yield Change("use", f"the address {pending['device']['new']}", " for the quorum device")
     if "certificate" in pending:
         yield Change("install", "a certificate for the quorum device")
 

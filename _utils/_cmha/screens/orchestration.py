@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from _cmha.checks import next_start
+from _cmha.checks import next_start, status_fencing
 from _cmha.screens import layout, parts
 from _cmha.screens.change_list import tell_faults
 from _cmha.screens.layout import Line
@@ -153,7 +153,7 @@ def _advise(run: Run, pairs: Sequence[OrchestratedPair], has_failed: bool) -> st
 
 
 def _is_fit_for_drill(report: Mapping[str, Any] | None) -> bool:
-    if not report or report["health"] != "good":
+    if not report or not status_fencing.is_good_or_manual(report):
         return False
     return not report.get("fitness") and not next_start.select(
         report, Concern.START, Concern.NO_DRILL

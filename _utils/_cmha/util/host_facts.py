@@ -253,6 +253,7 @@ class Fitness(ClouderaFacts):
     corosync_lacks: Lately[list[str]]  # see cmha_corosync.missing_features
     device_silent: Optional[str]  # why the quorum device doesn't answer
     device_is_new: Lately[bool]  # see cmha_qdevice.is_new
+    device_host: Lately[Optional[str]]  # the quorum device's address, as this host has it
     own_failover: bool  # Cloudera Manager's own failover is on
     adopts: Lately[list[str]]  # the agents that a new host would take from its peer's CIB
     watchdog: Lately[list[str]]  # why SBD here doesn't suit pillar
@@ -322,6 +323,7 @@ class Cluster(TypedDict):
     failures: list[Failure]
     fencing: Lately[Optional[bool]]
     goes_on: Lately[bool]
+    is_manual: Lately[bool]  # see fencing.manual.is_all
     fencings: Lately[list[Fencing]]
 
 

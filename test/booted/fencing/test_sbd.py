@@ -3,10 +3,8 @@ watchdog, since none can be had here. The tests tell one story, in their order."
 
 import os
 import re
-import stat
 
 import pytest
-from cmhalab import orders
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from cmhalab.shared_disk import SharedDisk
 from day_two import (
@@ -239,10 +237,7 @@ def test_two_disks_of_one_name_are_seen(lab, tmp_path):
     other = SharedDisk(tmp_path / "disk")
     number = os.stat(other.device).st_rdev
     lab.on("cms2", "mv", disk, "/dev/the-shared-one")
-    # from outside, since no host may make a device
-    os.mknod(
-        f"/proc/{orders.leader(lab.touched(), 'cms2')}/root{disk}", stat.S_IFBLK | 0o600, number
-    )
+    lab.on("cms2", "mknod", disk, "b", str(os.major(number)), str(os.minor(number)))
     lab.on("cms2", "dd", "if=/dev/the-shared-one", f"of={disk}", "bs=1M", "count=1", "conv=fsync")
     lab.on("cms2", "sh", "-c", f"printf another | dd of={disk} bs=1 seek=40 conv=notrunc,fsync")
     assert any(has_facts(line, f"{disk} … same disk … SBD_DEVICE") for line in faults(lab))

@@ -222,8 +222,11 @@ class Lab:
     def write_pillar(self, text, hosts=()):
         """Another pillar for the lab's site; every host has it afterwards."""
         self.write("master", "/srv/pillar/cmha.sls", text)
-        ids = map(self.touched().minion_id, hosts or self.hosts_of_pairs)
-        self.salt(list(ids), "saltutil.refresh_pillar", "wait=True")
+        self.salt(
+            hosts or self.hosts_of_pairs,
+            "saltutil.refresh_pillar",
+            "wait=True",
+        )
 
     def keep_to_cms(self):
         """A site of one pair, where there are hosts for no more."""

@@ -1,5 +1,6 @@
 cmha:
   site: lab
+  qnetd: third
   # Its hosts start at the same time: nobody has to wait 20 seconds for a DC that may be there
   pacemaker:
     properties: {dc-deadtime: 2s}

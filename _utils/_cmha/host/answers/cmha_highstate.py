@@ -7,6 +7,7 @@ from salt.exceptions import CommandExecutionError
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import manual
 from _cmha.host.answers import cmha_takeover
 from _cmha.host.configuration import crm_change, formula_map
 from _cmha.host.corosync import cmha_conf, cmha_corosync
@@ -20,6 +21,9 @@ from _cmha.pacemaker import values as cib_values
 
 # SBD's settings without which it doesn't run, or fences nobody
 _FOR_BOTH_SBDS = {"SBD_DEVICE", "SBD_WATCHDOG_DEV"}
+_GETS_MANUAL_FENCING = (
+    "the pair is to get manual fencing, with which the standby waits for a person after a crash"
+)
 
 
 def course(cmha):
@@ -181,6 +185,14 @@ def _fencing_waits(cmha):
     watchdog = cmha_sbd.timeout(declared)
     if watchdog and watchdog != cmha_sbd.timeout(there):
         return "both hosts have to check their SBD before the cluster relies on a watchdog"
+    is_new = not cib_configuration.agent(xml, cmha["resource"])
+    if cmha["fencing"]["is_manual"] and not (manual.is_in(xml) and cib_values.fences(there)):
+        return None if is_new else _GETS_MANUAL_FENCING
+    return _why_devices_wait(cmha, xml, there)
+
+
+def _why_devices_wait(cmha, xml, there):
+    devices, declared = cmha["fence_devices"], cmha["pacemaker"]["properties"]
     is_true = cib_values.is_true
     was_on = is_true(there.get("stonith-enabled", "false")) or cmha_fencing.on(xml)
     if not was_on:

@@ -24,8 +24,8 @@ from _cmha.cloudera.needs import with_replaced
 from _cmha.corosync import quorum_device
 from _cmha.corosync import totem as corosync_totem
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import manual, stop_timeout
 from _cmha.fencing import passwords as cmha_fence_passwords
-from _cmha.fencing import stop_timeout
 from _cmha.host.answers import (
     cmha_highstate,
     cmha_seen,
@@ -159,13 +159,14 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "corosync_lacks": cmha_corosync.missing_features(cmha["corosync"]["totem"]),
         "device_silent": _of_device(cmha, cmha_qdevice.reaches),
         "device_is_new": bool(_of_device(cmha, cmha_qdevice.is_new)),
+        "device_host": _of_device(cmha, lambda host, _port: host),
         "own_failover": is_server and scm_settings.own_failover(cmha["service"]),
         "protection": scm_settings.protection(cmha["service"]) if is_server else None,
         **scm_database.as_answer(_database() if is_server else None),
         "needs": _needs_for_preflight(cmha, cib, running),
         "watchdog": findings.lines(unfit_sbd),
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
-        "fenced": cmha_fencing.on(cib),
+        "fenced": _can_fence(cib),
         "fence_devices": cib_fencing.devices(cib),
         "open_passwords": findings.lines(passwords),
         "no_agent": findings.lines(no_agent),
@@ -182,6 +183,10 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "upgraders": site_salt.find_upgrading_states(other_states)
         + automatic_reboots.find_settings(__grains__.get("os_family")),
     }
+
+
+def _can_fence(cib):
+    return cmha_fencing.on(cib) and not manual.is_all(cib)
 
 
 def _open_passwords(cib):
@@ -296,7 +301,7 @@ def _saved(resource):
         maintenance = cib_configuration.maintenance(cib)
         return {
             "has_service": has_service,
-            "fences": at_start and cmha_fencing.on(cib),
+            "fences": at_start and _can_fence(cib),
             "is_paused": maintenance["on"] and not maintenance["ours"],
         }
     return None
@@ -424,10 +429,12 @@ def _compared(seen, cmha):
                 Finding(
                     "pillar-drift",
                     WARNING,
-                    f"SBD: {name} is {change['old'] or 'unset'}, but pillar says {change['new']}",
+                    f"SBD: {name} is {change['old'] or 'unset'}, but pillar says {change['new']}"
+                    if change["new"]
+                    else "SBD runs, but pillar has no use for it",
                     "run the orchestration, which restarts the cluster while the service keeps running",
                 )
-                for name, change in cmha_sbd.pending(cmha["fencing"]["sbd"]).items()
+                for name, change in _pending_of_sbd(cmha).items()
             ]
     return {
         "drift": drift + (_cib_drift(cmha) if seen["cluster"] else []),
@@ -453,7 +460,7 @@ def pending(planned=False, saltenv=None, pillarenv=None):
     invalid = cmha_conf.refused(cmha, pillar) if unwritten else None
     if not invalid and (found["way"] not in (None, "reload") or packages):
         invalid = _no_restart(cmha)
-    sbd = cmha_sbd.pending(cmha["fencing"]["sbd"]) if running else {}
+    sbd = _pending_of_sbd(cmha) if running else {}
     waits = found["changes"] or packages or sbd
     accidents = cmha_takeover.changes(cmha, pillar) if planned else {}
     return {
@@ -645,6 +652,10 @@ def _cluster():
     return None
 
 
+def _pending_of_sbd(cmha):
+    return cmha_sbd.pending(cmha["fencing"]["sbd"], cmha["sbd_is_over"])
+
+
 def _sbd_unfit(cmha, running, cib):
     """Of one that pillar sets up it doesn't matter whether it is there yet."""
     wanted, declared = cmha["fencing"]["sbd"], cmha["pacemaker"]
@@ -654,13 +665,18 @@ def _sbd_unfit(cmha, running, cib):
     left = sbd_devices.left_behind(cib, wanted, declared)
     if wanted:
         return cmha_sbd.unfit(wanted) + left
-    if left:
+    if left or cmha["sbd_is_over"]:
         return left
     # a cluster that starts does so with what it has, whatever pillar says
     lines = [] if running else cmha_sbd.problems(_properties(cib), starts=True)
     lines = lines or cmha_sbd.problems(declared["properties"], starts=not running)
-    has_device = bool(quorum_device.declared(cmha))
-    return lines or cmha_sbd.in_the_way(declared["properties"], has_device)
+    device = quorum_device.declared(cmha)
+    quick = device and cmha_sbd.too_quick(
+        declared["properties"], quorum_device.sync_timeout(device)
+    )
+    return lines or (
+        [quick] if quick else cmha_sbd.in_the_way(declared["properties"], bool(device))
+    )
 
 
 def _no_restart(cmha):

@@ -16,6 +16,7 @@ from _cmha.cib import pause_mark
 from _cmha.cloudera import database as scm_database
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import manual
 from _cmha.host.answers import crm_forecast, planned_work
 from _cmha.host.cloudera import cmha_life, cmha_page, scm_active, scm_settings
 from _cmha.host.configuration import formula_map
@@ -250,6 +251,7 @@ def _of_cluster(hangs):
                 seen["cluster"] = {
                     **cluster,
                     "fencing": cib_fencing.fences(seen["cib"], cluster["fencing"]),
+                    "is_manual": manual.is_all(seen["cib"]),
                     "goes_on": cib_fencing.goes_on_without_quorum(seen["cib"]),
                 }
             elif seen["corosync"]:
@@ -309,7 +311,7 @@ def _unfenced(cluster, here):
     BMC of a node that is off has nothing to say."""
     lines = []
     with as_lines(lines):
-        if not cluster["fencing"] or crm.node() not in here:
+        if not cluster["fencing"] or cluster["is_manual"] or crm.node() not in here:
             return []
         for name, node in cluster["nodes"].items():
             if name not in here and node["online"] and not node["remote"]:

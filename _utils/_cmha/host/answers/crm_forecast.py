@@ -15,6 +15,7 @@ from _cmha.checks import scenarios as cib_cases
 from _cmha.cib import configuration as cib_configuration
 from _cmha.corosync import votes as corosync_votes
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import manual
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__
 from _cmha.host.fencing import device_check
@@ -280,6 +281,8 @@ def unfenced(node):
     xml = _resolved()
     if not _fences(seen, xml):
         return ["fencing is off (stonith-enabled)"]
+    if manual.is_all(xml):
+        return [manual.WAITS]
     return _unfenced(node, xml, [crm.node()], _is_up(seen["nodes"].get(node)))
 
 
@@ -317,7 +320,9 @@ def _without(dead, xml, seen, resource):
     then = after(xml) if left else {}
     found = takes_over(xml, then) if left else None
     if found is not None:
-        first = _fences(seen, xml) and _waits_for_fencing(xml, resource, nodes[dead]["id"], left)
+        # for manual fencing the master adds the wait, once it has seen whether the standby is fit
+        by_itself = _fences(seen, xml) and not manual.is_all(xml)
+        first = by_itself and _waits_for_fencing(xml, resource, nodes[dead]["id"], left)
         why = _not_fenced(dead, nodes, xml, others) if first else []
         if why:
             return None, host_findings.of_lines("cannot-fence", why)

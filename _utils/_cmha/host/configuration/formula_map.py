@@ -25,8 +25,7 @@ from _cmha.corosync import log_rotation, quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.fencing import packages as cmha_fence_packages
 from _cmha.fencing import passwords as cmha_fence_passwords
-from _cmha.fencing import stop_timeout
-from _cmha.host.configuration import guard_map, hold_map
+from _cmha.host.configuration import fencing_map, guard_map, hold_map
 from _cmha.host.corosync import cmha_corosync, cmha_packet_filter
 from _cmha.host.dunders import __grains__, __opts__, __pillar__, __salt__
 from _cmha.host.pacemaker import crm
@@ -118,7 +117,6 @@ def _mapping(defaults, platforms, pillar):
         crmsh = _crmsh(platform, pair["crmsh"])
         packages = cmha_platform.packages(platform, crmsh, backend, has_device, for_fencing)
         daemons = _services(cmha_site.daemons(has_device))
-        _need_systemd_for_sbd(pair)
     except SiteError as error:
         mistakes = [each.to_finding().to_json() for each in error.mistakes]
         return {"error": str(error), "mistakes": mistakes}
@@ -143,6 +141,7 @@ def _mapping(defaults, platforms, pillar):
         "fence_delays": cmha_fencing.delays(devices),
         "fence_passwords": cmha_fence_passwords.place(),
         "sbd_settings": os.path.join(os.path.dirname(platform["defaults_file"]), "sbd"),
+        "sbd_files": fencing_map.SBD_FILES,
         "wants_certificate": quorum_device.wants_certificate(pair),
         "device_port": quorum_device.port(pair),
         "daemons": daemons,
@@ -195,16 +194,6 @@ def _needed_for_fencing(platform, pair, devices):
     )
     missing = (name for program, name in needed.items() if not salt.utils.path.which(program))
     return list(dict.fromkeys(missing))
-
-
-def _need_systemd_for_sbd(pair):
-    """Elsewhere SBD doesn't start with Corosync."""
-    init = __grains__.get("init")
-    if pair["fencing"]["sbd"] and init != "systemd":
-        raise CommandExecutionError(
-            f"{__grains__['id']}: SBD (fencing:sbd) needs systemd, and this host has {init}; use another "
-            "fence agent"
-        )
 
 
 def _alert(defaults):
@@ -292,8 +281,7 @@ def _here(defaults, pillar):
     pair = _with_self_heal({**pair, "agent_is_new": is_new}, xml)
     pair = guard_map.with_setting(pair, xml)
     pair = hold_map.with_setting(pair, xml)
-    pacemaker = stop_timeout.declare(pair["pacemaker"], pair["fencing"]["devices"], xml)
-    pair = {**pair, "pacemaker": pacemaker}
+    pair = fencing_map.with_settings(pair, node, xml)
     is_before = version_order.is_before
     stops = cib_values.quorum_policy(pair["pacemaker"]["properties"]) == "stop"
     if stops and is_before(cmha_corosync.version(), _FIRST_COROSYNC_WITH_VOTES):

@@ -18,10 +18,12 @@ import salt.utils.files
 import salt.utils.path
 from salt.exceptions import CommandExecutionError
 
+from _cmha.cib import document
 from _cmha.corosync import conf as corosync_conf
 from _cmha.corosync import quorum_device
 from _cmha.host.corosync import cmha_corosync, cmha_logs
 from _cmha.host.dunders import __grains__, __salt__
+from _cmha.host.pacemaker import crm
 from _cmha.host.system import cmha_bounded, cmha_services
 from _cmha.pillar import platform as cmha_platform
 from _cmha.util import certificates
@@ -88,14 +90,16 @@ def accept(certificate, cluster_name):
 
 def is_new(host, port):
     """
-    Whether the Corosync that runs here doesn't have this quorum device yet. One that has it goes on without
-    its answer, and a stopped one is better started without that than not at all.
+    Whether this host's cluster has never run with this quorum device. One that has it goes on without its
+    answer, and a stopped one is better started without that than not at all.
 
     host, port
         Where corosync-qnetd is: address or name, and TCP port.
     """
     held = corosync_conf.memory(cmha_corosync.cmap())
-    return bool(held) and not quorum_device.is_held(held, host, port)
+    if not held and document.nodes(crm.query()):
+        held = corosync_conf.keys(cmha_corosync.conf())
+    return not quorum_device.is_held(held, host, port)
 
 
 def status():

@@ -56,7 +56,7 @@ _NO_MORE_WAITING = ("quorum.cancel_wait_for_all", "u8", "1")
 
 
 def on(xml=None):
-    """Whether the cluster of this host fences, also while it is stopped: by a device, or by watchdogs."""
+    """Whether this host's cluster, be it stopped, fences: by a device, by watchdogs, or manually."""
     there = cib_configuration.model(xml or crm.query(), ["properties", "primitives", "templates"])
     has_devices = any(
         fence_agents.is_one(each["agent"])

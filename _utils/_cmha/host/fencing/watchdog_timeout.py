@@ -1,7 +1,8 @@
-"""Have the cluster wait long enough for a watchdog, before SBD gets a longer timeout."""
+"""The cluster's wait for the watchdogs, which has to change before SBD does."""
 
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
+from _cmha.fencing import manual
 from _cmha.host.configuration import crm_change
 from _cmha.host.pacemaker import crm
 from _cmha.host.sbd import cmha_sbd
@@ -33,3 +34,12 @@ def gives_time(settings, test=False):
             times["stonith-timeout"] = times[name]
         crm_change.apply({"properties": times})
     return True
+
+
+def give_up() -> None:
+    """Before SBD goes, without which Pacemaker would end itself. Manual fencing takes its place in the same
+    transaction, until the cluster has what pillar declares."""
+    there = cib_configuration.model(crm.query(), ["properties"])["properties"]
+    if cmha_sbd.timeout(there):
+        name, _ = cib_values.said_property(there, "stonith-watchdog-timeout")
+        crm_change.apply({"properties": {name: "0"}, "primitives": manual.describe()})

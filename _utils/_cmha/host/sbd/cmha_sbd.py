@@ -4,15 +4,15 @@ SBD, which ends its host when the others take that for dead: whether it suits wh
 
 import os
 import re
-import stat
 
 import salt.utils.files
 from salt.exceptions import CommandExecutionError
 
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import sbd as cmha_sbd
+from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm
-from _cmha.host.sbd import sbd_disk
+from _cmha.host.sbd import sbd_disk, watchdog
 from _cmha.host.system import cmha_bounded, cmha_services, started_with
 from _cmha.pacemaker import values as cib_values
 from _cmha.util import advised, environment_file, shell_variables
@@ -25,6 +25,8 @@ _PID = ("/run/sbd.pid", "/var/run/sbd.pid")
 _PROC = "/proc"
 _SERVICE = "sbd"
 _INIT_SCRIPT, _BOOTED_BY_SYSTEMD = "/etc/init.d/sbd", "/run/systemd/system"
+# It shows that cmha has set SBD up
+DROP_IN = "/etc/systemd/system/sbd.service.d/cmha.conf"
 
 _TIMEOUT = "stonith-watchdog-timeout"
 _DISK_OPTION, _NAME_OPTION = (re.compile(rf"(?:^|\s)-{each}\s*(\S+)") for each in "dn")
@@ -35,7 +37,7 @@ _WITHOUT_IT = (
 # For ``started_with``: of which file, and whose
 _READS = ("sbd-settings", "sbd")
 # What cmha writes there; the rest is the administrator's
-_OURS = ("SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER")
+_OURS = ("SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_WATCHDOG_TIMEOUT", "SBD_PACEMAKER", "SBD_OPTS")
 # How the process calls itself that reads a disk
 _WATCHER = re.compile(r"sbd: watcher: (?P<disk>\S+) - slot: (?P<number>\d+)")
 
@@ -91,33 +93,58 @@ def unfit(wanted):
 
     Source: ``sbd(8)``.
     """
-    watchdog = wanted["settings"]["SBD_WATCHDOG_DEV"]
-    found = [sbd_disk.unfit(disk, wanted["timeout"]) for disk in wanted["disks"]]
+    init = __grains__.get("init")
+    if init != "systemd":  # elsewhere SBD doesn't start with Corosync
+        return [
+            Advised(
+                f"SBD needs systemd, and this host has {init}",
+                "use a fence device, see docs/fencing.md",
+            )
+        ]
+    found = [sbd_disk.unfit(disk, wanted) for disk in wanted["disks"]]
     lines = [line for line in found if line]
     if len(lines) < len(found):
         lines = [advised.add_advice(line, _WITHOUT_IT) for line in lines]
-    if not _is_watchdog(watchdog) and not _loads_driver():
-        lines.append(
-            Advised(
-                f"SBD needs a watchdog, and {watchdog} is missing or isn't a watchdog device",
-                "run modprobe with the watchdog's driver, or modprobe softdog if the host has no hardware "
-                "watchdog. To load the driver at boot, see docs/fencing.md, SBD",
-            )
-        )
-    return lines
+    no_watchdog = watchdog.why_unfit(wanted["settings"]["SBD_WATCHDOG_DEV"])
+    return [*lines, no_watchdog] if no_watchdog else lines
 
 
-def pending(wanted):
+def options_with_name(name: str) -> str:
+    """This host's ``SBD_OPTS``, with that name. Without one SBD seeks its node by ``uname -n``."""
+    return f"{_NAME_OPTION.sub('', _setting('SBD_OPTS', ''))} -n {name}".strip()
+
+
+def is_over(properties: dict) -> bool:
+    """Of a pair whose pillar has no SBD, and these properties: whether cmha has set one up without a disk,
+    which nobody has taken over."""
+    return os.path.exists(DROP_IN) and not timeout(properties) and not watched()
+
+
+def why_not_found(node: str) -> "str | None":
+    """Why SBD would never find this host's node in Pacemaker, and so never learn that it has no quorum."""
+    name = slot()
+    if name.lower() == node.lower():
+        return None
+    return Advised(
+        f"SBD calls this host {name}, but its node is {node}, so SBD would never reset this host when it "
+        "is cut off",
+        f"add -n {node} to SBD_OPTS and restart the cluster on this host, or have cmha set SBD up",
+    )
+
+
+def pending(wanted, is_over=False):
     """
     What of SBD's settings the running cluster of this host gets at its next start: SBD starts with Corosync.
 
     wanted
         See ``cmha_sbd.set_up``; ``None`` where pillar leaves SBD alone.
+    is_over
+        See that function.
 
     Returns a mapping by name: ``{'old': …, 'new': …}``.
     """
     if not wanted:
-        return {}
+        return {"SBD": {"old": "runs", "new": None}} if is_over and running() else {}
     declared = {name: value.strip("\"'") for name, value in wanted["settings"].items()}
     there = {name: _setting(name, "") for name in declared}
     changes = {
@@ -163,8 +190,7 @@ def _is_outdated():
 
 def too_quick(properties, sync_timeout):
     """
-    Why the watchdog would end this host, too, when the other one is lost: it doesn't wait as long as Corosync
-    may do for the vote of the quorum device.
+    Why the times of the SBD that runs here don't suit a quorum device.
 
     properties
         The cluster's properties, by name.
@@ -175,21 +201,30 @@ def too_quick(properties, sync_timeout):
 
     Source: ``sbd(8)``; Corosync's ``sync_timeout``.
     """
-    needs = _watchdogs_time()
-    if (
-        not timeout(properties)
-        or not running()
-        or not isinstance(needs, int)
-        or needs > sync_timeout
-    ):
+    if not running():
         return None
-    least = cmha_sbd.least_timeout(sync_timeout)
-    return Advised(
-        f"SBD's watchdog resets this host after {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT), but Corosync "
-        f"waits up to {sync_timeout / 1000:g} s for the quorum device when a host is lost, so the surviving "
-        "host may be reset too",
-        f"set SBD_WATCHDOG_TIMEOUT={least // 1000} on both hosts, see docs/fencing.md, SBD",
-    )
+    if disks := watched():
+        faults = (sbd_disk.too_quick(disk, _head(disk), sync_timeout) for disk in disks)
+        return next(filter(None, faults), None)
+    needs, waits = _watchdogs_time(), timeout(properties)
+    if not waits or not isinstance(needs, int) or not isinstance(waits, int):
+        return None
+    if needs <= sync_timeout:
+        return Advised(
+            f"SBD's watchdog resets this host after {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT), but Corosync "
+            f"waits up to {sync_timeout / 1000:g} s for the quorum device when a host is lost, so SBD "
+            "doesn't trust the quorum",
+            f"set SBD_WATCHDOG_TIMEOUT={cmha_sbd.least_timeout(sync_timeout)} on both hosts, see "
+            "docs/fencing.md, SBD",
+        )
+    least = cmha_sbd.least_wait(needs // 1000, sync_timeout)
+    if waits < least * 1000:
+        return Advised(
+            f"the peer counts this host as fenced after {waits / 1000:g} s ({_TIMEOUT}), but the reset "
+            f"may take {least} s, so both hosts may run the service",
+            f"set {_TIMEOUT} to at least {least}s, and orchestrate",
+        )
+    return None
 
 
 def settings():
@@ -231,13 +266,17 @@ def _watchers():
     return filter(None, map(_WATCHER.match, titles))
 
 
-def slot():
+def slot(wanted=None):
     """
-    The name by which SBD takes its place on the disks when it starts here.
+    The name by which SBD takes its place on the disks when it starts here, and seeks its node.
+
+    wanted
+        See ``pending``: with these settings.
 
     Source: ``sbd(8)``, "-n".
     """
-    return next(iter(_NAME_OPTION.findall(_setting("SBD_OPTS", ""))), os.uname().nodename)
+    options = wanted["settings"]["SBD_OPTS"].strip('"') if wanted else _setting("SBD_OPTS", "")
+    return next(iter(_NAME_OPTION.findall(options)), os.uname().nodename)
 
 
 def slot_taken():
@@ -356,19 +395,6 @@ def _setting(name, default):
 def _systemd_version():
     said = re.search("[0-9]+", cmha_bounded.run(["systemctl", "--version"])["stdout"])
     return int(said[0]) if said else 0
-
-
-def _is_watchdog(path):
-    """Also /dev/null, with which SBD does without."""
-    try:
-        return stat.S_ISCHR(os.stat(path).st_mode)
-    except OSError:
-        return False
-
-
-def _loads_driver():
-    """Whether SBD's unit does it when it starts; until then there may be no watchdog, as after a boot."""
-    return "modprobe" in cmha_bounded.run(["systemctl", "cat", f"{_SERVICE}.service"])["stdout"]
 
 
 def _first_line(paths):

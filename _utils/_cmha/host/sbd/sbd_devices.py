@@ -10,13 +10,16 @@ from salt.exceptions import CommandExecutionError
 from _cmha.cib import configuration as cib_configuration
 from _cmha.fencing import in_cib as cib_fencing
 from _cmha.fencing import sbd as fencing_sbd
-from _cmha.host.pacemaker import crm
+from _cmha.host.pacemaker import crm, crm_agents
 from _cmha.host.sbd import cmha_sbd, sbd_disk
 from _cmha.host.system import cmha_services
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import meta_attributes as cib_meta
+from _cmha.pacemaker import values as cib_values
 from _cmha.util import advised
 from _cmha.util.advised import Advised
+
+_POWER_TIMEOUT = 20  # seconds, of fence-agents
 
 _NOT_BY_QUORUM = Advised(
     "Pacemaker expects the watchdog to reset a host that is cut off (stonith-watchdog-timeout), but SBD "
@@ -104,11 +107,25 @@ def too_slow(agent, params, time):
     disks = _disks_of(agent, params) or cmha_sbd.watched()
     waits = max((_msgwait(disk) for disk in disks), default=0)
     if waits * 1000 < time:
-        return None
+        return _gives_up(agent, params, waits)
     return Advised(
         f"SBD gives a host {waits} s to reset (msgwait of {', '.join(disks)}), but Pacemaker gives up after "
         f"{time / 1000:g} s, so no host could be fenced",
         f"set pcmk_reboot_timeout: {2 * waits}s",
+    )
+
+
+def _gives_up(agent, params, waits):
+    """From fence-agents 4.7 on, with ``disable_timeout``, only a ``power_timeout`` that is set counts."""
+    limit = cib_values.milliseconds(params.get("power_timeout", _POWER_TIMEOUT)) / 1000
+    if agent != "stonith:fence_sbd" or not limit or limit > waits:
+        return None
+    if "power_timeout" not in params and "disable_timeout" in (crm_agents.parameters(agent) or ()):
+        return None
+    return Advised(
+        f"SBD gives a host {waits} s to reset (msgwait), but fence_sbd gives up after {limit:g} s, so no "
+        "host could be fenced",
+        f"set power_timeout: {waits + fencing_sbd.MORE}",
     )
 
 
@@ -158,7 +175,8 @@ def foreseen(xml, wanted, pacemaker, node):
     Returns a list of lines.
     """
     if not (wanted["disks"] if wanted else cmha_sbd.watched()):
-        return []
+        is_counted_on = not wanted and cmha_sbd.timeout(pacemaker.get("properties", {}))
+        return list(filter(None, [is_counted_on and cmha_sbd.why_not_found(node)]))
     then = _as_declared(xml, pacemaker)
     if not then or not cib_fencing.fences(then):
         return []
@@ -175,7 +193,8 @@ def foreseen(xml, wanted, pacemaker, node):
                 "run systemctl enable sbd",
             )
         ]
-    found = {name: _for_another_name(params, node) for name, _, params in on_disks}
+    slot = cmha_sbd.slot(wanted)
+    found = {name: _for_another_name(params, node, slot) for name, _, params in on_disks}
     return [advised.prefix(f"{name}: ", why) for name, why in found.items() if why]
 
 
@@ -207,6 +226,8 @@ def missing(xml):
         return [_NOT_BY_QUORUM]
     if on_disks and not cmha_sbd.running():
         return [_DOES_NOT_RUN]
+    if not on_disks and cib_fencing.has_watchdog(xml):
+        return list(filter(None, [cmha_sbd.why_not_found(crm.node())]))
     found = {name: misses(agent, params) for name, agent, params in on_disks}
     return [advised.prefix(f"{name}: ", why) for name, why in found.items() if why]
 
@@ -267,7 +288,9 @@ def _restart():
 def _for_another_slot(params):
     """The disk keeps the slot of a name that the host had once, and whoever asks for it finds it."""
     node = crm.node()
-    return _for_another_name(params, node) or _for_a_name_since_the_start(params, node)
+    return _for_another_name(params, node, cmha_sbd.slot()) or _for_a_name_since_the_start(
+        params, node
+    )
 
 
 def _plug(params, node):
@@ -277,8 +300,8 @@ def _plug(params, node):
     return fence_device.plug(fence_agents.for_node(params, node)) or node
 
 
-def _for_another_name(params, node):
-    plug, slot = _plug(params, node), cmha_sbd.slot()
+def _for_another_name(params, node, slot):
+    plug = _plug(params, node)
     if not plug or plug.lower() == slot.lower():
         return None
     return Advised(

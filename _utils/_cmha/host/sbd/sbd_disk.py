@@ -9,6 +9,7 @@ import stat
 from salt.exceptions import CommandExecutionError
 
 from _cmha.checks import lines_without_code
+from _cmha.fencing import sbd
 from _cmha.host.system import cmha_bounded
 from _cmha.util.advised import Advised
 
@@ -57,21 +58,22 @@ def is_empty(disk):
     return set(_dump(disk, _BEGINNING).split()) <= {"00", "*"}
 
 
-def unfit(disk, watchdog=None):
+def unfit(disk, wanted):
     """
     Why SBD couldn't use a disk on this host, a line; ``None`` where it can, or could when that is prepared.
 
     disk
         See ``head``.
-    watchdog
-        The seconds that its hosts shall have; ``None`` where that doesn't matter.
+    wanted
+        See ``cmha_sbd.set_up``.
     """
+    watchdog, sync_timeout = wanted["timeout"], wanted["sync_timeout"]
     try:
         there = head(disk)
         if there is None and not is_empty(disk):
             return Advised(
                 f"{disk} has data on it, and isn't prepared for SBD",
-                f"if the data is no longer needed, run sbd -d {disk} create",
+                f"if the data is no longer needed, run {' '.join(_create(disk, watchdog, sync_timeout))}",
             )
     except CommandExecutionError as error:
         return lines_without_code.find_advice(str(error))
@@ -80,19 +82,42 @@ def unfit(disk, watchdog=None):
             f"SBD uses the watchdog timeout that is stored on {disk}, {there['watchdog']} s, but pillar's "
             f"SBD_WATCHDOG_TIMEOUT is {watchdog}",
             "remove that key, or stop the cluster on both hosts and "
-            f"run {' '.join(_create(disk, watchdog))}",
+            f"run {' '.join(_create(disk, watchdog, sync_timeout))}",
         )
-    return None
+    return too_quick(disk, there, sync_timeout, watchdog) if sync_timeout else None
 
 
-def create(disk, watchdog=None):
+def too_quick(disk: str, there: "dict | None", sync_timeout: int, watchdog=None) -> "str | None":
+    """Why the times in a disk's ``head`` don't suit a quorum device. ``watchdog`` is pillar's."""
+    if not there:
+        return None
+    if there["watchdog"] * 1000 <= sync_timeout:
+        fault = (
+            f"the watchdog timeout on {disk} is {there['watchdog']} s, but Corosync waits up to "
+            f"{sync_timeout / 1000:g} s for the quorum device, so SBD would reset both hosts if the disk "
+            "is away for that long"
+        )
+    elif there["msgwait"] < sbd.least_wait(there["watchdog"], sync_timeout):
+        fault = (
+            f"msgwait on {disk} is {there['msgwait']} s, so the standby may start the service before a "
+            "host without quorum is reset"
+        )
+    else:
+        return None
+    command = " ".join(_create(disk, watchdog, sync_timeout))
+    return Advised(
+        fault, f"run {command} while SBD is stopped; see docs/fencing.md, Change a disk's times"
+    )
+
+
+def create(disk, wanted):
     """
     Prepare an empty disk for SBD.
 
     disk
         See ``head``.
-    watchdog
-        Seconds after which a host without the disk ends itself; the default is SBD's.
+    wanted
+        See ``cmha_sbd.set_up``.
 
     Raises ``CommandExecutionError`` when the disk holds anything, or can't be prepared.
 
@@ -102,7 +127,7 @@ def create(disk, watchdog=None):
         raise CommandExecutionError(
             f"{disk} has data on it, so cmha didn't prepare the disk for SBD"
         )
-    answer = cmha_bounded.run(_create(disk, watchdog))
+    answer = cmha_bounded.run(_create(disk, wanted["timeout"], wanted["sync_timeout"]))
     if head(disk) is None:
         said = (answer["stderr"] or answer["stdout"]).strip().splitlines() or [
             "sbd printed no error"
@@ -110,9 +135,11 @@ def create(disk, watchdog=None):
         raise CommandExecutionError(f"{disk} can't be prepared for SBD: {said[-1]}")
 
 
-def _create(disk, watchdog):
-    # the others wait twice as long as the host, as SBD's own times do
-    wait = ["-1", str(watchdog), "-4", str(2 * watchdog)] if watchdog else []
+def _create(disk, watchdog, sync_timeout):
+    watchdog = watchdog or (sync_timeout and sbd.least_timeout(sync_timeout))
+    wait = (
+        ["-1", str(watchdog), "-4", str(sbd.usual_wait(watchdog, sync_timeout))] if watchdog else []
+    )
     return ["sbd", "-d", disk, *wait, "create"]
 
 
