@@ -19,8 +19,8 @@ corosync:
 with_device:
   pacemaker: {properties: {no-quorum-policy: stop}}
 
-# Where the watchdogs fence, which have to outlast the wait for the device's vote. With Corosync's own 10 s and
-# 30 s, a failover would take half a minute longer.
+# Where the watchdogs fence, which have to outlast the wait for the device's vote. With Corosync's own 10 s
+# and 30 s, a failover would take half a minute longer.
 with_watchdog:
   corosync: {quorum: {device: {timeout: 5000, sync_timeout: 15000}}}
 

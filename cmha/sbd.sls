@@ -60,7 +60,7 @@ cmha {{ path }}:
 
 cmha SBD is known as its files say:
   cmha_daemons.known:
-    - name: sbd
+    - names: [sbd, cmha-quorum]
 
 cmha start after a reset:
   cmha_daemons.{{ 'at_boot' if sbd.starts_after_reset else 'not_at_boot' }}:

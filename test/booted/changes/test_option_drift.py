@@ -17,7 +17,8 @@ WITH_EVERYTHING = """cluster_name: cmf
       qnetd: master
       resource: ocf:cm:server
       start_on_boot: after_clean_shutdown
-      fencing: {{sbd: {{SBD_WATCHDOG_DEV: /dev/null}}}}
+      fencing: {{sbd: {{}}}}
+      pacemaker: {{properties: {{stonith-enabled: true}}}}
       corosync:
         authkey: {key}
         quorum: {{device: {{model: net, votes: 1, net: {{host: 192.0.2.2, algorithm: ffsplit}}}}}}"""

@@ -4,6 +4,7 @@ import time
 
 import pytest
 import updates
+from cmhalab.fencing import without_guide
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from day_two import SERVER, active_node, it_is_good, orchestrated, peer
 from labs import CMS, booted_pair
@@ -17,7 +18,7 @@ SBD = f"fencing: {{sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_DEV: /dev/null}}}}"
 def lab(ready):
     with booted_pair("sbdpatch", LAB_CM="7", LAB_DISK="yes") as lab:
         site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-        lab.write_pillar(site.replace("site: lab", f"site: lab\n  {SBD}"))
+        lab.write_pillar(without_guide(site).replace("site: lab", f"site: lab\n  {SBD}"))
         orchestrated(lab)
         yield lab
 

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 import vcenter
+from cmhalab.fencing import GUIDE
 from day_two import acted, active_node, it_is_good, nobody_can_read, orchestrated, peer, status
 from guide import wait_for
 from labs import CMS, booted_pair
@@ -28,6 +29,7 @@ def lab(ready):
             server = ("python3", "/root/vcenter.py", str(PORT), PASSWORD_FILE, LOGINS)
             its.on(host, "systemd-run", "--unit=vcenter", *server)
             wait_for(its, host, f"curl -sf http://127.0.0.1:{PORT}/")
+        change_in_pillar(its, GUIDE, "")
         change_in_pillar(its, "cmha:\n", f"cmha:\n  fencing: {json.dumps(FENCING)}\n")
         orchestrated(its)
         yield its

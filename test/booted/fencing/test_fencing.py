@@ -66,7 +66,7 @@ def test_a_device_of_somebodys_is_tried_before_fencing_is_turned_on(lab, site):
     for host in CMS:
         lab.on(host, "apt-get", "-qq", "install", "fence-agents", "ipmitool")
     lab.on("cms1", "sh", "-c", f"{device} username=x pcmk_host_list=cms2")
-    lab.write_pillar(site.replace(OFTEN, f"{OFTEN[:-1]}, stonith-enabled: true}}"), CMS)
+    lab.write_pillar(site.replace("stonith-enabled: false", "stonith-enabled: true"), CMS)
     for states in lab.state(CMS).values():
         assert all(each["result"] for each in states.values()), states
     assert properties(lab) == GUIDES

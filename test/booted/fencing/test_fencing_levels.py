@@ -4,6 +4,7 @@ tests tell one story, in their order."""
 import re
 
 import pytest
+from cmhalab.fencing import without_guide
 from cmhalab import orders, settings, waiting
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
 from cmhalab.settings import BMC_USER
@@ -65,7 +66,7 @@ def by_glue(lab, site, password=PASSWORD, which=FIRST, delay=DELAY):
         f"\n      {host}: {{hostname: {host}, ipaddr: {bmc(lab, host, which)}{more[host]}}}"
         for host in CMS
     )
-    return site.replace(
+    return without_guide(site).replace(
         "site: lab",
         f"""fencing:
     agent: external/ipmi

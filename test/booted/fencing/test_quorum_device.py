@@ -9,7 +9,7 @@ from wording import has_facts
 pytestmark = pytest.mark.lab(begins="converged")
 
 SERVER = "cloudera-scm-server"
-OFTEN = "properties: {dc-deadtime: 2s}"
+GUIDE = "stonith-enabled: false"
 HOSTED = f"crm_mon --as-xml | grep -A9 'resource id=\"{SERVER}\"' | grep -q 'name=\"%s\"'"
 
 
@@ -174,8 +174,8 @@ def test_a_watchdog_that_is_not_there_is_refused(lab, with_device):
     """Pacemaker would end itself on both hosts."""
     before = configuration(lab.cib("cms1"))
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    assert OFTEN in site
-    lab.write_pillar(site.replace(OFTEN, f"{OFTEN[:-1]}, stonith-watchdog-timeout: 70s}}"), CMS)
+    assert GUIDE in site
+    lab.write_pillar(site.replace(GUIDE, "stonith-watchdog-timeout: 75s"), CMS)
     done, states = orchestrate(lab), lab.state(CMS)
     lab.write_pillar(site, CMS)
     assert [line.split(": ")[1] for line in done.failed] == CMS

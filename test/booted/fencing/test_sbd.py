@@ -5,6 +5,7 @@ import os
 import re
 
 import pytest
+from cmhalab.fencing import without_guide
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from cmhalab.shared_disk import SharedDisk
 from day_two import (
@@ -35,7 +36,7 @@ def lab(ready):
 
 
 def declare(lab, fencing):
-    site = lab.on("master", "cat", SITE)
+    site = without_guide(lab.on("master", "cat", SITE))
     lab.write_pillar(site.replace("site: lab", f"fencing: {{{fencing}}}\n  site: lab", 1), CMS)
 
 

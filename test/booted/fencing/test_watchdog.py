@@ -4,6 +4,7 @@ that. There is no watchdog here; SBD does it itself, as it does beside one. The 
 import re
 
 import pytest
+from cmhalab.fencing import without_guide
 from cmhalab.shared_disk import IN_HOSTS as DISK
 from day_two import DEVICE_REMOVED, PAGE, active_node, back, it_is_good, orchestrated, peer, status
 from fenced_pair import boots
@@ -29,7 +30,7 @@ def lab(ready):
 def test_a_running_pair_gets_a_device_and_watchdogs_at_once(lab):
     orchestrated(lab)
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    lab.write_pillar(site.replace("cluster_name: cmf", DEVICE, 1), [*CMS, "master"])
+    lab.write_pillar(without_guide(site).replace("cluster_name: cmf", DEVICE, 1), [*CMS, "master"])
     with lab.client() as seen:
         orchestrated(lab)
     assert (seen["asked"] > 20, seen["missed"]) == (True, [])

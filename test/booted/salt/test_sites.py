@@ -22,7 +22,7 @@ PILLAR = """
 cmha:
   site: {{ site }}
   pacemaker:
-    properties: {dc-deadtime: 2s}
+    properties: {stonith-enabled: false, dc-deadtime: 2s}
   pairs:
     cms:
       role: server

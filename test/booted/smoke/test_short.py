@@ -45,7 +45,7 @@ def change_pillar(lab, old, new):
 
 
 def test_a_new_cluster_starts_with_a_short_wait_for_a_dc_and_keeps_none(lab):
-    change_pillar(lab, "{dc-deadtime: 2s}", "{}")
+    change_pillar(lab, ", dc-deadtime: 2s}", "}")
     step = orchestrated(lab).steps["lab cms: configure the cluster cmf on cms1"]
     changes = by_id(step["changes"]["ret"]["cms1"])["cmha cluster"]["changes"]
     assert changes["properties:dc-deadtime"] == {"old": "2s", "new": None}
@@ -96,7 +96,8 @@ def test_a_lost_key_and_swapped_nodeids_change_nothing(lab):
 
 
 def test_sbd_fences_the_active_host(lab):
-    sbd = f"fencing: {{sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_DEV: /dev/null}}}}"
+    sbd = f"fencing: {{sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_TIMEOUT: 15}}}}"
+    change_pillar(lab, "stonith-enabled: false", "")
     change_pillar(lab, "site: lab", f"{sbd}\n  site: lab")
     orchestrated(lab)
     victim = active_node(lab)

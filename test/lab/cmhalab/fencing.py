@@ -5,6 +5,14 @@ import re
 from .settings import BMC_PASSWORD, BMC_USER
 
 
+GUIDE = "stonith-enabled: false, "
+
+
+def without_guide(site):
+    """The site's pillar without the guide's word on fencing. With nothing else, that is manual fencing."""
+    return site.replace(GUIDE, "")
+
+
 def declared(lab, site, password=BMC_PASSWORD, packages=None):
     """The site's pillar, with a device for each host, and no packages but those named, if any are."""
     named = f"\n    packages: {packages}" if packages else ""
@@ -17,7 +25,7 @@ def declared(lab, site, password=BMC_PASSWORD, packages=None):
     params: {{lanplus: true, username: {BMC_USER}, password: "{password}"}}
     nodes:{nodes}
   """
-    return site.replace("site: lab", f"{fencing}site: lab", 1)
+    return without_guide(site).replace("site: lab", f"{fencing}site: lab", 1)
 
 
 def for_a_busy_machine(lab, site):

@@ -15,7 +15,7 @@ import re
 import shutil
 import subprocess
 
-from . import cloudera, hosts, inside, minions, orders, site, snapshots, waiting
+from . import cloudera, fencing, hosts, inside, minions, orders, site, snapshots, waiting
 from .disk import Base, service_of
 from .settings import (
     LAB,
@@ -247,6 +247,8 @@ def _keep_pillar_to(lab):
         text = pair_alone(text, *lab.pairs)
     if THIRD not in lab.hosts:
         text = re.sub(rf"^ *qnetd: {THIRD}\b.*\n", "", text, flags=re.MULTILINE)
+    else:
+        text = fencing.without_guide(text)
     for host in lab.nodes:
         text = text.replace(f" {host}: {{", f" {lab.minion_id(host)}: {{")
     pillar.write_text(text)

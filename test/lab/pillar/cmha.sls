@@ -1,9 +1,10 @@
 cmha:
   site: lab
   qnetd: third
+  # A lab has the third host, or else the guide's settings; see cmhalab/fencing.py.
   # Its hosts start at the same time: nobody has to wait 20 seconds for a DC that may be there
   pacemaker:
-    properties: {dc-deadtime: 2s}
+    properties: {stonith-enabled: false, dc-deadtime: 2s}
 {%- if grains.os_family == 'RedHat' %}
   # RHEL has no crmsh: it comes from elsewhere
   crmsh:
