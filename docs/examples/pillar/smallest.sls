@@ -1,7 +1,8 @@
-# The smallest site, for a first try. It has no fencing, so a network cut causes split brain.
+# The smallest site that fails over by itself. qnetd names a third minion, such as the database's, which needs no pillar.
 # Change the site's name, the minion ids and the addresses. See docs/install.md.
 cmha:
   site: east
+  qnetd: db1.example.com
   pairs:
     cms:
       role: server
