@@ -1,7 +1,7 @@
 # What one does with a clone. Each target installs what it needs.
 .PHONY: demo test test-quick test-lab test-all lab lab-down lint bench bench-clients bench-healing bench-patch bench-sites campaign cibs coverage dist fuzz mutants survival two-faults walk
 
-# FENCING=1: with fencing, and a cut network at the end
+# FENCING=1: with a BMC for each host, in place of the third host
 demo:
 	@FENCING=$(FENCING) test/lab/demo
 

@@ -6,7 +6,8 @@ On booted hosts that have the cluster's packages and nothing else. All figures a
 
 guide       the guide's own commands on CMS1 and CMS2, then on MGMT1 and MGMT2, as guide.py has them;
             nothing is looked at but whether the services have started
-first_run   cmha.orchestrate with README's pillar: preflight before, the firewall, alerts, all verified
+first_run   cmha.orchestrate with README's pillar: preflight before, the key, the quorum device, the
+            watchdogs, the firewall, alerts, all verified
 
 Seconds depend on the machine; the ratio is what counts.
 """
@@ -19,7 +20,7 @@ import time
 import booted
 import figures
 import guide
-import recipes
+from cmhalab import examples
 
 RUNS = 3
 
@@ -36,7 +37,7 @@ def orchestrated(lab):
 def took(lab, way):
     """Seconds of it, from hosts that have the packages."""
     lab.run("restore", "prepared")
-    lab.write_pillar(recipes.readme_in_the_lab())
+    lab.write_pillar(examples.in_the_lab("smallest"))
     began = time.monotonic()
     way(lab)
     return time.monotonic() - began
@@ -54,7 +55,7 @@ def measure(lab):
 
 def main():
     seconds = booted.measured(
-        measure, "what a first run takes isn't", os.environ.get("LAB", "bench")
+        measure, "what a first run takes isn't", os.environ.get("LAB", "bench"), LAB_THIRD="yes"
     )
     if seconds is None:
         return

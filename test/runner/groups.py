@@ -63,6 +63,8 @@ GROUPS = {
     "fencing-levels": _booted("fencing", "fencing_levels"),
     "sbd": _booted("fencing", "sbd"),
     "watchdogs": _booted("fencing", "watchdog"),
+    "third-host": _booted("fencing", "third_host*"),
+    "manual-fencing": _booted("fencing", "manual_fencing"),
     "quorum-device": _booted("fencing", "quorum_device"),
     "fencing": _booted("fencing"),
     "healing-short": _booted("healing", "heal_short"),

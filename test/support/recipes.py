@@ -41,12 +41,6 @@ def pillar(name):
     return yaml.safe_load((EXAMPLES / f"pillar/{name}.sls").read_text())
 
 
-def readme_in_the_lab():
-    """README's pillar as it stands, but for the names and addresses."""
-    text = in_the_lab(yaml.safe_dump(readme(), sort_keys=False))
-    return text.replace(".example.com", "").replace("site: east", "site: lab")
-
-
 def example():
     """pillar.example with its defaults in force: they are the comments without a blank after the sign."""
     text = (_ROOT / "pillar.example").read_text()

@@ -4,8 +4,8 @@ tests tell one story, in their order."""
 import re
 
 import pytest
-from cmhalab.fencing import without_guide
 from cmhalab import orders, settings, waiting
+from cmhalab.fencing import without_guide
 from cmhalab.settings import BMC_PASSWORD as PASSWORD
 from cmhalab.settings import BMC_USER
 from day_two import (

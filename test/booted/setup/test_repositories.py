@@ -1,7 +1,7 @@
 """Preflight asks the real package manager of a bare host for Pacemaker."""
 
 import pytest
-import recipes
+from cmhalab import examples
 from labs import CMS, booted_pair
 
 pytestmark = pytest.mark.lab
@@ -30,7 +30,7 @@ def preflight(lab):
 def test_a_host_is_refused_until_its_repository_is_enabled(ready, suite):
     disable, enable, word = SUITES[suite]
     with booted_pair("repos", LAB_SUITE=suite, LAB_CM="7") as lab:
-        lab.write_pillar(recipes.readme_in_the_lab(), CMS)
+        lab.write_pillar(examples.in_the_lab("guide"), CMS)
         lab.keep_to_cms()
         lab.on("cms2", "sh", "-c", disable)
         code, (finding,) = preflight(lab)

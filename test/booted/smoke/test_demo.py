@@ -1,9 +1,22 @@
-"""`make demo FENCING=1`, as somebody runs it who has just cloned this."""
+"""`make demo`, as somebody runs it who has just cloned this."""
 
 import re
 
 from cmhalab import demo
 from labs import booted, own_name
+
+
+def test_the_demo_cuts_the_network_of_readmes_site_and_warns_of_nothing(ready):
+    settings = {"LAB_THIRD": "yes", "FENCING": "", "LAB_SALT": demo.SALT, "LAB_CM": ""}
+    with booted(own_name("demo"), **settings) as lab:
+        said = lab.run("demo").stdout
+    print(said)
+    assert "\n  qnetd: third\n" in said
+    assert re.findall(r"^.*warning.*$", said, re.MULTILINE | re.IGNORECASE) == []
+    (lost,) = re.findall(r" s  (cms\d) has lost quorum, and was reset\n", said)
+    assert f" s  {lost} has rejoined as the standby, by itself\n" in said
+    assert re.findall(r"^(\w+) +lab +(?:cms|mgmt) ", said, re.MULTILINE) == ["good", "good"]
+    assert said.splitlines()[-1].startswith("verified; the lab keeps running")
 
 
 def test_the_demo_shows_what_changes_and_a_host_that_is_fenced(ready):

@@ -10,9 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 import activity
 import administrator
 import pytest
-import recipes
 import recorded_first_run
-from cmhalab import cloudera
+from cmhalab import cloudera, examples
 from day_two import SERVER, active_node, moved, peer
 from guide import wait_for
 from labs import CMS, MGMT, booted, own_name
@@ -43,11 +42,11 @@ def case(request):
 def lab(ready, case):
     version, salt, suite = case
     plain = f"{salt}-plain"
-    settings = {"LAB_CM": version, "LAB_SALT": plain, "LAB_MINION_SALT": plain}
+    settings = {"LAB_CM": version, "LAB_SALT": plain, "LAB_MINION_SALT": plain, "LAB_THIRD": "yes"}
     with booted(own_name("main"), **settings, **({"LAB_SUITE": suite} if suite else {})) as lab:
         shorten_claim(lab)
         administrator.create(lab)
-        lab.write_pillar(recipes.readme_in_the_lab())
+        lab.write_pillar(examples.in_the_lab("smallest"))
         yield lab
 
 
@@ -114,7 +113,7 @@ def assert_both_pairs_are_built(lab, screen):
         result, service, standby = screen.row(f"lab {pair}")
         assert (result, standby) == ("built", f"standby {peer(host)}")
         assert service.endswith(f" on {host}, started")
-    assert any("docs/fencing.md" in line for line in screen.last("warning: "))
+    assert [line for line in screen.last("warning: ") if "crm isn't installed" not in line] == []
     assert screen.lines[-1].endswith("salt-run cmha.failover cms drill=True")
 
 

@@ -21,10 +21,11 @@ from day_two import (
     orchestrated,
     peer,
     pillar,
+    rejoined,
     served,
     status,
+    wait_until_fencing_has_failed,
 )
-from guide import wait_for
 from labs import CMS, booted_pair, by_id
 
 pytestmark = pytest.mark.lab
@@ -95,9 +96,20 @@ def test_a_lost_key_and_swapped_nodeids_change_nothing(lab):
         orchestrated(lab)
 
 
-def test_sbd_fences_the_active_host(lab):
-    sbd = f"fencing: {{sbd: {{SBD_DEVICE: {DISK}, SBD_WATCHDOG_TIMEOUT: 15}}}}"
+def test_without_fencing_the_standby_waits_for_a_person(lab):
     change_pillar(lab, "stonith-enabled: false", "")
+    orchestrated(lab)
+    victim = active_node(lab)
+    lab.run("crash", victim)
+    wait_until_fencing_has_failed(lab, victim)
+    assert lab.code(peer(victim), "sh", "-c", PAGE) != 0
+    assert acted(lab, "recover", f"is_off={victim}")[2]["error"] is None
+    served(lab, peer(victim))
+    rejoined(lab, victim)
+
+
+def test_sbd_fences_the_active_host(lab):
+    sbd = f"fencing: {{sbd: {{SBD_DEVICE: {DISK}}}}}"
     change_pillar(lab, "site: lab", f"{sbd}\n  site: lab")
     orchestrated(lab)
     victim = active_node(lab)
@@ -106,14 +118,12 @@ def test_sbd_fences_the_active_host(lab):
     back(lab, victim)
 
 
-def test_a_quorum_device_decides_who_goes_on(lab):
+def test_a_quorum_device_is_refused_beside_a_disk_whose_watchdog_is_too_quick(lab):
+    """Five seconds without the disk would reset both hosts."""
     lab.on("master", "systemctl", "start", "salt-minion")
     lab.wait_for_minions("master")
     change_pillar(lab, WITHOUT_DEVICE, WITH_DEVICE)
-    orchestrated(lab)
-    assert [each["votes"] for each in status(lab)[1]["device"].values()] == [True, True]
-    cut = active_node(lab)
-    lab.run("cut", cut)
-    served(lab, peer(cut))
-    wait_for(lab, peer(cut), "corosync-quorumtool -s | grep -q '^Quorate: *Yes'")
-    lab.run("activity.py")
+    before = corosyncs(lab)
+    done = lab.orchestrate()
+    assert (done.code, corosyncs(lab)) == (1, before)
+    assert "Change a disk's times" in done.printed

@@ -189,6 +189,10 @@ def crash_until_noticed(lab, host):
     wait_for(lab, peer(host), f"crm_mon -1 | grep -q 'OFFLINE: . {host} .'")
 
 
+def wait_until_fencing_has_failed(lab, host):
+    wait_for(lab, peer(host), f"stonith_admin --history {host} --verbose | grep -qi failed")
+
+
 def rejoined(lab, host):
     """What was fenced or crashed is switched on by now, or gets its power; then a person has it back."""
     lab.run("boot", host)

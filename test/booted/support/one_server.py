@@ -13,7 +13,7 @@ import one_server_page as page
 import programs
 import recipes
 import yaml
-from cmhalab import site
+from cmhalab import examples, site
 from cmhalab.minions import WARM
 from guide import wait_for
 from labs import HOSTS, MGMT
@@ -65,7 +65,7 @@ def build(lab):
 def _declare(lab):
     top = {"base": {",".join(HOSTS): [{"match": "list"}, "cmha"]}}
     lab.write("master", "/srv/pillar/top.sls", yaml.safe_dump(top))
-    pillar = overlaid(yaml.safe_load(recipes.readme_in_the_lab()), yaml.safe_load(page.PILLAR))
+    pillar = overlaid(yaml.safe_load(examples.in_the_lab("guide")), yaml.safe_load(page.PILLAR))
     pillar["cmha"].update(api=_API, timeouts={"clients": site.LAG_SECONDS})
     lab.write_pillar(yaml.safe_dump(pillar, sort_keys=False), [*HOSTS, *WORKERS])
     save_state(lab, "cloudera_hosts", recipes.state("cloudera_hosts"))

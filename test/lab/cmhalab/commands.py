@@ -157,12 +157,16 @@ def install_cm(words):
 
 
 def asked_for(**defaults):
-    """The settings of the environment. Where it names no Salt or no Cloudera Manager, a lab that is up keeps
-    its own: the demo and the tests leave one standing that has others than `up` would take."""
+    """The settings of the environment. Where it says nothing of Salt, Cloudera Manager or a third host, a lab
+    that is up keeps its own: the demo and the tests leave one standing with others than `up` would take."""
     lab = settings.from_environment()
     if orders.keeper_pid(lab):
         running = orders.ask(lab, "settings")
-        defaults = {"LAB_SALT": running["salt"], "LAB_CM": running["cloudera"]}
+        defaults = {
+            "LAB_SALT": running["salt"],
+            "LAB_CM": running["cloudera"],
+            "LAB_THIRD": "yes" if settings.THIRD in running["hosts"] else "no",
+        }
     return settings.from_environment({**defaults, **os.environ})
 
 

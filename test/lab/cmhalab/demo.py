@@ -1,6 +1,6 @@
-"""The formula at work, on Salt as it was released: two verified pairs from bare hosts, a drill of each, a
-second start that is refused, a crash and its recovery.
-With FENCING=1 a network is cut in place of the crash."""
+"""The formula at work, on Salt as it was released: two verified pairs from bare hosts and README's pillar,
+a drill of each, a second start that is refused, and a cut network.
+With FENCING=1 each host has a BMC, and there is no third host."""
 
 import json
 import os
@@ -11,12 +11,26 @@ from collections import namedtuple
 
 import activity
 
-from . import cloudera, commands, fencing, hosts, inside, minions, orders, settings, waiting
+from . import (
+    cloudera,
+    commands,
+    examples,
+    fencing,
+    hosts,
+    inside,
+    minions,
+    orders,
+    settings,
+    states,
+    waiting,
+)
 from .disk import service_of
 from .settings import FORMULA, LAB, MASTER, LabError, Unverified
 
 ANSWER_TIME = 120
 FENCED_TIME = 120
+RETURN_TIME = 180
+SITE = "/srv/pillar/cmha.sls"
 SALT = "3008-plain"
 PAGE = FORMULA / "demo.html"
 
@@ -24,12 +38,11 @@ Pair = namedtuple("Pair", "name resource hosts")
 
 
 def demo(words):
-    """demo: boots the lab, orchestrates twice, drills each pair, crashes a host and brings it back."""
+    """demo: boots the lab, orchestrates twice, drills each pair, and cuts a host's network."""
     if words:
         raise settings.UsageError("demo")
     fenced = os.environ.get("FENCING", "") not in ("", "0")
-    if fenced:
-        os.environ["LAB_BMC"] = "yes"
+    os.environ["LAB_BMC" if fenced else "LAB_THIRD"] = "yes"
     sys.stdout.reconfigure(line_buffering=True)  # in order with what others print there
     lab = commands.asked_for(LAB_SALT=SALT)
     _title(f"Booting: Salt {lab.salt}, stand-ins for Cloudera Manager {lab.cloudera}")
@@ -40,8 +53,7 @@ def demo(words):
         raise LabError("the lab isn't up")
     print(f"{time.monotonic() - began:6.1f} s  Salt's master and {', '.join(lab.hosts)} are up")
 
-    if fenced:
-        _declare_fencing(lab)
+    (_declare_fencing if fenced else _declare_readme)(lab)
     first = _orchestrate(lab)
     changes = _count_changes(lab)
     second = _orchestrate(lab, ", again")
@@ -58,7 +70,7 @@ def demo(words):
     for pair in pairs:
         if service_of(pair.hosts[0]) == "agent" and lab.init == "systemd":
             _restart_everywhere(lab, pair)
-    (_cut if fenced else _crash)(lab, pairs[0])
+    (_cut_between if fenced else _cut_off)(lab, pairs[0])
     _salt_run(lab, "cmha.status")
     _never_twice(lab, began)
     _fetch_page(lab)
@@ -109,15 +121,26 @@ def _whereabouts(lab, pair):
     return hosts[0]
 
 
+def _declare_readme(lab):
+    _title("README's pillar, with the lab's names and addresses")
+    site = examples.in_the_lab("smallest")
+    if len(lab.pairs) == 1:
+        site = states.pair_alone(site, *lab.pairs)
+    _write_pillar(lab, site)
+    print(site.rstrip())
+
+
 def _declare_fencing(lab):
     """Each host has a BMC, and pillar says so before anything is orchestrated."""
     _title("Fencing in pillar")
-    path = "/srv/pillar/cmha.sls"
-    before = inside.run(lab, MASTER, "cat", path)
-    site = fencing.for_a_busy_machine(lab, before)
-    inside.run(lab, MASTER, "sh", "-c", 'printf %s "$1" > "$2"', "sh", site, path)
-    inside.run(lab, MASTER, "salt", "*", "saltutil.refresh_pillar", "wait=True")
+    site = fencing.for_a_busy_machine(lab, inside.run(lab, MASTER, "cat", SITE))
+    _write_pillar(lab, site)
     print(site[: site.index("site: lab")].rstrip())
+
+
+def _write_pillar(lab, site):
+    inside.run(lab, MASTER, "sh", "-c", 'printf %s "$1" > "$2"', "sh", site, SITE)
+    inside.run(lab, MASTER, "salt", "*", "saltutil.refresh_pillar", "wait=True")
 
 
 def _salt_run(lab, *words, remark=""):
@@ -143,22 +166,41 @@ def _restart_everywhere(lab, pair):
     _verify(lab, pair, active)
 
 
-def _crash(lab, pair):
-    """The active host loses its power: the service runs on the other."""
+def _cut_off(lab, pair):
+    """The active host loses its network, and nobody types anything."""
     lost = _whereabouts(lab, pair)
     left = _other(pair, lost)
-    _title(f"{pair.name}: {lost} loses its power")
+    _title(f"{pair.name}: the network cable of {lost} is pulled")
+    booted = hosts.boots(lab, lost)
     start = time.monotonic()
-    orders.ask(lab, "crash", lost)
-    _wait_for_service(lab, pair, left)
-    print(f"{time.monotonic() - start:6.1f} s  {pair.resource} serves on {left}")
-    hosts.boot(lab, [lost])
-    print(f"{time.monotonic() - start:6.1f} s  {lost} has booted")
-    _back(lab, lost)
+
+    def tell(text):
+        print(f"{time.monotonic() - start:6.1f} s  {text}")
+
+    orders.ask(lab, "cut", lost)
+    try:
+        waiting.wait_until(
+            lambda: hosts.boots(lab, lost) > booted, FENCED_TIME, lambda: f"{lost} wasn't reset"
+        )
+        tell(f"{lost} has lost quorum, and was reset")
+        _wait_for_service(lab, pair, left)
+        tell(f"{pair.resource} serves on {left}")
+    finally:
+        orders.ask(lab, "heal", lost)
+    tell("the cable is plugged in again")
+    is_online = f"crm_mon -1 | grep -q 'Online: .* {lost} '"
+    waiting.wait_until(
+        lambda: _succeeds(lab, left, "sh", "-c", is_online),
+        RETURN_TIME,
+        lambda: f"{lost} hasn't rejoined",
+    )
+    inside.run(lab, left, "crm_resource", "--wait")
+    minions.wait_for(lab, [lost])
+    tell(f"{lost} has rejoined as the standby, by itself")
     _verify(lab, pair, left)
 
 
-def _cut(lab, pair):
+def _cut_between(lab, pair):
     """The network between a pair's hosts is cut: one of them is fenced, the service runs on the other."""
     first, second = pair.hosts
     if _whereabouts(lab, pair) == first:  # whose fencing waits: so that one sees it move
@@ -225,9 +267,14 @@ def _succeeds(lab, host, *command):
 
 def _never_twice(lab, since):
     """No service was active on two hosts at once, by what the services themselves wrote down."""
-    for twice in activity.overlaps(activity.read(lab.shared / activity.LOG, since)):
+    spells = activity.read(lab.shared / activity.LOG, since)
+    for twice in activity.overlaps(spells):
         both = " and ".join(twice.hosts)
         raise Unverified(f"{twice.service} was active on {both} at once, at {twice.start:.2f}")
+    _title("Where the server ran, by its own log: on one host at a time")
+    for spell in spells:
+        if spell.service == "cloudera-scm-server":
+            print(f"{spell.start - since:6.1f} s to {spell.end - since:6.1f} s  {spell.host}")
 
 
 def _title(text):

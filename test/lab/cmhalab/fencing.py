@@ -4,7 +4,6 @@ import re
 
 from .settings import BMC_PASSWORD, BMC_USER
 
-
 GUIDE = "stonith-enabled: false, "
 
 

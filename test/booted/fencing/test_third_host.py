@@ -1,0 +1,144 @@
+"""A pair with ``qnetd: MINION``, whose minions have a domain that `uname -n` lacks. The tests tell one story,
+in their order. The watchdog is the lab's stand-in for softdog."""
+
+import re
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import watchdogs
+from cmhalab.settings import THIRD
+from day_two import PAGE, SERVER, acted, at_rest, peer, served, status
+from guide import wait_for
+from labs import CMS
+
+pytestmark = pytest.mark.lab(
+    begins="converged cms", cloudera="7", third="yes", domain="example.com"
+)
+
+BACK = 300  # seconds for a boot, the wait after it, the wait for the peer, and a start
+
+
+def minion(host):
+    return f"{host}.example.com"
+
+
+def active(lab):
+    (node,) = status(lab)[1]["service"]["nodes"]
+    return node.partition(".")[0]
+
+
+def cables(lab, order):
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda host: lab.run(order, host), CMS))
+
+
+def assert_whole(lab):
+    """Both hosts are in the cluster, one of them serves, and there never were two servers."""
+    for host in CMS:
+        wait_for(lab, host, "crm_mon -1 | grep -q 'Online: . cms1.* cms2'", BACK)
+    at_rest(lab, "cms1", BACK)
+    lab.wait_for_minions(*CMS)
+    served(lab, active(lab))
+    code, report = status(lab)
+    assert (code, report["problems"], report["twice"]) == (0, [], [])
+    lab.run("activity.py")
+
+
+def list_resets(lab, since):
+    return [host for host in CMS for _ in watchdogs.resets(lab, host, since)]
+
+
+def test_the_watchdogs_are_armed_and_a_second_run_changes_nothing(lab):
+    assert [watchdogs.is_armed(lab, host) for host in CMS] == [True, True]
+    done = lab.orchestrate()
+    assert (done.code, done.changed, done.warnings) == (0, {}, [])
+    assert_whole(lab)
+
+
+def test_a_network_that_is_away_for_15_seconds_resets_nobody(lab):
+    began = time.monotonic()
+    cables(lab, "cut")
+    time.sleep(15)  # the fault's length
+    cables(lab, "heal")
+    for host in CMS:
+        wait_for(lab, host, "test ! -e /var/lib/cmha-quorum-1/lost")
+    assert_whole(lab)
+    assert list_resets(lab, began) == []
+
+
+def test_a_host_that_is_cut_off_is_reset_and_comes_back(lab):
+    cut, began = active(lab), time.monotonic()
+    lab.run("cut", cut)
+    reset = watchdogs.wait_for_reset(lab, cut, began)
+    served(lab, peer(cut))
+    (spell,) = (each for each in lab.active(began) if each.host == peer(cut))
+    assert reset.at < spell.start
+    lab.run("heal", cut)
+    assert_whole(lab)
+    assert list_resets(lab, began) == [cut]
+
+
+def test_the_watchdog_resets_a_host_whose_sbd_is_frozen(lab):
+    cut, began = active(lab), time.monotonic()
+    lab.run("cut", cut)
+    lab.on(cut, "systemctl", "kill", "--signal=STOP", "sbd")
+    assert watchdogs.wait_for_reset(lab, cut, began).by == "watchdog"
+    served(lab, peer(cut))
+    lab.run("heal", cut)
+    assert_whole(lab)
+
+
+def test_both_hosts_come_back_after_a_long_time_without_a_network(lab):
+    began = time.monotonic()
+    cables(lab, "cut")
+    for host in CMS:
+        watchdogs.wait_for_reset(lab, host, began)
+    for host in CMS:
+        wait_for(lab, host, "systemctl is-active --quiet pacemaker", BACK)
+    cables(lab, "heal")
+    assert_whole(lab)
+    assert list_resets(lab, began) == CMS
+
+
+def test_the_way_that_pause_names_resets_nobody(lab):
+    here, began = active(lab), time.monotonic()
+    shown = lab.typed("cmha.pause", "cms", "confirm=True")[1]
+    stop, start = re.search(r"(salt -L .*?stop)\. .*: (salt-run .*)", shown).groups()
+    lab.on("master", "sh", "-c", stop)
+    assert [watchdogs.is_armed(lab, host) for host in CMS] == [False, False]
+    assert lab.code(here, "sh", "-c", PAGE) == 0
+    print(lab.on("master", "sh", "-c", start, check=False))
+    assert acted(lab, "resume", "cms")[:2] == (0, [])
+    assert_whole(lab)
+    assert [(each.service, each.host) for each in lab.active(began)] == [(SERVER, here)]
+    assert list_resets(lab, began) == []
+
+
+def test_a_crashed_host_stays_out(lab):
+    victim = active(lab)
+    lab.run("crash", victim)
+    served(lab, peer(victim))
+    lab.run("boot", victim)
+    assert lab.on(victim, "systemctl", "list-jobs", "--no-legend") == ""
+    assert lab.code(victim, "pidof", "corosync") != 0
+
+
+def test_a_sole_host_serves_again_when_the_third_host_is_back(lab):
+    sole, began = active(lab), time.monotonic()
+    lab.run("crash", THIRD)
+    watchdogs.wait_for_reset(lab, sole, began)
+    lab.run("boot", THIRD)
+    served(lab, sole, BACK)
+    assert acted(lab, "rejoin", minion(peer(sole)))[0] == 0
+    assert_whole(lab)
+
+
+def test_a_whole_pair_misses_nothing_while_the_third_host_reboots(lab):
+    began = time.monotonic()
+    with lab.client() as seen:
+        lab.run("reboot", THIRD)
+        for host in CMS:
+            wait_for(lab, host, "corosync-quorumtool -s | grep -q 'A,V,NMW.*local'")
+    assert (seen["missed"], list_resets(lab, began)) == ([], [])
+    assert_whole(lab)
