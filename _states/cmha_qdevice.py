@@ -132,7 +132,8 @@ def votes(name, port=None, timeout=120):
         "result": False,
         "comment": (
             f"after {timeout} s the quorum device {name} doesn't vote on {__grains__['id']}: "
-            f"{status['state']}; check corosync-qnetd on {name}, and the TCP connection to it"
+            f"{status['state']}; journalctl -u corosync-qnetd on {name} says why. The device rejects a "
+            "cluster that has the name of another, and a certificate that it hasn't signed"
         ),
     }
 

@@ -1,5 +1,5 @@
 """Fencing by SBD with a disk that both hosts share, which cmha sets up while the pair runs; without a
-watchdog, since none can be had here. The tests tell one story, in their order."""
+watchdog, which test/booted/smoke/test_short.py has. The tests tell one story, in their order."""
 
 import os
 import re
@@ -55,12 +55,16 @@ def restart_on(lab, host):
     at_rest(lab, host)
 
 
+def rename_slot(lab, old, new):
+    lab.on("cms2", "sed", "-i", f"/^SBD_OPTS=/s/-n {old}/-n {new}/", "/etc/default/sbd")
+
+
 def start_sbd_of_cms2_by_another_name(lab):
     if active_node(lab) == "cms2":
         lab.runner("cmha.failover", "cms")
-    lab.on("cms2", "hostname", "cms2.example.com")
+    rename_slot(lab, "cms2", "cms2.example.com")
     restart_on(lab, "cms2")
-    lab.on("cms2", "hostname", "cms2")
+    rename_slot(lab, "cms2.example.com", "cms2")
 
 
 def test_a_disk_without_sbd_is_one_line(lab):
@@ -87,7 +91,7 @@ def test_a_disk_that_holds_something_is_left_as_it_is(lab):
 def test_a_missing_watchdog_is_one_line(lab):
     site = lab.on("master", "cat", SITE)
     lab.write_pillar(site.replace("/dev/null", "/dev/watchdog"), CMS)
-    refused(lab, "cms2: … /dev/watchdog … modprobe softdog")
+    refused(lab, "cms2: … /dev/watchdog … to use softdog")
     # nor does a highstate bring it: with SBD's package alone, Corosync wouldn't start after the next boot
     for states in lab.state(CMS).values():
         assert all(each["result"] for each in states.values()), states
@@ -182,10 +186,10 @@ def test_no_cluster_counts_on_a_disk_that_sbd_watches_no_more(lab):
 
 
 def test_status_says_when_a_host_has_another_name_than_its_slot(lab):
-    lab.on("cms2", "hostname", "cms2.example.com")
-    said = "fence-cms2: … slot cms2 … slot cms2.example.com … uname -n"
+    rename_slot(lab, "cms2", "cms2.example.com")
+    said = "fence-cms2: … slot cms2 … slot cms2.example.com"
     assert any(has_facts(line, said) for line in faults(lab))
-    lab.on("cms2", "hostname", "cms2")
+    rename_slot(lab, "cms2.example.com", "cms2")
     it_is_good(lab)
 
 
@@ -249,13 +253,15 @@ def test_two_disks_of_one_name_are_seen(lab, tmp_path):
     it_is_good(lab)
 
 
-def test_no_host_is_restarted_that_would_take_another_slot(lab):
+def test_a_host_with_another_name_in_the_kernel_keeps_its_slot(lab):
+    if active_node(lab) == "cms2":
+        lab.runner("cmha.failover", "cms")
     lab.on("cms2", "hostname", "cms2.example.com")
-    done = lab.orchestrate()
+    restart_on(lab, "cms2")
+    slot = lab.library("cms2", "cmha_sbd.slot_taken")
     lab.on("cms2", "hostname", "cms2")
-    said = "fence-cms2: … slot cms2 … slot cms2.example.com … uname -n"
-    assert any(has_facts(line, said) for line in done.failed), done.printed
-    assert not any(name.startswith("lab cms: ") for name in done.steps)
+    assert slot == "cms2"
+    it_is_good(lab)
 
 
 def test_the_second_hosts_sbd_keeps_the_pair_in_maintenance_mode_too(lab):

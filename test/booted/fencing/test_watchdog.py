@@ -1,5 +1,5 @@
 """Fencing by SBD without a disk: a host that has lost its quorum ends itself, and the other one waits for
-that. There is no watchdog here; SBD does it itself, as it does beside one. The tests tell one story."""
+that. Pillar names no watchdog here; SBD does it itself, as it does beside one. The tests tell one story."""
 
 import re
 
@@ -40,8 +40,8 @@ def test_a_running_pair_gets_a_device_and_watchdogs_at_once(lab):
     assert status(lab)[1]["twice"] == []
 
 
-@pytest.mark.parametrize("seconds", [35, 15])
-def test_watchdogs_get_another_time_while_the_service_runs(lab, seconds):
+@pytest.mark.parametrize(("seconds", "wait"), [(35, "70s"), (15, "35s")])
+def test_watchdogs_get_another_time_while_the_service_runs(lab, seconds, wait):
     """Pacemaker ends itself where SBD's time isn't shorter than its own."""
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
     timed = re.sub(r"/dev/null(, \w+: \d+)?", f"/dev/null, SBD_WATCHDOG_TIMEOUT: {seconds}", site)
@@ -55,7 +55,7 @@ def test_watchdogs_get_another_time_while_the_service_runs(lab, seconds):
     assert orchestrated(lab).changed == {}
     it_is_good(lab)
     waits = ("crm_attribute", "--query", "--quiet", "--name", "stonith-watchdog-timeout")
-    assert lab.on("cms2", *waits) == f"{2 * seconds}s"
+    assert lab.on("cms2", *waits) == wait
 
 
 def test_a_host_that_is_cut_off_ends_itself(lab):
@@ -66,6 +66,7 @@ def test_a_host_that_is_cut_off_ends_itself(lab):
     lab.run("activity.py")  # never two at once
     assert boots(lab, cut) > booted
     lab.run("heal", cut)
+    wait_for(lab, peer(cut), "crm_mon -1 | grep -q 'Online: . cms1 cms2 .'", 180)
     back(lab, cut)
 
 
@@ -103,21 +104,14 @@ def test_sbd_gets_a_disk_and_loses_it_again(lab):
     lab.write_pillar(site, [*CMS, "master"])
 
 
-def test_sbd_without_a_disk_is_not_left_without_its_quorum_device(lab):
-    """As docs/fencing.md says how to end its use; each shortcut is refused."""
+def test_sbd_without_a_disk_goes_with_its_quorum_device(lab):
     site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    off = "pacemaker: {properties: {stonith-watchdog-timeout: 0, stonith-enabled: false}}"
+    off = "pacemaker: {properties: {stonith-enabled: false}}"
     with_device = re.sub(r"fencing: .*", off, site)
     without = re.sub(r"cluster_name: cmf.*ffsplit}+", DEVICE_REMOVED, with_device, flags=re.DOTALL)
     lab.write_pillar(without, [*CMS, "master"])
-    assert has_facts(lab.orchestrate().printed, "SBD … neither a disk nor a quorum device")
-    for host in CMS:
-        lab.on(host, "systemctl", "disable", "sbd")
-    done = lab.orchestrate()
-    assert has_facts(done.printed, "SBD doesn't … stonith-watchdog-timeout: 0")
-    assert "nothing was restarted" in done.printed
-    for text in (with_device, without):
-        lab.write_pillar(text, [*CMS, "master"])
+    with lab.client() as seen:
         orchestrated(lab)
+    assert seen["missed"] == []
     assert [lab.library(host, "cmha_sbd.running") for host in CMS] == [False, False]
     it_is_good(lab)

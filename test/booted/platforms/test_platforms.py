@@ -8,7 +8,8 @@ from dataclasses import dataclass
 
 import pytest
 import yaml
-from cmhalab.settings import LOOK_ALIKES
+from cmhalab import fencing
+from cmhalab.settings import LOOK_ALIKES, THIRD
 from day_two import served
 from labs import CMS, HERE, HOSTS, booted
 
@@ -16,11 +17,8 @@ pytestmark = pytest.mark.lab
 
 SERVICE = {"cms": "cloudera-scm-server", "mgmt": "cloudera-scm-agent"}
 DAEMONS = ("corosync", "pacemaker")
-THIRD = "third"  # where there is a host for a quorum device
 ROLE = "role: server"
-DEVICE = """role: server
-      qnetd: third
-      corosync: {quorum: {device: {model: net, votes: 1, net: {host: 192.0.2.31, algorithm: ffsplit}}}}"""
+SITE = "/srv/pillar/cmha.sls"
 
 
 @dataclass(frozen=True)
@@ -96,6 +94,8 @@ def lab(ready, name, platform):
     with booted(name.replace(".", "-"), **platform.environment) as lab:
         if "mgmt" not in platform.pairs:
             lab.keep_to_cms()
+        if platform.third:
+            lab.write_pillar(fencing.with_guide(lab.on("master", "cat", SITE)), platform.hosts)
         yield lab
 
 
@@ -260,7 +260,7 @@ def test_the_other_host_takes_over_after_a_crash(lab, platform, orchestrated):
 
 @not_for_look_alikes
 def test_a_change_rolls_through_a_pair_below_its_service(lab, platform, orchestrated):
-    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    site = lab.on("master", "cat", SITE)
     lab.write_pillar(site.replace("cluster_name: cmf", "cluster_name: cmg"), platform.hosts)
     with lab.client() as seen:
         done = lab.orchestrate()
@@ -302,7 +302,7 @@ def test_a_newer_package_rolls_through_a_pair_below_its_service(lab, platform, o
     for name in names:
         brought = {lab.run("on", host, "sh", "-s", name, stdin=script).stdout for host in CMS}
         (versions[name],) = (each.strip() for each in brought)
-    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
+    site = lab.on("master", "cat", SITE)
     pinned = f"{ROLE}\n      versions: {json.dumps(versions)}"
     lab.write_pillar(site.replace(ROLE, pinned), platform.hosts)
     with lab.client() as seen:
@@ -320,11 +320,9 @@ def test_a_newer_package_rolls_through_a_pair_below_its_service(lab, platform, o
 def test_a_pair_gets_a_quorum_device(lab, platform, orchestrated):
     if not platform.third:
         pytest.skip("not applicable: it has no third host")
-    if lab.code(THIRD, "sh", "-c", "command -v firewall-cmd") == 0:  # the administrator's part
-        for kept in ([], ["--permanent"]):
-            lab.on(THIRD, "firewall-cmd", *kept, "--add-port=5403/tcp")
-    site = lab.on("master", "cat", "/srv/pillar/cmha.sls")
-    lab.write_pillar(site.replace(ROLE, DEVICE), [*platform.hosts, THIRD])
+    site = lab.on("master", "cat", SITE)
+    safe = fencing.without_guide(site).replace(ROLE, f"{ROLE}\n      qnetd: {THIRD}")
+    lab.write_pillar(safe, [*platform.hosts, THIRD])
     with lab.client() as seen:
         done = lab.orchestrate()
     assert (done.code, done.failed) == (0, []), done.printed
@@ -333,8 +331,7 @@ def test_a_pair_gets_a_quorum_device(lab, platform, orchestrated):
     votes = {"state": "Connected", "tls": True, "votes": True}
     assert (code, data["sites"]["lab"]["cms"]["device"]) == (0, dict.fromkeys(CMS, votes))
     assert lab.on(THIRD, "systemctl", "is-enabled", "corosync-qnetd") == "enabled"
-    removed = ROLE + "\n      corosync: {quorum: {two_node: 1}}"
-    lab.write_pillar(site.replace(ROLE, removed), [*platform.hosts, THIRD])
+    lab.write_pillar(site, [*platform.hosts, THIRD])
     assert lab.orchestrate().code == 0
     assert lab.faults() == []
 

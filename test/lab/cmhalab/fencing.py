@@ -2,7 +2,7 @@
 
 import re
 
-from .settings import BMC_PASSWORD, BMC_USER
+from .settings import BMC_PASSWORD, BMC_USER, THIRD
 
 GUIDE = "stonith-enabled: false, "
 
@@ -10,6 +10,12 @@ GUIDE = "stonith-enabled: false, "
 def without_guide(site):
     """The site's pillar without the guide's word on fencing. With nothing else, that is manual fencing."""
     return site.replace(GUIDE, "")
+
+
+def with_guide(site):
+    """The site's pillar with that word, and without the third host."""
+    site = re.sub(rf"^ *qnetd: {THIRD}\b.*\n", "", without_guide(site), flags=re.MULTILINE)
+    return site.replace("properties: {", f"properties: {{{GUIDE}", 1)
 
 
 def declared(lab, site, password=BMC_PASSWORD, packages=None):

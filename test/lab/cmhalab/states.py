@@ -245,10 +245,7 @@ def _keep_pillar_to(lab):
     text = pillar.read_text()
     if len(lab.pairs) == 1:
         text = pair_alone(text, *lab.pairs)
-    if THIRD not in lab.hosts:
-        text = re.sub(rf"^ *qnetd: {THIRD}\b.*\n", "", text, flags=re.MULTILINE)
-    else:
-        text = fencing.without_guide(text)
+    text = fencing.without_guide(text) if THIRD in lab.hosts else fencing.with_guide(text)
     for host in lab.nodes:
         text = text.replace(f" {host}: {{", f" {lab.minion_id(host)}: {{")
     pillar.write_text(text)
