@@ -1,8 +1,9 @@
 # A site without a load balancer: Pacemaker moves an address with each service, within the pair's subnet.
 # Change the site's name, the minion ids, the addresses, and each pair's floating IP (twice) with its netmask.
-# Add fencing from another example. See docs/recipes.md, A floating IP.
+# Also change qnetd, the minion id of a third host, such as the database's. See docs/recipes.md, A floating IP.
 cmha:
   site: east
+  qnetd: db1.example.com
   pairs:
     cms:
       role: server

@@ -1,4 +1,4 @@
-# A site that can't fence, but has a third host to break the tie. That protects less than fencing does.
+# A site with a third host, as in smallest.sls, where pillar names that host's address and the device's settings.
 # Change the site's name, the minion ids and the addresses, also those of the third host, which needs no pillar.
 # See docs/fencing.md, Quorum device.
 cmha:

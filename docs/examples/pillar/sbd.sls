@@ -1,4 +1,4 @@
-# A site without BMCs. Each host needs a watchdog, and each pair a small, empty disk that its hosts share.
+# A site without BMCs or a third host. Each pair needs a small, empty disk that its hosts share.
 # Change the site's name, the minion ids, the addresses and the two disks. See docs/fencing.md, SBD.
 cmha:
   site: east

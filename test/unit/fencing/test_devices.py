@@ -412,8 +412,8 @@ def test_the_recipe_of_sbd_without_a_disk(site_model):
         "cluster-recheck-interval": "1min",
         "no-quorum-policy": "stop",
         "stonith-enabled": "true",
-        "stonith-watchdog-timeout": "70s",
-        "stonith-timeout": "80s",
+        "stonith-watchdog-timeout": "75s",
+        "stonith-timeout": "85s",
     }
     assert list(pair["pacemaker"]["primitives"]) == ["cloudera-scm-server"]
     assert pair["fencing"]["doubts"] == []

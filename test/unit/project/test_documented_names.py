@@ -42,6 +42,7 @@ NAMES = {
         "cmha.mapped": ("saltenv", ""),
         "cmha.refused": ("error", ""),
         "cmha_corosync.leave": ("", ""),
+        "cmha_corosync.stop": ("", ""),
         "cmha_maintenance.status": ("", ""),
         "cmha_pause.probe": ("resource", ""),
         "cmha_roles.forget": ("", ""),
@@ -65,8 +66,8 @@ NAMES = {
 }
 STATE_FILES = (
     "init orchestrate/init agent alerts autostart boot clean cluster corosync fence_passwords fencing "
-    "firewall guard heal hold host identity joined managed no_guard no_heal no_hold packages qdevice qnetd "
-    "resource sbd sbd_guard server start upgrades verify"
+    "firewall guard heal hold host identity joined managed manual_fencing no_guard no_heal no_hold packages "
+    "qdevice qnetd resource sbd sbd_guard server start upgrades verify"
 )
 SERVED_FILES = "map.jinja files/check-export.sh files/one-server.sh files/prometheus-rules.yaml"
 

@@ -12,17 +12,27 @@ from _cmha.util.mappings import overlaid
 FILES = sorted(
     path for path in recipes.EXAMPLES.rglob("*") if path.is_file() and path.suffix != ".md"
 )
-# By example: its pairs, whether they fence, and whether they have a quorum device
+# By example: its pairs, what fences them, and whether they have a quorum device
 SETUPS = {
-    "smallest": (["cms", "mgmt"], False, False),
-    "ipmi": (["cms", "mgmt"], True, False),
-    "production": (["cms", "mgmt"], True, False),
-    "vmware": (["cms", "mgmt"], True, False),
-    "sbd": (["cms", "mgmt"], True, False),
-    "quorum-device": (["cms", "mgmt"], False, True),
-    "floating-ip": (["cms", "mgmt"], False, False),
-    "management-service": (["mgmt"], True, False),
+    "smallest": (["cms", "mgmt"], "watchdogs", True),
+    "ipmi": (["cms", "mgmt"], "devices", False),
+    "production": (["cms", "mgmt"], "devices", False),
+    "vmware": (["cms", "mgmt"], "devices", False),
+    "sbd": (["cms", "mgmt"], "devices", False),
+    "quorum-device": (["cms", "mgmt"], "watchdogs", True),
+    "floating-ip": (["cms", "mgmt"], "watchdogs", True),
+    "management-service": (["mgmt"], "devices", False),
+    "guide": (["cms", "mgmt"], "nothing", False),
 }
+
+
+def what_fences(pair):
+    fencing = pair["fencing"]
+    if pair["pacemaker"]["properties"]["stonith-enabled"] == "false":
+        return "nothing"
+    if fencing["is_manual"]:
+        return "a person"
+    return "devices" if fencing["devices"] else fencing["sbd"] and "watchdogs"
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.name)
@@ -44,7 +54,7 @@ def test_cmha_takes_a_pillar_without_a_doubt(site_model, path):
     assert [pair["pair"] for pair in pairs] == names
     for pair in pairs:
         assert pair["doubts"] == pair["fencing"]["doubts"] == []
-        assert (pair["pacemaker"]["properties"]["stonith-enabled"] == "true") is fences
+        assert what_fences(pair) == fences
         assert bool(pair["qnetd"]) is has_device
 
 
@@ -59,8 +69,14 @@ def test_only_the_smallest_pillar_is_printed_whole(formula):
     assert whole == [("README.md", recipes.pillar("smallest")["cmha"])]
 
 
-@pytest.mark.parametrize("name", ["ipmi", "vmware", "sbd", "quorum-device"])
-def test_the_page_on_fencing_shows_a_part_of_the_example(name):
+@pytest.mark.parametrize(
+    ("page", "name"),
+    [
+        *(("fencing", name) for name in ("smallest", "ipmi", "vmware", "sbd", "quorum-device")),
+        ("guide", "guide"),
+    ],
+)
+def test_a_page_shows_a_part_of_the_example(page, name):
     example = recipes.pillar(name)["cmha"]
-    parts = recipes.pillars_on("docs/fencing.md")
+    parts = recipes.pillars_on(f"docs/{page}.md")
     assert [part for part in parts if overlaid(example, part) == example]

@@ -91,7 +91,7 @@ def test_every_page_and_section_that_the_source_names_is_there():
         (source.name, name, section)
         for source in SOURCES
         for name, section in re.findall(
-            r'([\w-]+\.md)\b(?:,\s+"?([A-Z]\w*(?: [A-Za-z]+)*))?', source.read_text()
+            r'([\w-]+\.md)\b(?:,\s+"?([A-Z]\w*(?: [A-Za-z]+(?:\'s)?)*))?', source.read_text()
         )
     ]
     lost = [

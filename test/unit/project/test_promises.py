@@ -380,7 +380,8 @@ def state_files(pure, formula, **pair):
 
 
 def test_the_page_of_commands_has_each_step(pure, docs, formula):
-    files = state_files(pure, formula, qnetd="h3", wants_certificate=True, has_fence_devices=True)
+    device = {"qnetd": "h3", "finds_device": True, "wants_certificate": True}
+    files = state_files(pure, formula, has_fence_devices=True, **device)
     table = docs[formula / "docs/commands.md"].partition("## orchestrate")[2].partition("\n## ")[0]
     missing = sorted(files - set(re.findall(r"`cmha\.(\w+)`", table)))
     assert not missing, "write a row into docs/commands.md, orchestrate"
