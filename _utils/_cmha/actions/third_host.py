@@ -57,12 +57,13 @@ def find_namesake(opts: Opts, pair: Pair, facts: Mapping[str, Fitness]) -> list[
     if (
         not pair["qnetd"]
         or len(facts) < 2
-        or not all(each["device_is_new"] for each in facts.values())
+        or not all(each.get("device_is_new") for each in facts.values())
     ):
         return []
     third, name = pair["qnetd"], pair["cluster_name"]
     command = ["corosync-qnetd-tool", "-l", "-c", name]
-    said = Master(opts).ask([third], "cmd.run_stdout", command, ignore_retcode=True)[third]
+    how = {"python_shell": False, "ignore_retcode": True}
+    said = Master(opts).ask([third], "cmd.run_stdout", command, **how)[third]
     if isinstance(said, Interrupted):
         raise said
     own = {address for each in facts.values() for address in each["addresses"]}
