@@ -7,6 +7,7 @@ from salt.exceptions import CommandExecutionError
 from wording import has_facts
 
 from _cmha.cib import configuration as cib
+from _cmha.host.sbd import sbd_disk
 
 STONITH, FENCING = "stonith-watchdog-timeout", "fencing-watchdog-timeout"
 NODE = os.uname().nodename
@@ -22,19 +23,26 @@ class Disks(dict):
 @pytest.fixture
 def sbd(load_file, tmp_path):
     """The module on a host where SBD runs."""
+    unfit_watchdogs = {}
     module = load_file(
         "host/sbd/cmha_sbd.py",
         salt={
             "cmha_services.at_boot": lambda name: name == "sbd" and module.enabled,
             "cmha_bounded.run": lambda command: {"stdout": module.units[" ".join(command)]},
             "sbd_disk.head": lambda disk: module.disks[disk],
-            "sbd_disk.unfit": lambda disk, watchdog: module.unfit_disks.get((disk, watchdog)),
+            "sbd_disk.unfit": lambda disk, wanted: module.unfit_disks.get(
+                (disk, wanted["timeout"])
+            ),
+            "sbd_disk.too_quick": sbd_disk.too_quick,
+            "watchdog.why_unfit": unfit_watchdogs.get,
             "started_with.note": lambda what, daemon, now: module.noted.append(now),
             "started_with.digest": lambda what, daemon, now: [*module.noted, now][0],
         },
+        grains={"init": "systemd"},
     )
     module.disks, module.unfit_disks, module.noted = Disks(), {}, []
-    module.enabled, module.units = False, {"systemctl cat sbd.service": ""}
+    module.enabled, module.units, module.unfit_watchdogs = False, {}, unfit_watchdogs
+    module.DROP_IN = str(tmp_path / "cmha.conf")
     module._PROC = str(tmp_path)
     module._PID = (str(tmp_path / "nowhere"), str(tmp_path / "sbd.pid"))
     module._SETTINGS = (str(tmp_path / "nowhere"), str(tmp_path / "settings"))
@@ -53,12 +61,9 @@ def gives_time(load_file, sbd):
 @pytest.fixture
 def devices(load_file, sbd):
     """The module for fence devices on that host."""
-    sbd.__salt__.update(
-        {
-            f"cmha_sbd.{name}": getattr(sbd, name)
-            for name in "running watched read_disks slot slot_taken goes_by_quorum timeout".split()
-        }
-    )
+    names = "running watched read_disks slot slot_taken goes_by_quorum timeout why_not_found"
+    sbd.__salt__.update({f"cmha_sbd.{name}": getattr(sbd, name) for name in names.split()})
+    sbd.__salt__["crm_agents.parameters"] = lambda agent: {"disable_timeout": {}}
     sbd.__salt__["crm.node"] = lambda: NODE
     return load_file("host/sbd/sbd_devices.py", salt=sbd.__salt__)
 
@@ -158,6 +163,38 @@ def test_a_disk_whose_time_is_longer_than_pacemakers(  # noqa: PLR0917
         assert has_facts(line, "after 60 s … pcmk_reboot_timeout: 120s")
 
 
+BEFORE_4_7, SINCE_4_7 = {"power_timeout": {}}, {"power_timeout": {}, "disable_timeout": {}}
+
+
+@pytest.mark.parametrize(
+    ("known", "params", "msgwait", "gives_up"),
+    [
+        (BEFORE_4_7, {}, 10, False),
+        (BEFORE_4_7, {}, 20, True),
+        (BEFORE_4_7, {"power_timeout": "60"}, 59, False),
+        (BEFORE_4_7, {"power_timeout": "60"}, 60, True),
+        (SINCE_4_7, {}, 120, False),
+        (SINCE_4_7, {"power_timeout": "60"}, 120, False),  # cmha's, on a disk prepared by hand
+        (SINCE_4_7, {"power_timeout": "60", "disable_timeout": "false"}, 120, True),
+        (SINCE_4_7, {"power_timeout": "0", "disable_timeout": "false"}, 120, False),
+    ],
+)
+def test_an_agent_that_gives_up_before_the_disks_msgwait(  # noqa: PLR0917
+    sbd, devices, known, params, msgwait, gives_up
+):
+    sbd.disks["/dev/a"] = {"msgwait": msgwait}
+    sbd.__salt__["crm_agents.parameters"] = lambda agent: known
+
+    def why(agent="stonith:fence_sbd", **more):
+        disk = {"devices": "/dev/a", "sbd_device": "/dev/a"}
+        return devices.too_slow(agent, {**disk, **params, **more}, 160_000)
+
+    advised = f"{msgwait} s … gives up … power_timeout: {msgwait + 10}"
+    assert has_facts(why(), advised) if gives_up else why() is None
+    assert why(power_timeout=str(msgwait + 10)) is None
+    assert why("stonith:external/sbd") is None
+
+
 @pytest.mark.parametrize("agent", ["stonith:fence_sbd", "stonith:fence_ipmilan"])
 def test_who_does_not_say_how_long_it_waits_is_not_too_slow(devices, agent):
     assert devices.too_slow(agent, {"devices": "/dev/a"}, 1) is None
@@ -206,7 +243,7 @@ def test_one_disk_may_have_two_names(devices, tmp_path):
     [
         ("", "-1", True),
         ("SBD_WATCHDOG_TIMEOUT=30", "70s", True),
-        ("SBD_WATCHDOG_TIMEOUT=35", "70s", False),
+        ("SBD_WATCHDOG_TIMEOUT=35", "75s", False),
         ("", "0", False),
     ],
 )
@@ -214,6 +251,29 @@ def test_a_watchdog_that_does_not_wait_for_the_quorum_device(sbd, tmp_path, said
     (tmp_path / "settings").write_text(said)
     line = sbd.too_quick({STONITH: value}, 30_000)
     assert [line is not None, "SBD_WATCHDOG_TIMEOUT=35 on both hosts" in str(line)] == [told, told]
+
+
+@pytest.mark.parametrize(
+    ("watchdog", "value", "waits"),
+    [(35, "74s", 74), (35, "-1", 70), (40, "-1", None), (40, "79", 79), (40, "80", None)],
+)
+def test_a_peer_that_does_not_wait_for_the_vote_the_watchdog_and_ten_seconds(
+    sbd, tmp_path, watchdog, value, waits
+):
+    (tmp_path / "settings").write_text(f"SBD_WATCHDOG_TIMEOUT={watchdog}")
+    line, least = sbd.too_quick({STONITH: value}, 30_000), 30 + watchdog + 10
+    told = f"after {waits} s … {least} s … {STONITH} to at least {least}s"
+    assert has_facts(line, told) if waits else line is None
+
+
+def test_with_disks_their_own_times_count(sbd, tmp_path):
+    (tmp_path / "settings").write_text('SBD_DEVICE="/dev/a;/dev/lost;/dev/b"')
+    sbd.disks["/dev/a"] = sbd.disks["/dev/b"] = {"watchdog": 35, "msgwait": 75}
+    assert sbd.too_quick({STONITH: "0"}, 30_000) is None
+    sbd.disks["/dev/b"] = {"watchdog": 5, "msgwait": 10}
+    assert has_facts(sbd.too_quick({STONITH: "0"}, 30_000), "/dev/b is 5 s … 30 s")
+    (tmp_path / "sbd.pid").unlink()
+    assert sbd.too_quick({STONITH: "0"}, 30_000) is None
 
 
 @pytest.mark.parametrize(
@@ -243,6 +303,7 @@ WANTED = {
     },
     "disks": ["/dev/a", "/dev/b"],
     "timeout": None,
+    "sync_timeout": None,
 }
 AS_WANTED = 'SBD_DEVICE="/dev/a;/dev/b"\nSBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_TIMEOUT=5\n'
 
@@ -251,15 +312,18 @@ def test_a_host_where_sbd_can_run(sbd):
     assert sbd.unfit(WANTED) == []
 
 
-def test_a_host_where_sbd_could_not_run(sbd, tmp_path):
+def test_a_host_where_sbd_could_not_run(sbd):
     sbd.unfit_disks["/dev/b", 15] = "/dev/b holds something"
-    settings = {**WANTED["settings"], "SBD_WATCHDOG_DEV": str(tmp_path / "watchdog")}
-    disk, watchdog = sbd.unfit({**WANTED, "settings": settings, "timeout": 15})
+    sbd.unfit_watchdogs["/dev/null"] = "systemd holds it"
+    disk, watchdog = sbd.unfit({**WANTED, "timeout": 15})
     assert has_facts(disk, "/dev/b holds something … other disks … fencing:sbd:SBD_DEVICE")
-    assert has_facts(watchdog, f"{tmp_path}/watchdog … modprobe softdog")
-    # after a boot, too, it isn't there until SBD's unit has loaded its driver
-    sbd.units["systemctl cat sbd.service"] = "[Service]\nExecStartPre=/sbin/modprobe softdog\n"
-    assert sbd.unfit({**WANTED, "settings": settings}) == []
+    assert watchdog == "systemd holds it"
+
+
+def test_a_host_without_systemd_cannot_have_sbd(sbd):
+    sbd.__grains__["init"] = "sysvinit"
+    (line,) = sbd.unfit(WANTED)
+    assert has_facts(line, "needs systemd … sysvinit … fence device")
 
 
 def test_sbd_that_runs_as_pillar_says_waits_for_nothing(sbd, tmp_path):
@@ -443,18 +507,29 @@ def test_so_it_is_of_the_disks_that_pillar_has(sbd, foreseen, disks):
     assert [BY_QUORUM in line for line in lines] == [True] * len(disks)
 
 
+def on_disk_as(name):
+    return {"disks": ["/dev/a"], "settings": {"SBD_OPTS": f'"-n {name}"'}}
+
+
 def test_no_cluster_is_to_count_on_an_sbd_that_would_not_start(sbd, foreseen):
     sbd.enabled, by_disk = False, {"properties": FENCES, "primitives": BY_DISK}
     (line,) = foreseen(by_disk, {})
     assert foreseen({}, by_disk) == [line]
     assert "systemctl enable sbd" in line
-    assert foreseen(by_disk, {}, {"disks": ["/dev/a"]}) == []
+    assert foreseen(by_disk, {}, on_disk_as(NODE)) == []
 
 
 def test_nor_on_one_that_would_take_another_slot(foreseen, tmp_path):
     (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a\nSBD_OPTS='-n other'")
     (line,) = foreseen({"properties": FENCES, "primitives": BY_DISK}, {})
     assert has_facts(line, "disk: … slot … uname -n")
+
+
+def test_the_slot_that_counts_is_the_one_that_pillar_gives_sbd(foreseen, tmp_path):
+    (tmp_path / "settings").write_text("SBD_DEVICE=/dev/a\nSBD_OPTS='-n other'")
+    there = {"properties": FENCES, "primitives": BY_DISK}
+    assert foreseen(there, {}, on_disk_as(NODE)) == []
+    assert len(foreseen(there, {}, on_disk_as("other"))) == 1
 
 
 def test_a_device_is_not_proven_while_sbd_does_not_run(devices, tmp_path):
@@ -605,3 +680,96 @@ def test_the_settings_that_pillar_has_keys_for(sbd, tmp_path):
     text = 'SBD_DEVICE="/dev/a"\nSBD_OPTS="-d /dev/b"\nSBD_WATCHDOG_TIMEOUT = 15\nSBD_STARTMODE=clean\n'
     (tmp_path / "settings").write_text(text)
     assert sbd.settings() == {"SBD_DEVICE": "/dev/a;/dev/b", "SBD_WATCHDOG_TIMEOUT": "15"}
+
+
+LONG = f"{NODE}.example.com"
+
+
+@pytest.mark.parametrize(
+    ("said", "options"),
+    [
+        ("", f"-n {LONG}"),
+        ("SBD_OPTS=", f"-n {LONG}"),
+        ('SBD_OPTS="-v -I 5"', f"-v -I 5 -n {LONG}"),
+        ("SBD_OPTS='-n old -v'", f"-v -n {LONG}"),
+        ('SBD_OPTS="-v -nold"', f"-v -n {LONG}"),
+    ],
+)
+def test_sbd_is_told_its_nodes_name_beside_the_administrators_options(sbd, tmp_path, said, options):
+    (tmp_path / "settings").write_text(said)
+    assert sbd.options_with_name(LONG) == options
+    (tmp_path / "settings").write_text(f'SBD_OPTS="{options}"')
+    assert (sbd.options_with_name(LONG), sbd.slot()) == (options, LONG)
+    assert sbd.pending({"settings": {"SBD_OPTS": f'"{options}"'}}) == {}
+
+
+def test_a_new_name_waits_for_the_next_start(sbd, tmp_path):
+    sbd.remember()
+    (tmp_path / "settings").write_text(f'SBD_OPTS="-n {LONG}"')
+    assert list(sbd.pending({"settings": {"SBD_OPTS": f'"-n {LONG}"'}})) == ["SBD"]
+
+
+@pytest.mark.parametrize(
+    ("node", "options", "is_lost"),
+    [(NODE, "", False), (NODE.upper(), "", False), (LONG, "", True), (LONG, f"-n {LONG}", False)],
+)
+def test_an_sbd_of_the_administrators_that_would_never_find_its_node(  # noqa: PLR0917
+    sbd, devices, tmp_path, node, options, is_lost
+):
+    (tmp_path / "settings").write_text(f'SBD_OPTS="{options}"')
+    sbd.__salt__["crm.node"] = lambda: node
+    lines = devices.missing(counts_on_watchdogs("70s"))
+    told = f"{NODE} … {LONG} … never reset … -n {LONG}"
+    assert [has_facts(line, told) for line in lines] == [True] * is_lost
+    assert devices.foreseen(cib.empty(), None, {"properties": WATCHDOG}, node) == lines
+    # cmha's own is told the name, and one that nobody counts on needs none
+    assert devices.foreseen(cib.empty(), {"disks": []}, {"properties": WATCHDOG}, node) == []
+    assert devices.foreseen(cib.empty(), None, {"properties": FENCES}, node) == []
+    assert devices.missing(counts_on_watchdogs("0")) == []
+
+
+@pytest.mark.parametrize(
+    ("is_cmhas", "disk", "properties", "is_over"),
+    [
+        (True, "", {}, True),
+        (True, "", {STONITH: "0"}, True),
+        (True, "", {STONITH: "75s"}, False),  # the administrator has taken it over
+        (True, "/dev/a", {}, False),
+        (False, "", {}, False),
+    ],
+)
+def test_which_sbd_cmha_takes_away(  # noqa: PLR0917
+    sbd, tmp_path, is_cmhas, disk, properties, is_over
+):
+    (tmp_path / "settings").write_text(f"SBD_DEVICE={disk}")
+    if is_cmhas:
+        (tmp_path / "cmha.conf").touch()
+    assert sbd.is_over(properties) is is_over
+
+
+def test_its_end_waits_for_the_next_start(sbd, tmp_path):
+    assert sbd.pending(None, is_over=True) == {"SBD": {"old": "runs", "new": None}}
+    (tmp_path / "sbd.pid").unlink()
+    assert sbd.pending(None, is_over=True) == {}
+
+
+@pytest.mark.parametrize("name", [STONITH, FENCING])
+def test_manual_fencing_takes_the_watchdogs_place_in_one_change(load_file, sbd, name):
+    xml = CIB.replace(STONITH, name).replace("<cib>", '<cib crm_feature_set="3.20.5">')
+
+    def give_up(wait):
+        applied = []
+        salt = {
+            "cmha_sbd.timeout": sbd.timeout,
+            "crm.query": lambda: xml.format(wait, ""),
+            "crm_change.apply": applied.append,
+        }
+        load_file("host/fencing/watchdog_timeout.py", salt=salt).give_up()
+        return applied
+
+    (change,) = give_up("45s")
+    assert (change["properties"], list(change["primitives"])) == (
+        {STONITH: "0"},
+        ["cmha-manual-fencing"],
+    )
+    assert give_up("0") == []

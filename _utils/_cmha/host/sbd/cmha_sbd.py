@@ -207,8 +207,10 @@ def too_quick(properties, sync_timeout):
         faults = (sbd_disk.too_quick(disk, _head(disk), sync_timeout) for disk in disks)
         return next(filter(None, faults), None)
     needs, waits = _watchdogs_time(), timeout(properties)
-    if not waits or not isinstance(needs, int) or not isinstance(waits, int):
+    if not waits or not isinstance(needs, int):
         return None
+    if str(waits).startswith("-"):  # Pacemaker then takes twice the watchdog's time
+        waits = 2 * needs
     if needs <= sync_timeout:
         return Advised(
             f"SBD's watchdog resets this host after {needs / 1000:g} s (SBD_WATCHDOG_TIMEOUT), but Corosync "
@@ -218,7 +220,7 @@ def too_quick(properties, sync_timeout):
             "docs/fencing.md, SBD",
         )
     least = cmha_sbd.least_wait(needs // 1000, sync_timeout)
-    if waits < least * 1000:
+    if isinstance(waits, int) and waits < least * 1000:
         return Advised(
             f"the peer counts this host as fenced after {waits / 1000:g} s ({_TIMEOUT}), but the reset "
             f"may take {least} s, so both hosts may run the service",

@@ -116,11 +116,12 @@ def too_slow(agent, params, time):
 
 
 def _gives_up(agent, params, waits):
-    """From fence-agents 4.7 on, with ``disable_timeout``, only a ``power_timeout`` that is set counts."""
+    """From fence-agents 4.7 on, ``disable_timeout`` overrules ``power_timeout``. Pacemaker turns it on."""
     limit = cib_values.milliseconds(params.get("power_timeout", _POWER_TIMEOUT)) / 1000
     if agent != "stonith:fence_sbd" or not limit or limit > waits:
         return None
-    if "power_timeout" not in params and "disable_timeout" in (crm_agents.parameters(agent) or ()):
+    is_disabled = cib_values.is_true(str(params.get("disable_timeout", True)))
+    if is_disabled and "disable_timeout" in (crm_agents.parameters(agent) or ()):
         return None
     return Advised(
         f"SBD gives a host {waits} s to reset (msgwait), but fence_sbd gives up after {limit:g} s, so no "

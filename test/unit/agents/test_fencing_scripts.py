@@ -1,0 +1,257 @@
+"""The scripts beside SBD, and the agent of manual fencing.
+
+Each runs as a copy whose paths and PATH are the test's. That PATH has no real modprobe, reboot or systemctl.
+"""
+
+import re
+import shutil
+import subprocess
+from xml.etree import ElementTree
+
+import pytest
+from wording import has_facts
+
+HARMLESS = ("cat", "grep", "ln", "mkdir", "rm", "sed", "tail", "timeout")
+WAIT, PAUSE = 6, 2
+
+# Each pause ends with the next line of "script": ring, quorum, and what the peer's fencer does to this host
+STAND_INS = {
+    "sleep": """
+        echo "$1" >>slept
+        [ -s script ] || exit 1
+        sed -i -e '1w now' -e 1d script
+    """,
+    "corosync-quorumtool": """
+        read -r ring quorate _ <now
+        [ "$quorate" != silent ] || exit 1
+        printf 'Ring ID:          %s\\nQuorate:          %s\\n' "$ring" "$quorate"
+    """,
+    "stonith_admin": """
+        echo "$*" >>asked
+        read -r _ _ history <now
+        case $* in
+            "--history cms1 --broadcast") : >fetched ;;
+            "--history cms1 --verbose") [ ! -e fetched ] || echo "$history" ;;
+        esac
+    """,
+    "ps": "cat uptime",
+    "systemctl": "cat phase",
+    "sync": "echo cmha-quorum-1/* >>synced",
+    "reboot": """
+        echo "$* after $(tail -n 1 synced)" >>rebooted
+        kill $PPID
+    """,
+    "modprobe": """
+        echo "$*" >>loaded
+        [ ! -e no-module ]
+    """,
+}
+
+
+class Host:
+    def __init__(self, root, formula):
+        self.root, self.formula = root, formula
+        self.marks = root / "cmha-quorum-1"
+        (root / "bin").mkdir()
+        for name in HARMLESS:
+            (root / "bin" / name).symlink_to(shutil.which(name))
+        for name, text in STAND_INS.items():
+            (root / "bin" / name).write_text(f"#!/bin/sh\n{text}\n")
+            (root / "bin" / name).chmod(0o755)
+
+    def run(self, script, *arguments, stdin=""):
+        text = (self.formula / "cmha/files" / script).read_text()
+        text = re.sub(r"(?m)^PATH=.*", "", text)
+        text = re.sub(r"/(?:var/lib|sys/class|run)/", "./", text)
+        assert "PATH" not in text
+        assert not re.search(r"/(?:s?bin|proc|sys|etc)/", text.removeprefix("#!/bin/sh"))
+        return subprocess.run(
+            ["/bin/sh", "-c", text, script, *arguments],
+            cwd=self.root,
+            env={"PATH": str(self.root / "bin"), "NODE": "cms1", "WAIT": str(WAIT)},
+            input=stdin,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def watch(self, *script):
+        """Until a reset, or a crash at the script's end. Returns the marks that are left."""
+        (self.root / "script").write_text("".join(f"{line}\n" for line in script))
+        done = self.run("sbd/quorum", "watch")
+        assert done.stderr == ""
+        return self.list_marks()
+
+    def list_marks(self):
+        return sorted(path.name for path in self.marks.glob("*"))
+
+    def lines(self, name):
+        path = self.root / name
+        return path.read_text().splitlines() if path.exists() else []
+
+    def has_watchdogs(self, *identities):
+        for number, identity in enumerate(identities):
+            (self.root / f"watchdog/watchdog{number}").mkdir(parents=True, exist_ok=True)
+            (self.root / f"watchdog/watchdog{number}/identity").write_text(f"{identity}\n")
+
+
+@pytest.fixture
+def host(tmp_path, formula):
+    return Host(tmp_path, formula)
+
+
+def lasting(seconds, line):
+    return [line] * (seconds // PAUSE)
+
+
+WHOLE, ALONE, AGAIN = "1.8 Yes", "1.c No", "1.10 Yes"
+PENDING = [
+    "reboot of cms1 pending: client=pacemaker-controld.812, origin=cms2",
+    "pacemaker-controld.812 at cms2 wishes to reboot node cms1 - 0 0",
+]
+OVER = [
+    "reboot of cms1 successful: delegate=cms2, client=pacemaker-controld.812, origin=cms2",
+    "reboot of cms1 failed: delegate=cms2, client=pacemaker-controld.812, origin=cms2",
+]
+
+
+def test_a_crash_leaves_no_reason_to_start_again(host):
+    assert host.watch(WHOLE, WHOLE) == ["running"]
+
+
+def test_a_reset_for_lost_quorum_does(host):
+    assert host.watch(WHOLE, ALONE) == ["lost", "running"]
+    assert any("lost" in line for line in host.lines("synced"))
+
+
+def test_a_host_that_never_had_quorum_has_lost_none(host):
+    assert host.watch(ALONE, ALONE) == ["running"]
+
+
+def test_a_corosync_that_does_not_answer_has_lost_none_either(host):
+    assert host.watch(WHOLE, "- silent") == ["running"]
+
+
+@pytest.mark.parametrize(
+    ("seconds", "marks"), [(WAIT, ["lost", "running"]), (WAIT + PAUSE, ["running"])]
+)
+def test_a_loss_is_forgotten_when_no_reset_can_follow_from_it(host, seconds, marks):
+    assert host.watch(WHOLE, ALONE, *lasting(seconds, AGAIN)) == marks
+    assert host.lines("rebooted") == []
+
+
+def test_a_host_that_is_back_after_its_reset_keeps_the_mark_until_it_has_quorum(host):
+    host.watch(WHOLE, ALONE)
+    assert host.watch(ALONE, ALONE) == ["lost", "running"]
+    assert host.watch(ALONE, AGAIN) == ["running"]
+
+
+def test_a_clean_stop_leaves_nothing(host):
+    host.watch(WHOLE, ALONE)
+    assert (host.run("sbd/quorum", "forget").returncode, host.list_marks()) == (0, [])
+
+
+@pytest.mark.parametrize("history", PENDING)
+@pytest.mark.parametrize("away", [[ALONE], []], ids=["cut off", "frozen"])
+def test_a_host_that_returns_while_it_is_being_fenced_resets_itself(host, away, history):
+    marks = host.watch(*lasting(2 * WAIT, WHOLE), *away, AGAIN, f"{AGAIN} {history}")
+    (line,) = host.lines("rebooted")
+    assert has_facts(line, "--force --no-sync … after … lost")
+    assert marks == ["lost", "running"]
+
+
+@pytest.mark.parametrize("history", ["", *OVER])
+def test_a_fencing_that_is_over_resets_nobody(host, history):
+    host.watch(f"{WHOLE} {history}", ALONE, *lasting(4, f"{AGAIN} {history}"))
+    assert host.lines("asked") and host.lines("rebooted") == []
+
+
+def test_a_quiet_pairs_fencer_is_left_alone(host):
+    host.watch(*lasting(3 * WAIT, WHOLE))
+    assert len(host.lines("asked")) == 2 * WAIT // PAUSE
+
+
+@pytest.mark.parametrize(
+    ("has_crashed", "uptime", "slept"),
+    [(True, 2, [str(WAIT - 2)]), (True, WAIT, []), (False, 2, [])],
+)
+def test_after_a_reset_the_cluster_starts_when_the_peer_has_finished_fencing(
+    host, has_crashed, uptime, slept
+):
+    host.watch(WHOLE)
+    if not has_crashed:
+        host.run("sbd/quorum", "forget")
+    (host.root / "slept").unlink()
+    (host.root / "script").write_text(f"{WHOLE}\n")
+    (host.root / "uptime").write_text(f"   {uptime}\n")
+    (host.root / "phase").write_text("starting\n")
+    assert (host.run("sbd/quorum", "wait").returncode, host.lines("slept")) == (0, slept)
+
+
+def test_a_person_who_starts_it_after_the_boot_does_not_wait(host):
+    host.watch(WHOLE)
+    (host.root / "slept").unlink()
+    (host.root / "uptime").write_text("2\n")
+    (host.root / "phase").write_text("running\n")
+    assert (host.run("sbd/quorum", "wait").returncode, host.lines("slept")) == (0, [])
+
+
+def test_a_wrong_word_is_a_usage_line(host):
+    done = host.run("sbd/quorum", "start")
+    assert (done.returncode, done.stderr.split(":")[0], host.list_marks()) == (2, "usage", [])
+
+
+def test_softdog_is_found_by_its_identity_after_each_boot(host):
+    for identities, device in (
+        (["Software Watchdog"], "/dev/watchdog0"),
+        (["iTCO_wdt", "Software Watchdog", "IPMI"], "/dev/watchdog1"),
+    ):
+        host.has_watchdogs(*identities)
+        assert host.run("sbd/softdog").returncode == 0
+        assert str((host.root / "cmha-softdog").readlink()) == device
+    assert host.lines("loaded") == ["softdog", "softdog"]
+
+
+@pytest.mark.parametrize("identities", [[], ["iTCO_wdt"]])
+def test_no_other_watchdog_is_taken_for_it(host, identities):
+    host.has_watchdogs(*identities)
+    done = host.run("sbd/softdog")
+    assert (done.returncode, (host.root / "cmha-softdog").is_symlink()) == (1, False)
+    assert has_facts(done.stderr, "softdog … doesn't list it")
+
+
+def test_without_the_module_sbd_does_not_start(host):
+    (host.root / "no-module").touch()
+    assert host.run("sbd/softdog").returncode != 0
+    assert not (host.root / "cmha-softdog").is_symlink()
+
+
+def test_a_softdog_that_is_loaded_needs_no_module(host):
+    """Preflight accepts such a host: the modules of its running kernel may be gone since an upgrade."""
+    (host.root / "no-module").touch()
+    host.has_watchdogs("Software Watchdog")
+    assert host.run("sbd/softdog").returncode == 0
+    assert str((host.root / "cmha-softdog").readlink()) == "/dev/watchdog0"
+
+
+def ask_agent(host, action):
+    return host.run("fence_cmha_manual", stdin=f"nodename=cms1\naction={action}\nport=cms1\n")
+
+
+@pytest.mark.parametrize("action", ["reboot", "off", "on", "status", "list", ""])
+def test_manual_fencing_never_succeeds(host, action):
+    done = ask_agent(host, action)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert "cmha.recover" in done.stderr
+
+
+def test_its_device_is_healthy_all_the_same(host):
+    done = ask_agent(host, "monitor")
+    assert (done.returncode, done.stdout, done.stderr) == (0, "", "")
+
+
+def test_it_describes_itself(host):
+    done = ask_agent(host, "metadata")
+    agent = ElementTree.fromstring(done.stdout)
+    assert (done.returncode, agent.get("name")) == (0, "fence_cmha_manual")
+    assert {each.get("name") for each in agent.iter("action")} >= {"reboot", "off", "monitor"}
