@@ -258,6 +258,16 @@ def began_with(survival, cib_file, declare):
     return ask
 
 
+def test_with_manual_fencing_the_standby_is_foreseen_and_the_wait_is_left_to_the_master(
+    began_with, library
+):
+    device = '<primitive id="cmha-manual-fencing" class="stonith" type="fence_cmha_manual"/>'
+    found = began_with(FENCED.replace("<resources>", f"<resources>{device}"))
+    assert found == {"takes_over": "cms2", "why": []}
+    (line,) = library("crm_forecast.unfenced", "cms2")
+    assert line.startswith("nothing can fence a host")
+
+
 def test_fencing_without_a_device(began_with):
     found = began_with(FENCED)
     assert found == {

@@ -17,6 +17,7 @@ PAIR = {
     "has_fence_devices": False,
     "leaves_off": [],
     "qnetd": None,
+    "finds_device": False,
     "nodes": [
         {"id": "h1", "name": "cms1", "address": "192.0.2.11"},
         {"id": "h2", "name": "cms2", "address": "192.0.2.12"},

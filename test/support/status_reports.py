@@ -6,7 +6,9 @@ from facts import FLAGS, health
 
 from _cmha.actions import reports
 from _cmha.checks import host_state, status
+from _cmha.fencing import manual
 from _cmha.master.client import HostError
+from _cmha.pacemaker import fence_agents
 from _cmha.util.findings import WARNING, Finding
 
 RESOURCE = "cloudera-scm-server"
@@ -100,6 +102,16 @@ def pair(situation, lacks=(), **more):
     facts = {host: each for host, each in answers.items() if each}
     silent = {host: _silence(host) for host in answers if host not in facts}
     return {**status.judge(PAIR, facts, silent, lacks), **more}
+
+
+def manual_pair(cluster=None, **of_standby):
+    """The report of a pair with manual fencing, which is good but for what its hosts say beside."""
+    answers = dict(zip(_HOSTS, (view(True), view(False, **of_standby))))
+    for each in answers.values():
+        each["cluster"].update({"fencing": True, "is_manual": True, **(cluster or {})})
+        device = {**each["cluster"]["resources"][RESOURCE], "agent": fence_agents.MANUAL}
+        each["cluster"]["resources"][manual.ID] = device
+    return status.judge(PAIR, answers, {})
 
 
 def _silence(host):

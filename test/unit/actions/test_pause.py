@@ -9,6 +9,7 @@ from masters import PAIR
 from pair_at_master import FAILURE, fails
 from pillars import SITE
 from sites_at_master import of
+from wording import has_facts
 
 from _cmha.actions import pair as pairs
 from _cmha.actions import pause as pauses
@@ -112,6 +113,14 @@ def test_nothing_is_touched_without_confirm(pair, pause, resume, restart, action
             "nothing was touched; to take these steps, add confirm=True",
         )
     assert actions == []
+
+
+@pytest.mark.parametrize("resets", [True, False, None])
+def test_a_pause_says_how_to_work_on_the_network_where_a_watchdog_would_reset(pair, master, resets):
+    known = {**PAIR, "resets_without_quorum": resets}
+    told = pauses.pause({}, "east", known, by="bob", reason="x", confirm=True, stop=False)["next"]
+    advice = "watchdog … salt -L h1,h2 cmha_corosync.stop … cmha.recover … east … cmha.resume"
+    assert has_facts(told, advice) if resets else "watchdog" not in told
 
 
 @pytest.mark.parametrize(("where", "expected"), [(["cms2"], "cms2"), ([], "cms1")])

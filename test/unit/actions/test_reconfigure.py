@@ -615,3 +615,24 @@ def test_a_restart_that_brings_the_newer_pacemaker_is_the_way_out(on):
     run, actions = on(mixed({**NOTHING, "packages": packages}, h2=NOTHING))
     assert run()["result"] is True
     assert actions == ["cmha_maintenance.enter h1", *restart("h1")]
+
+
+@pytest.mark.parametrize(
+    ("sbd", "gives_up"),
+    [
+        ({"SBD": {"old": "runs", "new": None}}, True),
+        ({"SBD": {"old": None, "new": "runs"}}, False),
+        ({"SBD_DEVICE": {"old": "/dev/a", "new": ""}}, False),
+        ({}, False),
+    ],
+)
+@pytest.mark.parametrize("way", ["one by one", "together"])
+def test_the_cluster_stops_counting_on_watchdogs_before_a_host_starts_without_sbd(
+    on, sbd, gives_up, way
+):
+    run, actions = on(both({**WAITS, "way": way, "sbd": sbd}))
+    assert (run(test=True)["result"], actions) == (None, [])
+    assert run()["result"]
+    first = ["cmha_maintenance.enter h1", *["cmha_fencing.give_up_watchdogs h1"] * gives_up]
+    assert actions[: len(first)] == first
+    assert actions[len(first)].startswith("cmha_corosync.stop")

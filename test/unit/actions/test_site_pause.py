@@ -1,9 +1,12 @@
 """A pause and a resume of a whole site: their order, their end after an error, and their last lines."""
 
+import copy
+
 import golden
 import pytest
 from pillars import SITE
 from sites_at_master import of
+from wording import has_facts
 
 from _cmha.util.findings import ERROR, Finding
 
@@ -218,3 +221,22 @@ def test_each_host_that_is_out_gets_the_one_advice_that_works(site):
     then = site.resume(site="east", confirm=True)["next"]
     assert "cms1 and mgmt1 are out" in then and "cms2 doesn't answer" in then
     assert "taken out" not in then
+
+
+@pytest.mark.parametrize(
+    ("with_third", "hosts"),
+    [((), None), (("mgmt",), "mgmt1,mgmt2"), (("cms", "mgmt"), "cms1,cms2,mgmt1,mgmt2")],
+)
+def test_a_pause_says_first_how_to_work_on_the_network_without_a_reset(
+    site, master_of, with_third, hosts
+):
+    usual = site.pause(site="east", confirm=True)["next_steps"]
+    pillar = copy.deepcopy(SITE)
+    for name in with_third:
+        pillar["pairs"][name]["qnetd"] = "third"
+    runner = master_of(of(pillar))
+    steps = runner.pause(site="east", confirm=True)["next_steps"]
+    advice = f"watchdog … salt -L {hosts} cmha_corosync.stop … salt-run cmha.recover … confirm=True"
+    assert [has_facts(step, advice) for step in steps[: -len(usual)]] == [True] * bool(hosts)
+    assert steps[-len(usual) :] == usual
+    assert not any("watchdog" in step for step in usual)

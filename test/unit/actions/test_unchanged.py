@@ -4,11 +4,15 @@ import copy
 
 import facts
 import pytest
+import status_reports
 from facts import NOTHING_WAITS as NOTHING
 from masters import PAIR, FakeMaster
 
 from _cmha.master.client import HostError
 
+MANUAL, MANUAL_AND_MORE = (
+    status_reports.manual_pair(drift=drift) for drift in ([], ["totem.token differs"])
+)
 CLEAN = {"a": {"result": True, "changes": {}}, "b": {"result": True, "changes": {}}}
 
 
@@ -19,7 +23,7 @@ def idle(pure, monkeypatch):
     module.seen = {host: everything() for host in ("h1", "h2")}
     module.device = CLEAN
     module.trusted = {"h1": "QUJD", "h2": "QUJD"}
-    module.report = {"health": "good"}
+    module.report = {"health": "good", "survival": {}}
     module.master = FakeMaster(
         {
             "state.apply": lambda host, sls, test: module.device,
@@ -126,8 +130,22 @@ def test_of_a_host_that_does_not_answer_the_steps_say_it(idle, host):
 
 @pytest.mark.parametrize("health", ["poor", "bad", "unknown"])
 def test_a_pair_that_is_not_good_has_something_to_do(idle, health):
-    idle.report = {"health": health}
+    idle.report = {"health": health, "survival": {}}
     assert of(idle, "cms") == {}
+
+
+@pytest.mark.parametrize(("report", "said"), [(MANUAL, {"cms": SAID}), (MANUAL_AND_MORE, {})])
+def test_a_pair_that_is_poor_only_for_its_manual_fencing_has_nothing_to_do(idle, report, said):
+    idle.report = report
+    assert (idle.report["health"], of(idle, "cms")) == ("poor", said)
+
+
+@pytest.mark.parametrize(("now", "said"), [("192.0.2.30", {"cms": SAID}), ("192.0.2.31", {})])
+def test_a_third_host_with_another_address_is_something_to_do(idle, now, said):
+    idle.master.answers["network.ip_addrs"] = [now]
+    for each in idle.seen.values():
+        each["fitness"]["device_host"] = "192.0.2.30"
+    assert of(idle, "cms", qnetd="qnetd", finds_device=True) == said
 
 
 def test_the_quorum_device_is_looked_at_too(idle):

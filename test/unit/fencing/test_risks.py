@@ -192,13 +192,13 @@ def waits(**of_each):
         {"fencing": waits(cms1={"delay": 45, "pcmk_reboot_timeout": "180s"})},
         {
             "fencing": None,
-            "pacemaker": {"properties": {"stonith-watchdog-timeout": "70s"}},
+            "pacemaker": {"properties": {"stonith-watchdog-timeout": "75s"}},
             "corosync": DEVICE,
         },
         # the watchdog ends the other one
         {
             "fencing": None,
-            "pacemaker": {**own(f1=ONE), "properties": {"stonith-watchdog-timeout": "70s"}},
+            "pacemaker": {**own(f1=ONE), "properties": {"stonith-watchdog-timeout": "75s"}},
             "corosync": DEVICE,
         },
         # nobody counts on it
@@ -462,16 +462,16 @@ PARAMS = "pillar cmha:pairs:cms:fencing:params:"
                 "corosync": DEVICE,
             },
             "watchdog-timeout-too-short",
-            "properties:stonith-watchdog-timeout: … 70s … SBD_WATCHDOG_TIMEOUT=35",
+            "properties:stonith-watchdog-timeout: … 75s … SBD_WATCHDOG_TIMEOUT=35",
         ),
         (
             {
-                "fencing": {"sbd": {"SBD_WATCHDOG_TIMEOUT": 34}},
+                "fencing": {"sbd": {"SBD_WATCHDOG_TIMEOUT": 19}},
                 "pacemaker": {"properties": {"stonith-watchdog-timeout": "70s"}},
                 "corosync": DEVICE,
             },
             "watchdog-timeout-too-short",
-            "properties:stonith-watchdog-timeout: … SBD_WATCHDOG_TIMEOUT: 34 … 35",
+            "properties:stonith-watchdog-timeout: … SBD_WATCHDOG_TIMEOUT: 19 … 20",
         ),
         (
             {

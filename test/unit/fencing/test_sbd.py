@@ -33,11 +33,14 @@ def test_with_a_disk(cms):
         "settings": {
             "SBD_DEVICE": f'"{DISK}"',
             "SBD_PACEMAKER": "yes",
-            "SBD_WATCHDOG_DEV": "/dev/watchdog",
+            "SBD_WATCHDOG_DEV": "/run/cmha-softdog",
             "SBD_WATCHDOG_TIMEOUT": "5",
         },
+        "names": {"cms1": "cms1", "cms2": "cms2"},
         "disks": [DISK],
         "timeout": None,
+        "sync_timeout": None,
+        "starts_after_reset": False,
     }
     devices = {
         name: (each["agent"], each["params"]["plug"], each["params"]["devices"])
@@ -72,13 +75,27 @@ def test_three_disks_and_what_pillar_says_of_their_devices(cms):
     params = pair["pacemaker"]["primitives"]["fence-cms2"]["params"]
     assert params["devices"] == "/dev/a,/dev/b,/dev/c"
     assert (params["plug"], params["pcmk_reboot_timeout"]) == ("cms2.example.com", "160s")
+    assert pair["fencing"]["sbd"]["names"] == {"cms1": "cms1", "cms2": "cms2.example.com"}
+
+
+def test_sbd_goes_by_the_nodes_name_and_not_by_the_plug_of_another_agent(cms):
+    nodes = {
+        f"cms{number}.example.com": {"nodeid": number, "address": f"192.0.2.1{number}"}
+        for number in (1, 2)
+    }
+    nodes["cms2.example.com"]["name"] = "second"
+    plugs = {minion: {"plug": f"vm-{minion}"} for minion in nodes}
+    vcenter = {"agent": "fence_vmware_rest", "params": {"ip": "vcenter"}, "nodes": plugs}
+    for fencing in ({"sbd": {}}, {**vcenter, "sbd": {}}, {**vcenter, "sbd": {"SBD_DEVICE": DISK}}):
+        names = cms(fencing, nodes=nodes, qnetd="third")["fencing"]["sbd"]["names"]
+        assert names == {"cms1.example.com": "cms1.example.com", "cms2.example.com": "second"}
 
 
 @pytest.mark.parametrize(
-    ("said", "sync_timeout", "timeout"),
-    [({}, None, "35"), ({}, 10_000, "15"), ({"SBD_WATCHDOG_TIMEOUT": 50}, None, "50")],
+    ("said", "sync_timeout", "timeout", "wait"),
+    [({}, None, "20", 45), ({}, 10_000, "15", 35), ({"SBD_WATCHDOG_TIMEOUT": 50}, None, "50", 100)],
 )
-def test_without_a_disk_the_cluster_counts_on_watchdogs(cms, said, sync_timeout, timeout):
+def test_without_a_disk_the_cluster_counts_on_watchdogs(cms, said, sync_timeout, timeout, wait):
     device = {
         **DEVICE["corosync"]["quorum"]["device"],
         **({"sync_timeout": sync_timeout} if sync_timeout else {}),
@@ -88,15 +105,18 @@ def test_without_a_disk_the_cluster_counts_on_watchdogs(cms, said, sync_timeout,
         "settings": {
             "SBD_DEVICE": '""',
             "SBD_PACEMAKER": "yes",
-            "SBD_WATCHDOG_DEV": "/dev/watchdog",
+            "SBD_WATCHDOG_DEV": "/run/cmha-softdog",
             "SBD_WATCHDOG_TIMEOUT": timeout,
         },
+        "names": {"cms1": "cms1", "cms2": "cms2"},
         "disks": [],
         "timeout": said.get("SBD_WATCHDOG_TIMEOUT"),
+        "sync_timeout": sync_timeout or 15_000,
+        "starts_after_reset": True,
     }
     properties = pair["pacemaker"]["properties"]
-    assert properties["stonith-watchdog-timeout"] == f"{2 * int(timeout)}s"
-    assert properties["stonith-timeout"] == f"{max(2 * int(timeout) + 10, 60)}s"
+    assert properties["stonith-watchdog-timeout"] == f"{wait}s"
+    assert properties["stonith-timeout"] == f"{max(wait + 10, 60)}s"
     assert (properties["stonith-enabled"], properties["no-quorum-policy"]) == ("true", "stop")
     assert pair["fencing"]["doubts"] == []
 

@@ -8,6 +8,8 @@ import yaml
 from pillars import IPMI, OF_CMS, SITE, with_
 from salt.exceptions import CommandExecutionError
 
+from _cmha.host.configuration import fencing_map
+from _cmha.host.sbd import cmha_sbd
 from _cmha.util import code_digest as cmha_code
 
 EMPTY = "<cib><configuration><resources/></configuration></cib>"
@@ -43,13 +45,18 @@ def cmha(beside, load_file, formula):
                 "cmha_daemons.to_come": lambda name, wanted: wanted,
                 "cmha_packet_filter.active": lambda: active,
                 "crm.query": lambda: cib,
+                "cmha_sbd.is_over": lambda properties: False,
+                "cmha_sbd.timeout": cmha_sbd.timeout,
+                "cmha_sbd.options_with_name": lambda name: f"-n {name}",
+                "device_address.read": lambda minion: None,
+                "fencing_map.SBD_FILES": fencing_map.SBD_FILES,
             },
             pillar={"cmha": pillar, **({"cmha_only": only} if only else {}), **(other_keys or {})},
             grains={"id": minion, "os_family": "Debian", "osmajorrelease": 12},
             context={},
             opts={"cachedir": "/nowhere", "extension_modules": "/ext"},
         )
-        beside(module, "formula_map")
+        beside(module, "fencing_map", "formula_map")
         return module
 
     return on
@@ -63,10 +70,10 @@ def test_defaults_and_pillar_become_one(cmha):
     declared = cmha("mgmt2", pillar).formula_map.declared()
     assert declared["properties"] == {
         "no-quorum-policy": "stop",
-        "stonith-enabled": "false",
+        "stonith-enabled": "true",
         "cluster-name": "mgmt",
     }
-    assert list(declared["primitives"]) == ["cloudera-scm-agent"]
+    assert list(declared["primitives"]) == ["cloudera-scm-agent", "cmha-manual-fencing"]
     assert (declared["absent"], declared["purge"]) == ({}, [])
 
 
@@ -475,7 +482,8 @@ def test_another_resource_has_the_agent_that_pillar_gives_it(host):
     module = host("cms1", "systemd", [SERVER_UNIT], pillar)
     primitives = module.formula_map.declared()["primitives"]
     assert primitives["cm"]["agent"] == LSB
-    assert list(primitives) == ["cm"]  # and not the default's, which would be a second server
+    # and not the default's, which would be a second server
+    assert list(primitives) == ["cm", "cmha-manual-fencing"]
 
 
 WITH_DEVICE = {

@@ -3,8 +3,11 @@
 import base64
 from types import SimpleNamespace
 
+import by_hand
 import pytest
 from salt.exceptions import CommandExecutionError
+
+from _cmha.cib import configuration
 
 DEVICE = """\
 Qdevice information
@@ -196,7 +199,6 @@ def test_an_attempt_that_was_not_finished_replaces_no_certificate(node):
 @pytest.mark.parametrize(
     ("cmap", "is_new"),
     [
-        ("", False),  # a stopped one is better started without its vote than not at all
         ("totem.version (u32) = 2\n", True),
         ("quorum.device.net.host (str) = 192.0.2.2\n", False),
         ("quorum.device.net.host (str) = 192.0.2.3\n", True),
@@ -207,6 +209,26 @@ def test_a_device_that_the_cluster_has_is_the_one_on_that_host(node, pure, cmap,
     node.module.__salt__["cmha_corosync.cmap"] = lambda: cmap
     node.module.library["corosync.conf.memory"] = pure("corosync.conf").memory
     node.module.library["corosync.quorum_device.is_held"] = pure("corosync.quorum_device").is_held
+    assert node.module.is_new("192.0.2.2", 5403) is is_new
+
+
+WITH_DEVICE = "quorum {\ndevice {\nnet {\nhost: 192.0.2.2\n}\n}\n}\n"
+
+
+@pytest.mark.parametrize(
+    ("xml", "conf", "is_new"),
+    [
+        # a stopped one is better started without its vote than not at all
+        (by_hand.cib(), WITH_DEVICE, False),
+        (by_hand.cib(), by_hand.GUIDE, True),
+        # the file of a first orchestration that has failed
+        (configuration.empty(), WITH_DEVICE, True),
+        (configuration.empty(), "", True),
+    ],
+)
+def test_a_stopped_cluster_has_the_device_with_which_it_has_run(node, xml, conf, is_new):
+    answers = {"cmha_corosync.cmap": str, "cmha_corosync.conf": lambda: conf}
+    node.module.__salt__.update({**answers, "crm.query": lambda: xml})
     assert node.module.is_new("192.0.2.2", 5403) is is_new
 
 

@@ -27,7 +27,8 @@ def test_nothing_of_the_settings_leaves_the_runner(master_of):
     (site,) = master_of(of(SITE)).sites()["sites"]
     known = (
         "pair role cluster_name nodes resource service port timeouts start_on_boot qnetd device "
-        "wants_certificate has_fence_devices leaves_off clients ignored skipped pinned keep api_hosts"
+        "wants_certificate has_fence_devices leaves_off clients ignored skipped pinned keep api_hosts "
+        "finds_device opens_firewall resets_without_quorum"
     )
     assert set(site["pairs"][0]) == set(known.split())
 
@@ -37,7 +38,10 @@ def test_the_device_of_a_site_may_have_its_pillar_and_is_no_node(master_of):
     found = master_of({**of(site), "third": site}).sites()
     assert found["errors"] == []
     pair = found["sites"][0]["pairs"][0]
-    assert (pair["qnetd"], pair["device"]) == ("third", DEVICE)
+    assert (pair["qnetd"], pair["device"]) == (
+        "third",
+        {**DEVICE, "timeout": 5000, "sync_timeout": 15000},
+    )
     errors = master_of({**of(site), "fourth": site}).sites()["errors"]
     assert "no pair lists this minion, fourth" in errors[0]
 

@@ -342,13 +342,6 @@ def test_a_device_that_cmha_sets_up_listens_where_it_always_does(site_model):
         site_model({**pillar, "qnetd": "third"})
 
 
-def test_a_minion_for_a_device_that_is_not_declared(site_model):
-    with pytest.raises(
-        ValueError, match="^pillar cmha:pairs:cms:qnetd: names the host of a quorum device, but"
-    ):
-        site_model(with_("qnetd", "third"))
-
-
 @pytest.mark.parametrize("place", ["pacemaker", "roles:server:pacemaker", "pairs:cms:pacemaker"])
 def test_a_property_overrides_the_default_by_its_newer_name_too(site_model, place):
     site = site_model(with_(f"{place}:properties", {"fencing-enabled": True}))
@@ -563,7 +556,7 @@ SHARED = {
                 "corosync": {"quorum": {"device": DEVICE}},
             },
         ),
-        ("pairs:cms:pacemaker:properties", {"stonith-timeout": "4s"}),
+        ("pairs:cms:pacemaker:properties", {"stonith-timeout": "4s", "stonith-enabled": False}),
         (
             "pairs:cms:pacemaker:primitives",
             {
@@ -660,10 +653,17 @@ def test_a_service_waits_until_its_other_host_is_fenced(site_model, pacemaker, f
 
 
 @pytest.mark.parametrize(
-    ("requires", "fencing"), [("quorum", {}), ("fencing", FENCED), ("unfencing", FENCED)]
+    ("requires", "fencing"), [("fencing", {}), ("fencing", FENCED), ("unfencing", FENCED)]
 )
 def test_what_a_service_may_require(site_model, requires, fencing):
     assert site_model(site_with(server(meta={"requires": requires}), **fencing))
+
+
+def test_only_with_fencing_off_may_it_require_less(site_model):
+    pacemaker = server(meta={"requires": "quorum"})
+    assert site_model(site_with({**pacemaker, "properties": {"stonith-enabled": False}}))
+    with pytest.raises(ValueError, match="requires: .* fenced.* both hosts"):
+        site_model(site_with(pacemaker))
 
 
 def test_the_page_agent_beside_the_servers_own_is_a_second_server(site_model):

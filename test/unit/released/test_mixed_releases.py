@@ -14,7 +14,7 @@ from salt.exceptions import CommandExecutionError
 from _cmha.checks import status
 from _cmha.master import answers
 
-RELEASES = ("067bcce", "6eddfa40", "32ead11b", "ed84369b", "f5937e2a")
+RELEASES = ("067bcce", "6eddfa40", "32ead11b", "ed84369b", "f5937e2a", "1a355788")
 GAINED = ("findings", "frozen_pid")  # since 067bcce
 KNOWN = {"resource": "cm", "service": "cm-service", "port": 7180}
 CIB = (

@@ -10,6 +10,8 @@ import salt.config
 from masters import PAIR
 from processes import Processes
 
+from _cmha.actions import steps, third_host
+from _cmha.checks import pause
 from _cmha.cib import configuration
 from _cmha.master import lock, site_cache
 from _cmha.pillar import site_list
@@ -35,6 +37,18 @@ def test_a_cached_site_is_recalled_whole(opts, cached):
     for then, now in zip(cached["site"]["pairs"], recalled["site"]["pairs"]):
         assert now.keys() >= site_list.OUTLINED
         assert {key: now[key] for key in then} == then
+
+
+def test_a_site_of_1a355788_has_no_third_host_to_find_and_no_watchdog_to_warn_of(formula, opts):
+    entry = json.loads((formula / "test/data/released/stored/site-1a355788.json").read_text())
+    salt.cache.factory(opts).store("cmha/sites", "east", entry)
+    pairs = site_cache.recall(opts)["east"]["site"]["pairs"]
+    for then, now in zip(entry["site"]["pairs"], pairs):
+        assert now.keys() >= site_list.OUTLINED > then.keys()
+        assert {key: now[key] for key in then} == then
+        assert third_host.is_located(None, now, [{}, {}])
+        assert "cmha.prepare" in steps.state_files(now)
+    assert pause.advise_on_network("east", pairs) is None
 
 
 def test_a_new_key_of_a_pair_makes_the_master_forget_nothing(opts, cached, monkeypatch):
@@ -174,3 +188,16 @@ def test_the_history_of_6eddfa40_with_a_series_of_tries(formula, opts, history_f
     assert (len(now.entries), now.warnings) == (len(then), [])
     assert [{key: new[key] for key in old} for old, new in zip(then, now.entries)] == then
     assert (now.entries[-1]["kind"], now.entries[-1]["count"]) == ("retry", 40)
+
+
+def test_the_address_of_the_quorum_device_is_read_and_written_in_its_first_form(
+    formula, load_file, tmp_path
+):
+    stored = formula / "test/data/released/stored/cmha-qnetd-1.json"
+    device_address = load_file("host/corosync/device_address.py")
+    assert str(device_address.NOTE) == "/var/lib/cmha-qnetd.json"
+    device_address.NOTE = stored
+    assert device_address.read("db1.example.com") == "192.0.2.30"
+    device_address.NOTE = tmp_path / "note"
+    device_address.keep("db1.example.com", "192.0.2.30")
+    assert json.loads(device_address.NOTE.read_text()) == json.loads(stored.read_text())
