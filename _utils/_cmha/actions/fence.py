@@ -185,6 +185,7 @@ class _Fence(Drilling):
             if is_off:
                 self._refuse_unless_silent(host)
             else:
+                self._refuse_if_unguarded(host, f"{host} may have stopped its cluster in the pause")
                 self._refuse_unless_fenceable(name, peer)
             if not confirm:
                 done["next"] = _describe_end_in_pause(host, peer, is_off)
@@ -328,6 +329,8 @@ class _Fence(Drilling):
 
     def _refuse(self, report, name, peer, runs_here):
         self._refuse_without(report, peer)
+        if report["nodes"][name] == "stopped":
+            self._refuse_if_unguarded(self.host_of[name], f"the cluster is stopped on {name}")
         if runs_here:
             survival = report["survival"].get(name, {})
             if survival.get("takes_over") != peer:
@@ -340,6 +343,13 @@ class _Fence(Drilling):
         if not runs_here and report["depends"]:
             raise HostError.of(*report["depends"], lead=_NOT_FENCED)
         self._refuse_unless_fenceable(name, peer)
+
+    def _refuse_if_unguarded(self, host: str, why: str) -> None:
+        """Pacemaker would only wait, and then count a host as fenced that may still run the service."""
+        if self.pair.get("resets_without_quorum") and not self.pair["has_fence_devices"]:
+            text = f"{why}, and a watchdog resets only a host whose cluster runs"
+            advice = f"power {host} off, and then run: salt-run cmha.fence node={host} is_off=True"
+            raise HostError.of(Finding("cannot-fence", ERROR, text, advice, host), lead=_NOT_FENCED)
 
     def _refuse_unless_fenceable(self, name, peer):
         peer_host = self.host_of[peer]

@@ -77,9 +77,14 @@ class _Leave(Pair):
             if self.pair["start_on_boot"] == "always"
             else ""
         )
+        alone = (
+            f"Keep the quorum device up meanwhile, or the watchdog resets {peer}. "
+            if self.pair.get("resets_without_quorum")
+            else ""
+        )
         return (
-            f"{host} can now be patched, repaired or rebooted. {peer} has no standby until {host} rejoins: "
-            f"{way_back}{by_itself}"
+            f"{host} can now be patched, repaired or rebooted. {alone}{peer} has no standby until "
+            f"{host} rejoins: {way_back}{by_itself}"
         )
 
     def _see_that_it_is_out(self, report, host, confirm):

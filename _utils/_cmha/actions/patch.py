@@ -22,7 +22,7 @@ from _cmha.actions import (
     rejoin,
 )
 from _cmha.actions.stepwise import Outcome, Report, Stepwise
-from _cmha.checks import host_state, next_start, patch_plan
+from _cmha.checks import host_state, next_start, patch_plan, status_fencing
 from _cmha.master import caller, own_host, progress
 from _cmha.master.client import HostError, environment, is_outdated, is_silent
 from _cmha.reports import patch_runs
@@ -506,7 +506,7 @@ class _Patch(Stepwise):
         self._old_loops = {(each.host, each.subject) for each in old}
         faults = [
             each
-            for each in report["findings"]
+            for each in status_fencing.list_faults(report)
             if each not in old
             and not (each.code == "pacemaker-too-old-to-join" and each.host in upgraded)
         ]

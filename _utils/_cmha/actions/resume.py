@@ -187,13 +187,15 @@ class Resume(PlannedWork):
             reason = "the first start is due there"
         elif self._would_fence(host, node):
             reason = "would otherwise be fenced"
+        elif _lacks_quorum(report) and node not in self._list_taken_out():
+            reason = "its vote is needed for quorum"
         else:
             return report
         line = f"bring {node} back into its cluster: it left during the pause, and {reason}"
         if not self.confirm:
             self.steps.append(line)
             self._rejoining.append(node)
-            return {**report, "nodes": {**report["nodes"], node: "online"}}
+            return _foresee_return(report, node)
         done = rejoin.rejoin(self.memory[0], self.site, self.pair, self.host_of[node], confirm=True)
         if any(each.code == Interrupted.code for each in done.get("findings", ())):
             raise Interrupted(done["error"])
@@ -214,11 +216,14 @@ class Resume(PlannedWork):
         effects = self._foresee(host)
         return any((each["action"], each["what"]) == ("Fence", node) for each in effects)
 
+    def _list_taken_out(self) -> list[str]:
+        opts, site, _ = self.memory
+        return list(history.find_left(opts, site, self.pair)) if "cachedir" in opts else []
+
     def _note_outsiders(self, report: Report) -> None:
         if outside := [each for each in self.hosts if each not in self.members(report)]:
             self.more["outside"] = outside
-            opts, site, _ = self.memory
-            left = history.find_left(opts, site, self.pair) if "cachedir" in opts else {}
+            left = self._list_taken_out()
             if hosts := [each for each in outside if self.name_of[each] in left]:
                 self.more["left"] = hosts
             if hosts := [each for each in outside if each in report["silent"]]:
@@ -612,6 +617,17 @@ def list_ways_in(site: str, outcomes: list[Outcome]) -> list[str]:
         for host in silent
     ]
     return lines
+
+
+def _lacks_quorum(report: Report) -> bool:
+    return any((each.code, each.severity) == ("no-quorum", ERROR) for each in report["findings"])
+
+
+def _foresee_return(report: Report, node: str) -> Report:
+    """Two nodes have quorum."""
+    findings = [each for each in report["findings"] if each.code != "no-quorum"]
+    nodes = {**report["nodes"], node: "online"}
+    return {**report, "nodes": nodes, "quorum": True, "findings": findings}
 
 
 def _is_off(report: Report, node: str) -> bool:

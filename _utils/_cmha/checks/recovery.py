@@ -47,6 +47,7 @@ class State(Enum):
     STARTING = auto()
     NOT_SERVING = auto()
     WRONG_VERSION = auto()  # on each host of the cluster
+    NO_VOTE = auto()  # of the quorum device, for a host that is alone
     AWAITING_PEER = auto()
     UNFIT = auto()  # each host of the cluster
     UNTRIED = auto()  # a fit host is out of the cluster, and a start has failed on its peer
@@ -710,6 +711,23 @@ def _has_wrong_version(pair: Situation) -> bool:
     return not any(each.suits_database for each in pair.members)
 
 
+def _lacks_vote(pair: Situation) -> bool:
+    return "no-quorum" in pair.errors and all(each.lacks_vote for each in pair.members)
+
+
+def _gain_peers_vote(pair: Situation) -> Decision:
+    """Neither a fencing nor a person's word gives quorum. A peer does, even one that is unfit."""
+    if joining := _join(_free_nodes(pair)):
+        return Decision(joining)
+    node = pair.members[0]
+    line = (
+        f"{node.name} can't run {pair.service.resource} alone, because the quorum device doesn't vote; "
+        f"start corosync-qnetd on the third host and make sure that {node.name} can reach it, or bring "
+        f"{pair.peer_of(node).name} back into the cluster"
+    )
+    return Decision(notes=(Note(line),))
+
+
 def _awaits_peer(pair: Situation) -> bool:
     """Without fencing Pacemaker waits for nobody, and a cure would let it start beside a silent peer."""
     peer = pair.peer_of(pair.members[0])
@@ -771,6 +789,7 @@ RULES = (
     Rule(State.NOT_SERVING, _is_running, _move_or_restart),
     # from here on, the service runs nowhere
     Rule(State.WRONG_VERSION, _has_wrong_version, _take_free_nodes_in),
+    Rule(State.NO_VOTE, _lacks_vote, _gain_peers_vote),
     Rule(State.AWAITING_PEER, _awaits_peer, _go_on_without_peer),
     Rule(State.UNFIT, _is_unfit, _take_fit_nodes_in),
     Rule(State.UNTRIED, _has_untried_host, _take_fit_nodes_in),

@@ -6,7 +6,15 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from _cmha.checks import database_version, gate, roles, service_state, standby, status_service
+from _cmha.checks import (
+    database_version,
+    gate,
+    roles,
+    service_state,
+    standby,
+    status_fencing,
+    status_service,
+)
 from _cmha.checks.service_state import Phase
 from _cmha.pacemaker import crm_mon, feature_sets
 from _cmha.util.findings import ERROR, Finding
@@ -19,6 +27,8 @@ Report = Mapping[str, Any]
 _SERVED_ANYWAY = frozenset(("no-dc", "no-quorum", "cluster-stopped", "service-outside-cluster"))
 # Of a silent host that no cluster sees online
 _MAY_BE_OFF = ("host-silent", "host-down")
+# What corosync-qdevice-tool says then
+_NO_DAEMON = "connect to QDevice socket"
 
 
 @dataclass(frozen=True)
@@ -109,6 +119,8 @@ class Node(gate.Node):
         The service runs there, or a part of it.
     is_unclean, must_be_ended
         Pacemaker waits until it is fenced; and does so for a stop that has failed, while it is online.
+    lacks_vote
+        It asks the quorum device, which doesn't vote for it.
     has_served
         Since the service last came there. Only a host with deaths tells.
     would_take_over
@@ -139,6 +151,7 @@ class Node(gate.Node):
     unmounted: Mapping[str, bool] = field(default_factory=dict)
     has_served: bool = False
     roles: frozenset[str] = frozenset()
+    lacks_vote: bool = False
 
     @property
     def is_member(self) -> bool:
@@ -288,7 +301,7 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         is_too_old=_has_finding(report, "pacemaker-too-old-to-join", host),
         has_crash_loop=_has_finding(report, "crash-loop", host),
         has_served=report["hosts"].get(host, {}).get("has_served", False),
-        would_take_over=_would_take_over_from(report, peer["name"]),
+        would_take_over=status_fencing.can_move(report["survival"], peer["name"]),
         is_hindered=host in report["unable"],
         saved=SavedCib(*(saved.get(key, False) for key in ("has_service", "fences", "is_paused"))),
         failures=tuple(
@@ -298,7 +311,14 @@ def _read_node(pair: Outline, report: Report, known: Known, node: Outline, peer:
         ),
         unmounted=_read_unmounted(report, host),
         roles=running_roles,
+        lacks_vote=_lacks_vote(report, host),
     )
+
+
+def _lacks_vote(report: Report, host: str) -> bool:
+    """A corosync-qdevice that doesn't run yet has asked nobody, and recover starts it."""
+    device = report["device"].get(host)
+    return bool(device) and not device["votes"] and _NO_DAEMON not in device["state"]
 
 
 def _has_finding(report: Report, code: str, host: str) -> bool:
@@ -345,15 +365,6 @@ def _read_ban(report: Report, node: str) -> str | None:
         if is_here and each["id"].startswith("cli-ban"):
             return f"a constraint bans the service from {node} ({each['id']})"
     return None
-
-
-def _would_take_over_from(report: Report, node: str) -> bool:
-    """A move needs no fencing."""
-    foreseen = report["survival"].get(node)
-    if not foreseen:
-        return False
-    causes = {each.code for each in foreseen["why"]}
-    return bool(foreseen["takes_over"]) or causes == {"cannot-fence"}
 
 
 def _read_service(pair: Outline, report: Report) -> Service:

@@ -291,10 +291,21 @@ def _bad(pair, survey):
     ]
     findings += _split(resource, views)
     if report["quorum"] is False and not _goes_on(survey.view):
-        findings.append(Finding("no-quorum", ERROR, "the cluster has no quorum"))
+        findings.append(_no_quorum(report))
     if report["dc"] is None:
         findings.append(Finding("no-dc", ERROR, "the cluster has no designated controller (DC)"))
     return findings
+
+
+def _no_quorum(report):
+    finding = Finding("no-quorum", ERROR, "the cluster has no quorum")
+    if all(each["votes"] for each in report["device"].values()):
+        return finding
+    return replace(
+        finding,
+        text=f"{finding.text}: a host is missing, and the quorum device doesn't vote",
+        advice="bring back either of them",
+    )
 
 
 def _goes_on(view):

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from _cmha.checks import host_findings
 from _cmha.fencing import manual
-from _cmha.pacemaker import fence_agents
+from _cmha.pacemaker import crm_mon, fence_agents
 from _cmha.util import advised
 from _cmha.util.findings import WARNING, Finding
 
@@ -89,9 +89,23 @@ def with_wait_for_person(report: dict) -> dict:
 
 def is_good_or_manual(report: Mapping) -> bool:
     """Whether nothing is wrong with a pair that its pillar doesn't ask for."""
+    return report["health"] == "good" or (report["health"] == "poor" and not list_faults(report))
+
+
+def list_faults(report: Mapping) -> list[Finding]:
+    """A report's findings, without the one that says only that the pair has manual fencing."""
     causes = [cause for each in report["survival"].values() for cause in each["why"]]
-    is_manual = [cause.subject for cause in causes] == [manual.ID]
-    return report["health"] == "good" or (is_manual and len(report["findings"]) == 1)
+    is_only_cause = [cause.subject for cause in causes] == [manual.ID]
+    return [it for it in report["findings"] if not (is_only_cause and it.subject == manual.ID)]
+
+
+def can_move(survival: Mapping, node: str) -> bool:
+    """Whether the peer would start the service once it has stopped on that node. That needs no fencing."""
+    foreseen = survival.get(node)
+    if not foreseen:
+        return False
+    causes = {each.code for each in foreseen["why"]}
+    return bool(foreseen["takes_over"]) or causes == {"cannot-fence"}
 
 
 def _has_failed(node, events):
@@ -222,6 +236,11 @@ def _read_time(text: "str | None") -> "float | None":
         return None
 
 
+def is_confirmed(event: Mapping) -> bool:
+    """Whether nothing has fenced the node, and a person has said that it is off."""
+    return bool(event["by"] == crm_mon.PERSON)
+
+
 def line(node, event):
     """
     What is known of a fencing, a line.
@@ -235,6 +254,8 @@ def line(node, event):
     by = f" by {event['by']}" if event["by"] else ""
     asked = f", requested by {event['asked_by']}" if event["asked_by"] else ""
     why = f": {event['reason']}" if event["reason"] else "; see journalctl -u pacemaker"
+    if is_confirmed(event):
+        return f"{node} was confirmed to be off{when}"
     if event["status"] == "pending":
         return f"{node} is being fenced ({event['action']}){asked}"
     if event["status"] == "failed":

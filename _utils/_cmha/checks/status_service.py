@@ -8,7 +8,13 @@ import datetime
 import time
 from functools import partial
 
-from _cmha.checks import lines_without_code, service_state, status_life, stop_by_hand
+from _cmha.checks import (
+    lines_without_code,
+    service_state,
+    status_fencing,
+    status_life,
+    stop_by_hand,
+)
 from _cmha.checks.service_state import Phase
 from _cmha.cloudera import http_check
 from _cmha.pacemaker import crm_mon
@@ -84,7 +90,7 @@ def bad(pair, service, found, facts, survival):
     findings += stop_by_hand.find(pair, service)
     for node in where:
         if node in facts and node != service.get("stopped_by_hand", {}).get("node"):
-            instead = survival.get(node, {}).get("takes_over") is not None
+            instead = status_fencing.can_move(survival, node)
             findings += _not_served(pair, node, facts[node], service, found, instead)
     return findings + ([_failed(pair, found, facts)] if found and found["failed"] else [])
 

@@ -12,6 +12,9 @@ from xml.etree import ElementTree
 
 from _cmha.pacemaker import values as cib_values
 
+# Who has fenced a node, in Pacemaker's words, once a person has confirmed that it is off
+PERSON = "a human"
+
 _RUNNING_ROLES = ("Started", "Promoted", "Unpromoted")
 # Its name up to Pacemaker 3.0.1, and since
 _FENCING = ("stonith-enabled", "fencing-enabled")

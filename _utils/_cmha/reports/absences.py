@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from _cmha.pacemaker import crm_mon
 from _cmha.reports.records import Alert
 
 # Alerts that lie so close tell of the same, though by two hosts and their two clocks
@@ -16,7 +17,8 @@ _FENCING_SECONDS = 600
 
 @dataclass(eq=False)
 class Absence:
-    """``lost_peer``: when the node has lost its peer, too: the network was cut, or the node stood still."""
+    """``lost_peer``: when the node has lost its peer, too: the network was cut, or the node stood still.
+    ``is_confirmed``: what counts as its fencing was a person's word."""
 
     node: str
     peer: str
@@ -26,19 +28,21 @@ class Absence:
     has_failed_fencing: bool = False
     back: float | None = None
     lost_peer: float | None = None
+    is_confirmed: bool = False
 
     @property
     def cause(self) -> str:
+        ended = "confirmed to be off" if self.is_confirmed else "fenced"
         if self.fenced == self.since:
-            return f"{self.node} was fenced"
+            return f"{self.node} was {ended}"
         if self.lost is None:
             return f"fencing {self.node} failed"
         if self.lost_peer:
             lost = f"{self.node} and {self.peer} lost contact with each other"
-            fenced = f"{lost}, and {self.node} was fenced"
+            fenced = f"{lost}, and {self.node} was {ended}"
         else:
             lost = f"{self.node} was lost"
-            fenced = f"{self.node} was lost and fenced"
+            fenced = f"{self.node} was lost and {ended}"
         if self.fenced is not None:
             return fenced
         return f"{lost}, and fencing {self.node} failed" if self.has_failed_fencing else lost
@@ -93,4 +97,4 @@ def _note(absence: Absence, alert: Alert) -> None:
     elif alert.rc:
         absence.has_failed_fencing = True
     elif absence.fenced is None:
-        absence.fenced = alert.time
+        absence.fenced, absence.is_confirmed = alert.time, f" by {crm_mon.PERSON} " in alert.text

@@ -1,6 +1,6 @@
 """What a person reads of ``cmha.status``: a row for each pair, the worst first. Pure."""
 
-from _cmha.checks import service_state
+from _cmha.checks import service_state, status_fencing
 from _cmha.checks.service_state import Phase
 from _cmha.screens import layout, parts
 from _cmha.util import ages
@@ -61,7 +61,10 @@ def _fencing(seen):
     for node, last in seen["last"].items():
         by = f" by {last['by']}" if last["by"] else ""
         when = last["when"] or "at an unknown time"
-        yield f"{node}: last fenced {when}{by} ({last['action']}, {last['status']})"
+        if status_fencing.is_confirmed(last):
+            yield f"{node}: last confirmed to be off {when}"
+        else:
+            yield f"{node}: last fenced {when}{by} ({last['action']}, {last['status']})"
 
 
 def _status_rows(pairs):
