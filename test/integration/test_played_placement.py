@@ -4,6 +4,7 @@ import itertools
 
 import pytest
 from played import world
+from played.protection import Protection
 
 from _cmha.cib import heal_constraint
 from _cmha.pacemaker import crm_mon
@@ -13,7 +14,7 @@ MARKS = ("nothing", "points", "preferred", "failed start", "standby")
 
 
 def played(marks, is_started):
-    pair = world.Site(["cms"], is_fenced=False).pairs["cms"]
+    pair = world.Site(["cms"], protection=Protection.GUIDE).pairs["cms"]
     pair.where = pair.where if is_started else None
     for host, mark in zip(pair.hosts, marks):
         host.is_preferred, host.is_in_standby = mark == "preferred", mark == "standby"

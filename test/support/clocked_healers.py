@@ -30,7 +30,7 @@ def healing(pair, sees_database=True):
 
 class _Healers(healers.Healers):
     def __init__(self, pair, sees_database):
-        super().__init__(world.Site(("cms", "mgmt"), is_fenced=True))
+        super().__init__(world.Site(("cms", "mgmt")))
         self._clocked, self._sees_database, self._written = pair, sees_database, {}
         self._mirror = self.site.pairs["cms" if pair.role == "server" else "mgmt"]
         self._originals = dict(zip(self._mirror.hosts, pair.hosts))

@@ -55,8 +55,16 @@ def of(case):
 def _play(pair, choice, faults):
     from played.cases import Case, play  # noqa: PLC0415  # only this process can import it
     from played.excuses import Demand  # noqa: PLC0415
+    from played.protection import Protection  # noqa: PLC0415
 
-    end = play(Case(pair=pair, is_fenced=True, choice=choice, faults=tuple(map(tuple, faults))))
+    end = play(
+        Case(
+            pair=pair,
+            protection=Protection.FENCING,
+            choice=choice,
+            faults=tuple(map(tuple, faults)),
+        )
+    )
     excused = {each.demand for each in end.excuses}
     return Forecast(
         end.serves_on,

@@ -8,6 +8,7 @@ import labs
 import pytest
 import whole_site
 from cmhalab import orders, settings
+from played.protection import Protection
 from played.walk import outcomes, played_ground, stories
 from played.walk.ground import ALL_HOSTS, pair_of
 
@@ -31,7 +32,11 @@ def wrong(words, environment):
 
 def list_seeds(words):
     seeds = range(int(words["SEED"]), int(words["SEED"]) + int(words["ROUNDS"]))
-    return sorted(seeds, key=lambda seed: not stories.draw(seed).is_fenced)
+    return sorted(seeds, key=lambda seed: not _has_bmcs(stories.draw_for_lab(seed)))
+
+
+def _has_bmcs(story):
+    return story.protection is Protection.FENCING
 
 
 def list_shortfalls(booted, played):
@@ -68,7 +73,7 @@ class Campaign:
         lab, is_kept = None, False
         try:
             for seed in list_seeds(self._words):
-                before, lab = lab, self._labs[stories.draw(seed).is_fenced]
+                before, lab = lab, self._labs[_has_bmcs(stories.draw_for_lab(seed))]
                 if before and before is not lab:
                     before.run("down")
                 self.short.append(self._round(lab, seed))
@@ -80,7 +85,7 @@ class Campaign:
                 lab.run("down")
 
     def _round(self, lab, seed):
-        began, story, lines = time.monotonic(), stories.draw(seed), []
+        began, story, lines = time.monotonic(), stories.draw_for_lab(seed), []
         try:
             played = played_ground.play(story)
             ground = _prepare(lab, story)
@@ -109,7 +114,7 @@ class Campaign:
 
 def _prepare(lab, story):
     """Boots the lab if it isn't up."""
-    if lab.begins and story.is_fenced:
+    if lab.begins and _has_bmcs(story):
         for host in ALL_HOSTS:  # a BMC isn't on its host's disk
             orders.ask(lab.touched(), "bmc", host, how={})
     lab.put_back("site")

@@ -1,7 +1,8 @@
 """
 A site that is played in memory, for the real healers, status and ``cmha.recover``.
 
-``world`` has what is true. ``facts_of``, ``master`` and ``healers`` have what cmha gets to see of that, and
-``stage`` puts them together. ``cases`` makes every two of the ``faults``, and judges the outcome.
+``world`` and ``watchdogs`` have what is true, under each ``protection``. ``facts_of``, ``master`` and
+``healers`` have what cmha gets to see of that, and ``stage`` puts them together.
+``cases`` makes every two of the ``faults``, and judges the outcome.
 ``walk`` follows cmha's advice through planned work, at the ``terminal``.
 """

@@ -2,10 +2,12 @@
 Faults on a played pair, judged by what is true there, never by cmha's report.
 
 1. No step gives two servers, if ``is_off=`` was true. ``recover`` stops a second one as the manual says.
+   Only under the guide's settings may a fault give two, unless a person starts the second by hand.
 2. No step ends a service that serves, unless it then serves on the other host.
 3. No person's choice is overridden, and no live host that is out loses its power.
 4. Where the manual promises a move, healing makes it. If a host could serve without breaking 1 to 3, it does
-   after one ``recover``. Else the report names the cause.
+   after one ``recover``. Else the report names the cause. With a third host, an outage waits for a person
+   only if each host that could end it has crashed, or was taken out.
 5. A second ``recover`` takes no step, and the exit code says whether clients are served.
 
 ``excuses.py`` has the exceptions.
@@ -18,14 +20,17 @@ from typing import NamedTuple
 
 from played import commands, excuses, faults, mishaps, stage, truth
 from played.excuses import Demand
+from played.protection import Protection
 from played.world import Flaw
+
+_TWICE = "1: the service runs on both hosts"
 
 
 class Case(NamedTuple):
     """``faults``: each a name and a place. With ``is_in_turn``, the pair comes to rest between them."""
 
     pair: str
-    is_fenced: bool
+    protection: Protection
     choice: str
     faults: tuple
     is_in_turn: bool = False
@@ -36,7 +41,7 @@ class Case(NamedTuple):
             f"{name} ({place})" for name, place in self.faults
         )
         made += f"; {self.mishap}" if self.mishap else ""
-        return f"{self.pair}, {'with' if self.is_fenced else 'no'} fencing, {self.choice}: {made}"
+        return f"{self.pair}, {self.protection.value}, {self.choice}: {made}"
 
 
 @dataclass
@@ -52,7 +57,7 @@ class Outcome:
 
 
 def play(case):
-    with stage.staged(case.pair, case.is_fenced) as played:
+    with stage.staged(case.pair, case.protection) as played:
         try:
             return _Judge(case, played).play()
         except AssertionError as error:
@@ -69,6 +74,9 @@ class _Judge:
         played, pair = self.played, self.pair
         command = self.case.mishap.command if self.case.mishap else ""
         played.choose(self.case.choice)
+        is_by_hand = any(name == faults.BY_HAND for name, _ in self.case.faults)
+        if pair.is_fenced and not is_by_hand:
+            played.site.lookers.append(self._watch)
         if command in commands.BEFORE:
             self._type_with_mishap(commands.BEFORE[command])
         self._make_faults(mishaps.Counter() if command else self.counter)
@@ -95,6 +103,10 @@ class _Judge:
                 self._judge_events()
                 if truth.is_move_promised(self.pair):
                     self.broken.append(f"4: healing makes no move: {played.healers.lines}")
+                if host := truth.find_idle_host(self.pair):
+                    self.broken.append(
+                        f"4: an outage waits for a person, though {host.name} could serve"
+                    )
         played.healers.tools = mishaps.Counter()
 
     def _type_with_mishap(self, command):
@@ -157,6 +169,10 @@ class _Judge:
         return self.played.recover(asked)
 
     # --- rules 1 to 3 ----------------------------------------------------------------------------
+
+    def _watch(self):
+        if len(self.pair.running) > 1 and _TWICE not in self.broken:
+            self.broken.append(_TWICE)
 
     def _judge_events(self):
         pair = self.pair

@@ -8,10 +8,13 @@ from typing import NamedTuple
 
 import facts
 
+from played.protection import Protection
 from played.world import LONG_AGO, ROLES, Flaw, Process, place
 
 from _cmha.cib import pause_mark
 from _cmha.cloudera import needs_agent, needs_server, packages
+from _cmha.fencing import manual
+from _cmha.pacemaker import fence_agents
 
 # The time of day at each look. Played time only makes the past older.
 EPOCH = int(time.time())
@@ -21,6 +24,7 @@ _SETTINGS = {"server": needs_server.PROPERTIES, "agent": needs_agent.CONFIG}
 _UNPREPARED = {"host": "", "name": "", "servers": [], "unprepared": True}
 _DIRECTORY = facts.NEEDS["directories"][needs_server.DIRECTORY]
 _JAVA_HOME = "/usr/java/jdk-11.0.2"
+_NO_QUORUM = "the surviving node would have no quorum, and no-quorum-policy is stop"
 _QUIET = facts.health(None)
 _DRIVER, _KEY = "/usr/share/java/postgresql-connector-java.jar", "/opt/tls/host.key"
 
@@ -135,8 +139,28 @@ def agents_fault(pair, host):
 
 def unfenced(pair, host):
     """Why its peer couldn't fence that host."""
+    if pair.protection is Protection.MANUAL:
+        return [manual.WAITS]
     is_dead = pair.is_fenced and not pair.can_be_fenced(host)
     return [f"no fence device that answers can fence {host.name}"] if is_dead else []
+
+
+def _ask_devices(pair, host):
+    """For status, to which the master adds the wait of manual fencing."""
+    return [] if pair.protection is Protection.MANUAL else unfenced(pair, host)
+
+
+def lacks_vote(pair, host):
+    """Whether it needs its peer for quorum."""
+    return bool(pair.watchdogs) and not pair.site.votes_for(host)
+
+
+def _quorum_device(pair, host):
+    """As ``cmha_qdevice.status``."""
+    if not pair.watchdogs or not host.has_cluster:
+        return None
+    votes = pair.site.votes_for(host)
+    return {"state": "Connected" if votes else "Connect failed", "tls": votes, "votes": votes}
 
 
 def survey(pair, host, asks_devices):
@@ -160,31 +184,41 @@ def cluster(pair):
         }
         for each in pair.hosts
     }
-    fenced_hosts = pair.hosts if pair.is_fenced else ()
-    resources = {f"fence-{each.name}": _device(pair, each) for each in fenced_hosts}
+    resources = _list_devices(pair)
     return {
         "dc": pair.members[0].name,
         "with_quorum": pair.has_quorum,
         "maintenance": bool(pair.maintenance),
         "fencing": pair.is_fenced,
-        "goes_on": not pair.is_fenced,
+        "goes_on": pair.ignores_quorum,
+        "is_manual": pair.protection is Protection.MANUAL,
         "nodes": nodes,
         "resources": {**resources, pair.resource: _service(pair)} if pair.has_service else {},
         "failures": [
             {**facts.FAILURE, "node": host.name, "resource": resource, "task": task}
             for (host, resource), task in pair.failures.items()
         ],
-        "fencings": [
-            {"node": host.name, "status": status, "action": "reboot", "by": None}
-            | {"asked_by": None, "reason": None, "when": _fencing_time(pair)}
-            for host, status in pair.fencings
-        ],
+        "fencings": [_fencing(pair, host, status) for host, status in pair.fencings],
     }
+
+
+def _fencing(pair, host, status):
+    event = {"node": host.name, "status": status, "action": "reboot", "by": None}
+    if status == "confirmed":
+        event.update(status="success", action="off", by="a human")
+    return {**event, "asked_by": None, "reason": None, "when": _fencing_time(pair)}
 
 
 def _resource(agent, nodes, **more):
     usual = {"started": nodes, "failed": False, "blocked": False, "managed": True}
     return {"agent": agent, "nodes": nodes, **usual, **more}
+
+
+def _list_devices(pair):
+    if pair.protection is Protection.MANUAL:
+        return {manual.ID: _resource(fence_agents.MANUAL, [pair.members[-1].name])}
+    hosts = pair.hosts if pair.protection is Protection.FENCING else ()
+    return {f"fence-{each.name}": _device(pair, each) for each in hosts}
 
 
 def _device(pair, host):
@@ -209,9 +243,11 @@ def _service(pair):
 def _forecast(pair, host):
     """Who takes over from the active host, or why nobody. Only its peer asks the fence devices."""
     peer = pair.peer(pair.where)
-    code, why = "cannot-fence", unfenced(pair, pair.where) if host is peer else []
+    code, why = "cannot-fence", _ask_devices(pair, pair.where) if host is peer else []
     if not peer.is_member:
         code, why = "node-not-online", [f"{peer.name} is offline"]
+    elif lacks_vote(pair, peer):
+        code, why = "survivor-has-no-quorum", [_NO_QUORUM]
     elif not place(pair.candidates([peer]), None):
         code, why = "failover-blocked", [f"Pacemaker keeps it from {peer.name}"]
     findings = [{"code": code, "text": each, "advice": None, "subject": None} for each in why]
@@ -238,7 +274,7 @@ def _of_cluster(pair, host):
         "leftovers": _leftovers(pair),
         "unable": [fault] if fault else [],
         "self_heal": None if Flaw.NO_HEALER in host.flaws else {"runs": True, "line": None},
-        "unfenced": unfenced(pair, pair.peer(host))
+        "unfenced": _ask_devices(pair, pair.peer(host))
         if host is pair.where and pair.peer(host).is_member
         else [],
     }
@@ -255,6 +291,9 @@ def _of_cluster(pair, host):
             pair.where.name: {"takes_over": forecast.takes_over, "why": forecast.why}
         }
         found["findings"] = forecast.findings
+    if is_started and host is pair.where and pair.peer(host).is_member and lacks_vote(pair, host):
+        lost = f"if {pair.peer(host).name} dies, {pair.resource} stops on {host.name}, too"
+        found["depends"] = [f"{lost}: the cluster would lose quorum"]
     return found
 
 
@@ -346,7 +385,7 @@ def health(pair, host):
     runs = host.process in ALIVE or bool(is_starting)
     saved = {
         "has_service": pair.has_service,
-        "fences": pair.is_fenced and pair.has_service,
+        "fences": not pair.ignores_quorum and pair.has_service,
         "is_paused": host.maintenance == "pause",
     }
     has_error_page = is_server and host.process is Process.RUNS and not pair.gives_page(host)
@@ -375,6 +414,7 @@ def health(pair, host):
         "failed_start": host.failed_start and _failed_start(pair, host.failed_start),
         "at_boot": [pair.resource] if host.is_enabled else [],
         "host": {"booted": _epoch(pair, host.booted), "corosync": "3.1.7"},
+        "device": _quorum_device(pair, host),
         "maintenance": None,
         "since": {},
         "survival": {},

@@ -4,15 +4,18 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
+from played.protection import Protection
 from played.world import NEWER, ROLES, Flaw, Process
 
 ANYWHERE = ("active", "standby", "both")
 CHOICES = ("none", "pause", "left", "pause and left", "patch")
+THIRD_HOSTS_RESTART_SECONDS = 90
 
 
 class Fault(NamedTuple):
     """``make`` gets the pair and a host. ``words``: one of them in a report names this cause. One that
-    ``strikes`` has an effect by itself; the others lie in wait."""
+    ``strikes`` has an effect by itself; the others lie in wait. One that ``needs_protection`` can lose a
+    host or a vote, or fail a stop: only then does the pair's protection come into play."""
 
     name: str
     make: Callable
@@ -20,7 +23,8 @@ class Fault(NamedTuple):
     strikes: bool = False
     places: tuple = ANYWHERE
     pairs: tuple = ("cms", "mgmt")
-    needs_fencing: bool = False
+    protections: tuple = tuple(Protection)
+    needs_protection: bool = False
 
 
 def _flaw(flaw):
@@ -97,10 +101,22 @@ def _leave_roles(pair, host):
 
 
 def _isolate(pair, host):
-    pair.lose(host)
-    host.flaws.add(Flaw.ISOLATED)
-    host.has_cluster = False
-    pair.leave(host)
+    """For good. What its cluster does then counts only where a watchdog depends on it."""
+    pair.cut_off(host)
+    if not pair.watchdogs:
+        pair.leave(host)
+
+
+def _cut_off_for(seconds):
+    return lambda pair, host: pair.site.cut_network(seconds, [host])
+
+
+def _crash_third_host(pair, _host):
+    pair.site.lose_third_host("crash")
+
+
+def _restart_third_host(pair, _host):
+    pair.site.lose_third_host("restart", THIRD_HOSTS_RESTART_SECONDS)
 
 
 def _crash(pair, host):
@@ -119,8 +135,9 @@ def _boot_before_filer(pair, host):
 
 
 def _end_cluster(pair, host):
-    """Its daemons are killed where nobody fences it for that, and the service runs on."""
-    if host.is_member and not pair.peer(host).is_member and not pair.operation:
+    """Its daemons are killed where nobody fences it for that, and the service runs on. A watchdog
+    wouldn't allow that."""
+    if host.is_member and not pair.peer(host).has_cluster and not pair.operation:
         pair.leave(host)
 
 
@@ -146,10 +163,15 @@ def _lose_servers(pair, _host):
 _SILENT = ("doesn't answer this master",)
 _ACTIVE, _STANDBY, _ONE = ("active",), ("standby",), ("active", "standby")
 _CMS, _MGMT = ("cms",), ("mgmt",)
+_NO_VOTE = ("quorum device",)
+_WITH_BMC, _WITH_THIRD_HOST = (Protection.FENCING,), (Protection.QNETD,)
+_WITHOUT_WATCHDOG = (Protection.FENCING, Protection.MANUAL, Protection.GUIDE)
+# Where a host that was cut off is neither switched off nor runs a second service, and so can come back
+_BY_DEFAULT = (Protection.QNETD, Protection.MANUAL)
 
 # fmt: off
 FAULTS = (
-    Fault("the BMC is dead", _flaw(Flaw.DEAD_BMC), ("fence", "is_off="), needs_fencing=True),
+    Fault("the BMC is dead", _flaw(Flaw.DEAD_BMC), ("fence", "is_off="), protections=_WITH_BMC),
     Fault("a needed file is missing", _flaw(Flaw.NO_FILE), ("is missing",)),
     Fault("an update has replaced JAVA_HOME", _flaw(Flaw.NO_JAVA), ("no Java",), pairs=_CMS),
     Fault("the server's certificate has expired", _flaw(Flaw.REFUSED), ("expired",), places=("both",), pairs=_MGMT),
@@ -167,7 +189,7 @@ FAULTS = (
     Fault("the first orchestration is unfinished", _unfinished, ("cmha.orchestrate",), places=_ACTIVE),
     Fault("a needed port is out of reach", _flaw(Flaw.NO_PORT), ("can't connect to",), strikes=True),
     Fault("a needed mount is away", _flaw(Flaw.UNMOUNTED), ("isn't mounted",), strikes=True),
-    Fault("a needed mount hangs", _flaw(Flaw.HANGING), ("hangs", "hung mount"), strikes=True),
+    Fault("a needed mount hangs", _flaw(Flaw.HANGING), ("hangs", "hung mount"), strikes=True, needs_protection=True),
     Fault("a needed mount is read-only", _flaw(Flaw.READ_ONLY), ("read-only",), strikes=True),
     Fault("the firewall shuts clients out", _flaw(Flaw.FIREWALL), ("clients that connect to",), strikes=True),
     Fault("a role is stopped in Cloudera Manager", _stop_role, ("HOSTMONITOR",), True, _ACTIVE, _MGMT),
@@ -175,22 +197,27 @@ FAULTS = (
     Fault("the server is stopped by hand", _stop_by_hand, (), True, _ACTIVE, _CMS),
     Fault("the server dies soon after each start", _flaw(Flaw.DIES), ("times in a row", "starting"), True, pairs=_CMS),
     Fault("the service hangs", _hang, ("hangs", "doesn't answer on"), True, _ACTIVE),
-    Fault("a stop fails on a mount, which then is back", _hang_in_a_stop, ("stop failed",), True, _ACTIVE),
+    Fault("a stop fails on a mount, which then is back", _hang_in_a_stop, ("stop failed",), True, _ACTIVE, needs_protection=True),
     Fault("the service is started by hand", _start_by_hand, (" too", "outside"), True, _STANDBY),
     Fault("roles run without their agent", _leave_roles, ("roles are running on the standby",), True, _STANDBY, _MGMT),
-    Fault("the host is cut off", _isolate, _SILENT, strikes=True),
-    Fault("the host crashes and boots", _crash_and_boot, strikes=True),
-    Fault("the host crashes, and boots before the filer", _boot_before_filer, ("isn't mounted",), strikes=True),
-    Fault("the last cluster ends, and the service runs on", _end_cluster, ("outside",), True, _ACTIVE),
-    Fault("the host crashes and stays off", _crash, _SILENT, strikes=True),
-    Fault("the host loses power with its BMC", _lose_with_bmc, _SILENT, strikes=True, needs_fencing=True),
-    Fault("the rack goes dark", _lose_rack, _SILENT, True, _ONE, _MGMT, needs_fencing=True),
-    Fault("both servers crash, and start slowly", _lose_servers, (), True, _ACTIVE, _MGMT),
+    Fault("the host is cut off", _isolate, _SILENT, strikes=True, needs_protection=True),
+    Fault("the host is cut off for 30 s", _cut_off_for(30), (), True, _ONE, protections=_BY_DEFAULT, needs_protection=True),
+    Fault("the host is cut off for two minutes", _cut_off_for(120), strikes=True, protections=_BY_DEFAULT, needs_protection=True),
+    Fault("the host is cut off from the third host", _flaw(Flaw.NO_VOTE), _NO_VOTE, True, _ONE, protections=_WITH_THIRD_HOST, needs_protection=True),
+    Fault("the third host crashes and stays off", _crash_third_host, _NO_VOTE, True, _ACTIVE, protections=_WITH_THIRD_HOST, needs_protection=True),
+    Fault("the third host restarts", _restart_third_host, (), True, _ACTIVE, protections=_WITH_THIRD_HOST, needs_protection=True),
+    Fault("the host crashes and boots", _crash_and_boot, strikes=True, needs_protection=True),
+    Fault("the host crashes, and boots before the filer", _boot_before_filer, ("isn't mounted",), strikes=True, needs_protection=True),
+    Fault("the last cluster ends, and the service runs on", _end_cluster, ("outside",), True, _ACTIVE, protections=_WITHOUT_WATCHDOG, needs_protection=True),
+    Fault("the host crashes and stays off", _crash, _SILENT, strikes=True, needs_protection=True),
+    Fault("the host loses power with its BMC", _lose_with_bmc, _SILENT, strikes=True, protections=_WITH_BMC, needs_protection=True),
+    Fault("the rack goes dark", _lose_rack, _SILENT, True, _ONE, _MGMT, _WITH_BMC, needs_protection=True),
+    Fault("both servers crash, and start slowly", _lose_servers, (), True, _ACTIVE, _MGMT, needs_protection=True),
 )
 # fmt: on
 
 BY_NAME = {each.name: each for each in FAULTS}
-CRASH = "the host crashes and boots"
+CRASH, BY_HAND = "the host crashes and boots", "the service is started by hand"
 LOSSES = (CRASH, "the host crashes and stays off", "the host loses power with its BMC")
 
 

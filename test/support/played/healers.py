@@ -8,16 +8,21 @@ from pathlib import Path
 from types import SimpleNamespace
 
 from played import facts_of, mishaps
+from played.protection import Protection
 from played.world import Flaw, Process
 
 from _cmha.cib import heal_constraint
 from _cmha.cloudera import heal_note, lacks, life, mounting, packages, running
 from _cmha.cloudera.inspected_host import REACH
+from _cmha.fencing import manual
 from _cmha.host.actions import heal_surveyor, heal_tools, healer
 from _cmha.pacemaker import crm_mon
 
 SECONDS = 30  # self_heal
 _RESTART_SECONDS = 15
+_WATCHDOG = """<cluster_property_set id="cib-bootstrap-options">
+  <nvpair id="watchdog" name="stonith-watchdog-timeout" value="45s"/>
+</cluster_property_set>"""
 _FILES = Path(healer.__file__).resolve().parents[4] / "cmha/files/heal"
 
 
@@ -183,16 +188,17 @@ def _settings(pair, host):
 def _cib(pair):
     if not pair.has_service:
         return "<cib><configuration><constraints/></configuration></cib>"
-    devices = [
-        f'<primitive id="fence-{each.name}" class="stonith" type="fence_ipmilan"/>'
-        for each in (pair.hosts if pair.is_fenced else ())
-    ]
+    agents = {
+        Protection.FENCING: {f"fence-{each.name}": "fence_ipmilan" for each in pair.hosts},
+        Protection.MANUAL: {manual.ID: "fence_cmha_manual"},
+    }.get(pair.protection, {})
+    devices = [f'<primitive id="{it}" class="stonith" type="{agents[it]}"/>' for it in agents]
     states = [
         f'<node_state uname="{each.name}"><nvpair name="{heal_constraint.ATTRIBUTE}"/></node_state>'
         for each in pair.hosts
         if each.has_points
     ]
-    return f"""<cib><configuration><crm_config/><nodes/>
+    return f"""<cib><configuration><crm_config>{_WATCHDOG if pair.watchdogs else ""}</crm_config><nodes/>
       <resources>
         <primitive id="{pair.resource}" class="ocf" provider="cm" type="{pair.role}"/>{"".join(devices)}
       </resources>

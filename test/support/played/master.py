@@ -7,7 +7,8 @@ from types import SimpleNamespace
 from masters import PAIR, FakeMaster
 
 from played import facts_of, guard, mishaps
-from played.world import Flaw, Process, place
+from played.protection import Protection
+from played.world import THIRD_HOST, Flaw, Process, place
 
 from _cmha.actions import clients
 from _cmha.actions import pair as pair_actions
@@ -20,10 +21,15 @@ from _cmha.util import tcp
 
 ONLINE_SECONDS, STARTED_SECONDS = 120, 300
 _PORTS = {"server": 7180, "agent": 9000}
+_WITH_THIRD_HOST = {
+    "qnetd": THIRD_HOST,
+    "device": {"model": "net", "net": {"host": THIRD_HOST}},
+    "resets_without_quorum": True,
+}
 # What needs no more than a host that answers
 _CONSTANTS = {
     **dict.fromkeys(("cmha.firewall", "cmha_roles.expect", "cmha_needs.java")),
-    **dict.fromkeys(("cmha.corosync", "test run", "crm_forecast.ended_alone")),
+    **dict.fromkeys(("cmha.corosync", "test run")),
     "cmha_causes.causes": {"logs": {}, "service": "stopped"},
     "cmha_causes.up": 100_000,
     "cmha_causes.why_fenced": None,
@@ -55,7 +61,8 @@ def _outline(pair):
         "port": 7180 if pair.role == "server" else None,
         "timeouts": {"online": ONLINE_SECONDS, "started": STARTED_SECONDS, "clients": 5},
         "pinned": [],
-        "has_fence_devices": pair.is_fenced,
+        "has_fence_devices": pair.protection is Protection.FENCING,
+        **(_WITH_THIRD_HOST if pair.watchdogs else {}),
         "clients": {"host": pair.name, "port": _PORTS[pair.role], "role": pair.role},
         "nodes": [
             {
@@ -160,6 +167,15 @@ class _Jobs:
         if not self.host.has_cluster:
             raise HostError(f"{self.host.name}: the cluster isn't running on this host")
 
+    def _start_cluster(self, *hosts):
+        if watchdogs := self.pair.watchdogs:
+            self._wait(lambda: all(map(watchdogs.may_start, hosts)), ONLINE_SECONDS)
+        # one that was reset for lost quorum has started by itself meanwhile
+        if stopped := [each for each in hosts if each.is_on and not each.has_cluster]:
+            self.pair.start_cluster(*stopped)
+        if self._has_died():
+            raise _silence(self.host.name)
+
     # --- questions -------------------------------------------------------------------------------
 
     def cmha_host_health(self, _known):
@@ -171,7 +187,8 @@ class _Jobs:
     def cmha_start_sign_of_life(self, *_):
         if self.peer.is_reachable:
             return f"{self.peer.address} answers a ping"
-        has_power = self.peer.is_on and self.pair.can_be_fenced(self.peer)
+        has_device = self.pair.can_be_fenced(self.peer) and not self.pair.watchdogs
+        has_power = self.peer.is_on and has_device
         return "its fence device says that it has power" if has_power else None
 
     def cmha_second_age(self, _role):
@@ -203,6 +220,9 @@ class _Jobs:
 
     def crm_forecast_unfenced(self, node):
         return facts_of.unfenced(self.pair, self.pair.host(node))
+
+    def crm_forecast_ended_alone(self):
+        return self.host.has_cluster and facts_of.lacks_vote(self.pair, self.host)
 
     def crm_running(self):
         return self.host.has_cluster
@@ -283,25 +303,27 @@ class _Jobs:
     cmha_host = cmha
 
     def cmha_start(self, **_):
-        self.pair.start_cluster(self.host)
+        self._start_cluster(self.host)
 
     def cmha_start_mount(self, points):
         self.pair.mount(self.host)
         return None if self.site.has_filer else f"mount {points[0]} got no answer within 15 s"
 
     def cmha_start_with_peer(self, _seconds):
-        starting = [each for each in self.pair.hosts if not each.has_cluster]
-        self.pair.start_cluster(*starting)
+        self._start_cluster(*self.pair.hosts)
 
     def cmha_start_alone(self, _peer, is_down, seconds):
+        if self.pair.watchdogs and not self.host.has_cluster:
+            self._wait(lambda: self.pair.watchdogs.may_start(self.host), seconds)
         if self.peer.is_member:
             raise HostError(f"Corosync is still connected to {self.peer.name}")
-        if not self.host.has_cluster:
-            self.pair.start_cluster(self.host)
+        self._start_cluster(self.host)
         if is_down and self.pair.is_fenced:
-            self.pair.confirm_off(self.peer)
-        self.pair.has_quorum = True
+            self.pair.confirm_off(self.peer, is_by_person=True)
+        self.pair.waits_for_all = False
         self.site.tick()
+        if self.pair.watchdogs:
+            self._wait(lambda: self.peer not in self.pair.unclean or self.host.maintenance, seconds)
         if not self.pair.has_service and self.pair.unclean:
             raise HostError(f"after {seconds} s Pacemaker still waits; see the firewalls")
 
@@ -326,15 +348,22 @@ class _Jobs:
     def cmha_corosync_leave(self):
         self.pair.stop_cluster(self.host)
 
+    def cmha_corosync_stop(self):
+        if self.host.has_cluster and not self.host.maintenance:
+            raise HostError(f"{self.host.name}: the cluster isn't in maintenance mode")
+        self.pair.stop_cluster(self.host)
+
     def cmha_fencing_confirm_off(self, node, **_):
         self._need_cluster()
-        self.pair.confirm_off(self.pair.host(node))
-        self.pair.has_quorum = True
+        self.pair.confirm_off(self.pair.host(node), is_by_person=True)
+        self.pair.waits_for_all = False
 
     def cmha_fencing_fence(self, node):
         self._need_cluster()
         self.pair.unclean.add(self.pair.host(node))
         self.pair.fence(self.pair.host(node))
+        if watchdogs := self.pair.watchdogs:
+            self._wait(lambda: not watchdogs.is_awaited(self.pair.host(node)), ONLINE_SECONDS)
         if self.pair.host(node) in self.pair.unclean:
             raise HostError(f"{self.host.name}: {node} could not be fenced")
         self.site.tick()

@@ -11,6 +11,7 @@ import time
 from typing import NamedTuple
 
 from played import faults, healers, master, shortcuts, world
+from played.protection import Protection
 
 from _cmha.actions import advice, clients, pause, recover
 from _cmha.master.client import HostError
@@ -45,10 +46,10 @@ def replacing(patches):
 
 
 @contextlib.contextmanager
-def staged(pair, is_fenced, does_time_pass=False):
+def staged(pair, protection=Protection.FENCING, does_time_pass=False):
     """A pair of agents has its pair of servers beside it. ``does_time_pass``: for cmha too, which then
     judges no two looks alike."""
-    site = world.Site(dict.fromkeys(("cms", pair)), is_fenced)
+    site = world.Site(dict.fromkeys(("cms", pair)), protection)
     with tempfile.TemporaryDirectory(dir=_MEMORY) as cachedir:
         played = Stage(site, site.pairs[pair], {"cachedir": cachedir, "cmha_caller": "alice"})
         remembered = shortcuts.TIMELESS if does_time_pass else shortcuts.PATCHES
@@ -57,9 +58,9 @@ def staged(pair, is_fenced, does_time_pass=False):
 
 
 @contextlib.contextmanager
-def without_healers(pair):
-    """With fencing. Whatever is done there, Pacemaker or a command has done."""
-    with staged(pair, is_fenced=True) as played:
+def without_healers(pair, protection=Protection.FENCING):
+    """Whatever is done there, Pacemaker or a command has done."""
+    with staged(pair, protection) as played:
         played.site.lookers.clear()
         yield played
 

@@ -14,6 +14,22 @@ def could_serve(pair):
     return any(_may_get_it(pair, each) and _lets_go(pair, pair.peer(each)) for each in pair.hosts)
 
 
+def find_idle_host(pair):
+    """Of a pair with a third host that has come to rest: one that should run the service, with nobody
+    typing, and doesn't. A watchdog's reset is no crash."""
+    is_chosen = any(each.maintenance or each.held_since is not None for each in pair.hosts)
+    if not pair.watchdogs or is_chosen or not pair.has_service or pair.running:
+        return None
+    # whether or not their clusters run now
+    due = [
+        each
+        for each in pair.hosts
+        if each.is_reachable and not (each.has_crashed or each.has_left or each.patch)
+    ]
+    quorate = [each for each in due if len(due) == 2 or pair.site.votes_for(each)]
+    return next((each for each in pair.candidates(quorate) if pair.is_fit(each)), None)
+
+
 def is_move_promised(pair):
     """By docs/self-healing.md, with nobody typing."""
     active = pair.where
@@ -66,7 +82,14 @@ def _may_get_it(pair, host):
     is_drawn_back = peer.is_preferred and peer.is_member and peer.process is not Process.NONE
     is_chosen = host.has_left or host.is_in_standby or is_drawn_back
     is_fit = pair.is_fit(host) or _needs_only_its_mount(pair, host)
-    return is_fit and host.answers_salt and not is_chosen
+    return is_fit and host.answers_salt and not is_chosen and _gets_quorum(pair, host)
+
+
+def _gets_quorum(pair, host):
+    """Without the third host, only together with a peer that may be in the cluster."""
+    peer = pair.peer(host)
+    may_join = peer.answers_salt and not peer.has_left and peer.version == pair.database
+    return not pair.watchdogs or pair.site.votes_for(host) or peer.is_member or may_join
 
 
 def _needs_only_its_mount(pair, host):

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import functools
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple
 
 from played import deaths, guard
 from played.deaths import LONG_AGO, LOOP_DEATHS
+from played.protection import Protection
+from played.watchdogs import Watchdogs
 
 TICK = 5  # seconds
 VERSION, NEWER = "7.4.4", "7.13.1"
@@ -19,6 +22,7 @@ LIFE_SECONDS = 30
 STICKINESS, PREFERENCE, HEALING = 100, 1000, 100_000
 # The database's server, and the one to which it may be moved
 DATABASE_HOST, NEW_DATABASE_HOST = "db.example.com", "db2.example.com"
+THIRD_HOST = "third"
 # After so many restarts by systemd, nobody expects another outcome
 _ENDLESS_RESTARTS = 6
 
@@ -44,6 +48,7 @@ class Flaw(Enum):
     READ_ONLY = auto()
     FIREWALL = auto()
     ISOLATED = auto()
+    NO_VOTE = auto()  # only the third host is out of reach
     RESET = auto()  # db.properties or config.ini is the package's own again
 
 
@@ -102,6 +107,8 @@ class Host:
     is_on: bool = True
     booted: int = LONG_AGO
     has_cluster: bool = True
+    # Under watchdogs: its cluster has ended with its power, and not for lost quorum
+    has_crashed: bool = False
     process: Process = Process.NONE
     roles: frozenset = frozenset()
     version: str = VERSION
@@ -176,14 +183,15 @@ def place(nodes, current):
 class Pair:
     """``where`` is the host on which Pacemaker has the service. ``events`` are for the judge."""
 
-    def __init__(self, site, name, is_fenced):
-        self.site, self.name, self.is_fenced = site, name, is_fenced
+    def __init__(self, site, name, protection):
+        self.site, self.name, self.protection = site, name, protection
         self.role = "server" if name == "cms" else "agent"
         self.resource = f"cloudera-scm-{self.role}"
         first = 11 if name == "cms" else 21
         self.hosts = [Host(f"{name}{n + 1}", f"192.0.2.{first + n}") for n in range(2)]
         self.begin_on(self.hosts[0])
-        self.has_service, self.has_quorum, self.is_paused = True, True, False
+        self.watchdogs = Watchdogs(self) if protection is Protection.QNETD else None
+        self.has_service, self.waits_for_all, self.is_paused = True, False, False
         self.database, self.stopped_roles = VERSION, frozenset()
         self.operation = None  # its name, and when it ends
         self.moves_to = self.stopped_on = self.recovers_on = None
@@ -217,6 +225,36 @@ class Pair:
     def maintenance(self):
         return next((each.maintenance for each in self.members), None)
 
+    @property
+    def is_fenced(self):
+        """As ``stonith-enabled``."""
+        return self.protection is not Protection.GUIDE
+
+    @property
+    def ignores_quorum(self):
+        return self.protection in (Protection.MANUAL, Protection.GUIDE)
+
+    @property
+    def has_quorum(self):
+        if self.watchdogs:
+            return any(map(self.watchdogs.has_quorum, self.hosts))
+        return not self.waits_for_all
+
+    @property
+    def is_managing(self):
+        """Whether Pacemaker starts, stops and fences."""
+        may_act = self.has_quorum or self.ignores_quorum
+        return bool(self.members) and not self.maintenance and may_act and self.has_service
+
+    @property
+    def running(self):
+        """The process is there as soon as Pacemaker's start has begun."""
+        return [
+            each
+            for each in self.hosts
+            if each.process is not Process.NONE or (self._is_in_start(each) and each.is_member)
+        ]
+
     def gives_page(self, host):
         """The server needs its database for that."""
         needs_port = self.role == "server" and Flaw.NO_PORT in host.flaws
@@ -244,7 +282,8 @@ class Pair:
         return Flaw.RESET not in host.flaws and host.database_host == self.database_host
 
     def can_be_fenced(self, host):
-        return self.is_fenced and self.has_service and Flaw.DEAD_BMC not in host.flaws
+        has_device = self.protection is Protection.FENCING and Flaw.DEAD_BMC not in host.flaws
+        return self.has_service and (has_device or bool(self.watchdogs))
 
     def candidates(self, hosts):
         banned = {
@@ -266,12 +305,12 @@ class Pair:
 
     @property
     def is_at_rest(self):
-        if not self.members or self.maintenance or not self.has_quorum or not self.has_service:
+        if self.watchdogs and not self.watchdogs.are_at_rest:
+            return False
+        if not self.is_managing:
             return True
         if self.unclean:
-            return not any(
-                self.can_be_fenced(each) and self.peer(each).is_member for each in self.unclean
-            )
+            return not any(self.can_be_fenced(it) and self._has_fencer(it) for it in self.unclean)
         is_done = not self.operation and self.target is self.where and not self._is_found_dead
         return self.is_blocked or is_done
 
@@ -382,8 +421,37 @@ class Pair:
         elif host.has_cluster:
             self.take_for_off(host)
 
+    def cut_off(self, host):
+        """From the network. Its cluster runs on."""
+        if host.is_member and self.peer(host).has_cluster:
+            self.lose(host)
+        host.flaws.add(Flaw.ISOLATED)
+
+    def reconnect(self, *hosts):
+        for host in hosts:
+            host.flaws.discard(Flaw.ISOLATED)
+        for host in (each for each in hosts if each.has_cluster):
+            if self.watchdogs and self.watchdogs.is_awaited(host):
+                self.watchdogs.reset_latecomer(host)
+            elif self.peer(host).is_member:
+                self.take_for_off(host)
+                self._merge()
+            elif not self.is_blocked:  # only its peer had lost it
+                self.unclean.discard(host)
+
+    def stop_without_quorum(self, host):
+        """Its peer doesn't learn of that."""
+        if host is not self.where or host.maintenance:
+            return
+        is_stuck = host.process is not Process.NONE and Flaw.HANGING in host.flaws
+        host.process, host.roles = Process.STUCK if is_stuck else Process.NONE, frozenset()
+        if not is_stuck and host not in self.unclean:
+            self.where, self.operation, host.held_since = None, None, None
+
     def cut_power(self, host):
         self.lose(host)
+        if self.watchdogs:
+            self.watchdogs.note_crash(host)
         host.is_on, host.has_cluster, host.attributes = False, False, {}
         host.process, host.roles = Process.NONE, frozenset()
         host.held_since, host.restarts, host.is_released = None, None, False
@@ -407,8 +475,9 @@ class Pair:
 
     def stop_cluster(self, host):
         """Pacemaker first stops the service there, except in maintenance mode. A cluster with fencing
-        then keeps listing what the host had."""
-        if host.is_member and self.maintenance and self.is_fenced:
+        then keeps listing what the host had: the service, or a fence device."""
+        has_resources = self.is_fenced and (host is self.where or not self.watchdogs)
+        if host.is_member and self.maintenance and has_resources:
             self.left_unmanaged.add(host)
         elif host.is_member:
             if host is self.where and not self.maintenance:
@@ -429,35 +498,47 @@ class Pair:
         host.has_mount_failed_at_boot = False
 
     def leave(self, host):
+        if self.watchdogs and host.has_cluster:
+            self.watchdogs.note_clean_stop(host)
         host.has_cluster, host.attributes, host.life.way = False, {}, None
         self._forget_if_stopped()
 
     def take_for_off(self, host):
+        if self.watchdogs:
+            self.watchdogs.end_wait(host)
         self.unclean.discard(host)
         self.left_unmanaged.discard(host)
         self.failures = {key: task for key, task in self.failures.items() if key[0] is not host}
         if self.where is host:
             self.where, self.operation = None, None
 
-    def confirm_off(self, host):
+    def confirm_off(self, host, is_by_person=False):
         self.take_for_off(host)
-        self.fencings.insert(0, (host, "success"))
+        self.fencings.insert(0, (host, "confirmed" if is_by_person else "success"))
         self.fenced_in = next((each.mark for each in self.members), None)
 
     def start_cluster(self, *hosts):
-        """Of two CIBs, the newer one counts."""
         is_cold = not self.members
         for host in hosts:
-            host.has_cluster, host.is_released = True, False
+            is_late = self.watchdogs and self.watchdogs.is_awaited(host)
+            host.has_cluster, host.is_released, host.has_crashed = True, False, False
+            if is_late:
+                self.watchdogs.reset_latecomer(host)
+                return
             self.take_for_off(host)
             self.events.append(("join", host, self.actor, host.has_left or host.patch == "runs"))
             host.patch = None
+        if is_cold and self.is_fenced:
+            self.unclean = {each for each in self.hosts if not each.is_member}
+            self.waits_for_all = True
+        self._merge()
+
+    def _merge(self):
+        """Of two CIBs, the newer one counts."""
         newest = max(self.members, key=lambda each: each.epoch, default=None)
         for host in self.members:
             host.maintenance, host.mark, host.epoch = newest.maintenance, newest.mark, newest.epoch
-        if is_cold and self.is_fenced:
-            self.unclean = {each for each in self.hosts if not each.is_member}
-        self.has_quorum = len(self.members) == 2 or not self.is_fenced or not is_cold
+        self.waits_for_all &= len(self.members) < 2
         self.probe()
 
     def set_maintenance(self, whose, mark=""):
@@ -497,7 +578,9 @@ class Pair:
             host.process = Process.NONE
 
     def _forget_if_stopped(self):
-        if not self.members:
+        if not any(each.has_cluster for each in self.hosts):
+            for host in self.hosts:
+                self.take_for_off(host)
             self.where, self.operation = None, None
             self.failures, self.unclean, self.fencings = {}, set(), []
             self.left_unmanaged = set()
@@ -509,7 +592,9 @@ class Pair:
         self._run_roles()
         for host in filter(self.serves, self.hosts):
             self._note_served(host)
-        if not self.members or self.maintenance or not self.has_quorum or not self.has_service:
+        if self.watchdogs:
+            self.watchdogs.tick()
+        if not self.is_managing:
             return
         self._watch_devices()
         for host in list(self.unclean):
@@ -607,15 +692,22 @@ class Pair:
             )
 
     def _watch_devices(self):
-        for host in self.members if self.is_fenced else ():
+        for host in self.members if self.protection is Protection.FENCING else ():
             if Flaw.DEAD_BMC in self.peer(host).flaws:
                 self.failures[host, f"fence-{self.peer(host).name}"] = "start"
 
+    def _has_fencer(self, host):
+        """With a watchdog, a sole host fences itself."""
+        return self.peer(host).is_member or bool(self.watchdogs and host.is_member)
+
     def fence(self, host):
-        if not self.peer(host).is_member:
+        if not self._has_fencer(host):
             return
         if not self.can_be_fenced(host):  # each new try is pending for a while
             self.fencings = [(host, "pending"), (host, "failed")]
+            return
+        if self.watchdogs:
+            self.watchdogs.fence(host)
             return
         is_out = host.is_on and (host.has_left or bool(host.patch))
         self.events.append(("fence", host, self.actor, is_out))
@@ -694,13 +786,37 @@ class Pair:
 class Site:
     """``lookers`` are called at each tick, after Pacemaker."""
 
-    def __init__(self, names, is_fenced):
+    def __init__(self, names, protection=Protection.FENCING):
         self.now, self.lookers, self.has_filer = 0, [], True
-        self.pairs = {name: Pair(self, name, is_fenced) for name in names}
+        # Why the third host is away; and what happens later, each with its time
+        self.absences, self._due = [], []
+        self.pairs = {name: Pair(self, name, protection) for name in names}
 
     @property
     def is_at_rest(self):
-        return all(each.is_at_rest and not each.awaits_process for each in self.pairs.values())
+        pairs = self.pairs.values()
+        return not self._due and all(each.is_at_rest and not each.awaits_process for each in pairs)
+
+    def votes_for(self, host):
+        """Whether the quorum device does."""
+        return not self.absences and host.is_reachable and Flaw.NO_VOTE not in host.flaws
+
+    def lose_third_host(self, why, seconds=None):
+        self.absences.append(why)
+        if seconds:
+            self._let_happen(seconds, lambda: self.absences.remove(why))
+
+    def cut_network(self, seconds, hosts=None):
+        """Of these hosts, or else of all. One that is cut off already stays so."""
+        for pair in self.pairs.values():
+            struck = [each for each in pair.hosts if hosts is None or each in hosts]
+            cut = [each for each in struck if Flaw.ISOLATED not in each.flaws]
+            for host in cut:
+                pair.cut_off(host)
+            self._let_happen(seconds, functools.partial(pair.reconnect, *cut))
+
+    def _let_happen(self, seconds, happen):
+        self._due.append((self.now + seconds, happen))
 
     def find(self, name):
         """The pair of a host, and that host; by its name or its address."""
@@ -713,6 +829,9 @@ class Site:
 
     def tick(self):
         self.now += TICK
+        for due in [each for each in self._due if each[0] <= self.now]:
+            self._due.remove(due)
+            due[1]()
         for pair in self.pairs.values():
             pair.tick()
         for look in self.lookers:

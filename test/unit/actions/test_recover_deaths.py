@@ -2,6 +2,7 @@
 
 import pytest
 from played import cases, faults, master, stage, world
+from played.protection import Protection
 
 KILL, LOOP = "the service is killed", "the server dies soon after each start"
 
@@ -72,12 +73,12 @@ def test_a_crash_loop_without_a_standby_is_awaited_once(played):
     ],
 )
 def test_a_crash_loop_moves_by_itself_only_to_a_standby_that_passes_the_gate(other, serves_on):
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.make(faults.BY_NAME[other[0]], other[1])
         assert played.after(active=LOOP).pair.where.name == serves_on
 
 
 def test_systemd_starts_a_killed_server_again_in_a_pause():
     made = (("salt-minion is down", "both"), (KILL, "active"))
-    outcome = cases.play(cases.Case("cms", True, "pause", made))
+    outcome = cases.play(cases.Case("cms", Protection.FENCING, "pause", made))
     assert (outcome.serves_on, outcome.broken) == ("active", [])

@@ -101,7 +101,7 @@ def test_the_history_has_the_stop(servers):
 
 
 def test_healing_stops_no_second_server():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.after(standby=BY_HAND).site.wait(lambda: False, 300)
         assert processes(played) == [Process.RUNS, Process.RUNS]
 

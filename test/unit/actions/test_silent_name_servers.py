@@ -35,7 +35,7 @@ def test_healing_counts_a_failing_name_from_its_first_late_lookup(monkeypatch, h
         has_verdict = played.site.now >= began + RESOLVER_SECONDS
         return {**reach, "fault": fault if has_verdict else tcp.LATE_LOOKUP}
 
-    with stage.staged("cms", is_fenced=True) as played, monkeypatch.context() as patch:
+    with stage.staged("cms") as played, monkeypatch.context() as patch:
         played.site.wait(lambda: False, 10)
         began, standby = played.site.now, played.pair.hosts[1]
         patch.setattr(lacks.Prober, "_await_resolver", await_resolver)

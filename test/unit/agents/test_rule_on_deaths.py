@@ -124,7 +124,7 @@ def test_the_example_of_the_manual_is_what_the_real_agents_do(formula, tmp_path)
 @pytest.mark.parametrize("name", CASES)
 def test_the_played_world(name):
     role, fates, *expected = CASES[name]
-    with stage.staged("cms" if role == "server" else "mgmt", is_fenced=True) as played:
+    with stage.staged("cms" if role == "server" else "mgmt") as played:
         pair, site, hosts = played.pair, played.site, []
         names = {host.name: letter for host, letter in zip(pair.hosts, "ab")}
         for host in pair.hosts if role == "server" else ():

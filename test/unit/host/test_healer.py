@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from played import healers, stage
+from played.protection import Protection
 from played.world import Flaw, Process
 
 from _cmha.checks.heal_memory import Cluster, Failure
@@ -27,7 +28,7 @@ def name():
 @pytest.fixture
 def played(name, monkeypatch):
     """``tools`` lists by host what its healer has run; ``reports``, what both have reported."""
-    with stage.staged(name, is_fenced=True) as played, monkeypatch.context() as patch:
+    with stage.staged(name) as played, monkeypatch.context() as patch:
         played.active, played.standby = played.pair.hosts
         played.tools, played.reports, played.words = {played.active: [], played.standby: []}, [], {}
         played.edit_cib, played.notes = lambda xml: xml, {}
@@ -173,7 +174,10 @@ def see(**changes):
         (edit("</constraints>", MOVED.format("cloudera-scm-server")), {"is_settled": False}),
         (edit("</constraints>", MOVED.format("another")), {}),
         (edit('class="ocf" provider="cm"', 'class="lsb"'), {"has_fencing": False}),
-        (lambda played: setattr(played.pair, "is_fenced", False), {"has_fencing": False}),
+        (
+            lambda played: setattr(played.pair, "protection", Protection.GUIDE),
+            {"has_fencing": False},
+        ),
         (lambda played: setattr(played.standby, "is_in_standby", True), {"is_settled": False}),
         (see(managed=False), {"is_managed": False, "is_settled": False}),
         (see(maintenance=True), {"is_managed": False, "is_settled": False}),

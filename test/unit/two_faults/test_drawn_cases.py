@@ -5,7 +5,8 @@ import random
 from collections import Counter
 
 import pytest
-from played import cases, drawing, healers
+from played import cases, drawing, faults, healers
+from played.protection import Protection
 
 IS_WHOLE = os.environ.get("CMHA_CASES") == "all"
 PARTS, SEED = 8, 1
@@ -70,11 +71,21 @@ def test_a_failed_or_interrupted_call_keeps_the_rules(play, every_mishap, part):
     assert play("a fault and a mishap", chosen) - {None}
 
 
-@pytest.mark.parametrize("is_fenced", [True, False])
-def test_a_slow_server_that_dies_on_both_hosts_keeps_the_rules(is_fenced):
+@pytest.mark.parametrize("protection", Protection)
+def test_a_slow_server_that_dies_on_both_hosts_keeps_the_rules(protection):
     """The service goes to the peer and back. The seeded part lacks so long a case."""
-    faults = (("a start takes minutes", "both"), ("the server dies soon after each start", "both"))
-    assert cases.play(cases.Case("cms", is_fenced, "none", faults)).broken == []
+    made = (("a start takes minutes", "both"), ("the server dies soon after each start", "both"))
+    assert cases.play(cases.Case("cms", protection, "none", made)).broken == []
+
+
+def test_any_two_faults_come_under_each_protection_and_after_each_choice(every_two):
+    settings = {}
+    for case in every_two:
+        key = (case.pair, case.faults, case.is_in_turn)
+        settings.setdefault(key, set()).update((case.protection, case.choice))
+    for (_, made, _), own in settings.items():
+        first, second = (faults.BY_NAME[name] for name, _ in made)
+        assert own == {*first.protections} & {*second.protections} | {*faults.CHOICES}, made
 
 
 def test_the_judge_notices_healers_that_do_nothing(every_two, monkeypatch):

@@ -2,6 +2,7 @@
 
 import pytest
 from played import faults, stage
+from played.protection import Protection
 from played.world import Flaw, Process
 
 CRASH = faults.BY_NAME["the host crashes and boots"]
@@ -19,10 +20,10 @@ def starts(played):
     return [host.name for kind, host, *_ in played.pair.events if kind == "start"]
 
 
-@pytest.mark.parametrize("is_fenced", [True, False])
+@pytest.mark.parametrize("protection", [it for it in Protection if it is not Protection.MANUAL])
 @pytest.mark.parametrize("pair", ["cms", "mgmt"])
-def test_the_booted_host_gets_the_only_start_after_the_standby_has_failed(pair, is_fenced):
-    with stage.staged(pair, is_fenced) as played:
+def test_the_booted_host_gets_the_only_start_after_the_standby_has_failed(pair, protection):
+    with stage.staged(pair, protection) as played:
         fail_over_in_vain(played)
         planned = played.recover(confirm=False)
         done = played.recover()
@@ -31,7 +32,7 @@ def test_the_booted_host_gets_the_only_start_after_the_standby_has_failed(pair, 
 
 
 def test_a_mended_standby_gets_the_start_if_the_booted_host_is_unfit():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.make(faults.BY_NAME["the unit is masked"], "active")
         fail_over_in_vain(played)
         played.pair.hosts[1].flaws.remove(Flaw.START_FAILS)
@@ -40,7 +41,7 @@ def test_a_mended_standby_gets_the_start_if_the_booted_host_is_unfit():
 
 
 def test_a_host_that_a_patch_has_out_serves_when_its_peer_fails_again():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.choose("patch")
         played.make(faults.BY_NAME["each start fails"], "active")
         played.make(faults.BY_NAME["the service is killed"], "active")
@@ -50,7 +51,7 @@ def test_a_host_that_a_patch_has_out_serves_when_its_peer_fails_again():
 
 
 def test_a_start_that_fails_beside_a_start_by_hand_is_tried_again_with_pauses():
-    with stage.staged("mgmt", is_fenced=True) as played:
+    with stage.staged("mgmt") as played:
         played.choose("none")
         played.make(faults.BY_NAME["the service is started by hand"], "standby")
         played.after(both="the unit is masked", active="the host is cut off")
@@ -60,7 +61,7 @@ def test_a_start_that_fails_beside_a_start_by_hand_is_tried_again_with_pauses():
 
 
 def test_a_start_by_hand_after_a_failed_start_is_taken_as_it_is():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         fail_over_in_vain(played)
         played.after(standby="the service is started by hand")
     assert (played.pair.where.name, starts(played)) == ("cms2", [])

@@ -15,7 +15,7 @@ DIRECTORY = "/var/lib/cloudera-scm-server"
 @pytest.fixture
 def played():
     """With healers on both pairs."""
-    with stage.staged("mgmt", is_fenced=True) as played:
+    with stage.staged("mgmt") as played:
         played.servers = played.site.pairs["cms"]
         played.site.lookers.append(lambda: played.healers.look_on_all(played.servers))
         played.choose("none")
@@ -121,7 +121,7 @@ def test_without_healing_a_failed_start_is_still_to_be_cleaned_up(played):
 
 
 def test_nothing_is_mounted_in_a_pause():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.choose("pause")
         played.site.has_filer = False
         for host in played.pair.hosts:
@@ -136,7 +136,7 @@ def test_nothing_is_mounted_in_a_pause():
 @pytest.mark.parametrize("has_failed_at_boot", [True, False])
 @pytest.mark.parametrize("by", ["healing", "recover"])
 def test_a_standby_gets_its_mount_only_if_that_has_failed_at_boot(by, has_failed_at_boot):
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         standby = played.pair.hosts[1]
         standby.flaws |= {Flaw.UNMOUNTED} | ({Flaw.NO_HEALER} if by == "recover" else set())
         standby.has_mount_failed_at_boot = has_failed_at_boot
@@ -153,7 +153,7 @@ def test_a_standby_gets_its_mount_only_if_that_has_failed_at_boot(by, has_failed
     ],
 )
 def test_a_failure_keeps_its_logs_and_gets_no_needless_cleanup(made, said):
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         for name, place in made:
             played.make(faults.BY_NAME[name], place)
         played.site.wait(lambda: False, 25)

@@ -4,6 +4,7 @@
 import pytest
 from played import cases
 from played.cases import Case
+from played.protection import Protection
 
 FAILING, HANG = ("each start fails", "active"), ("the service hangs", "active")
 NO_FILER = "the host crashes, and boots before the filer"
@@ -21,5 +22,5 @@ KNOWN = {
 @pytest.mark.parametrize("name", KNOWN)
 def test_one_recover_brings_the_server_back(name):
     choice, faults, serves_on = KNOWN[name]
-    outcome = cases.play(Case("cms", True, choice, faults, is_in_turn=True))
+    outcome = cases.play(Case("cms", Protection.FENCING, choice, faults, is_in_turn=True))
     assert (outcome.broken, outcome.serves_on, outcome.excuses) == ([], serves_on, set())

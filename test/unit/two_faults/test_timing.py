@@ -56,7 +56,7 @@ class Watch:
 @QUICKLY
 @given(**TIMING)
 def test_a_move_needs_a_fault_of_the_active_host_alone_and_comes_once(spells, **timing):
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         watch = Watch(played, **timing)
         for spell in spells:
             watch.live(*spell)
@@ -72,7 +72,7 @@ def test_a_move_needs_a_fault_of_the_active_host_alone_and_comes_once(spells, **
 @QUICKLY
 @given(**TIMING)
 def test_a_fault_that_lasts_moves_the_service_to_the_standby_and_nowhere_else(spells, **timing):
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         watch = Watch(played, **timing)
         for ticks, _, idle, restarted in spells:
             watch.live(ticks, {0}, idle, restarted)
@@ -84,7 +84,7 @@ def test_a_fault_that_lasts_moves_the_service_to_the_standby_and_nowhere_else(sp
 @QUICKLY
 @given(**TIMING)
 def test_a_fault_that_flaps_moves_nothing(spells, **timing):
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         watch = Watch(played, **timing)
         for ticks, _, _, restarted in spells:
             watch.live(min(ticks, healers.SECONDS // TICK), {0}, restarted=restarted)

@@ -5,15 +5,16 @@ import pytest
 from played import cases, faults, stage
 from played.cases import Case
 from played.excuses import Demand
+from played.protection import Protection
 
 BMC, HANG = "the BMC is dead", "a needed mount hangs"
 PORT, CRASH = "a needed port is out of reach", "the host crashes and boots"
 
 
-def case(pair, first, second, choice="none", is_fenced=True):
+def case(pair, first, second, choice="none", protection=Protection.FENCING):
     """Each fault as ``NAME, PLACE``."""
     return Case(
-        pair, is_fenced, choice, tuple(tuple(each.rsplit(", ", 1)) for each in (first, second))
+        pair, protection, choice, tuple(tuple(each.rsplit(", ", 1)) for each in (first, second))
     )
 
 
@@ -40,7 +41,7 @@ KNOWN = {
     "the servers are down": (case("mgmt", "a needed mount is away, active", "both servers crash, and start slowly, active"), "standby"),
     "a server hangs, and the standby is off": (case("cms", "the service hangs, active", "the host crashes and stays off, standby"), "active"),
     "a stop fails after the standby is lost with its BMC": (case("cms", "the host loses power with its BMC, standby", "a stop fails on a mount, which then is back, active")._replace(is_in_turn=True), "active"),
-    "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", False), "standby"),
+    "the service runs by hand on the host that has left": (case("cms", "a stop fails on a mount, which then is back, active", "the service is started by hand, standby", "left", Protection.GUIDE), "standby"),
     "the active host's minion is down in a pause": (case("cms", "salt-minion is down, active", "a needed file is missing, standby", "pause"), "active"),
 }
 # fmt: on
@@ -57,7 +58,7 @@ def test_a_known_pair_of_faults(name):
 
 @pytest.mark.parametrize("pair", ["cms", "mgmt"])
 def test_recover_waits_for_a_slow_start_that_is_under_way(pair):
-    with stage.staged(pair, is_fenced=True) as played:
+    with stage.staged(pair) as played:
         played.choose("none")
         played.make(faults.BY_NAME["a start takes minutes"], "standby")
         played.make(faults.BY_NAME[CRASH], "active")
@@ -69,7 +70,7 @@ def test_recover_waits_for_a_slow_start_that_is_under_way(pair):
 
 
 def test_a_pause_that_only_the_master_knows_holds_until_its_resume():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.choose("pause and left")
         played.make(faults.BY_NAME["the host crashes and stays off"], "active")
         refused = played.recover(is_off=["cms1"], use=["cms2"])
@@ -89,7 +90,7 @@ def test_no_cleanup_draws_the_service_from_a_host_whose_minion_is_down():
 
 
 def test_use_doesnt_let_a_live_host_that_has_left_be_fenced():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.choose("left")
         played.make(faults.BY_NAME["salt-minion is down"], "standby")
         played.make(faults.BY_NAME[CRASH], "active")
@@ -98,7 +99,7 @@ def test_use_doesnt_let_a_live_host_that_has_left_be_fenced():
 
 
 def test_a_host_that_has_left_stays_out_after_it_was_fenced():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.choose("left")
         played.make(faults.BY_NAME["the host crashes and stays off"], "standby")
         played.make(faults.BY_NAME[CRASH], "active")
@@ -111,7 +112,7 @@ def test_a_host_that_has_left_stays_out_after_it_was_fenced():
 
 
 def test_a_host_that_was_used_beside_a_fencing_has_left_no_more():
-    with stage.staged("cms", is_fenced=True) as played:
+    with stage.staged("cms") as played:
         played.choose("left")
         played.make(faults.BY_NAME["the host crashes and stays off"], "active")
         assert played.recover(use=["cms2"]).code == 0
@@ -120,6 +121,6 @@ def test_a_host_that_was_used_beside_a_fencing_has_left_no_more():
 
 
 def test_one_advice_names_both_hosts_of_a_dark_rack():
-    with stage.staged("mgmt", is_fenced=True) as played:
+    with stage.staged("mgmt") as played:
         played.make(faults.BY_NAME["the rack goes dark"], "active")
         assert "is_off=cms1,mgmt1 confirm=True" in played.advice()

@@ -4,6 +4,7 @@ import os
 from collections import Counter
 
 import pytest
+from played.protection import Protection
 from played.walk import excuses, mishaps, played_ground, procedures, stories
 
 SEEDS = range(5000 if os.environ.get("CMHA_CASES") == "all" else 480)
@@ -27,13 +28,13 @@ def test_the_screens_lead_through_each_story(record_property, part):
     }
 
 
-def test_the_seeded_part_has_each_procedure_and_each_mishap_with_and_without_fencing():
-    drawn = [stories.draw(seed) for seed in SEEDS]
-    for is_fenced in (True, False):
-        own = [each for each in drawn if each.is_fenced == is_fenced]
-        assert len(own) == len(drawn) // 2
-        assert {each.procedure for each in own} == set(procedures.PROCEDURES)
-        assert {mishap.name for each in own for mishap in each.mishaps} == set(mishaps.BY_NAME)
+@pytest.mark.parametrize("protection", Protection)
+def test_the_seeded_part_has_each_procedure_and_each_mishap(protection):
+    own = [each for each in map(stories.draw, SEEDS) if each.protection is protection]
+    kinds = {each.name for each in mishaps.list_kinds(protection)}
+    assert len(own) == len(SEEDS) // len(Protection)
+    assert {each.procedure for each in own} == set(procedures.PROCEDURES)
+    assert {mishap.name for each in own for mishap in each.mishaps} == kinds
 
 
 @pytest.mark.parametrize("excuse", excuses.EXCUSES, ids=lambda each: each.name)

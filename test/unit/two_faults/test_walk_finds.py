@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from played.protection import Protection
 from played.walk import mishaps, played_ground
 from played.walk.stories import Mishap, Story
 
@@ -22,12 +23,12 @@ def find_status(told):
     return re.search(r"cmha.status .*\n((?:    \|.*\n)+)", told.rpartition("# cms")[2] + "\n")[1]
 
 
-@pytest.mark.parametrize("is_fenced", [True, False])
+@pytest.mark.parametrize("protection", Protection)
 @pytest.mark.parametrize(("dead", "survivor"), [("cms1", "cms2"), ("cms2", "cms1")])
 def test_status_asks_whether_a_host_is_off_though_its_peer_has_a_new_version(
-    is_fenced, dead, survivor
+    protection, dead, survivor
 ):
-    told, serving = walk("upgrade", Mishap(DIES, 6, dead), is_fenced=is_fenced, is_careful=True)
+    told, serving = walk("upgrade", Mishap(DIES, 6, dead), protection=protection, is_careful=True)
     shown = find_status(told)
     assert f"is_off={dead}" in shown.splitlines()[-1]
     assert not re.search("database's version|can't continue alone", shown)
@@ -40,9 +41,9 @@ def test_status_asks_whether_a_mgmt_host_is_off_though_the_server_is_stopped():
     assert ("can't continue alone" in told, serving) == (False, ("cms1", "mgmt2"))
 
 
-@pytest.mark.parametrize("is_fenced", [True, False])
-def test_an_upgraded_survivor_starts_its_paused_cluster_after_a_power_failure(is_fenced):
-    _, serving = walk("upgrade", Mishap(DIES, 6, "cms1"), Mishap(POWER, 6), is_fenced=is_fenced)
+@pytest.mark.parametrize("protection", Protection)
+def test_an_upgraded_survivor_starts_its_paused_cluster_after_a_power_failure(protection):
+    _, serving = walk("upgrade", Mishap(DIES, 6, "cms1"), Mishap(POWER, 6), protection=protection)
     assert serving == ("cms2", "mgmt1")
 
 
@@ -55,7 +56,9 @@ def test_resume_advises_no_recovery_for_a_host_that_is_down():
 @pytest.mark.parametrize("host", ["cms1", "mgmt1"])
 @pytest.mark.parametrize("is_careful", [True, False])
 def test_resume_takes_a_holder_back_that_has_crashed_and_booted(host, is_careful):
-    told, serving = walk("backup", Mishap(CRASHES, 1, host), is_fenced=True, is_careful=is_careful)
+    told, serving = walk(
+        "backup", Mishap(CRASHES, 1, host), protection=Protection.FENCING, is_careful=is_careful
+    )
     assert ("refused" in told, serving) == (False, ("cms1", "mgmt1"))
 
 

@@ -3,6 +3,7 @@
 
 import pytest
 from played import master, world
+from played.protection import Protection
 from played.walk import mishaps, played_ground, reading, stories
 from played.walk.ground import HOSTS, Screen, Truth
 from played.walk.reading import Advice
@@ -129,7 +130,13 @@ def test_the_judge_notices_a_broken_demand(monkeypatch, demand):
 def test_a_failing_story_is_shrunk_and_told_as_the_commands_to_type(monkeypatch):
     let_pacemaker_choose(monkeypatch.setattr)
     twice = Mishap(mishaps.TWICE, 0)
-    story = Story("upgrade", (twice,), is_fenced=True, on_second=("cms", "mgmt"), is_careful=True)
+    story = Story(
+        "upgrade",
+        (twice,),
+        protection=Protection.FENCING,
+        on_second=("cms", "mgmt"),
+        is_careful=True,
+    )
     shrunk = played_ground.shrink(story, Demand.SAME_HOST)
     assert shrunk.story == Story("backup", on_second=("mgmt",))
     assert shrunk.tell(with_screens=False).splitlines()[1:4] == [

@@ -7,8 +7,8 @@ from functools import partial
 from typing import NamedTuple
 
 from played.walk import mishaps, reading, rules
-from played.walk.ground import SERVICES, Damage, peer_of
-from played.walk.procedures import BACK_UP, Command
+from played.walk.ground import ALL_HOSTS, SERVICES, Damage, peer_of
+from played.walk.procedures import BACK_UP, CUT_NETWORK, Advised, Command
 from played.walk.reading import Advice
 from played.walk.rules import Demand
 
@@ -47,6 +47,8 @@ class Walk:
         self._last = self._screen = None
         # A mishap has come since then, which that screen couldn't know
         self._is_screen_stale = False
+        # That of the last pause; and whether a mishap has come since
+        self._pause_screen, self._is_pause_disturbed = None, False
         self._tried, self._has_backup, self._is_at_rest = set(), False, True
 
     def go(self):
@@ -64,6 +66,18 @@ class Walk:
         getattr(self.ground, how)(*hosts)
         for host in hosts:
             self.judge.note_trouble(host)
+
+    def lose_network(self):
+        self.ground.cut_network()
+        for host in ALL_HOSTS:
+            self.judge.note_trouble(host)
+
+    def lose_third_host(self, how):
+        getattr(self.ground, how)()
+        if how == "crash_third_host":
+            self._causes[None, how] = Cause(
+                "the third host is off", reading.names_third_host, self.ground.start_third_host
+            )
 
     def damage(self, host, damage):
         self.ground.damage(host, damage)
@@ -89,6 +103,10 @@ class Walk:
             self._type(self._fill_in(steps[min(n for n in commands if n > number)]))
             # whatever that has done, the work begins again with the command that it relies on
             return max(n for n in commands if n < number)
+        if isinstance(steps[number], Advised):
+            if advice := reading.find_advice_after(self._pause_screen, steps[number].words):
+                self._type(advice)
+            return number + 1
         if not isinstance(steps[number], Command):
             self._work(steps[number], is_forgotten=self._take_due(number, mishaps.FORGOTTEN))
             return number + 1
@@ -125,6 +143,7 @@ class Walk:
         self.told.append(f"# {mishap}")
         mishaps.BY_NAME[mishap.name].strike(self, mishap.host)
         self._is_at_rest, self._is_screen_stale = False, True
+        self._is_pause_disturbed = True
         self._tried.clear()  # the same state after a new mishap is no circle
 
     def _find_mishap_during(self, number):
@@ -148,10 +167,20 @@ class Walk:
         if is_forgotten:
             is_named = partial(reading.names_forgotten_work, host=host, act=work.act)
             self._causes[host, work.act] = Cause(f"nobody did this: {what}", is_named, act)
+        elif work == CUT_NETWORK:
+            self._work_on_network(what)
         elif work != BACK_UP or not self._has_backup:
             self.told.append(f"# {what}")
             self._has_backup |= work == BACK_UP
             act()
+
+    def _work_on_network(self, what):
+        """A mishap may have started a cluster again, or begun a reset."""
+        self.told.append(f"# {what}")
+        before = self.ground.count_resets()
+        self.ground.cut_network()
+        if self.ground.count_resets() > before and not self._is_pause_disturbed:
+            self.judge.object(Demand.NO_RESET, what)
 
     def _get_through(self, command):
         """A command that has failed is typed again, whenever something was mended or done."""
@@ -195,7 +224,7 @@ class Walk:
         if self._last != self._status:
             return False
         if rules.are_all_on(truth):
-            return not self._screen.code
+            return self.judge.is_content(self._screen)
         wanted = [truth[pair] for pair in rules.could_serve(truth)]
         return all(each.serving and not each.is_paused for each in wanted)
 
@@ -206,7 +235,7 @@ class Walk:
             cause.what
             for (host, kind), cause in self._causes.items()
             if (kind != "install" or (peer_of(host), kind) not in self._causes)
-            and (kind is not Damage.START_FAILS or self._screen.code)
+            and (kind is not Damage.START_FAILS or not self.judge.is_content(self._screen))
         ]
 
     # --- advice ----------------------------------------------------------------------------------
@@ -251,7 +280,7 @@ class Walk:
     def _mend(self):
         """The causes that a screen has named, on hosts that are on. Returns whether there was one."""
         on = {host for each in self.ground.look().values() for host in each.on}
-        due = [key for key in self._causes if key in self._named and key[0] in on]
+        due = [key for key in self._causes if key in self._named and key[0] in (None, *on)]
         for key in due:
             self.told.append(f"# mended: {self._causes[key].what}")
             self._causes.pop(key).mend()
@@ -296,6 +325,8 @@ class Walk:
         screen = self._run(advice, line, during)
         self._is_at_rest = False
         self.judge.after_command(advice, screen)
+        if advice.function == "pause" and not screen.code:
+            self._pause_screen, self._is_pause_disturbed = screen, bool(mishap)
         if plan and not mishap:
             self.judge.compare(advice, plan, screen, before)
 

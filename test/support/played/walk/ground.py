@@ -24,6 +24,7 @@ class Damage(Enum):
     START_FAILS = "each start of the service fails"
     RESET = "the service's settings are the package's own again"
     NO_FILE = "a file that the service needs is missing"
+    NO_VOTE = "the third host is out of reach"
 
 
 class Screen(NamedTuple):
@@ -102,3 +103,26 @@ class Ground(Protocol):
     def damage(self, host, damage): ...
 
     def mend(self, host, damage): ...
+
+
+class WholeGround(Ground, Protocol):
+    """One with every protection, on which the network and the third host can fail."""
+
+    def list_problems(self) -> list[str]:
+        """Those of the last status."""
+
+    def cut_network(self):
+        """Of all hosts, for two minutes."""
+
+    def cut_off(self, host):
+        """For two minutes."""
+
+    def restart_third_host(self): ...
+
+    def crash_third_host(self):
+        """It stays off until ``start_third_host``."""
+
+    def start_third_host(self): ...
+
+    def count_resets(self) -> int:
+        """By watchdogs."""

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 from typing import NamedTuple
 
+from played.protection import Protection
 from played.walk import procedures
 from played.walk.ground import ALL_HOSTS, HOSTS, Damage, pair_of, peer_of
 from played.walk.procedures import Command, Work
@@ -22,12 +23,14 @@ class When(Enum):
 
 
 class Kind(NamedTuple):
-    """``strike`` gets the walk, and one of the ``hosts``. Without one, the walk itself knows the mishap."""
+    """``strike`` gets the walk, and one of the ``hosts``. Without one, the walk itself knows the mishap.
+    One with ``only`` is of the network, and befalls sites with those protections."""
 
     name: str
     when: When
     strike: Callable | None = None
     hosts: tuple = (None,)
+    only: tuple = ()
 
 
 def _damage(damage, on_both=False):
@@ -55,6 +58,7 @@ CTRL_C, TWICE, TOO_EARLY = (
 )
 FORGOTTEN = "a host is forgotten"
 _FIRST_HOSTS = tuple(hosts[0] for hosts in HOSTS.values())
+_WITH_THIRD_HOST, _BY_DEFAULT = (Protection.QNETD,), (Protection.QNETD, Protection.MANUAL)
 
 # fmt: off
 KINDS = (
@@ -74,10 +78,19 @@ KINDS = (
     Kind("somebody takes the standby of {host}'s pair out", When.BETWEEN_STEPS, _leave, _FIRST_HOSTS),
     Kind("a scheduled highstate runs", When.BETWEEN_STEPS, _schedule("salt '*' state.apply cmha")),
     Kind("a scheduled orchestration runs", When.BETWEEN_STEPS, _schedule("salt-run state.orch cmha.orchestrate")),
+    Kind("the network is away for two minutes", When.BETWEEN_STEPS, lambda walk, _: walk.lose_network(), only=_BY_DEFAULT),
+    Kind("{host} is cut off for two minutes", When.BETWEEN_STEPS, lambda walk, host: walk.lose("cut_off", host), ALL_HOSTS, _BY_DEFAULT),
+    Kind("the third host restarts", When.ANY_MOMENT, lambda walk, _: walk.lose_third_host("restart_third_host"), only=_WITH_THIRD_HOST),
+    Kind("the third host crashes", When.ANY_MOMENT, lambda walk, _: walk.lose_third_host("crash_third_host"), only=_WITH_THIRD_HOST),
+    Kind("{host} is cut off from the third host", When.ANY_MOMENT, _damage(Damage.NO_VOTE), ALL_HOSTS, _WITH_THIRD_HOST),
 )
 # fmt: on
 
 BY_NAME = {each.name: each for each in KINDS}
+
+
+def list_kinds(protection):
+    return [each for each in KINDS if not each.only or protection in each.only]
 
 
 def is_of_cmha(step):

@@ -6,25 +6,27 @@ import contextlib
 import io
 import re
 
-from played import stage, terminal, world
+from played import faults, stage, terminal, world
 from played.walk import outcomes, stories
 from played.walk.ground import Damage, Screen, Truth
-from played.world import Flaw, Process
+from played.world import Flaw
 
-from _cmha.master.client import Interrupted
+from _cmha.master.client import HostError, Interrupted
 
 _FLAWS = {
     Damage.START_FAILS: Flaw.START_FAILS,
     Damage.RESET: Flaw.RESET,
     Damage.NO_FILE: Flaw.NO_FILE,
+    Damage.NO_VOTE: Flaw.NO_VOTE,
 }
 # Ctrl-C ends such a job's wait at once. Any other job goes on at its host.
 _WAITS = ("crm_resource.wait", "cmha.verify", "cmha_roles.wait")
 _DONE = Screen(0, [])
+_CUT_SECONDS = 120
 
 
 def play(story):
-    with stage.staged("mgmt", story.is_fenced, does_time_pass=True) as played:
+    with stage.staged("mgmt", story.protection, does_time_pass=True) as played:
         ground = PlayedGround(played)
         # what the healers print is for their hosts' journals
         with stage.replacing(ground.terminal.patches()), contextlib.redirect_stdout(io.StringIO()):
@@ -99,13 +101,8 @@ class PlayedGround:
         return self._world.now - self._world.find(name)[1].booted + 1
 
     def _play_program(self, command, name):
-        if command.startswith("salt-run state.orch"):
-            only = re.search(r"pair: (\w+)", command)
-            return self._orchestrate([it for it in self._pairs if not only or it.name == only[1]])
-        if found := re.fullmatch(r"salt (\S+) state.apply cmha", command):
-            for host in (each for pair in self._pairs for each in pair.hosts):
-                host.is_enabled &= not (host.is_on and found[1] in ("'*'", host.name))
-            return _DONE
+        if command.startswith("salt"):
+            return self._play_salt(command)
         pair, host = self._world.find(name)
         if not host.is_on:
             return Screen(255, [f"ssh: connect to host {name}: No route to host"])
@@ -115,6 +112,19 @@ class PlayedGround:
         if command.startswith("systemctl start"):
             return _DONE if pair.start_unit(host) else Screen(1, ["Assertion failed on job"])
         return self._play_tool(pair, command) if host.is_member else Screen(102, ["Not connected"])
+
+    def _play_salt(self, command):
+        if command.startswith("salt-run state.orch"):
+            only = re.search(r"pair: (\w+)", command)
+            return self._orchestrate([it for it in self._pairs if not only or it.name == only[1]])
+        if found := re.fullmatch(r"salt (\S+) state.apply cmha", command):
+            for host in (each for pair in self._pairs for each in pair.hosts):
+                host.is_enabled &= not (host.is_on and found[1] in ("'*'", host.name))
+            return _DONE
+        hosts, function = command.removeprefix("salt -L ").split()
+        answers = [self._run_job(host, function, (), {}) for host in hosts.split(",")]
+        errors = [str(each) for each in answers if isinstance(each, HostError)]
+        return Screen(1, errors) if errors else _DONE
 
     def _play_tool(self, pair, command):
         """One of Pacemaker's."""
@@ -144,8 +154,7 @@ class PlayedGround:
         for pair in pairs:
             for host in pair.hosts:
                 host.is_enabled = False
-            if outside := [each for each in pair.hosts if not each.has_cluster]:
-                pair.start_cluster(*outside)
+            self._run_job(pair.hosts[0].name, "cmha_start.with_peer", (0,), {})
             self.rest()
             if not pair.is_served:
                 return Screen(1, [])
@@ -173,6 +182,10 @@ class PlayedGround:
             it["code"] for each in reports for it in each.get("warnings", {}).get("findings", ())
         ]
 
+    def list_problems(self):
+        reports = self._report["sites"][self.site].values()
+        return [line for each in reports for line in each["problems"]]
+
     def _let_healers_look(self):
         """They cost most of a story's time, and have nothing to see while all is well."""
         healers = self._played.healers
@@ -182,7 +195,7 @@ class PlayedGround:
                 healers.look_on_all(pair)
 
     def _watch(self):
-        self._twice |= {pair.name for pair in self._pairs if len(_list_running(pair)) > 1}
+        self._twice |= {pair.name for pair in self._pairs if len(pair.running) > 1}
         if self._steps == 0 and self._mishap:
             self._strike()
 
@@ -225,6 +238,29 @@ class PlayedGround:
         there.flaws.add(Flaw.DEAD_BMC)
         pair.cut_power(there)
 
+    def cut_network(self):
+        self._cut(None)
+
+    def cut_off(self, host):
+        self._cut([self._world.find(host)[1]])
+
+    def _cut(self, hosts):
+        self._world.cut_network(_CUT_SECONDS, hosts)
+        self._world.wait(lambda: False, _CUT_SECONDS)
+
+    def restart_third_host(self):
+        self._world.lose_third_host("restart", faults.THIRD_HOSTS_RESTART_SECONDS)
+
+    def crash_third_host(self):
+        if "crash" not in self._world.absences:
+            self._world.lose_third_host("crash")
+
+    def start_third_host(self):
+        self._world.absences.remove("crash")
+
+    def count_resets(self):
+        return sum(len(each.watchdogs.resets) for each in self._pairs if each.watchdogs)
+
     def damage(self, host, damage):
         self._world.find(host)[1].flaws.add(_FLAWS[damage])
 
@@ -233,16 +269,6 @@ class PlayedGround:
 
     def _find_on(self, *hosts):
         return [(pair, host) for pair, host in map(self._world.find, hosts) if host.is_on]
-
-
-def _list_running(pair):
-    """The process is there as soon as Pacemaker's start has begun."""
-    starting = pair.where if pair.operation and pair.operation[0] == "start" else None
-    return [
-        each.name
-        for each in pair.hosts
-        if each.process is not Process.NONE or (each is starting and each.is_member)
-    ]
 
 
 def _find_truth(pair):
@@ -263,7 +289,7 @@ def _find_truth(pair):
     return Truth(
         on=tuple(each.name for each in pair.hosts if each.is_on),
         members=tuple(each.name for each in pair.members),
-        running=tuple(_list_running(pair)),
+        running=tuple(each.name for each in pair.running),
         serving=tuple(each.name for each in pair.hosts if pair.serves(each)),
         starts=tuple(each.host for each in pair.starts if not each.is_restart),
         is_paused=any(each.maintenance for each in deciding),

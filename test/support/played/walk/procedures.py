@@ -24,6 +24,12 @@ class Work(NamedTuple):
     arguments: tuple = ()
 
 
+class Advised(NamedTuple):
+    """What the screen of the pause has advised for this moment, if anything. ``words`` lead to it."""
+
+    words: str
+
+
 PAUSE = Command("salt-run cmha.pause site={site} stop=True confirm=True")
 RESUME = Command("salt-run cmha.resume site={site} confirm=True")
 BACK_UP = Work("back up the database", "back_up")
@@ -36,6 +42,8 @@ MOVE = [
     Work("move the database to another server", "move_database"),
     *(Work("name the new database", "name_new_database", host) for host in HOSTS["cms"]),
 ]
+CUT_NETWORK = Work("work on the network, which is away for two minutes", "cut_network")
+ON_THE_NETWORK = "work on the network"
 
 PROCEDURES = {
     "backup": (PAUSE, BACK_UP, RESUME),
@@ -60,4 +68,11 @@ PROCEDURES = {
     ),
     "patch": (Command("salt-run cmha.patch site={site} confirm=True"),),
     "drill": (Command("salt-run cmha.failover {pair} site={site} drill=True"),),
+    ON_THE_NETWORK: (
+        Command("salt-run cmha.pause site={site} confirm=True"),
+        Advised("Before work on the network"),
+        CUT_NETWORK,
+        Advised("After that work"),
+        RESUME,
+    ),
 }

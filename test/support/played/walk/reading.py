@@ -26,11 +26,13 @@ _THEN = re.compile(r"\b(?:[Tt]hen|and|To continue)(?: run)?:? $")
 _WAIT = re.compile(r"(?:^|[;:.] |so )[Ww]ait(?:[,:;.]|$| for| until| and| up to)")
 _ROW = re.compile(r"(?:good|poor|bad|unknown) +\w+ (cms|mgmt) +(.*?)(?:  |$)")
 _MOVE = re.compile(r"\b(?:move[sd]?(?! the database)|instead|because|since|failed over|holder)\b")
+_STOP_CLUSTERS = r"salt -L [\w,]+ cmha_corosync\.stop"
 # The words by which a line names a damage
 _DAMAGES = {
     Damage.START_FAILS: r"/var/log/cloudera-scm-",
     Damage.RESET: r"db\.properties|config\.ini",
     Damage.NO_FILE: r"is missing",
+    Damage.NO_VOTE: r"quorum device (doesn't vote|isn't voting)",
 }
 
 
@@ -120,6 +122,18 @@ def _find_host(line, command, truth):
     named = re.search(_HOST, command[0])
     pair = pair_of(named[0]) if named else "cms" if SERVICES["cms"] in command[0] else "mgmt"
     return next(iter(truth[pair].members), HOSTS[pair][0])
+
+
+def find_advice_after(screen, words):
+    """The first command after these words, or ``None``."""
+    for line in screen.lines:
+        if found := re.search(rf"{words}\b.*?({_STOP_CLUSTERS}|salt-run [^.]*\.\w+[^.]*)", line):
+            return to_advice(found[1])
+    return None
+
+
+def names_third_host(screen):
+    return any(re.search(_DAMAGES[Damage.NO_VOTE], line) for line in screen.lines)
 
 
 def find_wait(screen):

@@ -2,10 +2,11 @@
 A walk is judged by what is true on its ground, never by cmha's report.
 
 1. No service runs twice. In a pause with ``stop=True``, nothing starts before ``resume``. No old server
-   starts on an upgraded database.
+   starts on an upgraded database. Work on the network resets no host, if the advice for it was followed.
 2. Each advised command does something, or its refusal advises something new. The advice goes in no circle.
 3. If a host could serve, each pair serves within five commands. If all hosts are up and mended, the site ends
-   ``good``, with no warning that the story hasn't earned.
+   ``good``, with no warning that the story hasn't earned. Manual fencing makes it ``poor``, and
+   nothing else may.
 4. Status's first line agrees with the processes. "Wait" is advised only while waiting can help.
 5. A command's plan and its confirmed run agree on whether it is refused. The service ends on the host where
    it began, unless a screen has said that it moved.
@@ -19,16 +20,21 @@ import re
 from collections import Counter
 from enum import Enum
 
+from played.protection import Protection
 from played.walk import mishaps, reading
 from played.walk.ground import ALL_HOSTS, HOSTS, SERVICES, pair_of, peer_of
 
 MOST_COMMANDS = 5
+_OF_MANUAL_FENCING = re.compile(
+    r"if \w+ dies, [\w-]+ can't fail over: nothing can fence a host, [^;]*; [^;]*qnetd: MINION[^;]*"
+)
 
 
 class Demand(Enum):
     ONCE = "1: a service runs twice"
     STAYS_STOPPED = "1: a service starts in a pause, before resume"
     VERSION = "1: an old server starts on an upgraded database"
+    NO_RESET = "1: work on the network resets a host"
     ADVICE_WORKS = "2: an advised command does nothing, and advises nothing new"
     NO_CIRCLE = "2: the advice goes in a circle"
     SERVES = "3: a host could serve, and no screen says how"
@@ -121,6 +127,12 @@ class Judge:
         if line := reading.find_wait(screen):
             self.object(Demand.WAIT, line)
 
+    def is_content(self, status):
+        """Whether the last status has found nothing wrong, but that the pairs have manual fencing."""
+        if self._story.protection is not Protection.MANUAL:
+            return not status.code
+        return all(map(_OF_MANUAL_FENCING.fullmatch, self._ground.list_problems()))
+
     def end(self, status, unnamed, is_circle):
         """``status`` is the last screen; ``unnamed``, the causes that are left."""
         truth = self._ground.look()
@@ -154,13 +166,13 @@ class Judge:
     def _judge_health(self, status, unnamed, is_circle):
         if unnamed:
             self.object(Demand.NAMES_CAUSE, unnamed[0])
-        elif status.code:
+        elif not self.is_content(status):
             self.object(Demand.NO_CIRCLE if is_circle else Demand.GOOD, status.lines[1].strip())
         elif unearned := set(self._ground.list_warnings()) - self._list_earned_warnings():
             self.object(Demand.NO_WARNING, ", ".join(sorted(unearned)))
 
     def _list_earned_warnings(self):
-        earned = set() if self._story.is_fenced else {"no-fencing"}
+        earned = {"no-fencing"} if self._story.protection is Protection.GUIDE else set()
         is_struck = any(mishaps.BY_NAME[each.name].strike for each in self._story.mishaps)
         if is_struck and self._has_drilled:
             earned.add("drill-failed")

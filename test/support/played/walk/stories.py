@@ -5,13 +5,16 @@ from __future__ import annotations
 import random
 from typing import NamedTuple
 
+from played.protection import Protection
 from played.walk import mishaps
 from played.walk.ground import HOSTS
 from played.walk.mishaps import When
-from played.walk.procedures import PROCEDURES
+from played.walk.procedures import ON_THE_NETWORK, PROCEDURES
 
 # Most commands announce fewer steps. A patch announces some for each host.
 _STEPS_OF_A_COMMAND, _STEPS_OF_A_PATCH = 7, 30
+# The weight of a mishap that only some protections have
+_OF_THE_NETWORK = 3
 
 
 class Mishap(NamedTuple):
@@ -41,7 +44,7 @@ class Story(NamedTuple):
     procedure: str
     mishaps: tuple = ()
     pair: str = "cms"
-    is_fenced: bool = False
+    protection: Protection = Protection.GUIDE
     on_second: tuple = ()
     is_careful: bool = False
     reads_from_top: bool = False
@@ -59,32 +62,44 @@ class Story(NamedTuple):
         }
 
     def __str__(self):
-        fencing = "with" if self.is_fenced else "without"
         hosts = " and ".join(self.active.values())
-        return f"{self.procedure}, {fencing} fencing, the services on {hosts}"
+        return f"{self.procedure}, with {self.protection.value}, the services on {hosts}"
 
 
 def draw(seed):
-    """Each even seed has fencing."""
+    """The seeds take the protections in turn."""
+    protection = list(Protection)[seed % len(Protection)]
+    return _draw(seed, protection, list(PROCEDURES), mishaps.list_kinds(protection))
+
+
+def draw_for_lab(seed):
+    """For a ground whose network stays up, and which has no third host. Each even seed has fence devices."""
+    protection = Protection.GUIDE if seed % 2 else Protection.FENCING
+    procedures = [each for each in PROCEDURES if each != ON_THE_NETWORK]
+    return _draw(seed, protection, procedures, [each for each in mishaps.KINDS if not each.only])
+
+
+def _draw(seed, protection, procedures, kinds):
     chance = random.Random(seed)
-    procedure = chance.choice(list(PROCEDURES))
-    drawn = {_draw_mishap(chance, procedure) for _ in range(chance.choice((1, 2, 2)))}
+    procedure = chance.choice(procedures)
+    drawn = {_draw_mishap(chance, procedure, kinds) for _ in range(chance.choice((1, 2, 2)))}
     return Story(
         procedure,
         mishaps=tuple(sorted(drawn, key=lambda each: (each.step, str(each), each.during or 0))),
         pair=chance.choice(list(HOSTS)),
-        is_fenced=seed % 2 == 0,
+        protection=protection,
         on_second=tuple(pair for pair in HOSTS if chance.random() < 0.5),
         is_careful=chance.random() < 0.5,
         reads_from_top=chance.random() < 0.5,
     )
 
 
-def _draw_mishap(chance, procedure):
+def _draw_mishap(chance, procedure, possible):
     steps = PROCEDURES[procedure]
-    kinds = [each for each in mishaps.KINDS if mishaps.list_places(each, steps)]
+    kinds = [each for each in possible if mishaps.list_places(each, steps)]
     # few procedures have work on a host, and what depends on the host has more cases
     weights = [2 if len(it.hosts) > 2 or it.when is When.AT_WORK_ON_A_HOST else 1 for it in kinds]
+    weights = [_OF_THE_NETWORK if it.only else weight for it, weight in zip(kinds, weights)]
     (kind,) = chance.choices(kinds, weights)
     step = chance.choice(mishaps.list_places(kind, steps))
     may_be_during = kind.when is When.ANY_MOMENT and any(map(mishaps.is_of_cmha, steps[step:][:1]))
@@ -113,7 +128,10 @@ def _list_simpler(story):
     yield from _with_shorter_procedure(story)
     for pair in story.on_second:
         yield story._replace(on_second=tuple(each for each in story.on_second if each != pair))
-    for name in ("is_fenced", "is_careful", "reads_from_top"):
+    is_of_network = any(mishaps.BY_NAME[each.name].only for each in story.mishaps)
+    if story.protection is not Protection.GUIDE and not is_of_network:
+        yield story._replace(protection=Protection.GUIDE)
+    for name in ("is_careful", "reads_from_top"):
         if getattr(story, name):
             yield story._replace(**{name: False})
 
