@@ -23,7 +23,10 @@ def is_left_to_cmha(declared: Sequence[Layer]) -> bool:
         return True
     # an export of such a pair has the property, and the manual device
     has_manual = any(manual.ID in mapping(_section(each).get("primitives")) for each in declared)
-    return has_manual and bool(values.is_true(str(said[-1])))
+    has_one_line = any(each.get("qnetd") for each in declared) and not any(
+        map(quorum_device.declared, declared)
+    )
+    return (has_manual or has_one_line) and bool(values.is_true(str(said[-1])))
 
 
 def list_defaults(declared: Sequence[Layer], defaults: Layer) -> list[Layer]:

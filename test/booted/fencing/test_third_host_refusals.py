@@ -29,7 +29,7 @@ def test_a_host_without_softdog_is_refused_by_name(lab):
     watchdogs.remove_module(lab, "cms2")
     found = refusal(lab)
     watchdogs.restore_module(lab, "cms2")
-    assert [(each["code"], each["host"]) for each in found] == [("no-watchdog", "cms2")]
+    assert [(each["code"], each["host"]) for each in found] == [("sbd-unfit", "cms2")]
 
 
 def test_a_new_pair_that_cannot_reach_the_third_host_is_not_built(lab):

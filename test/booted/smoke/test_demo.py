@@ -14,7 +14,7 @@ def test_the_demo_cuts_the_network_of_readmes_site_and_warns_of_nothing(ready):
     assert "\n  qnetd: third\n" in said
     assert re.findall(r"^.*warning.*$", said, re.MULTILINE | re.IGNORECASE) == []
     (lost,) = re.findall(r" s  (cms\d) has lost quorum, and was reset\n", said)
-    assert f" s  {lost} has rejoined as the standby, by itself\n" in said
+    assert re.findall(r" s  (cms\d) .* by itself\n", said) == [lost]
     assert re.findall(r"^(\w+) +lab +(?:cms|mgmt) ", said, re.MULTILINE) == ["good", "good"]
     assert said.splitlines()[-1].startswith("verified; the lab keeps running")
 

@@ -155,6 +155,10 @@ def test_packages_alone_say_nothing_of_fencing(cms):
     assert protection_of(cms({"fencing": {"packages": ["ipmitool"]}})) == MANUAL
 
 
+def test_the_one_line_keeps_its_watchdogs_where_pillar_also_turns_fencing_on(cms):
+    assert protection_of(cms(QNETD, properties({"stonith-enabled": True}))) == WATCHDOGS
+
+
 def test_a_quorum_device_alone_gets_the_watchdogs(cms):
     pair = cms(device())
     assert protection_of(pair) == overlaid(WATCHDOGS, {"quorum": {"device.net.host": "192.0.2.30"}})

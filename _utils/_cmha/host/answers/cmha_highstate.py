@@ -24,6 +24,8 @@ _FOR_BOTH_SBDS = {"SBD_DEVICE", "SBD_WATCHDOG_DEV"}
 _GETS_MANUAL_FENCING = (
     "the pair is to get manual fencing, with which the standby waits for a person after a crash"
 )
+_APPLY_CLUSTER = "salt-call --local state.apply cmha.cluster"
+_GETS_WATCHDOGS = "the pair is to get watchdogs, since it has a quorum device"
 
 
 def course(cmha):
@@ -32,11 +34,14 @@ def course(cmha):
         with cmha_bounded.rendering():
             whose = cmha_corosync.cluster(cmha["nodes"])["runs"]
             runs = whose == "this pair"
+            waits = _why_it_waits(cmha) if runs else None
+            is_by_hand = waits == _GETS_MANUAL_FENCING and not _has_master()
             return {
                 "runs": runs,
                 "another": whose == "another",
                 "corosync": _corosync_files(cmha),
-                "waits": _why_it_waits(cmha) if runs else None,
+                "waits": waits,
+                "command": _APPLY_CLUSTER if is_by_hand else cmha["orchestrate"],
                 "sbd_waits": sbd_waits(cmha),
             }
     except (CommandExecutionError, ValueError) as error:
@@ -124,11 +129,14 @@ def sbd_waits(cmha):
     cmha
         What the map gives this host, see ``cmha.mapping``.
 
-    Returns a line, or ``None``; that, too, where there is no master to orchestrate.
+    Returns a line, or ``None``. Without a master, only an SBD waits that pillar doesn't name.
     """
     wanted = cmha["fencing"]["sbd"]
-    if not wanted or not _has_master():
+    if not wanted:
         return None
+    if not _has_master():
+        is_unasked = cmha["fencing"]["is_default"] and not cmha_services.at_boot("sbd")
+        return _GETS_WATCHDOGS if is_unasked and _has_cluster(cmha) else None
     if not cmha_services.at_boot("sbd"):
         return "the orchestration must first check that SBD can run on both hosts"
     pending = set(cmha_sbd.pending(wanted))
@@ -138,6 +146,10 @@ def sbd_waits(cmha):
     if "SBD_WATCHDOG_TIMEOUT" in pending:
         return "pillar changes SBD_WATCHDOG_TIMEOUT, which must first be compared with Pacemaker's timeouts"
     return None
+
+
+def _has_cluster(cmha):
+    return bool(cib_configuration.agent(crm.query(), cmha["resource"]))
 
 
 def other_agent(cmha):

@@ -166,7 +166,7 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "needs": _needs_for_preflight(cmha, cib, running),
         "watchdog": findings.lines(unfit_sbd),
         "certified": not cmha["wants_certificate"] or cmha_qdevice.certified(cmha["cluster_name"]),
-        "fenced": _can_fence(cib),
+        "fenced": _can_fence(cib) and not _loses_all_fencing(cmha, cib),
         "fence_devices": cib_fencing.devices(cib),
         "open_passwords": findings.lines(passwords),
         "no_agent": findings.lines(no_agent),
@@ -183,6 +183,11 @@ def fitness(saltenv=None, pillarenv=None, is_idle=False):
         "upgraders": site_salt.find_upgrading_states(other_states)
         + automatic_reboots.find_settings(__grains__.get("os_family")),
     }
+
+
+def _loses_all_fencing(cmha, cib):
+    """Pillar has lost the watchdogs, which the orchestration would take away."""
+    return cmha["sbd_is_over"] and not cib_fencing.devices(cib)
 
 
 def _can_fence(cib):

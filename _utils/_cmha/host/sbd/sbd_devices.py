@@ -307,8 +307,8 @@ def _for_another_name(params, node, slot):
         return None
     return Advised(
         f"the device writes to the slot {plug} of SBD's disk, but this host reads the slot {slot} (uname "
-        "-n), and would keep running when fenced",
-        f"set the host's name to {plug}, or set plug: {slot} on the device",
+        "-n, or SBD_OPTS), and would keep running when fenced",
+        f"put -n {plug} into SBD_OPTS, or set plug: {slot} on the device",
     )
 
 
