@@ -228,9 +228,7 @@ def warnings(report):
     """
     differs = [f"{host}: {each}" for host, drift in report["drift"].items() for each in drift]
     differs += [ring.STALLED.line] if [ring.STALLED] in report.get("hangs", {}).values() else []
-    # preflight has warned of manual fencing
-    doomed = [] if cmha_fenced.only_waits_for_person(report) else cmha_outlook.doomed(report)
-    return doomed + lines(cmha_fenced.unable(report["fencing"])) + differs
+    return cmha_outlook.doomed(report) + lines(cmha_fenced.unable(report["fencing"])) + differs
 
 
 def _nobody_knows(report, silent):

@@ -94,14 +94,9 @@ def is_good_or_manual(report: Mapping) -> bool:
 
 def list_faults(report: Mapping) -> list[Finding]:
     """A report's findings, without the one that says only that the pair has manual fencing."""
-    is_only_cause = only_waits_for_person(report)
-    return [it for it in report["findings"] if not (is_only_cause and it.subject == manual.ID)]
-
-
-def only_waits_for_person(report: Mapping) -> bool:
-    """Whether manual fencing is all that stands in the way of a failover."""
     causes = [cause for each in report["survival"].values() for cause in each["why"]]
-    return [cause.subject for cause in causes] == [manual.ID]
+    is_only_cause = [cause.subject for cause in causes] == [manual.ID]
+    return [it for it in report["findings"] if not (is_only_cause and it.subject == manual.ID)]
 
 
 def can_move(survival: Mapping, node: str) -> bool:

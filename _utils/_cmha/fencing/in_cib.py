@@ -63,6 +63,16 @@ def has_watchdog(xml):
     return cib_values.is_true(said.get("have-watchdog", "")) and bool(timeout)
 
 
+def foresee_watchdog(xml: str) -> str:
+    """The CIB as it is once SBD runs, if it counts on a watchdog. Pacemaker itself notes that SBD runs."""
+    root = ElementTree.fromstring(xml)
+    if not cib_values.duration(_properties(root).get("stonith-watchdog-timeout", "0")):
+        return xml
+    for each in root.iterfind("configuration/crm_config/*/nvpair[@name='have-watchdog']"):
+        each.set("value", "true")
+    return ElementTree.tostring(root, encoding="unicode")
+
+
 def gives_watchdog_up(properties):
     """
     Whether Pacemaker before version 2.1.8 ends a fencing by a watchdog before that has had its time, as

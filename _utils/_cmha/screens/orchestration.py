@@ -17,7 +17,7 @@ from _cmha.screens.layout import Line
 from _cmha.screens.orchestrated_pair import OrchestratedPair
 from _cmha.screens.orchestration_run import Run
 from _cmha.util import commands, enumeration, state_returns
-from _cmha.util.findings import Concern
+from _cmha.util.findings import Concern, Finding
 
 States = Mapping[str, Mapping[str, Any]]  # as Salt returns them, by its own keys
 
@@ -33,12 +33,12 @@ def to_lines(run: Run, states: States) -> list[Line]:
     errors = [*_select_names(states, "fail_without_changes")]
     errors += filter(None, (pair.tell_error() for pair in pairs))
     has_failed = any(each["result"] is False for each in states.values())
-    warnings = [*run.warnings]
-    warnings += [
+    afterwards = [
         parts.without_code(" ".join(line.split())).at(pair.run.site, pair.run.name)
         for pair in pairs
         for line in pair.list_warnings()
     ]
+    warnings = [each for each in run.warnings if not _is_repeated(each, afterwards)] + afterwards
     reports = [pair.run.report for pair in pairs]
     verdict = [
         *_list_rows(run, pairs),
@@ -158,6 +158,12 @@ def _is_fit_for_drill(report: Mapping[str, Any] | None) -> bool:
     return not report.get("fitness") and not next_start.select(
         report, Concern.START, Concern.NO_DRILL
     )
+
+
+def _is_repeated(warning: Finding, later: Sequence[Finding]) -> bool:
+    """Whether status has said what preflight had, with more."""
+    place = (warning.site, warning.pair)
+    return any((each.site, each.pair) == place and warning.text in each.text for each in later)
 
 
 def _join_paragraphs(*paragraphs: Sequence[Line]) -> list[Line]:

@@ -6,7 +6,7 @@ from facts import answer
 from status_reports import RESOURCE, manual_pair
 from wording import has_facts
 
-from _cmha.checks import gate, outlook, status, status_fencing
+from _cmha.checks import gate, outlook, status_fencing
 from _cmha.fencing import manual
 
 (FENCING,) = answer("cmha_host.health")["cluster"]["fencings"]
@@ -28,9 +28,9 @@ def test_its_device_is_neither_a_fence_device_nor_another_resource():
     assert report["fencing"]["is_manual"] is True
 
 
-@pytest.mark.parametrize(("result", "is_shown"), [("failed", 0), ("pending", 0), ("success", 1)])
-def test_a_fencing_that_is_meant_to_fail_is_no_fault(result, is_shown):
-    report = manual_pair({"fencings": [{**FENCING, "status": result}]})
+@pytest.mark.parametrize(("status", "is_shown"), [("failed", 0), ("pending", 0), ("success", 1)])
+def test_a_fencing_that_is_meant_to_fail_is_no_fault(status, is_shown):
+    report = manual_pair({"fencings": [{**FENCING, "status": status}]})
     assert list(report["fencing"]["last"]) == ["cms2"] * is_shown
     assert report["problems"] == manual_pair()["problems"]
 
@@ -78,10 +78,3 @@ def test_a_device_that_does_not_answer_is_not_taken_for_it():
     report = status_reports.pair("no fence device answers")
     assert not status_fencing.is_good_or_manual(report)
     assert manual.ONE_LINE not in str(report["problems"])
-
-
-def test_the_orchestration_does_not_repeat_what_preflight_has_said():
-    assert status.warnings(manual_pair()) == []
-    hindered = {"cms1": {"takes_over": None, "why": ["cms2 is in standby"]}}
-    (line,) = status.warnings(manual_pair(survival=hindered))
-    assert "cms2 is in standby" in line

@@ -9,6 +9,7 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import document as cib_document
 from _cmha.cib import first_start
+from _cmha.fencing import in_cib
 from _cmha.host.configuration import crm_refusals, crm_transaction, formula_map
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_scheduler
@@ -25,6 +26,8 @@ def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
     declared, own_names = tolerated.allow_own_names(declared)
     declared, absent, purge = _wanted(declared, absent, purge)
     wanted = _difference(xml, declared, absent, purge)
+    if wanted["xml"]:
+        wanted = {**wanted, "xml": in_cib.foresee_watchdog(wanted["xml"])}
     warnings = crm_refusals.of_plan(xml, wanted, declared, serves) if live else []
     predicted = crm_scheduler.predict(wanted["xml"]) if live and wanted["xml"] else []
     effects = predicted or []
