@@ -836,3 +836,12 @@ def test_the_state_by_salts_loader(salt_states, minion_opts, cib_file, monkeypat
     second = configured("cms", nodes=["cms1", "cms2"], **DECLARED)
     assert (second["result"], second["changes"]) == (True, {})
     assert cib_file.text() == applied
+
+
+def test_a_plan_foresees_that_sbd_runs_when_the_cluster_counts_on_it(crm, cib_file):
+    cib_file.crm(*GUIDE, "configure property have-watchdog=false")
+    properties = {"stonith-enabled": True, "stonith-watchdog-timeout": "45s"}
+    planned = crm("plan", {"properties": properties})
+    assert sorted(planned["changes"]) == [f"properties:{name}" for name in properties]
+    with pytest.raises(CommandExecutionError, match="invalid"):
+        crm("plan", {"properties": {"stonith-enabled": True}})
