@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Sequence
 from typing import Any
 
 from _cmha.actions import recording
@@ -35,9 +36,11 @@ def pause(
     stop: bool = False,
 ) -> Outcome:
     """Put a pair's cluster in maintenance mode, and note who did and why. ``stop``: then stop the service.
-    Returns what ``PlannedWork`` does."""
+    Returns what ``PlannedWork`` does, and perhaps ``unaware``, see ``pause_checks.list_unaware``."""
     action = _Pause(opts, site, pair, confirm)
     outcome = action.run(lambda report: action.pause(report, by, reason, stop))
+    if action.unaware:
+        outcome["unaware"] = action.unaware
     return {**outcome, "paused": action.earlier_pause} if action.earlier_pause else outcome
 
 
@@ -90,13 +93,17 @@ def resume(
 class _Pause(PlannedWork):
     action = "pause"
     earlier_pause: Pause | None = None
+    unaware: Sequence[str] = ()
 
     def pause(self, report: Report, by: str, reason: str | None, stop: bool) -> str | None:
         way_back = f"When the work is done: {commands.on_pair('resume', self.place)} confirm=True"
+        self.unaware = pause_checks.list_unaware(self.pair, report)
+        of_network = pause_checks.advise_on_network(self.site, [self.pair], self.unaware)
+        then = f"{of_network}. {way_back}" if of_network else way_back
         if report["paused"] and not stop:
             self.earlier_pause = report["paused"]
             said = pause_checks.describe(report["paused"])
-            return f"nothing to do: the pair has already been {said}. {way_back}"
+            return f"nothing to do: the pair has already been {said}. {then}"
         self.refuse_if_unsafe(report, stop)
         host = self.member(report)
         hosts = [each for each in self.hosts if each not in report["silent"]]
@@ -129,11 +136,7 @@ class _Pause(PlannedWork):
             recording.note_stop(node)
             self.state = ServiceState(Phase.STOPPED_IN_PAUSE, (node,))
         stopped = f", and {self.resource} is stopped" if stop else ""
-        told = (
-            f"the pair is paused{stopped}",
-            pause_checks.advise_on_network(self.site, [self.pair]),
-        )
-        return ". ".join(filter(None, (*told, way_back))) if self.confirm else None
+        return f"the pair is paused{stopped}. {then}" if self.confirm else None
 
     def refuse_if_unsafe(self, report: Report, stop: bool) -> None:
         self.member(report)

@@ -61,6 +61,8 @@ class Resume(PlannedWork):
         host = self.member(report)
         if report["maintenance"] != "off":
             self._refuse_what_no_step_cures(report)
+            if self._needs_vote(report, peer := self.peer_of(self.name_of[host])):
+                report = _foresee_return(report, peer)
             holders = [*service_state.read(report["service"]).nodes, self.name_of[host]]
             choice = self._choose_host(report, holders[0])
             self._refuse(self._obstacles(report, host, [], choice=choice))
@@ -187,7 +189,7 @@ class Resume(PlannedWork):
             reason = "the first start is due there"
         elif self._would_fence(host, node):
             reason = "would otherwise be fenced"
-        elif _lacks_quorum(report) and node not in self._list_taken_out():
+        elif self._needs_vote(report, node):
             reason = "its vote is needed for quorum"
         else:
             return report
@@ -209,6 +211,11 @@ class Resume(PlannedWork):
                 line, f"brought {node} back into its cluster, which it had left during the pause"
             )
         return dict(self.health())
+
+    def _needs_vote(self, report: Report, node: str) -> bool:
+        """Whether that node has to rejoin for quorum, and may."""
+        is_free = report["nodes"][node] == "stopped" and node not in self._list_taken_out()
+        return bool(report["paused"]) and _lacks_quorum(report) and is_free
 
     def _would_fence(self, host: str, node: str) -> bool:
         """A node that leaves in maintenance mode stops none of its resources, not even a fence device. So

@@ -33,7 +33,8 @@ def pause(site: str, pairs: list[Pair], run: Run, **options: Any) -> Outcome:
     elif not outcome["error"] and options["confirm"]:
         stopped = ", and its services are stopped" if options["stop"] else ""
         outcome["next"] = f"the site {site} is paused{stopped}. Nothing fails over. Next steps:"
-        of_network = pause_checks.advise_on_network(site, _servers_first(pairs))
+        unaware = [host for each in outcome["pairs"].values() for host in each.get("unaware", ())]
+        of_network = pause_checks.advise_on_network(site, _servers_first(pairs), unaware)
         first = [of_network] if of_network else []
         outcome["next_steps"] = [*first, *_list_next_steps(site, pairs, options["stop"])]
     return outcome

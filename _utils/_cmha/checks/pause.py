@@ -89,12 +89,27 @@ def stop_of_site(site: str) -> str:
     return f"salt-run cmha.pause site={commands.argument(site)} stop=True confirm=True"
 
 
-def advise_on_network(site: str, pairs: Sequence[Mapping[str, Any]]) -> str | None:
-    """SBD heeds no maintenance mode. It only lets go of a host whose cluster has stopped."""
+def list_unaware(pair: Pair, report: Report) -> list[str]:
+    """The hosts that miss a pause, and whose cluster may start by itself after a watchdog's reset."""
+    lost = [host for host, why in report["silent"].items() if why.code == "host-down"]
+    return lost if pair.get("resets_without_quorum") else []
+
+
+def advise_on_network(
+    site: str, pairs: Sequence[Mapping[str, Any]], unaware: Sequence[str] = ()
+) -> str | None:
+    """SBD heeds no maintenance mode. It only lets go of a host whose cluster has stopped. ``unaware``: see
+    ``list_unaware``."""
     guarded = [pair for pair in pairs if pair.get("resets_without_quorum")]
     hosts = ",".join(node["id"] for pair in guarded for node in pair["nodes"])
     if not hosts:
         return None
+    if unaware:
+        return (
+            f"The watchdog still resets a host that loses the network. Bring {' and '.join(unaware)} back "
+            "before any work on the network, and then repeat this command. Until then, don't stop the "
+            "cluster software: a host that has missed the pause starts the service if it finds no peer"
+        )
     return (
         "The watchdog still resets a host that loses the network. Before work on the network, stop the "
         f"cluster software, which stops no service: salt -L {hosts} cmha_corosync.stop. After that work, "

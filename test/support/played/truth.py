@@ -21,11 +21,7 @@ def find_idle_host(pair):
     if not pair.watchdogs or is_chosen or not pair.has_service or pair.running:
         return None
     # whether or not their clusters run now
-    due = [
-        each
-        for each in pair.hosts
-        if each.is_reachable and not (each.has_crashed or each.has_left or each.patch)
-    ]
+    due = [each for each in pair.hosts if each.is_reachable and not each.stays_out]
     quorate = [each for each in due if len(due) == 2 or pair.site.votes_for(each)]
     return next((each for each in pair.candidates(quorate) if pair.is_fit(each)), None)
 

@@ -59,15 +59,16 @@ class Watchdogs:
         """It is back while its peer's wait runs, which nothing can call off."""
         self._lost.add(host)
         self.reset(host)
-        host.has_crashed = False
+        host.stays_out = False
 
     def note_crash(self, host):
         if host.has_cluster:
             self._cut_short.add(host)
-            host.has_crashed = host not in self._lost
+            host.stays_out = host not in self._lost
         self._disarm(host)
 
     def note_clean_stop(self, host):
+        host.stays_out = True
         self._lost.discard(host)
         self._cut_short.discard(host)
         self._disarm(host)

@@ -107,8 +107,8 @@ class Host:
     is_on: bool = True
     booted: int = LONG_AGO
     has_cluster: bool = True
-    # Under watchdogs: its cluster has ended with its power, and not for lost quorum
-    has_crashed: bool = False
+    # Under watchdogs: it has crashed, or somebody has stopped its cluster
+    stays_out: bool = False
     process: Process = Process.NONE
     roles: frozenset = frozenset()
     version: str = VERSION
@@ -521,7 +521,7 @@ class Pair:
         is_cold = not self.members
         for host in hosts:
             is_late = self.watchdogs and self.watchdogs.is_awaited(host)
-            host.has_cluster, host.is_released, host.has_crashed = True, False, False
+            host.has_cluster, host.is_released, host.stays_out = True, False, False
             if is_late:
                 self.watchdogs.reset_latecomer(host)
                 return

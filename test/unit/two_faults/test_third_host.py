@@ -5,6 +5,7 @@ from played import cases, facts_of, faults, stage, watchdogs
 from played.cases import Case
 from played.protection import Protection
 from played.walk import played_ground, procedures
+from played.walk.ground import ALL_HOSTS
 from played.walk.rules import Demand
 from played.walk.stories import Mishap, Story
 from played.world import Flaw
@@ -119,7 +120,7 @@ def test_recover_starts_a_quorum_daemon_that_an_interrupted_start_has_left_out(p
     assert steps[0].startswith("let Pacemaker continue on cms2 alone")
 
 
-@pytest.mark.parametrize("host", ["cms1", "cms2"])
+@pytest.mark.parametrize("host", ALL_HOSTS)
 def test_resume_takes_a_rebooted_host_in_whose_vote_is_needed(host):
     mishaps = (Mishap("{host} reboots", 1, host), Mishap("the third host crashes", 2))
     outcome = played_ground.play(Story("backup", mishaps, protection=Protection.QNETD))
@@ -145,6 +146,22 @@ def test_a_host_that_is_lost_in_a_pause_isnt_fenced_by_a_timer(played):
     played.after(active=CUT)
     done = fence.fence(*place_of(played), "cms1", confirm=True)
     assert ("is_off=True" in done["error"], played.pair.fencings) == (True, [])
+
+
+@pytest.mark.parametrize("limit", ["", "mgmt "])
+def test_no_cluster_is_to_be_stopped_beside_a_host_that_has_missed_the_pause(limit):
+    """That host would return by itself, get the third host's vote, and start a second service."""
+    with stage.staged("mgmt", Protection.QNETD, does_time_pass=True) as played:
+        ground, standby = played_ground.PlayedGround(played), played.pair.hosts[1]
+        command = f"salt-run cmha.pause {limit}site=east confirm=True"
+        with stage.replacing(ground.terminal.patches()):
+            played.after(standby=CUT)
+            without = str(ground.type(command).lines)
+            played.pair.reconnect(standby)
+            played.rest()
+            with_both = str(ground.type(command).lines)
+    assert ("cmha_corosync.stop" in without, "Bring mgmt2 back" in without) == (False, True)
+    assert "cmha_corosync.stop" in with_both
 
 
 def test_a_host_whose_cluster_is_stopped_isnt_fenced_by_a_timer(played):

@@ -116,3 +116,10 @@ def test_the_resume_of_mgmt_is_advised_only_for_when_the_server_is_back():
     told, serving = walk("restore", Mishap(DIES, 1, "cms1"), lost_file, reads_from_top=True)
     assert "when Cloudera Manager Server runs again, resume it: salt-run cmha.resume mgmt" in told
     assert serving == ("cms2", "mgmt1")
+
+
+def test_a_patch_that_was_interrupted_in_its_last_step_is_closed_by_its_repetition():
+    interrupted, crash = Mishap(mishaps.CTRL_C, 0, during=15), Mishap("the third host crashes", 1)
+    more = {"protection": Protection.QNETD, "is_careful": True, "reads_from_top": True}
+    told, _ = walk("patch", interrupted, crash, on_second=("cms",), **more)
+    assert "east cms: nothing to do" in told

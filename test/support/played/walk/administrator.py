@@ -47,7 +47,7 @@ class Walk:
         self._last = self._screen = None
         # A mishap has come since then, which that screen couldn't know
         self._is_screen_stale = False
-        # That of the last pause; and whether a mishap has come since
+        # That of the last pause; and whether a host has missed it, or a mishap has come since
         self._pause_screen, self._is_pause_disturbed = None, False
         self._tried, self._has_backup, self._is_at_rest = set(), False, True
 
@@ -175,7 +175,7 @@ class Walk:
             act()
 
     def _work_on_network(self, what):
-        """A mishap may have started a cluster again, or begun a reset."""
+        """A mishap may have started a cluster, begun a reset, or made the screen advise against this."""
         self.told.append(f"# {what}")
         before = self.ground.count_resets()
         self.ground.cut_network()
@@ -326,7 +326,8 @@ class Walk:
         self._is_at_rest = False
         self.judge.after_command(advice, screen)
         if advice.function == "pause" and not screen.code:
-            self._pause_screen, self._is_pause_disturbed = screen, bool(mishap)
+            self._pause_screen = screen
+            self._is_pause_disturbed = bool(mishap) or not rules.are_all_on(self.ground.look())
         if plan and not mishap:
             self.judge.compare(advice, plan, screen, before)
 

@@ -12,6 +12,7 @@ from played.walk.ground import Damage, Screen, Truth
 from played.world import Flaw
 
 from _cmha.master.client import HostError, Interrupted
+from _cmha.reports import patch_runs
 
 _FLAWS = {
     Damage.START_FAILS: Flaw.START_FAILS,
@@ -166,7 +167,10 @@ class PlayedGround:
         self._played.rest()
 
     def look(self):
-        return {pair.name: _find_truth(pair) for pair in self._pairs}
+        return {pair.name: _find_truth(pair, self._is_patch_open(pair)) for pair in self._pairs}
+
+    def _is_patch_open(self, pair):
+        return patch_runs.path_of(self._played.opts, self.site, pair.name).exists()
 
     def list_twice(self):
         return sorted(self._twice)
@@ -271,7 +275,7 @@ class PlayedGround:
         return [(pair, host) for pair, host in map(self._world.find, hosts) if host.is_on]
 
 
-def _find_truth(pair):
+def _find_truth(pair, is_patch_open):
     of_hosts = [
         (it.mark, it.is_enabled, it.is_in_standby, it.held_since is None, it.patch, it.patched_in)
         for it in pair.hosts
@@ -280,6 +284,7 @@ def _find_truth(pair):
         pair.where and pair.where.name,
         pair.moves_to and pair.moves_to.name,
         pair.has_quorum,
+        is_patch_open,
         frozenset((host.name, resource) for host, resource in pair.failures),
         frozenset(each.name for each in pair.unclean),
         tuple((host.name, status) for host, status in pair.fencings),
