@@ -5,6 +5,7 @@ What it has kept may be old. So nothing wrong is said of it; and before anything
 its hosts has told what it sees, or its pillars were compiled.
 """
 
+import functools
 from collections import namedtuple
 
 from _cmha.master import pillar_cache as cmha_pillars
@@ -146,7 +147,8 @@ def begin(opts, defaults, wrong=None, only=None, also=()):
 
     Returns a ``Search``.
     """
-    return Search(lambda doubted: search(opts, defaults, wrong, only, also, doubted))
+    find = functools.partial(search, opts, defaults, wrong, only, also)
+    return Search(find, functools.partial(cmha_pillars.renewed, opts))
 
 
 def _digests(found):
@@ -170,10 +172,12 @@ class Search:
 
     find
         What is called with ids of minions whose kept pillar isn't to be believed, and gives a ``Found``.
+    renewed
+        What is called with pillars by minion id, and gives the ids of those that are outdated.
     """
 
-    def __init__(self, find):
-        self._find, self._doubted, self._seen = find, set(), {}
+    def __init__(self, find, renewed):
+        self._find, self._renewed, self._doubted, self._seen = find, renewed, set(), {}
         self.found = find(())
         self.due, self.is_settled = list(self.found.pillars), False
 
@@ -196,11 +200,14 @@ class Search:
         found, digests = self.found, _digests(self.found)
         # one that is no site as far as this master knew may be one when pillars have been compiled
         models = {model["site"] for model in found.models}
-        self._seen.update({site: digests[site] for site in self.due if site in models})
+        self._seen.update({site: found.pillars[site] for site in self.due if site in models})
+        # a digest covers no password. But whoever was asked has had its pillar compiled, and kept
+        guessed = (minion for site in self.due for minion in found.guessed.get(site, ()))
+        renewed = self._renewed({minion: found.minions[minion] for minion in guessed})
         stale = {
             minion
             for site in self.due
-            if reported.get(site) != {digests[site]}
+            if reported.get(site) != {digests[site]} or renewed & found.guessed.get(site, set())
             for minion in found.guessed.get(site, ())
         }
         strangers = _of_other_sites(found) - self._doubted if found.errors else set()
@@ -208,8 +215,8 @@ class Search:
             self._renew(stale, reported)
         elif strangers:
             self._doubt(strangers)
-        now = _digests(self.found) if stale or strangers else {}
-        self.due = [site for site, digest in now.items() if self._seen.get(site) != digest]
+        now = self.found.pillars if stale or strangers else {}
+        self.due = [site for site, pillar in now.items() if self._seen.get(site) != pillar]
         self.is_settled = not self.due
 
     def _renew(self, stale: set[str], reported: dict[str, set[str]]) -> None:

@@ -106,6 +106,12 @@ def compiled(opts, minions):
     return {minion: _compile(at_master, minion) for minion in sorted(minions)}
 
 
+def renewed(opts: dict, pillars: dict) -> set[str]:
+    """Of minions with their pillar ``cmha``, those of which this master has kept another one by now."""
+    kept = _kept_pillars(opts) if pillars else {}
+    return {minion for minion in pillars if (kept.get(minion) or {}).get("cmha") != pillars[minion]}
+
+
 def broken(opts):
     """
     The minions whose pillar doesn't render, as far as this master has kept that, by id with the error.

@@ -16,7 +16,7 @@ from _cmha.fencing import sbd as cmha_sbd
 from _cmha.fencing import short_form as cmha_fence_short
 from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
-from _cmha.pillar import api_login, client_address, doubts, spelling, tolerated
+from _cmha.pillar import api_login, client_address, doubts, secrets, spelling, tolerated
 from _cmha.pillar import corosync_conflicts as cmha_refusals
 from _cmha.pillar import nodes as cmha_nodes
 from _cmha.pillar import paths as cmha_places
@@ -202,13 +202,13 @@ def pair_of(site_model, minion_id):
 
 def digest(pillar):
     """
-    A digest of a pillar, by which two views of it are compared without showing it.
+    A digest of a pillar, by which two views of it are compared without showing it. It covers no password.
 
     pillar
         The value of the pillar key ``cmha``.
     """
     # a pillar beyond the limits is refused, whatever else it says
-    shown = limits.excess(pillar, limits.PILLAR) or api_login.without_password(pillar)
+    shown = limits.excess(pillar, limits.PILLAR) or secrets.leave_out(pillar)
     text = json.dumps(shown, sort_keys=True, default=str)
     return hashlib.sha256(text.encode()).hexdigest()
 

@@ -4,7 +4,7 @@ yet to hear of it."""
 import copy
 
 import pytest
-from pillars import SITE
+from pillars import IPMI, OF_CMS, SITE, with_
 from sites_at_master import GOOD, facts, of, site_like, west
 
 from _cmha.pillar import site as cmha_site
@@ -154,3 +154,36 @@ def test_each_command_names_the_mistakes_of_both_pairs(master_of, noted):
         ]
     assert paths[1] in master_of(of(site), utils=utils).failover("mgmt")["error"]
     assert seen == []
+
+
+def with_password(password):
+    return with_(OF_CMS, {**IPMI, "params": {**IPMI["params"], "password": password}})
+
+
+@pytest.mark.parametrize("command", ["preflight", "status"])
+def test_a_host_that_has_just_got_another_password_than_its_site_is_noticed(live, command):
+    old = of(with_password("old"))
+    runner = live({**old, "cms2": with_password("new")}, dict(old))
+    assert "cms1 and cms2 have different cmha pillars" in str(getattr(runner, command)())
+
+
+def test_a_password_that_has_just_become_wrong_is_refused(live):
+    runner = live(of(with_password(123)), of(with_password("old")))
+    assert "fencing:params:password" in runner.preflight()["errors"][0]
+
+
+def test_an_unchanged_password_has_no_pillar_compiled(live):
+    runner = live(of(with_password("old")), of(with_password("old")))
+    runner.status()
+    assert runner.read == []
+
+
+def test_hosts_whose_older_code_makes_another_digest_have_their_pillars_compiled(master_of):
+    pillars = of(with_password("old"))
+
+    def seen(opts, pairs):
+        return [{"health": "good"} for _ in pairs], dict.fromkeys(pillars, "with the password")
+
+    runner = master_of(pillars, utils={"actions.pair.seen": seen}, known=pillars)
+    assert runner.status()["errors"] == []
+    assert sorted(runner.read) == sorted(pillars)
