@@ -305,14 +305,33 @@ has_fencing() {
         ! echo "$properties" | grep -E '"(stonith|fencing)-enabled"' | grep -qiE 'value="(false|no|n|off|0)"'
 }
 
+# What a process has written to NFS can outlive it, and would later overwrite what the peer writes.
+flush_directories() {
+    local seconds
+    if ! grep -qsE '^[^ ]+ [^ ]+ nfs4? ' "$MOUNTS" || for_each_line "$(all_directories)" flush_directory; then
+        return 0
+    fi
+    # The filer is slow or away, or sync is too old for -f. Without a path, sync waits only for what is unwritten.
+    seconds=$((END - $(now)))
+    timeout -s KILL $((seconds > RESERVE ? seconds : RESERVE)) sync >/dev/null 2>&1 && return
+    because "$SERVICE has ended, but its data aren't yet written to NFS"
+    return "$OCF_ERR_GENERIC"
+}
+
+flush_directory() {
+    # shellcheck disable=SC2016 # the inner shell's argument
+    would_automount_disk "$1" ||
+        timeout -s KILL 3 sh -c '[ "$(stat -f -c %T "$1/.")" != nfs ] || sync -f "$1"' sh "$1"
+} >/dev/null 2>&1
+
 # Stops by the function $1. No signal ends a process that has written to a mount that hangs, and even a look at
 # that process may hang. Fencing then needs the failure soon; without fencing, the mount may yet come back.
 stop_unless_hopeless() {
     if [ "$LIMIT" -le "$HOPELESS_SECONDS" ] || ! hung=$(hanging_directory) || ! has_fencing; then
-        "$1"
+        "$1" && flush_directories
     elif ! OCF_RESKEY_CRM_meta_timeout=${HOPELESS_SECONDS}000 timeout -s KILL $((HOPELESS_SECONDS + 5)) "$0" stop; then
         HANG_SECONDS=5
-        hung=$(hanging_directory) || { "$1"; return; }
+        hung=$(hanging_directory) || { "$1" && flush_directories; return; }
         because "$SERVICE doesn't stop while $hung hangs"
         return "$OCF_ERR_GENERIC"
     fi

@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import subprocess
 import time
 from pathlib import Path
@@ -10,6 +11,8 @@ from _cmha.cloudera.host_files import HostFiles
 from _cmha.cloudera.lacks import BROKEN, READ_ONLY, THERE, Prober
 
 DIRECTORIES = {"server": "/var/lib/cloudera-scm-server", "agent": "/var/lib/cloudera-host-monitor"}
+# Both agents flush by the same code, and a cut takes minutes: one agent for each version of NFS
+FLUSHED = {"3": "server", "4.2": "agent"}
 AS_CLIENT = "nsenter --net=/run/netns/client"
 FILER = """
 modprobe -a nfsd nfsv3 nfsv4 veth bridge
@@ -38,6 +41,24 @@ with open(sys.argv[2] + "/store", "wb", 0) as store:
     while store.write(b"data"):
         time.sleep(0.2)
 """
+# As LevelDB writes. To close a descriptor at its end, the process would wait for the filer. It has none.
+MAPPER = """
+import ctypes, mmap, os, signal, sys
+SIZE, libc = 1 << 20, ctypes.CDLL(None)
+libc.mmap.restype = ctypes.c_void_p
+store = os.open(sys.argv[2] + "/mapped", os.O_RDWR | os.O_CREAT | os.O_TRUNC)
+os.write(store, b"o" * SIZE)
+pages = libc.mmap(None, SIZE, mmap.PROT_READ | mmap.PROT_WRITE, mmap.MAP_SHARED, store, 0)
+os.close(store)
+ctypes.string_at(pages, SIZE)
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+print("mapped", flush=True)
+signal.sigwait([signal.SIGUSR1])
+ctypes.memset(pages, ord("n"), SIZE)
+print("written", flush=True)
+signal.pause()
+"""
+MARKS = {"server": {}, "agent": {"SUPERVISOR_PROCESS_NAME": "1-cloudera-mgmt-HOSTMONITOR"}}
 
 
 def sh(script):
@@ -60,13 +81,56 @@ def look_until(prober, state):
     return seen
 
 
+def start_java(role, program):
+    command = ["java", "-c", program, f"com.cloudera.{role}.cmf.Main", DIRECTORIES[role]]
+    return subprocess.Popen(command, env=MARKS[role], stdout=subprocess.PIPE, text=True)
+
+
 def start_writers():
-    marks = {"server": {}, "agent": {"SUPERVISOR_PROCESS_NAME": "1-cloudera-mgmt-HOSTMONITOR"}}
     for role, path in DIRECTORIES.items():
-        subprocess.Popen(
-            ["java", "-c", WRITER, f"com.cloudera.{role}.cmf.Main", path], env=marks[role]
-        )
+        start_java(role, WRITER)
         sh(f"until [ -s {path}/store ]; do sleep 1; done")
+
+
+def start_mapper(role):
+    mapper = start_java(role, MAPPER)
+    assert mapper.stdout.readline() == "mapped\n"
+    return mapper
+
+
+def write_pages(mapper):
+    mapper.send_signal(signal.SIGUSR1)
+    assert mapper.stdout.readline() == "written\n"
+
+
+def has_filer_all_pages(role):
+    return set(Path(f"/export/{role}/mapped").read_text()) == {"n"}
+
+
+def trial_of_flush(role, prober):
+    """Stops of a process that ends at once, whatever it has left unwritten."""
+    write_pages(start_mapper(role))
+    yield "flushed", [stop(role)[0], has_filer_all_pages(role)]
+
+    mapper = start_mapper(role)
+    sh(f"{AS_CLIENT} tc qdisc add dev eth0 root tbf rate 600kbit burst 16kb latency 1s")
+    write_pages(mapper)
+    yield "slow", [stop(role)[0], has_filer_all_pages(role)]
+    sh(f"{AS_CLIENT} tc qdisc delete dev eth0 root")
+
+    idler = start_java(role, "import signal; signal.pause()")
+    sh("ip link set cable nomaster")
+    yield "idle", [stop(role)[0], idler.poll() is not None]
+    sh("ip link set cable master lan")
+    look_until(prober, THERE)
+
+    mapper = start_mapper(role)
+    sh("ip link set cable nomaster")
+    write_pages(mapper)
+    yield "unwritten", [stop(role)[0], mapper.poll() is not None]
+    sh("ip link set cable master lan")
+    look_until(prober, THERE)
+    yield "written at last", [stop(role)[0], has_filer_all_pages(role)]
 
 
 def stop(role):
@@ -125,6 +189,7 @@ def trial(version, prober):
     sh("ip link set cable master lan")
     yield "healed", look_until(prober, THERE)
     yield "stops", [stop(role)[0] for role in DIRECTORIES]
+    yield from trial_of_flush(FLUSHED[version], prober)
     export("ro")
     yield "read-only", look_until(prober, READ_ONLY)
     export("rw")

@@ -71,3 +71,16 @@ def test_a_stop_gives_up_while_the_path_is_cut_and_succeeds_afterwards(seen, ver
         for role, path in DIRECTORIES.items()
     }
     assert seen[version, "stops"] == [0, 0]
+
+
+@pytest.mark.parametrize("filer", ["flushed", "slow", "written at last"])
+def test_the_filer_has_every_page_when_a_stop_has_succeeded(seen, version, filer):
+    assert seen[version, filer] == [0, True]
+
+
+def test_a_stop_fails_while_an_ended_process_has_left_pages_unwritten(seen, version):
+    assert seen[version, "unwritten"] == [1, True]
+
+
+def test_a_mount_that_hangs_with_nothing_unwritten_fails_no_stop(seen, version):
+    assert seen[version, "idle"] == [0, True]
