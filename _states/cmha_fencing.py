@@ -146,7 +146,8 @@ def delayed(name, delays, nodes):
 
 def passwords_kept(name):
     """
-    Store the fence devices' passwords from pillar on this host.
+    Store the fence devices' passwords from pillar on this host, and delete Pacemaker's copies of earlier CIBs
+    that have them.
 
     name
         The cluster_name.
@@ -163,17 +164,22 @@ def passwords_kept(name):
         "comment": "the fence devices' passwords are stored on this host",
     }
     try:
-        is_test = __opts__["test"]
-        changed = cmha_fencing.unkept_passwords() if is_test else cmha_fencing.keep_passwords()
-    except CommandExecutionError as error:
-        return {**ret, "result": False, "comment": str(error)}
-    if changed:
-        ret["changes"] = {each: {"password": "(secret)"} for each in changed}
         if __opts__["test"]:
-            ret.update(
-                result=None,
-                comment="the passwords would be stored in files that only root can read",
-            )
+            changed = cmha_fencing.unkept_passwords()
+            copies = cmha_fencing.find_copies_with_passwords()
+        else:
+            changed = cmha_fencing.keep_passwords()
+            copies = cmha_fencing.remove_copies_with_passwords()
+    except (CommandExecutionError, OSError) as error:
+        return {**ret, "result": False, "comment": str(error)}
+    ret["changes"] = {each: {"password": "(secret)"} for each in changed}
+    if copies:
+        ret["changes"]["copies of the CIB with a password"] = {"old": len(copies), "new": 0}
+    if ret["changes"] and __opts__["test"]:
+        ret.update(
+            result=None,
+            comment="the passwords would be stored in files that only root can read",
+        )
     return ret
 
 

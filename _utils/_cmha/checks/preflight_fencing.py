@@ -62,12 +62,7 @@ def weak(case):
 
 def open_passwords(case):
     """Those that everybody may read, though an agent can read them from a file."""
-    left = {
-        line
-        for each in case.facts.values()
-        for line in host_findings.with_advice(each, each.get("open_passwords", ()))
-    }
-    return [advised.to_finding("fence-password-in-cib", WARNING, line) for line in sorted(left)] + [
+    return [
         Finding(
             "fence-password-in-cib",
             WARNING,

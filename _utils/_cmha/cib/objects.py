@@ -8,6 +8,7 @@ of them. Sources: "Pacemaker Explained"; the schemas in ``/usr/share/pacemaker/*
 
 from _cmha.cib import fields as cib_fields
 from _cmha.cib.fields import References
+from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 from _cmha.pacemaker.values import InvalidCib, at
 from _cmha.util.errors import check_each
@@ -370,10 +371,15 @@ class PrimitiveKind(ResourceKind):
         before = self.read_one(edit.document, element).get("agent", "")
         super()._put_one(edit, path, element, wanted)
         now = wanted.get("agent", before)
+        (params,) = (field for field in self._fields if field.key == "params")
         if before != now and before.startswith(_FENCES) and now.startswith(_FENCES):
             # what one device was told, another one doesn't know, or takes for something else
-            (params,) = (field for field in self._fields if field.key == "params")
             params.purge(edit, at(path, params.key), element, wanted[params.key])
+        pairs = params.pairs(edit.document, element)
+        present = pairs.values()
+        for name in fence_agents.superseded(present, wanted[params.key]):
+            pairs.put(name, present[name])  # of a set that it shares, the device gets a copy
+            params.remove(edit, at(path, params.key), element, [name])
 
     def _take_away(self, edit, element):
         parent = edit.document.parent(element)

@@ -180,6 +180,12 @@ def left(primitives):
     ]
 
 
+def is_told(kept_one: dict, primitives: dict) -> bool:
+    """Whether the primitives of a CIB have a password in place of the file that a host keeps, see ``kept``."""
+    params = primitives.get(kept_one["device"], {}).get("params", {})
+    return _is_plain(params.get(kept_one["param"])) and params.get("passwd_method") != "file"
+
+
 def kept(device, agent, params):
     """
     What a host keeps of a device's passwords.
@@ -188,7 +194,8 @@ def kept(device, agent, params):
         See ``without``.
 
     Returns a mapping for each that its agent can read: ``device``; ``file``, a name in ``place``; ``content``
-    and ``mode``; ``reads``, the parameter that says where it is; and ``password``.
+    and ``mode``; ``param`` and ``reads``, the parameters that say the password and where it is; and
+    ``password``.
     """
     return [
         {
@@ -196,6 +203,7 @@ def kept(device, agent, params):
             "file": _file(device, way),
             "content": way.content(str(params[way.param])),
             "mode": way.mode,
+            "param": way.param,
             "reads": way.reads,
             "password": str(params[way.param]),
         }

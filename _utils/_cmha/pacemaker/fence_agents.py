@@ -23,6 +23,11 @@ KEPT_BY_PACEMAKER = "lrm://"
 _LISTS, _BY_ITSELF = ("hostname", "hostlist"), "AUTO"
 _DYNAMIC = "dynamic"  # a plug that is the node's after all
 _OWN = "fence_watchdog"  # Pacemaker's
+# For each password of a device, the parameters by which its agent can get it
+_WAYS_TO_A_PASSWORD = (
+    ("password", "passwd", "password_script", "passwd_script"),
+    ("snmp_priv_passwd", "snmp_priv_passwd_script"),
+)
 
 
 # What ends no host: it cuts a disk or a network off, asks the host itself or a person, or does nothing
@@ -338,6 +343,15 @@ def answer(said, params, secrets=()):
     for each in sorted({*secret, *secrets}, key=len, reverse=True):
         last = last.replace(each, "****") if each else last
     return _LOGIN_IN_URL.sub("****", _PYTHON_OBJECT.sub("", last))
+
+
+def superseded(present: dict, declared: dict) -> list[str]:
+    """Of a device's parameters in the CIB, those that give it a password which it is to get from cmha's file."""
+    names = []
+    for ways in _WAYS_TO_A_PASSWORD:
+        if any(cib_values.is_password_file(declared.get(name)) for name in ways):
+            names += [name for name in ways if name in present and name not in declared]
+    return names
 
 
 def has_secrets_of_pacemaker(params):

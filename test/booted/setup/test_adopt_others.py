@@ -33,15 +33,15 @@ def adopt(lab):
     return printed
 
 
-def additions(lab):
-    """What the plan adds to the CIB. It changes nothing that is there, and restarts no Corosync."""
+def additions(lab, removed=()):
+    """What the plan adds to the CIB. It changes nothing else that is there, and restarts no Corosync."""
     code, data = lab.runner("cmha.plan")
     planned = data["sites"]["lab"]["cms"]
     assert (code, data["errors"], planned["restart"]["changes"]) == (0, [], {})
     changes, effects = planned["cluster"]["changes"], planned["cluster"]["effects"]
-    assert [path for path, change in changes.items() if change["old"] is not None] == []
+    assert [path for path, change in changes.items() if change["old"] is not None] == list(removed)
     assert [each for each in effects if not each["what"].startswith("ipmi-")] == []
-    return {path.removeprefix("primitives:") for path in changes}
+    return {path.removeprefix("primitives:") for path in changes if path not in removed}
 
 
 def take_over(lab, resource):
@@ -91,8 +91,10 @@ def test_a_pair_of_crmsh_with_fencing(ready):
             assert f"pacemaker:primitives:ipmi-{host}:params:password" in printed
             pair["pacemaker"]["primitives"][f"ipmi-{host}"]["params"]["password"] = BMC_PASSWORD
         lab.write_pillar("#!yaml\n" + yaml.safe_dump(pillar))
-        assert additions(lab) == {f"ipmi-{host}:params:password_script" for host in CMS}
+        removed = [f"primitives:ipmi-{host}:params:password" for host in CMS]
+        assert additions(lab, removed) == {f"ipmi-{host}:params:password_script" for host in CMS}
         take_over(lab, "cm")
+        assert BMC_PASSWORD not in lab.cib("cms1")
 
         assert server(lab, "cm") == before
         assert lab.on("cms2", "base64", "-w0", KEY_FILE) == key

@@ -566,12 +566,6 @@ def test_a_device_that_pillar_has_no_more_is_told(judge, facts, declares, absent
     assert len(left) == told
 
 
-def test_a_password_that_was_left_in_the_cib_is_told(judge, facts):
-    for each in facts.values():
-        each["open_passwords"] = ["the password of f is in the CIB"]
-    assert judge(facts)[1].count("the password of f is in the CIB") == 1
-
-
 RANDOM = {"pcmk_delay_max": "10s"}
 
 

@@ -203,18 +203,6 @@ def test_a_short_device_that_is_changed_in_full(files, site_model):
         assert said(files, pillar, "cms1").get("fence-cms1") == password
 
 
-def test_a_password_that_is_not_needed_in_the_cib(files):
-    there = {"password": "x", "password_script": "/etc/cmha/fencing/pdu"}
-    devices = {
-        "pdu": {"agent": "stonith:fence_x", "params": there},
-        "own": {"agent": "stonith:fence_x", "params": {**there, "password_script": "/root/say"}},
-        "new": {"agent": "stonith:fence_x", "params": {"password": "x"}},
-        "vip": {"agent": "ocf:heartbeat:IPaddr2"},
-    }
-    (line,) = files.left(devices)
-    assert line.endswith("crm_resource --resource pdu --delete-parameter password")
-
-
 def of_a_template(in_template, in_device):
     pillar = with_(OF_CMS, IPMI)
     pillar["pairs"]["cms"]["pacemaker"] = {

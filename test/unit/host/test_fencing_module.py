@@ -430,6 +430,12 @@ def test_a_password_that_pillar_has_lost_is_told_as_what_it_is(module):
     assert host.undeclared(DEVICES) == [("fence-cms1", "passwd", True)]
 
 
+def test_a_password_that_the_orchestration_takes_out_of_the_cib_is_no_leftover(module):
+    host = module(0, cib=with_device("fence-cms1", {"ip": "x", "password": "x"}))
+    params = {"ip": "x", "password_script": "/etc/cmha/fencing/fence-cms1"}
+    assert host.undeclared({"fence-cms1": {**DEVICES["fence-cms1"], "params": params}}) == []
+
+
 def with_device(name, params):
     nvpairs = "".join(
         f'<nvpair id="{key}" name="{key}" value="{value}"/>' for key, value in params.items()

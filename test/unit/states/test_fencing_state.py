@@ -30,6 +30,7 @@ def state(load_file):
         running=True,
         left=(),
         unkept=(),
+        copies=(),
         unknown=(),
         slow=None,
         unwatched=None,
@@ -52,6 +53,8 @@ def state(load_file):
                 "sbd_devices.misses": lambda agent, params: misses,
                 "sbd_devices.missing": lambda xml: list(unsafe),
                 "crm.query": str,
+                "cmha_fencing.find_copies_with_passwords": lambda: list(copies) if test else None,
+                "cmha_fencing.remove_copies_with_passwords": lambda: None if test else list(copies),
                 "cmha_fencing.keep_passwords": lambda: list(unkept),
                 "cmha_fencing.unkept_passwords": lambda: list(unkept),
             },
@@ -280,3 +283,11 @@ def test_missing_passwords_are_written_only_before_a_start(
         "a"
     )
     assert (ret["result"], list(ret["changes"]), len(written)) == outcome
+
+
+@pytest.mark.parametrize(
+    ("copies", "test", "result"), [([], True, True), (["a"], True, None), (["a"], False, True)]
+)
+def test_copies_of_the_cib_are_removed_but_not_in_a_test(state, copies, test, result):
+    ret = state(copies=copies, test=test)[0].passwords_kept("cmf")
+    assert (ret["result"], bool(ret["changes"])) == (result, bool(copies))

@@ -20,7 +20,7 @@ from _cmha.fencing import sbd as fencing_sbd
 from _cmha.host.configuration import crm_change
 from _cmha.host.corosync import cmha_corosync
 from _cmha.host.dunders import __grains__, __pillar__
-from _cmha.host.fencing import fencer_environment
+from _cmha.host.fencing import cib_copies, fencer_environment
 from _cmha.host.pacemaker import crm, crm_agents
 from _cmha.host.sbd import cmha_sbd
 from _cmha.host.system import cmha_bounded
@@ -138,11 +138,17 @@ def undeclared(devices):
     found = []
     for name, each in devices.items():
         if each["short"] and there.get(name, {}).get("agent") == each["agent"]:
-            params = there[name].get("params", {}).items()
+            params = _staying(there[name].get("params", {}), each["params"]).items()
             left = [(name, key, is_kept(said)) for key, said in params if key not in each["params"]]
             # what else says how a password is passed goes with it
             found += [one for one in left if one[2]] or left
     return found
+
+
+def _staying(in_cib: dict, declared: dict) -> dict:
+    """Of a device's parameters, those that the CIB still has once it has the declared ones."""
+    gone = fence_agents.superseded(in_cib, declared)
+    return {name: value for name, value in in_cib.items() if name not in gone}
 
 
 def unconfigured(xml=None):
@@ -237,7 +243,7 @@ def ask(  # noqa: PLR0917
     """
     if with_cib:
         said = {name: value for name, value in params.items() if not masking.is_masked(value)}
-        params = {**_params_in_cib(device, agent), **said}
+        params = {**_staying(_params_in_cib(device, agent), said), **said}
     if fence_agents.has_secrets_of_pacemaker(params):
         return _answer(
             None, f"{agent} wasn't tested: Pacemaker stores its secrets (crm resource secret)"
@@ -436,6 +442,21 @@ def keep_passwords():
             else:
                 os.unlink(_path(name))
     return changed
+
+
+def find_copies_with_passwords() -> list[str]:
+    """Pacemaker's copies of the CIB that have a password which this host keeps in a file."""
+    return list(map(str, cib_copies.find(_passwords())))
+
+
+def remove_copies_with_passwords() -> list[str]:
+    """Only once the CIB itself has lost the passwords: until then, Pacemaker makes more copies with them."""
+    kept = _passwords()
+    copies = cib_copies.find(kept)
+    if not copies or cib_copies.has_password(crm.query(), kept):
+        return []
+    cib_copies.remove(copies)
+    return list(map(str, copies))
 
 
 def add_missing_passwords() -> None:
