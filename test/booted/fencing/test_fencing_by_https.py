@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+import recipes
 import redfish_bmc
 from guide import wait_for
 from labs import booted_pair
@@ -14,8 +15,9 @@ PORT, CLOSED_PORT = 8443, 8444
 PROXY = f"https_proxy=http://proxy-user:proxy-secret@{MASTER}:{CLOSED_PORT}"
 CERTIFICATE = (
     "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bmc "
-    "-keyout /root/bmc.pem -out /root/bmc.pem"
+    f"-addext subjectAltName=IP:{MASTER} -keyout /root/bmc.pem -out /root/bmc.pem"
 )
+TRUSTED = "/usr/local/share/ca-certificates/bmc.crt"
 
 
 @pytest.fixture(scope="module")
@@ -29,16 +31,20 @@ def lab(ready):
             HOST, "apt-get", "-qq", "install", "pacemaker", "pacemaker-cli-utils", "fence-agents"
         )
         wait_for(its, HOST, f"curl -skf https://{MASTER}:{PORT}/")
+        trust_the_bmc(its)
         yield its
+
+
+def trust_the_bmc(lab):
+    lab.write(HOST, TRUSTED, lab.on("master", "openssl", "x509", "-in", "/root/bmc.pem") + "\n")
+    lab.on(HOST, "update-ca-certificates")
 
 
 def ask(lab, *minions_environment, port=PORT):
     params = {
+        **recipes.fencing()["fence_redfish"]["params"],
         "ip": MASTER,
         "ipport": port,
-        "username": "u",
-        "password": "hunter2",
-        "ssl_insecure": 1,
     }
     call = ("cmha_fencing.ask", "stonith:fence_redfish", json.dumps(params), "cms2")
     return lab.library(HOST, *call, environment=minions_environment)
@@ -80,3 +86,13 @@ def test_a_bmc_that_is_away_gets_the_agents_own_reason(lab):
     print(answer)
     assert answer["works"] is False
     assert "Connection refused" in answer["why"]
+
+
+def test_the_manuals_recipe_refuses_a_certificate_that_the_host_does_not_trust(lab):
+    lab.on(HOST, "rm", TRUSTED)
+    lab.on(HOST, "update-ca-certificates", "--fresh")
+    try:
+        answer = ask(lab)
+    finally:
+        trust_the_bmc(lab)
+    assert (answer["works"], "CERTIFICATE_VERIFY_FAILED" in answer["why"]) == (False, True)
