@@ -6,7 +6,9 @@ Pure functions. Sources: the library of fence-agents; cluster-glue's ``external/
 """
 
 import re
+import shlex
 from collections import namedtuple
+from collections.abc import Callable
 
 from _cmha.pacemaker import fence_agents, fence_device
 from _cmha.pacemaker import values as cib_values
@@ -43,6 +45,19 @@ _GLUE = {
         _Way("passwd", "passwd", {"passwd_method": "file"}, _PLAIN_ENDING, _plain, 0o600),
     )
 }
+
+# These agents give ipmitool a password as an argument, which every user can see. So they are given none, and
+# call the password's program in the place of ipmitool.
+_CALLS_IPMITOOL = re.compile(r"(stonith:)?fence_(ipmilan|ipmilanplus|idrac|ilo[345]|imm)")
+_TOOL, _USUAL_TOOL = "ipmitool_path", "/usr/bin/ipmitool"
+_SCRIPTS = ("password_script", "passwd_script")
+# Without arguments it still prints the password, for a CIB that has it as a script yet. The last of
+# ipmitool's options for a password counts. Agents drop blanks at a password's end.
+_AS_IPMITOOL = """if [ $# -gt 0 ]; then
+    IPMITOOL_PASSWORD=$("$0" | sed 's/ *$//') && export IPMITOOL_PASSWORD && exec {tool} "$@" -E
+    exit 1
+fi
+"""
 
 _SAID = {way.param for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
 _READ = {way.reads for ways in (_FENCE_AGENTS, *_GLUE.values()) for way in ways}
@@ -83,7 +98,7 @@ def called(agent, name):
 
 def reading():
     """The parameters that may say where a password is."""
-    return sorted(_READ)
+    return sorted({*_READ, _TOOL})
 
 
 def named_twice(params):
@@ -121,20 +136,46 @@ def without(device, agent, params):
     return told
 
 
-def in_files(primitives, templates):
+def in_files(primitives, templates, short=()):
     """
     Primitives as Pacemaker is told them: those that fence read their passwords from files. A password that a
     template has stays there.
 
     primitives, templates
         Mappings by name.
+    short
+        The names of those that pillar declares in short, which are ``without`` their passwords already.
     """
     changed = {
         name: {**primitives[name], "params": without(name, agent, params)}
         for name, agent, params in _devices(primitives, templates)
         if params
     }
-    return {**primitives, **changed}
+    told = {**primitives, **changed}
+    for name in told.keys() & {*changed, *short}:
+        agent = fence_device.template(told[name], templates).get("agent", told[name].get("agent"))
+        has_password = not {"password", "passwd"}.isdisjoint(mapping(told[name].get("params")))
+        if _CALLS_IPMITOOL.fullmatch(str(agent)) and not has_password:
+            told[name] = _with_file_as(told[name], _TOOL, _SCRIPTS)
+    return told
+
+
+def as_script(primitive: dict, read: Callable[[str], "str | None"]) -> dict:
+    """A primitive keeps its ``password_script`` while the file, by ``read``, can't stand for ipmitool."""
+    path = mapping(mapping(primitive).get("params")).get(_TOOL)
+    content = read(path) if is_there(path) else None
+    if content is None or "IPMITOOL_PASSWORD=" in content:
+        return primitive
+    return _with_file_as(primitive, _SCRIPTS[0], [_TOOL])
+
+
+def _with_file_as(primitive, param, others):
+    """A primitive with cmha's file under this parameter, if one of the others has it."""
+    params = dict(mapping(primitive.get("params")))
+    for other in others:
+        if is_there(params.get(other)):
+            params[param] = params.pop(other)
+    return {**primitive, "params": params}
 
 
 def _devices(primitives, templates):
@@ -181,7 +222,7 @@ def left(primitives):
 
 
 def is_told(kept_one: dict, primitives: dict) -> bool:
-    """Whether the primitives of a CIB have a password in place of the file that a host keeps, see ``kept``."""
+    """Whether a CIB's primitives have a password in place of the file that a host keeps, see ``kept``."""
     params = primitives.get(kept_one["device"], {}).get("params", {})
     return _is_plain(params.get(kept_one["param"])) and params.get("passwd_method") != "file"
 
@@ -194,21 +235,33 @@ def kept(device, agent, params):
         See ``without``.
 
     Returns a mapping for each that its agent can read: ``device``; ``file``, a name in ``place``; ``content``
-    and ``mode``; ``param`` and ``reads``, the parameters that say the password and where it is; and
-    ``password``.
+    and ``mode``; ``param``, the parameter that pillar has it in; and ``password``.
     """
     return [
         {
             "device": device,
             "file": _file(device, way),
-            "content": way.content(str(params[way.param])),
+            "content": _content(way, agent, params),
             "mode": way.mode,
             "param": way.param,
-            "reads": way.reads,
             "password": str(params[way.param]),
         }
         for way in _ways(agent, params)
     ]
+
+
+def _content(way, agent, params):
+    content = way.content(str(params[way.param]))
+    if way.reads not in _SCRIPTS or not _CALLS_IPMITOOL.fullmatch(agent):
+        return content
+    tool = str(params.get(_TOOL, _USUAL_TOOL))
+    as_ipmitool = _AS_IPMITOOL.format(tool=shlex.quote(_USUAL_TOOL if is_there(tool) else tool))
+    return content.replace(_MARK, _MARK + as_ipmitool, 1)
+
+
+def is_same_password(content: str, other: str) -> bool:
+    """Of two files: each has its password in its last line."""
+    return content.splitlines()[-1:] == other.splitlines()[-1:]
 
 
 def passwords(pillar, minion_id):
@@ -248,7 +301,13 @@ def declared_params(pillar, minion_id, device):
 
 
 def _of_pair(pillar, pair):
-    return [each for device in _devices(*_declared(pillar, pair)) for each in kept(*device)]
+    primitives, templates = _declared(pillar, pair)
+    found = []
+    for name, agent, params in _devices(primitives, templates):
+        of_template = mapping(fence_device.template(primitives[name], templates).get("params"))
+        tool = {_TOOL: of_template[_TOOL]} if _TOOL in of_template else {}
+        found += kept(name, agent, {**tool, **params})
+    return found
 
 
 def _declared(pillar, pair):

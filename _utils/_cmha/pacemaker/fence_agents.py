@@ -25,7 +25,7 @@ _DYNAMIC = "dynamic"  # a plug that is the node's after all
 _OWN = "fence_watchdog"  # Pacemaker's
 # For each password of a device, the parameters by which its agent can get it
 _WAYS_TO_A_PASSWORD = (
-    ("password", "passwd", "password_script", "passwd_script"),
+    ("password", "passwd", "password_script", "passwd_script", "ipmitool_path"),
     ("snmp_priv_passwd", "snmp_priv_passwd_script"),
 )
 
@@ -346,11 +346,16 @@ def answer(said, params, secrets=()):
 
 
 def superseded(present: dict, declared: dict) -> list[str]:
-    """Of a device's parameters in the CIB, those that give it a password which it is to get from cmha's file."""
+    """Of a device's parameters in the CIB, those for a password that it is to get in another way."""
     names = []
+    is_cmhas = cib_values.is_password_file
     for ways in _WAYS_TO_A_PASSWORD:
-        if any(cib_values.is_password_file(declared.get(name)) for name in ways):
-            names += [name for name in ways if name in present and name not in declared]
+        left = [name for name in ways if name in present and name not in declared]
+        if any(is_cmhas(declared.get(name)) for name in ways):
+            # an ipmitool of the site's own has no password
+            names += [name for name in left if name != "ipmitool_path" or is_cmhas(present[name])]
+        elif any(name.endswith("_script") and name in declared for name in ways):
+            names += [name for name in left if is_cmhas(present[name])]
     return names
 
 

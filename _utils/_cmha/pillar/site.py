@@ -485,7 +485,9 @@ def _pacemaker(pair, allowed, check_cib, at):
     pacemaker = _in_pillar(check_cib, declared, _WHOLE, lambda path: at(*parts_of(path)[1:]))
     # Pacemaker takes it from Corosync once, and keeps it when Corosync's changes
     pacemaker["properties"].setdefault("cluster-name", pair["cluster_name"])
-    primitives = cmha_fence_passwords.in_files(pacemaker["primitives"], pacemaker["templates"])
+    primitives = cmha_fence_passwords.in_files(
+        pacemaker["primitives"], pacemaker["templates"], pair["fencing"]["devices"]
+    )
     return {**pacemaker, "primitives": primitives}
 
 

@@ -92,7 +92,7 @@ def test_a_pair_of_crmsh_with_fencing(ready):
             pair["pacemaker"]["primitives"][f"ipmi-{host}"]["params"]["password"] = BMC_PASSWORD
         lab.write_pillar("#!yaml\n" + yaml.safe_dump(pillar))
         removed = [f"primitives:ipmi-{host}:params:password" for host in CMS]
-        assert additions(lab, removed) == {f"ipmi-{host}:params:password_script" for host in CMS}
+        assert additions(lab, removed) == {f"ipmi-{host}:params:ipmitool_path" for host in CMS}
         take_over(lab, "cm")
         assert BMC_PASSWORD not in lab.cib("cms1")
 

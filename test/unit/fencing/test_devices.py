@@ -44,7 +44,7 @@ def test_each_node_has_a_device_that_runs_elsewhere(declared):
         "pcmk_host_list": "cms2",
         "lanplus": "true",
         "ip": "198.51.100.112",
-        "password_script": "/etc/cmha/fencing/fence-cms2",
+        "ipmitool_path": "/etc/cmha/fencing/fence-cms2",
     }
     (away,) = (each for each in pacemaker["locations"].values() if each["rsc"] == "fence-cms2")
     assert (away["node"], away["score"]) == ("cms2", "-INFINITY")
@@ -163,7 +163,7 @@ def test_without_devices_nothing_is_different(cms, fencing):
 
 
 def test_agents_of_old_spell_it_otherwise(declared, files):
-    old = {**IPMI, "params": {"passwd": PASSWORD}}
+    old = {**IPMI, "agent": "fence_ilo2", "params": {"passwd": PASSWORD}}
     params = declared(old)["primitives"]["fence-cms1"]["params"]
     assert params["passwd_script"] == "/etc/cmha/fencing/fence-cms1"
     assert PASSWORD not in str(params)

@@ -56,7 +56,7 @@ def test_where_an_agent_reads_it(files, agent, param, told, content):
         return
     (kept,) = kept
     assert files.without("fence-x", agent, params) == {"ip": "x", **told}
-    assert told[kept["reads"]] == f"/etc/cmha/fencing/{kept['file']}"
+    assert f"/etc/cmha/fencing/{kept['file']}" in told.values()
     assert content in (None, kept["content"])
     assert files.is_ours(kept["file"], kept["content"])
 
@@ -70,7 +70,7 @@ def test_a_device_can_have_two_passwords(files):
         "fence-x.privacy": "two",
     }
     assert set(files.without("fence-x", "fence_apc_snmp", params)) == {
-        each["reads"] for each in kept
+        f"{each['param']}_script" for each in kept
     }
     assert files.named_twice(params) == []
     twice = {**params, "snmp_priv_passwd_script": "/root/say"}
@@ -199,7 +199,7 @@ def test_a_short_device_that_is_changed_in_full(files, site_model):
         pillar["pairs"]["cms"]["pacemaker"] = {"primitives": {"fence-cms1": {"params": params}}}
         declared = site_model(pillar)["pairs"][0]["pacemaker"]["primitives"]["fence-cms1"]["params"]
         file = "/root/say" if "password_script" in params else "/etc/cmha/fencing/fence-cms1"
-        assert declared["password_script"] == file
+        assert declared["ipmitool_path" if password else "password_script"] == file
         assert said(files, pillar, "cms1").get("fence-cms1") == password
 
 
@@ -222,7 +222,7 @@ def test_the_own_password_of_a_device_of_a_template_is_in_a_file(files, site_mod
     pair = site_model(pillar)["pairs"][0]
     assert "its own" not in str(pair)
     assert pure("fencing.devices").open_passwords(pair) == []
-    told = pair["pacemaker"]["primitives"]["second"]["params"]["password_script"]
+    told = pair["pacemaker"]["primitives"]["second"]["params"]["ipmitool_path"]
     (kept,) = (each for each in files.passwords(pillar, "cms1") if each["device"] == "second")
     assert (told, kept["password"]) == (f"{files.place()}/{kept['file']}", "its own")
 

@@ -448,7 +448,7 @@ def with_device(name, params):
 
 
 def program(files, password):
-    (kept,) = files.kept("x", "fence_x", {"password": password})
+    (kept,) = files.kept("x", IPMI["agent"], {"password": password})
     return kept["content"]
 
 

@@ -1,6 +1,7 @@
 """Plan a change of Pacemaker's configuration, and make it in one transaction."""
 
 import functools
+from pathlib import Path
 
 from salt.exceptions import CommandExecutionError
 
@@ -9,12 +10,14 @@ from _cmha.cib import configuration as cib_configuration
 from _cmha.cib import declaration as cib_declared
 from _cmha.cib import document as cib_document
 from _cmha.cib import first_start
+from _cmha.fencing import passwords
 from _cmha.host.configuration import crm_refusals, crm_transaction, formula_map
 from _cmha.host.dunders import __grains__
 from _cmha.host.pacemaker import crm, crm_scheduler
 from _cmha.pacemaker import change_summary as crm_summary
 from _cmha.pillar import resource_conflicts as cmha_resource_refusals
 from _cmha.pillar import tolerated
+from _cmha.util.mappings import mapping
 
 
 def plan(declared=None, absent=None, purge=None, serves=None, nodes=None):
@@ -63,9 +66,21 @@ def apply(declared=None, absent=None, purge=None, nodes=None, serves=None):
 
     Source: ``cibadmin(8)``, ``crm_diff(8)``, ``crm_verify(8)``.
     """
-    wanted = _wanted(declared, absent, purge)
+    declared, absent, purge = _wanted(declared, absent, purge)
+    wanted = _with_stored_passwords(declared), absent, purge
     look = functools.partial(_live_difference, wanted, nodes)
     return {"changes": crm_transaction.carried_out(look, wanted[0], serves)}
+
+
+def _with_stored_passwords(declared):
+    """Only the orchestration writes the passwords' files. Until it has, a device uses its file as it is."""
+    primitives = mapping(mapping(declared).get("primitives"))
+    usable = {name: passwords.as_script(each, _read) for name, each in primitives.items()}
+    return {**declared, "primitives": usable} if usable else declared
+
+
+def _read(path):
+    return Path(path).read_text(errors="replace") if Path(path).is_file() else None
 
 
 def differences(declared=None, absent=None, purge=None, nodes=None):

@@ -499,8 +499,10 @@ def has_replaced_password(device: str, params: dict) -> bool:
     """Whether a device with these parameters in the CIB would send a secret other than pillar's."""
     paths = {_path(kept["file"]): kept["content"] for kept in _passwords()}
     read = [path for path in paths if path in params.values()]
-    if any(_read(path) not in (None, paths[path]) for path in read):
-        return True
+    for path in read:
+        content = _read(path)
+        if content is not None and not cmha_fence_passwords.is_same_password(content, paths[path]):
+            return True
     pillar = spelling.normalize(__pillar__.get("cmha") or {})
     declared = cmha_fence_passwords.declared_params(pillar, __grains__["id"], device)
     return not read and any(
@@ -546,9 +548,10 @@ def _with_passwords(params, device):
         tried = dict(params)
         for kept in _passwords():
             path = _path(kept["file"])
-            if kept["device"] == device and params.get(kept["reads"]) == path:
-                tried[kept["reads"]] = private_file.beside(path, *_to_write(kept))
-                files.callback(os.unlink, tried[kept["reads"]])
+            for name in params:
+                if kept["device"] == device and params[name] == path:
+                    tried[name] = private_file.beside(path, *_to_write(kept))
+                    files.callback(os.unlink, tried[name])
         yield tried
 
 
