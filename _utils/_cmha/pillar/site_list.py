@@ -14,7 +14,7 @@ from _cmha.corosync import quorum_device
 from _cmha.fencing import devices as cmha_fencing
 from _cmha.pacemaker import values as cib_values
 from _cmha.pillar import site as cmha_site
-from _cmha.util import advised
+from _cmha.util import advised, limits
 from _cmha.util import commands as cmha_advice
 from _cmha.util.advised import Advised
 from _cmha.util.errors import SiteError
@@ -338,7 +338,8 @@ def _suggest_site(said, sites):
 
 def name_in(pillar):
     """The name of the site in the pillar ``cmha``, which isn't checked yet."""
-    return str(pillar.get("site")).strip()
+    name = pillar.get("site")
+    return str(None if limits.excess(name, limits.PILLAR) else name).strip()
 
 
 def _by_site(pillars):

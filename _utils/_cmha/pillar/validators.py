@@ -59,6 +59,10 @@ def authkey(value, path):
             advice="make #!yaml|gpg the first line of its pillar file, and check that this master has the "
             "GPG key (see Salt's gpg renderer)",
         )
+    if isinstance(value, bytes):
+        raise SiteError(
+            path, "is binary data, but must be base64 text", advice="remove the tag !!binary"
+        )
     try:
         # as corosync-keygen's output is folded by base64(1)
         key = base64.b64decode("".join(value.split()), validate=True)

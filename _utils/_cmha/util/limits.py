@@ -23,6 +23,9 @@ PILLAR = Limits(depth=64, number=300_000, length=100_000, total_length=10_000_00
 CIB = Limits(depth=64, number=300_000, length=32_000_000, total_length=32_000_000)
 # An answer may hold a CIB, as text or as data
 ANSWER = Limits(depth=200, number=1_000_000, length=40_000_000, total_length=40_000_000)
+# Python refuses to print a much longer one, which YAML can make of hexadecimal digits
+_MOST_DIGITS = 600
+_HUGE = 10**_MOST_DIGITS
 
 
 class Excess(NamedTuple):
@@ -47,18 +50,29 @@ def excess(data: object, limits: Limits) -> Excess | None:
                 f"has more than {limits.number:,} values, counting those that YAML aliases repeat",
             )
         for key, value in held.items() if isinstance(held, dict) else enumerate(held):
+            if fault := _fault_of_entry(key, value, limits):
+                return Excess(keys[1:], fault)
             if isinstance(key, str):
-                if len(key) > limits.length:
-                    return Excess(keys[1:], f"has a key of more than {limits.length:,} characters")
                 length += len(key)
             if isinstance(value, (str, bytes)):
                 if len(value) > limits.length:
                     return Excess((*keys, key)[1:], f"has more than {limits.length:,} characters")
                 length += len(value)
-            elif isinstance(value, (dict, list, tuple)):
+            elif isinstance(value, (dict, list, tuple, set)):
                 waiting.append(((*keys, key), value))
     if length > limits.total_length:
         return Excess((), f"has more than {limits.total_length:,} characters in total")
+    return None
+
+
+def _fault_of_entry(key: object, value: object, limits: Limits) -> str | None:
+    """What is said of the mapping or list that has the entry, since its key may not be printable."""
+    if isinstance(key, str) and len(key) > limits.length:
+        return f"has a key of more than {limits.length:,} characters"
+    if (isinstance(key, int) and abs(key) >= _HUGE) or (
+        isinstance(value, int) and abs(value) >= _HUGE
+    ):
+        return f"has a number of more than {_MOST_DIGITS} digits"
     return None
 
 
