@@ -24,6 +24,11 @@ _LISTS, _BY_ITSELF = ("hostname", "hostlist"), "AUTO"
 _DYNAMIC = "dynamic"  # a plug that is the node's after all
 _OWN = "fence_watchdog"  # Pacemaker's
 MANUAL = "stonith:fence_cmha_manual"  # see fencing/manual.py
+# For each password of a device, the parameters by which its agent can get it
+_WAYS_TO_A_PASSWORD = (
+    ("password", "passwd", "password_script", "passwd_script", "ipmitool_path"),
+    ("snmp_priv_passwd", "snmp_priv_passwd_script"),
+)
 
 
 # What ends no host: it cuts a disk or a network off, asks the host itself or a person, or does nothing
@@ -344,6 +349,20 @@ def answer(said, params, secrets=()):
     for each in sorted({*secret, *secrets}, key=len, reverse=True):
         last = last.replace(each, "****") if each else last
     return _LOGIN_IN_URL.sub("****", _PYTHON_OBJECT.sub("", last))
+
+
+def superseded(present: dict, declared: dict) -> list[str]:
+    """Of a device's parameters in the CIB, those for a password that it is to get in another way."""
+    names = []
+    is_cmhas = cib_values.is_password_file
+    for ways in _WAYS_TO_A_PASSWORD:
+        left = [name for name in ways if name in present and name not in declared]
+        if any(is_cmhas(declared.get(name)) for name in ways):
+            # an ipmitool of the site's own has no password
+            names += [name for name in left if name != "ipmitool_path" or is_cmhas(present[name])]
+        elif any(name.endswith("_script") and name in declared for name in ways):
+            names += [name for name in left if is_cmhas(present[name])]
+    return names
 
 
 def has_secrets_of_pacemaker(params):
