@@ -78,10 +78,14 @@ def test_with_a_disk_it_gets_the_plug_that_its_fence_device_writes_to(mapped):
         ({**QNETD, **DISK}, False, True),
     ],
 )
-def test_what_sbds_unit_brings_along(mapped, formula, settings, follows_quorum, loads_softdog):
+@pytest.mark.parametrize("trims", [False, True])
+def test_what_sbds_unit_brings_along(  # noqa: PLR0917
+    mapped, formula, settings, follows_quorum, loads_softdog, trims
+):
     unit = mapped(settings)["fencing"]["sbd"]["unit"]
-    text = jinja2.Template((formula / "cmha/files/sbd/sbd.conf").read_text()).render(unit)
-    lines = text.splitlines()
+    template = (formula / "cmha/files/sbd/sbd.conf").read_text()
+    lines = jinja2.Template(template, trim_blocks=trims).render(unit).splitlines()
+    assert {"[Unit]", "[Service]"} <= set(lines)
     assert ("Wants=cmha-quorum.service" in lines) is follows_quorum
     assert ("ExecStartPre=/bin/sh /usr/lib/cmha/softdog" in lines) is loads_softdog
 
