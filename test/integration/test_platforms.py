@@ -244,6 +244,18 @@ def test_no_setting_of_a_minion_changes_that(minion, platform, settings):
     assert as_text(hosts) == as_text(said_of(platform))
 
 
+@pytest.mark.parametrize("settings", [{}, SETTINGS[0]], ids=str)
+def test_a_third_host_brings_sbd_before_corosync_starts(minion, settings):
+    files = show(minion(reports(BASE)[0], **settings), with_("qnetd", "third"), ["cmha.start"])
+    sbd = files["cmha.sbd"]
+    written = sbd["cmha SBD's settings"]["cmha_sbd.configured"]
+    assert (written["waits"], written["settings"]["SBD_OPTS"]) == (False, '"-n cms1"')
+    assert "cmha_daemons.at_boot" in sbd["cmha start after a reset"]
+    assert "cmha_daemons.at_boot" in sbd["cmha SBD starts with Corosync"]
+    (corosync,) = files["cmha.start"]["cmha corosync runs"].values()
+    assert {"sls": "cmha.sbd"} in corosync["require"]
+
+
 AGENT_STOPS = ("hard_stop_confirmed", "next_stop_hard", "stop_supervisord")
 
 

@@ -62,8 +62,8 @@ def test_a_wrong_pillar_is_one_line_and_nothing_else(show, caplog, path, value, 
 STATE_FILES = sorted(path.stem for path in (FORMULA / "cmha").glob("*.sls") if path.stem != "init")
 
 
-# qnetd is for a host of no pair, which needs no pillar.
-@pytest.mark.parametrize("sls", [name for name in STATE_FILES if name != "qnetd"])
+# qnetd and its firewall are for a host of no pair, which needs no pillar.
+@pytest.mark.parametrize("sls", [name for name in STATE_FILES if not name.startswith("qnetd")])
 def test_no_entry_gets_past_a_wrong_pillar(show, sls):
     assert "cmha:site" in only_error(show(with_("site", 7), f"cmha.{sls}"))
 

@@ -131,6 +131,16 @@ cms1:
         name: /etc/needrestart/conf.d/cmha.conf
         require:
         - {cmha_corosync: cmha cluster is stopped before}
+    cmha no /usr/sbin/fence_cmha_manual:
+      file.absent:
+        name: /usr/sbin/fence_cmha_manual
+        require:
+        - {cmha_corosync: cmha cluster is stopped before}
+    cmha no /var/lib/cmha-qnetd.json:
+      file.absent:
+        name: /var/lib/cmha-qnetd.json
+        require:
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no corosync at boot:
       cmha_daemons.not_at_boot:
         may_be_missing: true
@@ -257,7 +267,10 @@ cms1:
               - {interval: 0s, timeout: 300s}
             params: {}
             utilization: {}
-        properties: {cluster-name: cmf, no-quorum-policy: ignore, stonith-enabled: 'false'}
+          cmha-manual-fencing:
+            agent: stonith:fence_cmha_manual
+            params: {pcmk_host_check: none}
+        properties: {cluster-name: cmf, no-quorum-policy: ignore, stonith-enabled: 'true'}
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-server
         tags:
@@ -488,6 +501,16 @@ cms1:
         name: cloudera-scm-server
         nodes: [cms1, cms2]
         timeout: 120
+  cmha.manual_fencing:
+    cmha agent for manual fencing:
+      file.managed:
+        group: root
+        mode: '0755'
+        name: /usr/sbin/fence_cmha_manual
+        require:
+        - {sls: cmha.identity}
+        source: salt://cmha/files/fence_cmha_manual
+        user: root
   cmha.no_alerts:
     cmha no /usr/lib/cmha/alert:
       file.absent:
@@ -584,6 +607,9 @@ cms1:
         - {file: cmha qnetd reads its authority}
         watch:
         - {cmd: cmha qnetd authority}
+  cmha.qnetd_firewall:
+    cmha qnetd firewall:
+      test.nop: {}
   cmha.resource:
     cmha resource agent answers:
       cmha_resource_agent.answers:
@@ -864,6 +890,16 @@ mgmt1:
         name: /etc/needrestart/conf.d/cmha.conf
         require:
         - {cmha_corosync: cmha cluster is stopped before}
+    cmha no /usr/sbin/fence_cmha_manual:
+      file.absent:
+        name: /usr/sbin/fence_cmha_manual
+        require:
+        - {cmha_corosync: cmha cluster is stopped before}
+    cmha no /var/lib/cmha-qnetd.json:
+      file.absent:
+        name: /var/lib/cmha-qnetd.json
+        require:
+        - {cmha_corosync: cmha cluster is stopped before}
     cmha no corosync at boot:
       cmha_daemons.not_at_boot:
         may_be_missing: true
@@ -997,7 +1033,10 @@ mgmt1:
               - {interval: 0s, timeout: 300s}
             params: {}
             utilization: {}
-        properties: {cluster-name: mgmt, no-quorum-policy: ignore, stonith-enabled: 'false'}
+          cmha-manual-fencing:
+            agent: stonith:fence_cmha_manual
+            params: {pcmk_host_check: none}
+        properties: {cluster-name: mgmt, no-quorum-policy: ignore, stonith-enabled: 'true'}
         rsc_defaults: {resource-stickiness: '100'}
         serves: cloudera-scm-agent
         tags:
@@ -1309,6 +1348,16 @@ mgmt1:
         name: cloudera-scm-agent
         nodes: [mgmt1, mgmt2]
         timeout: 120
+  cmha.manual_fencing:
+    cmha agent for manual fencing:
+      file.managed:
+        group: root
+        mode: '0755'
+        name: /usr/sbin/fence_cmha_manual
+        require:
+        - {sls: cmha.identity}
+        source: salt://cmha/files/fence_cmha_manual
+        user: root
   cmha.no_alerts:
     cmha no /usr/lib/cmha/alert:
       file.absent:
@@ -1405,6 +1454,9 @@ mgmt1:
         - {file: cmha qnetd reads its authority}
         watch:
         - {cmd: cmha qnetd authority}
+  cmha.qnetd_firewall:
+    cmha qnetd firewall:
+      test.nop: {}
   cmha.resource:
     cmha resource agent answers:
       cmha_resource_agent.answers:

@@ -83,12 +83,24 @@ def test_a_device_whose_minion_is_silent_is_left_as_it_is(master_of, pure, answe
     site = {**copy.deepcopy(SITE), "corosync": {"quorum": {"device": DEVICE}}}
     site["pairs"]["cms"]["qnetd"] = "third"
     hosts = [*HOSTS, *(["third"] if answers else [])]
-    runner = master_of(of(site), hosts, **{"cmha_host.fitness": facts(pure, site)})
-    found = runner.fit_sites()
+    functions = {"cmha_host.fitness": facts(pure, site), "cmd.run_stdout": lambda *_, **__: ""}
+    found = master_of(of(site), hosts, **functions).fit_sites()
     assert found["errors"] == []
     assert [pair["qnetd"] for pair in found["sites"][0]["pairs"]] == [qnetd, None]
     line = "site east, pair cms: third, the minion of its quorum device, doesn't answer this master"
     assert any(each.startswith(line) for each in found["warnings"]) is warned
+
+
+def test_a_site_is_refused_whose_third_host_serves_a_namesake(master_of, pure):
+    site = with_("pairs:cms:qnetd", "third")
+    listed = (
+        'Cluster "cmf":\n    Node ID 1:\n        Client address:\t\t::ffff:198.51.100.1:51234\n'
+    )
+    functions = {"cmha_host.fitness": facts(pure, site), "cmd.run_stdout": lambda *_, **__: listed}
+    found = master_of(of(site), [*HOSTS, "third"], **functions).fit_sites()
+    (error,) = found["errors"]
+    assert error.startswith("site east, pair cms: another cluster named cmf, on 198.51.100.1")
+    assert found["sites"] == []
 
 
 def test_a_silent_device_that_has_certified_nobody_is_an_error(master_of, pure):
@@ -176,7 +188,9 @@ def test_a_site_with_faults_is_left_out(master_of, pure):
     found = master_of(pillars, **{"cmha_host.fitness": fitness}).fit_sites()
     assert [site["site"] for site in found["sites"]] == ["west"]
     assert [each.partition(":")[0] for each in found["errors"]] == ["site east, pair mgmt"]
-    assert any(each.startswith("site east, pair cms: fencing") for each in found["warnings"])
+    assert any(
+        each.startswith("site east, pair cms: nothing can fence") for each in found["warnings"]
+    )
 
 
 def test_of_three_sites_one_is_refused(master_of, pure):

@@ -168,6 +168,7 @@ def pair(
         "resource": resource,
         "nodes": [{"id": host} for host in hosts],
         "qnetd": qnetd,
+        "finds_device": False,
         "wants_certificate": wants_certificate,
         "has_fence_devices": fenced,
     }
@@ -244,6 +245,7 @@ WITH_PASSWORDS = (
     *OF_CMS[4][:3],
     ["cmha.fence_passwords", "cmha.joined", "cmha.verify", "cmha.sbd_guard"],
 )
+LOCATE = [("find the address of the quorum device qnetd", "located", None, None)]
 CERTIFY = [("certify cms1 and cms2 at qnetd", "certified", None, None)]
 
 
@@ -256,6 +258,8 @@ CERTIFY = [("certify cms1 and cms2 at qnetd", "certified", None, None)]
             {"qnetd": "qnetd", "wants_certificate": True},
             [*OF_CMS[:1], *DEVICE, *CERTIFY, *OF_CMS[1:]],
         ),
+        ({"qnetd": "qnetd", "finds_device": True}, [*LOCATE, *OF_CMS[:1], *DEVICE, *OF_CMS[1:]]),
+        ({"finds_device": True}, OF_CMS),  # its minion doesn't answer
         ({"has_fence_devices": True}, [*OF_CMS[:3], *FENCING, OF_CMS[3], WITH_PASSWORDS]),
         # what somebody else's device wants isn't the orchestration's
         ({"wants_certificate": True}, OF_CMS),

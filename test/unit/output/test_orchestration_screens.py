@@ -9,15 +9,17 @@ import os
 import re
 import sys
 
+import pillars
 import played_orchestration as played
 import pytest
 import salt.utils.yaml
 from golden import SCREENS
-from pillars import SITE, site_like
 from screens import list_codes_of_warnings
+from wording import has_facts
 
 from _cmha.actions import orchestration_notes
 from _cmha.cib import declaration
+from _cmha.fencing import manual
 from _cmha.master import lock, progress, terminal
 from _cmha.pillar import site as cmha_site
 from _cmha.pillar import site_list
@@ -25,6 +27,9 @@ from _cmha.screens import host_changes
 from _cmha.screens import orchestration as orchestration_screen
 from _cmha.util import code_digest, salt_internals
 
+# The played hosts have no fencing
+GUIDES = {"pacemaker": {"properties": {"stonith-enabled": False}}}
+SITE = {**pillars.SITE, **GUIDES}
 SERVER = "cloudera-scm-server"
 TOKEN = {"totem.token": {"old": None, "new": "5000"}}
 STICKINESS = {"rsc_defaults:resource-stickiness": {"old": "100", "new": "200"}}
@@ -52,6 +57,10 @@ NO_PACKAGE = [
         "One or more requisite failed: cmha.packages.cmha packages",
     ),
 ]
+
+
+def site_like(name, prefix):
+    return {**pillars.site_like(name, prefix), **GUIDES}
 
 
 def effect(action, where):
@@ -175,6 +184,34 @@ def test_a_second_one_changes_nothing_and_asks_no_more(at):
     )
     assert set(site.asked) == {"cmha_look.everything"}
     assert_golden("orchestration-idle", [*site.progress, *screen])
+
+
+@pytest.fixture
+def manual_site(at, monkeypatch):
+    """Its pillar says nothing of fencing, and its clusters have manual fencing."""
+    unfenced = played.Host._cmha_host_health
+
+    def health(*given):
+        said = unfenced(*given)
+        if said["cluster"]:
+            said["cluster"].update(fencing=True, is_manual=True)
+        return said
+
+    monkeypatch.setattr(played.Host, "_cmha_host_health", health)
+    return at(pillars.SITE)
+
+
+def test_a_pair_with_manual_fencing_is_built_and_then_left_alone(manual_site):
+    first = manual_site.orchestrate()
+    assert first[-1].endswith("salt-run cmha.failover cms drill=True")
+    second = manual_site.orchestrate()
+    assert (manual_site.returned["retcode"], set(manual_site.asked)) == (
+        0,
+        {"cmha_look.everything"},
+    )
+    assert row(second, "east cms").startswith("east cms unchanged")
+    assert any(has_facts(line, "warning: … standby waits … qnetd: MINION") for line in second)
+    assert_golden("orchestration-idle-manual", second)
 
 
 def test_a_reload_tells_only_what_happens(at):
@@ -494,6 +531,26 @@ def test_verbose_has_each_state_on_each_host(at):
         states = [line.split(": ")[1] for line in screen if line.startswith(f"  {host}: ")]
         assert {"cmha packages", "cmha corosync.conf", "cmha start guard"} <= set(states)
     assert any(line.startswith(f"  would add primitives:{SERVER}: {{") for line in screen)
+
+
+def test_the_plan_says_that_a_pair_gets_manual_fencing(at):
+    site = at(pillars.SITE).build()
+    site.cms.cib = {f"primitives:{manual.ID}": {"old": None, "new": manual.describe()[manual.ID]}}
+    screen = site.plan()
+    assert any(has_facts(line, "manual fencing … standby waits for a person") for line in screen)
+    assert screen[-1].endswith("no service interrupted.")
+
+
+@pytest.mark.parametrize(
+    ("pending", "told"),
+    [
+        ({"sbd": {"SBD": {"old": "runs", "new": None}}}, ("stop", "sbd")),
+        ({"sbd": {"SBD": {"old": None, "new": "runs"}}}, ("start", "sbd")),
+        ({"device": {"old": None, "new": "192.0.2.30"}}, ("use", "the address 192.0.2.30")),
+    ],
+)
+def test_what_a_third_host_changes_has_its_words(pending, told):
+    assert [change[:2] for change in host_changes.of_states([], pending)] == [told]
 
 
 def test_one_change_stands_once(at):
