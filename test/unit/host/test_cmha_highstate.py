@@ -1,11 +1,18 @@
 """What a highstate does, and what it leaves to the orchestration."""
 
+import by_hand
 import cib_texts
 import pytest
 from asked_host import with_fencing
+from pillars import SITE
 from salt.exceptions import CommandExecutionError
 
+from _cmha.cib import configuration
+from _cmha.fencing import manual
+from _cmha.host.sbd import cmha_sbd
 from _cmha.util.mappings import overlaid
+
+NOT_MANUAL = {"fencing": {"is_manual": False}}
 
 
 @pytest.fixture
@@ -43,7 +50,7 @@ def test_what_of_fencing_is_for_the_orchestration(  # noqa: PLR0917
     there.says["crm.query"] = with_fencing("anything")
     highstate.__salt__["cmha_fencing.on"] = lambda xml: there_is
     properties = {"stonith-enabled": declared}
-    cmha = {"fence_devices": {"a": {}}, "pacemaker": {"properties": properties}}
+    cmha = {**NOT_MANUAL, "fence_devices": {"a": {}}, "pacemaker": {"properties": properties}}
     assert highstate.fencing_waits(cmha) == waits
     if not unproven:
         highstate.__salt__["cmha_fencing.unproven"] = lambda devices: pytest.fail("there is none")
@@ -70,7 +77,7 @@ def test_a_fence_device_goes_by_the_orchestration(highstate, there, absent, wait
     )
     highstate.__salt__["cmha_fencing.on"] = lambda xml: True
     pacemaker = {"properties": {"stonith-enabled": "true"}, "absent": {"primitives": absent}}
-    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
+    said = highstate.fencing_waits({**NOT_MANUAL, "fence_devices": {}, "pacemaker": pacemaker})
     assert said == waits
 
 
@@ -84,7 +91,9 @@ def test_a_watchdog_is_for_the_orchestration(highstate, there, there_is, declare
         "/></cluster", f'/><nvpair id="y" name="{name}" value="{there_is}"/></cluster'
     )
     properties = {"stonith-enabled": "true", name: declared}
-    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": {"properties": properties}})
+    said = highstate.fencing_waits(
+        {**NOT_MANUAL, "fence_devices": {}, "pacemaker": {"properties": properties}}
+    )
     assert (said is not None) is waits
     assert not waits or said.startswith("both hosts have to check their SBD")
 
@@ -162,10 +171,12 @@ def test_whatever_fencing_depends_on_is_for_the_orchestration(highstate, there, 
     there.says["crm.query"] = xml = cib.difference(bare, FENCED)["xml"]
     highstate.__salt__["crm_change.differences"] = differences
     pacemaker = overlaid({"properties": {"stonith-enabled": "true"}}, change)
-    said = highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker})
+    said = highstate.fencing_waits({**NOT_MANUAL, "fence_devices": {}, "pacemaker": pacemaker})
     assert said == (named and f"pillar changes {named}, on which fencing depends")
     highstate.__opts__["file_client"] = "local"  # nobody else would make it
-    assert highstate.fencing_waits({"fence_devices": {}, "pacemaker": pacemaker}) is None
+    assert (
+        highstate.fencing_waits({**NOT_MANUAL, "fence_devices": {}, "pacemaker": pacemaker}) is None
+    )
 
 
 def test_a_mistake_about_fencing_is_a_line_of_highstate(highstate):
@@ -254,7 +265,7 @@ def test_a_quorum_device_comes_by_the_orchestration(highstate, there):
     assert highstate.course(there.mapping())["corosync"] == "cmha.waiting"
 
 
-SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}
+SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}, "is_default": False}}
 
 
 @pytest.mark.parametrize(
@@ -271,6 +282,11 @@ SBD = {"fencing": {"sbd": {"disks": ["/dev/a"]}}}
             True,
             {"SBD_WATCHDOG_TIMEOUT": {}},
             "pillar changes SBD_WATCHDOG_TIMEOUT, which must first be compared with Pacemaker's timeouts",
+        ),
+        (
+            True,
+            {"SBD_OPTS": {}},  # the cluster's device would go on writing to the old slot
+            "pillar changes SBD_OPTS, which must first be checked on both hosts",
         ),
         (True, {"SBD_PACEMAKER": {}, "SBD": {}}, None),
         (True, {}, None),
@@ -359,3 +375,81 @@ def test_a_highstate_neither_restarts_nor_moves_the_service(highstate, there, en
     assert said == waits or said.startswith(waits)
     highstate.__opts__["file_client"] = "local"
     assert highstate.course(there.mapping())["waits"] is None
+
+
+SERVICE = by_hand.GUIDES_CIB["primitives"]
+ON = {"stonith-enabled": "true"}
+# By protection, the settings that ask for it, and the CIB of a pair that has it
+PROTECTIONS = {
+    "none": ({"pacemaker": {"properties": {"stonith-enabled": False}}}, by_hand.cib()),
+    "manual": ({}, by_hand.cib(properties=ON, primitives={**SERVICE, **manual.describe()})),
+    "watchdogs": (
+        {"qnetd": "third"},
+        by_hand.cib(properties={**ON, "stonith-watchdog-timeout": "45s"}),
+    ),
+}
+
+
+@pytest.fixture
+def course(highstate, there):
+    def ask(settings, xml, has_master=True, dc="cms1"):
+        there.pillar = {**SITE, **settings}
+        highstate.__pillar__ = {"cmha": there.pillar}
+        highstate.__opts__["file_client"] = "remote" if has_master else "local"
+        cluster = {"is": "this pair", "runs": "this pair", "seen": ""}
+        there.says.update(
+            {
+                "cmha_corosync.cluster": cluster,
+                "cmha_corosync.pending": lambda *_, at_rest: {"changes": {}, "way": None},
+                "cmha_sbd.timeout": cmha_sbd.timeout,
+                "crm.query": xml,
+            }
+        )
+        highstate.__salt__["crm.agent"] = lambda resource: configuration.agent(xml, resource)
+        highstate.__salt__["crm.dc"] = lambda: dc
+        return highstate.course(there.mapping())
+
+    return ask
+
+
+@pytest.fixture
+def why_cluster_waits(course):
+    return lambda *given, **named: course(*given, **named)["waits"]
+
+
+@pytest.mark.parametrize("has_master", [True, False])
+@pytest.mark.parametrize("wanted", PROTECTIONS)
+@pytest.mark.parametrize("had", PROTECTIONS)
+def test_a_highstate_never_changes_a_pairs_protection(why_cluster_waits, had, wanted, has_master):
+    why = why_cluster_waits(PROTECTIONS[wanted][0], PROTECTIONS[had][1], has_master)
+    assert bool(why) is (had != wanted), why
+
+
+@pytest.mark.parametrize(("has_master", "dc"), [(False, "cms1"), (False, None), (True, "cms1")])
+def test_a_new_pair_gets_manual_fencing_by_a_highstate(why_cluster_waits, has_master, dc):
+    assert why_cluster_waits({}, configuration.empty(), has_master, dc) is None
+
+
+def test_a_new_host_that_has_not_joined_does_not_take_its_pair_for_new(why_cluster_waits):
+    assert "manual fencing" in why_cluster_waits({}, configuration.empty(), dc=None)
+
+
+def test_nor_is_a_pair_new_whose_service_gets_another_name(why_cluster_waits):
+    earlier = by_hand.cib(primitives={"cm": SERVICE["cloudera-scm-server"]})
+    assert "manual fencing" in why_cluster_waits({}, earlier)
+
+
+@pytest.mark.parametrize(
+    ("has_master", "command"), [(True, "salt-run state.orch"), (False, "salt-call --local")]
+)
+def test_the_command_that_gives_a_pair_manual_fencing_is_named(course, has_master, command):
+    assert course({}, by_hand.cib(), has_master)["command"].startswith(command)
+
+
+@pytest.mark.parametrize("has_master", [True, False])
+def test_no_highstate_brings_sbd_to_a_pair_for_its_quorum_device(course, has_master):
+    assert course({"qnetd": "third"}, by_hand.cib(), has_master)["sbd_waits"]
+
+
+def test_without_a_master_a_new_pair_gets_it(course):
+    assert course({"qnetd": "third"}, configuration.empty(), False)["sbd_waits"] is None

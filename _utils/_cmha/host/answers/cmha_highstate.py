@@ -20,7 +20,7 @@ from _cmha.pacemaker import fence_agents
 from _cmha.pacemaker import values as cib_values
 
 # SBD's settings without which it doesn't run, or fences nobody
-_FOR_BOTH_SBDS = {"SBD_DEVICE", "SBD_WATCHDOG_DEV"}
+_FOR_BOTH_SBDS = {"SBD_DEVICE", "SBD_OPTS", "SBD_WATCHDOG_DEV"}
 _GETS_MANUAL_FENCING = (
     "the pair is to get manual fencing, with which the standby waits for a person after a crash"
 )
@@ -197,10 +197,15 @@ def _fencing_waits(cmha):
     watchdog = cmha_sbd.timeout(declared)
     if watchdog and watchdog != cmha_sbd.timeout(there):
         return "both hosts have to check their SBD before the cluster relies on a watchdog"
-    is_new = not cib_configuration.agent(xml, cmha["resource"])
     if cmha["fencing"]["is_manual"] and not (manual.is_in(xml) and cib_values.fences(there)):
-        return None if is_new else _GETS_MANUAL_FENCING
+        return None if _is_new_pair(xml) else _GETS_MANUAL_FENCING
     return _why_devices_wait(cmha, xml, there)
+
+
+def _is_new_pair(xml):
+    """A new host of an old pair has an empty CIB too, until it has joined."""
+    has_resources = cib_configuration.model(xml, ["primitives"])["primitives"]
+    return not has_resources and (not _has_master() or bool(crm.dc()))
 
 
 def _why_devices_wait(cmha, xml, there):
