@@ -114,8 +114,9 @@ def forgotten(case):
     running = {host: each for host, each in case.facts.items() if each["running"]}
     is_purged = pacemaker["purge"] is True or "primitives" in (pacemaker["purge"] or ())
     # what a stopped host has is as old as its last run: a peer that runs knows better
+    absent = set(pacemaker["absent"].get("primitives", ()))
     by_host = {
-        host: sorted({*each["fence_devices"]} - {*pacemaker["absent"].get("primitives", ())})
+        host: sorted(set(each.get("fence_devices", ())) - absent)
         for host, each in (running or case.facts).items()
     }
     hosts = [host for host, names in by_host.items() if names]

@@ -50,17 +50,17 @@ def judge_all(pure, site_model):
 
 @pytest.fixture
 def judge(pure, site_model):
-    """Errors and warnings on the pair cms; the warnings without those that the guide's settings give."""
+    """Errors and warnings on the pair cms; the warnings without those that the smallest pillars get."""
 
     def judged(facts, pillar=SITE, asked=NOW, answered=NOW + 1):
         pair = site_model(pillar)["pairs"][0]
         errors, warnings = lines_of(pure, pair, facts, DIGEST, asked, answered)
-        return errors, [each for each in warnings if not each.startswith(GUIDES_OWN)]
+        return errors, [each for each in warnings if not each.startswith(USUAL)]
 
     return judged
 
 
-GUIDES_OWN = ("cluster traffic isn't authenticated", "fencing is off")
+USUAL = ("cluster traffic isn't authenticated", "fencing is off", "nothing can fence a host")
 
 
 def test_a_fit_pair(judge, facts):
@@ -459,7 +459,7 @@ UNFENCED = "fencing is off (stonith-enabled)"
 @pytest.mark.parametrize(
     ("pillar", "warnings"),
     [
-        (SITE, [OPEN, UNFENCED]),
+        (with_("pacemaker:properties:stonith-enabled", False), [OPEN, UNFENCED]),
         (with_("pacemaker:properties:stonith-enabled", True), [OPEN]),
         (with_("pacemaker:properties:stonith-enabled", "yes"), [OPEN]),
         (with_("pacemaker:properties:stonith-enabled", "TRUE"), [OPEN]),
@@ -467,6 +467,8 @@ UNFENCED = "fencing is off (stonith-enabled)"
     ],
 )
 def test_warnings(pure, site_model, facts, pillar, warnings):
+    for each in facts.values():
+        each["fence_devices"] = ["by-hand"]
     pair = site_model(pillar)["pairs"][0]
     errors, found = lines_of(pure, pair, facts, DIGEST, NOW, NOW)
     assert errors == []
@@ -496,7 +498,7 @@ def test_traffic_is_authenticated_on_both_hosts_or_open(judge_all, facts, authen
 def test_what_it_means_to_have_a_quorum_device_and_no_fencing(
     pure, site_model, facts, policy, said
 ):
-    properties = {"no-quorum-policy": policy}
+    properties = {"no-quorum-policy": policy, "stonith-enabled": False}
     pair = site_model({**WITH_DEVICE, "pacemaker": {"properties": properties}})["pairs"][0]
     _, warnings = lines_of(pure, pair, facts, DIGEST, NOW, NOW)
     (line,) = (each for each in warnings if each.startswith(UNFENCED))
@@ -596,14 +598,16 @@ def test_fencing_that_does_not_always_save_the_pair_is_told(judge, facts, fencin
         ({"properties": {"stonith-enabled": False}}, False),
         ({"properties": {"fencing-enabled": False}}, False),
         ({"primitives": {"f": {"agent": "stonith:fence_x", "params": RANDOM}}}, False),
+        ({"absent": {"primitives": ["f"]}}, False),
+        ({"purge": ["primitives"]}, False),
     ],
 )
 def test_fencing_that_was_set_up_by_hand_is_not_turned_off(judge, facts, pacemaker, refused):
-    """The guide's settings would, and nobody has asked for it."""
-    facts["cms2"]["fenced"] = True
+    """Manual fencing would take its place, and nobody has asked for it."""
+    facts["cms2"].update(fenced=True, fence_devices=["f"])
     errors, _ = judge(facts, with_("pairs:cms:pacemaker", pacemaker))
     assert [each.partition(",")[0] for each in errors] == (
-        ["fencing is on in the cluster of cms2"] if refused else []
+        ["the cluster of cms2 has the fence device f"] if refused else []
     )
 
 
@@ -671,7 +675,7 @@ def test_a_host_that_crashed_does_not_know_that_fencing_was_turned_off_since(jud
 
 
 def test_pacemakers_own_default_is_fencing(pure, site_model, facts):
-    pair = site_model(SITE)["pairs"][0]
+    pair = site_model(with_("pacemaker:properties:stonith-enabled", False))["pairs"][0]
     del pair["pacemaker"]["properties"]["stonith-enabled"]
     _, (warning,) = lines_of(pure, pair, facts, DIGEST, NOW, NOW)
     assert warning.startswith(OPEN)
@@ -782,7 +786,7 @@ def test_a_device_that_cmha_sets_up_has_certified_nobody_yet(judge, facts):
 
 @pytest.mark.parametrize(("policy", "lines"), [(None, 0), ("stop", 0), ("ignore", 1)])
 def test_a_vote_that_decides_nothing_is_a_warning(judge, facts, policy, lines):
-    properties = {"no-quorum-policy": policy} if policy else {}
+    properties = {"stonith-enabled": False, **({"no-quorum-policy": policy} if policy else {})}
     pillar = {**WITH_DEVICE, "pacemaker": {"properties": properties}}
     errors, warnings = judge(facts, pillar=pillar)
     assert (errors, len(warnings)) == ([], lines)

@@ -160,6 +160,7 @@ def test_fitness_is_what_preflight_judges(host, there, pure, site_model):
         "firewall": "nftables",
         "device_silent": None,
         "device_is_new": False,
+        "device_host": None,
         "own_failover": False,
         "adopts": ["systemd:cloudera-scm-server", "service:cloudera-scm-server"],
         "protection": {"loopback": None, "disabled_in": None},
@@ -332,7 +333,7 @@ def test_health(host, there, pure):
         "hangs": [],
         "recovers": [],
         "corosync": True,
-        "cluster": {**GOOD, "goes_on": False},
+        "cluster": {**GOOD, "goes_on": False, "is_manual": False},
         "pause": None,
         "leftovers": [{"id": "cli-ban-x", "resource": "x", "node": "cms2"}],
         "since": {"cms1": 77},
@@ -504,6 +505,18 @@ def test_drift_of_the_file_of_memory_of_packages_and_of_the_cib(host, there):
         "package corosync is 1, but pillar says 2",
         "Pacemaker's configuration differs from pillar at properties:x",
     ]
+
+
+@pytest.mark.parametrize(
+    ("pending", "told"),
+    [
+        ({"SBD": {"old": "runs", "new": None}}, "SBD runs, but pillar has no use for it"),
+        ({"SBD_DEVICE": {"old": "/dev/a", "new": ""}}, "SBD: SBD_DEVICE is /dev/a, but pillar"),
+    ],
+)
+def test_an_sbd_that_is_to_go_or_to_lose_its_disk_is_drift(host, there, pending, told):
+    there.says.update({"cmha_corosync.running": True, "cmha_sbd.pending": pending})
+    assert [line.startswith(told) for line in host.health()["drift"]] == [True]
 
 
 def test_a_cib_that_can_not_be_compared_is_drift_too(host, there):
@@ -863,7 +876,10 @@ def test_a_daemon_that_pacemaker_has_given_up_is_told(host, there, monkeypatch, 
     (line,) = found["recovers"]
     assert line.startswith("pacemaker-attrd isn't running, and Pacemaker doesn't restart it")
     assert ("then service pacemaker start" in line) is not systemd
-    assert (found["hangs"], found["cluster"]) == ([], {**GOOD, "goes_on": False})
+    assert (found["hangs"], found["cluster"]) == (
+        [],
+        {**GOOD, "goes_on": False, "is_manual": False},
+    )
 
 
 @pytest.mark.parametrize("name", ["crm.running", "crm.status", "cmha_corosync.running"])
@@ -1087,6 +1103,7 @@ def test_a_cluster_starts_with_the_watchdog_that_it_has_and_not_with_pillars(hos
     host.__salt__["cmha_sbd.problems"] = problems
     host._properties = lambda cib: {"stonith-watchdog-timeout": "70s"}
     cmha = {"fencing": {"sbd": None}, "pacemaker": {"properties": {}}, "node": {"name": "cms1"}}
+    cmha["sbd_is_over"] = False
     assert host._sbd_unfit(cmha, False, "") == ["SBD doesn't start"]
     # one that runs can be told otherwise, and can't be restarted before
     assert host._sbd_unfit(cmha, True, "") == []

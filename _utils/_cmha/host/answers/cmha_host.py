@@ -435,7 +435,7 @@ def _compared(seen, cmha):
                     "pillar-drift",
                     WARNING,
                     f"SBD: {name} is {change['old'] or 'unset'}, but pillar says {change['new']}"
-                    if change["new"]
+                    if change["new"] is not None
                     else "SBD runs, but pillar has no use for it",
                     "run the orchestration, which restarts the cluster while the service keeps running",
                 )
