@@ -46,7 +46,9 @@ def round_trip(load_file, pure, site_model, defaults):
         survey = by_hand.survey(load_file, "cms1", conf, xml)
         members, _ = adoption.find_members("cms1", survey)
         found = adoption.adopt(survey, members, defaults, {"site": "east"})
-        assert [note for note in found.notes if "is left out" not in note] == []
+        notes = [note for note in found.notes if "is left out" not in note]
+        is_unfenced = 'name="stonith-enabled" value="false"' in xml
+        assert [note.startswith("Fencing is off") for note in notes] == [True] * is_unfenced
         pillar = found.pillar["cmha"]
         cmha = by_hand.mapping(pure, site_model, pillar)
         module = by_hand.module_on(load_file, "cms1", conf, xml)

@@ -104,6 +104,10 @@ class Host:
             "sbd_devices.left_behind": [],
             "cmha_sbd.pending": {},
             "cmha_sbd.disks_found": {},
+            "cmha_sbd.is_over": False,
+            "cmha_sbd.options_with_name": lambda name: f"-n {name}",
+            "cmha_sbd.unfit": [],
+            "device_address.read": None,
             "cmha_sbd.too_quick": None,
             "cmha_sbd.timeout": lambda properties: int(
                 properties.get("stonith-watchdog-timeout", 0)
@@ -215,6 +219,7 @@ def host(load_file, host_file, there, monkeypatch):
                 salt[called] = value
         return module
 
+    salt["fencing_map.SBD_FILES"] = beside("fencing_map").SBD_FILES
     beside("formula_map")
     beside("cmha_bounded")
     there.conf_text = beside("cmha_conf").text

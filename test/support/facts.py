@@ -110,7 +110,7 @@ _ANSWERS = {
         "watchdog": [],
         "certified": True,
         "fenced": False,
-        "fence_devices": ["fence-cms1"],
+        "fence_devices": [],
         "open_passwords": [],
         "no_agent": [],
         "misunderstood": [],
@@ -272,6 +272,9 @@ _ANSWERS = {
     "crm_forecast.after_move": ["cms2"],
     "crm_forecast.after_return": ["cms2"],
     "crm_forecast.unfenced": ["no fence device can fence cms1"],
+    "cmha_qdevice.choose_address": {"old": None, "new": "192.0.2.30"},
+    "network.ip_addrs": ["192.0.2.30"],
+    "network.ip_addrs6": ["2001:db8::30"],
     "cmha_fencing.missing_passwords": ["fence-cms1"],
     "cmha_fencing.fence": {
         "seconds": 7.5,

@@ -29,6 +29,8 @@ def adopt(master_of, load_file):
         )
         report = runner.adopt(*(arguments or ["cms1"]), **named)
         assert set(runner.hosts.asked) <= {"cmha_takeover.survey"}
+        if "notes" in report:  # see test_adopt_protection.py
+            report["notes"] = [it for it in report["notes"] if not it.startswith("Fencing is off")]
         return report
 
     return run

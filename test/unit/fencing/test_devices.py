@@ -145,6 +145,8 @@ def test_the_model_keeps_no_secret(cms, fencing):
         "devices": ["fence-cms1", "fence-cms2"],
         "said": [],
         "sbd": None,
+        "is_default": False,
+        "is_manual": False,
         "doubts": [],
         "misread": [],
         "needs": [],
@@ -519,7 +521,13 @@ def test_machines_that_are_called_as_the_nodes_need_no_parameter(declared, agent
                 None: "properties:stonith",
             },
         ),
-        ({"fencing_levels": {"l": {"target": "cms1", "index": 1, "devices": ["pdu"]}}}, {}),
+        (
+            {
+                "properties": {"stonith-enabled": False},
+                "fencing_levels": {"l": {"target": "cms1", "index": 1, "devices": ["pdu"]}},
+            },
+            {},
+        ),
     ],
 )
 def test_devices_that_a_pair_counts_on(cms, pacemaker, needs):

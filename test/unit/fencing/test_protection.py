@@ -192,6 +192,12 @@ def test_a_third_host_without_the_watchdogs_leaves_manual_fencing(cms):
     assert protection_of(pair) == {**MANUAL, "no-quorum-policy": "stop", WAIT: "0", "quorum": VOTER}
 
 
+@pytest.mark.parametrize("name", ["stonith-enabled", "fencing-enabled"])
+def test_turning_fencing_on_beside_the_one_line_keeps_the_watchdogs(pairs, name):
+    cms, mgmt = pairs(site={**QNETD, **GUIDE}, pair=properties({name: True}))
+    assert (protection_of(cms), mgmt["fencing"]["sbd"]) == (WATCHDOGS, None)
+
+
 def test_a_watchdog_that_pillar_names_is_used(cms):
     pair = cms(QNETD, sbd(SBD_WATCHDOG_DEV="/dev/watchdog1"))
     assert protection_of(pair) == overlaid(

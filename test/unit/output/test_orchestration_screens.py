@@ -210,7 +210,11 @@ def test_a_pair_with_manual_fencing_is_built_and_then_left_alone(manual_site):
         {"cmha_look.everything"},
     )
     assert row(second, "east cms").startswith("east cms unchanged")
-    assert any(has_facts(line, "warning: … standby waits … qnetd: MINION") for line in second)
+    warned = [line for line in second if has_facts(line, "standby waits … qnetd: MINION")]
+    assert [line.split(":")[1] for line in warned] == [
+        " site east, pair cms",
+        " site east, pair mgmt",
+    ]
     assert_golden("orchestration-idle-manual", second)
 
 
