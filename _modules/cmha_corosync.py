@@ -12,16 +12,6 @@ def __init__(_opts):
     globals()["__virtual_aliases__"] = namesakes.claim_alias("corosync")
 
 
-def members():
-    """
-    The members that Corosync sees, as a mapping from nodeid (int) to ``address`` and ``status``
-    (``joined`` or ``left``); empty when Corosync doesn't run here.
-
-    CLI Example: ``salt cms1 cmha_corosync.members``
-    """
-    return cmha_corosync.members()
-
-
 def pending(text=None, key=None, at_rest=False):
     """
     List the settings in which the running Corosync differs from corosync.conf and the key file. They take

@@ -111,16 +111,3 @@ def plan(saltenv=None, pillarenv=None):
     CLI Example: ``salt cms1 cmha_host.plan``
     """
     return cmha_host.plan(saltenv, pillarenv)
-
-
-def service(saltenv=None, pillarenv=None):
-    """
-    Ask the service's resource agent on this host directly, bypassing Pacemaker. Returns ``running``,
-    ``stopped``, or why the state is unknown.
-
-    saltenv, pillarenv
-        See ``fitness``.
-
-    CLI Example: ``salt cms1 cmha_host.service``
-    """
-    return cmha_host.service(saltenv, pillarenv)

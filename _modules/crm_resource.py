@@ -7,54 +7,6 @@ _cmha.refresh()
 from _cmha.host.pacemaker import crm_resource
 
 
-def move(resource, node, timeout=600, keep=False, watch=None, until=None):  # noqa: PLR0917
-    """
-    Move a resource to a node, and wait until it has started there and nowhere else.
-
-    ``crm_resource --move`` creates a location constraint that would pin the resource permanently, so the
-    constraint is cleared afterwards, whether or not the move succeeded. After a failed move, the resource is
-    moved back. Failures of other resources on the target node are then cleaned up, and so is the resource's
-    own failure if it blocks the move back.
-
-    resource
-        Id of a resource.
-    node
-        Name of the node to move to.
-    timeout
-        Seconds to wait, 600 by default: Cloudera Manager takes minutes.
-    keep
-        Leave the constraint behind.
-    watch
-        For modules: called without arguments ten times a second while the resource moves.
-    until
-        For modules: called without arguments when the resource has started. The constraint stays until this
-        function returns. If it raises ``CommandExecutionError``, the move has failed.
-
-    Returns the list of the nodes where the resource is started, that is ``[node]``. Raises
-    ``CommandExecutionError`` if the stop or the start fails or times out; the error says where the resource
-    runs now.
-
-    CLI Example: ``salt 'cms1*' crm_resource.move cloudera-scm-server cms2``
-    """
-    return crm_resource.move(resource, node, timeout, keep, watch, until)
-
-
-def begin_move(resource, node):
-    """
-    Start a move without waiting for it. The move leaves a location constraint, which ``clear`` removes.
-
-    resource
-        Id of a resource.
-    node
-        Name of the node to move to.
-
-    Returns ``True``. Raises ``CommandExecutionError``.
-
-    CLI Example: ``salt 'cms1*' crm_resource.begin_move cloudera-scm-server cms2``
-    """
-    return crm_resource.begin_move(resource, node)
-
-
 def clear(resource, node=None):
     """
     Remove the location constraints that moves of a resource have left behind.

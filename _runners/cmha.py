@@ -178,19 +178,16 @@ def _run(function, arguments):
 
 
 @_typed
-def sites(only=None, saltenv=None, pillarenv=None, site=None):
+def sites(site=None, saltenv=None, pillarenv=None):
     """
     List the sites, check their pillar, and check that their hosts answer.
-
-    only
-        An older name for site.
 
     CLI Example:
 
         salt-run cmha.sites
         salt-run cmha.sites site=east
     """
-    found = _sites(_opts(saltenv, pillarenv), cmha_typed.names(only if site is None else site))
+    found = _sites(_opts(saltenv, pillarenv), cmha_typed.names(site))
     if terminal.is_printed(__opts__, "cmha.sites"):
         return {**found, "outputter": "cmha", "report": "sites"}
     return found
@@ -834,7 +831,7 @@ def forget(site, saltenv=None, pillarenv=None):
 
 
 @_typed
-def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
+def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys"):
     """
     Generate a Corosync key and print it as pillar data. With that key in its pillar, a site's
     cluster traffic is encrypted. Only salt-run can print the key, which stays out of the job cache.
@@ -846,8 +843,6 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
         Encrypt the key to this recipient, for Salt's gpg renderer.
     gnupghome
         The directory of GPG's keys. The default is /etc/salt/gpgkeys.
-    generation
-        An older name for major.
 
     CLI Example:
 
@@ -857,9 +852,6 @@ def keygen(major=3, gpg=None, gnupghome="/etc/salt/gpgkeys", generation=None):
     if __opts__.get("__cli") != "salt-run":
         text = "keygen prints a secret, so only salt-run may call it"
         return _bad_argument("keygen", Advised(text, "run salt-run cmha.keygen"))
-    if generation is not None:
-        log.warning("generation=%s is an older name; use major=%s", generation, generation)
-        major = generation
     try:
         print(cmha_key.made(major, gpg, gnupghome), end="", flush=True)
     except ValueError as error:

@@ -6,7 +6,7 @@
 
 include:
   - cmha.packages
-{% set refusal = 'cmha_takeover.refusal' in salt and salt['cmha_takeover.refusal'](cmha) %}
+{% set refusal = salt['cmha_takeover.refusal'](cmha) %}
 {% if refusal %}
 # For who applies this file by itself. A test run goes on, to show the changes.
 cmha corosync.conf is refused:
@@ -91,7 +91,7 @@ cmha corosync.conf:
     - show_changes: false
 {% else %}
     - backup: minion
-{% if 'cmha.shows_secret' in salt and salt['cmha.shows_secret'](contents) %}
+{% if salt['cmha.shows_secret'](contents) %}
     - show_changes: false
 {% endif %}
 {% endif %}

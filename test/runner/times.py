@@ -27,7 +27,6 @@ BY_PARAMETER = tuple(
     for name in (
         "platforms/test_platforms",
         "salt/test_elsewhere",
-        "upgrades/test_next",
         "commands/test_unreachable_standby",
         "commands/test_master_down",
         "smoke/test_main_job",

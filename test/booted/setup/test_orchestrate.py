@@ -341,7 +341,7 @@ def test_the_service_moves_there_and_back_and_leaves_nothing_behind(lab, again, 
     (start,) = lab.started(first, SERVICE[pair])
     there = second if start == first else first
     for target in (there, start):
-        lab.salt([first], "crm_resource.move", SERVICE[pair], target)
+        lab.library(first, "crm_resource.move", SERVICE[pair], target)
         assert lab.started(first, SERVICE[pair]) == [target]
         other = first if target == second else second
         assert lab.code(target, "service", SERVICE[pair], "status") == 0

@@ -1,58 +1,12 @@
-"""A running pair gets a newer Salt, and a newer cmha: docs/operations.md. What is on the hosts stays valid,
-and nothing of the service is touched. The tests of each lab tell one story, in their order."""
-
-from contextlib import contextmanager
+"""A running pair gets a newer Salt, the master first: docs/operations.md. What is on the hosts stays valid,
+and nothing of the service is touched. The tests tell one story, in their order."""
 
 import pytest
-from cmhalab.settings import FORMULA_ON_MASTER
-from day_two import active_node, it_is_good, orchestrated, peer, status
+from day_two import active_node, it_is_good, orchestrated, peer
 from labs import CMS, booted_pair
-from older_formula import ON_MASTER, archive, serve
-from recovering import server_pid
+from upgrading import highstates, it_fails_over, untouched
 
 OLDER_SALT, NEWER_SALT = "3006", "3008"
-RELEASES = (
-    "ca57d25", "067bcce", "9ee21b8", "3f0e83a", "22c35d7b", "6eddfa40", "32ead11b", "ed84369b",
-    "f5937e2a",
-)  # fmt: skip
-FIRST_RELEASE = RELEASES[0]
-
-
-@contextmanager
-def untouched(lab):
-    """The server answers every question, and no process of it ends or begins."""
-    before = lab.on(active_node(lab), "pidof", "corosync", "pacemakerd"), server(lab)
-    with lab.client() as seen:
-        yield
-    assert (seen["asked"] > 20, seen["missed"]) == (True, [])
-    assert (lab.on(active_node(lab), "pidof", "corosync", "pacemakerd"), server(lab)) == before
-
-
-def server(lab):
-    pid = server_pid(lab, active_node(lab))
-    assert pid
-    return pid
-
-
-def highstates(lab):
-    """What changed, by host."""
-    applied = lab.state(CMS)
-    for host, states in applied.items():
-        assert all(each["result"] for each in states.values()), (host, states)
-    return {
-        host: [name for name, each in states.items() if each["changes"]]
-        for host, states in applied.items()
-    }
-
-
-def it_fails_over(lab):
-    for _ in CMS:
-        code, data = lab.runner("cmha.failover", "cms", f"to={peer(active_node(lab))}")
-        assert (code, data["error"]) == (0, None)
-    lab.run("activity.py")
-
-
-# --- Salt, from one release series to the next: the master first ---------------------------------
 
 
 @pytest.fixture(scope="module")
@@ -105,63 +59,3 @@ def test_then_the_other(salts):
         nothing_to_do(salts)
     assert {salt_of(salts, host) for host in CMS} == {NEWER_SALT}
     it_fails_over(salts)
-
-
-# --- cmha, from each release to this checkout ----------------------------------------------------
-
-
-@pytest.fixture(scope="module", params=RELEASES)
-def release(request):
-    return request.param
-
-
-@pytest.fixture(scope="module")
-def older(release):
-    """An older cmha, as an archive."""
-    return archive(release)
-
-
-@pytest.fixture(scope="module")
-def releases(ready, release, older):
-    """With Cloudera Manager 7, cmha's own resource agent and its healer are replaced too."""
-    version = {"LAB_CM": "7"} if release in RELEASES[-2:] else {}
-    with booted_pair("releases", **version) as lab:
-        serve(lab, ON_MASTER, older)
-        orchestrated(lab)
-        yield lab
-
-
-def test_status_is_right_before_anything_is_synchronised(releases, release):
-    with untouched(releases):
-        serve(releases, FORMULA_ON_MASTER)
-        if release == FIRST_RELEASE:  # whose status has no forecast
-            code, report = status(releases)
-            assert (code, report["health"], report["problems"]) == (0, "good", [])
-        else:
-            it_is_good(releases)
-
-
-def test_and_with_the_master_alone_synchronised(releases, release):
-    with untouched(releases):
-        releases.on("master", "salt-run", "saltutil.sync_all")
-        if release == FIRST_RELEASE:  # whose modules today's status can't ask
-            report = status(releases)[1]
-            found = [(each["host"], each["code"]) for each in report["findings"]]
-            assert found == [(host, "modules-outdated") for host in CMS]
-            assert report["health"] == "unknown"
-        else:
-            it_is_good(releases)
-
-
-def test_highstates_are_safe(releases):
-    with untouched(releases):
-        highstates(releases)
-        it_is_good(releases)
-
-
-def test_the_orchestration_restarts_nothing(releases):
-    with untouched(releases):
-        assert orchestrated(releases).restarted == {}
-        assert orchestrated(releases).changed == {}
-        it_is_good(releases)
-    it_fails_over(releases)

@@ -27,7 +27,7 @@ FILES = {
     "booted/test_fixture.py": STORY + TESTS.format(cases=["fixture"]),
     "booted/test_skip.py": STORY + TESTS.format(cases=["skip"]),
     "booted/test_apart.py": '"""One history each."""' + TESTS.format(cases=["call"]),
-    "booted/upgrades/test_next.py": STORY + TESTS.format(cases=["call", "well"]),
+    "booted/salt/test_elsewhere.py": STORY + TESTS.format(cases=["call", "well"]),
     "unit/test_unit.py": STORY + TESTS.format(cases=["call"]),
 }
 
@@ -63,7 +63,7 @@ def test_a_skip_ends_no_story(printed):
 
 
 def test_the_lab_of_another_parameter_has_its_own_story(printed):
-    assert outcomes(printed, "test_next") == "passed failed skipped passed passed passed"
+    assert outcomes(printed, "test_elsewhere") == "passed failed skipped passed passed passed"
 
 
 @pytest.mark.parametrize("file", ["test_apart", "test_unit"])

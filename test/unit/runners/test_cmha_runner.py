@@ -721,14 +721,6 @@ def test_a_key_is_printed_and_not_returned(master_of, capsys):
     assert asked == [(2, "somebody", "/keys")]
 
 
-def test_a_key_by_the_old_name_of_major(master_of, caplog):
-    utils = {"corosync.authkey.made": lambda major, *_: f"a key for {major}\n"}
-    runner = master_of(of(SITE), utils=utils)
-    runner.__opts__["__cli"] = "salt-run"
-    assert runner.keygen(generation=1)["retcode"] == 0
-    assert "generation=1 is an older name; use major=1" in caplog.text
-
-
 def test_a_key_is_for_the_terminal_only(master_of, capsys):
     runner = master_of(
         of(SITE), utils={"corosync.authkey.made": lambda *_: pytest.fail("no key may be made")}
@@ -950,7 +942,7 @@ def test_what_somebody_has_mistyped_is_no_yes(master_of, action, line):
         ),
         (
             lambda cmha: cmha.sites(xy=1),
-            "xy isn't an argument of salt-run cmha.sites; it takes only, saltenv, pillarenv, site. Nothing "
+            "xy isn't an argument of salt-run cmha.sites; it takes site, saltenv, pillarenv. Nothing "
             "was done",
         ),
         (
